@@ -1,12 +1,12 @@
-// Bundles the products (dist/) and, with --tests, the test files (dist-test/). CommonJS throughout: several
-// dependencies fail in ESM bundles with "Dynamic require".
+// Bundles the products (dist/) and, with --tests, the test files (dist-test/). All bundles are CommonJS, because
+// several dependencies fail in ESM bundles with a "Dynamic require" error.
 import * as esbuild from 'esbuild';
 import fs from 'node:fs';
 import path from 'node:path';
 
 const version = JSON.parse(fs.readFileSync('package.json', 'utf8')).version;
 
-/** The SQLite fallback for Node builds without a usable one. It loads the `.wasm` file of the same name next to it. */
+/** The fallback for Node builds that lack a usable SQLite. This script loads the `.wasm` file in its own folder. */
 const SQLITE = 'node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.js';
 
 /** Entry points of the minified bundles, by output name. The hub is built separately, because it embeds the web UI. */
@@ -88,7 +88,7 @@ async function buildPage() {
 }
 
 /**
- * Builds the shipped bundles in a folder. `plugins` may change the sources, and `define` the built-in constants.
+ * Builds the shipped bundles into `outdir`. Use `plugins` to modify the sources and `define` to override constants.
  * @returns the paths of all bundled source files
  */
 export async function bundleProducts(outdir, plugins = [], define = {}) {
@@ -116,8 +116,8 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
       entryPoints: { hub: 'hub/main.ts' },
       define: { ...options.define, CTX_PAGE: JSON.stringify(page.files) },
     }),
-    // Not minified, so that a stack trace in a bug report has function names and useful line numbers. The code cache
-    // runs commands.js as a vm.Script, which can't use import().
+    // The CLI isn't minified, so that stack traces in bug reports have function names and useful line numbers. Dynamic
+    // imports are disabled because the code cache runs commands.js as a vm.Script, which can't use import().
     esbuild.build({ ...options, entryPoints: commandLine, supported: { 'dynamic-import': false } }),
   ]);
   const wasm = SQLITE.replace(/js$/, 'wasm');
@@ -139,7 +139,7 @@ export function bundleTests(files, outdir, plugins = []) {
     outbase: 'test',
     outdir,
     packages: 'external',
-    // Otherwise, every source map would contain most of our source code.
+    // Omit the sources, or every source map would contain most of our code.
     sourcesContent: false,
     // This package is ESM-only, which Node 20 can't load from CommonJS.
     alias: { 'any-ascii': path.resolve('dist/names.js') },
@@ -156,11 +156,11 @@ export async function buildTests() {
       .readdirSync('test', { recursive: true })
       .filter((f) => f.endsWith('.test.ts'))
       .map((f) => path.join('test', f));
-  // These are loaded by the extension host and by the extension test runner.
+  // The extension host and the extension test runner load these files.
   const suites = ['test/integration/extension/suite/index.ts', 'test/integration/extension/legs.ts'].filter((file) =>
     fs.existsSync(file),
   );
-  // Otherwise, tests that were moved or deleted would still run.
+  // Delete the old output, or tests that were moved or deleted would still run.
   fs.rmSync('dist-test', { recursive: true, force: true });
   await bundleTests([...files, ...suites], 'dist-test');
 }

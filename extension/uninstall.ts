@@ -9,7 +9,7 @@ import { readHubFile } from '../core/machine/local-hub/hub-file';
 const home = ctxHome(process.env);
 try {
   const started = readStartedHub(home);
-  // The user may have started another hub since.
+  // Compare the nonce, because the user may have started a different hub in the meantime.
   if (started !== undefined && readHubFile(started.dataDir)?.nonce === started.nonce) {
     const args = [path.join(__dirname, 'ctx.js'), 'hub', 'stop', '--data-dir', started.dataDir];
     execFileSync(process.execPath, args, { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' } });

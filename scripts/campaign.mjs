@@ -10,7 +10,7 @@ const env = { CTX_TEST_SCALE: 'full', ...reliabilityEnv };
 const tests = (name, ...patterns) => ({ name, run: () => mocha(name, patterns, env) });
 const node = (name, ...args) => ({ name, run: () => counted(name, process.execPath, args, reliabilityEnv) });
 
-/** Parts that use at most one core each and run in parallel, longest first. */
+/** Parts that run in parallel because each uses at most one core. The longest are listed first. */
 const SIDE_BY_SIDE = [
   tests('simulation', 'fault-injection/simulation/**/*.test.js', 'integration/conformance/engine/**/*.test.js'),
   node('seeds', 'test/fault-injection/simulation/run.mjs', '--seeds', '50000'),

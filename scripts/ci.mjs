@@ -14,6 +14,6 @@ if (unmet !== undefined) console.log(unmet);
 const tested = await runSuites([{ name: 'npm test', run: () => counted('npm test', 'npm', ['test', '--silent']) }]);
 await ensureTools();
 const others = await runSuites(CI);
-// The tour runs alone, because it rebuilds `dist/`, which the other suites use.
+// The tour (`npm start`) runs alone, because it rebuilds the `dist/` folder that the other suites use.
 const tour = await runSuites([{ name: 'the tour', run: () => check('the tour', 'npm', ['start', '--silent']) }]);
 close([...tested, ...others, ...tour]);

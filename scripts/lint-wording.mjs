@@ -1,5 +1,6 @@
-// Rejects paraphrases that have a standard term, in docs, help, messages and comments. Readers search for the standard
-// term, so text that avoids it can't be found. Part of `npm run lint`; arguments limit the check to those paths.
+// Checks docs, help, messages and comments for paraphrases of standard terms. Readers search for the standard term, so
+// they can't find text that avoids it. This check is part of `npm run lint`. Pass paths as arguments to check only
+// those.
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -22,7 +23,7 @@ const PHRASES = [
   [/\bhindrances?\b/, 'error or blocker'],
 ];
 
-/** Sample data is never edited, and the other two files list such words as data. */
+/** Paths to skip. Sample data is never edited, and the two source files contain lists of these words. */
 const EXCLUDED = ['test/support/fixtures/', 'core/search/query.ts', 'scripts/lint-wording.mjs'];
 const TEXT_FILE = /\.(?:md|tsx?|[cm]js|json|css|html|ya?ml)$/;
 

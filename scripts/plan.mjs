@@ -71,7 +71,7 @@ const planted = {
     ]),
 };
 
-/** Both lists start with the longest suites, so that all lanes finish at about the same time. */
+/** This list and the next start with the longest suites, so that all parallel workers finish at about the same time. */
 export const TEST = [
   extension('extension', 'host'),
   ...halves('unit'),

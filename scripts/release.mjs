@@ -59,7 +59,7 @@ function stamp() {
     repository: { type: 'git', url: `git+${url}.git` },
     homepage: `${url}#readme`,
     bugs: { url: `${url}/issues` },
-    // The MCP registry requires this to match the name in its own entry.
+    // The MCP registry requires this field to match the name in the registry entry.
     mcpName: `io.github.${owned[1]}`,
   };
   const stamped = { ...manifest, version, ...repository };
@@ -100,7 +100,7 @@ const registryEntry = ({ name, displayName, mcpName, repository }) => ({
 checkNode();
 const notes = notesOf();
 const out = path.resolve(values.out ?? at('release', version));
-// The folder is emptied below.
+// The output folder is about to be emptied, so make sure that it contains only release artifacts.
 if (fs.existsSync(out) && !fs.readdirSync(out).every((name) => RELEASED.test(name))) {
   refuse(`${out} contains files that aren't release artifacts. Choose an empty folder`);
 }

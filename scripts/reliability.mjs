@@ -41,8 +41,8 @@ export function figuresOf(counts, tried, good, bad) {
 
 /**
  * Writes the reliability report.
- * @param suites maps each name to `{ passed, failed, skipped }`. Skipped tests can't run on this machine, and never
- * count as passed.
+ * @param suites maps each suite name to `{ passed, failed, skipped }`. A test is skipped if it can't run on this
+ * machine, and never counts as passed.
  * @param figures metrics by stage, in addition to those that tests recorded
  * @returns the report's path
  */

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 
 const STORE = 'https://www.schemastore.org';
-/** Schemas for the files that have no `$schema` field or may not contain one. */
+/** Schemas for the files that don't have a `$schema` field or aren't allowed to have one. */
 const SCHEMAS = {
   '.claude-plugin/marketplace.json': `${STORE}/claude-code-marketplace.json`,
   'agent-plugin/.claude-plugin/plugin.json': `${STORE}/claude-code-plugin-manifest.json`,

@@ -1,7 +1,7 @@
 // `npm run soak -- --hours N` (or `--minutes N`): repeats fault injection tests until time runs out or a round fails.
-// Each round runs new simulation seeds, then kills, power failures and I/O errors on real hubs, then scenarios and
-// failovers on real clusters. Metrics from all rounds are written to test-output/reliability.json. Some stages require
-// root on Linux.
+// Each round has three parts: simulations with new seeds; process kills, power failures and I/O errors on real hubs;
+// and scenarios and failovers on real clusters. Metrics from all rounds are written to test-output/reliability.json.
+// Some stages require root on Linux.
 import fs from 'node:fs';
 import path from 'node:path';
 import { build, checkNode, ensureTestPackages, root } from './prepare.mjs';
@@ -10,7 +10,7 @@ import { close, counted, mocha } from './suites.mjs';
 
 const SIMULATION = 'simulation seeds';
 const SEEDS_EACH_ROUND = 20_000;
-/** Lower simulation seeds are reserved for CI. Seeds are 32-bit integers. */
+/** The first simulation seed to use. Lower seeds are reserved for CI. Seeds are 32-bit integers. */
 const FIRST_SEED = 1_000_000;
 
 function milliseconds(args) {

@@ -7,7 +7,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { root } from './prepare.mjs';
 
-/** Buffers the output of a suite that runs in parallel. It's printed in one piece when the suite finishes. */
+/** Buffers the output of a suite that runs in parallel. The output is printed in one piece when the suite finishes. */
 const aside = new AsyncLocalStorage();
 
 function say(text) {
@@ -32,7 +32,7 @@ export const closingLine = ({ passed, failed, skipped }) =>
 /** Failure and skip reasons, collected from the output of all child processes. */
 const findings = [];
 
-/** Reports a failure that no test reports. Parent runners recognize the line by its first word. */
+/** Reports a failure that didn't come from a test. Parent runners recognize the printed line by its first word. */
 function fail(why) {
   findings.push(`FAILED  ${why}`);
   say(`FAILED  ${why}\n`);
@@ -107,7 +107,7 @@ export function run(command, args, env = {}) {
   });
 }
 
-/** Returns why a run failed if none of its tests reported the failure, or `undefined` otherwise. */
+/** Returns the reason that a run failed without any test failing, or `undefined` if that didn't happen. */
 function brokenBy(counts, code) {
   if (counts === undefined) return 'no result';
   if (counts.passed + counts.failed + counts.skipped === 0) return 'no tests ran';
@@ -115,8 +115,8 @@ function brokenBy(counts, code) {
 }
 
 /**
- * Unsets the extra CA certificates, which tests don't need. Node 20 loads them on every start, which takes as long as
- * most `ctx` commands.
+ * Unsets the extra CA certificates, which tests don't need. Node 20 loads them on every start, and loading them takes
+ * as long as running a typical `ctx` command.
  */
 export const WITHOUT_CERTIFICATES = { NODE_EXTRA_CA_CERTS: '' };
 
@@ -126,7 +126,7 @@ const ENOUGH_BYTES = 4 * 1024 ** 3;
 let memory;
 /**
  * Returns environment variables that put test files on a RAM disk, if one is available. Each entry is fsynced several
- * times, which took half the run time of many tests.
+ * times, and on a real disk those calls account for half the run time of many tests.
  */
 function filesInMemory() {
   if (memory !== undefined) return memory;
@@ -150,8 +150,9 @@ function filesInMemory() {
 }
 
 /**
- * Test folders that drive real processes or browsers, where a busy machine can cause a timeout. A failed test in them is
- * retried once, and the report lists it. Anywhere else, a retry would only hide a race.
+ * Test folders that drive real processes or browsers, where a busy machine can cause a timeout. A test that fails in
+ * one of these folders is retried once and listed in the report. In other folders, a retry would only hide a race
+ * condition.
  */
 const RETRIED_FOLDERS = [
   'compat',

@@ -8,7 +8,9 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { installMissing } from './debian.mjs';
 
-/** The newest VS Code that the tests use, and the oldest one that `engines.vscode` in the manifest allows. */
+/**
+ * The newest VS Code version that the tests use, and the oldest version that the manifest's `engines.vscode` allows.
+ */
 export const CURRENT_VERSION = '4.139.1';
 export const FLOOR_VERSION = '4.103.2';
 const NODE_VERSION = '22.23.3';
@@ -134,7 +136,7 @@ function findBrowser() {
 }
 
 /**
- * Finds Chromium or Chrome: $CTX_CHROME, an installed one, or (as root on Debian) the distribution's package.
+ * Finds Chromium or Chrome. Tries $CTX_CHROME, then an installed browser, then (as root on Debian) the Debian package.
  * @returns {string} path of the executable
  */
 export function ensureChrome(log = () => {}) {

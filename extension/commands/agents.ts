@@ -9,12 +9,12 @@ import { getErrorMessage } from '../../core/base/errors';
 import type { App } from './app';
 import { findImportable } from './import-entries';
 
-/** Storage key for the projects that have already been shown the first-run prompts. */
+/** Storage key for the list of projects in which the first-run prompts have already been shown. */
 const ASKED = 'agentsAsked';
 const SETUP_TIMEOUT_MS = 20_000;
 
 interface Installed {
-  /** The files that were changed, or that would be with `--dry-run`. */
+  /** The files that were changed. With `--dry-run`, the files that would be changed. */
   readonly changed: readonly string[];
   /** A step the user must take before external agents can run `ctx`. */
   readonly next: string | null;

@@ -19,7 +19,7 @@ export interface App {
   readonly sharing: Sharing;
 }
 
-/** @returns `undefined` if no folder is open (after showing a message) or the user canceled */
+/** @returns `undefined` if the user canceled, or if no folder is open (in which case a message is shown) */
 async function chooseProject({ projects }: App): Promise<Project | undefined> {
   if (projects.all.length === 0) {
     const run = (): unknown => vscode.commands.executeCommand('vscode.openFolder');
@@ -31,7 +31,10 @@ async function chooseProject({ projects }: App): Promise<Project | undefined> {
   return (await vscode.window.showQuickPick(items, { placeHolder: 'Select a project' }))?.project;
 }
 
-/** How long a command waits for workspace trust. Granting trust later must not resume a forgotten command. */
+/**
+ * How long a command waits for workspace trust. Without a limit, granting trust much later would run a command that the
+ * user has forgotten about.
+ */
 const TRUST_WITHIN_MS = 3 * 60_000;
 
 /** Prompts for workspace trust if needed, and resolves once the user grants it or the prompt times out. */

@@ -85,7 +85,7 @@ export async function followInvitation(app: App, invitation: string): Promise<vo
   if (hub !== undefined && project !== undefined) await connectJoined(app, project, hub);
 }
 
-/** Offers to share entries queued under a previous user key, which happens when a container is rebuilt. */
+/** Offers to share entries that were queued under a previous user key. The key changes when a container is rebuilt. */
 async function offerOrphanedEntries(project: Project, origin: string): Promise<void> {
   const orphaned = (await findOrphanedOutboxes(project.folder, origin)).flatMap(({ entries }) => entries);
   if (orphaned.length === 0) return;
@@ -149,7 +149,7 @@ async function withToken(connectIt: (token: string) => Promise<void>): Promise<v
       await connectIt(token);
       return;
     } catch (error) {
-      // The user may have another token.
+      // If the hub rejected the token, prompt again, because the user may have another one.
       if (!(error instanceof HubError) || !['unauthenticated', 'forbidden'].includes(error.code)) throw error;
       prompt = `${toMessageText(error.message)} Try another token.`;
     }

@@ -66,7 +66,7 @@ export async function publishPending({ log }: App, project: Project): Promise<vo
     showSuccess('No pending entries');
     return;
   }
-  // An empty list just flushes the outbox.
+  // Sharing an empty list sends only the entries that are already in the outbox.
   await shareEntries(project.paths.root, [], { env });
   // If the hub is reachable again, reconnect the feed too.
   project.nudge();

@@ -5,7 +5,7 @@ import type { Project } from '../project/project';
 import { showInfo } from '../common/vscode-helpers';
 import type { App } from './app';
 
-/** Long enough for thousands of records. */
+/** The import timeout, which is long enough for thousands of records. */
 const IMPORT_TIMEOUT_MS = 120_000;
 
 interface Imported {

@@ -22,7 +22,7 @@ interface Found {
 }
 
 interface HitItem extends vscode.QuickPickItem {
-  /** The entry's document, or its file. */
+  /** The URI to open: either the entry's read-only document or the file that contains the entry. */
   readonly uri: vscode.Uri;
   readonly show: (preserveFocus: boolean) => Promise<void>;
 }
@@ -40,13 +40,13 @@ function itemOf({ project, hit: { entry, line } }: Found): HitItem {
     ...(flag === undefined ? {} : { description: flag.kind }),
     detail: details.join(' · '),
     iconPath: new vscode.ThemeIcon(flag === undefined ? getTypeInfo(type).icon : 'warning'),
-    // Otherwise VS Code hides items that don't contain the typed text.
+    // Without this, VS Code hides items that don't contain the typed text.
     alwaysShow: true,
   };
 }
 
 /**
- * Searches several projects and removes duplicates, since they often receive the same entries.
+ * Searches several projects. Removes duplicate hits, because projects often receive the same entries.
  * @returns hits ordered by score, excluding those in `known`
  */
 async function searchIn(
@@ -134,7 +134,7 @@ export async function showSearch(app: App): Promise<void> {
   const projects = app.projects.all.filter(({ status }) => status.kind !== 'noContext');
   if (projects.length === 0) return showInfo('There are no entries yet.', ...CONNECT_ACTIONS);
   const pick = vscode.window.createQuickPick<HitItem>();
-  // `sortByLabel` is missing from the typings. Unless it is off, VS Code re-sorts results by match position.
+  // Turn off `sortByLabel`, or VS Code re-sorts the results by match position. The typings omit this property.
   Object.assign(pick, { sortByLabel: false });
   pick.placeholder = 'Search entries from all projects';
   const preview = new Preview();
@@ -158,7 +158,7 @@ export async function showSearch(app: App): Promise<void> {
         if (!pick.busy) updateResults(projects, pick, noteHits).catch(reject);
       });
       pick.onDidChangeActive(([item]) => {
-        // The first item is active before the user moves.
+        // VS Code activates the first item automatically, so don't preview it until the user has moved the selection.
         if (item !== undefined && (item !== pick.items[0] || preview.isOpen)) preview.later(item);
       });
       pick.onDidAccept(accept);

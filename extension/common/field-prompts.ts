@@ -1,4 +1,4 @@
-/** The prompts for each entry type, in order. Pure. */
+/** The prompts for each entry type, in order. This module has no side effects. */
 import type { EntryType } from '../../core/entry/entry';
 
 /** `name` is `title` or a lowercase field name. */
@@ -22,7 +22,7 @@ export const FIELD_STEPS: Readonly<Record<EntryType, readonly FieldStep[]>> = {
   task: [['title', 'What needs to be done?', 'Write the upgrade guide']],
 };
 
-/** Reads the values that a keybinding or another extension passes to the command. Ignores everything else. */
+/** Reads the field values that a keybinding or another extension passes to the command. Ignores any other data. */
 export function parseFieldArguments(type: EntryType, argument: unknown): Readonly<Record<string, string>> {
   const names = [...FIELD_STEPS[type].map(([name]) => name), 'section', 'priority'];
   const pairs = Object.entries(argument ?? {}).filter(

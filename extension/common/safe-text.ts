@@ -6,7 +6,7 @@ export function toMessageText(text: string, maxLength = 200): string {
   return visibleOneLine(text.replaceAll('](', '] ('), maxLength);
 }
 
-/** `**Context**: …` becomes `Context: …`. */
+/** Removes the bold markers from field labels, so `**Context**: …` becomes `Context: …`. */
 const plainFields = (content: string): string => content.replaceAll(/^\*\*([^*\n]{1,60})\*\*(?=:)/gm, '$1');
 
 /** Escapes text like `$(zap)`, which VS Code would render as an icon. */

@@ -69,7 +69,8 @@ export function watchFolder(dir: string, pattern: string, changed: () => unknown
 export type CommandHandler = (...args: unknown[]) => unknown;
 
 /**
- * Registers commands and reports their errors to the user. Anything but a HubError is a bug, so its stack is logged.
+ * Registers commands and reports their errors to the user. Any error other than a HubError indicates a bug, so its
+ * stack trace is logged.
  */
 export function registerCommands(
   table: Readonly<Record<`ctxHub.${string}`, CommandHandler>>,

@@ -11,7 +11,7 @@ import type { FeedRow, SourceId } from './feed-model';
 
 const SCHEME = 'ctx-hub-entry';
 
-/** Identifies an entry document. Stored in the URI query; the URI path becomes the tab title. */
+/** Identifies an entry document. The address is stored in the URI query, because the path becomes the tab title. */
 interface EntryAddress extends EntryName {
   readonly source: SourceId;
 }
@@ -21,7 +21,7 @@ export const findEntry = async (
   address: EntryAddress,
 ): Promise<FlaggedEntry | undefined> => projects.byId(address.source)?.findReceived(address);
 
-/** The entry for display, with the titles of the entries that it refers to. */
+/** Loads an entry for display, along with the titles of the entries that it refers to. */
 async function findTitledEntry(projects: WorkspaceProjects, address: EntryAddress): Promise<FlaggedEntry | undefined> {
   const project = projects.byId(address.source);
   const entry = await findEntry(projects, address);
@@ -148,10 +148,10 @@ export async function buildHover(
   const { entry, source, unread } = row;
   const actions = entry.own === undefined ? ACTIONS : OWN_ACTIONS;
   const node = JSON.stringify([{ kind: 'entry', entry, source, unread }]);
-  // Parentheses would end the link.
+  // Escape parentheses, which would end the Markdown link early.
   const argument = encodeURIComponent(node).replaceAll('(', '%28').replaceAll(')', '%29');
   const links = actions.map(([command = '', title = '']) => `[${title}](command:${command}?${argument})`);
-  // Demote the title, which would be too large for a hover.
+  // Use a smaller heading for the title, because a top-level heading is too large for a hover.
   const hover = new vscode.MarkdownString(`${text.replace('\n# ', '\n### ')}\n${links.join(' · ')}`);
   hover.isTrusted = { enabledCommands: actions.map(([command = '']) => command) };
   return hover;

@@ -1,6 +1,7 @@
 /**
  * Renders an entry as sanitized Markdown for read-only documents and feed hovers. Headings, lists, tables and code are
- * preserved. Images and HTML become plain text, and links show their destination. Pure; does not import `vscode`.
+ * preserved. Images and HTML become plain text, and links show their destination. This module has no side effects and
+ * does not import `vscode`.
  */
 import { Lexer, type Token, type Tokens } from 'marked';
 import { type FlaggedEntry, type StoredEntry, getTitle } from '../../core/entry/entry';
@@ -10,7 +11,7 @@ import { wrapInFence, formatFlag, escapeLine, escapeInvisible } from '../../core
 import { getPersonName } from '../../core/protocol/roles';
 import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
 
-/** Longer entries are shown verbatim, because rendering them would block the editor for seconds. */
+/** The maximum length to render. Longer entries would block the editor for seconds, so they are shown verbatim. */
 const MAX_LENGTH = 200_000;
 
 /** Escapes every character that has meaning in Markdown, inline or at the start of a line. */
@@ -78,7 +79,7 @@ const indented = (text: string, first: string, others: string): string =>
     .join('\n');
 
 function codeOf(text: string, language = ''): string {
-  // VS Code renders math and Mermaid blocks instead of showing their source.
+  // Drop the `math` and `mermaid` languages, because VS Code would render those blocks instead of showing the source.
   const known = /^[a-z][a-z\d+#-]{0,19}$/i.test(language) && !/^(?:math|mermaid)$/i.test(language);
   const label = language === '' || known ? [] : [asText(language), ''];
   return [...label, wrapInFence(text, known ? language : 'text')].join('\n');
@@ -129,7 +130,7 @@ function blockOf(token: Token, depth: number): string {
       return listOf(token as Tokens.List, depth + 1);
     case 'table':
       return tableOf(token as Tokens.Table, depth + 1);
-    // Agents read the raw source, so show people the parts that rendering would hide.
+    // Agents read the raw Markdown, so users must also see the parts that rendering would normally hide.
     case 'def':
     case 'html':
       return asText(token.raw.trim());
@@ -157,7 +158,7 @@ function inertMarkdown(text: string): string {
   }
 }
 
-/** Clock skew between author and hub above this threshold is shown to the reader. */
+/** The reader is warned if the author's clock was ahead of the hub's by more than this. */
 const SKEW_THRESHOLD_MS = 5 * 60_000;
 
 function skewNote(entry: StoredEntry): string {

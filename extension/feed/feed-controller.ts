@@ -22,7 +22,7 @@ const HIDDEN = 'feed.hidden';
 
 export class FeedController {
   private readonly model: FeedModel;
-  /** The share state and project name that each project's local entries were last loaded for. */
+  /** For each project, the share state and project name at the time its local entries were last loaded. */
   private readonly shown = new Map<Project, readonly unknown[]>();
 
   private readonly looking = throttle(REVIEW_THROTTLE_MS, () => void this.findStale());

@@ -1,4 +1,4 @@
-/** Filters and groups feed rows. Pure. */
+/** Filters and groups feed rows. This module has no side effects. */
 import type { EntryType } from '../../core/entry/entry';
 import { groupBy } from '../../core/base/group-by';
 import type { FeedEntry, FeedRow } from './feed-model';
@@ -6,7 +6,7 @@ import type { FeedEntry, FeedRow } from './feed-model';
 export interface Arrangement {
   readonly by: 'project' | 'day';
   readonly unreadOnly: boolean;
-  /** An empty list means all types or projects. */
+  /** The types to show. In this filter and the project filter, an empty list matches everything. */
   readonly types: readonly EntryType[];
   readonly projects: readonly string[];
   /** Projects that the user does not want to see. */
@@ -19,7 +19,7 @@ export const isFiltering = ({ unreadOnly, types, projects, hidden }: Arrangement
   unreadOnly || [types, projects, hidden].some(({ length }) => length > 0);
 
 export interface FeedGroup {
-  /** The project's name, or `YYYY-MM-DD`. */
+  /** The project's name, or the date (`YYYY-MM-DD`) when rows are grouped by day. */
   readonly name: string;
   /** Newest first, except that entries flagged as outdated or wrong come last. */
   readonly rows: readonly FeedRow[];

@@ -1,4 +1,7 @@
-/** The feed's state: its entries, which are unread or new, and which are deferred while the user browses. Pure. */
+/**
+ * The feed's state: its entries, and which of them are unread, new, or deferred while the user browses. This module
+ * does no I/O.
+ */
 import { entryKey, type Flag, getTitle, type EntryType, type StoredEntry } from '../../core/entry/entry';
 import { getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
 import { selectFairShare } from '../../core/entry/version-chains';
@@ -24,19 +27,19 @@ export interface FeedEntry {
 interface LocalEntryInfo {
   readonly state: 'shared' | 'waiting' | 'refused';
   readonly file: string;
-  /** 1-based. */
+  /** The 1-based line number. */
   readonly line: number;
   readonly reason?: string;
 }
 
-/** One project's connection: entries are ordered by sequence within it. */
+/** Identifies one project's connection. Entries from the same source are ordered by sequence number. */
 export type SourceId = string;
 
 export interface FeedRow {
   readonly entry: FeedEntry;
   readonly source: SourceId;
   readonly unread: boolean;
-  /** Whether the entry arrived after the last "Mark All as Read". Opening the entry doesn't clear this. */
+  /** Whether the entry arrived after the last "Mark All as Read". Opening the entry doesn't change this value. */
   readonly isNews?: boolean;
   /** Set if a user flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
@@ -50,7 +53,7 @@ export interface ReadMark {
   readonly looked: number;
 }
 
-/** Used until the entries are loaded, and before the first connection. Never stored. */
+/** The read mark used before the first connection and while entries are loading. It is never stored. */
 export const EVERYTHING_READ: ReadMark = { upTo: Number.MAX_SAFE_INTEGER, beyond: [], looked: Number.MAX_SAFE_INTEGER };
 
 class Source {
@@ -100,7 +103,7 @@ export function toFeedEntry(entry: StoredEntry): FeedEntry {
 export class FeedModel {
   private readonly sources = new Map<SourceId, Source>();
   private holding = false;
-  /** Cached until something changes. */
+  /** The computed rows, cached until the model changes. */
   private cachedRows: readonly FeedRow[] | undefined;
 
   private change(id: SourceId): Source {

@@ -16,7 +16,7 @@ import { type Arrangement, arrangeRows, type FeedGroup, isFiltering, SHOW_ALL } 
 import { FeedModel, type FeedRow } from './feed-model';
 import { throttle, formatRelativeTime, formatShortAge } from './relative-time';
 
-/** The editor redraws a tree at most every 200 ms. */
+/** The minimum interval between redraws. VS Code itself redraws a tree at most every 200 ms. */
 const GATHER_MS = 300;
 /** How long new entries are deferred after the user last selected a row, so the list doesn't shift. */
 const QUIET_BEFORE_MOVING_MS = 60_000;
@@ -40,7 +40,7 @@ type FeedNode =
   | { readonly kind: 'look'; readonly doubted: readonly StaleEntry[] }
   | ({ readonly kind: 'doubted' } & StaleEntry);
 
-/** With more groups than this, groups without unread entries start collapsed. */
+/** If there are more groups than this, those without unread entries are initially collapsed. */
 const FEW_GROUPS = 3;
 
 const STATE_ICONS = { shared: undefined, waiting: 'clock', refused: 'error' };
@@ -259,7 +259,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   getChildren(node?: FeedNode): FeedNode[] {
     if (node === undefined) {
       const groups = this.groups();
-      // Omit "Needs review" from a filtered feed, and from an empty one, where it would hide the welcome view.
+      // Omit "Needs review" if the feed is filtered. Omit it from an empty feed too, or it would hide the welcome view.
       const isShown = this.stale.length > 0 && groups.length > 0 && !isFiltering(this.arrangement);
       return isShown ? [{ kind: 'look', doubted: this.stale }, ...groups] : groups;
     }
@@ -275,7 +275,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   }
 
   private groups(): GroupNode[] {
-    // When only unread entries are shown, the selected one stays while the user reads it.
+    // When only unread entries are shown, keep the selected entry in the list while the user reads it.
     const kept = this.arrangement.unreadOnly ? this.selected?.entry : undefined;
     const groups = arrangeRows(this.model.rows, this.arrangement, localDay, kept);
     for (const { name, unread } of groups) {

@@ -5,12 +5,12 @@ import fs from 'node:fs/promises';
 import path from 'node:path';
 import { createPrivateDir, replaceFile } from '../../core/machine/files/platform';
 
-/** Bundles that only VS Code loads. The rest make up the CLI and must stay in one folder. */
+/** Bundles that only VS Code loads. All other bundles make up the CLI and must stay together in one folder. */
 const EDITOR_BUNDLES = ['extension.js', 'uninstall.js'];
-/** When a copy counts as unused. VS Code touches the folder it uses on every start. */
+/** A copy counts as unused after this long. On every start, the extension updates the timestamp of the copy it uses. */
 const UNUSED_AFTER_MS = 7 * 24 * 60 * 60_000;
 
-/** Writes a file atomically, and only if it changed, because another process may be running it. */
+/** Writes a file if its content has changed. The write is atomic, because another process may be running the file. */
 async function put(file: string, data: Buffer, mode: number): Promise<void> {
   const existing = await fs.readFile(file).catch(() => undefined);
   if (existing?.equals(data) === true) return;
@@ -25,7 +25,7 @@ const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 const COMMANDS = ['ctx', 'ctx-hub'];
 
 export interface BundleCopy {
-  /** `ctx.js` of the copy. */
+  /** The path of the copied `ctx.js`. */
   readonly script: string;
   /** The folder with the launchers, which is added to the integrated terminal's PATH. */
   readonly binDir: string;
@@ -60,7 +60,7 @@ export async function copyBundles(distDir: string, home: string, version: string
 
 /**
  * Removes copies that haven't been used for a week.
- * @param runningVersion the running hub's version, which is kept
+ * @param runningVersion the version of the running hub, whose copy is never removed
  */
 export async function removeOldCopies(home: string, runningVersion: string | undefined): Promise<void> {
   const bin = path.join(home, 'bin');

@@ -114,7 +114,7 @@ export class HubService {
     setContext('ctxHub.localHubLeft', !wanted);
   }
 
-  /** Offers to restart the hub, which keeps running the old version after an extension update. */
+  /** Offers to restart the hub after an extension update, because the hub is still running the old version. */
   async offerRestart({ version }: LocalHubInfo): Promise<void> {
     const alreadyOffered = this.context.globalState.get(SKEW_TOLD) === this.version;
     // Never downgrade a newer hub started by another editor: this version might not be able to read its data.

@@ -11,13 +11,13 @@ import { findLocalHub } from '../../core/machine/local-hub/control-client';
 import { copyBundles, recordStartedHub } from './bundle-copy';
 
 export interface LocalHubInfo extends HubFile {
-  /** The hub responds but reports a health problem. */
+  /** Whether the hub responds but reports a health problem. */
   readonly degraded: boolean;
 }
 
 export interface LocalHubOptions {
   readonly distDir: string;
-  /** The user folder, see `ctxHome`. */
+  /** The user's ctx directory. See `ctxHome`. */
   readonly home: string;
   readonly dataDir: string;
   readonly port: number;
@@ -26,7 +26,7 @@ export interface LocalHubOptions {
 }
 
 const PORTS_TO_TRY = 20;
-/** Generous, because the hub verifies its whole log at startup. */
+/** The startup timeout. It is long because the hub verifies its whole log at startup. */
 const START_TIMEOUT_MS = 130_000;
 const STOP_TIMEOUT_MS = 20_000;
 const ANSWER_TIMEOUT_MS = 15_000;
@@ -60,7 +60,7 @@ async function startOnce(script: string, port: number, options: LocalHubOptions)
   const args = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', options.dataDir];
   options.log(`starting: ctx ${args.join(' ')}`);
   const { code, stderr } = await runCtx(script, args, START_TIMEOUT_MS);
-  // Another window may have started the hub first, and it may not be ready yet.
+  // Another window may have started the hub first, and that hub may not be ready yet.
   const isStarting = code === 0 || code === ERROR_CODE_INFO.locked.exit;
   const running = await findRunningHub(options.dataDir, isStarting ? ANSWER_TIMEOUT_MS : 0);
   if (running !== undefined || (code !== 0 && !(await isFree(port)))) return running;
@@ -93,7 +93,7 @@ export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHub
   throw new HubError('unreachable', `No free port found starting at ${preferredPort}. ${advice}`);
 }
 
-/** @returns false when none was running */
+/** @returns false if no hub was running */
 export async function stopLocalHub({ dataDir, distDir, home, version }: LocalHubOptions): Promise<boolean> {
   if ((await findRunningHub(dataDir)) === undefined) return false;
   const { script } = await copyBundles(distDir, home, version);
@@ -140,7 +140,7 @@ export function runCtx(
     child.once('exit', (code) => {
       const done = (): void => resolve({ code, stdout, stderr });
       child.once('close', done);
-      // A detached hub may keep a pipe open.
+      // Don't wait indefinitely for the output to end, because a detached hub may keep a pipe open.
       setTimeout(done, PIPE_GRACE_MS).unref();
     });
   });

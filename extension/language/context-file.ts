@@ -1,4 +1,4 @@
-/** Determines which files the language server handles, and what they contain. Pure. */
+/** Determines which files the language server handles, and what they contain. This module has no side effects. */
 import { ENTRY_TYPES, getTypeInfo } from '../../core/entry/entry-types';
 import type { EntryType } from '../../core/entry/entry';
 
@@ -26,5 +26,8 @@ export function classifyContextFile(file: string): ContextFileKind | undefined {
   return { root: path.slice(0, index), type, role };
 }
 
-/** The type to parse a file as. Mirror files use headings for every entry type, as decisions do. */
+/**
+ * Returns the entry type to use when parsing a file. Mirror files are parsed as decisions, because all of their entries
+ * have headings.
+ */
 export const getScanType = ({ type, role }: ContextFileKind): EntryType => (role === 'mirror' ? 'decision' : type);

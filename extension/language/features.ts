@@ -46,7 +46,7 @@ const SYMBOL_KINDS: Readonly<Record<EntryType, SymbolKind>> = {
   task: SymbolKind.Boolean,
 };
 
-/** Everything else is a warning. */
+/** The problems that are reported as errors. All other problems are warnings. */
 const ERRORS: readonly ProblemCode[] = ['duplicate-id', 'conflict'];
 
 function rangeOf(text: TextDocument, span: Span): Range {
@@ -171,7 +171,7 @@ export function getReviewActions(
 
 const PRIORITIES = ['high', 'medium', 'low'];
 
-/** Completes a new entry at the start of a line, the current entry's missing fields, or a task priority. */
+/** Suggests a new entry (at the start of a line), the current entry's missing fields, or a task priority. */
 export function getCompletions(
   text: TextDocument,
   { entries, type }: ContextDocument,
@@ -206,7 +206,7 @@ export function getCompletions(
   ];
 }
 
-/** Builds a share CodeLens for each entry. Clicking it passes the file and entry offset to the command. */
+/** Builds a CodeLens for sharing each entry. Clicking it passes the file and the entry's offset to the command. */
 export function getCodeLenses(text: TextDocument, document: ContextDocument, shares: ProjectShares): CodeLens[] {
   return document.entries.map((entry) => {
     const state = shares.states[getLocalId(entry, shares.project)];

@@ -32,7 +32,7 @@ const connection = createConnection(ProposedFeatures.all);
 const documents = new TextDocuments(TextDocument);
 const shares = new Map<string, ProjectShares>();
 let canRefreshLenses = false;
-/** Where the client supports snippets. */
+/** Whether the client supports snippets in completions and in edits. */
 let snippets = { completion: false, edit: false };
 
 interface Scanned {
@@ -41,7 +41,7 @@ interface Scanned {
   readonly document: ContextDocument;
 }
 
-/** Each version of a document is parsed once. */
+/** A cache of parsed documents, so that each version is parsed only once. */
 const scans = new Map<string, { readonly version: number; readonly scanned: Scanned }>();
 
 function scan(uri: string): Scanned | undefined {

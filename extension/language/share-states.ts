@@ -1,4 +1,4 @@
-/** The share state of local entries, which the extension sends to the language server after each change. Pure. */
+/** The share state of local entries, which the extension sends to the language server after each change. */
 
 export type ShareState =
   /** `id` belongs to the latest version. The local file may still have a previous version's ID. */
@@ -9,9 +9,9 @@ export type ShareState =
 export interface ProjectShares {
   /** The folder that contains `.context`, as a file path. */
   readonly root: string;
-  /** The project's name on the hub, which derived IDs depend on. */
+  /** The project's name on the hub. It is needed to compute derived entry IDs. */
   readonly project: string;
-  /** By entry id. */
+  /** The share state of each entry, by entry ID. */
   readonly states: Readonly<Record<string, ShareState>>;
 }
 

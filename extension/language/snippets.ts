@@ -1,4 +1,4 @@
-/** Entry templates, as snippets with a tab stop for each missing value. Pure. */
+/** Entry templates, as snippets with a tab stop for each missing value. This module has no side effects. */
 import { capitalize, fieldKey, isPlaceholder } from '../../core/markdown/fields';
 import type { ContextEntry, Draft, Splice } from '../../core/markdown/model';
 import { getTypeInfo } from '../../core/entry/entry-types';
@@ -8,7 +8,7 @@ import { FIELD_STEPS } from '../common/field-prompts';
 const [OPEN, CLOSE] = ['\uE000', '\uE001'];
 const STOP = new RegExp(`${OPEN}(\\w+)${CLOSE}`, 'g');
 
-/** Creates a draft with placeholders for missing values. {@link toSnippet} turns its rendering into a snippet. */
+/** Creates a draft with placeholders for missing values. {@link toSnippet} turns the rendered draft into a snippet. */
 export function createEmptyDraft(
   base: Pick<Draft, 'type' | 'id' | 'date'>,
   values: Readonly<Record<string, string>>,
@@ -22,7 +22,7 @@ export function createEmptyDraft(
 
 const escaped = (text: string): string => text.replaceAll(/[$}\\]/g, String.raw`\$&`);
 
-/** A field's prompt. The brackets mark it as a placeholder, which prevents sharing it by mistake. */
+/** Returns a field's prompt. Brackets mark the prompt as a placeholder, so that it can't be shared by mistake. */
 function promptOf(type: ContextEntry['type'], name: string): string {
   const [, prompt = name] = FIELD_STEPS[type].find(([field]) => field === name) ?? [];
   return `[${prompt}]`;
@@ -39,7 +39,7 @@ export function toSnippet(type: ContextEntry['type'], rendered: string): string 
   });
 }
 
-/** For editors without snippets. */
+/** Converts a rendered draft to plain text, for editors that don't support snippets. */
 export const toPlainTemplate = (type: ContextEntry['type'], rendered: string): string =>
   rendered.replaceAll(STOP, (_, name: string) => promptOf(type, name));
 

@@ -1,4 +1,4 @@
-/** A project's connection status, and how the feed and status bar describe it. Pure. */
+/** A project's connection status, and how the feed and status bar describe it. This module has no side effects. */
 import type { EntryType } from '../../core/entry/entry';
 import type { SyncSnapshot } from '../../core/sync/sync-state';
 
@@ -10,7 +10,7 @@ export interface ConnectionInfo {
   readonly project: string;
   readonly client: string;
   readonly hubId: string;
-  /** The hub runs on this machine, so it can be started here. */
+  /** Whether the hub runs on this machine, in which case the extension can start it. */
   readonly isLocal: boolean;
   readonly types: readonly EntryType[];
 }
@@ -22,7 +22,7 @@ export type ProjectStatus =
   | { readonly kind: 'foreign'; readonly reason: string }
   | { readonly kind: 'connected'; readonly connection: ConnectionInfo; readonly sync: SyncSnapshot };
 
-/** Feed states, healthiest first, each with the reason why new entries can't arrive. */
+/** The feed states, healthiest first. Each maps to the reason that new entries can't arrive, if there is one. */
 const FEED = {
   filtered: undefined,
   filling: undefined,
@@ -50,7 +50,7 @@ export const getCachedNotice = (state: FeedState): string | undefined =>
 export const getLag = ({ cursor, head }: SyncSnapshot): number =>
   Math.max(0, (head?.sequence ?? 0) - (cursor?.sequence ?? 0));
 
-/** Whether the client failed to open its local files before contacting any hub. */
+/** Whether the client stopped before contacting any hub because it couldn't open its local files. */
 const hasNotStarted = ({ phase, address }: SyncSnapshot): boolean => phase === 'stopped' && address === undefined;
 
 function stateOf(status: ProjectStatus): FeedState {
@@ -63,7 +63,7 @@ function stateOf(status: ProjectStatus): FeedState {
   return hasNotStarted(sync) ? 'notStarted' : sync.lastError === undefined ? offline : 'refused';
 }
 
-/** The state of an empty feed. With several projects, the healthiest state wins. */
+/** Returns the state to show in an empty feed. If there are several projects, the healthiest state is used. */
 export function computeFeedState(statuses: readonly ProjectStatus[], trusted: boolean): FeedState {
   const states = statuses.map(stateOf);
   const best = FEED_STATES.find((state) => states.includes(state)) ?? 'noFolder';
@@ -122,7 +122,7 @@ export function formatStatusText(
   return { text: [`$(${icon}) ctx Hub`, ...counts].join(' · '), problem };
 }
 
-/** The reason why syncing has stopped, if it has. */
+/** Returns the reason that syncing has stopped, or `undefined` if it hasn't stopped. */
 export function getOfflineReason(status: ProjectStatus): string | undefined {
   if (status.kind === 'foreign') return status.reason;
   const isDown = status.kind === 'connected' && ['waiting', 'stopped'].includes(status.sync.phase);

@@ -66,7 +66,7 @@ export class OpenProject {
   private late: FeedEvent[] | undefined;
   private watched: { readonly file: string; readonly end: () => void } | undefined;
   private closed = false;
-  /** Whether the user has been offered a previous connection. */
+  /** Whether the user has already been asked about reusing a previous connection. */
   private asked = false;
 
   constructor(
@@ -234,7 +234,7 @@ export class OpenProject {
       onMarks: (marks) => {
         this.flags = applyMarks(this.flags, marks);
         this.tell({ kind: 'marked', marks });
-        // The hub doesn't resend unhidden entries, so reload them from the cache.
+        // The hub doesn't resend entries when they are unhidden, so reload them from the cache.
         if (marks.some(({ kind }) => kind === 'shown')) void this.queue(() => this.showReceived());
       },
       onCacheReplaced: () => void this.queue(() => this.showReceived()),

@@ -33,7 +33,7 @@ export class WorkspaceProjects implements vscode.Disposable {
     return [...this.byRoot.values()];
   }
 
-  /** The project of the active editor, otherwise the first one. */
+  /** The project of the active editor, or the first project if there is no such editor. */
   get current(): Project | undefined {
     return this.active ?? this.all[0];
   }
@@ -45,7 +45,7 @@ export class WorkspaceProjects implements vscode.Disposable {
 
   of(uri: vscode.Uri): Project | undefined {
     if (uri.scheme !== 'file') return undefined;
-    // A window that shows only a subfolder of the project can still open files of its `.context`.
+    // Even if the window shows only a subfolder of the project, the user can open the project's `.context` files.
     const dir = vscode.workspace.getWorkspaceFolder(uri)?.uri.fsPath ?? path.dirname(uri.fsPath);
     return this.byRoot.get(pathsOf(dir).root);
   }

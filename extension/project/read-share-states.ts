@@ -6,9 +6,9 @@ import type { ShareState } from '../language/share-states';
 
 export interface Shares {
   readonly pending: number;
-  /** When the entries were shared, by entry id. */
+  /** The time at which each entry was shared, by entry ID. */
   readonly times: Readonly<Record<string, string>>;
-  /** Keyed by the ID of any version of the entry. */
+  /** The share state of each entry. The ID of any of the entry's versions works as a key. */
   readonly states: Readonly<Record<string, ShareState>>;
 }
 
@@ -27,7 +27,7 @@ export async function readShares(folder: HubFolder): Promise<Shares> {
   for (const { entry, error } of rejected) {
     const { id, supersedes = id, timestamp } = entry;
     const chain = versions.get(supersedes) ?? [];
-    // Another version was shared instead.
+    // Ignore the rejection if another version was shared in place of the rejected one.
     if (chain.some((version) => version.supersedes === supersedes)) continue;
     for (const entryId of [id, supersedes, ...chain.map((version) => version.id)]) {
       states[entryId] = { kind: 'refused', reason: error.message };

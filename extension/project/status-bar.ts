@@ -1,4 +1,7 @@
-/** The status bar item: shows connection status and new and pending counts, and opens a menu when clicked. */
+/**
+ * The status bar item. It shows the connection status and the numbers of new and pending entries, and opens a menu when
+ * clicked.
+ */
 import * as vscode from 'vscode';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { escapeLine } from '../../core/entry/untrusted-text';
@@ -53,7 +56,7 @@ export class StatusBar implements vscode.Disposable {
     );
   }
 
-  /** Empty while the item is hidden. */
+  /** The item's text, or an empty string while the item is hidden. */
   get text(): string {
     return this.item.text;
   }

@@ -1,4 +1,4 @@
-/** Writes entries into their files, finds them there, and prepares them for the hub. */
+/** Adds entries to `.context` files, looks them up in those files, and prepares them for sharing. */
 import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { addEntry } from '../../core/client/project/context-file';
@@ -14,7 +14,7 @@ import type { Project } from '../project/project';
 
 /** @throws HubError `io_failed` */
 async function save(document: vscode.TextDocument): Promise<void> {
-  // Auto save may have saved it first.
+  // Auto Save may already have saved the document.
   if ((await document.save()) || !document.isDirty) return;
   const what = `${document.fileName} has unsaved changes and could not be saved.`;
   throw new HubError('io_failed', `${what} Save it and try again.`);
@@ -66,7 +66,7 @@ export async function copyLocally(
 }
 
 /**
- * Saves the file, so it matches what is shared, and returns the entry at the offset.
+ * Saves the file, so that the text on disk matches the shared text, and returns the entry at the offset.
  * @throws if the file has a merge conflict
  */
 export async function saveAndFindEntry(
@@ -85,8 +85,8 @@ export async function saveAndFindEntry(
 }
 
 /**
- * Prepares an entry for sharing. If it was edited since it was shared, returns a new version that supersedes it.
- * @throws HubError `id_conflict` if it is not based on the newest version, or another code if the entry is invalid
+ * Prepares an entry for sharing. If the entry was edited after it was shared, returns a new version of it.
+ * @throws HubError `id_conflict` if the edit isn't based on the newest version, or another code for an invalid entry
  */
 export function toPublishable(
   project: Project,

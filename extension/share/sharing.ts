@@ -1,4 +1,7 @@
-/** Shares an entry that is already saved. If the hub is unreachable, queues it and warns once per outage. */
+/**
+ * Shares an entry that is already saved. If the hub is unreachable, the entry is queued and the user is warned once per
+ * outage.
+ */
 import * as vscode from 'vscode';
 import { shareEntry, type ShareOutcome } from '../../core/client/publish/share';
 import type { PublishedEntry } from '../../core/entry/entry';
@@ -51,7 +54,7 @@ export class Sharing {
   ) {
     this.showLog = { title: 'Show Log', run: () => log.show() };
     projects.onDidChange((project) => {
-      // Once the hub responds, the outage is over and the next one should be reported.
+      // Once the hub responds, the outage is over. Reset the warning so that the next outage is reported too.
       const { status } = project ?? {};
       if (status?.kind === 'connected' && status.sync.phase === 'live') this.told.delete(status.connection.hubId);
     });

@@ -97,7 +97,10 @@ export class ApplyQueue {
     for (const [done, index] of this.waiters) if (index <= this.appliedIndex) done(true);
   }
 
-  /** Schedules {@link purge} if a redaction is unfinished, such as one from the previous run or from a snapshot. */
+  /**
+   * Schedules {@link purge} if a redaction is unfinished. The redaction may be left over from the previous run or come
+   * from a snapshot.
+   */
   purgeSoon(): void {
     if (this.parts.machine.isRedacting) void this.enqueue(() => this.purge());
   }

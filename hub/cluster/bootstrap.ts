@@ -51,7 +51,7 @@ export interface Bootstrap {
   readonly hubKey: string;
   readonly node: number;
   readonly members: readonly Member[];
-  /** Whether the cluster is new. Otherwise, this node receives its data from the cluster. */
+  /** Whether this node is founding a new cluster. If not, it receives its data from the existing cluster. */
   readonly isFounder: boolean;
 }
 

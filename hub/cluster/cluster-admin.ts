@@ -14,7 +14,7 @@ import type { StateMachine } from './state-machine';
 
 /** The timeout for a change, including retries. */
 const CHANGE_TIMEOUT_MS = 10_000;
-/** A request fails after this long without a leader. Longer than a normal election. */
+/** A request fails after this long without a leader. This is longer than a normal election takes. */
 const NO_LEADER_TIMEOUT_MS = 4_000;
 const TRANSFER_TIMEOUT_MS = 3_000;
 const INFO_TIMEOUT_MS = 1_000;
@@ -78,20 +78,20 @@ export class ClusterAdmin {
     return this.machine.now.members.find(({ id, address }) => String(id) === peer || address === peer);
   }
 
-  /** @returns undefined if the caller should retry because another change was pending or this node lost leadership */
+  /** @returns undefined if another change was pending or this node lost leadership, in which case the caller retries */
   private async runAsLeader(request: AdminRequest, deadline: number): Promise<string | undefined> {
     if (request.action === 'add') return this.add(request.address, deadline);
     return request.action === 'remove' ? this.remove(request.peer, deadline) : this.stepDown();
   }
 
   private async add(address: string, deadline: number): Promise<string | undefined> {
-    // Check the size limit first, because the node may be unreachable.
+    // Check the cluster size limit before contacting the node, which may be unreachable.
     if (this.memberAt(address) === undefined) this.requireRoom();
     const info = await this.nodeAt(address);
     const member = (): Member | undefined => this.machine.now.members.find(({ uid }) => uid === info.uid);
     const before = member();
     if (before !== undefined) return `${address} is already node ${before.id}.`;
-    // A removed node would get a new ID while still holding the state of its old ID.
+    // Reject a previously removed node, which would get a new ID while keeping the state from its old ID.
     if (info.state === 'member' && info.node < this.machine.now.nextId) {
       throw invalid(
         `The node at ${address} was removed from this cluster. Stop it, empty its data directory and restart it before you add it again.`,
@@ -158,7 +158,7 @@ export class ClusterAdmin {
     return this.memberAt(String(id)) === undefined ? `Node ${id} (${address}) is no longer a member.` : undefined;
   }
 
-  /** Proposes a configuration change. The core appends a no-op instead if another change is pending. */
+  /** Proposes a configuration change. If another change is pending, the consensus core appends a no-op instead. */
   private async change(change: ConfigurationChange, deadline: number): Promise<void> {
     const entry = this.replica.act((core) => core.proposeChange(change));
     if (entry === undefined || (await this.replica.waitApplied(entry.index, deadline - performance.now()))) return;

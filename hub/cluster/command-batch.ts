@@ -1,7 +1,7 @@
 /**
- * Encodes the payload of a Raft entry: versioned JSON with a batch of commands and the leader's timestamp, followed by
- * the content of each published entry on its own line, already in log format. Followers use the same encoding to
- * forward commands.
+ * Encodes the payload of a Raft entry. The payload starts with versioned JSON that holds a batch of commands and the
+ * leader's timestamp. The content of each published entry follows on its own line, already in log format. Followers use
+ * the same encoding to forward commands.
  */
 import * as z from 'zod';
 import { parseWithSchema } from '../../core/protocol/schemas';

@@ -1,6 +1,7 @@
 /**
- * Preserves uncommitted entries that a new leader overwrote in this node's Raft log. They are saved before the log is
- * truncated. Once the node has caught up, any that were never committed move to `entries.jsonl.rejected`.
+ * Preserves uncommitted entries that a new leader overwrote in this node's Raft log. The entries are saved before the
+ * log is truncated. Once the node has caught up, the saved entries that were never committed are moved to
+ * `entries.jsonl.rejected`.
  */
 import fsp from 'node:fs/promises';
 import path from 'node:path';

@@ -14,7 +14,7 @@ export class DiskFullRetry {
     private readonly changed: () => void,
   ) {}
 
-  /** @throws any error from `work`, but `disk_full` only if the node is stopping */
+  /** @throws any error from `work`. A `disk_full` error is thrown only if the node is stopping. */
   async run<T>(work: () => Promise<T>): Promise<T> {
     for (;;) {
       try {

@@ -1,4 +1,4 @@
-/** Election timing, including the fast election that follows a closed leader connection. */
+/** Election timing, including the fast election that starts when the connection to the leader closes. */
 
 export const TICK_MS = 50;
 export const HEARTBEAT_MS = 100;

@@ -1,4 +1,7 @@
-/** Handles a node's first start: founds a cluster, alone or with peers, or waits to be added to an existing one. */
+/**
+ * Handles a node's first start. The node either founds a cluster (alone or with peers) or waits to be added to an
+ * existing one.
+ */
 import { HubError } from '../../core/base/errors';
 import { getUnreachableHint } from '../config/cluster-config';
 import { dataFiles, hasData, writeHubId } from '../data-dir/data-directory';
@@ -33,7 +36,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
   if (found?.lost !== undefined) throw createLostDataError(found.lost);
   if (found?.joined !== undefined) {
     const { address } = found;
-    // Warn on every start, because the operator may have dropped `--host` since the first one.
+    // Warn on every start, because the operator may have removed `--host` since the first start.
     const hint = getUnreachableHint(options.host, address, []);
     if (hint !== undefined) options.warn(`This node may be unreachable: ${hint}`);
     if (advertise === undefined || advertise === address) return joinedNode(found, found.joined);

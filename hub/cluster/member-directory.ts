@@ -1,4 +1,4 @@
-/** Tracks cluster members and keeps two connections to each, so heartbeats never queue behind entries. */
+/** Tracks cluster members and keeps two connections to each member, so that heartbeats never queue behind entries. */
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
 import type { RunningNode } from '../engine/batch';
@@ -93,7 +93,8 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
         if (peer.cluster !== '' && peer.cluster !== identity.cluster) {
           return `it belongs to another cluster (${peer.cluster})`;
         }
-        // Trust the version only from members: ctx 0.1.0 doesn't report it before joining.
+        // Record the version only for cluster members, because ctx 0.1.0 doesn't report its version before it has
+        // joined.
         if (peer.cluster !== '') this.versions.set(id, version);
         return this.versionProblem(address, version);
       },
@@ -130,7 +131,10 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
       .sort((a, b) => rank(a) - rank(b));
   }
 
-  /** Returns a sentence suffix that lists unreachable members with reasons, or '' if all are connected. */
+  /**
+   * Returns text to append to a message, listing each unreachable member and the reason. Returns '' if all members are
+   * connected.
+   */
   unreached(opening = ', '): string {
     const all = this.others().flatMap(({ id, address }) => {
       const why = this.connections.get(id)?.bulk.downReason;
@@ -171,7 +175,10 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
     });
   }
 
-  /** Returns each member's command version. Offline members use their last known version, or the minimum allowed. */
+  /**
+   * Returns each member's command version. For an offline member, returns its last known version or, failing that, the
+   * minimum allowed version.
+   */
   running(): readonly RunningNode[] {
     return this.all().map(({ id, address }) => {
       const commandVersion = id === this.identity.node ? this.commandVersion : this.versions.get(id);

@@ -78,7 +78,7 @@ export interface MemberResponse {
   readonly roundTripMs?: number;
 }
 
-/** `status` explains a follower's lag once it reaches this many entries. */
+/** Once a follower is this many entries behind, `status` shows a reason for the lag. */
 const LAG_NOTED = 16;
 /** The write latency or round-trip time at which a node's disk or network counts as slow. */
 const SLOW_MS = 200;
@@ -120,7 +120,10 @@ export function toPeerRows(answers: readonly MemberResponse[], own: MemberInfo):
   return answers.map((answer) => toPeerRow(answer, voters.includes(answer.id), head));
 }
 
-/** Returns the voters. Before its first snapshot, a node uses the most up-to-date peer's list, or all its peers. */
+/**
+ * Returns the voters. A node that has no snapshot yet uses the list from the most up-to-date peer. If no peer responds,
+ * it assumes that all peers are voters.
+ */
 function votersIn(answers: readonly MemberResponse[], own: MemberInfo): readonly number[] {
   if (own.applied > 0) return own.voters;
   const others = answers.filter(({ id }) => id !== own.node);

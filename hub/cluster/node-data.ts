@@ -85,7 +85,10 @@ export function withoutRepairAdvice(error: unknown): unknown {
 const endsAt = (folder: string, end: number, sign: string): string =>
   `The Raft log in ${raftLogFolder(folder)} ends at entry ${end}, but ${sign}`;
 
-/** Records the data loss so that future starts fail, because only the current leader knows that entries are missing. */
+/**
+ * Records the data loss on disk so that future starts fail. Without this record, only the current leader would know
+ * that entries are missing.
+ */
 export async function recordLostEntries(disk: Disk, folder: string, error: LostEntriesError): Promise<HubError> {
   const lost = endsAt(folder, error.lastIndex, `this node had acknowledged entry ${error.promised}`);
   const result = createLostDataError(lost);
@@ -99,7 +102,10 @@ export async function recordLostEntries(disk: Disk, folder: string, error: LostE
   }
 }
 
-/** Checks a directory that has no `raft/node.json`. @throws HubError `bad_data` if it is a node that lost `raft/` */
+/**
+ * Checks a directory that has no `raft/node.json`.
+ * @throws HubError `bad_data` if the directory belongs to a cluster node whose `raft/` folder is missing
+ */
 export async function assertNotLostNode(disk: Disk, folder: string): Promise<void> {
   const files = dataFiles(folder);
   // Ignore a corrupt meta.json here. The store reports it.
@@ -107,7 +113,7 @@ export async function assertNotLostNode(disk: Disk, folder: string): Promise<voi
     .then((found) => parseRaftWatermark(found?.meta.raft))
     .catch(onHubError(() => undefined, 'bad_data'));
   if (watermark === undefined) return;
-  // Backups have no `clients.known.json`, but any directory that a hub has run in does.
+  // A backup has no `clients.known.json`, whereas every directory that a hub has run in has one.
   if ((await disk.stat(files.clients)) !== undefined && (await disk.stat(files.knownClients)) === undefined) return;
   const lost = createLostDataError(
     `${raftFolder(folder)} is missing, but this node had applied Raft entry ${watermark.index}`,
@@ -178,7 +184,10 @@ function requireEntries(folder: string, raft: OpenedRaftLog, watermark: RaftWate
   throw createLostDataError(endsAt(folder, end, `this node had applied entry ${watermark.index}`));
 }
 
-/** Checks that the last log line still has its Raft entry. A power failure can lose the line, but never the entry. */
+/**
+ * Checks that the Raft log still contains the entry that produced the last log line. A power failure can lose the line
+ * but never the Raft entry, so a missing entry means data loss.
+ */
 async function requireLines(disk: Disk, folder: string, raft: OpenedRaftLog, from: number): Promise<void> {
   const last = await readLastAfterWatermark(disk, folder);
   if (last === undefined) return;
@@ -193,7 +202,10 @@ async function requireLines(disk: Disk, folder: string, raft: OpenedRaftLog, fro
   throw createLostDataError(endsAt(folder, endOf(raft), `does not contain "${last.key}", which this node had applied`));
 }
 
-/** Checks that the client table is no older than the watermark (it is written first) and no newer than the Raft log. */
+/**
+ * Checks that the client table is no older than the watermark and no newer than the Raft log. The table is always
+ * written before the watermark.
+ */
 function requireClients(folder: string, raft: OpenedRaftLog, watermark: RaftWatermark, store: Store): void {
   const { version, appliedIndex = 0 } = store.initialClients;
   const { clients: applied = 0, snapshot, index } = watermark;

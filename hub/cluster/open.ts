@@ -1,4 +1,7 @@
-/** Assembles a cluster node's engine. Components depend only on earlier ones, and notify later ones through events. */
+/**
+ * Assembles a cluster node's engine. Each component depends only on components created before it, and uses events to
+ * notify those created after it.
+ */
 import { HubError } from '../../core/base/errors';
 import { formatDuration } from '../config/cluster-config';
 import { type AlertCause, toAlertCause } from '../monitoring/alerts';
@@ -131,7 +134,7 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
   return {
     ...createStoreAccessors(store, state),
     knows: async (cursor) => {
-      // A cursor ahead of this node means that either it came from another hub or this node is lagging.
+      // If the cursor is ahead of this node, either the cursor came from another hub or this node is lagging.
       if (cursor.sequence <= state.head.sequence || (await replica.catchUp())) return store.knows(cursor);
       const message = `This node has not caught up to sequence ${cursor.sequence} yet. Try again, or use another node.`;
       throw new HubError('no_leader', message);
@@ -139,7 +142,7 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
     caughtUp: async () => {
       if (!(await replica.catchUp())) throw new HubError('no_leader', 'This node has not caught up yet. Try again.');
     },
-    // Another node may have just registered the client. Without a leader, catching up is impossible.
+    // Another node may have just registered the client, so catch up first. That is possible only if there is a leader.
     refreshClients: async () => {
       if (replica.leader !== NO_NODE) await replica.catchUp();
     },

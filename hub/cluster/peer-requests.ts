@@ -19,12 +19,14 @@ import type { RaftEntry, Message } from './raft/message';
 import { decodeSnapshot, decodeMember, type StateMachine } from './state-machine';
 
 const FETCH_RETRY_MS = 200;
-/** While fetching lines keeps failing, a warning is logged once per this many attempts. */
+/** If fetching lines fails repeatedly, a warning is logged each time this many attempts have failed. */
 const WARN_ROUNDS = 25;
-/** The approximate size of a fetched range. At 2 Mbit/s, a range arrives before the connection's idle timeout. */
+/** The approximate size of a fetched range. Even at 2 Mbit/s, a range arrives before the connection's idle timeout. */
 const RANGE_BYTES = 512 * 1024;
 
-/** Rejects entries that this node can't apply. Once in the Raft log, they would crash the node on every start. */
+/**
+ * Rejects entries that this node can't apply. If they reached the Raft log, they would crash the node on every start.
+ */
 export class IncomingEntryCheck {
   private refused: { readonly from: number; readonly why: string } | undefined;
 
@@ -69,7 +71,10 @@ export class IncomingEntryCheck {
   }
 }
 
-/** Creates a function that fetches missing log lines from peers, leader first, until one returns valid lines. */
+/**
+ * Creates a function that fetches missing log lines. It tries the leader and then the other peers until one of them
+ * returns valid lines.
+ */
 export const createLineFetcher =
   (directory: MemberDirectory, warn: (message: string) => void, closing: AbortSignal) =>
   async (after: Cursor, last: number): Promise<readonly LogLine[]> => {

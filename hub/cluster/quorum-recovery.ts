@@ -1,8 +1,8 @@
 /**
  * Recovers a cluster that has permanently lost quorum. `ctx hub recover` shows how much data a stopped node has, so the
- * operator can compare the survivors. With `--force`, it turns the node into a new cluster and treats all of its
- * entries as committed, because there is no way to tell which ones were. The cluster gets a new ID so that nodes from
- * the old cluster can't rejoin.
+ * operator can compare the surviving nodes. With `--force`, the command turns the node into a new cluster. There is no
+ * way to tell which of the node's entries were committed, so all of them are treated as committed. The cluster gets a
+ * new ID so that nodes from the old cluster can't rejoin.
  */
 import { randomUUID } from 'node:crypto';
 import fsp from 'node:fs/promises';

@@ -175,7 +175,8 @@ export class RaftEngine {
     this.forwarded.set(batch, leader);
     // The outcome is unknown until the leader responds.
     for (const pending of batch) pending.tries++;
-    // False once the batch was resent to a new leader. The old leader's results still count, but its errors don't.
+    // Returns false once the batch has been resent to a new leader. After that, results from the old leader are still
+    // accepted, but its errors are ignored.
     const isCurrent = (): boolean => this.forwarded.has(batch);
     try {
       const body = [encodeBatch(asBatch(batch))];
@@ -204,7 +205,7 @@ export class RaftEngine {
   ): void {
     const { code, message, outcome } = error;
     if (outcome === 'refused') pending.tries--;
-    // That node lost leadership or is stopping, so retry with the next leader.
+    // The leader has lost leadership or is stopping, so retry with the next leader.
     if (code === 'no_leader' || code === 'going_away') {
       this.requeue([pending]);
       this.dispatchLater();

@@ -10,7 +10,7 @@ import { type RaftEntry, type Message, NO_NODE } from './raft/message';
 import { type Output, type Persist, type RaftStatus, RawNode } from './raft/raw-node';
 import { DEFAULT_RAFT_LIMITS, type Recovered, type RaftRole } from './raft/state';
 
-/** A tick this late means that the process was paused, and its peers may have elected a new leader. */
+/** If a tick is this late, the process was paused, and its peers may have elected a new leader in the meantime. */
 const PAUSED_MS = 500;
 /** Followers do not report that they installed a snapshot, so the leader probes them again after this long. */
 const SNAPSHOT_REPORT_MS = 1_000;
@@ -90,7 +90,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
     const { voters } = machine.now.configuration;
     this.lastTick = performance.now();
     this.ticker = setInterval(() => this.tick(), TICK_MS);
-    // The only voter need not wait for an election timeout.
+    // If this node is the only voter, it doesn't need to wait for an election timeout.
     if (voters.length === 1 && voters[0] === id) this.core.campaign();
     this.applyQueue.purgeSoon();
     this.handleOutputs();
@@ -138,7 +138,8 @@ export class Replica extends EventEmitter<ReplicaEvents> {
   }
 
   /**
-   * Handles a closed peer connection. If the peer was the leader, it has probably exited, so start an election early.
+   * Handles a closed peer connection. If the peer was the leader, it has probably exited, so this node starts an
+   * election early.
    */
   disconnected(node: number): void {
     if (this.stopping || this.leader !== node || this.role !== 'follower') return;

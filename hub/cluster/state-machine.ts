@@ -72,7 +72,10 @@ export interface StateMachineDeps {
   readonly cluster: ClusterState;
   /** Whether the Raft log may still contain content that was redacted in the previous run. */
   readonly isRedacting?: boolean;
-  /** Fetches and validates committed lines from a peer, from after the cursor up to at most `last`. */
+  /**
+   * Fetches committed lines from a peer and validates them. The lines start after the cursor and end no later than
+   * `last`.
+   */
   readonly fetchLines: (after: Cursor, last: number) => Promise<readonly LogLine[]>;
 }
 
@@ -139,7 +142,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const isNewer = index > (state.clients.appliedIndex ?? 0);
     const clients = isNewer && plan.clients !== undefined ? { ...plan.clients, appliedIndex: index } : state.clients;
     if (clients !== state.clients) await store.replaceClients(clients);
-    // No `await` from here on, so that a snapshot always matches its index.
+    // Don't use `await` after this point, so that a snapshot always matches its index.
     this.toRedact.push(...plan.redacted);
     plan.commit();
     this.moveTo(entry);
@@ -162,7 +165,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
   }
 
   /**
-   * Erases redacted content from the store, but not yet the Raft log.
+   * Erases redacted content from the store. The Raft log is purged later.
    * @throws HubError `disk_full`, which is retryable
    */
   async redact(): Promise<void> {
@@ -191,7 +194,8 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
   async install({ term, index, configuration, data }: Snapshot): Promise<void> {
     const { store, state } = this.parts;
     const { members, nextId, head, clients } = decodeSnapshot(data);
-    // Startup checks the lines and clients against the Raft log, so record that these come from a snapshot instead.
+    // Startup checks the log lines and clients against the Raft log, so record that they are about to come from a
+    // snapshot instead.
     await this.writeWatermark('in use', 'begun');
     await this.catchUp(head);
     await store.replaceClients(clients);

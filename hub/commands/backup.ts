@@ -53,7 +53,7 @@ async function backUp(
     const { end } = await requireIntact({ disk: nodeDisk, folder: dataDir, onProgress }, 'No backup was made.');
     return copy(end);
   };
-  // A read-only file system can't change, and has nowhere to put a lock file.
+  // Skip the lock on a read-only file system, where the data can't change and a lock file can't be created.
   return isReadOnly(dataDir) ? work() : locked(work);
 }
 
@@ -91,13 +91,16 @@ async function backUpDatabase(
   }
 }
 
-/** A backup inside the data directory would be lost with it, and could prevent the next start. */
+/**
+ * Rejects a target inside the data directory. A backup there would be lost along with the directory, and could prevent
+ * the hub from starting.
+ */
 function assertOutside(dataDir: string, target: string): void {
   let parent = path.dirname(target);
   try {
     parent = fs.realpathSync(parent);
   } catch {
-    return; // The target does not exist; creating it reports any error.
+    return; // The target does not exist yet. Any error is reported when it is created.
   }
   const way = path.relative(dataDir, path.join(parent, path.basename(target)));
   if (way !== '' && (way === '..' || way.startsWith(`..${path.sep}`) || path.isAbsolute(way))) return;

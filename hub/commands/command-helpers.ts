@@ -95,7 +95,7 @@ export class CommandRun<Own extends CommandFlags = CommandFlags> {
       return this.opened((engine) => this.audited(engine, work));
     });
 
-  /** Writes the marks that `work` creates to the audit log, unless the directory is a backup or has no audit log. */
+  /** Records the marks that `work` creates in the audit log, unless the directory is a backup or has no audit log. */
   private async audited<T>(engine: LogEngine, work: (engine: LogEngine) => Promise<T>): Promise<T> {
     const file = auditPath(this.dataDir);
     if (!fs.existsSync(file) || !fs.existsSync(dataFiles(this.dataDir).knownClients)) return work(engine);

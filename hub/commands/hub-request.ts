@@ -23,7 +23,10 @@ export const addRemoteFlags = (command: Command): Command =>
     .option('--addr <address>', 'Address of a remote hub, as host or host:port')
     .option('--token-file <file>', "File with the remote hub's admin token (- for standard input)");
 
-/** Reads the admin token. It is never taken from an argument, which every process on the machine can see. */
+/**
+ * Reads the admin token. The token is never passed as an argument, because every process on the machine can see
+ * arguments.
+ */
 export async function readToken(io: ProgramIo, { tokenFile }: HubFlags): Promise<string | undefined> {
   if (tokenFile === '-') return (await io.readStdin()).trim();
   if (tokenFile !== undefined) return readSmallFile(path.resolve(io.cwd, tokenFile)).trim();

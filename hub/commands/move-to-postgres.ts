@@ -26,7 +26,7 @@ const CLUSTER =
 
 async function requireMovable(dataDir: string, onProgress: (done: number, all: number) => void): Promise<void> {
   const { meta, end } = await requireIntact({ disk: nodeDisk, folder: dataDir, onProgress }, 'Nothing was moved.');
-  // The database doesn't record lost entries, so their sequence numbers would be reused.
+  // The database can't record that the last entries were lost, so it would reuse their sequence numbers.
   if ((meta.gaps.at(-1)?.last ?? 0) <= end.sequence) return;
   throw new HubError(
     'config',
@@ -51,7 +51,8 @@ async function move(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<voi
           const { hubId } = engine;
           const clients = engine.clients.table;
           const head = engine.head();
-          // Write the marker before committing. A crash in between then leaves no hub able to start, rather than two.
+          // Write the marker before committing. After a crash between the two steps, neither copy of the hub can start,
+          // which is safer than both starting.
           await importHub(url, { hubId, head, clients, lines: readPages(engine, { onRead: update }) }, () =>
             writeDatabaseMarker(nodeDisk, dataDir, place),
           );

@@ -58,7 +58,7 @@ async function verify({ io, dataDir, answer, progress }: CommandRun): Promise<vo
     io.stderr(`${torn}: ${why}\n`);
   }
   if (faults.length === 0) return;
-  // Suggest a repair only for problems that it can fix. It never changes clients.json.
+  // Suggest a repair only for problems that a repair can fix. For example, a repair never changes clients.json.
   const mode = regions.length > 0 ? '--quarantine' : state.kind === 'mismatch' ? '--rebuild-meta' : undefined;
   const repairing = `\nTo see what a repair would do: ctx hub repair ${mode ?? ''} --dry-run --data-dir ${files.folder}`;
   throw new HubError('bad_data', `${faults.join('\nctx: ')}${mode === undefined ? '' : repairing}`);
@@ -118,7 +118,8 @@ async function repair({ io, flags, dataDir, answer, locked, progress }: CommandR
       const options: RepairOptions = { ...modes, disk: nodeDisk, files, now: new Date(), onProgress };
       if (!dryRun) {
         await assertNotClusterNode(nodeDisk, dataDir, REPLACE_NODE);
-        // Finish any interrupted redaction first. The repair may move lines, which would invalidate its offsets.
+        // Finish any interrupted redaction first. The repair may move lines, which would invalidate the redaction's
+        // offsets.
         await resumeRedaction(nodeDisk, files);
       }
       const plan = await planRepair(options);

@@ -47,7 +47,8 @@ interface Report {
 const stateOf = (isDegraded: boolean): 'degraded' | 'healthy' => (isDegraded ? 'degraded' : 'healthy');
 
 /**
- * Reports on the current project's hub, or else the hub that this machine has joined. Used when there is no local hub.
+ * Reports the status of the current project's hub or, failing that, of the hub that this machine has joined. Used when
+ * there is no local hub.
  */
 async function projectsReport(io: ProgramIo): Promise<Report | undefined> {
   const paths = findProject(io.cwd, userHome(io.env));

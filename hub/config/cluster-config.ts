@@ -8,7 +8,9 @@ export type ClusterFlags = Readonly<
   Partial<Record<'peers' | 'advertise' | 'clusterSecretFile' | 'raftKeepEntries' | 'maxAuthAge', string>>
 >;
 
-/** The maximum number of members, including learners. More nodes would make every write slower without being safer. */
+/**
+ * The maximum number of members, including learners. More nodes would slow down every write without improving safety.
+ */
 export const MAX_NODES = 7;
 /** The number of Raft log entries retained below the watermark, for followers that are slightly behind. */
 const DEFAULT_KEEP_ENTRIES = 1_000;
@@ -37,7 +39,8 @@ function secretOf(file: string): string {
 }
 
 /**
- * Explains why other machines may be unable to reach this node. Only a hint, because a tunnel or proxy may be in use.
+ * Explains why other machines may be unable to reach this node. The result is only a hint, because the node may be
+ * behind a tunnel or proxy.
  */
 export function getUnreachableHint(host: string, address: string, peers: readonly string[]): string | undefined {
   const hostOf = (text: string): string => parseHubAddress(text).host;
@@ -82,9 +85,9 @@ export function parseClusterConfig(flags: ClusterFlags, cwd: string) {
   }
   const nodes: readonly string[] = [...addresses].sort();
   return {
-    /** The address that other nodes use to reach this node. Undefined on later starts. */
+    /** The address that other nodes use to reach this node. Needed only on the first start. */
     advertise: own,
-    /** The addresses of all nodes in the new cluster. Empty on later starts. */
+    /** The addresses of all nodes in the new cluster. Needed only on the first start. */
     peers: nodes,
     secret: secretOf(path.resolve(cwd, clusterSecretFile)),
     keepEntries,

@@ -151,8 +151,8 @@ export function parseHubConfig(flags: StartFlags, io: Surroundings) {
     /** Whether to start with a new hub key even though clients have pinned the old key. */
     newKey: flags.newKey ?? false,
     /**
-     * The address that clients use to find this hub, even after it moves. Hubs that share a database each have their
-     * own.
+     * The address that clients use to find this hub, even after the hub moves. If several hubs share a database, each
+     * has its own address.
      */
     advertise: advertise === undefined ? undefined : parseNodeAddress(advertise),
     cluster: database === undefined ? parseClusterConfig(flags, io.cwd) : undefined,

@@ -13,7 +13,10 @@ export type DatabaseServer = Readonly<ReturnType<typeof serverOf>>;
 const DEFAULT_SCHEMA = 'ctx_hub';
 const DEFAULT_PORT = '5432';
 const EXAMPLE = 'postgres://user:password@db.example.org/ctx?sslmode=verify-full';
-/** Captures scheme and user, hosts, path and query. An @ in the path indicates an unescaped slash in the password. */
+/**
+ * Captures four parts of the URL: the scheme with the user, the hosts, the path and the query. An @ in the path
+ * indicates an unescaped slash in the password.
+ */
 const FORM = /^(postgres(?:ql)?:\/\/(?:[^@/?#]*@)?)([^@/?#]*)(\/[^@?#]*)?(\?[^#]*)?$/;
 /** The `sslmode` values allowed for remote servers. */
 const SAFE_MODES: ReadonlySet<string> = new Set(['verify-full', 'verify-ca', 'disable']);
@@ -86,8 +89,8 @@ export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
 }
 
 /**
- * Reads the URL from `--engine-url-file` or `$CTX_HUB_ENGINE_URL`. It isn't an argument, which any local process could
- * see.
+ * Reads the URL from `--engine-url-file` or `$CTX_HUB_ENGINE_URL`. The URL is never passed as an argument, because any
+ * local process can see arguments.
  */
 export function readDatabaseUrl(file: string | undefined, io: Pick<ProgramIo, 'env' | 'cwd'>): DatabaseUrl | undefined {
   const text = file === undefined ? io.env['CTX_HUB_ENGINE_URL'] : readSmallFile(path.resolve(io.cwd, file));

@@ -16,10 +16,11 @@ export const DEFAULT_SERVER_LIMITS = {
 /** The session limit per user. A user has one token per project and machine, so a per-token limit isn't enough. */
 export const MAX_SESSIONS_PER_PERSON = 100;
 
-/** The maximum number of unauthenticated connections. Beyond it, the oldest idle connections are closed. */
+/** The maximum number of unauthenticated connections. Above this limit, the oldest idle connections are closed. */
 export const MAX_UNAUTHENTICATED = 100;
 /**
- * The minimum time a connection gets to authenticate. After a restart, all clients do their TLS handshakes together.
+ * The minimum time that a connection is given to authenticate. Handshakes can be slow after a restart, when all clients
+ * reconnect at the same time.
  */
 export const UNAUTHENTICATED_GRACE_MS = 5_000;
 /** The timeout for receiving the request headers, including for WebSocket upgrades. */
@@ -34,10 +35,13 @@ export const MAX_PENDING_REQUEST_BYTES = 16 * 1024 * 1024;
 /** The limit on a session's unsent responses. At this limit, the hub stops reading the session's requests. */
 export const MAX_UNSENT_RESPONSE_BYTES = 1024 * 1024;
 
-/** The hub stops writing to a listener with more unsent bytes than this. At most one more frame is pending. */
+/**
+ * The hub stops writing to a listener that has more unsent bytes than this. The buffer can exceed the limit by at most
+ * one frame.
+ */
 export const MAX_UNSENT_FEED_BYTES = 1024 * 1024;
 export const MIN_UNSENT_FEED_BYTES = 64 * 1024;
-/** The total buffer budget for lagging listeners. The more listeners lag, the smaller each one's share. */
+/** The total buffer budget for lagging listeners. The budget is divided among all listeners that are lagging. */
 export const MAX_UNSENT_FEED_BYTES_TOTAL = 64 * 1024 * 1024;
 /** The maximum size of a multi-line feed frame. A longer line is sent in its own frame. */
 export const MAX_FEED_FRAME_BYTES = 512 * 1024;

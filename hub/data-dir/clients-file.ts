@@ -1,4 +1,7 @@
-/** Reads and writes `clients.json`, the client table. A checksum detects manual edits, which are applied and logged. */
+/**
+ * Reads and writes `clients.json`, the client table. A checksum detects manual edits, so that the hub can log them when
+ * it applies them.
+ */
 import * as z from 'zod';
 import { accessKey } from '../../core/protocol/read-access';
 import { HubError, onHubError } from '../../core/base/errors';
@@ -80,7 +83,7 @@ async function writtenByHub(disk: Disk, file: string): Promise<ClientTable | und
 }
 
 /**
- * Protects a manual edit, which takes effect on the next start, from being overwritten.
+ * Prevents the hub from overwriting a manual edit. Manual edits take effect on the next start.
  * @throws HubError `store_failed`
  */
 export async function assertClientsNotEdited(disk: Disk, files: DataFiles): Promise<void> {
@@ -174,7 +177,8 @@ export async function checkClients(disk: Disk, files: DataFiles): Promise<void> 
 }
 
 /**
- * @param least the minimum version according to `meta.json`, or `raft` on a cluster node, which rejects manual edits
+ * @param least the minimum version according to `meta.json`. A cluster node passes `raft` instead, which causes manual
+ * edits to be rejected.
  */
 export async function openClients(
   disk: Disk,

@@ -67,7 +67,9 @@ export async function createDataFolders(disk: Disk, folder: string): Promise<voi
   await disk.syncFolder(parent);
 }
 
-/** Patterns that identify the original `ctx` hub's files. It uses the same default directory, but has no `hub.id`. */
+/**
+ * Patterns that identify the original `ctx` hub's files. That hub uses the same default directory, but has no `hub.id`.
+ */
 const ORIGINAL_FILES = [
   ['meta', /^\s*\{\s*"sequence_counter"/],
   ['clients', /^\s*\[/],
@@ -109,7 +111,7 @@ export async function prepareDataDirectory(disk: Disk, folder: string): Promise<
   return files;
 }
 
-/** Whether the directory contains anything beyond a new hub's initial files. */
+/** Whether the directory contains anything other than a new hub's initial files. */
 export async function hasData(disk: Disk, files: DataFiles): Promise<boolean> {
   const others = [files.clients, files.knownClients, files.index, files.quarantine];
   const left = await Promise.all(others.map((file) => disk.stat(file)));

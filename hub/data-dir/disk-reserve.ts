@@ -19,7 +19,7 @@ export class DiskReserve {
     try {
       fs.rmSync(this.file, { force: true });
     } catch (error) {
-      // The data directory isn't a directory. The startup check reports that.
+      // ENOTDIR means that the data directory's path isn't a directory, which the startup check reports.
       if (getErrno(error) !== 'ENOTDIR') throw error;
     }
   }
@@ -39,7 +39,8 @@ export class DiskReserve {
     if (this.isLent) return;
     try {
       const missing = RESERVE_BYTES - (fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0);
-      // Write random bytes, because some file systems don't allocate zeros. Flush, because some allocate only then.
+      // Write random bytes, because some file systems don't allocate space for zeros. Flush the file, because some
+      // don't allocate space until a flush.
       if (missing > 0) fs.appendFileSync(this.file, randomBytes(missing), { mode: PRIVATE_FILE_MODE, flush: true });
     } catch (error) {
       // The disk is full or unresponsive. Other checks report that.

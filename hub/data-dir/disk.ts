@@ -35,7 +35,7 @@ export interface FileInfo {
   readonly mode: number;
   /** The owner's user ID, or 0 on platforms without one. */
   readonly uid: number;
-  /** Distinguishes a file from its copies on the same disk. */
+  /** The inode number, which distinguishes a file from its copies on the same disk. */
   readonly inode?: number;
 }
 
@@ -53,7 +53,7 @@ export interface Disk {
 
 export const ignoreMissing = <T>(work: Promise<T>): Promise<T | undefined> => work.catch(ignoreErrno('ENOENT'));
 
-/** Whether an error means that the disk is full, the only write error that is treated as transient. */
+/** Whether an error means that the disk is full. This is the only write error that is treated as transient. */
 export function isDiskFull(error: unknown): boolean {
   const errno = getErrno(error);
   return errno === 'ENOSPC' || errno === 'EDQUOT' || errno === 'EFBIG';
@@ -87,7 +87,10 @@ const [open, close] = [promisify(fs.open), promisify(fs.close)];
 const [read, write] = [promisify(fs.read), promisify(fs.write)];
 const [sync, truncate] = [promisify(fs.fdatasync), promisify(fs.ftruncate)];
 
-/** Synchronous because it runs before every append, and going through the thread pool would cost ten times as much. */
+/**
+ * Whether `path` still refers to the open file. The check is synchronous because it runs before every append, and using
+ * the thread pool would cost ten times as much.
+ */
 function isAt(fd: number, path: string): boolean {
   const there = fs.lstatSync(path, { throwIfNoEntry: false });
   const { dev, ino } = fs.fstatSync(fd);

@@ -60,7 +60,10 @@ export type MetaFile = { readonly meta: Meta; readonly edited: boolean };
 /** Computes the checksum over the fields as stored. */
 const checksumOf = (fields: object): string => sha256Hex(JSON.stringify(fields));
 
-/** @throws HubError `bad_data`, `unsupported_version` if a newer hub wrote it, `config` for the original hub's file */
+/**
+ * @throws HubError `bad_data` if the file is corrupt, `unsupported_version` if a newer hub wrote it, or `config` if it
+ * belongs to the original ctx hub
+ */
 export async function readMeta(disk: Disk, files: DataFiles): Promise<MetaFile | undefined> {
   await assertNotOriginalHub(disk, files);
   const bytes = await readWholeFile(disk, files.meta);
@@ -114,7 +117,10 @@ export const encodeJsonFile = (value: object): Uint8Array => Buffer.from(`${JSON
 
 const NO_JSON = ' is not valid JSON';
 
-/** @param toError creates the error. Its reason omits the parser's excerpt of the file, which could contain a secret. */
+/**
+ * @param toError creates the error to throw. The reason passed to it omits the parser's excerpt of the file, because
+ * the excerpt could contain a secret.
+ */
 export function parseJsonFile(bytes: Uint8Array, toError: (why: string, cause: unknown) => HubError): unknown {
   const text = Buffer.from(bytes).toString('utf8');
   try {

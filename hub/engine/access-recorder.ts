@@ -35,7 +35,7 @@ function recordClients(engine: LogEngine, audit: AuditLog, key: string): () => n
     const changed = ids.filter((id) => last?.rows.get(id) !== rows.get(id));
     const { version } = table;
     const header = { hub: engine.hubId, key, version, state, previous: last?.state ?? '', rows: changed.length };
-    // One line per row, because log collectors split long lines.
+    // Write a separate line for each row, because log collectors split long lines.
     const lines = changed.map((id) => ({ ...header, id, row: rows.get(id) ?? '' }));
     audit.record(ACCESS_STATE, lines.length === 0 ? [header] : lines);
     last = { rows, state, version };
@@ -62,8 +62,8 @@ export async function recordAccess(
 
   let isBehind = false;
   /**
-   * Proposes a command and waits for it to apply locally. A follower may get the result first, but must record the
-   * change before responding.
+   * Proposes a command and waits until this node has applied it. A follower may receive the result earlier, but it must
+   * record the change before responding.
    */
   const proposeAndCatchUp = async (command: Command): Promise<CommandResult> => {
     const result = await engine.propose(command);

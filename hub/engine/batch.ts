@@ -32,8 +32,8 @@ const sortOf = ({ command: { kind } }: PendingCommand): string =>
   kind === 'publish' || kind === 'mark' ? kind : 'clients';
 
 /**
- * Dequeues a batch of entries, marks or client changes, written in one durable step. A single command may exceed
- * `maxBytes`.
+ * Dequeues the next batch to write in one durable step. A batch contains only one kind of command: entries, marks or
+ * client changes. A batch with a single command may exceed `maxBytes`.
  */
 export function takeBatch<T extends PendingCommand>(queue: T[], maxBytes: number): readonly T[] {
   let bytes = 0;
@@ -160,7 +160,8 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
 
   private async run(): Promise<void> {
     while (this.jobs.size > 0 || this.waiting.length > 0) {
-      // Jobs scheduled by these jobs run after the batch. Otherwise other busy processes could starve the batch.
+      // If these jobs schedule more jobs, the new ones run after the batch. Otherwise, activity in other hub processes
+      // could delay the batch indefinitely.
       const jobs = [...this.jobs];
       this.jobs.clear();
       for (const job of jobs) await job();
@@ -174,7 +175,7 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
 
 /** The idle time after the last batch before the watermark is written. */
 const WATERMARK_IDLE_MS = 1_000;
-/** The maximum time that a batch can remain uncovered by the watermark. */
+/** The maximum delay between writing a batch and advancing the watermark past it. */
 const WATERMARK_MAX_AGE_MS = 30_000;
 
 /** Runs a function after a delay, without keeping the process alive. @returns a function that cancels the timer */

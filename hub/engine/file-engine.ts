@@ -112,7 +112,8 @@ class FileEngine {
 }
 
 /**
- * Fails every command in the batch. An unexpected error stops the hub, because its state may no longer match the disk.
+ * Fails every command in the batch. An unexpected error also stops the hub, because the hub's in-memory state may no
+ * longer match the disk.
  */
 function rejectBatch(batch: readonly QueuedCommand[], error: unknown): void {
   for (const { reject } of batch) reject(error);

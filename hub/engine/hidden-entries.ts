@@ -1,6 +1,6 @@
 /**
- * Tracks the entries withheld from readers because they were hidden or redacted. Without this filter, a page read just
- * before a mark could deliver the text after the mark.
+ * Tracks the entries that are withheld from readers because they were hidden or redacted. Without this filter, a page
+ * that was read from disk just before an entry was marked could still deliver the entry's text afterward.
  */
 import { entryKey, type StampedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
@@ -18,9 +18,12 @@ export class HiddenEntries {
   private readonly redacted = new Set<number>();
   /** Redaction times in milliseconds, by entry key. */
   private readonly redactedAt = new Map<string, number>();
-  /** The same times for versions rejected by {@link checkVersion}, because even newer versions may follow. */
+  /**
+   * Maps each version that {@link checkVersion} rejected to the redaction time that caused the rejection. Later
+   * versions of the same entry may still arrive, and are checked against that time too.
+   */
   private readonly refused = new Map<string, number>();
-  /** The redactions of at least the last hour. `at` is in milliseconds. */
+  /** Recent redactions, covering at least the last hour. `at` is in milliseconds. */
   private redactions: { readonly client: string; readonly at: number; readonly entries: number }[] = [];
 
   static async follow(engine: Pick<LogEngine, 'marks' | 'onCommit'>): Promise<HiddenEntries> {
@@ -36,11 +39,12 @@ export class HiddenEntries {
   }
 
   /**
-   * Rejects a new version written before its predecessor was redacted, because it may contain the same secret.
+   * Rejects a new version that was written before the previous version was redacted. Both may contain the same secret.
    * @throws HubError `invalid`
    */
   checkVersion({ id, origin, supersedes, timestamp }: Omit<StampedEntry, 'content'>): void {
-    // An entry that is already redacted is a duplicate, so resending it can't restore its text.
+    // Allow an entry that is already redacted. The hub treats it as a duplicate, so resending it can't restore the
+    // text.
     if (supersedes === undefined || this.isRedacted({ origin, id })) return;
     const before = entryKey({ origin, id: supersedes });
     const at = this.redactedAt.get(before) ?? this.refused.get(before);

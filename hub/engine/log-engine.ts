@@ -36,7 +36,8 @@ export interface LogEngine extends LogReader {
   /** Returns an error if client tokens can't be trusted because this node may have missed a revocation. */
   readonly tokensUntrustedBecause: () => HubError | undefined;
   /**
-   * Returns the addresses for clients to remember: every node's, or a single hub's advertised address. May be empty.
+   * Returns the addresses that clients should remember. A cluster returns the addresses of all nodes, and a single hub
+   * returns its advertised address. The list may be empty.
    */
   readonly addresses: () => readonly string[];
   /** Returns the addresses of the other nodes, in order of preference. */

@@ -14,7 +14,7 @@ export class LogSummary {
   /** The keys of each entry's previous and next versions, by entry key. */
   private readonly near = new Map<string, string[]>();
   private readonly clients = new Map<string, Set<string>>();
-  /** The entries that contain a copy of another entry's title or text, by that entry's key; see `findQuotedKeys`. */
+  /** Maps an entry's key to the other entries that contain a copy of its title or text. See `findQuotedKeys`. */
   private readonly copies = new Map<string, Pick<LogLine, 'origin' | 'id'>[]>();
   private last = 0;
   private readonly reads = new SerialQueue();

@@ -22,7 +22,7 @@ export interface MarkAuthor {
   readonly client: string;
   /** The entries that the author can read. Any other entry is treated as nonexistent. */
   readonly readable: ReadFilter;
-  /** The author's ownership limits. Absent for operators, who can mark any entry they can read. */
+  /** Restricts the author to marking their own entries. Absent for operators, who can mark any entry they can read. */
   readonly own?: {
     readonly project: string;
     /** Whether the given client is this client or belongs to the same user. */
@@ -197,7 +197,8 @@ export async function markEntries(
   const done = new Set<number>();
   const isDone = ({ sequence, isRedacted }: FoundEntry): boolean =>
     isRedacted || done.has(sequence) || (mark !== 'redacted' && hidden.has(sequence) === (mark === 'hidden'));
-  // New versions may be shared in the meantime. Limit the passes so that they can't delay the response forever.
+  // New versions may be shared while marking is in progress. Limit the number of passes, so that a stream of new
+  // versions can't delay the response forever.
   for (let rounds = 1; ; rounds++) {
     const found = await find({ engine, summary, marker }, of);
     if (found.length === 0) throw noEntries(of);

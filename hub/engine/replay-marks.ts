@@ -1,4 +1,4 @@
-/** Reapplies to a restored log the redactions and hides that were made after the backup. */
+/** Redacts or hides the entries in a restored log that were redacted or hidden after the backup was made. */
 import * as z from 'zod';
 import { entryKey } from '../../core/entry/entry';
 import { onHubError } from '../../core/base/errors';
@@ -30,7 +30,7 @@ const COMMANDS = { redacted: 'redact', hidden: 'hide' } as const;
 
 function foldMarks(marks: readonly MarkRecord[]): Withdrawn {
   const unique = [...new Map(marks.map((mark) => [mark.id, mark])).values()];
-  // A restore reuses sequence numbers, so use them only to break timestamp ties.
+  // Sort by time. A restore reuses sequence numbers, so they are used only to break ties.
   unique.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at) || a.sequence - b.sequence);
   const withdrawn = new Map<string, 'redacted' | 'hidden'>();
   for (const { kind, origin, ids } of unique) {
@@ -50,7 +50,10 @@ async function lastReceived(engine: LogEngine): Promise<string> {
   return line === undefined ? '' : parseLineTail(line).received_at;
 }
 
-/** Builds a reminder for the operator. A missing entry can't be marked now, but its author's client will resend it. */
+/**
+ * Builds a reminder for the operator to mark an entry later. The entry is missing from the restored log, so it can't be
+ * marked until its author's client resends it.
+ */
 function redoMark(mark: keyof typeof COMMANDS, subject: string): RedoItem {
   const message = `An entry that was ${mark} is not in the backup. If its author resends it, run: ctx hub ${COMMANDS[mark]} ${subject}`;
   return { code: 'mark', subject, message };

@@ -56,7 +56,7 @@ export class Alerts {
 
   /**
    * Raises an alert, or clears it if `cause` is undefined.
-   * @param subject the component, which has at most one alert
+   * @param subject the component that the alert is about. Each component has at most one alert.
    */
   report(subject: string, cause: AlertCause | undefined): void {
     if (cause === undefined) this.reported.delete(subject);

@@ -15,13 +15,15 @@ type AuditFields = Readonly<Record<string, string | number>>;
 
 export interface AuditQuery {
   readonly since?: string | undefined;
-  /** Selects only actions performed by or affecting this user. */
+  /** Selects only the actions that this user performed or was affected by. */
   readonly person?: string | undefined;
 }
 
 export type AuditLog = Readonly<ReturnType<typeof openAuditLog>>;
 
-/** Recovery records, which `ctx hub restore` replays and `ctx hub audit` doesn't show. */
+/**
+ * The event names of recovery records. `ctx hub restore` replays these records, and `ctx hub audit` doesn't show them.
+ */
 export const ACCESS_STATE = 'access_state';
 export const MARK_STATE = 'mark_state';
 /** The events whose effect a recovery record describes. */

@@ -120,8 +120,8 @@ const OTHERS = 'other addresses';
 type Rejection = Readonly<{ from: string; why: string; times: number; facts: Readonly<Record<string, string>> }>;
 
 /**
- * Throttles rejection logging, because clients may retry rapidly: logs the first immediately, then a count every
- * minute.
+ * Throttles the logging of rejections, because clients may retry rapidly. The first rejection is logged immediately,
+ * and later ones are summarized once a minute.
  */
 export class RejectionLog {
   /** The tracked rejections, each with its count since the last report. */

@@ -32,8 +32,8 @@ export const isLoopbackOnly = (addresses: readonly string[]): boolean =>
   addresses.every((each) => isLoopbackHost(parseHubAddress(each).host));
 
 /**
- * Returns an address that the operator's certificate is valid for. Many agents get that certificate only by sending
- * SNI.
+ * Returns an address that the operator's certificate is valid for. Many agents are served that certificate only if they
+ * connect by host name and therefore send SNI.
  */
 export function findCertifiedAddress(addresses: readonly string[], cert: string): string {
   const certificate = new X509Certificate(cert);

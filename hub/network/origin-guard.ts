@@ -1,4 +1,7 @@
-/** Rejects untrusted origins, and plain HTTP unless it comes from this machine or the operator's proxy. */
+/**
+ * Rejects requests from untrusted origins. Also rejects plain HTTP unless it comes from this machine or the operator's
+ * proxy.
+ */
 import type { IncomingMessage } from 'node:http';
 import net, { type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';

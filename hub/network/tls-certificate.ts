@@ -197,7 +197,7 @@ export function addTls(server: http.Server, own: Certificate): (certificate: Cer
   });
   return (certificate) => {
     forStrangers.setSecureContext(secured(certificate));
-    // Clients accept any certificate that contains the hub key.
+    // If the operator's certificate uses the hub key, serve it to ctx clients too, because they check only the key.
     const isForAll = new X509Certificate(certificate.cert).checkPrivateKey(crypto.createPrivateKey(own.key));
     if (isForAll) forClients.setSecureContext(secured(certificate));
   };

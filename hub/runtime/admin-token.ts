@@ -1,6 +1,6 @@
 /**
- * Manages `admin.token`, which is created on first start. It is plain text for the operator; the hub only needs its
- * digest.
+ * Manages `admin.token`, which is created on first start. The file holds the token in plain text so that the operator
+ * can read it. The hub itself needs only the token's digest.
  */
 import fs from 'node:fs';
 import { HubError } from '../../core/base/errors';

@@ -79,7 +79,7 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
   const { dataDir, secrets } = config;
   process.umask(0o077);
   const reserve = new DiskReserve(dataDir);
-  // Start even on a full disk, because entries can still be read.
+  // Release the reserved space so that the hub can start on a full disk and still serve reads.
   reserve.release();
   await prepareDataDirectory(nodeDisk, dataDir);
   const lock = await lockDataDirectory(dataDir, crash);
@@ -88,7 +88,8 @@ async function prepare(options: StartOptions, atEnd: (step: Step) => void) {
     (what: string) =>
     (error: Error | undefined): void =>
       alerts.report(what, error && { name: 'hub_log', what: `${what} cannot be written: ${error.message}.` });
-  // The logger reports failures only when it writes, and nothing is logged before `alerts` exists.
+  // It is safe to refer to `alerts` here: the logger reports failures only when it writes, and nothing is logged before
+  // `alerts` is created.
   const log = options.openLog(unwritten("The hub's log"));
   const alerts = new Alerts(log);
   atEnd(() => alerts.close());
@@ -155,7 +156,7 @@ async function open(options: StartOptions, atEnd: (step: Step) => void, cleanUp:
   const port = await hub.listen(config.host, config.port);
   const { address } = hub;
   await writeFile({ address, port });
-  // Reacquires the disk space reserve, which startup may have used.
+  // `watchDisk` also restores the disk space reserve, which startup may have used.
   atEnd(watchDisk(opened.engine, dataDir, reserve, alerts));
   atEnd(() => removeHubFile(dataDir));
   if (config.database !== undefined) atEnd(watchAdminToken(config.secrets, (admin) => hub.replaceAdmin(admin)));

@@ -189,7 +189,7 @@ export class RunningHub {
   private routes(context: SessionContext, page: WebUiRoutes): Routes {
     const { gate, signIn, lastSeen } = context;
     const { config, alerts, opened, crash, stop } = this.deps;
-    // This grants nothing extra: an operator on the hub's machine can already read the admin token.
+    // The code grants no additional access, because an operator on the hub's machine can already read the admin token.
     const pageCode = () => ({
       code: signIn.newCode({ kind: 'admin', id: this.admin.id }),
       port: parseHubAddress(this.address).port,

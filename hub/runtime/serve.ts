@@ -29,7 +29,9 @@ export interface ServeFlags extends JsonFlag {
 
 const READING_LOG = 'Reading the log';
 const STANDARD_ERROR = 2;
-/** The shutdown timeout. Exiting at that point is safe, because acknowledged entries are already on disk. */
+/**
+ * The shutdown timeout. It is safe to exit when the timeout expires, because acknowledged entries are already on disk.
+ */
 const STOP_DEADLINE_MS = 60_000;
 const BUG_EXIT_CODE = 70;
 

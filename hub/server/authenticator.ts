@@ -12,7 +12,10 @@ export interface StoredToken {
   readonly digest: string;
 }
 
-/** A token's owner, with the role and digest from when the session opened. If either changes, the session is closed. */
+/**
+ * A token's owner, with the role and token digest as they were when the session opened. If either changes, the session
+ * is closed.
+ */
 interface Owner extends StoredToken {
   readonly role: Role;
 }
@@ -57,7 +60,10 @@ export type Identity = SessionIdentity | ControlIdentity;
 export const getAuditName = (identity: Identity): string =>
   identity.person ?? (identity.kind === 'client' ? identity.client : identity.kind);
 
-/** A dummy token hashed in place of an invalid one, so that both cases take the same time. */
+/**
+ * A dummy token that is hashed in place of an invalid token, so that valid and invalid tokens take equally long to
+ * check.
+ */
 const DUMMY_TOKEN: Token = { kind: 'cli', id: '0'.repeat(16), secret: '0'.repeat(64) };
 /** A digest that matches no secret. */
 const NO_DIGEST = 'f'.repeat(64);

@@ -38,7 +38,7 @@ export class ClientAdmin {
 
   /**
    * Registers a project for an invited user, without further approval.
-   * @param clientId the folder's previous client, to replace
+   * @param clientId the client previously registered for this folder, which the new client replaces
    */
   async registerFrom({ client, person }: MachineIdentity, registration: Registration, clientId?: string) {
     const guest = (await this.isGuest(person, registration.project)) ? ({ is_guest: true } as const) : {};
@@ -61,7 +61,7 @@ export class ClientAdmin {
     this.context.audit.note('revoke', { client_id: clientId, by });
   }
 
-  /** Whether the grant applies to a user who still has a pending client afterward. */
+  /** Whether the user affected by this grant would still have a client awaiting approval after the grant. */
   private leavesPending(clientId: string, change: AccessChange): boolean {
     const { clients } = this.context.engine;
     const name = clients.active(clientId)?.person ?? clientId;

@@ -27,7 +27,7 @@ export class DailyQuota {
     this.day = this.today();
     const last = source.head().sequence;
     this.close = source.onCommit((lines) => this.count(lines));
-    // Unreadable lines are not counted. The store reports the reason.
+    // Unreadable lines are not counted. Ignore the error here, because the store reports it.
     this.counted = this.countUpTo(last).catch(onHubError(() => undefined));
   }
 

@@ -10,15 +10,15 @@ import { type Identity, getAuditName } from './authenticator';
 import type { HubContext } from './hub-context';
 
 /**
- * The number of entries that one user can redact remotely per hour. A stolen token must not be able to wipe the log,
- * even by issuing invitations under other names.
+ * The number of entries that one user can redact remotely per hour. The limit prevents an attacker with a stolen token
+ * from wiping the log, even if the attacker issues invitations under other names.
  */
 const REMOTE_REDACTIONS = 20;
 
 export class EntryMarker {
   /**
-   * Serializes each user's requests, because they may scan the whole log and the redaction limit is computed from the
-   * log.
+   * Serializes each user's requests. A request may scan the whole log, and concurrent requests could exceed the
+   * redaction limit, which is computed from the log.
    */
   private readonly turns = new PerUserQueue();
 

@@ -1,7 +1,7 @@
 /**
- * Sends committed entries to all listeners. A listener is a cursor into the log, not a queue. Live listeners share one
- * frame per filter and batch, built from the bytes that were just committed. Lagging listeners read the log at their
- * own pace until they have caught up.
+ * Sends committed entries to all listeners. Each listener has a cursor into the log rather than its own queue. For each
+ * batch, live listeners with the same filter share one frame, which is built from the bytes that were just committed.
+ * Lagging listeners read the log at their own pace until they have caught up.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { HubError } from '../../core/base/errors';
@@ -170,7 +170,8 @@ export class Feed {
       const share = Math.floor(MAX_UNSENT_FEED_BYTES_TOTAL / Math.max(1, this.lagging.size));
       const bound = Math.max(MIN_UNSENT_FEED_BYTES, Math.min(MAX_UNSENT_FEED_BYTES, share));
       await listener.socket.drainedTo(bound / 2);
-      // The listener may already have lines that the next flush is about to send. They must not be sent twice.
+      // The listener may already have lines that the next flush is about to send. Wait for that flush, so that the
+      // lines aren't sent twice.
       while (listener.position > this.flushed.sequence) await nextTurn();
       if (!isLagging()) return;
       const { position, owner } = listener;

@@ -1,5 +1,6 @@
 /**
- * Helpers for HTTP requests and responses. Each rejection status has one fixed message, to avoid revealing the reason.
+ * Helpers for HTTP requests and responses. Each rejection status has one fixed message, so that a response doesn't
+ * reveal why the request was rejected.
  */
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';

@@ -1,4 +1,7 @@
-/** HTTP routes. Health is public; hello, status and metrics require a token; control is local only. */
+/**
+ * HTTP routes. The health route is public. The hello, status and metrics routes require a token. The control route
+ * accepts only local requests.
+ */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Hello, StatusInfo } from '../../core/protocol/responses';
 import { MAX_CONTROL_BODY_BYTES } from '../config/limits';

@@ -142,7 +142,7 @@ export class HubServer {
     this.ws.handleUpgrade(request, stream, head, (ws) => this.open(ws, stream, identity, from));
   }
 
-  /** Explains to an authenticated caller why no session is available. */
+  /** Returns a message that tells an authenticated caller why no session is available. */
   private whyBusy(): string {
     if (this.parts.context.isStopping()) return 'The hub is stopping. Try again in a moment.';
     const full = this.parts.alerts.list().find(({ name }) => name === 'sessions');
@@ -169,7 +169,10 @@ export class HubServer {
   }
 }
 
-/** Returns a key for a connection, which has separate socket objects for TCP and TLS. */
+/**
+ * Returns a key that identifies a connection. The socket object can't be the key, because TCP and TLS use separate
+ * objects.
+ */
 const endOf = ({ remoteAddress = '', remotePort }: Socket): string => `${remoteAddress} ${remotePort ?? ''}`;
 
 /** Tracks unauthenticated connections and limits their number, so that they can't crowd out real clients. */
@@ -189,7 +192,7 @@ class Connections {
     socket.once('close', () => {
       if (this.unknown.get(end)?.socket === socket) this.unknown.delete(end);
     });
-    // Over the limit, close the oldest connections, but give each a grace period to authenticate.
+    // If the limit is exceeded, close the oldest connections, but give each one a grace period to authenticate.
     for (const [oldest, { socket: other, since }] of this.unknown) {
       const mayStay = nowMs - since < UNAUTHENTICATED_GRACE_MS && this.unknown.size <= this.hardLimit;
       if (this.unknown.size <= MAX_UNAUTHENTICATED || mayStay) return;

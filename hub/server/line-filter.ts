@@ -2,8 +2,9 @@
  * Decides which log lines a reader receives: the requested types and projects, within the token's read limits. Equal
  * filters have the same key, so that listeners can share frames.
  *
- * Readers skip corrupt parts of the log. They receive the intact lines, and their later cursors are altered to mark the
- * gap. A repaired hub doesn't recognize those cursors, so the reader starts over and receives the recovered entries.
+ * Readers skip corrupt parts of the log. A reader receives the intact lines, and its cursors are altered from then on
+ * to record the gap. After a repair, the hub no longer recognizes the altered cursors, so the reader starts over and
+ * receives the recovered entries.
  */
 import { canRead, type ReadFilter, toReadFilter, type ReadLimits } from '../../core/protocol/read-access';
 import type { Cursor } from '../../core/protocol/log-line';
@@ -53,8 +54,8 @@ export const matchesEverything = ({ wanted }: LineFilter): boolean =>
   wanted.types === undefined && wanted.origins === undefined;
 
 /**
- * Whether the reader receives a line. Marks go only to clients allowed to read the entry, even if they no longer
- * subscribe to its type.
+ * Whether the reader receives a line. A mark is sent to every client that is allowed to read the marked entry, even if
+ * the client no longer subscribes to that entry's type.
  */
 export function matchesLine({ wanted, granted }: LineFilter, line: LogLine): boolean {
   return line.type === 'mark' ? canRead(granted, parseMark(line)) : canRead(wanted, line);

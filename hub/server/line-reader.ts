@@ -25,7 +25,7 @@ const bytesOf = (lines: readonly LogLine[]): number => lines.reduce((sum, line) 
 interface PageOptions {
   /** The last line to read. Defaults to the end of the log. */
   readonly to?: Cursor | undefined;
-  /** If set, entries that supersede nothing are sent only if their ID is listed. */
+  /** If set, the first version of an entry is sent only if its ID is in this list. Later versions are always sent. */
   readonly versions_and?: readonly string[] | undefined;
 }
 
@@ -63,7 +63,8 @@ export class LineReader {
   }
 
   /**
-   * Reads a range, queued per user so that one user's sessions can't starve others. `last` is the last position read.
+   * Reads a range of lines. Reads are queued per user, so that one user's sessions can't starve other users. In the
+   * result, `last` is the last position that was read.
    */
   read(owner: string, position: number, maxBytes: number) {
     return this.turns.run(owner, async () => {

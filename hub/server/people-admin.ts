@@ -45,7 +45,9 @@ export const isPeopleRequest = (request: Request): request is PeopleRequest =>
 
 const DEFAULT_VALID_MS = 7 * DAY_MS;
 const MAX_VALID_MS = 90 * DAY_MS;
-/** The maximum number of other users listed per shared project. Without it, the response would grow quadratically. */
+/**
+ * The maximum number of other users listed per shared project. Without a limit, the response would grow quadratically.
+ */
 const NAMED_OTHERS = 4;
 
 export interface RemoteAuditLines {
@@ -167,7 +169,7 @@ export class PeopleAdmin {
     if (valid_ms > MAX_VALID_MS) throw new HubError('invalid', 'An invitation can be valid for at most 90 days.');
     const known = engine.clients.person(name);
     if ((role ?? known?.role) === 'operator' && by.person !== name) requireHubHost(by, 'invite operators');
-    // The admin token alone must not be able to gain a user's read access.
+    // Holding the admin token must not be enough to gain a user's read access.
     if (this.parts.needsApproval && by.kind === 'admin' && !('page' in by)) {
       requireHubHost(by, 'invite users with the admin token, because this hub requires approval for registrations');
     }
@@ -186,7 +188,8 @@ export class PeopleAdmin {
       expires_at,
       ...(by.person !== undefined && 'client' in by ? { by: by.client } : {}),
     };
-    // If an old node would reject the agent's join, fail now and leave no user or invitation behind.
+    // If a node that runs an older version would reject the agent's join, fail now, before creating a user or
+    // invitation.
     const minVersion = request.machine && RESTRICTED_TOKEN_VERSION;
     const { person } = await executeCommand(engine, { kind: 'invite', name, role, invitation, minVersion }, 'person');
     if (limits !== undefined && known === undefined) {
@@ -211,7 +214,9 @@ export class PeopleAdmin {
     };
   }
 
-  /** Creates a token for CI jobs that can share as one project and read only that project's entries. */
+  /**
+   * Creates a token for CI jobs. The token can share entries as one project and can read only that project's entries.
+   */
   private async inviteRepository(project: string, by: Identity): Promise<OrderAnswer> {
     requireHubHost(by, 'create a repository token');
     const { clients, reach } = this.parts;
@@ -233,7 +238,7 @@ export class PeopleAdmin {
 
   /**
    * Returns the limits that an invitee inherits from the inviting operator.
-   * @throws HubError `forbidden` if the user can already read more
+   * @throws HubError `forbidden` if the invitee already has broader read access than the operator
    */
   private limitsFor(name: string, by: Identity): ReadLimits | undefined {
     if (by.person === undefined || by.kind === 'invitation') return undefined;

@@ -35,7 +35,7 @@ export const PERMISSIONS: Readonly<Record<Action, Readonly<Partial<Record<Creden
   page_mark: { page: 'operator' },
   page_invite: { page: 'operator' },
   page_remove: { page: 'operator' },
-  // The web UI cookie isn't accepted, because a browser also sends it on behalf of other programs.
+  // The web UI cookie isn't accepted, because other programs can make a browser send it.
   mcp: { client: 'reader', machine: 'reader', agent: 'reader' },
   figures: { client: 'reader', machine: 'reader', agent: 'reader', admin: 'reader', page: 'reader' },
 };
@@ -58,8 +58,8 @@ function meansOf(identity: SessionIdentity): Credential {
 }
 
 /**
- * Whether the identity can perform the action. Local control always can: its secret implies access to the data
- * directory.
+ * Whether the identity can perform the action. Local control can perform every action, because anyone who knows its
+ * secret already has access to the data directory.
  */
 export function hasPermission(identity: Identity, action: Action): boolean {
   if (identity.kind === 'control') return identity.isNode !== true;
@@ -90,9 +90,9 @@ function whyNot(identity: SessionIdentity, action: Action): string {
 }
 
 /**
- * The rate limit cost of expensive requests, in entries. Some rewrite the client table or append to the audit log,
- * where a flood would rotate out older lines. Others read the audit log. The costs still let an operator invite a large
- * team in one go.
+ * The rate limit cost of expensive requests, measured in entries. Some of these requests rewrite the client table or
+ * read the audit log. Others append to the audit log, where a flood of requests would rotate out older lines. The costs
+ * are low enough for an operator to invite a large team in one go.
  */
 const COSTS: Readonly<Partial<Record<RequestKind, number>>> = {
   register: 100,
@@ -107,6 +107,6 @@ const COSTS: Readonly<Partial<Record<RequestKind, number>>> = {
 
 /** Returns a request's rate limit cost. @param kind any request other than `publish` */
 export function getRequestCost(kind: RequestKind, { kind: credential }: SessionIdentity): number {
-  // Setting up a hub involves registering many clients with the admin token.
+  // Charge the admin token the invitation rate for registrations, because setting up a hub involves many of them.
   return COSTS[kind === 'register' && credential === 'admin' ? 'person_invite' : kind] ?? 0;
 }

@@ -1,5 +1,6 @@
 /**
- * Handles `publish`: scans entries for secrets, stamps them, proposes them as one batch and returns a result for each.
+ * Handles `publish` requests. Scans the entries for secrets, stamps them, proposes them as one batch and returns a
+ * result for each entry.
  */
 import type { PublishedEntry } from '../../core/entry/entry';
 import { HubError, toWireCode } from '../../core/base/errors';

@@ -63,7 +63,7 @@ export class RequestGate {
         : this.auth.authenticate(headers.authorization);
     const identity = find();
     if (identity !== undefined || this.refreshClients === undefined) return identity;
-    // The client may have registered at another hub process a moment ago.
+    // Reload the clients, because this client may have just registered with another hub process.
     return this.refreshClients().then(
       find,
       onHubError(() => 503),

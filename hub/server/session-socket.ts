@@ -10,7 +10,7 @@ import { HEARTBEAT_TIMEOUT_MS } from '../../core/base/limits';
 import { STALLED_LISTENER_MS } from '../config/limits';
 import type { LogLine } from '../store/log-reader';
 
-/** The buffer size below which callers never need to wait for a drain. */
+/** While fewer bytes than this are buffered, callers never need to wait for the socket to drain. */
 const SMALL_FRAME_BYTES = 32 * 1024;
 const MAX_REASON_BYTES = 123;
 
@@ -39,8 +39,8 @@ export class SessionSocket {
   }
 
   /**
-   * Returns why the connection is considered dead, if it is.
-   * @param checkMs the time until the next check, so that it fails before the deadline
+   * Returns the reason that the connection is considered dead, or undefined if it is alive.
+   * @param checkMs the time until the next check. A connection that would time out before then counts as dead now.
    */
   checkLiveness(checkMs: number): 'stalled' | 'silent' | undefined {
     const now = performance.now();
@@ -96,7 +96,7 @@ export class SessionSocket {
   }
 
   private write(frame: Uint8Array): void {
-    // Skip the callback when no caller can be waiting, which is faster.
+    // If no caller can be waiting for the socket to drain, skip the callback to save time.
     if (this.stream.writableLength + frame.length < SMALL_FRAME_BYTES) this.stream.write(frame);
     else this.stream.write(frame, this.wake);
   }

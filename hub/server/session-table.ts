@@ -6,7 +6,9 @@ import { CLOSE_TIMEOUT_MS, SHUTDOWN_DRAIN_MS, MAX_SESSIONS_PER_PERSON } from '..
 import type { SessionIdentity } from './authenticator';
 import type { Session } from './session';
 
-/** Liveness checks per ping interval, so that an unresponsive session is disconnected within 30 s. */
+/**
+ * The number of liveness checks per ping interval, chosen so that an unresponsive session is disconnected within 30 s.
+ */
 const CHECKS_PER_BEAT = 3;
 const CHECK_INTERVAL_MS = HEARTBEAT_INTERVAL_MS / CHECKS_PER_BEAT;
 

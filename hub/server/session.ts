@@ -53,7 +53,7 @@ function requestNumber(value: unknown): number | null {
   return typeof request === 'number' && Number.isSafeInteger(request) && request >= 0 ? request : null;
 }
 
-/** The extra rate limit cost of resending a redacted entry, which makes the hub search for copies again. */
+/** The extra rate limit cost of resending a redacted entry. Each resend makes the hub search for copies again. */
 const REDACTED_ENTRIES = 100;
 
 const REVOKED = new HubError('unauthenticated', 'This token was revoked or replaced. Register again.');
@@ -68,8 +68,8 @@ export class Session {
   private readonly pages = new SerialQueue();
   private idle: (() => void)[] = [];
   /**
-   * Whether a request is revoking permissions. Operators who revoke their own still get a response before
-   * disconnecting.
+   * Whether a request to revoke permissions is in progress. This lets an operator who revokes their own permissions
+   * receive the response before the session closes.
    */
   private isRevokingAccess = false;
   /** The permissions when the session opened. If they change, the session closes and the client reconnects. */

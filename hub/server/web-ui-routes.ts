@@ -30,7 +30,7 @@ import type { SessionContext } from './session';
  */
 declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonly text: string }>>;
 
-/** The paths that return the app shell, which routes on the client. */
+/** The paths that return the app shell. Routing within the app happens in the browser. */
 const SHELL = /^\/(?:e\/\d{1,16}|overview|projects|hub|join)?$/;
 const DATA = /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16})?|overview|projects|hub)$/;
 const SIGN_IN = '/v1/page/sign-in';

@@ -1,7 +1,7 @@
 /**
- * Web UI sign-in: the browser exchanges a one-time code for a cookie. The hub persists neither. The cookie identifies a
- * registered client and is signed with an HMAC. It grants the client's current read access, and becomes invalid on
- * every node when the client is revoked or re-registers.
+ * Web UI sign-in. The browser exchanges a one-time code for a cookie, and the hub stores neither of them on disk. The
+ * cookie identifies a registered client and is signed with an HMAC. It grants the client's current read access, and
+ * becomes invalid on every node when the client is revoked or re-registers.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
@@ -38,7 +38,8 @@ export class WebUiSignIn {
     hubId: string,
     private readonly key: string,
   ) {
-    // The `__Host-` prefix stops other hosts from setting the cookie. The hub ID separates hubs on one machine.
+    // The `__Host-` prefix stops other hosts from setting the cookie. The hub ID gives each hub on a machine its own
+    // cookie.
     this.name = `__Host-ctx-${hubId.slice(0, 8)}`;
   }
 

@@ -12,7 +12,8 @@ export type RowChanges = ReadonlyMap<string, AccessRow | undefined>;
 export const DISABLED_DIGEST = '0'.repeat(64);
 
 /**
- * The fingerprint length: enough to tell tokens apart but not to verify one, so a forged audit log can't add a token.
+ * The fingerprint length. A fingerprint is long enough to tell tokens apart but too short to verify a token, so a
+ * forged audit log can't be used to add one.
  */
 const FINGERPRINT_CHARS = 16;
 const fingerprintOf = (digest: string): string => digest.slice(0, FINGERPRINT_CHARS);
@@ -35,7 +36,7 @@ export function applyRows(table: ClientTable, changes: RowChanges): ClientTable 
   };
 }
 
-/** Sorts keys and omits activity dates, so that equal access has equal text on every node. */
+/** Sorts keys and omits activity dates, so that every node encodes the same access as the same text. */
 function canonicalize(key: string, value: unknown): unknown {
   if (key === 'last_seen') return undefined;
   if (key === 'token_digest') return fingerprintOf(value as string);

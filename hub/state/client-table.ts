@@ -22,7 +22,7 @@ function withAccess<T extends { readonly access?: ClientAccess }>(record: T, acc
   return free as T;
 }
 
-/** The maximum number of checkouts per project and machine. Beyond it, the oldest client is removed. */
+/** The maximum number of checkouts per project and machine. Above this limit, the oldest client is removed. */
 const MAX_FOLDERS = 20;
 
 /**

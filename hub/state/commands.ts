@@ -26,13 +26,19 @@ const accessChange = z.union([
   z.strictObject({ approve: z.literal(true) }),
   z.strictObject({ limits: z.strictObject(limitsSchema.shape) }),
 ]);
-/** A change that each node applies to its own record. Omitted fields are unchanged, unless `all` clears the limits. */
+/**
+ * An access change, which each node applies to its own copy of the record. Omitted fields stay unchanged, unless `all`
+ * is set to clear the limits.
+ */
 export type AccessChange = DeepReadonly<z.infer<typeof accessChange>>;
 
 /** A mark with everything except its position in the log. */
 export type StampedMark = DeepReadonly<z.infer<typeof stampedMarkSchema>>;
 
-/** Set by the proposer when the version that a command needs depends on its context and not on its fields. */
+/**
+ * The minimum command version. The proposer sets it when the required version can't be determined from the command's
+ * fields alone.
+ */
 const minVersion = z.int().min(1).optional();
 
 /** A command as sent between nodes, excluding entry content. */
@@ -119,7 +125,8 @@ interface TokenOwners {
 const requiredVersions = new WeakMap<TokenOwners, number>();
 
 /**
- * Returns the oldest version that enforces all active tokens' restrictions. Older nodes must not serve these clients.
+ * Returns the oldest version that enforces the restrictions on all active tokens. Nodes that run an older version must
+ * not serve these clients.
  */
 export function getMinNodeVersion(table: TokenOwners): number {
   const cached = requiredVersions.get(table);
@@ -131,7 +138,9 @@ export function getMinNodeVersion(table: TokenOwners): number {
   return version;
 }
 
-/** Returns the keys of the entries that the commands refer to, which planning looks up in the log. */
+/**
+ * Returns the keys of the entries that the commands refer to. These keys must be looked up in the log before planning.
+ */
 export function getEntryKeys(commands: readonly Command[]): readonly string[] {
   const keys: string[] = [];
   for (const command of commands) {

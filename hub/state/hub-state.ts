@@ -1,6 +1,6 @@
 /**
- * The hub's state machine, free of I/O. `plan` computes a batch's effects, and `commit` applies them once they are
- * durable.
+ * The hub's state machine, which does no I/O. `plan` computes a batch's effects, and `commit` applies them once they
+ * are durable.
  */
 import { hashContent, type Cursor, encodeLine, encodeJsonString, type LineFields } from '../../core/protocol/log-line';
 import { sha256 } from '../../core/machine/files/sha256';
@@ -144,7 +144,7 @@ class Draft {
 
   private append(entry: Omit<LineFields, 'received_at' | 'sequence'>): number {
     const sequence = this.nextSequence++;
-    // The fields are listed because spreading `entry` costs about a tenth of the hub's publish throughput.
+    // List the fields explicitly, because spreading `entry` reduces the hub's publish throughput by about a tenth.
     const { id, type, content, origin, client, timestamp, meta, supersedes, mark } = entry;
     const { receivedAt: received_at } = this;
     const line = { id, type, content, origin, client, timestamp, received_at, sequence, meta, supersedes, mark };

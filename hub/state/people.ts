@@ -11,7 +11,10 @@ import type { ClientRecord, InvitationRecord, MachineRecord, PersonRecord } from
 
 /** The retention period for used and expired invitations. */
 const KEPT_MS = 90 * DAY_MS;
-/** The maximum number of new projects per user per day, so that a flood can't bury other users' projects. */
+/**
+ * The maximum number of new projects per user per day, so that one user can't bury other users' projects in a flood of
+ * new ones.
+ */
 const MAX_NEW_PROJECTS = 20;
 
 type Order<Kind extends Command['kind']> = Omit<Extract<Command, { readonly kind: Kind }>, 'kind'>;
@@ -33,7 +36,10 @@ function activePerson(table: ClientTable, name: string): PersonRecord | HubError
   return new HubError('invalid', `${name} was removed on ${person.removed_at.slice(0, 10)}.`);
 }
 
-/** Transfers clients registered under this name with the admin token to the user, who inherits their read limits. */
+/**
+ * Assigns to the user any clients that were registered under the user's name with the admin token. The user inherits
+ * the read limits of those clients.
+ */
 function withAdopted(table: ClientTable, person: PersonRecord): ClientTable {
   const isTheirs = (record: ClientRecord): boolean =>
     record.person === undefined && getPersonName(record.client) === person.name;
@@ -46,7 +52,7 @@ function withAdopted(table: ClientTable, person: PersonRecord): ClientTable {
 const isMachineOf = ({ name, machines }: PersonRecord, client: string): boolean =>
   machines.some((machine) => `${name}@${machine.name}` === client);
 
-/** Whether the client still belongs to an operator. A request can arrive after its operator was removed. */
+/** Whether the client still belongs to an operator. A request can arrive after the operator who sent it was removed. */
 function isOperator(table: ClientTable, client: string): boolean {
   const person = activePerson(table, getPersonName(client));
   if (person instanceof HubError || person.role !== 'operator') return false;
@@ -144,7 +150,8 @@ const isBy = ({ name, machine }: RemovalTarget, by = ''): boolean =>
   machine === undefined ? getPersonName(by) === name : by === `${name}@${machine}`;
 
 /**
- * Finds the users and machines that the target invited, directly or indirectly, including machines of users who remain.
+ * Finds the users and machines that the target invited, directly or indirectly. The result includes individual machines
+ * whose users were invited by someone else.
  */
 export function findInvitees({ people }: ClientTable, host: RemovalTarget): readonly RemovalTarget[] {
   const found: RemovalTarget[] = [host];
@@ -163,7 +170,10 @@ export function findInvitees({ people }: ClientTable, host: RemovalTarget): read
   return found.slice(1).filter(({ name, machine }) => machine === undefined || !whole.has(name));
 }
 
-/** Removes a user or machine, revoking its machine and project tokens and the invitations issued to or by it. */
+/**
+ * Removes a user or machine. Revokes the target's machine tokens and project tokens, and any invitations that the
+ * target issued or received.
+ */
 export function withoutPerson(table: ClientTable, { name, machine, at }: Order<'remove'>): ClientTable | HubError {
   const isGone = table.people.some((each) => each.name === name && each.removed_at === at);
   if (isGone && machine === undefined) return table;
@@ -205,7 +215,7 @@ export function withSeen(table: ClientTable, ids: readonly string[], day: string
   return { version: table.version + 1, records, people };
 }
 
-/** Counts the projects that only this user has registered, within the last day. */
+/** Counts the projects that were first registered within the last day and that only this user has registered. */
 function newProjects({ records }: ClientTable, person: string, at: string): number {
   const since = Date.parse(at) - DAY_MS;
   const isOld = (each: ClientRecord): boolean => each.person !== person || Date.parse(each.created_at) <= since;

@@ -44,7 +44,8 @@ export function withCurrentName<R extends Pick<ClientRecord, 'project' | 'client
 export const recordSchema = record.overwrite(withCurrentName);
 
 /**
- * A machine that a user can register projects from. It generates its own token secret, so the hub stores only a digest.
+ * A machine from which a user can register projects. The machine generates its own token secret, so the hub stores only
+ * a digest.
  */
 export const machineSchema = z.looseObject({
   id: tokenId,
@@ -59,13 +60,15 @@ export const machineSchema = z.looseObject({
   is_agent: z.literal(true).exactOptional(),
 });
 
-/** An invitation, which adds one machine. It is retained after use, so that a second attempt gets a helpful error. */
+/**
+ * An invitation for one machine. The record is kept after it is used, so that a second attempt gets a helpful error.
+ */
 export const invitationSchema = z.looseObject({
   id: tokenId,
   token_digest: digest,
   created_at: z.string(),
   expires_at: z.string(),
-  /** The operator who issued it. Absent if it was issued with the admin token or on the hub's machine. */
+  /** The operator who issued the invitation. Absent if it was issued with the admin token or on the hub's machine. */
   by: clientName.exactOptional(),
   used: z.object({ at: z.string(), from: z.string(), machine: tokenId }).exactOptional(),
 });

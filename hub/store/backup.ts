@@ -1,4 +1,7 @@
-/** Backs up a running hub to a fixed log position. meta.json is written last, after the copy has been verified. */
+/**
+ * Backs up a running hub's data up to a fixed log position. meta.json is written last, after the copy has been
+ * verified.
+ */
 import path from 'node:path';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -102,7 +105,7 @@ export async function backUpData(
     const hubId = await readWholeFile(disk, from.hubId);
     if (hubId === undefined) throw new HubError('bad_data', `${from.hubId} is missing. Restore it from a backup.`);
     await writeNewFile(disk, to.hubId, hubId);
-    // Copy the audit log first, because a restore assumes that the client table includes every change in it.
+    // Copy the audit log first, because a restore assumes that the client table reflects every change in the audit log.
     await copyAudit(disk, folder, to.folder);
     await checkClients(disk, from);
     const clients = await readWholeFile(disk, from.clients);

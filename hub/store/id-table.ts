@@ -104,7 +104,10 @@ export class IdTable {
     this.partOf(print).insert(print, ordinal);
   }
 
-  /** Bulk-loads fingerprints one partition at a time, which has far better memory locality than ordinal order. */
+  /**
+   * Bulk-loads fingerprints one partition at a time. This has far better memory locality than loading them in log
+   * order.
+   */
   addPrints(prints: Uint32Array): void {
     const ends = new Uint32Array(PARTS);
     for (const print of prints) ends[print >>> 24] = (ends[print >>> 24] ?? 0) + 1;

@@ -86,7 +86,7 @@ export async function* readImport(
 export type Withdrawn = ReadonlyMap<string, 'redacted' | 'hidden'>;
 
 /**
- * Finds the entries that a log's or journal's marks redact or hide. The file may still contain their content.
+ * Finds the entries that are redacted or hidden by marks in a log or journal. Their content may still be in the file.
  * @param before the result for older logs
  */
 export async function readWithdrawals(file: string, before: Withdrawn = new Map()): Promise<Withdrawn> {

@@ -2,7 +2,7 @@
 import { crc32 } from 'node:zlib';
 
 const FIRST_LINES = 1024;
-/** The growth factor. It is well below 2 because a log can have millions of lines. */
+/** The factor by which the table grows. It is well below 2 to save memory, because a log can have millions of lines. */
 const GROWTH = 1.25;
 /** A block is full when it has this many lines or this many bytes. */
 const BLOCK_LINES = 64;

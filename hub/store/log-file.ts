@@ -84,7 +84,7 @@ export class LogFile {
   }
 
   /**
-   * Checks that the file wasn't moved or deleted, which would lose writes.
+   * Checks that the file hasn't been moved or deleted. If it had been, further writes would be lost.
    * @throws HubError `store_failed`, outcome `unknown`
    */
   async checkPath(): Promise<void> {
@@ -118,7 +118,9 @@ export class LogFile {
     }
   }
 
-  /** Durably truncates a failed append, because a rejection guarantees that the batch will never appear. */
+  /**
+   * Durably removes the bytes of a failed append. The hub guarantees that a rejected batch never appears in the log.
+   */
   private async rollBack(reason: unknown): Promise<void> {
     try {
       await this.file.truncate(this.length);

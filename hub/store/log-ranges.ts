@@ -180,7 +180,10 @@ export class LogRanges {
     this.warn(formatAlert({ name: 'log_damaged', what }));
   }
 
-  /** Verifies the log in the background after a start from a checkpoint, which skips most lines. */
+  /**
+   * Verifies the log in the background. This is needed after starting from a checkpoint, because such a start skips
+   * most lines.
+   */
   protected async verifyAll(): Promise<void> {
     for (const block of [...this.tables.lines.blocks]) {
       if (this.isClosing) return;
@@ -260,7 +263,7 @@ export class LogRanges {
   async known(keys: readonly string[]): Promise<ReadonlyMap<string, IndexedEntry | HubError>> {
     const found = new Map<string, IndexedEntry | HubError>();
     for (const key of keys) {
-      // Fast path: almost every key is new, which needs no disk read.
+      // Fast path: almost every key is new, and a new key needs no disk read.
       if (this.tables.ids.candidates(key) === undefined) continue;
       const entry = await this.find(key)
         .then((line) => line && toIndexedEntry(line))

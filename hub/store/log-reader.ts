@@ -50,7 +50,10 @@ export function parseLineTail(line: LogLine): Pick<StoredEntry, 'client' | 'rece
   return JSON.parse(`{${Buffer.from(bytes.subarray(parts.tailStart, parts.tailEnd)).toString('utf8')}}`) as StoredEntry;
 }
 
-/** Joins lines into an unpooled buffer, so the web UI can transfer it to a worker. Small Buffers share Node's pool. */
+/**
+ * Joins lines into a dedicated buffer that can be transferred to a worker thread. A small Buffer can't be transferred,
+ * because it shares memory with Node's pool.
+ */
 export function concatLines(lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Array {
   const batch = new Uint8Array(lines.reduce((length, { bytes }) => length + bytes.length + 1, 0));
   let offset = 0;
@@ -65,7 +68,7 @@ export function concatLines(lines: readonly Pick<LogLine, 'bytes'>[]): Uint8Arra
 export const parseMark = ({ bytes }: Pick<LogLine, 'bytes'>): Mark =>
   (JSON.parse(Buffer.from(bytes).toString('utf8')) as { readonly mark: Mark }).mark;
 
-/** A byte sequence that only marks contain, because quotes inside entry content are escaped. */
+/** A byte sequence that occurs only in marks. It can't occur in entry content, where quotes are escaped. */
 const MARK = Buffer.from('","type":"mark",');
 
 export function parseMarks(lines: Buffer): readonly Mark[] {
@@ -89,7 +92,10 @@ export interface PartialRead {
 export interface LogReader {
   readonly head: () => Cursor;
   readonly hubId: string;
-  /** Reads at least one committed line after `sequence`, up to roughly `maxBytes`. @throws HubError if corrupt */
+  /**
+   * Reads at least one committed line after `sequence`, up to roughly `maxBytes`.
+   * @throws HubError if the log is corrupt
+   */
   readonly readAfter: (sequence: number, maxBytes: number) => Promise<readonly LogLine[]>;
   readonly isDamaged?: () => boolean;
   /** @returns undefined if there is no known corruption directly after `sequence` */

@@ -1,4 +1,4 @@
-/** Opens a data directory. Initializes it if it is new, rejects inconsistent files, and recovers the log. */
+/** Opens a data directory. This initializes a new directory, rejects inconsistent files, and recovers the log. */
 import { crc32 } from 'node:zlib';
 import { readEntryKey, splitLine } from '../../core/protocol/log-line';
 import { openClients, describeActiveClients } from '../data-dir/clients-file';

@@ -116,8 +116,8 @@ const COPIES = /^entries\.jsonl\.(partial-.+|quarantine|rejected|restoring)$/;
 const DISCARDED = path.join('raft', 'discarded.jsonl');
 
 /**
- * Blanks copies of the content in other files. Call this before blanking the log, whose content is needed to find
- * copies with a corrupt ID.
+ * Blanks copies of the content in other files. Call this before blanking the log, because the original content is
+ * needed to find copies whose ID is corrupt.
  */
 export async function blankCopies(
   disk: Disk,
@@ -137,7 +137,10 @@ export async function blankCopies(
   }
 }
 
-/** Finds copies by ID, even in torn lines, and by identical content in lines whose ID is corrupt. */
+/**
+ * Finds copies of an entry. Lines are matched by ID, even if they are torn. Lines whose ID is corrupt are matched by
+ * content.
+ */
 function copiesIn(bytes: Buffer, { id, origin }: TextLocation, text: Uint8Array): readonly Range[] {
   const found: Range[] = [];
   const named = Buffer.from(`{"id":"${id}",`);

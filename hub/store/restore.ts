@@ -29,7 +29,8 @@ function auditFilesIn(folder: string): readonly string[] {
 
 /** The latest time up to which the backup is known to include every access change. */
 async function findBackupTime(folder: string, meta: Meta, { records, people }: ClientTable): Promise<string> {
-  // A database backup has no client version. It reads the clients when it starts, and copies the audit log later.
+  // A database backup doesn't record the client table version. Use the time the backup started, because it reads the
+  // clients at that point and copies the audit log later.
   if (meta.clients === undefined) return meta.created_at;
   const times = [
     (await readAuditHistory(auditFilesIn(folder).slice(-1))).last,
@@ -89,10 +90,11 @@ export async function planRestore(
     now: now.toISOString(),
   });
 
-  // Keep the hub's key, which may be newer than the backup's. A new data directory has a key that no client knows.
+  // Keep this hub's existing key, which may be newer than the backup's. Don't keep the key of a new data directory,
+  // because no client knows it.
   const keepsKey = isSameHub && (await disk.stat(to.hubKey)) !== undefined;
   const key = keepsKey ? undefined : await readWholeFile(disk, from.hubKey);
-  // A replaced key may have leaked.
+  // Check whether the backup's key has since been replaced, because that may mean the key was leaked.
   const isReplaced = key !== undefined && access.key !== undefined && parseHubKey(key.toString()).trust !== access.key;
   const hasAdminToken = (await disk.stat(to.adminToken)) !== undefined;
   const source = history.last === '' ? 'the backup' : 'the backup and the audit log';

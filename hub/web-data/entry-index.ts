@@ -1,7 +1,7 @@
 /**
- * The entry index behind the web UI's timeline, search and project views. Entries that a reader can't read never
- * appear, even in counts or as related entries. Each node builds the index file from its log, using the same full-text
- * index as clients. It runs in a worker thread (see worker-client.ts).
+ * The entry index behind the web UI's timeline, search and project views. Users never see entries that they aren't
+ * allowed to read, even in counts or as related entries. Each node builds the index file from its log, using the same
+ * full-text index as clients. The index runs in a worker thread (see worker-client.ts).
  */
 import type * as z from 'zod';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
@@ -232,7 +232,7 @@ export class EntryIndex {
   /**
    * Returns full entries for an agent.
    * @param ids entry IDs or numbers
-   * @throws HubError `bad_data` if the reader can see none of them
+   * @throws HubError `bad_data` if none of the entries is visible to the reader
    */
   whole(ids: readonly string[], reader: ReadFilter): Promise<AgentResult> {
     return this.read((sql) => {

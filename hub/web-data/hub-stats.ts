@@ -35,7 +35,7 @@ function spread(times: readonly number[]): readonly [number, number] | null {
 const withNext = <T>(series: readonly T[], next: T): readonly T[] => [...series, next].slice(-MAX_SAMPLES);
 
 export class HubStats {
-  /** The lanes by node name. See {@link HubNode.lane}. */
+  /** Each node's state history, by node name. See {@link HubNode.lane}. */
   private lanes = new Map<string, string>();
   private series: Pick<HubOverview, 'publish' | 'shared' | 'listening'> = { publish: [], shared: [], listening: [] };
   private times: number[] = [];
@@ -108,7 +108,7 @@ export function toNodeSamples(rows: readonly PeerRow[]): readonly NodeSample[] {
   });
 }
 
-/** Lists all users: pending invitees first, then by most recent activity. */
+/** Lists all users. Invitees who haven't joined yet come first, followed by the most recently active users. */
 export function toPersonRows(
   people: readonly PersonInfo[],
   isInvited: (name: string) => boolean,

@@ -129,14 +129,14 @@ export function selectNewestVersion(
   return newest && parseStoredEntry(newest['line']);
 }
 
-/* Aggregates by project and by week. */
+/* Totals by project and by week. */
 
 const DECIDED = 5;
-/** The maximum number of flagged entries, and of old tasks, to scan. */
+/** The maximum number of rows to scan. The limit applies separately to flagged entries and to old tasks. */
 const MAX_SCANNED = 200;
 
 const WEEK_MS = 7 * DAY_MS;
-/** Weeks begin on Monday, and 1970 began on a Thursday. */
+/** The offset that makes weeks begin on Monday. The Unix epoch was a Thursday. */
 const WEEK_START_MS = 3 * DAY_MS;
 const weekOf = (ms: number): number => Math.floor((ms + WEEK_START_MS) / WEEK_MS);
 const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);

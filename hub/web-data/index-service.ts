@@ -18,7 +18,7 @@ import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentSearch } from './entry-index';
 import { IndexWorker } from './worker-client';
 
-/** The amount of log indexed per step. An incoming query waits for at most one step. */
+/** The number of log bytes indexed per step. An incoming query waits for at most one step. */
 const PAGE_BYTES = 256 * 1024;
 const SLICE = 200;
 /** The number of new entries to batch per worker message. One message per entry would slow down publishing. */
@@ -170,8 +170,8 @@ export class IndexService {
   }
 
   /**
-   * Ignores errors that the hub already reports, such as an unreadable log or a full disk. The web UI shows what is
-   * indexed.
+   * Ignores errors that the hub already reports, such as an unreadable log or a full disk. The web UI continues to show
+   * the entries that are already indexed.
    */
   private quietly(work: Promise<void>): Promise<void> {
     return work.catch(onHubError(() => undefined)).catch(this.parts.warn);

@@ -1,4 +1,4 @@
-/** Dialogs, and the operator actions that hide or redact an entry. The same rules apply as for `ctx hub`. */
+/** Dialogs, and the operator actions that hide or redact an entry. These actions follow the same rules as `ctx hub`. */
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren, JSX, RenderableProps, TargetedSubmitEvent } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
@@ -113,7 +113,7 @@ export function OperatorActions({ entry }: { readonly entry: EntryDetail }): JSX
   const { sequence, origin, id, flags } = entry;
   const isHidden = flags.includes('hidden');
   const setHidden = (): void => {
-    // Keep the entry open after it leaves the list, so one click can unhide it.
+    // Keep the entry open after it disappears from the list, so that the operator can unhide it with one click.
     state.navigate(state.entryHref(sequence), true);
     state
       .sendAdminRequest('mark', { mark: isHidden ? 'shown' : 'hidden', reason: '', of: { origin, id } })

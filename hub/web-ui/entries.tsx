@@ -158,7 +158,7 @@ function DateRange(): JSX.Element {
   );
 }
 
-/** More entries are loaded at this distance from the end of the list. */
+/** More entries are loaded when the user scrolls to within this many pixels of the end of the list. */
 const NEAR_PX = 600;
 
 function List(): JSX.Element {

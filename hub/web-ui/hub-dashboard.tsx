@@ -8,7 +8,7 @@ import { PeopleSection } from './people';
 import * as state from './state';
 
 const REFRESH_MS = 15_000;
-/** Further alerts are usually redundant. */
+/** The maximum number of alerts to show. Any further alerts are usually redundant. */
 const MAX_NOTICES = 6;
 
 /* Health summary. */

@@ -76,7 +76,9 @@ const KEYS = [
   ['?', 'Show keyboard shortcuts'],
 ] as const;
 
-/** Single-key shortcuts can be turned off, because speech input software triggers them (WCAG 2.1.4). */
+/**
+ * Storage key for turning off single-key shortcuts, which speech input software can trigger by accident (WCAG 2.1.4).
+ */
 const LETTERS = 'ctx-letters-off';
 const lettersOff = signal(localStorage.getItem(LETTERS) !== null);
 
@@ -167,7 +169,10 @@ addEventListener('keydown', (event) => {
 
 /* Start. */
 
-/** Reads the sign-in code from the URL fragment, which is never sent to a server, and immediately removes it. */
+/**
+ * Reads the sign-in code from the URL fragment and immediately removes it from the URL. Browsers never send the
+ * fragment to a server.
+ */
 function takeCode(): string {
   const code = location.hash.slice(1);
   if (code !== '') state.navigate(location.pathname + location.search, true);

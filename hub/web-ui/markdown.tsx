@@ -76,7 +76,7 @@ function elementOf(token: Token, depth: number): ComponentChildren {
     case 'space':
     case 'checkbox':
       return null;
-    // Agents read the raw source, so show people the parts that rendering would hide.
+    // Agents read the raw Markdown, so users must also see the parts that rendering would normally hide.
     case 'def':
       return <p class="host">{token.raw.trim()}</p>;
     case 'text':

@@ -21,7 +21,7 @@ import * as state from './state';
 
 const LINES = 3;
 
-/** Picks a round gridline interval that fits the tallest bar. */
+/** Picks a round number as the gridline interval, based on the height of the tallest bar. */
 function stepFor(max: number): number {
   const unit = 10 ** Math.floor(Math.log10(Math.max(1, max / LINES)));
   return [1, 2, 5, 10].map((factor) => factor * unit).find((step) => step * LINES >= max) ?? unit;

@@ -50,7 +50,10 @@ export function AwaitingApproval(): JSX.Element {
   );
 }
 
-/** Instructions for an invite link opened in a browser. The code is never sent to the hub, so it stays valid. */
+/**
+ * Instructions shown when an invite link is opened in a browser. The invite code isn't sent to the hub, so it remains
+ * valid.
+ */
 export function InvitationScreen({ line }: { readonly line: string }): JSX.Element {
   return (
     <main class="center">

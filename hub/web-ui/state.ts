@@ -54,7 +54,7 @@ const SIGN_IN = '/v1/page/sign-in';
 const ENTRIES = '/v1/entries';
 const pathOf = (sequence: number | ''): string => `${ENTRIES}/${sequence}`;
 
-/** Null = not signed in. */
+/** The signed-in user, or null if no user is signed in. */
 export const currentUser = responseFor<page.SignedIn>(SIGN_IN);
 export const entryList = responseFor<page.EntryList>(ENTRIES);
 export const projects = responseFor<readonly page.ProjectRow[]>('/v1/projects');
@@ -115,7 +115,7 @@ export async function loadResource(path: string): Promise<void> {
 /** Cancels a query when the next one starts. */
 let listRequest = new AbortController();
 const RETRY_MS = 400;
-/** The query behind the current list. Cleared when its rows may be stale. */
+/** The query that produced the current list. It is cleared when the list's rows may be stale. */
 let listed: string | undefined;
 
 async function loadList(): Promise<void> {
@@ -260,7 +260,7 @@ function connect(): void {
     socket = undefined;
     if (document.hidden || currentUser.peek() === null) return;
     offlineSince.value ??= new Date();
-    // Finds out whether the hub is unreachable or the user was signed out.
+    // This request reveals whether the hub is unreachable or the user has been signed out.
     setTimeout(() => void getJson(SIGN_IN).then(connect), waitMs);
     waitMs = Math.min(waitMs * 2, MAX_WAIT_MS);
   };

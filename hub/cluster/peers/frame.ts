@@ -44,7 +44,10 @@ export function decodeFrame(bytes: Buffer): Frame {
   return { head, parts };
 }
 
-/** Large enough for one Raft append or one log range. A 1 MiB entry can double in size when JSON-encoded. */
+/**
+ * The maximum frame size, which is large enough for one Raft append or one log range. A 1 MiB entry can double in size
+ * when JSON-encoded.
+ */
 export const MAX_PEER_FRAME_BYTES = 64 * 1024 * 1024;
 export const PEER_HANDSHAKE_MS = 5_000;
 /** The idle timeout on both sides. After a partition, reconnecting is faster than waiting for TCP to recover. */
@@ -110,7 +113,7 @@ export function encodeMessage(message: Message): Buffer {
   return encodeFrame({ raft: { ...message, snapshot } }, [data]);
 }
 
-/** A legacy message. A ctx 0.1.0 node may send it to the new leader if it was deposed during a leadership transfer. */
+/** A legacy message. A ctx 0.1.0 node that is deposed during a leadership transfer may send it to the new leader. */
 const forwardedTransfer = z.object({ kind: z.literal('forward-transfer') });
 
 /** @returns undefined if the message should be ignored @throws HubError `invalid` */
@@ -133,5 +136,8 @@ export function decodeMessage(raft: unknown, parts: Frame['parts']): Message | u
   return message;
 }
 
-/** Whether a message uses the bulk channel. Empty appends do too: they'd be rejected if they overtook their entries. */
+/**
+ * Whether a message uses the bulk channel. Empty appends use it too, because the follower would reject an empty append
+ * that overtook earlier entries.
+ */
 export const isBulk = (message: Message): boolean => message.kind === 'snapshot' || message.kind === 'append';

@@ -126,7 +126,7 @@ export class PeerLink {
       maxPayload: MAX_PEER_FRAME_BYTES,
       handshakeTimeout: PEER_HANDSHAKE_MS,
       followRedirects: false,
-      // Both proofs cover the key, so no CA is needed. Without SNI, the node presents the hub key.
+      // No CA is needed, because both handshake proofs cover the TLS key. Without SNI, the node presents the hub key.
       ...EMPTY_CA_OPTIONS,
       rejectUnauthorized: false,
       ...({ servername: '' } as object),

@@ -111,7 +111,7 @@ export class RaftLog {
       }
       const last = entries.at(-1)?.index;
       if (last === undefined) return;
-      // Entries after the last one were replaced.
+      // This write replaced all entries after `last`, so no segment can end later than that.
       this.segments.forEach((each, at) => {
         each.lastIndex = at === this.segments.length - 1 ? last : Math.min(each.lastIndex, last);
       });

@@ -24,9 +24,9 @@ export interface ReadRecord extends LogRecord {
 }
 
 const MAGIC = Buffer.from('ctxr');
-/** magic, length, CRC */
+/** The size of a record's header: the magic number, length and CRC. */
 const FRAME_BYTES = 12;
-/** durable offset (6 bytes), type (1 byte) */
+/** The size of the body's header: the durable offset (6 bytes) and type (1 byte). */
 const BODY_HEAD_BYTES = 7;
 
 export function encodeRecord(durable: number, { type, payload }: LogRecord): Uint8Array {
@@ -78,14 +78,17 @@ export const parseSegmentNumbers = (names: readonly string[]): readonly number[]
 
 export const encodeJsonPayload = (value: object): Uint8Array => Buffer.from(JSON.stringify(value));
 
-/** Decodes a payload without validation, because the checksum has already verified it. */
+/** Decodes a payload. No validation is needed, because the checksum has already been verified. */
 export const decodeJsonPayload = (payload: Uint8Array): unknown => JSON.parse(Buffer.from(payload).toString('utf8'));
 
-/** term (6 bytes), index (6 bytes), kind (1 byte), then the data */
+/** The size of the header before an entry's data: the term (6 bytes), index (6 bytes) and kind (1 byte). */
 const HEAD_BYTES = 13;
 const KINDS = ['no-op', 'data', 'configuration'] as const;
 
-/** The ctx 0.1.0 format. It leaves room for joint consensus (thesis §4.3), which no version uses. */
+/**
+ * A configuration change in the ctx 0.1.0 format. The format allows for joint consensus (thesis §4.3), although no
+ * version of ctx uses that feature.
+ */
 const changeSchema = z.object({
   transition: z.literal('auto'),
   changes: z.tuple([z.object({ kind: z.enum(['add-voter', 'add-learner', 'remove']), node: z.int().min(1) })]),

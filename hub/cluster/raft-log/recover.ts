@@ -73,7 +73,9 @@ function checkFormat(file: string, first: ReadRecord | undefined): void {
   throw new HubError('unsupported_version', `${file} was written by a newer hub. Upgrade ctx.`);
 }
 
-/** Truncates a torn write. If a later record shows that the bad bytes were durable, they are corruption instead. */
+/**
+ * Truncates a torn write. If a later record shows that the bad bytes had been made durable, reports corruption instead.
+ */
 async function cutTorn(options: RecoverSegmentsOptions, file: string, bytes: Buffer, end: number): Promise<void> {
   const { disk, readOnly = false, warn } = options;
   for (let next = findRecord(bytes, end); next !== undefined; next = findRecord(bytes, next.end)) {

@@ -48,7 +48,7 @@ export type VoteResult = 'won' | 'lost' | 'pending';
 
 const majorityOf = (size: number): number => Math.floor(size / 2) + 1;
 
-/** The highest index that a majority has acknowledged (thesis §3.5); Infinity without voters. */
+/** Returns the highest index that a majority has acknowledged (thesis §3.5), or Infinity if there are no voters. */
 export function quorumIndex({ voters }: Configuration, acknowledged: (id: NodeId) => number): number {
   const descending = voters.map(acknowledged).sort((a, b) => b - a);
   return descending[majorityOf(voters.length) - 1] ?? Infinity;

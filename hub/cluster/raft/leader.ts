@@ -13,8 +13,8 @@ export function handleAppendRejected(
 ): void {
   const { from, index, hint } = message;
   progress.recentlyActive = true;
-  // The follower has no term above `hint.term` up to `hint.index`, so the logs can only match at or before the leader's
-  // last entry with a term no higher than that.
+  // None of the follower's entries up to `hint.index` has a term above `hint.term`. The logs therefore can't match
+  // beyond the leader's last entry whose term is at most `hint.term`.
   const meeting = hint.term > 0 ? state.log.lastAtOrBelow(hint.index, hint.term).index : hint.index;
   if (!progress.reject(index, meeting)) return;
   if (progress.mode === 'replicate') progress.becomeProbe();
@@ -27,7 +27,7 @@ export function handleAppendAccepted(state: RaftState, from: NodeId, progress: P
   const news = progress.acknowledge(index);
   const probed = progress.mode === 'probe' && progress.match === index;
   if (!news && !probed) return;
-  // Any snapshot will do, as long as the log still contains every entry that the follower is missing.
+  // It doesn't matter which snapshot the follower has, as long as the log still contains every entry that it lacks.
   const hasSnapshot = progress.mode === 'snapshot' && progress.match + 1 >= state.log.firstIndex;
   if (progress.mode === 'probe' || hasSnapshot) progress.becomeReplicate();
   const self = from === state.options.id;
@@ -74,7 +74,7 @@ export function checkQuorum(state: RaftState): void {
 /** @returns the new entry's log position, or undefined if the proposal was dropped */
 export function propose(state: RaftState, content: EntryContent): LogPosition | undefined {
   const { role, term, log, transferTarget } = state;
-  // Proposals would delay a leadership transfer (thesis §3.10).
+  // Drop proposals during a leadership transfer, because they would delay it (thesis §3.10).
   if (role !== 'leader' || !isMember(state, state.options.id) || transferTarget !== NO_NODE) return undefined;
   const admitted = admit(state, content);
   if (!appendAsLeader(state, admitted)) return undefined;
@@ -84,7 +84,8 @@ export function propose(state: RaftState, content: EntryContent): LogPosition | 
 }
 
 /**
- * Replaces a change with a no-op while another is pending, so the proposer still sees its index applied (thesis §4.1).
+ * Replaces a configuration change with a no-op if another change is pending (thesis §4.1). The proposer therefore still
+ * sees an entry applied at the index it was given.
  */
 function admit(state: RaftState, content: EntryContent): EntryContent {
   const isPending = state.pendingConfigurationIndex > state.log.applied;
@@ -92,10 +93,10 @@ function admit(state: RaftState, content: EntryContent): EntryContent {
 }
 
 /**
- * Switches to a new configuration. A change takes effect when it is applied rather than appended, so only one may be
- * pending (see `admit`). As a result, callers must remove at most one voter at a time, and neither of the last two.
- * Otherwise the remaining servers might not know that the change is committed. They would need votes from removed
- * servers, which have longer logs, know they were removed, and never campaign again.
+ * Switches to a new configuration. A change takes effect when it is applied, not when it is appended, so only one
+ * change may be pending (see `admit`). As a result, callers must remove at most one voter at a time and must leave at
+ * least two voters. Otherwise the remaining servers might not know that the change is committed. They would need votes
+ * from removed servers, which have longer logs, know they were removed, and never campaign again.
  */
 export function switchConfiguration(state: RaftState, configuration: Configuration): void {
   state.configuration = configuration;

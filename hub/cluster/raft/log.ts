@@ -15,7 +15,7 @@
  */
 import { type RaftEntry, type EntryContent, invariant, LOG_START, type LogPosition, type Snapshot } from './message';
 
-/** The part of the log that isn't on disk yet. Its entries overwrite stored entries from the first index onward. */
+/** The part of the log that isn't on disk yet. Writing it overwrites all stored entries from its first index onward. */
 export interface UnstablePart {
   readonly snapshot: Snapshot | undefined;
   readonly entries: readonly RaftEntry[];
@@ -75,13 +75,18 @@ export class MemoryLog {
     return this.termAt(position.index) === position.term;
   }
 
-  /** Whether a candidate's log is at least as up to date: by last term, then by length (thesis §3.6.1). */
+  /**
+   * Whether a candidate's log is at least as up to date as this log. Logs are compared by last term and then by length
+   * (thesis §3.6.1).
+   */
   allowsCandidate({ term, index }: LogPosition): boolean {
     const { last } = this;
     return term > last.term || (term === last.term && index >= last.index);
   }
 
-  /** Entries from `from` up to and including `through`; `undefined` if some were compacted away. */
+  /**
+   * Returns the entries from `from` through `through`, inclusive, or `undefined` if any of them were compacted away.
+   */
   slice(from: number, through: number, maxBytes = Infinity): readonly RaftEntry[] | undefined {
     if (from < this.firstIndex) return undefined;
     const found = this.entries.slice(from - this.firstIndex, through - this.firstIndex + 1);
@@ -105,7 +110,7 @@ export class MemoryLog {
   /** @returns the last index known to match the leader's log, or undefined if `previous` doesn't match (thesis §3.5) */
   tryAppend(previous: LogPosition, entries: readonly RaftEntry[]): number | undefined {
     if (!this.matches(previous)) return undefined;
-    // Truncate only on a conflict. A delayed append must not remove entries from a newer one (thesis §3.5).
+    // Truncate only on a conflict. A delayed append must not remove entries that a newer append added (thesis §3.5).
     const firstNew = entries.findIndex((entry) => !this.matches(entry));
     if (firstNew !== -1) this.replaceFrom(previous.index + 1 + firstNew, entries.slice(firstNew));
     return previous.index + entries.length;
@@ -172,7 +177,7 @@ export class MemoryLog {
   }
 
   /**
-   * Marks a write as durable. Entries overwritten since it began stay unstable.
+   * Marks a write as durable. Entries that were overwritten after the write began remain unstable.
    * @returns the installed snapshot, if any
    */
   written({ snapshot, entries }: UnstablePart): Snapshot | undefined {
@@ -187,7 +192,7 @@ export class MemoryLog {
     return installed;
   }
 
-  /** Returns the next committed entries to apply, up to `through`. Returns none until a pending snapshot is durable. */
+  /** Returns the next committed entries to apply, up to `through`. Returns no entries while a snapshot is pending. */
   nextToApply(through: number, maxBytes?: number): readonly RaftEntry[] {
     const to = Math.min(this.committed, through);
     if (this.snapshotPending || to <= this.applying) return [];

@@ -68,13 +68,13 @@ export type MessageBody =
 export type Message = Envelope & MessageBody;
 export type MessageOf<Kind extends MessageBody['kind']> = Envelope & Extract<MessageBody, { readonly kind: Kind }>;
 
-// Invariant violations in the consensus core. They stop the node before it can do harm.
+// Errors for invariant violations in the consensus core. These errors stop the node before it can do harm.
 
 export class RaftInvariantError extends Error {
   override readonly name = 'RaftInvariantError';
 }
 
-/** Thrown when this server has lost entries that it acknowledged and the leader relies on (thesis §3.8). */
+/** Thrown when this server has lost entries that it had already acknowledged to the leader (thesis §3.8). */
 export class LostEntriesError extends Error {
   override readonly name = 'LostEntriesError';
 

@@ -1,7 +1,7 @@
 /**
- * The leader's replication progress and flow control for one follower. In `probe` mode, it sends one append at a time
- * until one is accepted. In `replicate` mode, appends are pipelined. In `snapshot` mode, it sends nothing until the
- * follower acknowledges the snapshot.
+ * The leader's replication progress and flow control for one follower. In `probe` mode, the leader sends one append at
+ * a time until one is accepted. In `replicate` mode, it pipelines appends. In `snapshot` mode, it sends nothing until
+ * the follower acknowledges the snapshot.
  */
 
 export type ProgressMode = 'probe' | 'replicate' | 'snapshot';

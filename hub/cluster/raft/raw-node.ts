@@ -18,17 +18,23 @@ import { step } from './step';
 
 type SoftState = Readonly<Pick<RaftState, 'leader' | 'role'>>;
 
-/** A disk write. The next one starts after `persisted(number)`. A snapshot replaces the log and the state machine. */
+/**
+ * A disk write. The next write starts only after `persisted(number)` is called. If the write includes a snapshot, the
+ * snapshot replaces the log and the state machine.
+ */
 export interface Persist extends UnstablePart {
   readonly number: number;
-  /** Must be written first: a server that stores a configuration entry must also know the commit index at that time. */
+  /**
+   * The hard state must be written first, because a server that stores a configuration entry must also know the commit
+   * index at that time.
+   */
   readonly hardState: HardState | undefined;
   /** False if only the commit index changed, which is safe to lose in a power failure. */
   readonly mustSync: boolean;
 }
 
 export interface Output {
-  /** Only set when it has changed. */
+  /** Set only if the soft state has changed. */
   readonly softState: SoftState | undefined;
   readonly persist: Persist | undefined;
   /** Work that the driver can do immediately. */
@@ -130,7 +136,9 @@ export class RawNode {
     if (progress?.mode === 'replicate') progress.becomeProbe();
   }
 
-  /** Reports that the snapshot for `id` was sent a while ago. Resumes probing to find out whether it arrived. */
+  /**
+   * Reports that the snapshot for `id` was sent a while ago. The leader resumes probing to find out whether it arrived.
+   */
   reportSnapshot(id: NodeId): void {
     const progress = this.isLeader ? this.state.progress.get(id) : undefined;
     if (progress?.mode !== 'snapshot') return;
@@ -138,7 +146,10 @@ export class RawNode {
     progress.flowPaused = true;
   }
 
-  /** Forgets a disconnected leader so an election can start early. The leader's next message restores it. */
+  /**
+   * Forgets a disconnected leader so that an election can start early. Any further message from that leader undoes
+   * this.
+   */
   forgetLeader(): void {
     if (this.state.role === 'follower') this.state.leader = NO_NODE;
   }
@@ -214,7 +225,8 @@ export class RawNode {
   }
 
   /**
-   * Call this before passing the entry to the state machine. A snapshot taken in between must not include the entry.
+   * Applies a committed configuration change. Call this before passing the entry to the state machine. A snapshot taken
+   * between those two steps must not include the entry.
    */
   applyChange(change: ConfigurationChange): Configuration {
     switchConfiguration(this.state, applyConfigurationChange(this.state.configuration, change));

@@ -75,7 +75,7 @@ function sendSnapshot(state: RaftState, to: NodeId, progress: Progress): boolean
 export function broadcastHeartbeat(state: RaftState): void {
   const read = [...state.reads.keys()].at(-1);
   for (const [id, progress] of getFollowers(state)) {
-    // Only up to the known match, because the rest of the follower's log may differ (thesis §3.5).
+    // Cap the commit index at the match index, because the rest of the follower's log may differ (thesis §3.5).
     const commit = Math.min(progress.match, state.log.committed);
     send(state, id, { kind: 'heartbeat', commit, read });
     progress.toldCommit = commit;

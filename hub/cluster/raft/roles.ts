@@ -103,13 +103,19 @@ export function countVote(state: RaftState, from: NodeId, granted: boolean): voi
   else becomeLeader(state);
 }
 
-/** Whether this server heard from a leader within the minimum election timeout. If so, it won't vote (§4.2.3, §6.2). */
+/**
+ * Whether this server heard from a leader within the minimum election timeout. If so, the server won't vote (thesis
+ * §4.2.3, §6.2).
+ */
 export function hasRecentLeader(state: RaftState): boolean {
   const { checkQuorum, electionTicks } = state.options;
   return checkQuorum && state.leader !== NO_NODE && state.ticksSinceElection < electionTicks;
 }
 
-/** Votes for the first candidate that asks and whose log is at least as up to date (thesis §3.4, §3.6.1). */
+/**
+ * Handles a vote request. The vote goes to the first candidate whose log is at least as up to date as this server's
+ * (thesis §3.4, §3.6.1).
+ */
 export function handleVoteRequest(state: RaftState, request: MessageOf<'request-vote'>): void {
   const { from, preVote } = request;
   const free = state.vote === NO_NODE && state.leader === NO_NODE;

@@ -24,7 +24,7 @@ export const DEFAULT_RAFT_LIMITS = {
 };
 export type RaftLimits = Readonly<typeof DEFAULT_RAFT_LIMITS>;
 
-/** Times are in ticks. */
+/** Options for the consensus core. All durations are measured in ticks. */
 export interface RaftOptions {
   readonly id: NodeId;
   /** The base election timeout. The actual timeout is randomized within [electionTicks, 2 × electionTicks). */
@@ -50,7 +50,8 @@ export interface RaftOptions {
 export interface Recovered {
   readonly hardState: HardState;
   /**
-   * The position before the first stored entry. Founders start from a snapshot, so new members, at 0, always get one.
+   * The position before the first stored entry. Founding members start from a snapshot, so a new member, which starts
+   * at index 0, always receives a snapshot.
    */
   readonly base: LogPosition;
   readonly entries: readonly RaftEntry[];
@@ -88,7 +89,9 @@ export class RaftState {
   votes = new Map<NodeId, boolean>();
   ticksSinceElection = 0;
   ticksSinceHeartbeat = 0;
-  /** In ticks. Randomized again whenever the server becomes a follower or starts an election. */
+  /**
+   * The election timeout in ticks. It is randomized again whenever the server becomes a follower or starts an election.
+   */
   electionTimeout = 0;
   transferTarget = NO_NODE;
   /** No configuration change may be proposed before this index is applied (thesis §4.1). */

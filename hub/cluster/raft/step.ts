@@ -45,8 +45,8 @@ function raisesTerm(message: Message): boolean {
 function answerStale(state: RaftState, message: Message): void {
   const { checkQuorum, preVote } = state.options;
   if (message.kind === 'append' || message.kind === 'heartbeat') {
-    // This server has a higher term but hasn't requested votes in it. Without a response, the leader would never learn
-    // of that term, and this server could never rejoin (thesis §9.6, last paragraph; §6.2).
+    // This server has a higher term than the leader but hasn't requested votes in that term. Unless it responds, the
+    // leader will never learn of the term, and this server can never rejoin (thesis §9.6, last paragraph; §6.2).
     if (checkQuorum || preVote) send(state, message.from, { kind: 'append-accepted', index: 0 });
   } else if (message.kind === 'request-vote' && message.preVote) {
     send(state, message.from, { kind: 'vote', preVote: true, granted: false });
@@ -106,9 +106,10 @@ function takeHeartbeat(state: RaftState, { from, commit, read }: MessageOf<'hear
 
 /** @returns whether the snapshot replaced the log */
 function restore({ log, options }: RaftState, { snapshot }: MessageOf<'snapshot'>): boolean {
-  // Committed entries must never be removed, and an old snapshot lacks some.
+  // Ignore an old snapshot, because restoring it would remove committed entries.
   if (snapshot.index <= log.committed) return false;
-  // Ignore an invalid snapshot whose configuration excludes this server, which would stop receiving messages.
+  // Ignore a snapshot whose configuration excludes this server. Such a snapshot is invalid, and installing it would
+  // stop this server from receiving messages.
   if (!allMembers(snapshot.configuration).includes(options.id)) return false;
   if (log.matches(snapshot)) {
     // The log already holds everything in the snapshot. Keep the later entries (thesis §5.3) and only advance the commit
@@ -116,8 +117,8 @@ function restore({ log, options }: RaftState, { snapshot }: MessageOf<'snapshot'
     log.commitTo(snapshot.index);
     return false;
   }
-  // The snapshot's configuration takes effect once it is durable, because entries already passed to the state machine
-  // may contain changes that must be applied first.
+  // The snapshot's configuration takes effect only once the snapshot is durable. Entries that were already passed to
+  // the state machine may contain configuration changes that must be applied first.
   log.restore(snapshot);
   return true;
 }

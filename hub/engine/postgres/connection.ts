@@ -25,8 +25,8 @@ const ACCESS_DENIED = /^(?:28|3D)/;
 export const isUniqueViolation = (error: unknown): boolean => error instanceof DatabaseError && error.code === UNIQUE;
 
 /**
- * Terminates our stale connections. A backend waiting for a standby doesn't notice a disconnect, so retries would leak
- * them.
+ * Terminates this process's stale connections. A backend that is waiting for a standby doesn't notice when its client
+ * disconnects, so each retry would otherwise leak a connection.
  */
 const END_OLDER = `select pg_terminate_backend(pid) from pg_stat_activity
   where application_name = $1 and pid <> pg_backend_pid()`;
@@ -49,7 +49,9 @@ const NEEDED = [
 interface ServerInfo extends QueryResultRow {
   readonly standby: boolean;
   readonly version: string;
-  /** The values of the required settings. Some managed services hide settings, which appear as null. */
+  /**
+   * The values of the required settings. A value is null if the setting is hidden, as it is on some managed services.
+   */
   readonly settings: readonly (string | null)[];
   /** The standbys that must receive a write before it is confirmed. Empty if there are none. */
   readonly standbys: string;
@@ -196,7 +198,7 @@ export class PgConnection {
   }
 
   async close(): Promise<void> {
-    // If this fails, the server still notices the closed connection.
+    // Ignore errors, because the server notices the closed connection anyway.
     if (this.loss === undefined) await this.guarded(() => this.client.end()).catch(() => undefined);
   }
 }

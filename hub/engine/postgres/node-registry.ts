@@ -1,7 +1,7 @@
 /**
  * The registry of hub processes that share a database. Each process updates its own row periodically. That write also
- * validates a new connection: the commit waits for the standbys, so it fails on a former primary that came back alone.
- * A backup process has no row, so it writes a WAL message instead.
+ * validates a new connection: the commit waits for the standbys, so it fails on a former primary that has restarted
+ * without them. A backup process has no row, so it writes a WAL message instead.
  */
 import type { AlertCause } from '../../monitoring/alerts';
 import { randomUUID } from 'node:crypto';
@@ -109,7 +109,10 @@ export class NodeRegistry implements HubProcesses {
     return this.live.map((node) => ({ address: nameOf(node), commandVersion: node.command_version }));
   }
 
-  /** Reports a version mismatch, which is temporary during a rolling upgrade and otherwise means a hub was missed. */
+  /**
+   * Reports hubs that run different versions. A mismatch is temporary during a rolling upgrade. At any other time, it
+   * means that a hub wasn't upgraded.
+   */
   alerts(): readonly AlertCause[] {
     const { own } = this;
     const others = this.live.filter(({ version }) => own !== undefined && version !== own.version);

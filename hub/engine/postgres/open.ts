@@ -21,7 +21,7 @@ export interface PostgresEngineOptions {
   readonly signal: AbortSignal;
 }
 
-/** How long to wait for the database at startup, because hosts and containers may start before it does. */
+/** How long to wait for the database at startup. The hub's host or container may start before the database does. */
 const START_TIMEOUT_MS = 60_000;
 const START_RETRY_MS = 250;
 

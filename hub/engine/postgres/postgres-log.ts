@@ -41,8 +41,8 @@ const blankText = (schema: string, sequences: readonly number[]): string => `
 
 class Statements implements LogStatements {
   /**
-   * @param turn the connection that holds the write lock. All statements use it, because only its commit confirms the
-   * reads.
+   * @param turn the connection that holds the write lock. All statements must use this connection, because reads are
+   * confirmed only when its transaction commits.
    */
   constructor(
     private readonly log: PostgresLog,
@@ -59,7 +59,8 @@ class Statements implements LogStatements {
       );
       if (row === undefined) return { head: own, clients: 0, isSameHistory: false };
       const isSameHistory = own.sequence === 0 || row.own === own.digest;
-      // After a failover, the former primary still serves reads but can't commit, so this write drops the connection.
+      // After a failover, the former primary still serves reads but can't commit. Attempt a write, which fails and
+      // closes the connection if this server is the former primary.
       if (!isSameHistory) await nodes.note(link);
       const head = { sequence: Number(row.sequence), digest: row.digest };
       return { head, clients: Number(row.clients), isSameHistory };
@@ -96,7 +97,10 @@ class Statements implements LogStatements {
     );
   };
 
-  /** Runs one statement and commits: in its own transaction, or in the current turn's transaction. */
+  /**
+   * Runs one statement and commits. Uses the current turn's transaction if there is one, or a new transaction
+   * otherwise.
+   */
   private async write(text: string, values: readonly unknown[]): Promise<boolean> {
     const link = this.turn ?? (await this.log.writer.take());
     try {
@@ -111,8 +115,8 @@ class Statements implements LogStatements {
   }
 
   /**
-   * Commits a write, because another process's commit may be visible before it is replicated. Our commit waits for
-   * both.
+   * Confirms this turn's reads by committing a write. Another process's commit can become visible before it has been
+   * replicated, but our commit doesn't return until both commits have been replicated.
    */
   readonly confirm = async (): Promise<void> => {
     const { turn } = this;
@@ -212,7 +216,7 @@ export class PostgresLog implements SharedLog {
 
   /** Opens the write connection early, because notifications arrive on it. */
   private listen(): void {
-    // A failure here affects every reader too, and is reported there.
+    // Ignore errors. The same failure affects the read connections, which report it.
     this.writer.take().catch(() => undefined);
   }
 
@@ -229,7 +233,10 @@ export class PostgresLog implements SharedLog {
     }
   };
 
-  /** Locks out hubs that are too old for these tokens. ctx 0.1.0 issued such tokens without recording their version. */
+  /**
+   * Locks out hubs that are too old to enforce the restrictions on these clients' tokens. This is needed because ctx
+   * 0.1.0 issued restricted tokens without recording the version that they require.
+   */
   async requireVersionFor(clients: ClientTable): Promise<void> {
     const text = `update ${this.schema}.hub set command_version = $1 where command_version < $1 and clients = $2`;
     await this.readers.read((link) => link.query(text, [getMinNodeVersion(clients), clients.version]));

@@ -66,7 +66,7 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
     knows: async (cursor) => {
       const { sequence, digest } = cursor;
       if (sequence === 0) return digest === emptyLogEnd(log.hubId).digest;
-      // A client that was connected to another process may be ahead of this process.
+      // Catch up first if necessary, because a client that was connected to another process may be ahead of this one.
       if (sequence > state.head.sequence) await engine.withRetries(() => engine.catchUp());
       if (sequence >= state.head.sequence) return sequence === state.head.sequence && digest === state.head.digest;
       return (await engine.withRetries(() => log.statements.position(cursor))).isSameHistory;
@@ -129,7 +129,8 @@ class SharedEngine {
     const changes = await log.statements.clientsAfter(0);
     this.state.adopt(head, withChanges(NO_CLIENTS, clients, changes));
     log.onWake(() => {
-      // Failures surface through `alerts`. Skip this during shutdown, so that busy peers can't delay it.
+      // Failures are reported through `alerts`. Don't catch up during shutdown, so that busy peers can't delay the
+      // exit.
       if (!this.loop.isClosing) this.catchUp().catch(() => undefined);
     });
   }
@@ -150,7 +151,8 @@ class SharedEngine {
   }
 
   /**
-   * Resolves when this process has read everything currently in the log. Calls made before the read starts share it.
+   * Resolves when this process has read everything currently in the log. All calls made before a read starts share that
+   * read.
    */
   catchUp(): Promise<void> {
     return (this.following ??= new Promise((resolve) => {
@@ -213,7 +215,7 @@ class SharedEngine {
 
   private async write(batch: readonly QueuedCommand[]): Promise<void> {
     const { processes } = this.options;
-    // An older hub may have started or stopped a moment ago.
+    // Refresh the process list, because a hub that is too old for these commands may have just started or stopped.
     if (batch.some(({ command }) => getCommandVersion(command) > 1)) await processes.refresh();
     await this.settle(rejectUnsupported(batch, processes.running()));
   }
@@ -282,7 +284,8 @@ class SharedEngine {
     const { lines, redacted, clients } = plan;
     if (lines.length > 0) {
       if (!(await log.append(this.state.head, lines, redacted))) return false;
-      // A client change may succeed even when there is no room for entries.
+      // Only a successful append clears the alert, because a client change may succeed even when there is no room for
+      // entries.
       this.writeAlert = undefined;
     } else if (clients === undefined) await log.confirm();
     else if (!(await log.changeClients(this.state.clients, clients))) return false;

@@ -23,7 +23,10 @@ export interface Position {
   readonly isSameHistory: boolean;
 }
 
-/** The new state of a client or user, absent if it was removed. A user's ID is `person:<name>`. */
+/**
+ * The new state of a client or user. The state is absent if the client or user was removed. A user's ID is
+ * `person:<name>`.
+ */
 export interface ClientChange {
   readonly id: string;
   readonly record: ClientRecord | PersonRecord | undefined;
@@ -50,7 +53,10 @@ export interface LogStatements {
   /** Makes everything read in this turn as durable as an append, so that responses can rely on it. Ends the turn. */
   readonly confirm: () => Promise<void>;
   readonly withIds: (ids: readonly string[]) => Promise<readonly LogLine[]>;
-  /** Reads lines after `sequence`, up to `last` and about `maxBytes`. Returns at least one line if any exists. */
+  /**
+   * Reads the lines after `sequence`, stopping at `last` or after about `maxBytes`. Returns at least one line if any
+   * exist.
+   */
   readonly readAfter: (sequence: number, last: number, maxBytes: number) => Promise<readonly LogLine[]>;
   readonly marks: () => Promise<readonly LogLine[]>;
   readonly clientsAfter: (version: number) => Promise<readonly ClientChange[]>;
@@ -62,8 +68,8 @@ export interface SharedLog {
   /** Statements that run without the write lock. */
   readonly statements: LogStatements;
   /**
-   * Runs `work` while holding the write lock (a "turn"). A process that lost a race needs the lock: it must catch up
-   * first, so it would keep losing to processes that are already current. An append ends the turn.
+   * Runs `work` while holding the write lock (a "turn"). An append ends the turn. A process that loses a race to append
+   * has to catch up before it retries, so without the lock it would keep losing to processes that are up to date.
    * @param work must use only the statements passed to it
    */
   readonly exclusively: <T>(work: (turn: LogStatements) => Promise<T>) => Promise<T>;

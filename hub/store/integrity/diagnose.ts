@@ -76,7 +76,10 @@ export async function inspectDataDirectory({ disk, folder, onProgress }: Inspect
   return { files, meta, examined, regions, faults };
 }
 
-/** @param notDone the last sentence of the error @returns the end of the valid lines, which a torn tail may follow */
+/**
+ * @param notDone the last sentence of the error message
+ * @returns the position where the valid lines end. A torn tail may follow that position.
+ */
 export async function requireIntact(given: Inspected, notDone: string) {
   const { faults, meta, examined } = await inspectDataDirectory(given);
   if (faults.length > 0) throw new HubError('bad_data', `${faults.join('\nctx: ')}\n${notDone}`);

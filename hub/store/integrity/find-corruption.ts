@@ -1,6 +1,7 @@
 /**
- * Scans a log, read-only, for corrupt regions and the points where valid lines resume. A line after a corrupt region
- * counts as valid only if the hash chain verifies it, using the previous line or, if that is lost, the next line.
+ * Scans a log for corrupt regions and for the points where valid lines resume, without modifying the log. A line after
+ * a corrupt region counts as valid only if the hash chain verifies it. Verification uses the previous line, or the next
+ * line if the previous one is lost.
  */
 import { type Cursor, LF, type LineParts, splitLine } from '../../../core/protocol/log-line';
 import { sha256Hex } from '../../../core/machine/files/sha256';
@@ -24,7 +25,8 @@ export interface BadRegion {
   /** The lost sequence numbers. Undefined if the region only contains extra lines. */
   readonly lost: { readonly first: number; readonly last: number } | undefined;
   /**
-   * The SHA-256 of the first valid line after the region, which loses its chain predecessor if the region is removed.
+   * The SHA-256 of the first valid line after the region. Once the region is removed, the hash chain can no longer
+   * verify that line.
    */
   readonly nextSha256: string | undefined;
   /** Whether the hash chain verifies the next line. If false, the line is merely plausible. */
@@ -33,7 +35,7 @@ export interface BadRegion {
 }
 
 export interface BadLine {
-  /** 1-based. */
+  /** The 1-based line number. */
   readonly lineNumber: number;
   readonly offset: number;
   readonly reason: string;
@@ -46,7 +48,7 @@ export type Survey = ReturnType<Surveyor['finish']>;
 export interface SurveyOptions {
   /** A verified position to start from. Defaults to the start of the log. */
   readonly from?: LogEnd | undefined;
-  /** Called in order with each run of valid lines before the first corrupt one, along with their parsed parts. */
+  /** Called in order with each run of valid lines and their parsed parts, until the first corrupt line is reached. */
   readonly onLines?: (bytes: Uint8Array, parts: readonly LineParts[]) => void;
   readonly onProgress?: ((doneBytes: number, allBytes: number) => void) | undefined;
 }
@@ -54,7 +56,10 @@ export interface SurveyOptions {
 /** A line that may be valid but can't be verified, because the previous line is lost. */
 interface Unproven extends Cursor, Pick<BadLine, 'offset' | 'lineNumber'> {
   readonly end: number;
-  /** Whether the line is from a later batch than the region's start, which rules out a torn write. */
+  /**
+   * Whether the line belongs to a later batch than the one in which the region starts. If so, the region isn't a torn
+   * write.
+   */
   readonly isLater: boolean;
   readonly sha256: string;
 }
@@ -137,7 +142,7 @@ class Surveyor {
     return (this.open ??= { offset, lineNumber, reason, expected, lastLater: 0 });
   }
 
-  /** Handles an unparsable line. If the previous line is plausible, keeps it and starts a new region. */
+  /** Handles an unparsable line. If the previous line is plausible, that line is kept and a new region starts here. */
   private unreadable(offset: number, reason: string): void {
     this.keepUnproven();
     const open = this.openAt(offset, reason);

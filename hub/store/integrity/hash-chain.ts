@@ -69,7 +69,7 @@ export class ChainChecker {
         return 'its digest does not match the hash chain';
       }
     } else {
-      // The recorded hash covers the content, which may have been redacted since.
+      // Skip this check for a redacted line, because the recorded hash may cover the original content.
       if (!isRedactedLine(bytes, parts) && sha256Hex(bytes.subarray(start, end)) !== anchor) {
         return 'it is not the line that followed the recorded gap';
       }

@@ -37,7 +37,8 @@ export async function readPendingRedaction(disk: Disk, files: DataFiles): Promis
 }
 
 /**
- * Drops stale locations. A cluster node truncates its log on startup, and an operator may have restored another log.
+ * Drops locations that no longer match the log. This can happen when a cluster node truncates its log on startup, or
+ * when an operator restores a different log.
  */
 export async function filterValidLocations(
   log: DiskFile,

@@ -1,5 +1,6 @@
 /**
- * Repairs a stopped hub's data. Planning is separate to allow dry runs. No data is deleted, and all gaps are recorded.
+ * Repairs a stopped hub's data. The repair is planned in a separate step to allow dry runs. No data is deleted, and all
+ * gaps are recorded.
  */
 import { HubError, onHubError } from '../../../core/base/errors';
 import { type DataFiles, readHubId, writeHubId } from '../../data-dir/data-directory';
@@ -37,7 +38,10 @@ async function oldMeta({ disk, files, rebuildMeta }: RepairOptions): Promise<Met
   throw bad(`${files.meta} is missing. Run: ctx hub repair --rebuild-meta --data-dir ${files.folder}`);
 }
 
-/** Whether a region is an unacknowledged tail, which the next start truncates. A clean shutdown never leaves one. */
+/**
+ * Whether a region is an unacknowledged tail that the next start will truncate. A clean shutdown never leaves such a
+ * tail.
+ */
 function isTorn({ atEnd, lost, offset }: BadRegion, meta: Meta | undefined): boolean {
   const mayTear = meta === undefined || (!meta.closed && offset >= meta.watermark.length);
   return atEnd && lost === undefined && mayTear;
@@ -159,7 +163,9 @@ async function moveOut(options: RepairOptions, { moved, fileBytes }: RepairPlan)
   await disk.syncFolder(files.folder);
 }
 
-/** Appends the regions to the quarantine file, each with a header line that gives its location and the reason. */
+/**
+ * Appends the regions to the quarantine file. A header line gives each region's location and the reason it was removed.
+ */
 async function quarantine(
   { disk, files, now }: RepairOptions,
   log: DiskFile,
@@ -218,7 +224,7 @@ function movedByHand(quarantined: Buffer): number {
 
 /**
  * Records a gap for manually quarantined lines.
- * @returns whether they were the only problem, so the log can be opened
+ * @returns whether those lines were the only problem, in which case the log can now be opened
  */
 export async function acceptMovedByHand(
   options: Pick<RepairOptions, 'disk' | 'files' | 'now'> & { readonly warn: (message: string) => void },

@@ -1,4 +1,4 @@
-/** Truncates a cluster node's entry log to the watermark, from which the Raft log is replayed. */
+/** Truncates a cluster node's entry log to the watermark. The node then replays the Raft log from that point. */
 import { readEntryKey, LF, splitLine } from '../../../core/protocol/log-line';
 import { dataFiles } from '../../data-dir/data-directory';
 import type { Disk } from '../../data-dir/disk';

@@ -1,4 +1,4 @@
-/** Reconstructs access after a restore from the backup, the surviving client table and the audit logs. */
+/** Reconstructs access permissions after a restore, using the backup, the surviving client table and the audit logs. */
 import { HubError } from '../../../core/base/errors';
 import type { AuditLine } from '../../../core/protocol/responses';
 import { ACCESS_EVENTS } from '../../monitoring/audit-log';
@@ -89,7 +89,7 @@ function combine(sources: AccessSources, records: readonly StateRecord[]): Omit<
     return replayLog(surviving.table.version < backup.version ? backup : surviving.table, sources, records);
   }
   if (otherLines.length === 0) return { table: surviving.table, redo: [] };
-  // The table may come from an earlier restore that lacked these logs.
+  // Replay the logs anyway, because the surviving table may come from an earlier restore that didn't have them.
   const { table, redo } = replayLog(backup, sources, records);
   const [before, after, rows] = [encodeRows(backup), encodeRows(table), indexRowsById(table)];
   const changed = [...before.keys(), ...after.keys()].filter((id) => before.get(id) !== after.get(id));

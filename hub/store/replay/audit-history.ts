@@ -8,9 +8,9 @@ import { ACCESS_EVENTS, ACCESS_STATE, MARK_STATE } from '../../monitoring/audit-
 import { LOG_FILES } from '../../monitoring/logger';
 
 interface CorruptLine {
-  /** `file:line`. */
+  /** The location, formatted as `file:line`. */
   readonly location: string;
-  /** The line's timestamp, or the previous line's if it is unreadable. */
+  /** The line's timestamp. If the timestamp is unreadable, the previous line's is used. */
   readonly at: string;
   /** The event name, if enough of the line survives. */
   readonly event: string | undefined;

@@ -1,4 +1,4 @@
-/** Replays the audit log's `access_state` records, and checks the result against the hash in the newest one. */
+/** Replays the audit log's `access_state` records, and checks the result against the hash in the newest record. */
 import * as z from 'zod';
 import { ACCESS_STATE } from '../../monitoring/audit-log';
 import { type AccessRow, applyRows, decodeRow, hashAccess } from '../../state/access-rows';
@@ -51,7 +51,10 @@ function applyRecords(table: ClientTable, records: readonly StateRecord[]): Clie
   return applyRows(start === -1 ? table : { ...table, records: [], people: [] }, changes);
 }
 
-/** Follows the hashes back from `newest` to the base, a snapshot or a gap. @returns the records oldest first */
+/**
+ * Follows the hashes back from `newest` until it reaches the base, a snapshot or a gap.
+ * @returns the records, oldest first
+ */
 function traceBack(newest: string, base: string, records: readonly StateRecord[]) {
   const sources = new Map<string, StateRecord>();
   const rank = (record: StateRecord): number => (isComplete(record) ? 1 + Number(record.previous === '') : 0);
@@ -64,7 +67,7 @@ function traceBack(newest: string, base: string, records: readonly StateRecord[]
   while (state !== base) {
     const record = sources.get(state);
     if (record === undefined) break;
-    // A change that is undone later makes a cycle.
+    // Visit each state only once, because a change that was later undone creates a cycle.
     sources.delete(state);
     chain.push(record);
     if (!isComplete(record)) break;
@@ -110,7 +113,8 @@ export function replayRecords(
 ): StateReplay {
   const baseState = hashAccess(base);
   const matching = records.filter(({ state, version }) => state === baseState && version <= base.version);
-  // Versions order the changes, because clocks differ between nodes and a node that was offline records them late.
+  // Order the changes by version rather than by time. Clocks differ between nodes, and a node that was offline records
+  // changes late.
   const newer = records
     .filter(({ version, at }) => version > base.version && at >= (matching[0]?.at ?? ''))
     .sort((a, b) => a.version - b.version);
