@@ -1,4 +1,7 @@
-/** T16: a single hub or cluster node that is killed at any step of a redaction finishes it on the next start. */
+/**
+ * T16: if a single hub or cluster node is killed at any step of a redaction, it finishes the redaction on its next
+ * start.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -75,7 +78,10 @@ interface Target {
   readonly restart: () => Promise<HubProcess>;
 }
 
-/** Kills the hub at the given step of a redaction that is requested through `asked`. */
+/**
+ * Kills the hub at the given step of a redaction.
+ * @param asked the data directory of the node that receives the request
+ */
 async function killAt({ fault, left }: Step, target: Target, asked: string, id: string): Promise<void> {
   target.disk.command(fault);
   const [, killed] = await Promise.all([hubCommand(asked, 'redact', `shop/${id}`), target.hub.process.finished]);

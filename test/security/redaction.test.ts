@@ -1,5 +1,6 @@
 /**
- * T16: retracted text remains in no hub or client file, even on nodes and in projects that were offline at the time.
+ * T16: retracted text is erased from every hub and client file, even on nodes and in projects that were offline at the
+ * time.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -39,7 +39,7 @@ function textsIn(folder: string): string {
     .join('\n');
 }
 
-/** Only Linux has these files. */
+/** Reads a file, or returns an empty string if it is missing. Some of the files exist only on Linux. */
 const textIn = (file: string): string => (fs.existsSync(file) ? fs.readFileSync(file, 'latin1') : '');
 
 const codeOf = (error: unknown): string => (error instanceof HubError ? error.code : String(error));

@@ -60,7 +60,7 @@ export async function listRuleTitles(project: CliProject): Promise<Record<string
   return Object.fromEntries(rules.map(({ id, title }) => [id, title]));
 }
 
-/** The text of every file that following writes. */
+/** Returns the text of every file that ctx writes when a project follows rules. */
 export function snapshotRuleFiles({ dir }: CliProject): Record<string, string> {
   const followed = path.join(dir, '.context/followed');
   const pinned = fs.existsSync(followed) ? fs.readdirSync(followed).map((name) => `.context/followed/${name}`) : [];
@@ -68,7 +68,7 @@ export function snapshotRuleFiles({ dir }: CliProject): Record<string, string> {
   return Object.fromEntries(files.map((file) => [file, fs.readFileSync(path.join(dir, file), 'utf8')]));
 }
 
-/** Asserts that a command exits with this code and changes none of those files. @returns its output */
+/** Asserts that a command exits with this code and leaves the followed rules unchanged. @returns its output */
 export async function assertNoChange(project: CliProject, code: number, ...args: readonly string[]): Promise<string> {
   const before = snapshotRuleFiles(project);
   const { code: actual, stdout, stderr } = await project.ctx(args);

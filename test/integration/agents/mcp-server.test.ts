@@ -176,7 +176,7 @@ describe('ctx mcp', function () {
     const title = 'The payment key is sk_live_4eC39HqLyjWDarjtT1zdp7dc';
     const answer = await agent.call('add_team_entry', { type: 'convention', title, share: true });
     assert.match(answer, /Not shared: .*secret/i);
-    // An agent may follow instructions embedded in an entry, so only the user can allow this.
+    // An agent may follow instructions embedded in an entry, so only the user can allow sharing a secret.
     assert.match(answer, /let them decide/i);
     assert.doesNotMatch(answer, /--|allow/);
     assert.doesNotMatch(answer, /4eC39H/);

@@ -36,7 +36,7 @@ interface Row {
    * long-running commands (see below).
    */
   readonly kind?: string;
-  /** Runs the command with --json successfully. */
+  /** Runs the command with --json in a way that succeeds. */
   readonly run?: (place: Place) => Promise<Finished>;
   /** Arguments that make the command fail. By default it fails because the folder has no project and no hub. */
   readonly wrong?: readonly string[];
@@ -44,7 +44,7 @@ interface Row {
   readonly reportsFailure?: true;
 }
 
-// Each command runs in its own process here, a cost that most other tests avoid.
+// Here each command runs in its own process. Most other tests avoid that cost.
 const inProject =
   (...args: string[]) =>
   ({ project }: Place): Promise<Finished> =>
@@ -146,7 +146,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   agent: { kind: 'agent_packet', run: inProject('agent', '--include-hub') },
   doctor: { kind: 'doctor', run: inProject('doctor'), reportsFailure: true },
   'agent install': { kind: 'agent_setup', run: inProject('agent', 'install', '--client', 'cursor') },
-  // Its output is checked in help-and-completion.test.ts.
+  // The output of this command is checked in help-and-completion.test.ts.
   'agent uninstall': {},
   'connection register': {
     kind: 'registered',
@@ -351,7 +351,7 @@ describe('--json', function () {
   }
 
   it('no result has lost a field or changed its type', function () {
-    // Otherwise, every field of a missing result would be reported too.
+    // Skip if a command produced no result, because all of that result's fields would be reported as missing.
     if (Object.entries(ROWS).some(([name, { run }]) => run !== undefined && !answered.has(name))) this.skip();
     assertAnswersKept('json-answers', answers);
   });

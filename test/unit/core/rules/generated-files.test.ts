@@ -1,4 +1,4 @@
-/** Properties of the formats that carry rules from one project to another, with hostile text in every field. */
+/** Property tests for the file formats that carry rules between projects, with hostile text in every field. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { format } from 'prettier';
