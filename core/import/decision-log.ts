@@ -83,8 +83,8 @@ class LogReader {
   private only: Section | undefined;
 
   /**
-   * @param isNamed whether the file identifies itself as a decision log, in which case unlabeled sections are decisions
-   * too
+   * @param isNamed whether the file identifies itself as a decision log. If so, unlabeled sections also count as
+   * decisions.
    */
   constructor(
     private readonly units: ReadonlySet<Section>,

@@ -29,7 +29,7 @@ function splitReason(fields: Record<string, string>): void {
   const reason = decision.slice(because.index + word.length).trim();
   if (reason === '') return;
   fields['decision'] = sentence.slice(0, because.index).trimEnd().replace(/,$/, '');
-  // If the rationale is a list, don't prefix it.
+  // Don't prefix a rationale that is a list.
   fields['rationale'] = /^(?:[-*+]|\d+[.)])\s/.test(reason) ? reason : `${capitalize(word)} ${reason}`;
 }
 
@@ -70,9 +70,10 @@ function fieldsOf(parts: readonly LabeledPart[]): Record<string, string> {
 const textOf = (text: string, { textStart, textEnd }: HeadingBlock): string => text.slice(textStart, textEnd).trim();
 
 /**
- * Returns the headings that start sections: the highest level below the title, plus the next level if the highest only
- * groups parts. Within a section that maps to a field, subheadings also start sections, beginning with the first one
- * that maps to its own field. This handles MADR, which nests the consequences under the outcome.
+ * Returns the headings that start sections. These are the headings at the highest level below the title, plus those at
+ * the next level if the highest level only groups parts. Inside a section that maps to a field, subheadings also start
+ * sections, beginning with the first subheading that maps to a field itself. This handles MADR, which nests the
+ * consequences under the outcome.
  */
 function sectionsOf(headings: readonly HeadingBlock[], text: string): readonly HeadingBlock[] {
   const own = new Set(headings.filter((each) => isStandardFieldName(textOf(text, each))));
@@ -125,7 +126,7 @@ const shortLines = (body: string): readonly string[] =>
     .filter((line) => line.length <= 80 && line.split(/\s+/).length <= 10);
 
 /**
- * Finds a decision's date, along with the part it came from if that part contains nothing else.
+ * Finds a decision's date. If the part that holds the date contains nothing else, also returns that part.
  * @param names the file and folder names, which may contain the date
  */
 function dateOf({ title = '', parts, body }: RecordParts, names: readonly string[]) {
@@ -160,7 +161,7 @@ export function recordToDecision(record: RecordParts, names: readonly string[]):
     parts.filter((part) => part !== datePart && !(isSaid && part === titled) && !isNavigation(part)),
   );
   const isStatement = fields['decision'] === undefined && Y_STATEMENT.test(body);
-  // `[2025-05-02 09:12] - Use Redis`, perhaps as a list item.
+  // The decision may start with a date, as in `[2025-05-02 09:12] - Use Redis`, and may be a list item.
   const dated = parseDatedText((fields['decision'] ?? '').replace(/^[-*+][ \t]+/, ''));
   const led = date === undefined && dated?.isApart === true ? dated : undefined;
   if (led !== undefined) fields['decision'] = led.said;
@@ -203,7 +204,9 @@ export function isTemplateName(fileName: string): boolean {
   return more.length === 0 && TEMPLATE.test(first);
 }
 
-/** Whether a record is a blank template: its name says so, or it has neither a number nor a title. */
+/**
+ * Whether a record is a blank template. It is if its name marks it as one, or if it has neither a number nor a title.
+ */
 export function isTemplate(fileName: string, { title: heading, parts }: RecordParts): boolean {
   if (isTemplateName(fileName)) return true;
   const title = heading ?? parts.find(({ name }) => classifyFieldName(name) === 'title')?.text ?? '';

@@ -53,14 +53,14 @@ function unitsBelow(section: Section, depth = 0): readonly Section[] {
   return own.size === 1 && below.length < 2 ? [section] : below;
 }
 
-/** Finds sibling sections whose parts have the same names. This works in any language. */
+/** Finds sibling sections whose parts have the same names. This works regardless of the document's language. */
 export function findParallelSections({ sections }: Section): readonly Section[] {
   const names = sections.flatMap((each) => [...new Set(each.sections.map(({ title }) => title))]);
   const isAlike = new Set(names).size < names.length;
   return isAlike ? sections.filter((each) => each.sections.length > 0) : sections.flatMap(findParallelSections);
 }
 
-/** Returns the sections that are decisions, or none if the text contains at most one decision. */
+/** Returns the sections that are decisions. The result is empty if the text contains fewer than two decisions. */
 export function findDecisionSections(root: Section): readonly Section[] {
   const units = unitsBelow(root);
   const [only] = units;

@@ -75,7 +75,7 @@ export function classifyFieldName(name: string): string | undefined {
   return part;
 }
 
-/** Whether a heading is a qualified consequence, such as `Positive Consequences` or `Conséquences négatives`. */
+/** Whether a heading names a kind of consequence, such as `Positive Consequences` or `Conséquences négatives`. */
 export function isKindOfConsequence(name: string): boolean {
   const words = name.length > MAX_NAME || !/\P{L}/u.test(name) ? [] : normalizeFieldName(name).split(' ');
   return words.length > 1 && words.length <= 3 && words.some((word) => NAMES['consequence']?.has(word));

@@ -14,8 +14,8 @@ import { extractLead } from './titles';
 const MAX_RULE = 300;
 
 /**
- * Whether lines are separate rules rather than wrapped prose: either each is a sentence, or none is and all are
- * capitalized.
+ * Whether lines are separate rules rather than wrapped prose. They are rules if every line ends with sentence
+ * punctuation, or if no line does and every line starts with a capital letter.
  */
 function areRules(lines: readonly string[]): boolean {
   const ended = lines.filter((line) => /[.!\u3002]\W{0,3}$/.test(line)).length;
@@ -30,7 +30,8 @@ interface Said {
 }
 
 /**
- * Converts short paragraphs or lines to a list of rules. Returns `undefined` for explanatory prose, which stays whole.
+ * Converts short paragraphs or lines to a list of rules. Returns `undefined` for explanatory prose, which shouldn't be
+ * split.
  */
 function asList(texts: readonly Said[]): string | undefined {
   const [first] = texts;
@@ -104,7 +105,7 @@ function listApart(text: string, theme: string) {
     const [first] = group;
     const items = group.filter(isItem);
     const start = text.lastIndexOf('\n', first.start) + 1;
-    // The only headings at this point are paragraphs directly followed by a horizontal rule.
+    // At this point, the only headings left are paragraphs that are directly followed by a horizontal rule.
     const end = first.kind === 'heading' ? first.textEnd : (group.at(-1) ?? first).end;
     const isText = (first.kind === 'paragraph' || first.kind === 'heading') && first.depth === 0;
     const isParagraph = isText && !isTableRule(text.slice(start, end).split('\n', 2)[1] ?? '');

@@ -79,7 +79,9 @@ interface Open extends LabeledPart {
   readonly more: string[];
 }
 
-/** Whether a value continues into the next paragraph. A rationale can, but names, dates and statuses can't. */
+/**
+ * Whether a value continues into the next paragraph. A rationale can span paragraphs, but a name, date or status can't.
+ */
 const goesOn = ({ name, text, more }: Open): boolean =>
   (text === '' && more.length === 0) ||
   !['status', 'date', 'updated', 'title', undefined].includes(classifyFieldName(name));
@@ -92,7 +94,8 @@ function wholeOf({ text, more }: Open): string {
 }
 
 /**
- * Extracts labeled values. Unless every line of a paragraph is labeled, only bold labels and known field names count.
+ * Extracts labeled values. If every line of a paragraph has a label, any label counts. Otherwise, only bold labels and
+ * known field names count.
  */
 export function findLabeledParts(text: string): { readonly values: readonly LabeledPart[]; readonly rest: string } {
   const values: Open[] = [];

@@ -27,8 +27,8 @@ function fromAsciiDoc(lines: readonly string[]): readonly string[] {
 const UNDERLINE = /^([=\-`:'"~^_*+#<>.])\1{2,}\s*$/;
 
 /**
- * Converts underlined headings; the first underline style is the top level. Indented `::` blocks are already valid
- * Markdown.
+ * Converts underlined headings. The first underline style in the file marks the top level. Indented `::` blocks are
+ * already valid Markdown.
  */
 function fromReStructuredText(lines: readonly string[]): readonly string[] {
   const levels: string[] = [];
@@ -63,6 +63,6 @@ export function convertToMarkdown(name: string, text: string): string {
   const lines = text.split('\n');
   if (/\.(?:adoc|asciidoc|asc)$/i.test(name)) return fromAsciiDoc(lines).join('\n');
   if (/\.(?:rst|rest)$/i.test(name)) return fromReStructuredText(lines).join('\n');
-  // Turn MDX imports into comments, so they are skipped with a note.
+  // Turn MDX imports into comments, so that they are skipped and reported to the user.
   return /\.mdx$/i.test(name) ? text.replaceAll(/^import .* from ['"].*$/gm, '<!-- $& -->') : text;
 }

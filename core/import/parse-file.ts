@@ -47,7 +47,7 @@ function readContextEntries(type: EntryType, text: string): ParsedEntries {
   return { entries, left: [...left, ...hiddenIn(comments)] };
 }
 
-/** Reports front matter that describes the file, rather than a decision, as skipped. */
+/** Reports front matter fields as skipped if they describe the file rather than a decision. */
 function settingsLeft(settings: readonly LabeledPart[]): readonly SkippedText[] {
   const text = settings.map((each) => `${each.name}: ${each.text}`).join('\n');
   return text === '' ? [] : [{ what: 'settings for other tools', text, isMachinery: true }];

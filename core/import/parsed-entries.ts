@@ -4,7 +4,7 @@ import type { Draft } from '../markdown/model';
 
 /** An imported entry. Unlike a draft, it may lack an ID, date and section. */
 export interface ParsedEntry extends Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'section'> {
-  /** Identifies the entry within its file, unless that part of the file changes. */
+  /** Identifies the entry within its file. The key is stable unless that part of the file changes. */
   readonly key: string;
   /** Set only if the source file specifies an ID. */
   readonly id?: string | undefined;

@@ -21,8 +21,8 @@ export interface Section {
 }
 
 /**
- * Whether a block is an intended heading. `---` below a paragraph is technically one, but is usually meant as a
- * separator.
+ * Whether a block was meant as a heading. A paragraph followed by `---` is technically a heading, but the `---` is
+ * usually meant as a separator.
  */
 function isHeading(block: MarkdownBlock, text: string): block is HeadingBlock {
   if (block.kind !== 'heading' || block.depth > 0) return false;

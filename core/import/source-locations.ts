@@ -31,7 +31,10 @@ export const isRuleFile = (file: string): boolean => RULE.test(file);
 export const getRulesScope = (file: string): string | undefined =>
   /^([^.].*?)\/(?:\..+|(?:agents?|claude|gemini|qwen)\.md)$/i.exec(file)?.[1];
 
-/** Whether a file name is numbered or dated, which marks a decision record even if its sections are nonstandard. */
+/**
+ * Whether a file name is numbered or dated. Such a file counts as a decision record even if its sections are
+ * nonstandard.
+ */
 export const isNumbered = (name: string): boolean => /^(?:(?:adr|rfc|tep|dr|decision)[-_ ]?)?\d{2,8}[-_ ]/i.test(name);
 
 const DECISIONS =
@@ -57,7 +60,7 @@ export const isIndexFile = (name: string): boolean => /^(?:readme|index|summary|
 export const isImportable = (file: string): boolean =>
   /\.(?:md|markdown|mdown|mkd|mdx|mdc|adoc|asciidoc|asc|rst|rest)$/i.test(file);
 
-/** Whether a file is a document in an unsupported format, which the user should be told about. */
+/** Whether a file is a document in an unsupported format. The user should be told about such files. */
 export const isUnsupportedFormat = (file: string): boolean =>
   /\.(?:txt|rtf|docx?|odt|pdf|html?|org|textile|wiki|pages)$/i.test(file);
 

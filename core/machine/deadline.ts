@@ -1,6 +1,6 @@
 /** Timeout and cancellation helpers for promises. */
 
-/** Rejects when the signal is aborted, while the work continues in the background. Calls `undo` on any failure. */
+/** Rejects when the signal is aborted, although the work continues in the background. Calls `undo` on any failure. */
 export async function raceAbort<T>(signal: AbortSignal, work: Promise<T>, undo?: () => unknown): Promise<T> {
   let abort = (): void => undefined;
   const aborted = new Promise<never>((_resolve, reject) => {
@@ -18,7 +18,9 @@ export async function raceAbort<T>(signal: AbortSignal, work: Promise<T>, undo?:
   }
 }
 
-/** Runs work with a signal that aborts on timeout, with `late()` as the reason, or when `signal` aborts. */
+/**
+ * Runs `work` with a signal that aborts on timeout or when `signal` aborts. On timeout, the abort reason is `late()`.
+ */
 export async function withTimeout<T>(
   ms: number,
   late: () => Error,

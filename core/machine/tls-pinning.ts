@@ -14,8 +14,8 @@ export const MIN_TLS_VERSION = 'TLSv1.2'; // Older versions are insecure (RFC 89
 export const EMPTY_CA_OPTIONS: { readonly ca: string[] } = { ca: [] };
 
 /**
- * A dummy socket path that is never opened. VS Code patches `http.request` for extensions so that it ignores a supplied
- * connection and opens its own, without our certificate settings. It leaves requests with a socket path alone.
+ * A dummy socket path that is never opened. VS Code patches `http.request` for extensions. The patched version ignores
+ * a supplied connection and opens its own, without our certificate settings, unless the request has a socket path.
  */
 export const NEVER_OPENED = 'given-connection';
 
@@ -25,7 +25,10 @@ export function computeKeyPin(publicKey: KeyObject): Trust {
     .digest('base64url');
 }
 
-/** Returns the pin of the key that the peer proved it owns, without validating its certificate. Empty without TLS. */
+/**
+ * Returns the pin of the key that the peer has proved it owns, or an empty string without TLS. Doesn't validate the
+ * peer's certificate.
+ */
 export function getPeerKeyPin(socket: Duplex): Trust {
   const key = socket instanceof tls.TLSSocket ? socket.getPeerX509Certificate()?.publicKey : undefined;
   return key === undefined ? '' : computeKeyPin(key);
@@ -87,7 +90,8 @@ export async function openTls(
     host,
     port,
     ...(socket === undefined ? {} : { socket }),
-    // A hub presents its CA-issued certificate only if the client sends a server name (SNI), and its own key otherwise.
+    // A hub presents its CA-issued certificate only if the client sends a server name (SNI). Otherwise, it presents its
+    // own key.
     ...(byName && net.isIP(host) === 0 ? { servername: host } : {}),
     ...(byName ? authorities() : EMPTY_CA_OPTIONS),
     minVersion: MIN_TLS_VERSION,

@@ -132,8 +132,9 @@ function replacingDrafts({ document }: ParsedText, drafts: readonly CheckedDraft
 }
 
 /**
- * Matches drafts to existing entries by content. Repeated headings in a source get numbered IDs, which shift when one
- * is inserted above. Matching by content keeps a draft from overwriting an entry that belongs to another draft.
+ * Matches drafts to existing entries by content. Repeated headings in a source get numbered IDs, and the numbers shift
+ * when the same heading is inserted higher up. Matching by content keeps a draft from overwriting an entry that belongs
+ * to another draft.
  */
 function byText({ document: { entries } }: ParsedText, drafts: readonly CheckedDraft[]): readonly CheckedDraft[] {
   const ids = new Set(entries.map(({ id }) => id));

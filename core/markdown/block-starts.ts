@@ -1,4 +1,6 @@
-/** Recognizes how CommonMark 0.31 lines start: indentation, and heading, code, HTML, rule and list markers. */
+/**
+ * Recognizes the start of a line in CommonMark 0.31: its indentation and any heading, code, HTML, rule or list marker.
+ */
 
 const TAB = 0x09;
 const SPACE = 0x20;

@@ -226,8 +226,8 @@ class BlockScanner {
     const { line } = this;
     const { next, indent: offset } = line;
     line.skip(marker.length);
-    // Five or more spaces after the marker count as one space plus indented code. An empty item also counts as one
-    // space.
+    // Five or more spaces after the marker count as one space plus indented code. An empty item is also treated as
+    // having one space after the marker.
     const empty = line.blank;
     const space = empty || line.indent > CODE_INDENT ? 1 : line.indent;
     line.skipColumns(space);
@@ -308,7 +308,7 @@ export const NO_BREAK_SPACES = /[\u00A0\u202F]/g;
 
 /**
  * Replaces non-breaking spaces after `#` and `-` with the regular spaces that Markdown requires. Some keyboards and web
- * pages produce them. Offsets are unchanged.
+ * pages produce non-breaking spaces there. Offsets are unchanged.
  */
 export const withPlainSpaces = (text: string): string =>
   text.search(NO_BREAK_SPACES) === -1

@@ -29,7 +29,7 @@ function entryProblems({ type, title, titleSpan, fields }: ContextEntry): Proble
   ];
 }
 
-/** Reports entries that share an ID or, if they have no IDs, a heading. */
+/** Reports entries that have the same ID, and entries without an ID that have the same heading. */
 function duplicates(entries: readonly ContextEntry[]): Problem[] {
   const seen = new Set<string>();
   return entries.flatMap(({ type, id, date, title, titleSpan }) => {
@@ -46,7 +46,7 @@ function duplicates(entries: readonly ContextEntry[]): Problem[] {
   });
 }
 
-/** Reports entry headings with a missing or invalid date, which can't be sorted. */
+/** Reports entry headings with a missing or invalid date, because those entries can't be sorted. */
 function undated({ type }: ContextDocument, text: string, outline: Outline): Problem[] {
   const headings = hasHeadingEntries(type) ? findEntryHeadings(text, type, outline) : [];
   return headings

@@ -161,7 +161,7 @@ const DEFINED_COMMENT = /\[[^[\]\n]*\]:[ \t]*(?:#|<>)[ \t]+["'(].*/g;
 
 const FROM = 'copied from';
 
-/** Removes comments. The rest of a nested comment becomes plain text. */
+/** Removes comments. If comments are nested, whatever is left over becomes plain text. */
 const asPlain = (text: string): string =>
   withoutComments(text).text.replaceAll(DEFINED_COMMENT, '').replaceAll('<!--', '<! --');
 

@@ -55,8 +55,8 @@ function labelsBelow(text: string, heading: HeadingBlock, end: number, outline: 
 }
 
 /**
- * Finds the headings that start entries. A dated level 2 heading always does. Any other heading does if it isn't inside
- * an entry and has a date or entry fields directly below it.
+ * Finds the headings that start entries. A level 2 heading with a date always starts an entry. Any other heading starts
+ * one if it isn't inside an entry and has a date or entry fields directly below it.
  */
 export function findEntryHeadings(text: string, type: EntryType, outline: Outline): readonly EntryHeading[] {
   const { fields } = getTypeInfo(type);

@@ -18,7 +18,10 @@ export function fieldKey(name: string): string {
   return /^(?:consequence|lesson|application|rationale|decision|context)s$/.test(key) ? key.slice(0, -1) : key;
 }
 
-/** Returns a field's name in a draft: lowercase, like `context`, unless it has custom capitalization. */
+/**
+ * Returns the name that a field has in a draft. The name is lowercase, like `context`, unless it has custom
+ * capitalization.
+ */
 export function toDraftFieldName(name: string): string {
   const key = fieldKey(name);
   const written = capitalize(name.trim());

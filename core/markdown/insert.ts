@@ -102,7 +102,7 @@ function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Dr
   return [...places].map(([older, own]) => {
     const rendered = own.map((draft) => renderDraft(draft)).join(SEPARATOR);
     if (older === undefined && last !== undefined) return insertBelow(text, last, rendered, outline);
-    // The first entry of a file is inserted above its first section.
+    // If the file has no entries yet, insert above its first section.
     const before = older ?? ownHeadings(outline).find(({ level }) => level === 2);
     if (before === undefined) return appendAtEnd(text, rendered, outline.blocks);
     return insertion(text, before.start, gapBefore(text, before.start) + rendered + SEPARATOR);
@@ -111,7 +111,10 @@ function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Dr
 
 const titleKey = (title: string): string => title.trim().toLowerCase();
 
-/** Maps section titles to headings, preferring a heading at the standard level and otherwise the first. */
+/**
+ * Maps section titles to headings. If several headings have the same title, prefers one at the standard level, and
+ * otherwise uses the first.
+ */
 function sectionsByTitle(text: string, type: EntryType, headings: readonly HeadingBlock[]): Map<string, HeadingBlock> {
   const { sectionLevel } = getTypeInfo(type);
   const sections = new Map<string, HeadingBlock>();

@@ -80,7 +80,10 @@ function mergeTask(base: string, ours: string, theirs: string): string | undefin
 
 const dateOf = ({ text }: Piece): string => parseHeadingDate(text.replace(/^#+ /, '')) ?? '';
 
-/** Inserts a new piece after the same neighbor it had in its own version. Ties are ordered newest first. */
+/**
+ * Inserts a new piece after the piece that it followed in its own version of the file. If several new entries follow
+ * the same piece, the newest comes first.
+ */
 function insert(pieces: Piece[], piece: Piece, after: string | undefined, isNew: (piece: Piece) => boolean): void {
   let at = after === undefined ? 0 : pieces.findIndex(({ key }) => key === after) + 1;
   for (let next = pieces[at]; next !== undefined && next.isEntry && isNew(next); next = pieces[++at]) {

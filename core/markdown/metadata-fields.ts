@@ -1,7 +1,7 @@
 /**
  * Optional metadata fields for any entry type: search questions, related files, replaced entries, the last confirmation
- * date, and why the entry needs review. They are part of the content, so every version of ctx preserves and displays
- * them. No I/O.
+ * date, and the reason that the entry needs review. These fields are part of the content, so every version of ctx
+ * preserves and displays them. No I/O.
  */
 import type { EntryType } from '../entry/entry';
 import { capitalize, fieldKey, toLf } from './fields';

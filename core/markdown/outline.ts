@@ -12,7 +12,7 @@ import type { ContextSection, Span } from './model';
 
 export interface Outline {
   readonly blocks: readonly MarkdownBlock[];
-  /** Top-level `#` headings. Underlined ones count as text, because `---` separates entries. */
+  /** Top-level `#` headings. Underlined headings count as text, because `---` separates entries. */
   readonly headings: readonly HeadingBlock[];
   readonly opaque: readonly OpaqueBlock[];
   /** Regions that other tools write between `<!-- NAME:START -->` and `<!-- NAME:END -->`, such as an index. */

@@ -39,7 +39,8 @@ export function renderDraft(draft: Draft, bullet = '-'): string {
 }
 
 /**
- * Templates for new `.context` files. The format is explained in a comment, so the example isn't parsed as an entry.
+ * Templates for new `.context` files. Each template explains the format inside a comment, so that its example isn't
+ * parsed as an entry.
  */
 const TEMPLATES: Readonly<Record<EntryType, string>> = {
   decision: `# Decisions

@@ -121,7 +121,7 @@ function unread(document: ContextDocument, text: string, outline: Outline): Prob
       const message = `This text is ignored because it is not formatted as a ${type}. Use ${WELL_FORMED[type]}.`;
       return [createProblem('not-read', message, { start: first.start, end })];
     }
-    // Text above dated sections isn't part of any of them.
+    // Skip a section that contains entries, because its text only introduces them.
     const sectionEnd = ends[findFirstIndexFrom(headings, heading.start)] ?? text.length;
     const hasEntry = (spans[findFirstIndexFrom(spans, heading.start)]?.start ?? Infinity) < sectionEnd;
     if (hasEntry || /^(?:\[|group:)/i.test(headingText(text, heading))) return [];

@@ -3,7 +3,7 @@
 const LINK = 'vscode://ctx-hub.ctx-hub/join?';
 /** Captures an invitation's addresses, code, trust and checksum. */
 export const INVITATION_PATTERN = /^([^/]+)\/([\w-]{22})\.(ca|[\w-]{43})\.([0-9a-f]{8})$/;
-/** A generous limit, even for a hub with many addresses. */
+/** The maximum length of an invitation. It is generous even for a hub with many addresses. */
 export const MAX_INVITATION_LENGTH = 2_000;
 /** Allows the characters used in addresses and codes, and nothing that a shell or browser would interpret. */
 const HARMLESS = /^[\w.:,[\]/-]+$/;

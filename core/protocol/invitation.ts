@@ -40,7 +40,8 @@ export function parseAccessString(text: string): AccessString | undefined {
 }
 
 /**
- * Extracts the invitation from pasted text, which may be a whole command or link, or line-wrapped by an email client.
+ * Extracts the invitation from pasted text. The text may be a whole command or link, and an email client may have
+ * wrapped it across lines.
  */
 function bare(text: string): string {
   const line = text.trim().replace(/^["'`$ ]*ctx\s+join\s/, '');

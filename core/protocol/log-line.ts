@@ -36,8 +36,8 @@ export function computeEmptyLogDigest(hubId: string, sha256: Sha256): string {
 }
 
 /**
- * Computes a line's digest. It covers the content hash, at the start of the tail, but not the content itself, so content
- * can be redacted without breaking the chain.
+ * Computes a line's digest. The digest covers the content hash, which is at the start of the tail, but not the content
+ * itself. This allows content to be redacted without breaking the chain.
  * @param previous the previous line's digest, or {@link computeEmptyLogDigest}
  * @param head the line from `{` up to the content field
  * @param tail the line after the content field and its comma, up to the comma before `"digest"`
@@ -147,7 +147,7 @@ const ID_START = 7;
 const DOT = 0x2e;
 const ZERO = 0x30;
 const HASH_CHARS = 22;
-/** 32 bytes as base64url. */
+/** The length of a content hash: 32 bytes encoded as base64url. */
 export const CONTENT_HASH_CHARS = 43;
 const MAX_DIGITS = 16;
 const MAX_TYPE = 16;

@@ -1,7 +1,7 @@
 /** Read permissions for users and clients. */
 import { ENTRY_TYPES, type EntryType } from '../entry/entry';
 
-/** Limits on the entries that a client may read or requests. An absent field means no limit. */
+/** Limits on which entries a client may read, or on which entries it is requesting. An absent field means no limit. */
 export interface ReadLimits {
   readonly types?: readonly EntryType[] | undefined;
   /** The other projects that the client may read. A client can always read its own project. */
@@ -69,7 +69,7 @@ export function isWithin(inner: ReadLimits, outer: ReadLimits): boolean {
 function common<T>(lists: readonly (readonly T[] | undefined)[]): readonly T[] | undefined {
   const [first, ...others] = lists.filter((list) => list !== undefined);
   const shared = first?.filter((each) => others.every((list) => list.includes(each)));
-  // An empty set of permissions can't be represented.
+  // An empty set of permissions can't be represented, so fall back to the first list.
   return shared?.length === 0 ? first : shared;
 }
 

@@ -107,7 +107,10 @@ const requests = [
     ...envelopeFields('sync'),
     ...readMembers,
     to: cursorSchema.optional(),
-    /** Omits entries that supersede nothing, except those with these IDs. Version 0.1 ignores this field. */
+    /**
+     * Omits entries that don't supersede another entry, unless their ID is in this list. Version 0.1 ignores this
+     * field.
+     */
     versions_and: z.array(z.string()).max(MAX_SYNC_IDS).optional(),
   }),
   /** Retracts, hides, unhides or flags entries. */
@@ -141,7 +144,10 @@ const requests = [
     role: z.enum(ROLES).optional(),
     valid_ms: z.int().min(1).optional(),
     addresses: z.array(z.string()).max(16).optional(),
-    /** Joins immediately, with a token that the operator passes to a CI job or an agent that doesn't run ctx. */
+    /**
+     * If set, this machine joins immediately. The operator passes its token to a CI job or to an agent that doesn't run
+     * ctx.
+     */
     machine: joiningMachine.optional(),
   }),
   z.object(envelopeFields('person_list')),

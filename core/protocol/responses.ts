@@ -1,6 +1,7 @@
 /**
  * Schemas for hub messages in the `ctx-hub.v1` subprotocol (PROTOCOL.md, section "Wire"). See `requests.ts` for client
- * messages. Both are JSON text frames. Unknown fields are ignored in messages but rejected in published entries.
+ * messages. Messages in both directions are JSON text frames. Unknown fields are ignored in messages but rejected in
+ * published entries.
  */
 import * as z from 'zod';
 import { cursorSchema, parseWithSchema, reportedAccessSchema } from './schemas';
@@ -124,7 +125,7 @@ const publishResult = () =>
   ]);
 export type PublishResult = Made<typeof publishResult>;
 
-/** An entry that was marked, or one that was left unchanged. */
+/** An entry that a mark request matched, whether or not the request changed it. */
 const markedEntry = () =>
   z.object({
     id: z.string(),
@@ -253,7 +254,7 @@ const answers = {
       expires_at: z.string(),
       /** Whether the hub listens only on loopback, so the invitation won't work from other machines. */
       only_here: z.boolean(),
-      /** Clients previously registered under this name with the admin token, which now belong to the user. */
+      /** Clients that were previously registered under this name with the admin token. They now belong to the user. */
       adopted: z.array(z.string()),
       /** The client name of a machine that joined immediately, such as `helper@agent`. */
       client: z.string().optional(),
@@ -266,7 +267,7 @@ const answers = {
     z.object({
       ...envelopeFields('removed'),
       removed: z.array(z.string()),
-      /** Users invited by the removed user who still have access. */
+      /** Users whom the removed user invited and who still have access. */
       invited: z.array(z.string()),
     }),
   /** `other_nodes` lists the addresses of unreachable nodes, whose audit lines are missing. */
@@ -280,8 +281,9 @@ const messages = {
   hello,
   ...answers,
   /**
-   * A batch of entries for a listener. `cursor` is the last position scanned, which may be after the last entry sent
-   * when types are filtered. Every listener with the same filter gets the same frame, so it has no request number.
+   * A batch of entries for a listener. `cursor` is the last position scanned. When types are filtered, this position
+   * may be later than the last entry sent. Every listener with the same filter gets the same frame, so the frame has no
+   * request number.
    */
   entries: () => z.object({ kind: z.literal('entries'), cursor: cursorSchema, entries: z.array(storedEntry()) }),
   /** Sent before the hub closes the session. `addresses` lists alternative nodes; if it is empty, retry later. */
@@ -291,8 +293,8 @@ export type ServerMessage = Made<(typeof messages)[keyof typeof messages]>;
 export type EntriesPush = Extract<ServerMessage, { kind: 'entries' }>;
 
 /**
- * Parses a hub's message. Entries of a type that this version does not know stay in the list, with a `type` outside
- * {@link EntryType}. Code that shows entries skips them, but the cursor moves past them.
+ * Parses a hub's message. Entries of a type that this version doesn't know stay in the list, with a `type` that isn't
+ * an {@link EntryType}. They are never displayed, but the cursor still moves past them.
  * @throws HubError `unsupported_version` if the message is invalid
  */
 export function parseServerMessage(value: unknown): ServerMessage {
@@ -324,9 +326,12 @@ export function toWireError<Code extends ErrorCode>(error: HubError, code: Code)
   };
 }
 
-/** Longer error messages from a hub are truncated for display in a terminal. */
+/** Error messages from a hub are truncated to this length for display in a terminal. */
 const MAX_MESSAGE_LENGTH = 1_000;
-/** Hubs never request a delay over one day. A delay over 24 days would overflow a timer and fire immediately. */
+/**
+ * The longest retry delay that a client accepts. Hubs never request more than one day, and more than 24 days would
+ * overflow a timer and make it fire immediately.
+ */
 const MAX_RETRY_AFTER_MS = DAY_MS;
 
 /** Converts a wire error to a `HubError`. The message is untrusted, so it is reduced to one escaped line. */

@@ -3,8 +3,8 @@ import { isProjectName } from '../entry/entry';
 
 export const ROLES = ['reader', 'writer', 'operator'] as const;
 /**
- * A `reader` can read, a `writer` can also publish, and an `operator` can also manage users and clients and moderate
- * entries.
+ * A `reader` can read, and a `writer` can also publish. An `operator` can do both, and can also manage users, manage
+ * clients and moderate entries.
  */
 export type Role = (typeof ROLES)[number];
 
@@ -17,8 +17,8 @@ export const includesRole = (role: Role, needed: Role): boolean => ROLES.indexOf
 export const isPersonName = isProjectName;
 
 /**
- * Returns the client name for CI jobs that share a repository's main branch. That client's token can do nothing else.
- * User client names never contain `@@`, so the name can't collide with one.
+ * Returns the client name for CI jobs that share entries from a repository's main branch. That client's token can do
+ * nothing else. The name can't collide with a user's client name, because those never contain `@@`.
  */
 export const repositoryClientName = (project: string): string => `repository@@${project}`;
 

@@ -1,6 +1,6 @@
 /**
  * Detects secrets in text. Patterns for well-known services match only the start of a secret, so they also find
- * truncated secrets. Their bounded length keeps the scan linear.
+ * truncated secrets. Each pattern matches a bounded length, which keeps the scan linear.
  */
 import type { PublishedEntry } from '../entry/entry';
 import { HubError } from '../base/errors';
@@ -86,7 +86,9 @@ for (let code = 0x21; code < 0x7f; code++) KINDS[code] = kindOf(String.fromCharC
 interface Value {
   readonly text: string;
   readonly at: number;
-  /** The number of character class transitions, not counting the one after a word's initial capital. */
+  /**
+   * The number of transitions between character classes. The transition after a word's initial capital isn't counted.
+   */
   readonly changes: number;
 }
 
@@ -162,7 +164,7 @@ function lineBefore(whole: string, at: number): string {
  * @param whole the text that contains the value
  */
 function secretValue({ text, at, changes }: Value, whole: string): string | undefined {
-  // Class transitions per character: at least 0.4 for random text, and at most 0.2 for identifiers.
+  // Compute the class transitions per character. Random text has at least 0.4, and identifiers have at most 0.2.
   const mixed = changes / (text.length - 1);
   if (mixed < 0.08) return undefined;
   const start = text.slice(0, MAX_JUDGED_LENGTH);
@@ -244,7 +246,7 @@ function value(text: string): Finding | undefined {
   return undefined;
 }
 
-/** Returns one secret found in the text, preferring secrets that can't be overridden. */
+/** Returns one secret found in the text, preferring a secret that `--allow-secret` can't override. */
 export function findSecret(text: string): FoundSecret | undefined {
   const plain = withoutAnyInvisible(text);
   // Invisible characters inside a token don't protect it, because they are trivial to remove.
@@ -279,7 +281,7 @@ export function checkForSecrets(entry: Pick<PublishedEntry, 'content' | 'allow_s
 }
 
 /**
- * Checks a mark's reason for secrets. All of the entry's readers see the reason, and it can't be retracted.
+ * Checks a mark's reason for secrets. The reason can't be retracted and is visible to everyone who can read the entry.
  * @throws HubError `secret_found`
  */
 export function checkReason(reason: string): void {

@@ -95,7 +95,7 @@ function requireUnicode(key: string, value: unknown): void {
     refuse('a string contains a lone surrogate');
 }
 
-/** In a well-formed text, only an escape can produce a lone surrogate. */
+/** Matches an escaped surrogate. In well-formed text, only an escape sequence can produce a lone surrogate. */
 const SURROGATE_ESCAPE = /\\u[dD][89a-fA-F]/;
 
 /** Parses untrusted JSON. @throws HubError `invalid`, stating the violated rule without echoing the input */

@@ -61,12 +61,12 @@ export function requireToken(text: string, wanted: TokenKind, what: string): Tok
   return token;
 }
 
-// Trust lets a client verify a hub's identity before sending any secret. It is included in every credential that the
-// hub issues, so users never have to type or compare fingerprints.
+// A trust value lets a client verify a hub's identity before sending any secret. It is included in every credential
+// that the hub issues, so users never have to type or compare fingerprints.
 
 /**
- * The SHA-256 of the hub's public key (SPKI) as 43 base64url characters, or `ca` to verify the hostname through a
- * certificate authority, for example behind a TLS-terminating proxy.
+ * Either the SHA-256 hash of the hub's public key (SPKI) as 43 base64url characters, or `ca`. With `ca`, the client
+ * verifies the hostname through a certificate authority, as is needed behind a TLS-terminating proxy.
  */
 export type Trust = string;
 

@@ -82,7 +82,7 @@ export interface EntryList {
   readonly rows: readonly EntryRow[];
   /** The full entry for the first row, included to save a request. */
   readonly first?: EntryDetail | undefined;
-  /** True while the hub is still reading its log, so that a search may miss entries. */
+  /** True while the hub is still reading its log. During that time, a search may miss entries. */
   readonly incomplete: boolean;
   /** An alias of `incomplete` for older versions of the web UI. */
   readonly partial: boolean;

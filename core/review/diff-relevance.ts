@@ -19,7 +19,10 @@ import {
 interface Subject extends Query {
   /** The weight of each term in the change, highest first. Only the top terms are used for searching. */
   readonly shares: ReadonlyMap<string, number>;
-  /** The terms of each short standalone line in the commit messages, such as a subject. Falls back to file names. */
+  /**
+   * The terms in each short standalone line of the commit messages, such as a subject line. File names are used as a
+   * fallback.
+   */
   readonly told: readonly ReadonlySet<string>[];
   readonly isProse: boolean;
   readonly isBump: boolean;
@@ -70,10 +73,10 @@ const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each)
 const MIN_FIT = 3;
 
 /**
- * Returns the entries that match the change, most relevant first. An entry must cover the change's terms, and the
- * change must cover the entry's title. Decisions need three times the score of conventions, because they usually apply
- * only to their own project. The same higher threshold applies to documentation-only changes, which mention many topics
- * without affecting them.
+ * Returns the entries that match the change, most relevant first. An entry must contain the change's main terms, and
+ * the change must contain the terms in the entry's title. Decisions need three times the score of conventions, because
+ * a decision usually applies only to its own project. The same higher threshold applies to documentation-only changes,
+ * which mention many topics without affecting them.
  */
 export function findRelatedEntries<E extends Searchable>(
   subject: Subject,
@@ -87,8 +90,8 @@ export function findRelatedEntries<E extends Searchable>(
   const partOf = (of: Texts): number => 1 - of.filter((term) => !subject.shares.has(term)).length / (of.length || 1);
   const fitOf = ({ type, content }: E): number => {
     const title = parseQuery(getTitle(content)).terms.filter(isWord);
-    // Require two matches in one line. A single word, or words scattered across messages, code or bot boilerplate, can
-    // match by chance.
+    // Require two matching words in one line. A single word can match by chance, and so can words scattered across
+    // messages, code or bot boilerplate.
     if (!subject.told.some((line) => title.filter((term) => line.has(term)).length >= 2)) return 0;
     if (subject.isBump && !/version/i.test(content)) return 0;
     // In a title like "Guide: Section", the prefix matches many changes that are unrelated to the section.

@@ -32,7 +32,10 @@ export interface ReviewFinding<E> {
   readonly why: readonly string[];
   /** The note shown to readers if the entry refers to deleted code. */
   readonly doubt?: string | undefined;
-  /** In a diff review: the code being removed (local entries) or the most relevant line (other entries). */
+  /**
+   * Set in a diff review. For a local entry, this is the code being removed. For any other entry, it is the most
+   * relevant line.
+   */
   readonly about?: string;
 }
 
@@ -108,7 +111,7 @@ export function computeFindings<E extends ReviewedEntry>(
 }
 
 /**
- * Finds the entries that replace an entry, regardless of which version they reference.
+ * Finds the entries that replace a given entry, regardless of which of its versions they reference.
  * @param versions the versions of local entries, keyed by each version's ID; see `readVersions`
  */
 export function findReplacements(

@@ -1,6 +1,6 @@
 /**
- * Uses Git history to check whether the files that an entry mentions still exist. It errs on the side of silence,
- * because a false warning is worse than none. No I/O.
+ * Uses Git history to check whether the files that an entry mentions still exist. When in doubt, it reports nothing,
+ * because a false warning is worse than no warning. No I/O.
  */
 import { getMetadataField } from '../markdown/metadata-fields';
 import { groupBy } from '../base/group-by';
@@ -30,7 +30,10 @@ export class FileHistory {
 
   has = (path: string): boolean => (this.now.get(nameOf(path)) ?? []).some((each) => endsWith(each, path));
 
-  /** Returns the most recently removed file with this path, unless one still exists or the path is ambiguous. */
+  /**
+   * Returns the most recently removed file with this path. Returns `undefined` if such a file still exists or the path
+   * is ambiguous.
+   */
   findMissing(path: string): MissingFile | undefined {
     const found = (this.goneByName.get(nameOf(path)) ?? []).filter((each) => isMeant(each.path, path));
     return new Set(found.map((each) => each.path)).size === 1 ? found[0] && this.lastOf(found[0]) : undefined;
@@ -45,8 +48,8 @@ export class FileHistory {
 }
 
 /**
- * Whether a path refers to a file. Test fixtures need a full match, because they share names with the user files that
- * entries usually mean.
+ * Whether a path that an entry mentions refers to this file. A test fixture matches only on its full path, because
+ * fixtures often have the same names as the real files that entries refer to.
  */
 const isMeant = (file: string, path: string): boolean =>
   /(?:^|\/)_*(?:test-?data|fixtures?|examples?|samples?)_*\//i.test(file) ? file === path : endsWith(file, path);
@@ -67,8 +70,8 @@ const STORY =
   /^\*\*(?:context|status|background|problem|issue|source|copied from|consolidated from|date|replaces|questions|history|links?|related|references?|see also|not confirmed)(?:\*\*[ \t]*:|:[ \t]*\*\*)[\s\S]*?(?=^\*\*[^*\n]+(?:\*\*:|:\*\*)|$(?![\s\S]))/gim;
 
 /**
- * Returns the pattern's matches, skipping sentences that describe a removal. A file name like `merge.ts` doesn't count
- * as one.
+ * Returns the pattern's matches, skipping sentences that describe a removal. A word inside a file name, such as
+ * `merge.ts`, doesn't count as describing a removal.
  */
 function named(content: string, pattern: RegExp): readonly string[] {
   const sentences = content.replaceAll(STORY, '').split(/\n|(?<=[.;!?])\s/);

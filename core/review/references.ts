@@ -1,7 +1,7 @@
 /**
- * References from one entry to another: `**Replaces**: (shop/0198a2)` and `**Status**: Superseded by (0198a2) on …`.
- * A reference has no title, because a copied title would outlive a retraction and reach users who may not read its
- * project. Version 0.1 wrote the title before the parenthesis; that form is still read. Pure.
+ * References from one entry to another: `**Replaces**: (shop/0198a2)` and `**Status**: Superseded by (0198a2) on …`. A
+ * reference has no title, because a copied title would outlive a retraction and reach users who aren't allowed to read
+ * that project. Version 0.1 wrote the title before the parentheses, and that form can still be parsed. No I/O.
  */
 import { getMetadataField } from '../markdown/metadata-fields';
 import { toSingleLine } from '../entry/untrusted-text';
@@ -17,7 +17,7 @@ const ANY_REFERENCE = new RegExp(REFERENCE, 'g');
 /** A reference without a title before it. */
 const BARE_REFERENCE = new RegExp(String.raw`(?<=^|; )${REFERENCE}`, 'g');
 const SUPERSEDED_BY = 'Superseded by ';
-/** Limits the lookups for one entry, whose text may be untrusted. */
+/** The maximum number of lookups for one entry. The limit is needed because the entry's text may be untrusted. */
 const MAX_RESOLVED = 10;
 
 export const formatReference = ({ origin, id }: EntryReference): string =>
@@ -38,7 +38,7 @@ function referenceTexts(content: string): readonly string[] {
   return replaces === undefined ? statuses : [replaces, ...statuses];
 }
 
-/** The references without a title, which {@link withTitles} can resolve. */
+/** Returns the references that have no title. {@link withTitles} can add their titles. */
 export const findUntitledReferences = (content: string): readonly EntryReference[] =>
   referenceTexts(content)
     .flatMap((text) => referencesIn(text, BARE_REFERENCE))
@@ -61,7 +61,7 @@ export function withTitles(content: string, titleOf: (reference: EntryReference)
   return content.replaceAll(/(?<=\*\*Replaces\*\*: |Superseded by )[^\r\n]+/g, resolve);
 }
 
-/** Every content for which {@link findQuotedKeys} finds something contains one of these. */
+/** {@link findQuotedKeys} finds nothing unless the content contains one of these markers. */
 export const QUOTE_MARKERS: readonly string[] = ['**Replaces', SUPERSEDED_BY, '**Copied from'];
 
 /** The keys under which {@link findQuotedKeys} reports an entry. */
@@ -75,9 +75,9 @@ export const getQuoteKeys = ({
 ];
 
 /**
- * Finds the entries whose text ctx copied into this content: a title in a reference, or the whole text of an entry that
- * was copied into the project.
- * @param project the project of the content
+ * Finds the entries whose text ctx copied into this content. The copied text is either a title in a reference or a
+ * whole entry that was copied into the project.
+ * @param project the project that the content belongs to
  */
 export function findQuotedKeys(content: string, project: string): readonly string[] {
   const titled = referenceTexts(content).flatMap((text) =>

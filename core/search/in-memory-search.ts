@@ -40,7 +40,7 @@ export function searchInMemory<E extends Searchable>(
   }
   const lengths = entries.map(({ content }) => content.length);
   const scores = scoreEntries([...postings.values()], lengths, others, filter.floor);
-  // A phrase can match parts of words, so an entry without any of the terms may match too.
+  // A phrase can match parts of words, so an entry may match even if it contains none of the terms.
   const places = question.phrases.length > 0 ? lengths.keys() : scores.keys();
   const candidates = Array.from(places, (place) => ({ place, score: scores.get(place) ?? 0 }));
   return rank(question, candidates, (place) => entries[place], filter, termsIn);

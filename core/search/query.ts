@@ -6,7 +6,8 @@ import { stemmer } from 'stemmer';
 
 const WORD = /[\p{L}\p{M}\p{N}]+/gu;
 /**
- * Common punctuation such as dashes, quotes and arrows. Text with only these and Latin letters tokenizes twice as fast.
+ * Common punctuation such as dashes, quotes and arrows. Text that contains only these characters and Latin letters
+ * tokenizes twice as fast.
  */
 const SIGNS = String.raw`\xA0-\xA9\xAB-\xB1\xB6-\xB8\xBB\xD7\u2010-\u2027\u20AC\u2190-\u245F\u2500-\u2775`;
 const HAS_OTHERS = new RegExp(String.raw`[^\0-\x7F\xC0-\u024F${SIGNS}]`);
@@ -28,10 +29,13 @@ const UNSPACED = String.raw`\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{scx=Ha
 const HAS_UNSPACED = new RegExp(`[${UNSPACED}]`, 'u');
 const isUnspaced = (text: string): boolean => !IS_ASCII.test(text) && HAS_UNSPACED.test(text);
 const SCRIPT_RUN = new RegExp(`[${UNSPACED}]+|[^${UNSPACED}]+`, 'gu');
-/** Matches words to stem. Longer ones are hashes or other data. */
+/** Matches the words to stem. Words longer than 30 letters are hashes or other data. */
 const ENGLISH = /^[a-z]{3,30}$/;
 
-/** Non-ASCII Latin letters. Marks aren't stripped in other scripts, where they form distinct letters. */
+/**
+ * Matches non-ASCII Latin letters. Accents are stripped only from these, because in other scripts a mark creates a
+ * distinct letter.
+ */
 const LATIN = /[\u00C0-\u024F]/g;
 
 /** ASCII spellings of letters that don't decompose into a base letter and an accent. */
@@ -181,7 +185,7 @@ function phrasePattern(phrase: string): RegExp {
   return new RegExp(parts.join(String.raw`\s+`), 'iu');
 }
 
-/** The maximum number of terms extracted from a text. More don't improve results. */
+/** The maximum number of terms extracted from a text. Using more terms doesn't improve the results. */
 const TOPIC_TERMS = 30;
 /** The weight of a word in a name, relative to a word in the text. */
 const NAME_FACTOR = 10;

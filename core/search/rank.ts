@@ -110,8 +110,8 @@ function nextOf<E>(lines: Iterable<Line<E>>, before: ReadonlyMap<string | undefi
 }
 
 /**
- * Yields entries in rank order. Entries are loaded lazily and queued per project, so a flood from one project costs no
- * more than loading it.
+ * Yields entries in rank order. Entries are loaded lazily and queued per project, so a flood of matches from one
+ * project adds only the cost of loading them.
  */
 function* inOrder<E extends Searchable>(
   candidates: readonly Candidate[],
@@ -193,8 +193,8 @@ export function splitSearchFields(content: string): readonly [telling: string, r
   return questions === undefined ? [title, rest] : [`${title}\n${questions}`, rest.replace(questions, '')];
 }
 /**
- * The minimum fraction of a query's weight that an entry must match. Below this, the entry shares only a common word
- * with the query, and returning nothing is more useful.
+ * The minimum fraction of a query's weight that an entry must match. An entry below this threshold shares only a common
+ * word with the query, so it is better to omit it.
  */
 const FLOOR = 0.2;
 
@@ -255,7 +255,7 @@ export function scoreEntries(
   return found;
 }
 
-/** The maximum number of lines to scan per entry, because entries can be long and results numerous. */
+/** The maximum number of lines to scan per entry, because there can be many results and each can be long. */
 const LINES_READ = 200;
 
 /** Returns the first line with the most matching terms. Skips the title, which is always shown. */

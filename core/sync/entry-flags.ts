@@ -6,7 +6,7 @@ export type EntryFlags = Readonly<Record<string, Flag>>;
 
 const MAX_REASON = 200;
 
-/** Whether a mark replaces or clears the current flag. Hiding an entry doesn't. */
+/** Whether a mark replaces or clears the current flag. Hiding an entry leaves its flag unchanged. */
 export const replacesFlag = ({ kind }: SequencedMark): boolean => kind === 'redacted' || changesFlag(kind);
 
 export const markToFlag = ({ kind, client, reason }: SequencedMark): Flag | undefined =>

@@ -20,13 +20,13 @@ export interface BatchOutcome {
   /** Entries that the hub permanently rejected. They move from the outbox to the rejected list. */
   readonly rejected: readonly RejectedResult[];
   /**
-   * The next step. `one by one` means a single entry caused the whole batch to fail. An error means the rest must stay
-   * queued.
+   * The next step. `one by one` means that a single entry caused the whole batch to fail. An error means that the
+   * remaining entries must stay queued.
    */
   readonly next: 'go on' | 'one by one' | HubError;
 }
 
-/** Errors caused by the entry itself, so retrying won't help. */
+/** Errors caused by the entry itself. Retrying won't fix them. */
 const ENTRY_FAULTS: ReadonlySet<ErrorCode> = new Set([
   'invalid',
   'too_large',

@@ -6,8 +6,9 @@ export type SyncPhase = 'idle' | 'connecting' | 'replaying' | 'live' | 'waiting'
 
 export interface SyncSnapshot {
   /**
-   * `waiting` means between connection attempts. `stopped` means the hub rejected the client or, if there is no
-   * `address`, that a local file problem prevented startup and the client will retry. See `lastError` for the cause.
+   * `waiting` means that the client is between connection attempts. `stopped` means that the hub rejected the client.
+   * If there is no `address`, `stopped` instead means that a local file problem prevented startup, and the client will
+   * retry. See `lastError` for the cause.
    */
   readonly phase: SyncPhase;
   readonly address: string | undefined;

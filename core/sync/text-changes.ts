@@ -1,6 +1,11 @@
-/** Compares versions of a text by their words, for when Git history can't tell which version an edit started from. Pure. */
+/**
+ * Compares versions of a text by their words. Used when Git history doesn't show which version an edit was based on. No
+ * I/O.
+ */
 
-/** Counts words and pairs of adjacent words. Pairs tie a common word to its position. */
+/**
+ * Counts words and pairs of adjacent words. Counting pairs distinguishes occurrences of a common word by their context.
+ */
 function countTerms(text: string): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const line of text.split('\n')) {
@@ -11,19 +16,22 @@ function countTerms(text: string): ReadonlyMap<string, number> {
   return counts;
 }
 
-/** For each term whose count differs: by how much it grew from `before` to `after`. */
+/** Returns the change in each term's count from `before` to `after`, omitting terms whose count is the same. */
 function diffTerms(before: string, after: string): ReadonlyMap<string, number> {
   const growth = new Map(countTerms(after));
   for (const [term, count] of countTerms(before)) growth.set(term, (growth.get(term) ?? 0) - count);
   return new Map([...growth].filter(([, count]) => count !== 0));
 }
 
-/** Whether `text` has everything that `after` added to `before`, and nothing that it removed. */
+/**
+ * Whether `text` includes the change from `before` to `after`: it has everything that was added and nothing that was
+ * removed.
+ */
 export function includesChange(before: string, after: string, text: string): boolean {
   const since = diffTerms(after, text);
   return [...diffTerms(before, after)].every(([term, growth]) => growth * (since.get(term) ?? 0) >= 0);
 }
 
-/** The number of terms that differ. */
+/** Returns the number of terms that differ between two texts. */
 export const countDifferingTerms = (a: string, b: string): number =>
   [...diffTerms(a, b).values()].reduce((sum, growth) => sum + Math.abs(growth), 0);

@@ -65,8 +65,8 @@ export interface IncomingRules {
 }
 
 /**
- * Applies the subscription locally. The hub normally filters too, but a process that keeps a journal receives
- * everything.
+ * Applies the subscription filter locally. The hub normally applies it too, but a process that keeps a journal receives
+ * all entries.
  */
 const isSubscribed = ({ type, origin, received_at }: StoredEntry, { types, origins, since }: IncomingRules): boolean =>
   types.includes(type) && origins?.includes(origin) !== false && (since === undefined || received_at >= since);

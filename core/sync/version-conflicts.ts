@@ -1,4 +1,7 @@
-/** Detects conflicts between queued versions and those on the hub, where the last version to arrive wins. No I/O. */
+/**
+ * Detects conflicts between queued versions and versions on the hub. On the hub, the last version to arrive wins. No
+ * I/O.
+ */
 import type { PublishedEntry } from '../entry/entry';
 import { buildVersionChains } from '../entry/version-chains';
 
@@ -15,8 +18,8 @@ export interface VersionConflict {
   /** Queued entries that aren't based on the hub's newest version. `root` is the ID of the first version. */
   readonly outdated: readonly { readonly entry: PublishedEntry; readonly newer: HubVersion; readonly root: string }[];
   /**
-   * Queued entries that fill a gap below the newest version after a restore. The newest version must be resent after
-   * them.
+   * Queued entries that fill a gap before the newest version, following a restore. The newest version must be resent
+   * after these entries.
    */
   readonly gaps: readonly { readonly entries: readonly PublishedEntry[]; readonly newer: HubVersion }[];
 }
@@ -46,7 +49,8 @@ export function findVersionConflicts(
   for (const entry of queued.filter(({ id }) => !stored.has(id))) {
     const chain = chains.get(entry.id) ?? [];
     const bases = ancestry(entry.id);
-    // A version that follows a retracted one references the first version's ID instead.
+    // A version that follows a retracted version references the first version's ID, so retracted versions count as
+    // bases too.
     const seen = chain.flatMap(({ id }) => {
       const record = recorded.get(id);
       const isBase = bases.has(id) || record?.redacted === true;

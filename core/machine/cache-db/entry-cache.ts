@@ -24,13 +24,16 @@ export interface SyncProgress {
   readonly since?: string | undefined;
   /** The sequence number of the last mark that unhid entries. Each such mark triggers a full resync. */
   readonly shown?: number | undefined;
-  /** Projects whose own entries are missing, because the cache was migrated from their legacy mirror. */
+  /** Projects whose own entries are missing, because the cache was migrated from those projects' legacy mirrors. */
   readonly lacks?: readonly string[] | undefined;
   /** The folders whose legacy mirrors have been migrated into this cache. */
   readonly adopted?: readonly string[] | undefined;
   /** When the hub last responded, by this machine's clock (RFC 3339). */
   readonly at?: string | undefined;
-  /** The cursor of the previous subscription, whose entries fill in until the first sync. Ignored once `cursor` is set. */
+  /**
+   * The cursor of the previous subscription. That subscription's entries are used until the first sync. Ignored once
+   * `cursor` is set.
+   */
   readonly seeded?: Cursor | undefined;
   /** How many of the retractions in this database were also applied to the user's other files. */
   readonly swept?: number | undefined;
@@ -39,7 +42,7 @@ export interface SyncProgress {
 export const isSeeded = (reading: SyncProgress | undefined): boolean =>
   reading?.seeded !== undefined && reading.cursor === undefined;
 
-/** Whether the recorded sync time is recent enough that it needn't be updated. */
+/** Whether the recorded sync time is recent enough that it doesn't need updating. */
 export const isSyncTimeFresh = (reading: SyncProgress | undefined): boolean =>
   Date.now() - Date.parse(reading?.at ?? '') < 30_000;
 
@@ -63,7 +66,9 @@ export interface LegacyCacheData {
 /** Entries per transaction, so that other processes can search during a long copy. */
 const BATCH_SIZE = 500;
 
-/** The number of export slots per type. They are filled with each project's newest entries, round-robin. */
+/**
+ * The number of export slots per type. The slots are filled with each project's newest entries in round-robin order.
+ */
 const COPIED_PLACES = 1_000;
 /** The size of one export slot. A longer entry takes several slots. */
 const PLACE_LENGTH = 32 * 1024;
@@ -93,7 +98,8 @@ function joinVersions(sql: Sqlite, entry: StoredEntry): void {
   const later = 'select 1 from entries where origin = ? and supersedes = ? limit 1';
   // Fast path: almost every entry has only one version.
   if (entry.supersedes === undefined && sql.all(later, origin, id).length === 0) return;
-  // The unary plus disables the index on `origin`, which would scan all of the project's entries.
+  // The unary plus stops SQLite from using the index on `origin`. With that index, the query would scan all of the
+  // project's entries.
   const near = 'select coalesce(newest, id) from entries where';
   const ends = `${near} +origin = ? and id in (?, ?) union ${near} origin = ? and supersedes in (?, ?)`;
   const found = sql.all(
@@ -108,13 +114,17 @@ function joinVersions(sql: Sqlite, entry: StoredEntry): void {
 }
 
 /**
- * Returns a UTC timestamp that sorts as text. It's capped, so that a wrong clock can't pin an entry above newer ones.
+ * Returns a UTC timestamp that sorts correctly as text. The timestamp is capped, so that a wrong clock can't pin an
+ * entry above newer ones.
  */
 export function getUtcTimestamp({ timestamp, received_at }: Pick<StoredEntry, 'timestamp' | 'received_at'>): string {
   return new Date(Math.min(Date.parse(timestamp), Date.parse(received_at))).toISOString();
 }
 
-/** Targets a single row, because SQLite flushes the full-text index before any statement that may change several. */
+/**
+ * This statement targets a single row, because SQLite flushes the full-text index before any statement that may change
+ * several rows.
+ */
 const COUNT = 'update totals set entries = entries + ?, length = length + ? where rowid = 1';
 
 /**
@@ -167,7 +177,10 @@ function chooseCopied(sql: Sqlite): void {
   }
 }
 
-/** Removes an entry. The full-text index needs the original text to delete it. @returns whether the entry existed */
+/**
+ * Removes an entry. The full-text index needs the original text in order to delete the entry.
+ * @returns whether the entry existed
+ */
 function remove(sql: Sqlite, origin: string, id: string): boolean {
   const rows = sql.all('select line from entries where id = ? and origin = ?', id, origin);
   for (const { line } of rows) {
@@ -222,7 +235,10 @@ export const selectRetractions = (sql: Sqlite): readonly Retraction[] =>
     at: String(at),
   }));
 
-/** Adds entries that don't come from the hub's stream. Their source may have missed a retraction. */
+/**
+ * Adds entries that don't come from the hub's stream. Skips retracted entries, because their source may have missed a
+ * retraction.
+ */
 function addUnlessRetracted(sql: Sqlite, entries: readonly StoredEntry[]): void {
   const retracted = new Set(
     selectRetractions(sql).flatMap(({ origin, ids }) => ids.map((id) => entryKey({ origin, id }))),
@@ -337,7 +353,10 @@ export class EntryCache {
     });
   }
 
-  /** Fills the database of a new subscription from that of the previous one. The first sync replaces these entries. */
+  /**
+   * Fills a new subscription's database with entries from the previous subscription's database. The first sync replaces
+   * these entries.
+   */
   async seedFrom(source: EntryCache, isIncluded: EntryTest, since: string | undefined): Promise<void> {
     const reading = await source.progress();
     const seeded = reading?.cursor ?? reading?.seeded;
@@ -415,7 +434,7 @@ export class EntryCache {
     });
   }
 
-  /** Deletes the cache file. Other processes that use it start a full resync. */
+  /** Deletes the cache file. Any other process that is using the file will start a full resync. */
   remove(): Promise<void> {
     return this.database.remove();
   }

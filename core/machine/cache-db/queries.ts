@@ -41,7 +41,10 @@ const foundIn = ({ line, newest, standing }: SqlRow): CachedEntry => ({
 /** The newest entries of each type, which are the ones in the export. */
 const COPIED = 'copied cross join entries using (sequence, type, origin)';
 
-/** Selects entries in log order. @param isAll whether to go beyond the entries of {@link selectExportedSequences} */
+/**
+ * Selects entries in log order.
+ * @param isAll whether to include older entries that aren't in the export (see {@link selectExportedSequences})
+ */
 export function selectNewestEntries(sql: Sqlite, view: CacheView, isAll = false): CachedEntry[] {
   const text = `select ${FOUND} from ${isAll ? 'entries' : COPIED} where ${seen(view)} order by sequence`;
   return sql.all(text, ...seenValues(view)).map(foundIn);
@@ -77,7 +80,7 @@ export function createExportLineLookup(sql: Sqlite, view: CacheView): (entry: St
   return ({ sequence }) => places.get(sequence) ?? 0;
 }
 
-/** Selects recent entries round-robin by project, newest first. @param which a SQL condition that binds `values` */
+/** Selects recent entries from each project in turn, newest first. @param which a SQL condition that binds `values` */
 function selectNewestRoundRobin(sql: Sqlite, which: string, values: readonly SqlValue[], limit: number): StoredEntry[] {
   const turns = `select sequence, row_number() over (partition by origin order by sequence desc) turn
     from entries where ${which}`;
@@ -90,7 +93,10 @@ export const selectNewestPerProject = (sql: Sqlite, view: CacheView, limit: numb
   selectNewestRoundRobin(sql, seen(view), seenValues(view), limit);
 
 export interface NewEntries {
-  /** Selected like {@link selectNewestPerProject}, excluding superseded versions. */
+  /**
+   * The new entries, excluding superseded versions. They are selected in the same way as in
+   * {@link selectNewestPerProject}.
+   */
   readonly entries: readonly StoredEntry[];
   /** The total number of new entries. */
   readonly count: number;
@@ -115,7 +121,8 @@ export function selectEntriesSince(sql: Sqlite, view: CacheView, told: Cursor | 
 }
 
 /**
- * Selects the entries that match a reference. Numbers take precedence, so that an ID can't hijack one.
+ * Selects the entries that match a reference. Numbers take precedence over IDs, so that an entry can't hijack another
+ * entry's number.
  * @param named a number, an ID or an ID prefix, optionally qualified with the project, as in `shop/0198a2`
  */
 export function selectEntriesByReference(sql: Sqlite, view: CacheView, named: string): readonly CachedEntry[] {
@@ -133,7 +140,7 @@ export function selectEntriesByReference(sql: Sqlite, view: CacheView, named: st
 
 type Named = Pick<StoredEntry, 'id'>;
 
-/** Returns the IDs among these entries that another project also uses. @param own the project's local entries */
+/** Returns those IDs of the given entries that another project also uses. @param own the project's local entries */
 export function selectAmbiguousIds(sql: Sqlite, view: CacheView, own: readonly Named[], received: readonly Named[]) {
   // Find duplicate IDs using only the index.
   const twice = 'select value from json_each(?) where (select count(*) from entries where entries.id = value) > 1';
@@ -170,11 +177,14 @@ export function selectProjectEntries(sql: Sqlite, origin: string, without: Reado
     .map(({ line }) => parseStoredEntry(line));
 }
 
-/** The minimum number of candidates scored per query. Scoring more doesn't change the results. */
+/** The minimum number of candidates scored per query. Scoring more candidates than this doesn't change the results. */
 const MIN_SCORED = 50;
-/** Candidates scored per requested hit, since some are superseded or from a project that has used up its share. */
+/**
+ * The number of candidates scored per requested hit. Extra candidates are needed because some are superseded and others
+ * come from a project that has reached its quota.
+ */
 const SCORED_FOR_A_HIT = 3;
-/** A term in more entries than this isn't selective, and is slow to rank. */
+/** A term that occurs in more entries than this isn't selective and is slow to rank. */
 const MANY = 15_000;
 /** The maximum number of entries that are ranked despite matching only one term. */
 const FEW = MANY / 5;
@@ -184,7 +194,8 @@ const RANKED = 300;
 const ROUNDS = 3;
 
 /**
- * Builds expressions that match any two of the terms. Splits them in halves, as SQLite reads a term once per mention.
+ * Builds expressions that match any two of the terms. The terms are split in half recursively instead of being listed
+ * as pairs, because SQLite reads a term again each time the expression mentions it.
  */
 function twoOf(terms: readonly string[]): readonly string[] {
   if (terms.length < 2) return [];
@@ -193,10 +204,10 @@ function twoOf(terms: readonly string[]): readonly string[] {
 }
 
 /**
- * Builds the match expressions for ranking, strictest first. An entry needs a selective term, because common terms
- * alone make poor hits. Unless that term is very rare, the entry also needs a second term, which counts toward its
- * rank. For example, with terms from rarest to most common: `(zebra OR look OR error) AND (zebra OR (look AND error) OR
- * response)`.
+ * Builds the match expressions for ranking, strictest first. An entry must contain a selective term, because common
+ * terms alone make poor hits. Unless that term is very rare, the entry must also contain a second term, which counts
+ * toward its rank. For example, if the terms from rarest to most common are zebra, look, error and response, the first
+ * expression is `(zebra OR look OR error) AND (zebra OR (look AND error) OR response)`.
  */
 function matchesFor(terms: readonly string[], holding: readonly number[]): readonly string[] {
   const known = terms.map((term, at) => ({ term, held: holding[at] ?? 0 })).filter(({ held }) => held > 0);
@@ -272,7 +283,8 @@ function addFairlyBest(
 /** Finds entries that contain every part of the phrases as a substring. This is a full scan, so it runs last. */
 function withPhrases(sql: Sqlite, { phrases }: Query, view: CacheView, room: number): CachedEntry[] {
   const parts = phrases.flatMap(({ source }) => source.split(String.raw`\s+`));
-  // LIKE ignores case only for ASCII, and JSON escapes some characters, so replace both kinds with wildcards.
+  // LIKE ignores case only for ASCII, and JSON escapes some characters, so replace non-ASCII and escaped characters
+  // with wildcards.
   const plain = parts.map((part) => part.replaceAll(/[^ -~]|[\\"%_]./gu, '%'));
   const text = `select ${FOUND} from entries where ${seen(view)} ${plain.map(() => 'and line like ?').join(' ')}
     order by sequence desc limit ?`;

@@ -5,10 +5,16 @@ export const CLEAR_STATEMENTS = `delete from entries; delete from copied; delete
    update totals set entries = 0, length = 0;
    insert into words (words) values ('delete-all');`;
 
-/** Matches entries involved in a replacement. A query must use this exact condition to get the partial index. */
+/**
+ * Matches entries involved in a replacement. SQLite uses the partial index only if a query contains this exact
+ * condition.
+ */
 export const REPLACING_CONDITION = "(newest is not null or instr(line, '**Replaces'))";
 
-/** The migrations, in order. To change the schema, append one: every version must be able to open older files. */
+/**
+ * The migrations, in order. To change the schema, append a migration, because every version must be able to open older
+ * files.
+ */
 export const CACHE_SCHEMA = [
   `create table entries (
      sequence integer primary key,
@@ -31,7 +37,8 @@ export const CACHE_SCHEMA = [
    create table flags (origin text, id text, flag text not null, primary key (origin, id)) without rowid;
    create table state (value text not null);`,
   'alter table entries rename column day to written;',
-  // Retractions are recorded because each project erases its own copies, but only one may have received the mark.
+  // Retractions are recorded because each project erases its own copies, but the mark may have reached only one
+  // project.
   'create table taken_back (origin text not null, at text not null, ids text not null);',
   // Precompute each entry's status and the total text length, instead of computing them for every search.
   `alter table entries add column standing text;

@@ -28,7 +28,10 @@ export interface DatabaseOptions {
   readonly build?: SqliteDriver | undefined;
 }
 
-/** Whether an error came from SQLite. The two builds name their errors differently, and only one has numeric codes. */
+/**
+ * Whether an error came from SQLite. The two SQLite builds name their errors differently, and only one has numeric
+ * codes.
+ */
 const isSqliteError = (error: unknown): error is Error =>
   error instanceof Error && (error.name === 'SQLite3Error' || getErrno(error) === 'ERR_SQLITE_ERROR');
 
@@ -56,7 +59,7 @@ const DEADLINE_MS = 30_000;
 const BURST_MS = 100;
 
 interface Turns {
-  /** Waiting in this queue is faster than polling the file lock. */
+  /** The queue of pending transactions. Waiting in it is faster than polling the file lock. */
   readonly queue: SerialQueue;
   /** When the current burst began, by this process's clock. */
   began: number;
@@ -90,7 +93,8 @@ export class Database {
       try {
         return await this.withLock(() => (fs.existsSync(file) ? this.transaction(work) : undefined));
       } catch (error) {
-        // On a full or read-only disk, no process can lock or change the file, so read it unless it's half written.
+        // On a full or read-only disk, no process can lock or change the file. Read it without the lock, unless a write
+        // was interrupted.
         const isFixed =
           error instanceof HubError && (error.code === 'cannot_create' || error.message.startsWith('Cannot lock'));
         if (!isFixed || fs.existsSync(`${file}-journal`)) throw error;
@@ -116,7 +120,7 @@ export class Database {
       }
       return work();
     });
-    // A burst ends when no other transaction has been queued within a pause of this one.
+    // The burst ends if no other transaction is queued within `PAUSE_MS` after this one finishes.
     const settled = mine.queue.settled();
     void settled.then(() => setTimeout(() => mine.queue.settled() === settled && turns.delete(file), PAUSE_MS).unref());
     return turn;
@@ -175,13 +179,13 @@ export class Database {
     sql.exec(`pragma user_version = ${schema.length}`);
   }
 
-  /** Deletes a corrupt file without keeping a backup, which later retractions couldn't reach. */
+  /** Deletes a corrupt file. No backup is kept, because later retractions couldn't erase text from a backup. */
   private discard(): void {
     this.deleteFiles();
     this.options.onDamaged?.();
   }
 
-  /** The rollback journal of a killed writer holds entry text too. */
+  /** Deletes the database and its rollback journal. A journal left by a killed writer also contains entry text. */
   private deleteFiles(): void {
     const { file } = this.options;
     for (const name of [file, `${file}-journal`])

@@ -51,7 +51,10 @@ function probeFeatures(handle: Handle): void {
   }
 }
 
-/** An in-memory database. A build without URI support looks for a directory named `file:`, so it creates nothing. */
+/**
+ * The URI of an in-memory database. A build without URI support looks for a directory named `file:` and fails, so no
+ * file is created.
+ */
 const PROBE_URI = 'file:///probe?mode=memory';
 
 /** @returns `undefined` if `node:sqlite` is missing or lacks a feature: Node 22.13 to 22.15 and 23 have no FTS5 */
@@ -75,7 +78,10 @@ function nodeBuild(): Build | undefined {
   }
 }
 
-/** Disables WebAssembly optimization, which takes half a second of CPU time and delays a finished command's exit. */
+/**
+ * Disables WebAssembly optimization. Optimizing takes half a second of CPU time and delays the exit of a finished
+ * command.
+ */
 function withoutOptimizing(): void {
   const { setFlagsFromString } = require('node:v8') as typeof v8;
   setFlagsFromString('--no-wasm-dynamic-tiering --no-wasm-tier-up');

@@ -23,10 +23,14 @@ async function lengthOfWholeLines(handle: FileHandle, size: number): Promise<num
   return 0;
 }
 
-/** Writes all bytes at an offset. On failure, the partial write is truncated, or else removed by the next append. */
+/**
+ * Writes all bytes at an offset. On failure, truncates the partial write. If truncating fails too, the next append
+ * removes it.
+ */
 async function writeAt(handle: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
   try {
-    // When the disk fills up, one write is short and only the next one reports the error.
+    // When the disk fills up, one write stores only some of its bytes, and the error isn't reported until the next
+    // write.
     for (let done = 0; done < bytes.length;) {
       done += (await handle.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
     }
@@ -47,7 +51,8 @@ export async function appendLines(file: string, lines: readonly string[]): Promi
       const whole = await lengthOfWholeLines(handle, stats.size);
       if (whole < stats.size) await handle.truncate(whole);
       await writeAt(handle, Buffer.from(`${lines.join('\n')}\n`), whole);
-      // Sync the directory for a new file, including one in which an earlier attempt left only a partial line.
+      // Sync the directory if the file is new. A file that holds only a partial line from an earlier attempt also
+      // counts as new.
       if (whole === 0) await syncDirectory(path.dirname(file));
     } finally {
       await handle.close();

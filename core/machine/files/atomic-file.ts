@@ -15,9 +15,14 @@ interface AtomicWriteOptions {
   readonly mode?: number;
   /** Also apply {@link mode} to an existing file. Use this for secrets. */
   readonly forceMode?: boolean;
-  /** Whether the caller holds a lock, which lets this write replace a temporary file left by a killed process. */
+  /**
+   * Whether the caller holds a lock. If so, this write can safely replace a temporary file left by a killed process.
+   */
   readonly lockHeld?: boolean;
-  /** The file's stats when it was read. If it has changed since, the write fails with the error code `locked`. */
+  /**
+   * The file's stats at the time it was read. If the file has changed since then, the write fails with the error code
+   * `locked`.
+   */
   readonly expected?: { readonly stats: Stats | undefined };
 }
 
@@ -55,7 +60,7 @@ async function writeTemporary(
   before: Stats | undefined,
   { mode = 0o666, forceMode = false }: AtomicWriteOptions,
 ): Promise<void> {
-  // Create it exclusively, so that a link planted at the temporary path is never followed.
+  // Create the temporary file exclusively, so that a link planted at its path is never followed.
   const handle = await fsp.open(temporary, 'wx', mode);
   try {
     await handle.writeFile(data);
@@ -98,7 +103,10 @@ export async function writeFileAtomic(
 
 const NO_HARD_LINKS: ReadonlySet<string | undefined> = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK']);
 
-/** Atomically creates a private file with its content. @returns false, without changing it, if the file exists */
+/**
+ * Atomically creates a private file with the given content.
+ * @returns false if the file already exists, in which case it isn't changed
+ */
 export function createOnce(file: string, content: string | Uint8Array, flush: boolean): boolean {
   const temporary = `${file}.${randomBytes(8).toString('hex')}.new`;
   // Synchronous calls are faster than the thread pool for writes this small.

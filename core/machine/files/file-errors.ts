@@ -1,4 +1,6 @@
-/** Converts file system errors to a {@link HubError} that says what failed, on which file, and what to do. */
+/**
+ * Converts file system errors to a {@link HubError} that states what failed, which file was affected, and what to do.
+ */
 import os from 'node:os';
 import { type ErrorCode, HubError, getErrorMessage } from '../../base/errors';
 
@@ -61,7 +63,8 @@ export function ignoreErrno(errno: string): (error: unknown) => undefined {
 }
 
 /**
- * Converts any error to a HubError, the only kind shown to users. Other errors are bugs and get the code `internal`.
+ * Converts any error to a HubError, the only kind of error shown to users. Any other kind is a bug and gets the code
+ * `internal`.
  */
 export function asHubError(error: unknown): HubError {
   if (error instanceof HubError) return error;

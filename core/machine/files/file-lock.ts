@@ -29,12 +29,13 @@ interface LockOptions {
   /** The subject in the message "Another process is working on <what>". Defaults to the lock file's path. */
   readonly what?: string;
   /**
-   * Flush the lock file. Use this for long-held locks, since a power loss could leave an empty file that blocks others.
+   * Whether to flush the lock file to disk. Use this for long-held locks, since a power loss could leave an empty file
+   * that blocks other processes.
    */
   readonly survivesPowerCut?: boolean;
   /** How long a holder from another boot or container on this machine can be inactive before it's presumed dead. */
   readonly watchMs?: number;
-  /** Called when another process takes over the lock because this one seemed dead, such as after a long pause. */
+  /** Called when another process takes over the lock because this process seemed dead, such as after a long pause. */
   readonly onLost?: () => void;
 }
 
@@ -50,7 +51,10 @@ interface Holder {
 
 const DEFAULT_DEADLINE_MS = 10_000;
 const DEFAULT_PAUSE_MS = 40;
-/** How often a holder touches its file as a heartbeat. It matters only if the PID and start time can't be checked. */
+/**
+ * How often a holder touches its file as a heartbeat. The heartbeat matters only if the holder's PID and start time
+ * can't be checked.
+ */
 const TOUCH_INTERVAL_MS = 5_000;
 const SILENCE_IS_DEATH_MS = 60_000;
 const MAX_CLAIM_CHAIN = 16;
@@ -96,7 +100,7 @@ async function readHolder(file: string): Promise<Holder | undefined> {
   }
 }
 
-/** Returns the file system's current time. It's read only as a last resort. */
+/** Returns the file system's current time. This clock is read only as a last resort. */
 type FileClock = () => Promise<number>;
 
 /** Reads the file system's clock, because another machine may set the timestamps on a network drive. */
@@ -157,7 +161,7 @@ async function removeDead(file: string, dead: Holder, clock: FileClock): Promise
   return false;
 }
 
-/** Removes leftover files of killed processes next to the lock. They don't block any process. */
+/** Removes files that killed processes left next to the lock. These files are harmless and don't block any process. */
 async function sweep(file: string, fileMs: number): Promise<void> {
   const dir = path.dirname(file);
   for (const name of await fsp.readdir(dir)) {
@@ -234,7 +238,8 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
       const holder = await readHolder(file);
       if (holder === undefined) continue;
       const deadAt = silentAt(holder);
-      // Use one timestamp for both checks, so that a process always attempts an allowed takeover before it times out.
+      // Use the same timestamp for the takeover check and the timeout check, so that a process never times out without
+      // first attempting an allowed takeover.
       const now = nowMs();
       if ((now >= deadAt || (await isDead(holder, clock))) && (await removeDead(file, holder, clock))) {
         await sweep(file, await clock());

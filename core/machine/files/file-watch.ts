@@ -6,7 +6,10 @@ import path from 'node:path';
 const SETTLE_MS = 50;
 const POLL_MS = 5_000;
 
-/** Returns a value that changes whenever the file does. Errors are left for the file's next reader to report. */
+/**
+ * Returns a value that changes whenever the file does. Errors are ignored here, because the next read of the file
+ * reports them.
+ */
 export function getFileStamp(file: string): string {
   try {
     const { ino, size, mtimeMs } = fs.statSync(file);

@@ -59,7 +59,7 @@ export async function replaceFile(from: string, to: string, check?: () => void):
   }
 }
 
-/** Creates `dir` and its parents with owner-only permissions, and restricts `dir` if it already exists. */
+/** Creates `dir` and its parents with owner-only permissions. If `dir` already exists, restricts its permissions. */
 export async function createPrivateDir(dir: string): Promise<void> {
   await fsp.mkdir(dir, { recursive: true, mode: PRIVATE_DIR_MODE });
   if (!isWindows) await fsp.chmod(dir, PRIVATE_DIR_MODE);
@@ -116,7 +116,10 @@ export const nowMs = (): number => process.uptime() * 1_000;
 
 let machine: string | undefined;
 
-/** Returns `host/…`, which differs per boot and PID namespace. A stored PID can be checked only if this matches. */
+/**
+ * Returns an ID of the form `host/…` that is unique to this boot and PID namespace. A stored PID can be checked only if
+ * it was stored with the same ID.
+ */
 export function machineId(): string {
   if (machine !== undefined) return machine;
   const boot = linuxFact(() => fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim());
@@ -124,10 +127,16 @@ export function machineId(): string {
   return (machine = `${os.hostname()}/${boot}/${pids}`);
 }
 
-/** Returns a process's opaque start time, to detect PID reuse. `undefined` on systems where it's expensive to get. */
+/**
+ * Returns a process's start time as an opaque value, to detect PID reuse. Returns `undefined` on systems where the
+ * lookup is expensive.
+ */
 export const processStartTime = (pid: number): string | undefined => procStat(pid)?.[19];
 
-/** Returns the fields of `/proc/<pid>/stat` (proc(5)) from the third (state) on, or `undefined` if it's missing. */
+/**
+ * Returns the fields of `/proc/<pid>/stat` (proc(5)), starting with the third (state). Returns `undefined` if the file
+ * is missing.
+ */
 function procStat(pid: number): string[] | undefined {
   if (process.platform !== 'linux') return undefined;
   try {

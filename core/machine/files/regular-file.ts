@@ -1,6 +1,6 @@
 /**
- * Opens regular files only. A repository could replace a file with a link that leads out of the project, an endless
- * pipe or a device. These are rejected without being followed or read.
+ * Opens regular files only. A repository could replace a file with a device, an endless pipe, or a link that points
+ * outside the project. These are rejected without being followed or read.
  */
 import fs, { type Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -34,7 +34,10 @@ export async function openRegularFile(
   }
 }
 
-/** Reads a file synchronously. Most files are small, so four thread pool calls would take longer than the I/O. */
+/**
+ * Reads a file synchronously. Most files are small, so the four thread pool calls of an asynchronous read would take
+ * longer than the I/O itself.
+ */
 export function readChecked(file: string, flags = 0, check?: (stats: Stats) => void) {
   const fd = fs.openSync(file, fs.constants.O_RDONLY | NO_WAIT | flags);
   try {

@@ -31,10 +31,13 @@ const healthSchema = z.object({ ok: z.boolean(), degraded: z.boolean(), instance
 
 export const parseHealth = (text: string) => healthSchema.safeParse(tryParseJson(text)).data;
 
-/** Finds a data directory's hub. A server at the recorded address is that hub only if it knows the nonce. */
+/**
+ * Finds a data directory's hub. The server at the recorded address must prove that it is this hub by knowing the nonce.
+ */
 export async function findLocalHub(dataDir: string): Promise<LocalHub> {
   const file = readHubFile(dataDir);
-  // In a copied data directory, the file refers to the original's hub, which commands for the copy must not touch.
+  // In a copied data directory, `hub.json` still refers to the original directory's hub. Commands for the copy must not
+  // touch that hub.
   if (file === undefined || (await findOriginalLockPath(hubLockPath(dataDir))) !== undefined)
     return { kind: 'stopped' };
   try {
@@ -43,7 +46,7 @@ export async function findLocalHub(dataDir: string): Promise<LocalHub> {
     if (!health.ok) return { kind: 'waiting', file, why: file.waiting ?? 'It is not ready yet' };
     return { kind: 'running', file, degraded: health.degraded };
   } catch (error) {
-    // A dead hub leaves its file behind. A live one may be hung or shutting down.
+    // A dead hub leaves its file behind. A hub that is alive but doesn't respond may be hung or shutting down.
     const isSilent = mayBeAlive(file, error) && readHubFile(dataDir)?.nonce === file.nonce;
     return isSilent ? { kind: 'silent', file } : { kind: 'stopped' };
   }
@@ -121,7 +124,7 @@ interface HttpRequest {
   readonly body?: string;
   readonly token?: string;
   readonly timeoutMs: number;
-  /** How to verify the hub. Without it, the server could be any program, so don't send a token. */
+  /** How to verify the hub. If this is omitted, the server could be any program, so don't send a token. */
   readonly trust?: Trust | undefined;
 }
 

@@ -17,7 +17,10 @@ function startBrowser(file: string, env: ProgramIo['env']): Promise<boolean> {
   );
 }
 
-/** Opens a private file that redirects to the link, because any user can read a process's arguments. */
+/**
+ * Opens a private file that redirects to the link. The link isn't passed to the browser directly, because any user can
+ * read a process's arguments.
+ */
 export async function openInBrowser(
   page: { readonly address: string; readonly code: string; readonly link: string },
   start: boolean,

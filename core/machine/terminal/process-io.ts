@@ -27,7 +27,7 @@ function endOnOutputError(error: NodeJS.ErrnoException): void {
   process.exit(failure.codeInfo.exit);
 }
 
-/** Installs signal handlers on demand. Commands that don't call this are terminated by a signal immediately. */
+/** Installs signal handlers on demand. If a command doesn't call this, a signal terminates it immediately. */
 function signalOnInterrupt(): AbortSignal {
   const abort = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => abort.abort(signal));
@@ -61,7 +61,9 @@ export function createProcessIo(): ProgramIo {
   };
 }
 
-/** Shows progress on a single line that is cleared at the end, if standard error is a terminal. */
+/**
+ * Shows progress on a single line and clears the line at the end. Shows nothing unless standard error is a terminal.
+ */
 export interface ProgressReporter {
   readonly update: (done: number, all: number) => void;
   readonly end: () => void;
