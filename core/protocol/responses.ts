@@ -125,7 +125,7 @@ const publishResult = () =>
   ]);
 export type PublishResult = Made<typeof publishResult>;
 
-/** An entry that a mark request matched, whether or not the request changed it. */
+/** An entry listed in a mark report, whether or not the mark was applied to it. */
 const markedEntry = () =>
   z.object({
     id: z.string(),

@@ -1,6 +1,6 @@
 /** Turns the bytes of rule files and checked files into text. */
 
-/** Like Git, look for a NUL byte at the start of the file. */
+/** The number of bytes at the start of a file to search for a NUL byte. Git detects binary files the same way. */
 export const BINARY_PROBE_BYTES = 8000;
 
 function detectEncoding(bytes: Uint8Array): string {
@@ -11,7 +11,10 @@ function detectEncoding(bytes: Uint8Array): string {
 export const isBinaryContent = (bytes: Uint8Array): boolean =>
   detectEncoding(bytes) === 'utf-8' && bytes.subarray(0, BINARY_PROBE_BYTES).includes(0);
 
-/** Decodes UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes. Returns undefined for binary data. */
+/**
+ * Decodes UTF-8, or UTF-16 with a byte order mark (the format that Windows PowerShell writes). Returns undefined for
+ * binary data.
+ */
 export function decodeTextFile(bytes: Uint8Array): string | undefined {
   return isBinaryContent(bytes) ? undefined : new TextDecoder(detectEncoding(bytes)).decode(bytes);
 }
@@ -19,11 +22,11 @@ export function decodeTextFile(bytes: Uint8Array): string | undefined {
 /** Removes a byte order mark and converts CRLF to LF. Line numbers stay the same. */
 export const normalizeNewlines = (text: string): string => text.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
 
-/** YAML forbids tabs for indentation, but editors insert them. */
+/** Replaces tabs in indentation with spaces. YAML forbids tabs there, but editors insert them. */
 export const expandIndentTabs = (text: string): string =>
   text.replaceAll(/^[ \t]+/gm, (indent) => indent.replaceAll('\t', '    '));
 
-/** Returns the number of the first line that Git wrote to mark a merge conflict. */
+/** Returns the line number of the first Git conflict marker. */
 export function findConflictMarkerLine(text: string): number | undefined {
   const index = text.split('\n').findIndex((line) => /^(?:<{7}|>{7}) /.test(line));
   return index === -1 ? undefined : index + 1;

@@ -1,6 +1,6 @@
 /**
- * Reads the front matter of a rule file. Much of it isn't valid YAML (Cursor itself writes `globs: *.ts,*.tsx`), so each
- * setting is parsed separately: as YAML if possible, and otherwise as plain text.
+ * Reads the front matter of a rule file. Front matter is often invalid YAML (Cursor itself writes `globs: *.ts,*.tsx`),
+ * so each setting is parsed separately: as YAML if possible, and otherwise as plain text.
  */
 import { parseDocument } from 'yaml';
 import { HubError } from '../base/errors';
@@ -8,7 +8,7 @@ import { expandIndentTabs } from './decode';
 import { splitGlobList } from './globs';
 
 export interface RuleSetting {
-  /** As written. */
+  /** The setting's name, as written. */
   readonly key: string;
   readonly line: number;
   /** The text after the colon, and the continuation lines. */
@@ -24,7 +24,7 @@ export interface RuleFrontMatter {
 }
 
 const SETTING = /^["']?([a-z_][\w-]*)["']?[ \t]*:(.*)$/is;
-/** The YAML parser is recursive, and no setting needs deep nesting. */
+/** The maximum nesting depth. The YAML parser is recursive, and no setting needs deep nesting. */
 const MAX_NESTING = 200;
 
 const isDelimiter = (line: string | undefined): boolean => line?.trim() === '---';
@@ -58,7 +58,8 @@ export function splitRuleFrontMatter(lines: readonly string[]): RuleFrontMatter 
 
 /** Returns undefined for invalid YAML. Every scalar is a string, so `forbid: 1.10` keeps its zero. */
 function parseYamlValue(text: string): unknown {
-  // Most values are one word or one quoted string, and starting the YAML parser is a large part of a short check.
+  // Fast path: most values are one word or one quoted string, and starting the YAML parser would take up much of a
+  // short check's time.
   const simple = /^(?:'([^'\n]*)'|(\w+))$/.exec(text);
   if (simple !== null) return simple[1] ?? simple[2];
   if (text.split(/[[{]|[-?] /).length > MAX_NESTING) return undefined;
@@ -72,7 +73,10 @@ function parseYamlValue(text: string): unknown {
   }
 }
 
-/** Flow collections may close in the first column, which YAML only allows at the top level. */
+/**
+ * Parses a setting as YAML. The lines are indented first, because users may put a closing bracket in the first column,
+ * which YAML allows only at the top level.
+ */
 export const readSettingYaml = ({ lines }: RuleSetting): unknown => parseYamlValue(lines.join('\n '));
 
 function readScalar(text: string): string {

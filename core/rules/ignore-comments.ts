@@ -2,9 +2,9 @@
 import { toRuleName } from './model';
 
 export interface IgnoreComment {
-  /** A rule ID, or a rule name without its source. A comment that lists several rules gives one object for each. */
+  /** A rule ID, or a rule name without its source. A comment that lists several rules produces one object per rule. */
   readonly rule: string;
-  /** Empty if it is missing, in which case the comment has no effect. */
+  /** The reason, or an empty string if there is none. A comment without a reason has no effect. */
   readonly reason: string;
   readonly line: number;
   /** The zero-based range of the marker and the rule names in the line. */

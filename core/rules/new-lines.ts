@@ -7,7 +7,7 @@ export interface FileFindings<T> {
   readonly findings: readonly T[];
 }
 
-/** How many lines above and below must be equal, from the strongest evidence to none. */
+/** The numbers of lines above and below a finding that must match in both versions, from strictest to loosest. */
 const CONTEXTS = [32, 16, 8, 4, 2, 1]
   .flatMap((size) => [
     [size, size],
@@ -17,9 +17,9 @@ const CONTEXTS = [32, 16, 8, 4, 2, 1]
   .concat([[0, 0]]);
 
 /**
- * Returns the findings of `current` that have no counterpart in `previous`. If a file had one such line and now has two,
- * the surrounding lines tell which one was there before.
- * @param getKey gives the same key to findings that are interchangeable
+ * Returns the findings in `current` that have no counterpart in `previous`. If a line appeared once before and now
+ * appears twice, the surrounding lines determine which copy is the original.
+ * @param getKey returns the same key for findings that are interchangeable
  */
 export function findAddedFindings<T extends { readonly line: number }>(
   current: FileFindings<T>,

@@ -31,7 +31,7 @@ import {
 import { compilePattern } from './patterns';
 
 export interface RuleLocation {
-  /** The path for messages. Its extension and folder also determine the default scope. */
+  /** The path to show in messages. Its extension and folder also determine the default scope. */
   readonly file: string;
   readonly name: string;
   /** Set for a followed rule. */
@@ -41,7 +41,7 @@ export interface RuleLocation {
 }
 
 export interface ParsedRuleFile {
-  /** Undefined if there is an error among the problems, or if the file has no text. */
+  /** The parsed rule. Undefined if any of the problems is an error or the file is empty. */
   readonly rule: Rule | undefined;
   readonly problems: readonly RuleProblem[];
   /** The size of the patterns and globs that were compiled, even if the rule turned out to be invalid. */
@@ -111,10 +111,16 @@ function readPatternSources(setting: RuleSetting): string[] {
   return sources;
 }
 
-/** Cursor and Copilot load a rule without globs only on demand. Claude Code always loads it, and so do we. */
+/**
+ * Cursor and Copilot load a rule that has no globs only on demand. Claude Code always loads such a rule, and so does
+ * ctx.
+ */
 const isOnDemandByDefault = (file: string): boolean => /\.mdc$|\.instructions\.md$|(?:^|\/)\.cursor\//i.test(file);
 
-/** The rules in `web/.cursor/rules` are about the files in `web`. */
+/**
+ * Returns the folder that a rule file applies to. For example, the rules in `web/.cursor/rules` apply to the files in
+ * `web`.
+ */
 const getOwningFolder = (file: string): string | undefined => /^(.+?)\/\.(?:cursor|claude)\/rules\//s.exec(file)?.[1];
 
 function resolveScope(
@@ -132,7 +138,10 @@ function resolveScope(
   return { scope: 'globs', globs: [...included, ...globs].map((glob) => prefixGlob(folder, glob)) };
 }
 
-/** The title is the leading heading. Without one, it is the description or the first line. */
+/**
+ * Splits the title from the body. The title is the leading heading. If there is no heading, the description or the
+ * first line is used.
+ */
 function splitTitle(text: string, description: string): { readonly title: string; readonly body: string } {
   const [first = '', ...rest] = text.split('\n');
   const heading = /^#{1,6}[ \t](.*)/s.exec(first)?.[1]?.trim() ?? '';
@@ -145,7 +154,7 @@ function splitTitle(text: string, description: string): { readonly title: string
   return { title, body: rest.length === 0 && title.length <= MAX_RULE_TITLE_LENGTH ? '' : text };
 }
 
-/** Never throws: every mistake becomes a problem with a file and a line. */
+/** Parses a rule file and never throws. Every error is returned as a problem with a file and line number. */
 export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleFile {
   const { file, name, source, line: firstLine = 1 } = location;
   const problems: RuleProblem[] = [];
@@ -205,7 +214,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
       }),
     ),
   );
-  // Other tools use these two keys with other values. They only matter to us in a rule with patterns.
+  // Other tools give `severity` and `examples` different meanings, so read these keys only if the rule has patterns.
   const isChecked = findAll('forbid', 'require').length > 0;
   const severity = (isChecked ? read('severity', readSeverity) : undefined) ?? 'warning';
   const examples = (isChecked ? read('examples', readExamples) : undefined) ?? { pass: [], fail: [] };

@@ -1,4 +1,4 @@
-/** Turns the files of rule folders into rules. Every file becomes a rule, a problem, or a skipped file with a reason. */
+/** Parses the files in rule folders. Each file produces a rule or a problem, or is skipped with a reason. */
 import { HubError } from '../base/errors';
 import { decodeTextFile, findConflictMarkerLine } from './decode';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from './limits';
@@ -6,7 +6,7 @@ import { hasPatterns, type Rule, type RuleProblem } from './model';
 import { getRuleNameFromPath, parseRuleFile } from './rule-file';
 
 export interface RuleFolderFile {
-  /** The path for messages. */
+  /** The path to show in messages. */
   readonly file: string;
   readonly pathInFolder: string;
   /** Called only for Markdown files. May throw a HubError, which becomes a problem. */
@@ -44,7 +44,7 @@ function readRule({ file, read }: RuleFolderFile, name: string, source: string |
   }
 }
 
-/** @param files in order of precedence: of two rules with the same name, the first one wins */
+/** @param files in order of precedence. If two rules have the same name, the first one wins. */
 export function parseRuleFolders(files: readonly RuleFolderFile[], source?: string): ParsedRuleFolders {
   const rules = new Map<string, Rule>();
   const problems: RuleProblem[] = [];

@@ -18,7 +18,7 @@ export interface CheckReportStyle {
 
 type Level = RuleSeverity | 'notice';
 
-/** One item of the text and GitHub formats. */
+/** One item in the text or GitHub output. */
 interface Diagnostic {
   readonly file: string;
   readonly line: number;
@@ -60,11 +60,14 @@ export function countCheckFindings({ problems, violations, ignores }: CheckRepor
   return { errors, warnings: severities.length - errors + ignores.filter(({ state }) => state !== 'used').length };
 }
 
-/** CI runners execute `::name::` at the start of a log line, and `##[name]` or `##vso[name]` anywhere in it. */
+/**
+ * Neutralizes CI log commands in a line. CI runners execute `::name::` at the start of a log line, and `##[name]` or
+ * `##vso[name]` anywhere in it.
+ */
 export const defuseLogCommands = (line: string): string =>
   line.replace(/^(\s*):(?=:)/, '$1\\u{3a}').replaceAll(/#(?=#(?:vso|teamcity)?\[)/gi, '\\u{23}');
 
-/** The number of terminal columns that escaped text takes. */
+/** Returns the width of escaped text in terminal columns. */
 const measureWidth = (text: string): number => text.replaceAll(/\p{M}/gu, '').replaceAll(WIDE_CHARACTER, '  ').length;
 
 /** Returns the line around the match, and a row of carets below the match. */
@@ -79,7 +82,7 @@ function formatExcerpt({ lineText, column, endColumn }: RuleViolation): [text: s
   const rest = lineText.slice(column - 1, column - 1 + room);
   const ellipsis = column - 1 + room < lineText.length ? '…' : '';
   const text = defuseLogCommands(escape(lead + rest)) + ellipsis;
-  // Measured from the end, because defusing can lengthen the start.
+  // Measure from the end, because `defuseLogCommands` can add characters at the start of the line.
   const start = Math.max(0, measureWidth(text) - measureWidth(defuseLogCommands(`.${escape(rest)}`) + ellipsis) + 1);
   return [text, ' '.repeat(start) + '^'.repeat(Math.max(1, measureWidth(escape(rest.slice(0, endColumn - column)))))];
 }
@@ -129,7 +132,7 @@ function formatDiagnostic(
   return `${lines.join('\n')}\n`;
 }
 
-/** Formats a mistake in a rule file as `ctx check` does. */
+/** Formats a problem in a rule file the same way that `ctx check` does. */
 export const formatRuleProblem = ({ severity, ...problem }: RuleProblem, rebase: CheckReportStyle['rebase']): string =>
   formatDiagnostic({ ...problem, level: severity }, { rebase, color: false });
 
@@ -138,7 +141,7 @@ export function formatCheckText(report: CheckReport, style: CheckReportStyle): s
   return `${diagnostics.join('')}${formatSummary(report, style.rebase)}\n`;
 }
 
-/** See "Workflow commands for GitHub Actions" in GitHub's documentation. */
+/** Formats a report as annotations. See "Workflow commands for GitHub Actions" in GitHub's documentation. */
 export function formatCheckAnnotations(report: CheckReport, rebase: CheckReportStyle['rebase']): string {
   const escapeData = (text: string): string =>
     escapeInvisible(text)

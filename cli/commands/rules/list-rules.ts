@@ -1,4 +1,4 @@
-/** `ctx rules` lists a project's rules, or prints the rules that apply to some paths. */
+/** `ctx rules` lists a project's rules, or prints the rules that apply to the given paths. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
@@ -25,7 +25,10 @@ interface ListedRule {
 const AGENT_RULE_FOLDERS = ['.cursor/rules', '.github/instructions', '.claude/rules'];
 const MAX_ID_COLUMN_WIDTH = 32;
 
-/** A folder stands for the files in it, and for a new file in it. A trailing slash marks a folder that doesn't exist yet. */
+/**
+ * Expands each folder into its existing files plus a placeholder for a new file. A trailing slash marks a folder that
+ * doesn't exist yet.
+ */
 async function expandFolders(root: string, paths: readonly string[], args: readonly string[]): Promise<string[]> {
   const isFolder = (file: string, index: number): boolean =>
     args[index]?.endsWith('/') === true || fs.existsSync(path.join(root, file, path.sep));
@@ -55,7 +58,7 @@ function describeScope({ scope, globs }: Rule): string {
   return scope === 'always' ? 'Every change' : 'On demand (no globs)';
 }
 
-/** One line per rule, grouped by scope. */
+/** Formats one line per rule, grouped by scope. */
 function formatOverview(listed: readonly ListedRule[], { set, skipped }: ProjectRules): string[][] {
   const width = Math.min(MAX_ID_COLUMN_WIDTH, Math.max(...listed.map(({ rule }) => rule.id.length)));
   const order = ['always', 'globs', 'on-demand'];
@@ -74,7 +77,7 @@ function formatOverview(listed: readonly ListedRule[], { set, skipped }: Project
   return unused.length === 0 ? groups : [...groups, ['Skipped', ...unused]];
 }
 
-/** The whole text of a rule, so that a person or an agent can follow it without opening another file. */
+/** Formats the full text of a rule, so that a person or an agent can follow it without opening another file. */
 function formatDetails({ rule, off }: ListedRule): string[] {
   if (off !== undefined) return [`${rule.id}: ${rule.title}`, `  ${describeException(off)}`];
   const body = rule.body === '' ? [] : ['', ...sanitizeBlock(rule.body).replaceAll('\t', '    ').split('\n')];
@@ -87,7 +90,7 @@ function formatDetails({ rule, off }: ListedRule): string[] {
   return [`${rule.id}: ${rule.title}`, ...details.map((line) => `  ${line}`.trimEnd())];
 }
 
-/** Suggests the rule folders of other tools that the project has but doesn't use. */
+/** Suggests other tools' rule folders that exist in the project but aren't configured for ctx. */
 function suggestFolders(root: string, { config }: ProjectRules): string[][] {
   const unused = AGENT_RULE_FOLDERS.filter(
     (folder) =>

@@ -19,7 +19,10 @@ export interface ProjectRules {
   readonly isRuleFile: (path: string) => boolean;
 }
 
-/** Mistakes in the project's files don't throw: they are returned as problems, and all other rules still apply. */
+/**
+ * Loads the rules. Errors in the project's files are returned as problems instead of being thrown, and the valid rules
+ * still apply.
+ */
 export function loadProjectRules(root: string): ProjectRules {
   const { config, files, problems, ...local } = loadLocalRules(root);
   const followed = loadFollowedRules(root, config, problems);

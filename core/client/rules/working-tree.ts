@@ -8,10 +8,15 @@ import { BINARY_PROBE_BYTES, isBinaryContent } from '../../rules/decode';
 import type { FileContent } from './git-changes';
 
 const SKIPPED_FOLDERS = ['.git', '.hg', '.jj', '.svn', 'node_modules'];
-/** A link, a socket, or a file that was deleted or that a sparse checkout leaves out. */
+/**
+ * Error codes that mean there is no regular file at a path. The path may be a link or a socket, or the file may have
+ * been deleted or left out of a sparse checkout.
+ */
 const NO_FILE_ERRORS = ['ENOENT', 'ENOTDIR', 'ELOOP', 'EMLINK', 'ENXIO', 'EISDIR'];
 
-/** For projects outside Git. Returns paths relative to `root`, with forward slashes. */
+/**
+ * Lists the files of a project that isn't in a Git repository. Returns paths relative to `root`, with forward slashes.
+ */
 export function listFilesWithoutGit(root: string, folder = ''): string[] {
   const absolute = path.join(root, folder);
   return withFileErrors('read', absolute, () => fs.readdirSync(absolute, { withFileTypes: true })).flatMap((entry) => {
@@ -21,7 +26,10 @@ export function listFilesWithoutGit(root: string, folder = ''): string[] {
   });
 }
 
-/** Reads only the start of a large binary or oversized file. Returns undefined if there is no regular file. */
+/**
+ * Reads a file. For binary files and files over the size limit, reads only the beginning. Returns undefined if the path
+ * isn't a regular file.
+ */
 export function readWorkingTreeFile(root: string, file: string, maxBytes: number): FileContent | undefined {
   let fd: number | undefined;
   try {
