@@ -92,6 +92,8 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   if (clients.length === 0)
     io.stderr(`No agents were detected. Choose one with --client: ${CLIENT_NAMES.join(', ')}.\n`);
   if (blocker !== undefined) io.stderr(`ctx: warning: ${sanitizeLine(blocker.what)}. ${sanitizeLine(blocker.next)}\n`);
+  else if (install && !dryRun && clients.length > 0 && changes.length > 0 && problems.length === 0)
+    io.stderr('Start a new agent session, and approve the ctx server if the agent asks.\n');
   if (changes.length + indexed.length > 0 || problems.length > 0) return;
   io.stderr(install ? 'Everything is already set up.\n' : 'There was nothing to remove.\n');
 }

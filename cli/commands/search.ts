@@ -101,7 +101,7 @@ export function addTo(program: Command, context: CommandContext): void {
   addSourceOptions(addCommand(program, 'search', 'Search entries from all projects', HELP))
     .argument('<words...>', 'Words or a question to search for')
     .option('--type <type>', `Only this type: ${ENTRY_TYPES.join(', ')}`)
-    .option('--project <name>', 'Only entries from this project')
+    .option('--project <name>', 'Only entries from the named project')
     .option('--since <date>', 'Only entries since this date, such as 2026-01-31, or 30d for the last 30 days')
     .option('--all-words', 'Only entries that contain every word, even as part of another word')
     .option('--limit <count>', 'Maximum number of results (default: 20; unlimited with --all-words)')

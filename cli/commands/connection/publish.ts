@@ -24,6 +24,7 @@ import {
   checkPublishedEntry,
   parseEntryLines,
   isEntryId,
+  isEntryType,
   normalizeContent,
   type PublishedEntry,
   getTitle,
@@ -186,7 +187,7 @@ async function publishChanged(flags: Flags, place: Place): Promise<number> {
   const isDone = flags.dryRun === true || changes.changed.length === 0;
   const members = { changes: changesToJson(changes) };
   if (isDone) {
-    const unchanged = flags.rules === true ? 'No rules to share\n' : 'No shared entries have changed\n';
+    const unchanged = flags.rules === true ? 'No rules to share\n' : 'No changes to share\n';
     const text = changes.changed.length === 0 ? unchanged : `Would share:\n${lines}`;
     printResult(flags, io, 'shared', { entries: [], ...members }, text);
   }
@@ -281,7 +282,12 @@ async function publish(type: string | undefined, content: string | undefined, fl
 
 /** Builds an entry from the `<type> <content>` arguments. A content of `-` reads standard input. */
 async function entryOf(type: string, content: string | undefined, io: ProgramIo): Promise<PublishedEntry> {
-  if (content === undefined) throw new HubError('usage', 'The content is missing. Use: ctx share <type> <content>');
+  if (content === undefined) {
+    const next = isEntryType(type)
+      ? `Use: ctx share ${type} <content>`
+      : `To share an existing entry, run: ctx share --id ${sanitizeLine(type)}`;
+    throw new HubError('usage', `The content is missing. ${next}`);
+  }
   const text = content === '-' ? await io.readStdin() : content;
   const entry = {
     id: uuid(),

@@ -73,10 +73,7 @@ export function formatChangeLines(changes: Partial<LocalChanges>): string[] {
   return [
     ...conflicts.flatMap((each) => ['', sanitizeLine(each)]),
     ...section(withCommand('Changed since they were shared:', 'ctx share --changed'), changed),
-    ...section(
-      `Not shared, because not based on the newest version. Merge or rebase first, or ${OVERWRITE}`,
-      contested,
-    ),
+    ...section(`Not shared, because a newer version exists. Merge or rebase first, or ${OVERWRITE}`, contested),
     ...section(withCommand('Deleted locally, but still shared:', 'ctx retract <id>'), removed),
     ...section(withCommand('Retracted. To share a corrected version:', 'ctx share --id <id>'), takenBack),
     ...section(`${older}. Merge or rebase to update, or ${OVERWRITE}`, behind),

@@ -139,7 +139,7 @@ describe('the configuration written by ctx agent --install', function () {
     fs.symlinkSync(tempDir('ctx-settings'), path.join(own.dir, '.claude'));
     assert.match(succeeded(await own.ctx(['doctor'])).stdout, /^- +agents/m);
     fs.mkdirSync(path.join(own.dir, '.mcp.json'));
-    assert.match(succeeded(await own.ctx(['doctor'])).stdout, /^WARN {2}agents .*\.mcp\.json: a folder/m);
+    assert.match(succeeded(await own.ctx(['doctor'])).stdout, /^WARN {2}agents .*\.mcp\.json: it is a folder/m);
   });
 
   it('is checked in a file with a byte order mark', async () => {

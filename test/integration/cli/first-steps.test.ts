@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { invited, newMachine, operate } from '../../support/people';
 import { removeTempDirs, tempDir, userEnv } from '../../support/processes';
-import { DECISION_FIELDS, newProject, succeeded } from '../../support/projects';
+import { connect, DECISION_FIELDS, newProject, succeeded } from '../../support/projects';
 import { runCommand } from '../../support/run-command';
 
 describe("a new user's first commands", function () {
@@ -36,6 +36,14 @@ describe("a new user's first commands", function () {
     assert.equal(code, 77);
     assert.match(stderr, /Ask a hub operator for a new token/);
     assert.doesNotMatch(stderr, /connection register/);
+  });
+
+  it('share with an ID as its argument suggests --id', async () => {
+    const project = await newProject('shop');
+    await connect(project, hub);
+    const { code, stderr } = await project.ctx(['share', '0198a2']);
+    assert.equal(code, 64);
+    assert.match(stderr, /ctx share --id 0198a2$/m);
   });
 
   it('search outside a project suggests joining a hub', async () => {

@@ -93,7 +93,7 @@ describe('everyday Git workflows', function () {
     git(shop, 'checkout', '-q', 'feature');
     git(shop, 'rebase', '-q', 'main');
     await settled(shop);
-    assert.match(await publish(shop), /^Nothing has changed/);
+    assert.match(await publish(shop), /^No changes to share/);
     assert.deepEqual(await read(), ['Ports start at 8000', 'Retry twice']);
   });
 
@@ -102,14 +102,14 @@ describe('everyday Git workflows', function () {
     await add(shop, 'Logs are JSON');
     await publish(shop);
     git(shop, 'stash', '-q');
-    assert.match(await publish(shop), /^Nothing has changed/);
+    assert.match(await publish(shop), /^No changes to share/);
     assert.doesNotMatch(await status(shop), /retract|--changed/);
     assert.deepEqual(await read(), ['Logs are JSON', 'Ports start at 7000', 'Retry twice']);
     git(shop, 'stash', 'pop', '-q');
     await settled(shop);
     edit(shop, 'CONVENTIONS.md', 'twice', 'once');
     git(shop, 'stash', '-q');
-    assert.match(await publish(shop), /^Nothing has changed/);
+    assert.match(await publish(shop), /^No changes to share/);
   });
 
   it('cherry-pick: the same entry on two branches is one entry', async () => {
@@ -123,7 +123,7 @@ describe('everyday Git workflows', function () {
     await publish(shop);
     commit(shop);
     git(shop, 'checkout', '-q', 'feature');
-    assert.match(await publish(shop), /^Nothing has changed/);
+    assert.match(await publish(shop), /^No changes to share/);
     assert.deepEqual(titles(await listed(shop, 'learning')), ['Cookies need SameSite']);
     assert.deepEqual((await read()).slice(0, 1), ['Cookies need SameSite and Secure']);
   });
@@ -148,7 +148,7 @@ describe('everyday Git workflows', function () {
     edit(bob, 'CONVENTIONS.md', 'twice, with jitter', 'twice, with full jitter');
     assert.match(await publish(bob), /full jitter/);
     assert.deepEqual(await read(), ['Ports start at 7000', 'Retry twice, with full jitter']);
-    assert.match(await publish(shop), /^Nothing has changed/);
+    assert.match(await publish(shop), /^No changes to share/);
     commit(bob);
     git(shop, 'pull', '-q', '--ff-only', bob.dir, 'main');
     await settled(shop);
@@ -195,7 +195,7 @@ describe('everyday Git workflows', function () {
     git(shop, 'stash', '-q');
     const late = clone(shop, { words: ['--depth', '1', '--branch', 'late'] });
     await connect(late, hub, ['--client', `late@${number}`]);
-    assert.match(await publish(late), /^Nothing has changed/);
+    assert.match(await publish(late), /^No changes to share/);
     assert.deepEqual(await read(), ['Ports start at 7000', 'Retry never']);
   });
 
@@ -215,7 +215,7 @@ describe('everyday Git workflows', function () {
     // An unrelated commit does not make Bob's version the newer one.
     fs.writeFileSync(path.join(bob.dir, 'README.md'), '# Shop\n');
     commit(bob);
-    assert.match(await publish(bob), /Not shared, because not based on the newest version[^]*Retry twice/);
+    assert.match(await publish(bob), /Not shared, because a newer version exists[^]*Retry twice/);
     assert.deepEqual(await read(), ['Logs are JSON', 'Ports start at 7000', 'Retry never']);
     edit(bob, 'CONVENTIONS.md', 'twice', 'once');
     commit(bob);
@@ -312,7 +312,7 @@ describe('everyday Git workflows', function () {
     const seen = await listed(other, 'convention');
     assert.deepEqual(titles(seen, 'hub').slice(-2), ['Ports start at 7000', 'Retry three times']);
     await add(other, 'Seats need locks', 'learning');
-    assert.match(await publish(other), /Not shared, because not based on the newest version/);
+    assert.match(await publish(other), /Not shared, because a newer version exists/);
     assert.deepEqual(titles(await listed(shop, 'learning'), 'hub'), ['Seats need locks']);
     await settled(shop);
     assert.ok((await read()).includes('Every error answer has a code'));
@@ -341,7 +341,7 @@ describe('everyday Git workflows', function () {
     const before = logOf(hub).length;
     for (let turn = 0; turn < 100; turn++) {
       const project = [shop, tree][turn % 2] ?? shop;
-      if (turn % 20 < 2) assert.match(await publish(project), /^Nothing has changed/);
+      if (turn % 20 < 2) assert.match(await publish(project), /^No changes to share/);
       const folder = ensureHubFolder(projectPaths(project.dir), project.env);
       assert.deepEqual((await findLocalChanges(folder, name, new Date())).changed, []);
     }

@@ -123,7 +123,7 @@ describe('local changes to shared entries', function () {
     const older = await status(shop);
     assert.match(older, /1 entry has a newer version on another branch/);
     assert.doesNotMatch(older, /up to date/);
-    assert.match(await publishChanged(shop), /^Nothing has changed/);
+    assert.match(await publishChanged(shop), /^No changes to share/);
     git(shop, 'checkout', '-q', 'new');
     edit(shop, 'CONVENTIONS.md', 'twice', 'three times');
     assert.match(await status(shop), /^Changed since/m);
@@ -148,7 +148,7 @@ describe('local changes to shared entries', function () {
       await publishChanged(shop);
       assert.deepEqual(shared().slice(-2).sort(), ['Retry three times', 'Rotate the key']);
       assert.match(await status(shop), /: up to date$/m);
-      assert.match(await publishChanged(shop), /^Nothing has changed/);
+      assert.match(await publishChanged(shop), /^No changes to share/);
     });
   }
 
@@ -198,10 +198,10 @@ describe('local changes to shared entries', function () {
     await publishChanged(bob);
     edit(shop, 'CONVENTIONS.md', 'are plural', 'are singular');
     const { stdout, stderr } = succeeded(await shop.ctx(['publish', '--changed']));
-    assert.match(stdout, /^Nothing has changed/);
-    assert.match(stderr, /Not shared, because not based on the newest version[^]*Names are singular/);
+    assert.match(stdout, /^No changes to share/);
+    assert.match(stderr, /Not shared, because a newer version exists[^]*Names are singular/);
     const said = await status(shop);
-    assert.match(said, /^Not shared, because not based on the newest version[^]*Names are singular$/m);
+    assert.match(said, /^Not shared, because a newer version exists[^]*Names are singular$/m);
     assert.doesNotMatch(said, /up to date/);
   });
 
@@ -225,8 +225,8 @@ describe('local changes to shared entries', function () {
     edit(bob, 'CONVENTIONS.md', 'are short', 'are short and tell');
     succeeded(await bob.ctx(['publish', '--id', `name-${number}`]));
     const { stdout, stderr } = succeeded(await shop.ctx(['publish', '--changed']));
-    assert.match(stdout, /^Nothing has changed/);
-    assert.match(stderr, /Not shared, because not based on the newest version[^]*Names are short/);
+    assert.match(stdout, /^No changes to share/);
+    assert.match(stderr, /Not shared, because a newer version exists[^]*Names are short/);
     assert.equal(shared().at(-1), 'Names are short and tell');
   });
 
@@ -235,7 +235,7 @@ describe('local changes to shared entries', function () {
     succeeded(await shop.ctx(['retract', logOf(hub).at(-1)?.id ?? '']));
     edit(shop, 'CONVENTIONS.md', '1234', '1235');
     assert.match(await status(shop), /: up to date$/m);
-    assert.match(await publishChanged(shop), /^Nothing has changed/);
+    assert.match(await publishChanged(shop), /^No changes to share/);
   });
 
   it('reports a merge conflict, and treats no entry in that file as removed', async () => {

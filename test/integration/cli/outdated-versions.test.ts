@@ -12,7 +12,7 @@ import { TcpProxy } from '../../support/tcp-proxy';
 
 const FILE = 'CONVENTIONS.md';
 const NOT_SHARED = /isn't based on it\. Your text is saved locally but wasn't shared\. Merge or rebase .* --replace/;
-const HELD = /Not shared, because not based on the newest version\. Merge or rebase.* --replace/;
+const HELD = /Not shared, because a newer version exists\. Merge or rebase.* --replace/;
 
 describe('outdated versions', function () {
   this.timeout(120_000);

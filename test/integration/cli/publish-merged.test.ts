@@ -124,7 +124,7 @@ describe('ctx publish --merged', function () {
     assert.match(dry, /^\S+ +convention +Units are at the end$/m);
     assert.match(await status(), /^[^\n]*: up to date\n$/);
     const sent = logOf(hub).length;
-    assert.match(succeeded(await ada.ctx(['publish', '--changed'])).stdout, /^Nothing has changed/);
+    assert.match(succeeded(await ada.ctx(['publish', '--changed'])).stdout, /^No changes to share/);
     assert.equal(logOf(hub).length, sent);
     const bob = await newProject('shop');
     const { stderr } = succeeded(await bob.ctx(['register', hub.address, '--token-file', hub.adminTokenFile]));

@@ -65,7 +65,7 @@ describe('a retracted entry', function () {
 
     edit(shop, 'CONVENTIONS.md', 'is 1234', 'is on paper');
     const { stdout, stderr } = succeeded(await shop.ctx(['publish', '--changed']));
-    assert.match(stdout, /^Nothing has changed/);
+    assert.match(stdout, /^No changes to share/);
     assert.match(stderr, /^Retracted.* ctx share --id <id>\n.* The door code is on paper$/m);
     succeeded(await shop.ctx(['publish', '--id', String(door)]));
     commit(shop);

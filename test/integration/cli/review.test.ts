@@ -162,7 +162,7 @@ describe('ctx review', function () {
     assert.equal(doubted.content, `${title}\n\n**Not confirmed**: ${doubt}`);
     assert.match(succeeded(await web.ctx(['show', doubted.id])).stdout, /^## Convention .* · not confirmed$/m);
     assert.match(succeeded(await web.ctx(['list', 'convention'])).stdout, /\[not confirmed\] Connections/);
-    assert.match(succeeded(await shop.ctx(publish)).stdout, /^Nothing has changed/);
+    assert.match(succeeded(await shop.ctx(publish)).stdout, /^No changes to share/);
     succeeded(await shop.ctx(['review', 'confirm', own.id]));
     assert.match((await read())?.content ?? '', /^Connections.*\n\n\*\*Confirmed\*\*: \d{4}-\d\d-\d\d$/);
   });
