@@ -88,7 +88,7 @@ async function confirmCopy(text: string, file: string): Promise<boolean> {
   }
 }
 
-/** Retracts an entry after confirmation, because the hub cannot restore the text. */
+/** Retracts an entry. Asks for confirmation first, because the hub cannot restore the text. */
 export async function retractFromFeed(app: App, { source, entry }: SelectedRow): Promise<void> {
   const project = app.projects.byId(source);
   if (project === undefined || entry.own === undefined || !(await requireTrust())) return;
@@ -129,7 +129,7 @@ export async function markOutdated(app: App, { source, entry }: SelectedRow): Pr
 }
 
 interface FilterItem extends vscode.QuickPickItem {
-  /** Applies this filter item to the arrangement. */
+  /** Returns the changes that selecting this filter makes to the feed's arrangement. */
   readonly add?: ((to: Arrangement) => Partial<Arrangement>) | undefined;
 }
 

@@ -41,7 +41,10 @@ const importerOf =
     answerSchema.parse(await requestLocalHub(dataDir, 'import', { entries }, timeoutMs)).results;
 
 const MAX_BATCH_CHARS = 512 * 1024;
-/** The maximum number of lines to report individually. If the file isn't a log, every line is rejected. */
+/**
+ * The maximum number of rejected lines to report individually. The limit matters for a file that isn't a log, because
+ * all of its lines are rejected.
+ */
 const MAX_TOLD_LINES = 20;
 
 class Tally {

@@ -15,7 +15,7 @@ import {
   formatTable,
 } from './command-helpers';
 
-/** A membership change may have to wait for an election, the new node's response and a commit. */
+/** The request timeout. A membership change may have to wait for an election, the new node's response and a commit. */
 const ADMIN_TIMEOUT_MS = 30_000;
 const MIB = 1024 * 1024;
 

@@ -78,8 +78,8 @@ async function invite(run: CommandRun<InviteFlags>, name: string): Promise<void>
 }
 
 /**
- * Creates a read-only token. An agent can't join by itself, so the machine token is generated here. The hub never sees
- * its secret.
+ * Creates a read-only token for an agent. An agent can't redeem an invitation by itself, so this command generates the
+ * machine token. The hub never sees the token's secret.
  */
 async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<void> {
   const { id, digest, text } = mintToken('mac');
@@ -150,7 +150,10 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
 /** The maximum number of names to show. The hub returns one extra to indicate that there are more. */
 const MAX_NAMES = 3;
 
-/** Formats a project with the other users who share under its name, since anyone can choose any project name. */
+/**
+ * Formats a project name and lists the other users who share entries under that name. They are listed because anyone
+ * can choose any project name.
+ */
 function withOthers(project: string, others: readonly string[] = []): string {
   const names = others.length > MAX_NAMES ? [...others.slice(0, MAX_NAMES), 'others'] : others;
   return names.length === 0 ? project : `${project} (with ${names.join(' and ')})`;

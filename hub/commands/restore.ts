@@ -1,4 +1,7 @@
-/** `ctx hub restore <dir>`: replaces the data of a stopped hub with a backup. Access changes made since stay in effect. */
+/**
+ * `ctx hub restore <dir>`: replaces the data of a stopped hub with a backup. Access changes made after the backup stay
+ * in effect.
+ */
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
@@ -34,9 +37,9 @@ async function requireConsent(
   if (!(await promptConfirm('Restore it? [y/N] ', io.signal))) throw new HubError('usage', 'Nothing was restored.');
 }
 
-/** Repeats the redactions and hides since the backup, so that those entries don't reappear. */
+/** Redacts or hides the entries that were redacted or hidden after the backup, so that they don't reappear. */
 async function withdraw({ io, dataDir, opened }: RestoreRun, { history }: RestorePlan): Promise<readonly RedoItem[]> {
-  // Collect withdrawals from the logs replaced by this restore and by any interrupted ones.
+  // Collect withdrawals from the log that this restore replaced, and from logs that interrupted restores replaced.
   let withdrawn: Withdrawn = new Map();
   for (const name of (await nodeDisk.list(dataDir)).filter((each) => each.startsWith('before-restore-')).sort()) {
     const log = path.join(dataDir, name, 'entries.jsonl');
@@ -56,7 +59,10 @@ const STILL_A_CLUSTER =
   'Nothing was restored. To replace this node, remove it (ctx hub peer remove), empty its data directory, and add it ' +
   'again (ctx hub peer add). If the whole cluster is lost, use --force to restore this node as a single-node hub.';
 
-/** Rejects a hub that uses a database. A restore replaces local files, not data that several hubs share. */
+/**
+ * Refuses to restore a hub that uses a database. A restore can replace only local files, not data that several hubs
+ * share.
+ */
 async function refuseDatabase(backup: string, dataDir: string): Promise<void> {
   const place = await readDatabaseMarker(nodeDisk, dataDir);
   if (place === undefined) return;

@@ -82,7 +82,10 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     });
 }
 
-/** Fails early with the address of a hub that is already running. The lock is what actually prevents a second hub. */
+/**
+ * Fails if a hub is already running, and reports its address. This is only an early check: the lock is what actually
+ * prevents a second hub from starting.
+ */
 async function assertNotRunning(dataDir: string): Promise<void> {
   const hub = await findLocalHub(dataDir);
   if (hub.kind !== 'running') return;

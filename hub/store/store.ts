@@ -133,7 +133,10 @@ export class Store extends LogRanges {
     this.initialClients = clients;
   }
 
-  /** Advances the watermark, below which recovery never truncates. @param raft the Raft position to store with it */
+  /**
+   * Advances the watermark. Recovery never truncates the log below this point.
+   * @param raft the Raft position to store with the watermark
+   */
   async writeWatermark(state: 'in use' | 'closed', raft: unknown = this.meta.raft): Promise<void> {
     const closed = state === 'closed';
     if (this.log.failure !== undefined) return;
@@ -149,12 +152,16 @@ export class Store extends LogRanges {
     if (grown >= CHECKPOINT_EVERY_BYTES || (closed && grown > 0) || this.isCorrupt) await this.writeCheckpoint();
   }
 
-  /** Writes the checkpoint. A failure only logs a warning, because it merely slows down the next start. */
+  /**
+   * Writes the checkpoint. A failure is only logged as a warning, because its sole effect is to slow down the next
+   * start.
+   */
   private async writeCheckpoint(): Promise<void> {
     const { files, tables } = this;
     const { disk } = this.parts;
     try {
-      // Force the next start to scan a corrupt log in full, so it can locate and report the corruption.
+      // If the log is corrupt, delete the checkpoint so that the next start scans the whole log and reports the
+      // corruption.
       if (this.isCorrupt) await removeIfExists(disk, files.index);
       else {
         const end = { ...this.durableEnd, lines: tables.lines.count };
