@@ -89,10 +89,14 @@ export interface JsonFlag {
   readonly json?: boolean;
 }
 
-/** Formats `--json` output as one line of ASCII, because terminals and line readers may misinterpret other characters. */
+/**
+ * Formats `--json` output as one line of ASCII, because terminals and line readers may misinterpret other characters.
+ * It also escapes `##[name]` and similar text, which CI runners execute anywhere in a log line.
+ */
 export function formatJsonOutput(kind: string, fields: object): string {
   const code = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  return `${JSON.stringify({ schemaVersion: 1, kind, ...fields }).replaceAll(/[\u007f-\uffff]/g, code)}\n`;
+  const json = JSON.stringify({ schemaVersion: 1, kind, ...fields });
+  return `${json.replaceAll(/[\u007f-\uffff]|#(?=#[a-zA-Z]*\[)/g, code)}\n`;
 }
 
 /** Prints a result as text, or as one line of JSON with `--json`. */
