@@ -1,9 +1,11 @@
 /** Finds the rules that a text breaks. The CLI, agent hooks and the language server all use this module. */
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from './agent-block';
+import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
 import { toSingleLine } from '../entry/untrusted-text';
 import { normalizeNewlines } from './decode';
 import { findIgnoreComments, IGNORE_MARKER, type IgnoreComment } from './ignore-comments';
+import { MAX_VIOLATIONS } from './limits';
 import { hasPatterns, refersToRule, type Rule, type RuleProblem } from './model';
 import { findAddedFindings } from './new-lines';
 import { createPatternFilter, type Pattern, type PatternFilter } from './patterns';
@@ -56,20 +58,22 @@ function findGeneratedLines(path: string, lines: readonly string[]): readonly [f
 }
 
 /** Reports each line once per rule, at the first pattern that matches. */
-function findForbidden(rule: Rule, candidates: ReadonlySet<Pattern>, getLines: () => readonly string[]): Finding[] {
+function* findForbidden(
+  rule: Rule,
+  candidates: ReadonlySet<Pattern>,
+  getLines: () => readonly string[],
+): Generator<Finding> {
   const patterns = rule.forbid.filter((pattern) => candidates.has(pattern));
-  const findings: Finding[] = [];
-  if (patterns.length === 0) return findings;
+  if (patterns.length === 0) return;
   for (const [index, lineText] of getLines().entries()) {
     for (const { find, source: pattern } of patterns) {
       const match = find(lineText);
       if (match === undefined) continue;
       const position = { line: index + 1, column: match.start + 1, endColumn: match.end + 1 };
-      findings.push({ kind: 'forbid', rule, pattern, ...position, lineText, isNew: true });
+      yield { kind: 'forbid', rule, pattern, ...position, lineText, isNew: true };
       break;
     }
   }
-  return findings;
 }
 
 function findMissing(rule: Rule, text: string): Finding[] {
@@ -125,7 +129,15 @@ function scanText(rules: readonly Rule[], path: string, rawText: string, filterP
       rules.flatMap(({ forbid }) => forbid),
     ),
   );
-  let findings = rules.flatMap((rule) => [...findMissing(rule, text), ...findForbidden(rule, candidates, getLines)]);
+  let findings: Finding[] = [];
+  for (const rule of rules) {
+    findings.push(...findMissing(rule, text));
+    for (const finding of findForbidden(rule, candidates, getLines)) {
+      if (findings.push(finding) <= MAX_VIOLATIONS) continue;
+      const advice = `Exclude it from ${rule.id}, or narrow the patterns.`;
+      throw new HubError('too_large', `The file has more than ${MAX_VIOLATIONS} matches. ${advice}`);
+    }
+  }
   if (text.includes(IGNORE_MARKER)) findings = applyIgnores(findings, getLines());
   if (findings.length === 0) return { lines: [], findings };
   const [first, last] = findGeneratedLines(path, getLines());
@@ -135,17 +147,30 @@ function scanText(rules: readonly Rule[], path: string, rawText: string, filterP
   };
 }
 
-/** Identifies a finding across versions of a file. Ignores indentation, so that wrapping old code doesn't make it new. */
-function getFindingKey(finding: Finding): string {
-  if (finding.kind === 'ignore') return `${finding.state} ${finding.reference} ${finding.reason}`;
-  return `${finding.kind} ${finding.rule.id} ${finding.kind === 'forbid' ? finding.lineText.trim() : finding.pattern}`;
+/**
+ * Returns a function that identifies a finding across versions of a file. It ignores indentation, so that wrapping old
+ * code doesn't make it new.
+ */
+function createFindingKeys(): (finding: Finding) => string {
+  // Keys contain numbers instead of text, because a minified line would be copied for every rule that it breaks.
+  const ids = new Map<string, number>();
+  const getId = (text: string): number => ids.get(text) ?? ids.set(text, ids.size).size - 1;
+  return (finding) => {
+    if (finding.kind === 'ignore') return `${finding.state} ${finding.reference} ${getId(finding.reason)}`;
+    const text = finding.kind === 'forbid' ? finding.lineText.trim() : finding.pattern;
+    return `${finding.kind} ${finding.rule.id} ${getId(text)}`;
+  };
 }
 
-/** Checks a text against the rules that apply to its path. Takes linear time in the length of the text. */
+/**
+ * Checks a text against the rules that apply to its path. Takes linear time in the length of the text.
+ * @throws HubError `too_large` if the text has too many matches
+ */
 export function checkText(set: RuleSet, file: CheckedText, applicable = getRulesForPath(set, file.path)): TextCheck {
   const rules = applicable.filter(hasPatterns);
   const current = scanText(rules, file.path, file.text, set.filterPatterns);
   const previous = current.findings.length === 0 ? [] : (file.previous ?? []);
+  const getFindingKey = createFindingKeys();
   const added = previous.map(
     (text) => new Set(findAddedFindings(current, scanText(rules, file.path, text, set.filterPatterns), getFindingKey)),
   );

@@ -7,6 +7,7 @@ import { RE2JS, RE2JSException } from 're2js';
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
 import { MAX_GLOB_LENGTH, MAX_GLOBS, MAX_TOTAL_GLOB_LENGTH } from './limits';
+import { compileRegex } from './regex';
 
 /** Takes a path relative to the project, with forward slashes and in Unicode form NFC. */
 export type PathMatcher = (path: string) => boolean;
@@ -112,8 +113,7 @@ function toRegexSource(glob: string): string {
 function compileAlternatives(globs: readonly string[]): PathMatcher {
   try {
     const sources = globs.filter((glob) => glob !== '').map(toRegexSource);
-    const regex = RE2JS.compile(`^(?:${sources.join('|')})$`, RE2JS.DOTALL);
-    return (path) => regex.test(path);
+    return compileRegex(`^(?:${sources.join('|')})$`, RE2JS.DOTALL).test;
   } catch (error) {
     if (!(error instanceof RE2JSException)) throw error;
     throw invalidGlob(globs.find((glob) => glob.includes('[')) ?? globs.join(), 'check its brackets');

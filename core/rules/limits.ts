@@ -20,8 +20,13 @@ export const MAX_GLOB_LENGTH = 500;
 /** The length of all globs of a rule together, after brace expansion. */
 export const MAX_TOTAL_GLOB_LENGTH = 5000;
 
-/** The size of all patterns and globs in a project's rule folders, or in one source. It bounds the time to load them. */
+/**
+ * The size of all patterns and globs in a project's rule folders, and separately of those in all of its sources. It
+ * bounds the time and memory to load them.
+ */
 export const MAX_TOTAL_RULE_SIZE = 200_000;
+/** For the cached automaton states of all patterns and globs in the process. */
+export const MAX_REGEX_CACHE_BYTES = 32 * 1024 * 1024;
 
 /** For the pinned rules of one source. */
 export const MAX_FOLLOWED_FILE_BYTES = 8 * 1024 * 1024;
@@ -34,3 +39,5 @@ export const MAX_RULE_EXCEPTIONS = 1000;
 
 /** A larger text file is reported as not checked. */
 export const MAX_CHECKED_FILE_BYTES = 16 * 1024 * 1024;
+/** For the matches in one file, old or new. A check also stops once it has found this many new violations. */
+export const MAX_VIOLATIONS = 100_000;

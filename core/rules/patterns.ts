@@ -4,18 +4,16 @@ import { HubError } from '../base/errors';
 import { lazy } from '../base/lazy';
 import { toSingleLine } from '../entry/untrusted-text';
 import { MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE } from './limits';
+import { compileRegex, type Regex } from './regex';
 
-export interface Pattern {
+export interface Pattern extends Regex {
   readonly source: string;
-  /** The length with counted repetitions written out. */
+  /** The length with counted repetitions written out, plus the cost of large character classes. */
   readonly size: number;
-  readonly test: (text: string) => boolean;
   /** Whether it uses `\A`, `\z` or `(?-m)`, which mean something else in a whole text than in one line. */
   readonly hasTextAnchors: boolean;
   /** Whether it has no counted repetition or wildcard. Those multiply the states of a combined automaton. */
   readonly isSimple: boolean;
-  /** Finds the first match only, because finding all matches takes quadratic time even with RE2. */
-  readonly find: (line: string) => { readonly start: number; readonly end: number } | undefined;
 }
 
 /** A quoted run, an escape, a character class, a counted repetition, or any other character. */
@@ -47,6 +45,30 @@ function estimateSize(tokens: readonly string[]): number {
   return size;
 }
 
+/** The compile time of a Unicode class such as `\pL`, and of case folding, in units of one ordinary character. */
+const UNICODE_CLASS_COST = 20;
+const FOLDED_CODE_POINT_COST = 1 / 250;
+/** No letter above this has a case. */
+const MAX_FOLDED_CODE_POINT = 0x1f000;
+
+/** Counts the code points in the ranges of a character class. To ignore case, RE2 visits each of them. */
+function countRangeCodePoints(characterClass: string): number {
+  const items: readonly string[] = characterClass.match(/\\x\{[\da-f]+\}|\\.|./gisu) ?? [];
+  const toCodePoint = (item = ''): number =>
+    Math.min(MAX_FOLDED_CODE_POINT, item.startsWith('\\x{') ? parseInt(item.slice(3), 16) : (item.codePointAt(0) ?? 0));
+  const measureRange = (dash: number): number =>
+    Math.max(0, toCodePoint(items[dash + 1]) - toCodePoint(items[dash - 1]));
+  return items.reduce((count, item, index) => (item === '-' ? count + measureRange(index) : count), 0);
+}
+
+/** A short class can be slow to compile: `(?i)[B-\x{1E942}]` takes as long as 500 ordinary characters. */
+function estimateClassCost(source: string, tokens: readonly string[]): number {
+  const folded = /\(\?[msU]*i/.test(source) ? tokens.filter((token) => token.startsWith('[')) : [];
+  const codePoints = folded.reduce((count, token) => count + countRangeCodePoints(token), 0);
+  const unicodeClasses = source.match(/\\p/gi)?.length ?? 0;
+  return Math.floor(codePoints * FOLDED_CODE_POINT_COST) + unicodeClasses * UNICODE_CLASS_COST;
+}
+
 function explainSyntaxError(error: RE2JSException, source: string): string {
   if (/\(\?<?[=!]/.test(source)) return "RE2 doesn't support lookahead or lookbehind";
   if (/invalid escape sequence: `\\[1-9]/.test(error.message)) return "RE2 doesn't support backreferences";
@@ -59,31 +81,28 @@ export function compilePattern(source: string, setting: 'forbid' | 'require'): P
     new HubError('bad_data', `Invalid ${setting} pattern "${toSingleLine(source, 60)}": ${reason}.`);
   if (source.length > MAX_PATTERN_LENGTH) throw invalid(`it is longer than ${MAX_PATTERN_LENGTH} characters`);
   const tokens: readonly string[] = source.match(TOKEN) ?? [];
-  const size = estimateSize(tokens);
-  if (size > MAX_PATTERN_SIZE) {
+  const expandedSize = estimateSize(tokens);
+  if (expandedSize > MAX_PATTERN_SIZE) {
     throw invalid(`its repetitions expand to more than ${MAX_PATTERN_SIZE} characters`);
   }
+  const size = expandedSize + estimateClassCost(source, tokens);
+  if (size > MAX_PATTERN_SIZE) throw invalid('it has too many large Unicode classes or ranges');
   if (setting === 'forbid' && (tokens.includes('\\n') || tokens.includes('\n'))) {
     throw invalid("forbid matches one line at a time, so it can't contain a line break");
   }
-  let regex: RE2JS;
+  let regex: Regex;
   try {
-    regex = RE2JS.compile(source, RE2JS.MULTILINE);
+    regex = compileRegex(source, RE2JS.MULTILINE);
   } catch (error) {
     throw error instanceof RE2JSException ? invalid(explainSyntaxError(error, source)) : error;
   }
   if (regex.test('') && regex.test('x') && regex.test('\0')) throw invalid('it matches any text');
   return {
+    ...regex,
     source,
     size,
-    test: (text) => regex.test(text),
     hasTextAnchors: /\\[Az]|-[isU]{0,3}m/.test(source),
     isSimple: !tokens.some((token) => /^(?:\.|\{\d|\[\^|\\[DPSW])/.test(token)),
-    find: (line) => {
-      if (!regex.test(line)) return undefined;
-      const matcher = regex.matcher(line);
-      return matcher.find() ? { start: matcher.start(), end: matcher.end() } : undefined;
-    },
   };
 }
 

@@ -1,5 +1,6 @@
 /** The rules in effect in a project, and which of them apply to a path. */
 import type { RuleException } from './config';
+import { measureGlobs } from './globs';
 import { MAX_RULES } from './limits';
 import { refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './model';
 import { createPatternFilter, type PatternFilter } from './patterns';
@@ -15,6 +16,12 @@ export interface RuleSet {
   /** Expired and unused exceptions, and too many rules. */
   readonly problems: readonly RuleProblem[];
 }
+
+/** The size of all patterns and globs, as it counts toward `MAX_TOTAL_RULE_SIZE`. */
+export const measureRules = (rules: readonly Rule[]): number =>
+  rules
+    .flatMap(({ globs, forbid, require }) => [measureGlobs(globs), ...[...forbid, ...require].map(({ size }) => size)])
+    .reduce((sum, size) => sum + size, 0);
 
 /** @param today the local date as `YYYY-MM-DD` */
 export function createRuleSet(

@@ -144,9 +144,11 @@ async function findViolations(
   const isRuleFile = (file: string): boolean => file === rule.file || existing.isRuleFile(file);
   const progress = showProgress(io, 'Searching for violations');
   try {
-    return await checkProject(root, { set, isRuleFile }, { all: true, onProgress: progress.update }).finally(
-      progress.end,
-    );
+    const options = { all: true, onProgress: progress.update };
+    const result = await checkProject(root, { set, isRuleFile }, options).finally(progress.end);
+    const [problem] = result.problems;
+    if (problem !== undefined) createNoticePrinter(io)(`The count is incomplete. ${problem.file}: ${problem.message}`);
+    return result;
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
     createNoticePrinter(io)(`Couldn't count violations. ${error.message}`);

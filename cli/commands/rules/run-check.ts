@@ -31,13 +31,16 @@ export interface RunCheckOptions {
 
 /** A misspelled path would select no files, and the check would pass. */
 async function resolvePaths(root: string, cwd: string, args: readonly string[], base = 'HEAD'): Promise<string[]> {
+  const realRoot = fs.realpathSync.native(root);
   const paths: string[] = [];
   for (const argument of args) {
     const file = toProjectPath(root, cwd, argument);
-    if (!fs.existsSync(path.join(root, file)) && !(await isKnownToGit(root, file, base))) {
-      throw new HubError('usage', `No such file or folder: ${argument}`);
-    }
-    paths.push(file);
+    const absolute = path.join(root, file);
+    // Git lists real paths: without symbolic links, and in the letter case that they have on disk.
+    if (fs.existsSync(absolute))
+      paths.push(file, path.relative(realRoot, fs.realpathSync.native(absolute)).replaceAll(path.sep, '/'));
+    else if (await isKnownToGit(root, file, base)) paths.push(file);
+    else throw new HubError('usage', `No such file or folder: ${argument}`);
   }
   return paths;
 }

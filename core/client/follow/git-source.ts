@@ -41,6 +41,10 @@ async function listFiles({ commit, run }: SourceRepository, folder: string): Pro
   return output.toString().split('\0').slice(0, -1);
 }
 
+/** Also true for a symbolic link or a submodule, in which `listFiles` finds nothing. */
+const hasEntry = async ({ commit, run }: SourceRepository, file: string): Promise<boolean> =>
+  (await run(['ls-tree', commit, '--', file])).length > 0;
+
 /** The source's own rule folders. The sources that it follows are left out: following is not transitive. */
 async function listRuleFolders(repository: SourceRepository): Promise<string[]> {
   const [bytes] = await readFiles(repository, [RULES_CONFIG_FILE]);
@@ -102,8 +106,10 @@ async function readRules(repository: SourceRepository, source: SourceSettings): 
     if (files.length > MAX_RULE_FOLDER_ENTRIES) {
       throw new HubError('too_large', `${toSingleLine(folder)} has more than ${MAX_RULE_FOLDER_ENTRIES} files.`);
     }
-    // The source names this folder, so it was moved or replaced by a link, and its rules weren't deleted on purpose.
-    if (files.length === 0 && folder !== RULES_DIR) return failWithoutRules(repository, [folder]);
+    // The folder was moved or replaced by a link, so its rules weren't deleted on purpose. Only ours is optional.
+    if (files.length === 0 && (folder !== RULES_DIR || (await hasEntry(repository, folder)))) {
+      return failWithoutRules(repository, [folder]);
+    }
     for (const file of files) paths.add(file);
   }
   const all = [...paths].flatMap((file) => locateRule(folders, file));

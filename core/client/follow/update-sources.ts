@@ -12,8 +12,9 @@ import type { RulesConfig } from '../../rules/config';
 import { decodeTextFile } from '../../rules/decode';
 import { type ConfigListEdit, editRulesConfig } from '../../rules/edit-config';
 import { formatFollowedFile, getFollowedFile, isPinnedFrom, parseFollowedFile } from '../../rules/followed-file';
-import { MAX_FOLLOWED_FILE_BYTES, MAX_RULES } from '../../rules/limits';
-import { FOLLOWED_RULES_DIR, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
+import { MAX_FOLLOWED_FILE_BYTES, MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/limits';
+import { FOLLOWED_RULES_DIR, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
+import { measureRules } from '../../rules/rule-set';
 import {
   createSourceSizeError,
   planSourceUpdate,
@@ -94,19 +95,32 @@ function resolveFollowedFolder(root: string): string {
   throw new HubError('cannot_create', `${FOLLOWED_RULES_DIR} is a symbolic link. Replace it with a real folder.`);
 }
 
+/** Each source is within the limits by itself, but together they could fail every check in this project. */
+function assertWithinLimits(root: string, updates: readonly Pick<SourceUpdate, 'source' | 'next'>[]): void {
+  const names = new Set(updates.map(({ source }) => source.name));
+  const { rules: current, shadowed } = loadProjectRules(root).set;
+  const isKept = ({ source = '' }: Rule): boolean => !names.has(source);
+  const rules = [...current.filter(isKept), ...updates.flatMap(({ next }) => next.rules.map(({ rule }) => rule))];
+  const advice = 'Nothing was changed. Select fewer with --folder or --only.';
+  if (rules.length > MAX_RULES) {
+    const message = `This project would have ${rules.length} rules, but the limit is ${MAX_RULES}.`;
+    throw new HubError('too_large', message, { advice });
+  }
+  const followed = [
+    ...rules.filter(({ source }) => source !== undefined),
+    ...shadowed.map(({ rule }) => rule).filter(isKept),
+  ];
+  if (measureRules(followed) > MAX_TOTAL_RULE_SIZE) {
+    const message = `The followed rules would exceed ${MAX_TOTAL_RULE_SIZE} characters of patterns and globs.`;
+    throw new HubError('too_large', message, { advice });
+  }
+}
+
 /** Call this under {@link withRulesLock}. */
 export async function writeUpdates(root: string, updates: readonly PreparedUpdate[]): Promise<void> {
   const changed = updates.flatMap(({ source, next, text }) => (text === undefined ? [] : [{ source, next, text }]));
   if (changed.length === 0) return;
-  const names = new Set(changed.map(({ source }) => source.name));
-  const others = loadProjectRules(root).set.rules.filter(({ source = '' }) => !names.has(source));
-  const total = changed.reduce((sum, { next }) => sum + next.rules.length, others.length);
-  if (total > MAX_RULES) {
-    const advice = 'Nothing was changed. Select fewer with --folder or --only.';
-    throw new HubError('too_large', `This project would have ${total} rules, but the limit is ${MAX_RULES}.`, {
-      advice,
-    });
-  }
+  assertWithinLimits(root, changed);
   const folder = resolveFollowedFolder(root);
   await fsp.mkdir(folder, { recursive: true }).catch(rethrowFileError('create', folder));
   for (const { source, text } of changed) await writeFileAtomic(path.join(root, getFollowedFile(source.name)), text);

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
 import { decodeTextFile, isBinaryContent } from '../../rules/decode';
-import { MAX_CHECKED_FILE_BYTES } from '../../rules/limits';
+import { MAX_CHECKED_FILE_BYTES, MAX_VIOLATIONS } from '../../rules/limits';
 import { hasPatterns, type Rule, type RuleProblem } from '../../rules/model';
 import { getRulesForPath } from '../../rules/rule-set';
 import { findRepositoryRoot } from '../project/project-directory';
@@ -94,8 +94,17 @@ function decodeContent(content: FileContent | undefined): string | undefined {
   throw new HubError('too_large', `The file is larger than ${limit}. Exclude it from the rules that apply to it.`);
 }
 
-/** A slice keeps its whole source string alive, which here would be every file with a finding. */
-const detach = (text: string): string => Buffer.from(text).toString();
+/** Copies each line once, because a slice would keep the text of its whole file alive. */
+function selectNewFindings<T extends RuleViolation | RuleIgnore>(findings: readonly T[], file: string) {
+  const lines: string[] = [];
+  return findings
+    .filter(({ isNew }) => isNew)
+    .map((finding) => ({
+      ...finding,
+      file,
+      lineText: (lines[finding.line] ??= Buffer.from(finding.lineText).toString()),
+    }));
+}
 
 /** @throws HubError if Git can't tell what changed. A file that can't be read is returned as a problem. */
 export async function checkProject(
@@ -136,6 +145,11 @@ export async function checkProject(
   let checkedFiles = 0;
   try {
     for (const [index, { path: file, blob, previousBlobs, rules }] of targets.entries()) {
+      if (violations.length >= MAX_VIOLATIONS) {
+        const message = `Stopped after ${violations.length} violations. This file and later ones were not checked.`;
+        problems.push({ file, line: 1, severity: 'error', message });
+        break;
+      }
       // Matching the globs counted as the first quarter.
       options.onProgress?.(targets.length + 3 * index, 4 * targets.length);
       const staged = blob === undefined ? undefined : await readNextBlob();
@@ -149,10 +163,8 @@ export async function checkProject(
         if ([text, ...previous].some((version) => version.startsWith(LFS_POINTER))) continue;
         const found = checkText(set, { path: file, text, previous }, rules);
         checkedFiles++;
-        for (const violation of found.violations) {
-          if (violation.isNew) violations.push({ ...violation, file, lineText: detach(violation.lineText) });
-        }
-        for (const ignore of found.ignores) if (ignore.isNew) ignores.push({ ...ignore, file });
+        for (const violation of selectNewFindings(found.violations, file)) violations.push(violation);
+        for (const ignore of selectNewFindings(found.ignores, file)) ignores.push(ignore);
       } catch (error) {
         if (!(error instanceof HubError)) throw error;
         problems.push({ file, line: 1, severity: 'error', message: `Not checked. ${error.message}` });

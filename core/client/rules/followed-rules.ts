@@ -13,10 +13,10 @@ import {
   type ParsedFollowedFile,
   parseFollowedFile,
 } from '../../rules/followed-file';
-import { MAX_FOLLOWED_FILE_BYTES } from '../../rules/limits';
+import { MAX_FOLLOWED_FILE_BYTES, MAX_TOTAL_RULE_SIZE } from '../../rules/limits';
 import { FOLLOWED_RULES_DIR, isRuleName, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
 import { buildRuleIndex, hasRuleIndex } from '../../rules/rule-index';
-import type { RuleSet } from '../../rules/rule-set';
+import { measureRules, type RuleSet } from '../../rules/rule-set';
 import { readRuleBytes } from './rule-files';
 
 /** @returns undefined if the file doesn't exist */
@@ -52,14 +52,22 @@ export function loadFollowedRules(root: string, config: RulesConfig, problems: R
     const message = `Its source isn't in ${RULES_CONFIG_FILE}. Run "ctx rules update --offline" to remove the file.`;
     problems.push({ file, line: 1, severity: 'warning', message });
   }
+  let totalSize = 0;
   return config.sources.flatMap((source) => {
+    if (totalSize > MAX_TOTAL_RULE_SIZE) return [];
     const { pinned, problems: found } = readFollowedFile(root, source.name);
     problems.push(...found);
     if (pinned !== undefined && pinned.settings !== describeSourceSettings(source)) {
       const message = `The rules of ${source.name} were fetched with other settings. Run "ctx rules update ${source.name}".`;
       problems.push({ file: RULES_CONFIG_FILE, line: source.line, severity: 'error', message });
     }
-    return pinned?.rules.map(({ rule }) => rule) ?? [];
+    const rules = pinned?.rules.map(({ rule }) => rule) ?? [];
+    totalSize += measureRules(rules);
+    if (totalSize <= MAX_TOTAL_RULE_SIZE) return rules;
+    const limit = `${MAX_TOTAL_RULE_SIZE} characters of patterns and globs`;
+    const message = `The followed rules exceed ${limit}. This and later sources are not applied.`;
+    problems.push({ file: getFollowedFile(source.name), line: 1, severity: 'error', message });
+    return [];
   });
 }
 

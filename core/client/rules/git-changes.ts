@@ -13,7 +13,7 @@ import { findRepositoryRoot } from '../project/project-directory';
 export interface ChangedFile {
   /** Relative to the repository, with forward slashes. */
   readonly path: string;
-  /** The staged content. If undefined, the content is in the working tree. */
+  /** The content in Git's index. If undefined, the content is in the working tree. */
   readonly blob?: string | undefined;
   /** The content before the change: none for a new file, two during a merge. */
   readonly previousBlobs: readonly string[];
@@ -63,7 +63,8 @@ function parseRawDiff(output: string): DiffRecord[] {
       status: status.charAt(0),
       path: fields[index] ?? '',
       oldBlob: oldMode.startsWith('100') ? oldBlob : undefined,
-      newBlob,
+      // Git prints zeros if the working tree differs from the index.
+      newBlob: /^0+$/.test(newBlob ?? '') ? undefined : newBlob,
       isRegularFile: newMode.startsWith('100'),
     });
   }
@@ -173,10 +174,12 @@ async function diffAgainst(
     file,
     { path: file, blob, previousBlobs: previous === undefined ? [] : [previous] },
   ];
+  // A sparse checkout leaves changed files out of the working tree.
+  const readsIndex = (file: string): boolean => isStaged || !fs.existsSync(path.join(repository, file));
   return new Map([
     ...records
       .filter(({ isRegularFile }) => isRegularFile)
-      .map((record) => toChange(record.path, record.oldBlob, isStaged ? record.newBlob : undefined)),
+      .map((record) => toChange(record.path, record.oldBlob, readsIndex(record.path) ? record.newBlob : undefined)),
     // After `git rm --cached`, a path is both deleted and untracked.
     ...(untracked ?? []).map((file) => toChange(file, deleted.get(file) ?? moves?.get(file))),
   ]);

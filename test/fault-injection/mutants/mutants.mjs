@@ -826,7 +826,7 @@ export const mutants = [
   ].map(([name, ...edit]) => ({ name: `rules: ${name}`, tests: ['test/unit/core/rules'], edits: [edit] })),
   ...[
     ['treats an unstaged move as a new file', 'diffAgainst', 'moves?.get(file)', 'undefined'],
-    ['reads the working tree for --staged', 'diffAgainst', 'isStaged ? record.newBlob : undefined', 'undefined'],
+    ['reads the working tree for --staged', 'diffAgainst', 'isStaged || !fs.existsSync', '!fs.existsSync'],
     ['ignores the index of a pre-commit hook', 'streamGit', 'GIT_DIR: undefined', 'GIT_INDEX_FILE: undefined'],
     ['passes when Git fails', 'streamGit', 'reason !== undefined', 'false'],
     ['passes with an invalid rule', 'runCheck', '...rules.problems, ', ''],

@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { checkProject } from '../../../core/client/rules/check-project';
+import { loadProjectRules } from '../../../core/client/rules/load-rules';
 import { clone, commit, git } from '../../support/git';
 import { CTX, ctx, removeTempDirs, tempDir } from '../../support/processes';
 import { type CliProject, projectAt } from '../../support/projects';
@@ -114,6 +116,43 @@ describe('ctx check', () => {
       (await project.ctx(['check', '--format', 'github'])).stdout,
       /^::error file=apps\/shop \[1\]\/db\/moved\.sql,line=7,/,
     );
+  });
+
+  it('checks a changed file that a sparse checkout leaves out', async () => {
+    const project = createRepository();
+    git(project, 'checkout', '-qb', 'feature');
+    writeFiles(project, { 'db/old.sql': `${OLD}bad\n` });
+    commit(project);
+    git(project, 'sparse-checkout', 'set', '.context');
+    assert.equal(fs.existsSync(path.join(project.dir, 'db/old.sql')), false);
+    assert.deepEqual(await listViolations(project, '--base', 'main'), ['db/old.sql:7']);
+  });
+
+  it('checks the files behind a path that contains a symbolic link', async function () {
+    if (isWindows) this.skip();
+    const project = createRepository();
+    fs.symlinkSync('db', path.join(project.dir, 'current'));
+    writeFiles(project, { 'db/new.sql': 'bad\n', 'other.sql': 'bad\n' });
+    for (const argument of ['current', 'current/new.sql']) {
+      assert.deepEqual(await listViolations(project, argument), ['db/new.sql:1']);
+    }
+  });
+
+  it('stops with an error when there are too many violations to hold in memory', async () => {
+    const lines = 'bad\n'.repeat(60_000);
+    const project = createRuleProject({
+      '.context/rules/a.md': '---\nforbid: bad\n---\n# Only a warning\n',
+      'a.txt': lines + lines,
+      'b.txt': lines,
+      'c.txt': lines,
+      'd.txt': lines,
+    });
+    const { problems, violations } = await checkProject(project.dir, loadProjectRules(project.dir));
+    assert.deepEqual(
+      problems.map(({ file, severity }) => `${severity} ${file}`),
+      ['error a.txt', 'error d.txt'],
+    );
+    assert.equal(violations.length, 120_000);
   });
 
   it('blocks a commit from a pre-commit hook, using the index that Git provides', function () {
@@ -295,7 +334,7 @@ describe('ctx check', () => {
       const output = stdout + stderr;
       assert.match(output, /warning/);
       assert.doesNotMatch(output, /[\u001B\r\u202E]/);
-      if (!args.includes('--json')) assert.doesNotMatch(output, /##\[/);
+      assert.doesNotMatch(output, /##\[/);
       const commands = output.split('\n').filter((line) => /^\s*::/.test(line));
       assert.equal(commands.length, args.includes('github') ? 5 : 0, output);
       for (const line of commands)

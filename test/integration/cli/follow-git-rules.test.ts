@@ -150,6 +150,34 @@ describe('following a Git repository', function () {
     assert.doesNotMatch(shop.read('rules.yml'), /changelog/);
   });
 
+  it('keeps the pinned rules when the source replaces its rule folder with a link', async function () {
+    if (process.platform === 'win32') this.skip();
+    writeProjectFile(source, '.context/rules.yml', 'folders: standards\n');
+    writeProjectFile(source, 'standards/review.md', '# Ask for a review\n');
+    commit(source);
+    await follow();
+    fs.renameSync(source.file('rules'), path.join(source.dir, 'moved'));
+    fs.symlinkSync('../moved', source.file('rules'));
+    commit(source);
+    await assertNoChange(shop, 65, 'rules', 'update');
+  });
+
+  it('limits the size of the patterns of all sources together', async () => {
+    const patterns = Array.from({ length: 20 }, (_, index) => `'${index}x{999}'`).join(', ');
+    for (const name of 'abcdef') writeRule(source, name, `---\nforbid: [${patterns}]\n---\n# Large\n`);
+    commit(source);
+    await follow();
+    assert.match(await assertNoChange(shop, 65, 'rules', 'follow', source.dir, '--name', 'second'), /200000/);
+    // Two branches can each add a source.
+    fs.copyFileSync(shop.file('followed/platform.md'), shop.file('followed/second.md'));
+    const config = shop.read('rules.yml');
+    fs.appendFileSync(
+      shop.file('rules.yml'),
+      config.replace('sources:\n', '').replace('name: platform', 'name: second'),
+    );
+    assert.match(await assertNoChange(shop, 1, 'check'), /second\.md:1 {2}error .*200000/);
+  });
+
   it('changes nothing while rules.yml has a mistake', async () => {
     await follow();
     edit(shop, 'rules.yml', 'sources', 'soruces');

@@ -1,0 +1,55 @@
+/**
+ * RE2 expressions that share one memory limit. re2js caches up to 8 MB of automaton states for each expression, and has
+ * no setting for the total.
+ */
+import { RE2JS } from 're2js';
+import { MAX_REGEX_CACHE_BYTES } from './limits';
+
+type Automaton = ReturnType<RE2JS['re2']>['lazyDFA'];
+
+export interface Regex {
+  readonly test: (text: string) => boolean;
+  /** Finds the first match only, because finding all matches takes quadratic time even with RE2. */
+  readonly find: (text: string) => { readonly start: number; readonly end: number } | undefined;
+}
+
+/** The automata that have cached states. The references are weak, so that unloaded rules are freed. */
+const caches = new Set<WeakRef<Automaton>>();
+let cachedBytes = 0;
+
+const measureCache = (automaton: Automaton | null): number =>
+  automaton === null ? 0 : automaton.stateBudget - automaton.memBudget;
+
+/** Matching rebuilds the states that it needs, so this costs only time. */
+function clearCaches(): void {
+  for (const cache of caches) cache.deref()?.clearCache();
+  caches.clear();
+  cachedBytes = 0;
+}
+
+/** @throws RE2JSException for invalid syntax */
+export function compileRegex(source: string, flags: number): Regex {
+  const regex = RE2JS.compile(source, flags);
+  const engine = regex.re2();
+  let cache: WeakRef<Automaton> | undefined;
+  const test = (text: string): boolean => {
+    const before = measureCache(engine.lazyDFA);
+    const isMatch = regex.test(text);
+    const growth = measureCache(engine.lazyDFA) - before;
+    if (growth !== 0) {
+      caches.add((cache ??= new WeakRef(engine.lazyDFA)));
+      cachedBytes += growth;
+      if (cachedBytes > MAX_REGEX_CACHE_BYTES) clearCaches();
+    }
+    return isMatch;
+  };
+  return {
+    test,
+    find: (text) => {
+      // Only `test` uses the automaton, which is much faster than the engines that find positions.
+      if (!test(text)) return undefined;
+      const matcher = regex.matcher(text);
+      return matcher.find() ? { start: matcher.start(), end: matcher.end() } : undefined;
+    },
+  };
+}

@@ -1,0 +1,43 @@
+/** Rules come from other projects, so a small file must not cost much time or memory. */
+import assert from 'node:assert/strict';
+import v8 from 'node:v8';
+import vm from 'node:vm';
+import { compilePattern } from '../../../../core/rules/patterns';
+import { assertFast } from '../../../support/rules';
+
+function measureHeap(): number {
+  v8.setFlagsFromString('--expose-gc');
+  (vm.runInNewContext('gc') as () => void)();
+  return process.memoryUsage().heapUsed;
+}
+
+describe('the cost of untrusted rules', () => {
+  it('shares one memory limit between the caches of all patterns', function () {
+    this.timeout(60_000);
+    // Every position in random text is a new state for these patterns.
+    let seed = 1;
+    const text = Array.from({ length: 15_000 }, () => ((seed = (seed * 48_271) % 2_147_483_647) & 64 ? 'a' : 'b')).join(
+      '',
+    );
+    const patterns = Array.from({ length: 12 }, (_, index) => compilePattern(`a[ab]{${20 + index}}[cd]`, 'forbid'));
+    const before = measureHeap();
+    for (const pattern of patterns) assert.equal(pattern.test(text), false);
+    const used = measureHeap() - before;
+    assert.ok(used < 48 * 1024 * 1024, `retained ${used} bytes`);
+    for (const pattern of patterns) assert.equal(pattern.test(`${'a'.repeat(40)}c`), true);
+  });
+
+  it('rejects character classes that are slow to compile, and accepts ordinary ones', () => {
+    const slow = [
+      `(?i)${'[B-\u{1E942}]'.repeat(160)}`,
+      `(?si:${String.raw`[\--\x{1E942}]`.repeat(60)})`,
+      `[${String.raw`\pL`.repeat(330)}]`,
+    ];
+    assertFast(() => {
+      for (const source of slow) assert.throws(() => compilePattern(source, 'forbid'), { code: 'bad_data' });
+    });
+    for (const source of [String.raw`(?i)[\x{80}-\x{10FFFF}]{10}`, '(?i)[а-я一-龥😀-🙏]', String.raw`\p{Lu}\pL{100}`]) {
+      compilePattern(source, 'forbid');
+    }
+  });
+});
