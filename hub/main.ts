@@ -58,7 +58,7 @@ const COMMANDS: readonly ((hub: Command, context: HubCommandContext) => void)[] 
 function buildProgram(context: HubCommandContext): Command {
   const hub = createProgram(
     'ctx hub',
-    'Run and manage a hub, the server that projects share entries through',
+    'Run and manage a hub, the server that stores and delivers shared entries',
     context.io,
   );
   for (const add of COMMANDS) add(hub, context);

@@ -145,13 +145,15 @@ const HELP: Readonly<Record<EntryType, TypeHelp>> = {
 
 const COMMON = `
 Input formats (options override fields from the file):
-  --file       The title, a blank line, then text or **Context**: … paragraphs
-  --json-file  {"title": "…", "context": "…"}, with fields named like options
+  --file       A title, a blank line and a body, which can be plain text or
+               labeled paragraphs such as "**Context**: …"
+  --json-file  {"title": "…", "context": "…"} (keys match the option names)
 
 Exit codes:
   0   Saved
   64  Invalid options
-  65  A field is missing or a placeholder, or a suspected secret wasn't shared
+  65  A field is missing or contains a placeholder, or the entry wasn't shared
+      because it may contain a secret
   73  The file can't be written
   75  Saved and queued, but not shared yet`;
 
@@ -169,7 +171,11 @@ function addOne(parent: Command, name: string, type: EntryType, context: Command
       new Option('--json-file <path>', 'Read the entry from a JSON file (- for standard input)').conflicts('file'),
     )
     .option('--question <text>', 'A question this entry answers, to improve search (repeatable)', collect)
-    .option('--about <file>', 'A related file. "ctx review" reports if it is deleted (repeatable)', collect)
+    .option(
+      '--about <file>',
+      'A related file. If the file is deleted, "ctx review" lists the entry (repeatable)',
+      collect,
+    )
     .option(
       '--replaces <id>',
       'An entry that this one replaces. Local entries are marked Superseded (repeatable)',
@@ -179,7 +185,7 @@ function addOne(parent: Command, name: string, type: EntryType, context: Command
     .option('--share', 'Also share the entry with other projects')
     .option('--allow-secret', 'With --share, share even if a secret is detected (the hub logs this)')
     .option('--json', 'Print the result as JSON')
-    .option('--no-input', 'Accepted for scripts. This command never prompts')
+    .option('--no-input', 'Has no effect, because this command never prompts')
     .action((title: string | undefined, options: AddFlags) => add(type, title, options, context));
 }
 

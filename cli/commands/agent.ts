@@ -18,7 +18,7 @@ const OUTPUT_OPTIONS = ['for', 'diff', 'hook', 'includeHub'];
 const HELP = `
 Without a subcommand, prints this project's entries as Markdown. --include-hub
 adds entries from other projects, newest first and alternating between projects.
-Each one is fenced and labeled with its origin.
+Each shared entry appears in a code block labeled with its project.
 
 With --for or --diff, the most relevant entries come first: up to 5 shared
 entries in full, then the titles of 40 more. The output never exceeds the
@@ -87,7 +87,7 @@ export function addTo(program: Command, context: CommandContext): void {
     )
     .option('--budget <tokens>', 'Maximum number of tokens to print', '8000')
     .option('--json', 'Print the result as JSON')
-    .option('--hook', "Run as an agent's session hook: print new entries and advice on when to search")
+    .option('--hook', "Run as an agent's session hook: print new entries and explain when to search")
     .option('--prompt', "With --hook, list entries that closely match the user's prompt")
     .addOption(new Option('--format <agent>', 'With --hook, the output format').choices(HOOK_FORMATS))
     .action((options: AgentOptions) => run(options, context));
@@ -107,7 +107,11 @@ export function addTo(program: Command, context: CommandContext): void {
     ['uninstall', "Remove ctx from your agents' configuration", UNINSTALL_HELP],
   ] as const) {
     const command = addCommand(agent, name, description, help)
-      .addOption(new Option('--client <names...>', 'Use only these agents, even if not detected').choices(CLIENT_NAMES))
+      .addOption(
+        new Option('--client <names...>', "Apply only to these agents, even if they aren't detected").choices(
+          CLIENT_NAMES,
+        ),
+      )
       .option('--dry-run', 'Only show what would change')
       .option('--json', 'Print the result as JSON');
     command.action(() => run({ ...getSubcommandOptions(agent, command), [name]: true }, context));

@@ -128,7 +128,7 @@ been read.
 Exit codes:
   0   Retracted
   65  This project hasn't shared that entry
-  69  The hub is unreachable, so try again
+  69  The hub is unreachable. Try again later
 
 Examples:
   $ ctx retract 0198a2
@@ -144,11 +144,11 @@ Examples:
 
 export function addTo(program: Command, { io }: CommandContext): void {
   addCommand(program, 'retract', 'Remove an entry you shared', RETRACT_HELP)
-    .argument('<id>', 'Entry ID, ID prefix or number on the hub')
+    .argument('<id>', 'Entry ID, ID prefix or the number assigned by the hub')
     .option('--json', 'Print the result as JSON')
     .action((id: string, flags: JsonFlag) => retract(id, flags, io));
   addCommand(program, 'flag', 'Report an entry as outdated or wrong', FLAG_HELP)
-    .argument('<id>', 'Entry ID, ID prefix or number on the hub')
+    .argument('<id>', 'Entry ID, ID prefix or the number assigned by the hub')
     .argument('<flag>', 'outdated, wrong, or none to clear the flag')
     .argument('[reason]', 'One-line reason')
     .option('--json', 'Print the result as JSON')

@@ -220,7 +220,7 @@ const HELP = `
 Copies existing documents into .context/ without changing the originals:
   Decisions    ADRs, MADRs, decision logs and arc42 chapter 9
   Conventions  AGENTS.md, CLAUDE.md and rules for Cursor, Copilot, Cline, etc.
-  By folder    .context/{decisions,learnings,conventions}/*.md
+  Entry files  .context/{decisions,learnings,conventions}/*.md
 
 Without a path, ctx searches the standard locations, shows what it found and
 asks before writing. Importing again adds new entries and updates changed ones,
@@ -228,8 +228,9 @@ unless you have edited them in .context/.
 
 Exit codes:
   0   Success
-  65  Some files couldn't be imported, or a suspected secret wasn't shared
-  74  A path can't be read, so nothing was written
+  65  Some files couldn't be imported, or an entry wasn't shared because it may
+      contain a secret
+  74  A path couldn't be read, so nothing was written
   75  Saved and queued, but not shared yet
 
 Examples:

@@ -96,7 +96,7 @@ export function addTo(program: Command, context: CommandContext): void {
   }
   const examples = '\nExamples:\n  $ ctx show 0198a2\n  $ ctx show 12\n  $ ctx show shop/0198a2';
   addCommand(program, 'show', 'Show an entry', examples)
-    .argument('<id>', 'Entry ID, ID prefix or number on the hub')
+    .argument('<id>', 'Entry ID, ID prefix or the number assigned by the hub')
     .option('--json', 'Print the result as JSON')
     .action((id: string, options: JsonFlag) => show(id, options, context));
 }

@@ -6,9 +6,9 @@ import { addCommand } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
 
 const HELP = `
-Signs you in with this project's read permissions. If a remote hub has no
-certificate that browsers trust, this command proxies the web UI until you stop
-it. Operators can run "ctx hub open" on the hub's machine instead.
+Signs you in with this project's read permissions. If a remote hub doesn't have
+a browser-trusted certificate, this command keeps running as a local proxy for
+the web UI. Operators can run "ctx hub open" on the hub's machine instead.
 
 Examples:
   $ ctx open

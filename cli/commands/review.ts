@@ -7,17 +7,19 @@ import type { ReviewOptions } from './review-entries';
 const HELP = `
 Lists this project's entries that need review, most urgent first. An entry is
 listed if it was flagged or replaced, mentions deleted code, or is a task that
-has been open for six months. Checks that Git can't answer are skipped.
+has been open for six months. Checks that need Git history are skipped if the
+history isn't available.
 
 Confirm or retire each entry, or edit it in its file. Confirming or retiring a
 shared entry also shares the new version.
 
---diff lists entries that mention code removed by a change, and closely related
-decisions and conventions from other projects.
+--diff lists entries that mention code removed by a change. It also lists
+closely related decisions and conventions from other projects.
 
-Search questions help others find an entry. Write two short ones, in different
-words than the entry uses. --questions lists entries that have none, and
---answers adds them from a file with an ID and tab-separated questions per line.
+Search questions help others find an entry. Write two short questions, worded
+differently from the entry. --questions lists entries that have no questions,
+and --answers adds questions from a file. Each line of the file contains an
+entry ID followed by its questions, separated by tabs.
 
 Examples:
   $ ctx review

@@ -105,7 +105,7 @@ function readFolder(node: unknown): string {
   const text = (readText(node) ?? '').replaceAll('\\', '/');
   const segments = text.split('/').filter((segment) => segment !== '' && segment !== '.');
   if (/^(?:\/|~|[a-z]:)|\p{Cc}/iu.test(text) || segments.includes('..')) {
-    throw new ConfigError(node, 'A folder must be a relative path that stays inside the project.');
+    throw new ConfigError(node, 'The folder path must be relative and stay inside the project.');
   }
   return segments.join('/') || '.';
 }

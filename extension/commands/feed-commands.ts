@@ -106,7 +106,7 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedRow):
       ? ''
       : ` These entries contain a copy of its title or text: ${places.join(', ')}. Remove the copied text, then retract and share each of them again.`;
   const done = `Entry retracted. Backups, journals and Git history may still contain the text.${kept}${quoted}`;
-  const remaining = `Versions shared by other users remain (${others.length}). Only their authors or an operator can remove them.`;
+  const remaining = `Other users shared ${others.length} ${others.length === 1 ? 'version' : 'versions'} of this entry. Ask those users or an operator to finish removing it.`;
   const page = vscode.Uri.joinPath(app.context.extensionUri, 'docs', 'secret-shared.md');
   void showInfo(others.length === 0 ? done : `${done} ${remaining}`, {
     title: 'What If It Contained a Secret?',

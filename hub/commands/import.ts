@@ -219,6 +219,6 @@ export function addRejectedCommand(hub: Command, context: HubCommandContext): vo
   const help = '\nExamples:\n  $ ctx hub rejected\n  $ ctx hub rejected --replay\n';
   addHubCommand(hub, context, 'rejected', 'List entries that this node had to discard', help, rejected).option(
     '--replay',
-    'Publish them again under their original project, skipping duplicates',
+    'Republish the entries under their original projects, skipping duplicates',
   );
 }

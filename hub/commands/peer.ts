@@ -77,7 +77,7 @@ const HELP = {
   remove: '\nExamples:\n  $ ctx hub peer remove 10.0.0.2:9900\n  $ ctx hub peer remove 2\n',
   stepdown: '\nExample:\n  $ ctx hub stepdown\n',
   recover:
-    "\nWithout --force, only shows where this node's log ends, so that you can compare\nthe remaining nodes.\n\nExamples:\n  $ ctx hub recover\n  $ ctx hub recover --force\n",
+    "\nWithout --force, the command changes nothing. It shows where this node's log\nends, so that you can compare the remaining nodes.\n\nExamples:\n  $ ctx hub recover\n  $ ctx hub recover --force\n",
 };
 
 export function addPeerCommands(hub: Command, context: HubCommandContext): void {

@@ -263,7 +263,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
     return name === undefined ? inviteAll(run, from ?? '') : invite(run, name);
   };
   addRemoteFlags(addHubCommand(hub, context, 'invite [name]', 'Create an invitation for a user', HELP.invite, invites))
-    .option('--from <file>', 'Invite every user in a file, with one name and an optional role per line')
+    .option('--from <file>', 'Invite the users listed in a file. Each line has a name and an optional role')
     .option('--role <role>', `One of ${ROLES.join(', ')} (default: writer)`)
     .option('--repository <project>', 'Create a CI token that can only share as this project')
     .option('--agent', 'Create a read-only token for an AI agent or CI job')
@@ -274,7 +274,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
     );
   addRemoteFlags(addHubCommand(hub, context, 'people', 'List users', HELP.people, list)).option(
     '--unused <time>',
-    "Only users who haven't connected for this long",
+    "Only users who haven't connected within this period, such as 90d",
   );
   addRemoteFlags(addHubCommand(hub, context, 'role <name> <role>', "Change a user's role", HELP.role, changeRole));
   addRemoteFlags(

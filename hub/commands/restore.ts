@@ -101,8 +101,9 @@ async function run(given: RestoreRun, backup: string): Promise<void> {
 const HELP = `
 Access changes made after the backup stay in effect: revocations, removals,
 roles, read limits, replaced tokens, used invitations and redactions. If the
-data directory is lost, pass a copy of the audit log to replay them. Rotated
-files next to it are read too. The command lists what you still have to redo.
+data directory is lost, pass a copy of the audit log to replay these changes.
+ctx also reads rotated audit logs in the same directory. The command lists any
+changes that you need to reapply manually.
 
 Examples:
   $ ctx hub restore /mnt/backup/ctx-hub

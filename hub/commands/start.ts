@@ -57,7 +57,7 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     .optionsGroup('Limits:')
     .option('--max-sessions <n>', 'Maximum number of open sessions')
     .option('--max-sessions-per-token <n>', 'Maximum number of open sessions per token')
-    .option('--publish-burst <n>', 'Entries a user can share in one burst')
+    .option('--publish-burst <n>', 'Maximum number of entries a user can share in one burst')
     .option('--publish-rate <n>', 'Sustained entries per second per user')
     .option('--publish-per-day <MiB>', 'Daily quota per user (default: 1024)')
     .option('--no-rate-limit', 'Disable rate limits on sharing')

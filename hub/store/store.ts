@@ -112,7 +112,7 @@ export class Store extends LogRanges {
       if (!(error instanceof ReplaceError)) throw error;
       if (error.stage === 'after') throw this.log.fail(`${name} may or may not have been replaced`, error.cause);
       const [code, next] = isDiskFull(error)
-        ? (['disk_full', "Free space on the hub's disk."] as const)
+        ? (['disk_full', "Free up space on the hub's disk."] as const)
         : (['store_failed', "Check the hub's disk and file permissions."] as const);
       throw new HubError(code, `Nothing was changed: ${error.message}. ${next}`, { cause: error });
     }

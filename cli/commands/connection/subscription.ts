@@ -18,7 +18,7 @@ export interface SubscriptionFlags extends JsonFlag {
 export const addSubscriptionFlags = (command: Command): Command =>
   command
     .option('--from <projects>', 'Receive only from these comma-separated projects, or "all"')
-    .option('--days <number>', 'Skip entries that are already older than this, or "all"');
+    .option('--days <number>', 'Skip existing entries older than this many days ("all" removes the limit)');
 
 const MAX_DAYS = 36_500;
 

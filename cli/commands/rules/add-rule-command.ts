@@ -22,10 +22,12 @@ export function addTo(program: Command, context: CommandContext): void {
     .argument('<name>', 'A short name, such as no-console')
     .argument('<title>', 'The rule in one sentence')
     .option('--body <text>', 'The reason for the rule, and any details')
-    .option('--globs <globs>', 'The files it applies to; ! excludes', collect)
+    .option('--globs <globs>', 'Files that the rule applies to. Start a glob with ! to exclude files', collect)
     .option('--forbid <pattern>', 'A pattern that no line may match', collect)
     .option('--require <pattern>', 'A pattern that each file must contain', collect)
-    .addOption(new Option('--severity <level>', 'Defaults to warning').choices(['warning', 'error']))
+    .addOption(
+      new Option('--severity <level>', 'Severity of a violation. Defaults to warning').choices(['warning', 'error']),
+    )
     .option('--pass <text>', 'An example that follows the rule', collect)
     .option('--fail <text>', 'An example that breaks the rule', collect)
     .option('--force', 'Replace an existing rule with this name')

@@ -13,7 +13,7 @@ To allow one violation, add a comment on its line or the line above:
 
 Exit codes:
   0   No errors
-  1   Errors, including invalid rules; with --strict, also warnings
+  1   Found errors or invalid rules (or warnings, with --strict)
   64+ The check couldn't run
 
 Examples:
@@ -25,10 +25,10 @@ Examples:
 export function addTo(program: Command, context: CommandContext): void {
   addCommand(program, 'check', "Check your changes against the project's rules", HELP)
     .argument('[path...]', 'Limit the check to these files and folders')
-    .option('--base <ref>', 'Check everything since HEAD branched off <ref>')
+    .option('--base <ref>', 'Check all changes since this branch diverged from <ref>')
     .option('--staged', 'Check staged changes, as in a pre-commit hook')
     .addOption(new Option('--all', 'Check whole files, including old violations').conflicts(['base', 'staged']))
-    .option('--strict', 'Also exit with 1 on warnings')
+    .option('--strict', 'Exit with code 1 for warnings as well as errors')
     .addOption(new Option('--format <format>', 'Output format').choices(['text', 'json', 'github']).conflicts('json'))
     .option('--json', 'Print the result as JSON')
     .action(async (args: string[], options: RunCheckOptions) => {

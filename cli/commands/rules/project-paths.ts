@@ -19,7 +19,7 @@ export function toProjectPath(root: string, cwd: string, argument: string): stri
   // An absolute path may reach the project through a symbolic link, such as /tmp on macOS.
   const relative = isInside(direct) ? direct : path.relative(resolveExistingPart(root), resolveExistingPart(absolute));
   if (isInside(relative)) return toSlashes(relative);
-  throw new HubError('usage', `${argument} is outside the project in ${root}.`);
+  throw new HubError('usage', `${argument} is outside the project directory (${root}).`);
 }
 
 /** Returns a function that makes a project path relative to a folder. */
