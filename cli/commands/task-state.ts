@@ -32,7 +32,7 @@ export function addTo(program: Command, context: CommandContext): void {
       ?.command(verb)
       .aliases(verb === 'done' ? ['complete'] : [])
       .description(description)
-      .argument('<id or text...>', 'Number on the hub, ID, ID prefix or words from the title')
+      .argument('<id or text...>', 'Task number, ID, ID prefix or words from the title')
       .option('--json', 'Print the result as JSON')
       .addHelpText('after', `${HELP}\n\nExample:\n  $ ctx task ${verb} "signing key"`)
       .action(async (words: readonly string[], flags: JsonFlag) => {

@@ -195,7 +195,10 @@ export function addRegisterCommand(connection: Command, context: CommandContext)
     .argument('[-]', 'Read the admin token from standard input')
     .option('--project <name>', "Project name that others see (default: the repository's directory name)")
     .option('--client <name>', 'Name for this user and machine (default: user@host)')
-    .option('--token <token>', 'Admin token. Other local users can see it, so prefer --token-file')
+    .option(
+      '--token <token>',
+      'Admin token. Prefer --token-file, because other users on this machine can see arguments',
+    )
     .option('--token-file <file>', 'File with the admin token (- for standard input)')
     .option('--peers <addresses>', 'Additional comma-separated addresses for the same hub');
   addSubscriptionFlags(command)
