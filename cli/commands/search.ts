@@ -89,9 +89,11 @@ async function search(text: string, options: SearchOptions, context: CommandCont
 }
 
 const HELP = `
-An entry matches if it contains any of the words, ignoring very common ones, so
-it helps to add synonyms and technology names. Results are sorted by relevance
-and show the best matching line. Text in "double quotes" must match exactly.
+An entry matches if it contains any of the words, so adding synonyms and
+technology names helps. Very common words are ignored.
+
+Results are sorted by relevance and show the best matching line. Text in
+"double quotes" must match exactly.
 
 Examples:
   $ ctx search how do we store dates and time zones

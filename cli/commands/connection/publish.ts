@@ -360,7 +360,7 @@ Examples:
 
 /** @param name `publish` is the command's original name, which still works */
 export function addShareCommand(parent: Command, name: 'share' | 'publish', context: CommandContext): void {
-  addCommand(parent, name, 'Send pending entries, or edits with --changed', HELP)
+  addCommand(parent, name, 'Send pending entries (use --changed to send edits)', HELP)
     .argument('[type]', 'decision, learning, convention or task')
     .argument('[content]', 'A title or Markdown text (- for standard input)')
     .option('--pending', 'Send the entries in the outbox (default)')
