@@ -1,4 +1,7 @@
-/** Writes the rule index into our block of `AGENTS.md`, and imports that file where an agent would otherwise miss it. */
+/**
+ * Writes the rule index into our block in `AGENTS.md`. Also adds an import of `AGENTS.md` for agents that wouldn't
+ * otherwise read it.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
@@ -16,10 +19,10 @@ import { importsMainFile, replaceAgentBlock, type TargetFile } from './target-fi
 import { createNoticePrinter } from '../common/output';
 import type { ProgramIo } from '../../core/base/program-io';
 
-/** If one of these exists, its agent doesn't read `AGENTS.md`. */
+/** If one of these files exists, the corresponding agent reads it instead of `AGENTS.md`. */
 const IMPORTING_FILES = ['CLAUDE.md', '.claude/CLAUDE.md', 'GEMINI.md'];
 
-/** Files are edited with one character per byte, which preserves the user's encoding. */
+/** Converts text to one character per byte. Files are edited in this form to preserve their encoding. */
 const toBytes = (text: string): string => Buffer.from(text).toString('latin1');
 const fromBytes = (text: string): string => Buffer.from(text, 'latin1').toString();
 
@@ -32,7 +35,7 @@ function createIndexTarget(
     const block = findAgentBlock(fromBytes(text ?? ''));
     const index = build(block, text ?? '');
     if (index === undefined || hasRuleIndex(block, index)) return text;
-    // A repository could link the file to a script or to Git's configuration.
+    // Write only to Markdown files, because a repository could link this path to a script or to Git's configuration.
     if (text !== undefined && !/\.md$/i.test(fs.realpathSync(file))) {
       throw new HubError('bad_data', "it links to a file that isn't Markdown");
     }
@@ -42,14 +45,14 @@ function createIndexTarget(
 }
 
 export interface IndexUpdate {
-  /** Relative to the project. */
+  /** The changed files, relative to the project. */
   readonly files: readonly string[];
   readonly problems: readonly HubError[];
 }
 
 export async function updateRuleIndex(root: string, env: Env, dryRun = false): Promise<IndexUpdate> {
   const { set, config, problems } = loadProjectRules(root);
-  // The index must not lose a rule because of a typo or a merge conflict.
+  // Leave the index unchanged if there are errors. Otherwise, a typo or a merge conflict could drop a rule from it.
   const error = problems.find(({ severity }) => severity === 'error');
   if (error !== undefined) {
     const message = `${MAIN_INSTRUCTION_FILE} wasn't updated. ${error.file}:${error.line}: ${error.message}`;
@@ -74,7 +77,10 @@ export async function updateRuleIndex(root: string, env: Env, dryRun = false): P
   return { files, problems: result.problems };
 }
 
-/** For a command whose own change is already saved, so that a failure is only a warning. @returns the changed files */
+/**
+ * Updates the index after a command has saved its own change. A failure here only produces a warning.
+ * @returns the changed files
+ */
 export async function refreshRuleIndex(root: string, io: ProgramIo): Promise<readonly string[]> {
   const { files, problems } = await updateRuleIndex(root, io.env);
   for (const { message } of problems) createNoticePrinter(io)(`${message} Then run "ctx rules update --offline".`);

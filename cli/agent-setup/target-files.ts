@@ -43,7 +43,10 @@ function take(text: string): string | undefined {
   return block === undefined ? text : removeBlock(text, block.start, block.end);
 }
 
-/** Replaces parts of the block in place, and keeps the other part. Adds the block or removes it as needed. */
+/**
+ * Replaces the given parts of the block in place and leaves any other part unchanged. Adds or removes the block as
+ * needed.
+ */
 export function replaceAgentBlock(
   text: string | undefined,
   parts: Partial<Pick<AgentBlock, 'instructions' | 'index'>>,
@@ -114,7 +117,8 @@ function hidesMain(dir: string, home: string): boolean {
 function fileFor(client: AgentName, root: string): string {
   const { reads } = AGENTS[client];
   const file = reads.find((name) => entryAt(root, name) !== undefined) ?? reads.at(-1) ?? MAIN;
-  // The import of the rule index comes and goes with the rules, so it must not move the instructions.
+  // Ignore the import that was added for the rule index. It disappears when the rules are removed, so it must not
+  // affect which file holds the instructions.
   const text = read(root, file).replace(new RegExp(String.raw`${RULE_INDEX_MARKER}\s+@`), '');
   if (IMPORT.test(text) || isMain(root, file)) return MAIN;
   return client === 'gemini' && NAMED.test(read(root, '.gemini/settings.json')) ? MAIN : file;

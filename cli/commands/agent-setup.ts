@@ -50,7 +50,8 @@ async function targetsToUndo(clients: readonly AgentName[], root: string, env: E
   const others = used.flatMap((target) => (named.includes(target) ? [] : target.readers));
   const staying = CLIENT_NAMES.filter((name) => others.includes(AGENTS[name]));
   if (staying.length === 0) return [...named, ...findInstructionTargets(clients, root, env)];
-  // Keep blocks that a remaining agent reads. If one only referred to a removed block, give it the full text.
+  // Keep the blocks that a remaining agent reads. If such a block only refers to a removed block, replace the reference
+  // with the full text.
   return [
     ...named,
     ...findInstructionTargets(staying, root, env).map((each) => ({ ...each, edit: asUpdateEdit(each.edit) })),

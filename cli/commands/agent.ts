@@ -64,7 +64,10 @@ async function run(options: AgentOptions, context: CommandContext): Promise<void
   return (await import('./agent-packet')).printAgentPacket(options, context);
 }
 
-/** Returns the options for a subcommand. Commander gives the parent every option that it knows, wherever the option appears, so those that the subcommand lacks are rejected here. */
+/**
+ * Returns the options for a subcommand, and rejects any that the subcommand doesn't support. This check is needed
+ * because Commander accepts the parent's options anywhere on the command line.
+ */
 function getSubcommandOptions(agent: Command, subcommand: Command): AgentOptions {
   const unsupported = agent.options.find(
     (option) =>

@@ -1,4 +1,4 @@
-/** `ctx retract` and `ctx flag`. */
+/** Implements `ctx retract` and `ctx flag`. */
 import path from 'node:path';
 import type { Command } from 'commander';
 import { describeQuotingEntries } from '../../core/client/retract/find-quoting-entries';

@@ -40,7 +40,7 @@ interface Flags extends JsonFlag {
 /** A longer timeout than usual, because an import can send hundreds of entries. */
 const SHARE_DEADLINE_MS = 60_000;
 
-/** Shares the imported entries. Any that changed since they were last shared become new versions. */
+/** Shares the imported entries. An entry that has changed since it was last shared becomes a new version. */
 async function share(paths: ProjectPaths, entries: readonly ImportedEntry[], io: ProgramIo) {
   const now = new Date();
   const folder = ensureHubFolder(paths, io.env);

@@ -32,8 +32,8 @@ export const createNoticePrinter =
     stderr(`ctx: warning: ${sanitizeLine(message)}\n`);
 
 /**
- * Sanitizes the title of a new entry, hiding it if it contains a secret, because terminals and CI servers store their
- * output.
+ * Sanitizes the title of a new entry. A title that contains a secret is hidden, because terminals and CI servers store
+ * command output.
  */
 export function sanitizeTitle(title: string): string {
   return findSecret(title) === undefined ? sanitizeLine(title) : '(a title that contains a secret)';

@@ -68,7 +68,10 @@ export function createProgram(name: string, description: string, io: Pick<Progra
 /** Command names by help heading, in display order. */
 export type CommandGroups = Readonly<Record<string, readonly string[]>>;
 
-/** Lists the subcommands of `parent` under headings. A command that is in no group still works, but is hidden from help and completion. Call this after adding the subcommands. */
+/**
+ * Lists the subcommands of `parent` under headings. A command that isn't in any group still works, but is hidden from
+ * help and completion. Call this after adding the subcommands.
+ */
 export function groupCommands(parent: Command, groups: CommandGroups): void {
   const visible = Object.entries(groups).flatMap(([heading, names]) =>
     names.flatMap((name) => parent.commands.find((command) => command.name() === name)?.helpGroup(`${heading}:`) ?? []),

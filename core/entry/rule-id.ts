@@ -1,13 +1,16 @@
 /**
- * The entry IDs of shared rules: `rule:<key>` for the first version, `rule:<key>:<hash>` for later ones. Every version
- * identifies its rule, so a reader can attribute a retraction without ever having seen the text.
+ * The entry IDs of shared rules: `rule:<key>` for the first version and `rule:<key>:<hash>` for later versions. Every
+ * version's ID identifies its rule, so a reader can tell which rule was retracted without having seen the text.
  */
 
 const RULE_ENTRY_ID = /^(rule:[a-z0-9._-]+)(?::[0-9a-f]{16})?$/;
 const HASH_LENGTH = 16;
 type HexHash = (text: string) => string;
 
-/** Entry IDs are ASCII, so other names are hashed. No rule name starts with an underscore. */
+/**
+ * Returns a rule's entry ID. Entry IDs must be ASCII, so a non-ASCII name is replaced with an underscore and a hash.
+ * The result can't collide with a real name, because rule names never start with an underscore.
+ */
 export const toRuleEntryId = (name: string, hash: HexHash): string =>
   `rule:${/^[a-z0-9._-]+$/.test(name) ? name : `_${hash(name).slice(0, HASH_LENGTH)}`}`;
 
@@ -16,13 +19,16 @@ export const getRuleEntryId = (versionId: string): string | undefined => RULE_EN
 
 export const isRuleEntryId = (id: string): boolean => RULE_ENTRY_ID.test(id);
 
-/** The same on every machine that makes the same change to the same version, so the hub stores the change once. */
+/**
+ * Derives a version's ID. The same change to the same version yields the same ID on every machine, so the hub stores
+ * the change only once.
+ */
 export const toRuleVersionId = (ruleId: string, supersedes: string, content: string, hash: HexHash): string =>
   `${ruleId}:${hash(`${supersedes}\n${content}`).slice(0, HASH_LENGTH)}`;
 
 /**
- * Groups the versions of rules by the ID of their first version, and leaves out other entries. A version with another
- * kind of ID, which older clients create when they refill a restored hub, belongs to the rule that it supersedes.
+ * Groups rule versions by the ID of their first version, and omits entries that aren't rules. Older clients create
+ * versions with ordinary IDs when they refill a restored hub. Such a version belongs to the rule that it supersedes.
  * @param versions oldest first
  */
 export function groupRuleVersions<V extends { readonly id: string; readonly supersedes?: string | undefined }>(

@@ -1,4 +1,7 @@
-/** The block that ctx owns in an agent's instruction file. It holds general instructions, then the rule index. */
+/**
+ * The block that ctx manages in an agent's instruction file. It contains general instructions followed by the rule
+ * index.
+ */
 import { HubError } from '../base/errors';
 
 export const AGENT_BLOCK_BEGIN = '<!-- ctx:agent begin -->';
@@ -12,7 +15,7 @@ export interface AgentBlock {
   readonly start: number;
   readonly end: number;
   readonly instructions: readonly string[];
-  /** Starts with {@link RULE_INDEX_MARKER}, or is empty. */
+  /** The lines of the index, starting with {@link RULE_INDEX_MARKER}. Empty if there is no index. */
   readonly index: readonly string[];
 }
 
@@ -29,7 +32,7 @@ export function findAgentBlock(text: string): AgentBlock | undefined {
   if (lines[0] === '') lines.shift();
   if (lines.at(-1) === '') lines.pop();
   const indexStart = lines.includes(RULE_INDEX_MARKER) ? lines.indexOf(RULE_INDEX_MARKER) : lines.length;
-  // A merge conflict in the index can start above its marker.
+  // Drop conflict markers, because a merge conflict in the index can start above the index marker.
   const instructions = lines.slice(0, indexStart).filter((line) => !/^(?:<{7}|={7}|>{7}|\|{7})(?: |$)/.test(line));
   while (instructions.at(-1) === '') instructions.pop();
   return { start, end: end + AGENT_BLOCK_END.length, instructions, index: lines.slice(indexStart) };

@@ -15,7 +15,10 @@ export interface CheckedText {
   /** Relative to the project, with forward slashes. */
   readonly path: string;
   readonly text: string;
-  /** The text before the change: none for a new file, two during a merge. A finding is new if it is new to all. */
+  /**
+   * The text before the change. There is none for a new file, and there are two texts during a merge. A finding is new
+   * only if it appears in none of them.
+   */
   readonly previous?: readonly string[];
 }
 
@@ -29,7 +32,7 @@ interface FindingBase {
 }
 
 export interface RuleViolation extends FindingBase {
-  /** A `require` violation concerns the whole file, and is placed at its start. */
+  /** A `require` violation applies to the whole file and is reported at the start of the file. */
   readonly kind: 'forbid' | 'require';
   readonly rule: Rule;
   readonly pattern: string;
@@ -37,27 +40,30 @@ export interface RuleViolation extends FindingBase {
 
 export interface RuleIgnore extends FindingBase {
   readonly kind: 'ignore';
-  /** The rule as the comment names it. */
+  /** The rule's ID or name, as written in the comment. */
   readonly reference: string;
   readonly reason: string;
   readonly state: 'used' | 'unused' | 'no-reason';
 }
 
 export interface TextCheck {
-  /** In the order of the text. Violations that a comment ignores are left out. */
+  /** The violations in text order, excluding any that an ignore comment suppresses. */
   readonly violations: readonly RuleViolation[];
   readonly ignores: readonly RuleIgnore[];
 }
 
 type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean };
 
-/** Our block in `AGENTS.md` quotes rules, so it would break them. Returns its one-based line range. */
+/**
+ * Returns the one-based line range of our block in `AGENTS.md`. The block quotes rules, so checking it would report
+ * false violations.
+ */
 function findGeneratedLines(path: string, lines: readonly string[]): readonly [first: number, last: number] {
   const first = /\.mdc?$/i.test(path) ? lines.indexOf(AGENT_BLOCK_BEGIN) : -1;
   return first === -1 ? [0, 0] : [first + 1, lines.indexOf(AGENT_BLOCK_END, first) + 1];
 }
 
-/** Reports each line once per rule, at the first pattern that matches. */
+/** Finds forbidden text. Each line is reported at most once per rule, for the first pattern that matches. */
 function* findForbidden(
   rule: Rule,
   candidates: ReadonlySet<Pattern>,
@@ -88,7 +94,7 @@ function findMissing(rule: Rule, text: string): Finding[] {
     }));
 }
 
-/** Marks the violations that comments ignore, and adds a finding for each comment. */
+/** Marks the violations that are suppressed by ignore comments, and adds a finding for each comment. */
 function applyIgnores(violations: readonly Finding[], lines: readonly string[]): Finding[] {
   const comments = findIgnoreComments(lines);
   const effective = comments.filter(({ reason }) => reason !== '');
@@ -121,7 +127,7 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
 function scanText(rules: readonly Rule[], path: string, rawText: string, filterPatterns: PatternFilter) {
   const text = normalizeNewlines(rawText);
   let lines: string[] | undefined;
-  // Most files have no match, and are never split.
+  // Split lazily, because most files have no match and never need to be split into lines.
   const getLines = (): string[] => (lines ??= text === '' ? [] : text.replace(/\n$/, '').split('\n'));
   const candidates = new Set(
     filterPatterns(
@@ -187,7 +193,7 @@ export function checkText(set: RuleSet, file: CheckedText, applicable = getRules
   };
 }
 
-/** Reports each example that the rule's patterns get wrong. */
+/** Reports each example for which the rule's patterns give the wrong result. */
 export function checkRuleExamples(rule: Rule): RuleProblem[] {
   const breaksRule = (text: string): boolean =>
     scanText([rule], '', text, createPatternFilter(rule.forbid)).findings.some(({ kind }) => kind !== 'ignore');

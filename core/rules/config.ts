@@ -9,7 +9,9 @@ import { MAX_RULE_EXCEPTIONS, MAX_RULE_FILE_BYTES, MAX_RULE_FOLDERS, MAX_RULE_SO
 import { isRuleName, type RuleProblem, RULES_CONFIG_FILE } from './model';
 
 export interface RuleSource {
-  /** The prefix of the source's rule IDs, and the name of its file in `.context/followed`. */
+  /**
+   * The source's name. It is used as the prefix of the source's rule IDs and as its file name in `.context/followed`.
+   */
   readonly name: string;
   /** The repository address as written, not validated. Undefined if the source is a project on the hub. */
   readonly git: string | undefined;
@@ -17,9 +19,9 @@ export interface RuleSource {
   readonly project: string | undefined;
   /** A branch or tag of the repository, not validated. */
   readonly ref: string | undefined;
-  /** The folder in the source that has the rules. */
+  /** The folder in the source that contains the rules. */
   readonly folder: string | undefined;
-  /** The names of the rules to follow. Empty means all. */
+  /** The names of the rules to follow. An empty list means all rules. */
   readonly only: readonly string[];
   readonly line: number;
 }
@@ -28,7 +30,7 @@ export interface RuleException {
   /** A rule ID, or a rule name without its source. */
   readonly rule: string;
   readonly reason: string;
-  /** Globs. Empty means the whole project. */
+  /** The globs that the exception applies to. An empty list means the whole project. */
   readonly paths: readonly string[];
   readonly matchesPath: PathMatcher;
   /** The last day on which the exception applies, as `YYYY-MM-DD`. */
@@ -47,7 +49,7 @@ export interface RulesConfig {
 
 export const EMPTY_RULES_CONFIG: RulesConfig = { sources: [], folders: [], exceptions: [], indexLines: 30 };
 
-/** A mistake at a YAML node. It discards one list item or setting, and the rest of the file still applies. */
+/** An error at a YAML node. The affected list item or setting is discarded, and the rest of the file still applies. */
 class ConfigError extends Error {
   constructor(
     readonly node: unknown,
@@ -89,7 +91,7 @@ function readText(node: unknown): string | undefined {
   throw new ConfigError(node, 'Expected text. Put it in quotes if it contains a colon or brackets.');
 }
 
-/** A single value counts as a list with one item. */
+/** Returns the items of a list. A single value counts as a list with one item. */
 const readItems = (node: unknown): unknown[] =>
   (isSeq(node) ? node.items : [node]).filter((item) => !isEmptyNode(item));
 
@@ -159,8 +161,9 @@ function readIndexLines(node: unknown): number | undefined {
 }
 
 /**
- * Never throws. An invalid item is reported and left out, so a caller that writes files must stop if there are problems:
- * a source that is missing from the result may only be misspelled.
+ * Parses the configuration and never throws. Invalid items are reported as problems and omitted from the result. A
+ * caller that writes files must stop if there are problems, because a simple typo can cause a source to be missing from
+ * the result.
  */
 export function parseRulesConfig(text: string): { readonly config: RulesConfig; readonly problems: RuleProblem[] } {
   const problems: RuleProblem[] = [];

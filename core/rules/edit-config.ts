@@ -1,4 +1,4 @@
-/** Adds and removes items in `.context/rules.yml`, and keeps the comments and the other items. */
+/** Adds and removes items in `.context/rules.yml` while preserving comments and all other items. */
 import { type Document, isMap, isNode, isScalar, isSeq, parseDocument, visit, YAMLSeq } from 'yaml';
 import { HubError } from '../base/errors';
 import { parseRulesConfig } from './config';
@@ -9,9 +9,12 @@ export type ConfigItem = Readonly<Record<string, string | readonly string[] | un
 
 export interface ConfigListEdit {
   readonly list: 'sources' | 'exceptions';
-  /** Positions in the parsed list. */
+  /** The indexes of the items to remove from the parsed list. */
   readonly remove: readonly number[];
-  /** Takes the place and the comments of the first removed item, or is appended. */
+  /**
+   * The item to add. It takes over the position and comments of the first removed item. If nothing is removed, it is
+   * appended.
+   */
   readonly add?: ConfigItem | undefined;
 }
 
@@ -22,7 +25,7 @@ function createItem(document: Document, item: ConfigItem) {
   return node;
 }
 
-/** Returns the list under a key in any letter case. A single value becomes a list with one item. */
+/** Returns the list under a key, matching the key case-insensitively. A single value becomes a list with one item. */
 function ensureList(document: Document, key: string): YAMLSeq {
   if (!isMap(document.contents)) {
     const empty = document.contents;
@@ -51,7 +54,8 @@ function collectComments(item: unknown): string | null {
 }
 
 /**
- * @param text must parse without problems; empty for a new file
+ * Applies an edit to the configuration.
+ * @param text the current text, which must parse without problems. Empty for a new file.
  * @throws HubError `bad_data` if the result wouldn't parse
  */
 export function editRulesConfig(text: string, { list: key, remove, add }: ConfigListEdit): string {
@@ -63,7 +67,7 @@ export function editRulesConfig(text: string, { list: key, remove, add }: Config
       Object.assign(document.createNode(`*${name}`), { comment, commentBefore }),
   });
   const list = ensureList(document, key);
-  // Like the parser, don't count empty items.
+  // Skip empty items, as the parser does.
   const items = list.items.filter((item) => isNode(item) && !(isScalar(item) && item.value === ''));
   const removed = remove.map((index) => items[index]);
   if (add !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * Writes and reads `.context/followed/<source>.md`, the pinned copy of a source's rules. All data is in code fences:
- * formatters leave them alone, and a reviewer sees every character, including HTML comments.
+ * Writes and reads `.context/followed/<source>.md`, the pinned copy of a source's rules. All data is in code fences, so
+ * that formatters don't change it and reviewers see every character, including HTML comments.
  */
 import { groupBy } from '../base/group-by';
 import { tryParseJson } from '../base/try-parse-json';
@@ -27,7 +27,7 @@ export interface PinnedSource {
   readonly settings: string;
   /** A commit hash, or a position in the hub's log. */
   readonly version: string;
-  /** False if the rules were shared from working copies, not by a repository token. */
+  /** False if the rules were shared from users' working copies instead of being published with a repository token. */
   readonly reviewed: boolean;
   readonly rules: readonly PinnedRule[];
 }
@@ -39,7 +39,7 @@ export const getFollowedFile = (source: string): string => `${FOLLOWED_RULES_DIR
 export const describeSourceSettings = ({ git, project, ref, folder, only }: Omit<RuleSource, 'line'>): string =>
   escapeLine(JSON.stringify({ git, project, ref, folder, only: only.length === 0 ? undefined : only.toSorted() }));
 
-/** The form in which a rule is pinned and compared. Editors strip trailing spaces, so it has none. */
+/** Formats a rule for pinning and comparison. Trailing spaces are removed, because editors would strip them anyway. */
 export function formatPinnedRule(rule: Rule): string {
   const lines = escapeInvisible(rule.body).split('\n');
   const body = lines
@@ -49,7 +49,10 @@ export function formatPinnedRule(rule: Rule): string {
   return formatRuleFile({ ...toRuleDefinition(rule), body }).trimEnd();
 }
 
-/** A rule may show conflict markers as an example. A backslash keeps them apart from real ones. */
+/**
+ * Escapes conflict markers with a backslash. A rule may show them as an example, and they must not be mistaken for a
+ * real conflict.
+ */
 const escapeMarkers = (text: string): string => text.replaceAll(/^(?=\\*(?:<{7}|={7}|>{7}|\|{7}))/gm, '\\');
 const unescapeMarkers = (text: string): string => text.replaceAll(/^\\(?=\\*(?:<{7}|={7}|>{7}|\|{7}))/gm, '');
 
@@ -124,11 +127,14 @@ export interface ParsedFollowedFile {
   /** Undefined if the file as a whole can't be trusted. */
   readonly pinned: PinnedSource | undefined;
   readonly problems: readonly RuleProblem[];
-  /** A newer ctx wrote the file, so this one must not replace it. */
+  /** Set if a newer version of ctx wrote the file, in which case this version must not replace it. */
   readonly isNewerFormat?: true;
 }
 
-/** Never throws. A file that lost or changed a rule is an error, because the rule would silently stop applying. */
+/**
+ * Parses a pinned file and never throws. A missing or modified rule is reported as an error, because otherwise the rule
+ * would silently stop applying.
+ */
 export function parseFollowedFile(source: string, content: string, hash: HexHash): ParsedFollowedFile {
   const file = getFollowedFile(source);
   const fail = (line: number, message: string): ParsedFollowedFile => ({
@@ -159,7 +165,7 @@ export function parseFollowedFile(source: string, content: string, hash: HexHash
     const parsed = parseRuleFile(unescapeMarkers(ruleText), { file, name, source, line });
     totalSize += parsed.compiledSize;
     if (totalSize > MAX_TOTAL_RULE_SIZE) return fail(line, 'The patterns and globs in this file are too large.');
-    // Only the source can act on a warning.
+    // Drop warnings, because only the source's maintainers can fix them.
     problems.push(...parsed.problems.filter(({ severity }) => severity === 'error'));
     if (parsed.rule !== undefined) rules.push({ rule: parsed.rule, entryId });
   }
@@ -167,7 +173,7 @@ export function parseFollowedFile(source: string, content: string, hash: HexHash
   return { pinned, problems };
 }
 
-/** Whether the file came from the same project or repository, whichever of its rules were selected then. */
+/** Whether the file came from the same project or repository, regardless of which rules were selected at the time. */
 export function isPinnedFrom({ settings }: PinnedSource, { git, project }: Omit<RuleSource, 'line'>): boolean {
   const pinned = (tryParseJson(settings) ?? {}) as { readonly git?: unknown; readonly project?: unknown };
   return pinned.git === git && pinned.project === project;

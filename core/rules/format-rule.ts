@@ -32,7 +32,10 @@ export function toRuleDefinition(rule: Rule): RuleDefinition {
 
 const escapeCodeUnit = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;
 
-/** Prefers single quotes, in which backslashes need no escaping. Invisible characters are written as escapes. */
+/**
+ * Quotes a value for YAML. Prefers single quotes, because backslashes inside them need no escaping. Invisible
+ * characters are written as escape sequences.
+ */
 const quote = (text: string): string =>
   escapeLine(text) === text && text.isWellFormed()
     ? `'${text.replaceAll("'", "''")}'`

@@ -10,11 +10,17 @@ const URL_ADDRESS = new RegExp(String.raw`^(?:https|ssh)://${USER}${HOST}(?::\d{
 const SCP_ADDRESS = new RegExp(`^${USER}${HOST}:(?!//)${PATH}$`, 'i');
 const MAX_ADDRESS_LENGTH = 1000;
 
-/** Two leading slashes are a network share on Windows, which would receive the user's credentials. */
+/**
+ * Whether an address is a local path. Two leading slashes aren't allowed, because on Windows they refer to a network
+ * share, which would receive the user's credentials.
+ */
 const isLocalPath = (address: string): boolean =>
   /^(?:[a-z]:[\\/])?[^:\p{Cc}]+$/iu.test(address) && !/^(?:-|[\\/]{2})/.test(address);
 
-/** @throws HubError `config` unless it is an https or ssh address without a password, or a path */
+/**
+ * Classifies an address as remote or local.
+ * @throws HubError `config` if the address is neither a path nor an HTTPS or SSH address without a password
+ */
 export function classifyGitAddress(address: string): 'remote' | 'path' {
   if (address.length > MAX_ADDRESS_LENGTH) throw new HubError('config', 'The Git address is too long.');
   if (/^[a-z+]+:\/\/[^/:]*:[^/@]*@/i.test(address) || findSecret(address) !== undefined) {

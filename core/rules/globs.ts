@@ -1,6 +1,6 @@
 /**
- * Globs that match in linear time. picomatch translates them, but its regular expressions backtrack on globs such as
- * `*a*a*a*a*b`, so RE2 runs them.
+ * Globs that match in linear time. picomatch translates each glob to a regular expression, and RE2 runs it.
+ * JavaScript's own engine would backtrack on globs such as `*a*a*a*a*b`.
  */
 import picomatch from 'picomatch';
 import { RE2JS, RE2JSException } from 're2js';
@@ -26,7 +26,10 @@ const PICOMATCH_OPTIONS = {
   windows: false,
 };
 
-/** RE2 has no lookahead. These only rule out empty, `.` and `..` segments, which normalized paths don't have. */
+/**
+ * The lookaheads to remove, because RE2 doesn't support them. They only rule out empty, `.` and `..` segments, which
+ * normalized paths don't have.
+ */
 const LOOKAHEADS = [String.raw`(?!(?:^|\/)\.{1,2}(?:\/|$))`, String.raw`(?!\.{1,2}(?:\/|$))`, '(?=.)'];
 
 const invalidGlob = (glob: string, reason: string): HubError =>
@@ -67,7 +70,10 @@ function expandFirstBraces(glob: string): string[] | undefined {
   return undefined;
 }
 
-/** Stops as soon as a limit is exceeded, because braces multiply: 20 pairs would give a million globs. */
+/**
+ * Expands all braces. Stops as soon as a limit is exceeded, because expansion is exponential: 20 pairs of braces would
+ * produce a million globs.
+ */
 function expandBraces(globs: readonly string[]): string[] {
   const pending = [...globs];
   const expanded: string[] = [];
@@ -95,16 +101,21 @@ function validateGlob(glob: string): void {
   if (/[@+?*]\(|.!\(/.test(glob)) throw invalidGlob(glob, "extended globs aren't supported; use {a,b} or a ! glob");
 }
 
-/** Applies the conventions of `.gitignore`: no slash means any depth, and a folder includes its contents. */
+/**
+ * Converts a glob to a regular expression, following `.gitignore` conventions: a glob without a slash matches at any
+ * depth, and a folder includes its contents.
+ */
 function toRegexSource(glob: string): string {
   const isAnchored = glob.slice(0, -1).includes('/');
   const relative = glob.replace(/^\.?\//, '');
   const full = `${isAnchored ? '' : '**/'}${relative}${glob.endsWith('/') ? '**' : ''}`;
-  // picomatch would pass these on as regular expression syntax, but `app/(auth)/` is a real folder name.
+  // Escape these characters, because picomatch would treat them as regular expression syntax, and `app/(auth)/` is a
+  // real folder name.
   const escaped = full.replaceAll(/\\.|[()|+]/g, (text) => (text.length === 1 ? `\\${text}` : text));
   const { output } = picomatch.parse(escaped, PICOMATCH_OPTIONS);
   const withoutLookaheads = LOOKAHEADS.reduce((rest, lookahead) => rest.replaceAll(lookahead, ''), output);
-  // picomatch lets `/**/` match the end of the path, and relies on a lookahead to reject that afterwards.
+  // picomatch lets `/**/` match the end of the path and relies on a lookahead to reject that match. We removed the
+  // lookaheads, so remove this alternative too.
   const source = withoutLookaheads.replaceAll(String.raw`|\/|$)`, String.raw`|\/)`);
   const mayNameFolder = !/[*?]/.test(full.slice(full.lastIndexOf('/') + 1));
   return mayNameFolder ? `(?:${source})(?:/.*)?` : `(?:${source})`;
@@ -121,8 +132,9 @@ function compileAlternatives(globs: readonly string[]): PathMatcher {
 }
 
 /**
- * A path matches if it matches any glob and no `!` glob, in any order. With only `!` globs, every other path matches.
- * @throws HubError `bad_data` for invalid globs, or too many
+ * Compiles a list of globs. A path matches if it matches at least one regular glob and none of the `!` globs,
+ * regardless of their order. If there are only `!` globs, every path that they don't exclude matches.
+ * @throws HubError `bad_data` if a glob is invalid or there are too many globs
  */
 export function compileGlobs(globs: readonly string[]): PathMatcher {
   globs.forEach(validateGlob);
@@ -134,7 +146,7 @@ export function compileGlobs(globs: readonly string[]): PathMatcher {
   return (path) => isIncluded(path) && !isExcluded(path);
 }
 
-/** The total length of valid globs, with braces expanded. */
+/** Returns the combined length of the globs after brace expansion. The globs must be valid. */
 export const measureGlobs = (globs: readonly string[]): number => expandBraces(globs).join('').length;
 
 /** Rewrites a glob that is relative to a subfolder, so that it is relative to the project. */

@@ -1,35 +1,38 @@
-/** Works out a project's current rules from its part of the hub's log. */
+/** Determines a project's current rules from its entries in the hub's log. */
 import { entryKey, type Flag, type StoredEntry } from '../entry/entry';
 import { groupRuleVersions } from '../entry/rule-id';
 import { repositoryClientName } from '../protocol/roles';
 import { formatDeletedRuleEntry } from './rule-entry';
 
-/** What a project has shared, as far as rules are concerned. */
+/** The rule-related data that a project has shared. */
 export interface ProjectRuleLog {
   readonly project: string;
-  /** The readable versions of its rules, oldest first. */
+  /** The readable versions of the project's rules, oldest first. */
   readonly versions: readonly StoredEntry[];
   /** The IDs of versions that the hub no longer sends. */
   readonly withdrawn: ReadonlyMap<string, 'retracted' | 'hidden'>;
-  /** By `entryKey`. */
+  /** The current flags, keyed by `entryKey`. */
   readonly flags: Readonly<Record<string, Flag>>;
   /** Whether the project's repository token has published an entry of any type. */
   readonly hasRepositoryToken: boolean;
 }
 
 export interface HubRule {
-  /** The version that followers get. Undefined if the rule was deleted, or exists only as a draft. */
+  /** The version that followers receive. Undefined if the rule was deleted or exists only as a draft. */
   readonly current: StoredEntry | undefined;
   /** The version that deleted the rule. */
   readonly deletion: StoredEntry | undefined;
-  /** Who shared a newer text that hasn't reached the main branch. */
+  /** The author of a newer version that hasn't reached the main branch. */
   readonly draftBy: string | undefined;
   readonly flag: Flag | undefined;
 }
 
 export const isReviewedVersion = ({ client, origin }: StoredEntry): boolean => client === repositoryClientName(origin);
 
-/** @param reviewedOnly count only the versions that the repository token published @returns by the rule's entry ID */
+/**
+ * @param reviewedOnly whether to count only the versions that the repository token published
+ * @returns the rules, keyed by entry ID
+ */
 export function resolveHubRules(log: ProjectRuleLog, reviewedOnly: boolean): Map<string, HubRule> {
   const rules = new Map<string, HubRule>();
   for (const [ruleId, versions] of groupRuleVersions(log.versions)) {

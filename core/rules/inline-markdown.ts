@@ -1,7 +1,13 @@
-/** Puts untrusted titles, globs and paths on one line of a generated Markdown file that agents read. */
+/**
+ * Escapes untrusted titles, globs and paths so that each fits on one line of a generated Markdown file that agents
+ * read.
+ */
 import { escapeLine } from '../entry/untrusted-text';
 
-/** Tools search for these without parsing Markdown: comment markers delimit our block, and `@path` imports a file. */
+/**
+ * Neutralizes comment markers and `@path`, which tools search for without parsing Markdown. Comment markers delimit our
+ * block, and `@path` imports a file.
+ */
 const defuse = (text: string): string =>
   escapeLine(text)
     .replaceAll('<!--', '<! --')
@@ -17,7 +23,7 @@ export function toCodeSpan(text: string): string {
   return delimiter + safe + delimiter;
 }
 
-/** Keeps simple code spans. Elsewhere, escapes whatever could start HTML, a link, an import or a block. */
+/** Escapes anything that could start HTML, a link, an import or a block. Simple code spans are preserved. */
 export function toInlineText(text: string): string {
   const parts = defuse(text).split(/((?<![`\\])`[^`]+`(?!`))/);
   const escape = (part: string): string => part.replaceAll(/\\@|[\\`<[@]/g, (match) => `\\${match.slice(-1)}`);

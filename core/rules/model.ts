@@ -1,4 +1,4 @@
-/** The rule model, shared by the parsers, the checker and every product. */
+/** The rule model, shared by the parsers, the checker and all other code that uses rules. */
 import type { PathMatcher } from './globs';
 import { MAX_RULE_NAME_LENGTH } from './limits';
 import type { Pattern } from './patterns';
@@ -10,7 +10,7 @@ export const FOLLOWED_RULES_DIR = '.context/followed';
 
 export type RuleSeverity = 'warning' | 'error';
 
-/** An `on-demand` rule applies to no file: an agent loads it when its description seems relevant. */
+/** An `on-demand` rule isn't tied to any file. An agent loads it when the rule's description seems relevant. */
 export type RuleScope = 'always' | 'globs' | 'on-demand';
 
 export interface RuleExamples {
@@ -31,7 +31,7 @@ export interface Rule {
   readonly scope: RuleScope;
   /** Relative to the project. Empty unless the scope is `globs`. */
   readonly globs: readonly string[];
-  /** Considers the scope, but not the project's exceptions. */
+  /** Whether the rule's scope includes a path. Ignores the project's exceptions. */
   readonly matchesPath: PathMatcher;
   readonly forbid: readonly Pattern[];
   readonly require: readonly Pattern[];
@@ -42,7 +42,10 @@ export interface Rule {
   readonly line: number;
 }
 
-/** A mistake in a rule file or in `rules.yml`, or a file that couldn't be checked. The message may quote untrusted text. */
+/**
+ * An error in a rule file or in `rules.yml`, or a report that a file couldn't be checked. The message may quote
+ * untrusted text.
+ */
 export interface RuleProblem {
   readonly file: string;
   readonly line: number;

@@ -10,9 +10,12 @@ export interface Pattern extends Regex {
   readonly source: string;
   /** The length with counted repetitions written out, plus the cost of large character classes. */
   readonly size: number;
-  /** Whether it uses `\A`, `\z` or `(?-m)`, which mean something else in a whole text than in one line. */
+  /** Whether the pattern uses `\A`, `\z` or `(?-m)`, which behave differently on a whole text than on a single line. */
   readonly hasTextAnchors: boolean;
-  /** Whether it has no counted repetition or wildcard. Those multiply the states of a combined automaton. */
+  /**
+   * Whether the pattern is free of counted repetitions and wildcards, both of which multiply the number of states in a
+   * combined automaton.
+   */
   readonly isSimple: boolean;
 }
 
@@ -75,7 +78,10 @@ function explainSyntaxError(error: RE2JSException, source: string): string {
   return toSingleLine(error.message.replace('error parsing regexp: ', '').replace('`(?m)', '`'));
 }
 
-/** @throws HubError `bad_data` for a pattern that is invalid or too large, or that can't work for its setting */
+/**
+ * Compiles a pattern.
+ * @throws HubError `bad_data` if the pattern is invalid, too large, or unsuitable for its setting
+ */
 export function compilePattern(source: string, setting: 'forbid' | 'require'): Pattern {
   const invalid = (reason: string): HubError =>
     new HubError('bad_data', `Invalid ${setting} pattern "${toSingleLine(source, 60)}": ${reason}.`);
@@ -109,11 +115,14 @@ export function compilePattern(source: string, setting: 'forbid' | 'require'): P
 /** Selects the patterns that may match a line of the text. One pass over a text is much faster than a call per line. */
 export type PatternFilter = (text: string, patterns: readonly Pattern[]) => Pattern[];
 
-/** Combining patterns has a startup cost, which pays off after scanning about this many characters. */
+/** Combining patterns has a startup cost. It pays off after about this many characters have been scanned. */
 const COMBINE_AFTER_CHARACTERS = 4_000_000;
 const MIN_COMBINED_PATTERNS = 4;
 
-/** In a long run, the filter tests all simple patterns in one pass, so that more rules add little time. */
+/**
+ * Creates a pattern filter. Once enough text has been scanned, the filter tests all simple patterns in one pass, so
+ * additional rules add little time.
+ */
 export function createPatternFilter(allPatterns: readonly Pattern[]): PatternFilter {
   const simple = allPatterns.filter(({ isSimple }) => isSimple);
   const getCombined = lazy(() => {

@@ -14,7 +14,7 @@ export function formatRuleEntry(rule: Rule): string {
 }
 
 export interface RuleEntry {
-  /** Not validated. */
+  /** The rule's name, which hasn't been validated. */
   readonly name: string;
   /** Where the rule is defined in its own project. */
   readonly file: string;
@@ -34,6 +34,6 @@ export function parseRuleEntry(content: string): RuleEntry | undefined {
   return { name, file, text: `${frontMatter}# ${content.slice(0, start)}` };
 }
 
-/** The version that tells followers that a rule was deleted. It repeats none of the rule's text. */
+/** Formats the version that notifies followers of a rule's deletion. It contains none of the rule's text. */
 export const formatDeletedRuleEntry = (ruleId: string): string =>
   `Rule ${ruleId.slice('rule:'.length)}\n\n**Status**: Retired, because its project has removed it`;

@@ -6,14 +6,16 @@ import { refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './
 import { createPatternFilter, type PatternFilter } from './patterns';
 
 export interface RuleSet {
-  /** Local rules, then followed rules. Includes rules that an exception turns off, but no shadowed rules. */
+  /**
+   * The local rules and then the followed rules. Includes rules that an exception turns off, but not shadowed rules.
+   */
   readonly rules: readonly Rule[];
-  /** Followed rules that a local rule of the same name replaces. */
+  /** Followed rules that are replaced by a local rule with the same name. */
   readonly shadowed: readonly { readonly rule: Rule; readonly by: Rule }[];
   /** The exceptions that haven't expired, by rule ID. */
   readonly exceptions: ReadonlyMap<string, readonly RuleException[]>;
   readonly filterPatterns: PatternFilter;
-  /** Expired and unused exceptions, and too many rules. */
+  /** Problems with the set: expired exceptions, unused exceptions, or too many rules. */
   readonly problems: readonly RuleProblem[];
 }
 

@@ -1,4 +1,4 @@
-/** Compares the rules that a source offers now with the pinned ones. */
+/** Compares a source's current rules with the pinned rules. */
 import { HubError } from '../base/errors';
 import type { Flag } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
@@ -18,14 +18,14 @@ export interface RuleRemoval {
   readonly author?: string | undefined;
 }
 
-/** A complete answer from a source. A source that can't be read completely throws instead. */
+/** The complete result of fetching a source. If a source can't be read completely, the fetch throws instead. */
 export interface FetchedSource {
   readonly version: string;
   readonly reviewed: boolean;
   readonly rules: readonly OfferedRule[];
   /** Rules that exist but can't be used, with the reason. */
   readonly invalid: ReadonlyMap<string, string>;
-  /** What is known about pinned rules that the source no longer offers, or whose pinned text was withdrawn. */
+  /** Details about pinned rules that the source no longer offers or whose pinned text was withdrawn. */
   readonly removals: ReadonlyMap<string, RuleRemoval>;
   readonly notices: readonly string[];
 }
@@ -35,7 +35,7 @@ export interface RuleChange {
   readonly before: Rule | undefined;
   readonly after: Rule | undefined;
   readonly author: string | undefined;
-  /** Why the previous text is gone. */
+  /** Why the previous text was removed. */
   readonly reason: RuleRemoval['reason'] | undefined;
 }
 
@@ -52,14 +52,14 @@ export interface SourceUpdate {
 export const createSourceSizeError = (): HubError =>
   new HubError('too_large', 'Its rules are too large. Select some with --folder or --only.');
 
-/** The text of such a rule may contain a secret, so it must not be printed or kept. */
+/** Whether a rule was withdrawn. A withdrawn rule's text may contain a secret, so it must not be printed or stored. */
 export const isWithdrawn = (reason: RuleRemoval['reason'] | undefined): boolean =>
   reason === 'retracted' || reason === 'hidden';
 
 const listPatterns = ({ forbid, require }: Rule): string =>
   JSON.stringify([forbid, require].map((patterns) => patterns.map(({ source }) => source)));
 
-/** Whether two rules with different names are the same rule, possibly edited as well as renamed. */
+/** Whether one rule is a renamed, and possibly edited, version of the other. */
 export const isRenameOf = (before: Rule, after: Rule): boolean =>
   before.title === after.title ||
   (before.body !== '' && before.body === after.body) ||
@@ -91,7 +91,7 @@ function listChanges(
   return changes;
 }
 
-/** @throws HubError `bad_data` if a new source has nothing to follow, or lacks a rule that `only` names */
+/** @throws HubError `bad_data` if a new source has no rules to follow or is missing a rule listed in `only` */
 export function planSourceUpdate(
   source: SourceSettings,
   previous: PinnedSource | undefined,
@@ -103,7 +103,7 @@ export function planSourceUpdate(
   const rules = fetched.rules.filter(({ rule }) => isSelected(rule.name));
   const notices = [...fetched.notices];
   for (const [name, problem] of [...fetched.invalid].filter(([candidate]) => isSelected(candidate))) {
-    // A typo in the source must not turn a rule off for its followers.
+    // Keep the pinned version, so that a typo in the source doesn't turn the rule off for followers.
     const kept = isWithdrawn(removalOf(name).reason)
       ? undefined
       : previous?.rules.find(({ rule }) => rule.name === name);
@@ -127,7 +127,8 @@ export function planSourceUpdate(
   }
 
   const changes = listChanges(previous?.rules ?? [], rules, removalOf);
-  // New commits that change no rule leave the file alone, so they cause no pull request in each follower.
+  // If the new commits don't change any rule, leave the file unchanged, so that followers don't each get a needless
+  // pull request.
   const isCurrent =
     changes.length === 0 &&
     !rules.some(({ rule }) => isWithdrawn(removalOf(rule.name).reason)) &&

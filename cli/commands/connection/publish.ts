@@ -136,8 +136,8 @@ async function share(entries: readonly PublishedEntry[], flags: Flags, { paths, 
 }
 
 /**
- * Finds local changes. First adds a warning to each shared entry that mentions deleted code, so that other projects see
- * it.
+ * Finds local changes. Before doing so, adds a warning to each shared entry that mentions deleted code, so that other
+ * projects see the warning.
  */
 async function findChangesWithWarnings({ dryRun }: Flags, { paths, project, io }: Place): Promise<LocalChanges> {
   const folder = ensureHubFolder(paths, io.env);
@@ -224,7 +224,7 @@ async function publishMerged(flags: Flags, place: Place): Promise<number> {
     ? await (await import('../../../core/client/changes/merged-rules')).planMergedRules(folder, place.io.signal)
     : undefined;
   reportLeft(rules?.skipped ?? {}, place.io);
-  // Fail the job on conflicts, because the log of a passing job goes unread.
+  // Fail the job on conflicts, because people rarely read the log of a passing job.
   const code = [...left.conflicts, ...(rules?.skipped.conflicts ?? [])].length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
   const others = [...contested, ...removed, ...unshared, ...left.behind].flatMap(({ merged }) => merged ?? []);
   const entries = [...changed.map(({ next }) => next), ...others, ...(rules?.entries ?? [])];
@@ -280,7 +280,7 @@ async function publish(type: string | undefined, content: string | undefined, fl
   return 0;
 }
 
-/** Builds an entry from the `<type> <content>` arguments. A content of `-` reads standard input. */
+/** Builds an entry from the `<type> <content>` arguments. If the content is `-`, it is read from standard input. */
 async function entryOf(type: string, content: string | undefined, io: ProgramIo): Promise<PublishedEntry> {
   if (content === undefined) {
     const next = isEntryType(type)
@@ -300,7 +300,11 @@ async function entryOf(type: string, content: string | undefined, io: ProgramIo)
   return entry;
 }
 
-/** Finds the entry to send for `--id`. Local files are the source of truth, so an entry that was edited since it was shared becomes a new version. An entry that is in no file may still be pending, rejected or already shared. */
+/**
+ * Finds the entry to send for `--id`. Local files are the source of truth, so an entry that was edited since it was
+ * shared becomes a new version. If no file contains the entry, it may still be found among the pending, rejected or
+ * shared entries.
+ */
 async function entryById(input: string, replace: boolean, { paths, project, io }: Place): Promise<PublishedEntry> {
   const named = stripProjectPrefix(input, project);
   const isRule = named.startsWith('rule:');

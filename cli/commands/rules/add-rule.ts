@@ -1,4 +1,7 @@
-/** `ctx add rule` writes a rule file, and shows what its patterns match today so that a bad pattern is obvious. */
+/**
+ * `ctx add rule` writes a rule file. It also shows what the rule's patterns currently match, so that a bad pattern is
+ * obvious.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
@@ -100,7 +103,7 @@ function buildRule(
   return { rule, text };
 }
 
-/** @returns false if the file already has this text */
+/** Writes the rule file. @returns false if the file already has this text */
 async function writeRule(
   root: string,
   rule: Rule,
@@ -133,7 +136,7 @@ async function writeRule(
   return true;
 }
 
-/** The rule is already saved, so a failed search is only a warning. */
+/** Finds existing violations of the new rule. The rule is already saved, so a failed search only produces a warning. */
 async function findViolations(
   root: string,
   rule: Rule,

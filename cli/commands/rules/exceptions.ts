@@ -1,4 +1,4 @@
-/** `ctx rules off` and `ctx rules on`. */
+/** Implements `ctx rules off` and `ctx rules on`. */
 import { HubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
 import { prepareConfigEdit, requireValidConfig, withRulesLock } from '../../../core/client/follow/update-sources';
@@ -18,7 +18,7 @@ export interface OffOptions extends JsonFlag {
   readonly until?: string;
 }
 
-/** @throws HubError `usage` if the name matches rules of several sources */
+/** @throws HubError `usage` if the name matches rules from several sources */
 function findRule(root: string, reference: string): Rule | undefined {
   const matches = loadProjectRules(root).set.rules.filter((rule) => refersToRule(reference, rule));
   if (matches.length <= 1) return matches[0];
@@ -75,7 +75,7 @@ export async function turnRuleOn(argument: string, options: JsonFlag, context: C
   const result = await withRulesLock(project, async () => {
     const { exceptions } = requireValidConfig(root);
     const found = findRule(root, reference);
-    // The exception may have outlived its rule.
+    // The exception may refer to a rule that no longer exists.
     const matches = (rule: string): boolean =>
       found === undefined ? rule === reference || rule.endsWith(`/${reference}`) : refersToRule(rule, found);
     const remove = exceptions.flatMap(({ rule }, index) => (matches(rule) ? [index] : []));

@@ -1,4 +1,4 @@
-/** Declares the commands that follow sources and record exceptions. Their implementations load on demand. */
+/** Declares the commands for following sources and recording exceptions. Their implementations load on demand. */
 import type { Command } from 'commander';
 import { addCommand, type JsonFlag } from '../../common/output';
 import type { CommandContext } from '../command-context';
@@ -39,7 +39,10 @@ Examples:
 
 const appendValue = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];
 
-/** `ctx rules` has its own --json, which Commander matches first, so each action also reads its parent's options. */
+/**
+ * Adds the subcommands. Each action also reads its parent's options, because `ctx rules` has its own `--json` option
+ * and Commander matches that one first.
+ */
 export function addFollowCommands(rules: Command, context: CommandContext): void {
   const add = (name: string, summary: string, help: string): Command =>
     addCommand(rules, name, summary, help).option('--json', 'Print the result as JSON');

@@ -3,7 +3,10 @@ import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/
 import { projectPaths } from '../../../core/client/project/project-directory';
 import type { Env } from '../../../core/machine/files/platform';
 
-/** Also warns about retracted rules. The cache is opened only if the project follows another one on the hub. */
+/**
+ * Loads the rules and adds warnings about retracted rules. The cache is opened only if the project follows another
+ * project on the hub.
+ */
 export async function loadRulesWithWarnings(root: string, env: Env): Promise<ProjectRules> {
   const rules = loadProjectRules(root);
   if (rules.config.sources.every(({ project }) => project === undefined)) return rules;

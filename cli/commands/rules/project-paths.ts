@@ -1,4 +1,4 @@
-/** Converts between paths as the user sees them, and paths relative to the project, which rules use. */
+/** Converts between the paths that the user sees and the project-relative paths that rules use. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
@@ -11,7 +11,10 @@ function resolveExistingPart(file: string): string {
   return parent === file ? file : path.join(resolveExistingPart(parent), path.basename(file));
 }
 
-/** The path doesn't need to exist. The project root itself gives ''. @throws HubError `usage` outside the project */
+/**
+ * Converts an argument to a project-relative path. The path doesn't need to exist. Returns '' for the project root.
+ * @throws HubError `usage` if the path is outside the project
+ */
 export function toProjectPath(root: string, cwd: string, argument: string): string {
   const absolute = path.resolve(cwd, argument);
   const isInside = (relative: string): boolean => relative.split(path.sep)[0] !== '..' && !path.isAbsolute(relative);

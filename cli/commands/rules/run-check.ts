@@ -29,7 +29,10 @@ export interface RunCheckOptions {
   readonly format?: 'text' | 'json' | 'github';
 }
 
-/** A misspelled path would select no files, and the check would pass. */
+/**
+ * Resolves path arguments and rejects any that don't exist. Otherwise, a misspelled path would select no files and the
+ * check would pass.
+ */
 async function resolvePaths(root: string, cwd: string, args: readonly string[], base = 'HEAD'): Promise<string[]> {
   const realRoot = fs.realpathSync.native(root);
   const paths: string[] = [];
@@ -47,7 +50,7 @@ async function resolvePaths(root: string, cwd: string, args: readonly string[], 
 
 function formatReport(report: CheckReport, root: string, { json, format }: RunCheckOptions, io: ProgramIo): string {
   if (json === true || format === 'json') return formatJsonOutput('check', toCheckJson(report));
-  // GitHub resolves the paths of annotations from the repository root.
+  // GitHub resolves annotation paths relative to the repository root.
   if (format === 'github')
     return formatCheckAnnotations(report, createPathRebaser(root, findRepositoryRoot(root) ?? root));
   const color = io.stdoutIsTty && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';

@@ -127,7 +127,8 @@ export async function buildCacheView(folder: HubFolder, connection: Connection, 
   const versions = await readVersions(folder);
   const isOurs = (id: string): boolean =>
     texts.has(id) || versions.get(id)?.some((version) => version.entry !== undefined || texts.has(version.id)) === true;
-  // Searches don't read rule files, so they find the project's own rules among the received entries.
+  // Don't classify rules as local. Searches don't read rule files, so they can find the project's own rules only among
+  // the received entries.
   const named = found.named.filter(({ id }) => !isRuleEntryId(id));
   const chains = names.flatMap((name) => [...buildVersionChains(named.filter(({ origin }) => origin === name))]);
   /** Returns the entries that have no known version. */

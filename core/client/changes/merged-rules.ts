@@ -1,6 +1,6 @@
 /**
- * Plans the rule versions for `ctx share --merged`. Followers count only what the repository token publishes, so the
- * job restates a rule of the main branch even if a user has already shared the same text.
+ * Determines which rule versions `ctx share --merged` sends. Followers accept only the versions that the repository
+ * token publishes. So the CI job publishes a rule from the main branch even if a user has already shared the same text.
  */
 import { onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
@@ -31,10 +31,13 @@ function parseCommit(text = ''): Commit | undefined {
   return hash === undefined ? undefined : { hash, seconds: Number(seconds) };
 }
 
-/** Rerunning an old job must not roll back the rules of every follower. */
+/**
+ * Whether the checkout is outdated. This check keeps a rerun of an old job from rolling back every follower's rules.
+ */
 async function isOutdatedCheckout(root: string, head: Commit, lastPublished: Commit | undefined): Promise<boolean> {
   if (await isBehindDefaultBranch(root)) return true;
-  // A shallow clone doesn't know the default branch, so compare with the commit that the last job published.
+  // A shallow clone has no information about the default branch, so compare with the commit that the last job
+  // published.
   if (lastPublished === undefined || lastPublished.seconds <= head.seconds) return false;
   return queryGit(root, ['merge-base', '--is-ancestor', lastPublished.hash, 'HEAD']).then(
     () => false,
@@ -48,7 +51,7 @@ export interface MergedRules {
   readonly skipped: Pick<LocalChanges, 'behind' | 'takenBack' | 'conflicts'>;
 }
 
-/** Call this after a sync, so that the ledger has every version. */
+/** Plans the versions to send. Call this after a sync, so that the ledger has every version. */
 export async function planMergedRules(folder: HubFolder, signal: AbortSignal): Promise<MergedRules> {
   const { project: paths, env } = folder;
   const connection = await requireConnection(paths, env);
@@ -67,7 +70,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const mayOverride = (ruleId: string, newest: StoredEntry | undefined): boolean => {
     if (isRepository) return !isOutdated;
     if (newest === undefined || edits.has(ruleId)) return true;
-    // A user's clone may lack a teammate's correction without knowing it.
+    // A teammate may have shared a correction that this user's clone doesn't have yet.
     const isSuperseded =
       newest.client === connection.client || Date.parse(newest.received_at) < (head?.seconds ?? 0) * 1000;
     return !isOutdated && isSuperseded;
@@ -77,7 +80,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const history = missing.size === 0 ? undefined : await readRuleHistory({ root, folders, ruleIds: missing }, ['HEAD']);
   const deleted = [...missing].filter((ruleId) => {
     const reviewed = onHub.get(ruleId)?.findLast(isReviewedVersion);
-    // A rule that this branch never had is a draft from another branch.
+    // A rule that this branch never had is a draft from another branch, so it doesn't count as deleted.
     if (isRepository && reviewed !== undefined) return reviewed.content !== formatDeletedRuleEntry(ruleId);
     return history?.has(ruleId) === true || edits.has(ruleId);
   });

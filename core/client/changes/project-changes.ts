@@ -1,11 +1,11 @@
-/** Combines the unshared changes to entries and to rules. The rule engine loads only for a project that needs it. */
+/** Combines the unshared changes to entries and rules. The rule engine is loaded only if the project uses rules. */
 import { isRuleEntryId } from '../../entry/rule-id';
 import { readVersions } from '../publish/entry-versions';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import type { LocalChanges } from './local-changes';
 
-/** Whether the project has rule files, or has shared some. */
+/** Whether the project has rule files or has ever shared a rule. */
 export async function usesRules(folder: HubFolder): Promise<boolean> {
   if (hasRuleFiles(folder.project.root)) return true;
   return [...(await readVersions(folder)).keys()].some(isRuleEntryId);

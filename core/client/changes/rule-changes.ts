@@ -1,4 +1,4 @@
-/** Compares a project's rule files with the versions that its followers get. */
+/** Compares a project's rule files with the versions that its followers receive. */
 import { HubError } from '../../base/errors';
 import type { PublishedEntry } from '../../entry/entry';
 import { getRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
@@ -23,7 +23,7 @@ interface RuleDifference {
   readonly ruleId: string;
   readonly chain: readonly EntryVersion[];
   readonly newest: EntryVersion;
-  /** Undefined if the file is gone. */
+  /** The local rule, or undefined if its file was deleted. */
   readonly rule: Rule | undefined;
   readonly content: string;
   /** Whether the local text was shared before. */
@@ -40,7 +40,11 @@ function listDifferences({ local, chains, errors }: RuleVersions): RuleDifferenc
   });
 }
 
-/** @param here the rule's commits on this branch, or undefined without Git @param elsewhere those on other branches */
+/**
+ * Whether the local rule is based on the newest shared version.
+ * @param here the rule's commits on this branch, or undefined if Git is unavailable
+ * @param elsewhere the rule's commits on other branches
+ */
 function isBasedOnNewest(
   { chain, newest, rule, isOld }: RuleDifference,
   here: readonly CommittedRule[] | undefined,
@@ -49,7 +53,8 @@ function isBasedOnNewest(
   const isEdit = rule !== undefined && !isOld;
   if (here === undefined) return newest.entry !== undefined || isEdit;
   if (hasNewest(here, withoutRestatements(chain))) return true;
-  // It was shared from this folder, so the file has changed since, unless the user switched branches or stashed it.
+  // If the newest version was shared from this folder, the local text is an edit of that version, unless the user has
+  // since switched branches or stashed the file.
   const isSetAside = ({ sha256 }: CommittedRule): boolean =>
     isEdit ? sha256 === newest.sha256 : !here.some((commit) => commit.sha256 === sha256);
   return newest.entry !== undefined && !elsewhere.some(isSetAside);
@@ -81,14 +86,14 @@ export async function findRuleChanges(versions: RuleVersions): Promise<LocalChan
     const next = createRuleVersion(ruleId, content, chain);
     if (rule !== undefined) {
       const named = describe(ruleId, rule.title);
-      // After a retraction, only an explicit command shares the rule again.
+      // After a retraction, the rule is shared again only if the user explicitly asks for it.
       if (next === undefined || newest.redacted === true) takenBack.push(named);
       else if (isBased) changed.push({ ...named, state: undefined, next });
       else (isOld ? behind : contested).push(named);
     } else if (isBased && next !== undefined) {
       const before = parseSharedRule(newest) ?? commits?.find((commit) => commit.rule !== undefined)?.rule;
       changed.push({ ...describe(ruleId, before?.title ?? ruleId), state: undefined, next });
-      // Otherwise a rename would take the rule away from followers.
+      // If the rule was renamed, also share it under its new name. Otherwise, followers would lose the rule.
       const [id, renamed] = [...unshared].find(([, other]) => before && isRenameOf(before, other.rule)) ?? [];
       if (id === undefined || renamed === undefined) continue;
       unshared.delete(id);

@@ -1,4 +1,6 @@
-/** Reads which texts a project's rules have had in Git. That tells an edit from an outdated checkout. */
+/**
+ * Reads the previous texts of a project's rules from Git. This history distinguishes an edit from an outdated checkout.
+ */
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { toRuleEntryId } from '../../entry/rule-id';
@@ -15,13 +17,13 @@ import { readGitBlobs } from '../rules/git-changes';
 const MAX_COMMITS = 200;
 
 export interface CommittedRule {
-  /** Of the entry that this commit would share. */
+  /** The content hash of the entry that would be shared from this commit. */
   readonly sha256: string;
   /** Undefined if the commit deleted the rule. */
   readonly rule: Rule | undefined;
 }
 
-/** By the rule's entry ID, newest first. */
+/** Each rule's commits, newest first, keyed by the rule's entry ID. */
 export type RuleHistory = ReadonlyMap<string, readonly CommittedRule[]>;
 
 export interface RuleHistoryQuery {
@@ -61,7 +63,10 @@ async function readHistory(
   return history;
 }
 
-/** @param refs as for `git log` @returns undefined without Git, a repository or a commit */
+/**
+ * @param refs revisions in `git log` syntax
+ * @returns undefined if Git isn't installed, or there is no repository or commit
+ */
 export async function readRuleHistory(
   query: RuleHistoryQuery,
   refs: readonly string[],

@@ -1,4 +1,4 @@
-/** A project's rule files and their versions on the hub, and how to share the next version. */
+/** Reads a project's rule files and their versions on the hub, and builds the next version to share. */
 import { HubError } from '../../base/errors';
 import type { PublishedEntry } from '../../entry/entry';
 import { groupRuleVersions, toRuleEntryId, toRuleVersionId } from '../../entry/rule-id';
@@ -19,9 +19,12 @@ export interface RuleVersions {
   readonly folders: readonly string[];
   /** Both maps are keyed by the rule's entry ID. */
   readonly local: ReadonlyMap<string, ShareableRule>;
-  /** Oldest first, including queued versions. */
+  /** Each rule's versions, oldest first, including queued versions. */
   readonly chains: ReadonlyMap<string, readonly EntryVersion[]>;
-  /** While there are any, a missing rule may only be unreadable, so none counts as deleted. */
+  /**
+   * Errors from reading the rules. While there are errors, no rule counts as deleted, because a missing rule may just
+   * be unreadable.
+   */
   readonly errors: readonly string[];
 }
 
@@ -43,7 +46,7 @@ export async function readRuleVersions(folder: HubFolder): Promise<RuleVersions>
   };
 }
 
-/** @returns undefined if this text was retracted: it is never sent again */
+/** @returns undefined if this text was retracted, because retracted text is never sent again */
 export function createRuleVersion(ruleId: string, content: string, chain: readonly EntryVersion[]) {
   const entry: PublishedEntry = { id: ruleId, type: 'convention', content, timestamp: new Date().toISOString() };
   if (chain.length === 0) return entry;
@@ -53,7 +56,7 @@ export function createRuleVersion(ruleId: string, content: string, chain: readon
   return isWithheld ? undefined : { ...entry, id, supersedes };
 }
 
-/** Like {@link createRuleVersion}, but returns the newest version as it was sent if the text is unchanged. */
+/** Like {@link createRuleVersion}, but if the text is unchanged, returns the newest version exactly as it was sent. */
 export function requireRuleVersion(ruleId: string, content: string, chain: readonly EntryVersion[]): PublishedEntry {
   const newest = chain.at(-1);
   if (newest !== undefined && newest.redacted !== true && newest.sha256 === sha256Hex(content)) {

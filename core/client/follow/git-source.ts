@@ -1,4 +1,4 @@
-/** Fetches the rules that a Git repository has committed. */
+/** Fetches the rules that are committed in a Git repository. */
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
@@ -18,11 +18,14 @@ import { PLAIN_LOG } from '../project/git';
 import type { FetchContext } from './hub-source';
 import { type SourceRepository, withSourceRepository } from './source-repository';
 
-/** Suggested when a repository has no rules in our own folder. */
+/** The folders to suggest when a repository has no rules in `.context/rules`. */
 const COMMON_FOLDERS = ['.cursor/rules', '.claude/rules', '.github/instructions', 'rules', 'standards'];
 const MAX_AUTHOR_COMMITS = 200;
 
-/** Follows symbolic links inside the commit only. @returns undefined for a path that leads to no file */
+/**
+ * Reads files from the commit. Follows symbolic links only within the commit.
+ * @returns each file's content, or undefined if its path doesn't resolve to a file
+ */
 async function readFiles({ commit, run }: SourceRepository, files: readonly string[]): Promise<(Buffer | undefined)[]> {
   const prefix = (await run(['rev-parse', '--show-prefix'])).toString().replace(/\n$/, '');
   const names = files.map((file) => `${commit}:${prefix}${file}\n`);
@@ -45,7 +48,10 @@ async function listFiles({ commit, run }: SourceRepository, folder: string): Pro
 const hasEntry = async ({ commit, run }: SourceRepository, file: string): Promise<boolean> =>
   (await run(['ls-tree', commit, '--', file])).length > 0;
 
-/** The source's own rule folders. The sources that it follows are left out: following is not transitive. */
+/**
+ * Lists the source's own rule folders. Following isn't transitive, so any rules that the source itself follows are
+ * excluded.
+ */
 async function listRuleFolders(repository: SourceRepository): Promise<string[]> {
   const [bytes] = await readFiles(repository, [RULES_CONFIG_FILE]);
   if (bytes === undefined) return [RULES_DIR];
@@ -55,7 +61,7 @@ async function listRuleFolders(repository: SourceRepository): Promise<string[]> 
   throw new HubError('bad_data', `Its ${problem.file} is invalid at line ${problem.line}: ${problem.message}`);
 }
 
-/** Returns the name of the rule in a file, by the same conventions as in a local rule folder. */
+/** Returns the name of the rule in a file, using the same naming conventions as a local rule folder. */
 function locateRule(folders: readonly string[], file: string) {
   const folder = folders.find((candidate) => candidate === '.' || file.startsWith(`${candidate}/`));
   if (folder === undefined) return [];
@@ -65,7 +71,10 @@ function locateRule(folders: readonly string[], file: string) {
   return name === undefined || isSkipped ? [] : [{ file, pathInFolder, name }];
 }
 
-/** Finds who last changed or deleted each rule. The oldest fetched commit seems to add every file, so it doesn't count. */
+/**
+ * Finds who last changed or deleted each rule. Ignores the oldest fetched commit, because in a shallow fetch it appears
+ * to add every file.
+ */
 async function readAuthors(
   { commit, run }: SourceRepository,
   folders: readonly string[],
@@ -85,7 +94,10 @@ async function readAuthors(
   return authors;
 }
 
-/** A moved folder looks the same as one whose rules were all deleted, so an empty result is never accepted. */
+/**
+ * Throws an error for a source with no rules. An empty result is never accepted, because a moved folder looks the same
+ * as a folder whose rules were all deleted.
+ */
 async function failWithoutRules(repository: SourceRepository, folders: readonly string[]): Promise<never> {
   const found: string[] = [];
   for (const folder of [RULES_DIR, ...COMMON_FOLDERS].filter((candidate) => !folders.includes(candidate))) {

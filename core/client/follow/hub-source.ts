@@ -31,7 +31,10 @@ export interface FetchContext {
   readonly signal: AbortSignal;
 }
 
-/** Uses the project's connection, or else the hub that this user has joined. */
+/**
+ * Runs `work` with a session. Uses the project's connection if it has one, and otherwise the hub that this user has
+ * joined.
+ */
 export async function withReaderSession<T>(
   { paths: project, env, signal }: FetchContext,
   work: (session: HubSession) => Promise<T>,
@@ -45,7 +48,10 @@ export async function withReaderSession<T>(
   return withSession(openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal), work);
 }
 
-/** A hub that was restored or replaced lacks versions that nobody deleted. */
+/**
+ * Checks that the hub still has every pinned version. A hub that was restored or replaced may be missing versions that
+ * were never deleted.
+ */
 function assertHasPinnedVersions(log: ProjectRuleLog, source: SourceSettings, previous: PinnedSource | undefined) {
   const known = new Set([...log.versions.map(({ id }) => id), ...log.withdrawn.keys()]);
   const lost = previous?.rules.find(({ entryId = '' }) => !known.has(entryId));
@@ -78,7 +84,7 @@ export async function fetchHubSource(
   if (!isProjectName(project)) throw new HubError('config', `"${toSingleLine(project)}" is not a valid project name.`);
   const log = await readRuleLog(session, project);
   assertHasPinnedVersions(log, source, previous);
-  // Once a follower has reviewed rules, it never falls back to drafts.
+  // Once a follower has pinned reviewed rules, it never falls back to drafts.
   const reviewed = log.hasRepositoryToken || previous?.reviewed === true;
   if (reviewed && previous?.reviewed !== true && log.versions.length > 0 && !log.versions.some(isReviewedVersion)) {
     const advice = 'Run "ctx share --merged" in its CI job, with a version of ctx that supports rules.';

@@ -1,6 +1,6 @@
 /**
- * Opens the Git repository of a source. A remote one is fetched into a temporary repository, and a local one is
- * read in place. Nothing is checked out, so no hook, filter or submodule of the source ever runs.
+ * Opens a source's Git repository. A remote repository is fetched into a temporary one, and a local repository is read
+ * in place. Nothing is checked out, so the source's hooks, filters and submodules are never used.
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -17,11 +17,14 @@ import type { FetchContext } from './hub-source';
 
 const TIMEOUT_MS = 120_000;
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
-/** Enough history to name the authors of recent changes. */
+/** The number of commits to fetch. This is enough history to identify the authors of recent changes. */
 const FETCH_DEPTH = 50;
 
 const SAFE_SETTINGS = ['core.fsmonitor=false', `core.hooksPath=${os.devNull}`, 'gc.auto=0', 'maintenance.auto=false'];
-/** Git sets these for hooks. They would point our commands at the user's own repository. */
+/**
+ * Environment variables that Git sets for hooks. If inherited, they would point our commands at the user's own
+ * repository.
+ */
 const REPOSITORY_VARIABLES =
   /^GIT_(?:DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|NAMESPACE|PREFIX|SHALLOW_FILE|.*OBJECT_DIRECTOR.*)$/;
 const NO_PROMPTS = { GIT_TERMINAL_PROMPT: '0', GCM_INTERACTIVE: 'never', SSH_ASKPASS_REQUIRE: 'never' };
@@ -44,11 +47,11 @@ function runSourceGit({ cwd, args, input, isFetch = false }: GitCall, context: F
   if (git === undefined) throw new HubError('config', 'Following a Git repository requires Git. Install it.');
   context.signal.throwIfAborted();
   const inherited = Object.entries(context.env).filter(([name]) => !REPOSITORY_VARIABLES.test(name));
-  // The list also applies to redirects and to `insteadOf` rewrites.
+  // The list of allowed protocols also applies to redirects and to `insteadOf` rewrites.
   const protocols = { GIT_ALLOW_PROTOCOL: isFetch ? 'https:ssh' : 'none', GIT_NO_LAZY_FETCH: '1' };
   const env = { ...Object.fromEntries(inherited), ...NO_PROMPTS, ...protocols, GIT_LITERAL_PATHSPECS: '1' };
   const settings = SAFE_SETTINGS.flatMap((setting) => ['-c', setting]);
-  // In a session of its own, ssh has no terminal on which to ask for a password.
+  // Run Git in its own session, so that ssh has no terminal and can't prompt for a password.
   const child = spawn(git, [...settings, ...args], { cwd, env, detached: !isWindows, windowsHide: true });
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
@@ -106,7 +109,8 @@ export async function withSourceRepository<T>(
   }
   const cwd = await fsp.mkdtemp(path.join(os.tmpdir(), 'ctx-rules-')).catch(rethrowFileError('create', os.tmpdir()));
   try {
-    // Not bare, because a user's `safe.bareRepository` setting would reject that. Its working tree stays empty.
+    // The repository isn't bare, because the user's `safe.bareRepository` setting could reject a bare one. Its working
+    // tree stays empty.
     await runSourceGit({ cwd, args: ['init', '--quiet', '--template='] }, context);
     const options = ['--quiet', '--no-tags', '--no-recurse-submodules', `--depth=${FETCH_DEPTH}`];
     await runSourceGit({ cwd, args: ['fetch', ...options, '--', address, ref ?? 'HEAD'], isFetch: true }, context);

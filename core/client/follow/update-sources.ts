@@ -1,4 +1,6 @@
-/** Plans and writes changes to `rules.yml` and the pinned files. Nothing is written until every source has answered. */
+/**
+ * Plans and writes changes to `rules.yml` and the pinned files. Nothing is written until every source has been fetched.
+ */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
@@ -29,7 +31,10 @@ import { loadRulesConfig, readRuleBytes } from '../rules/rule-files';
 import { fetchGitSource } from './git-source';
 import { type FetchContext, fetchHubSource, withReaderSession } from './hub-source';
 
-/** A source that the parser had to leave out may only be misspelled, so nothing is written over an invalid file. */
+/**
+ * Loads `rules.yml` and throws if it has any problems. The parser omits invalid sources, so without this check, a typo
+ * could make a source look as if it had been removed.
+ */
 export function requireValidConfig(root: string): RulesConfig {
   const problems: RuleProblem[] = [];
   const config = loadRulesConfig(root, problems);
@@ -38,7 +43,7 @@ export function requireValidConfig(root: string): RulesConfig {
   throw new HubError('bad_data', `${problem.file}:${problem.line}: ${problem.message}`);
 }
 
-/** Serializes commands that change the project's rules. Don't fetch while holding it. */
+/** Runs `work` under a lock that serializes changes to the project's rules. Don't fetch while holding the lock. */
 export async function withRulesLock<T>(paths: ProjectPaths, work: () => Promise<T>): Promise<T> {
   await createHubDir(paths);
   return withLock(paths.filesLock, { deadlineMs: 2 * REQUEST_TIMEOUT_MS, what: RULES_CONFIG_FILE }, work);
@@ -61,7 +66,8 @@ export interface PreparedUpdate extends SourceUpdate {
 function formatAndVerify({ source: { name }, next }: SourceUpdate): string {
   const text = formatFollowedFile(name, next, sha256Hex);
   if (Buffer.byteLength(text) > MAX_FOLLOWED_FILE_BYTES) throw createSourceSizeError();
-  // Escaping can push a rule over a limit. Such a file would fail every check in this project.
+  // Escaping can push a rule over a size limit. A pinned file with such a rule would make every check in this project
+  // fail.
   const [problem] = parseFollowedFile(name, text, sha256Hex).problems;
   if (problem !== undefined) throw new HubError('bad_data', `One of its rules can't be pinned: ${problem.message}`);
   return text;

@@ -1,4 +1,7 @@
-/** Finds pinned rules whose text was retracted or hidden on the hub. ctx can't erase a committed copy, so it warns. */
+/**
+ * Finds pinned rules whose text was retracted or hidden on the hub. ctx can't erase a committed copy, so it warns the
+ * user instead.
+ */
 import { onHubError } from '../../base/errors';
 import { selectRetractions } from '../../machine/cache-db/entry-cache';
 import type { Env } from '../../machine/files/platform';
@@ -28,7 +31,10 @@ function listWarnings(root: string, source: string, withdrawn: ReadonlyMap<strin
   });
 }
 
-/** Asks the hub, so it also covers sources outside the subscription. A source that can't be read gives no warning. */
+/**
+ * Queries the hub for withdrawn rules, so it also covers sources outside the subscription. A source that can't be read
+ * produces no warning.
+ */
 export async function fetchWithdrawnRules(context: FetchContext): Promise<RuleProblem[]> {
   const { root } = context.paths;
   const sources = listHubSources(root);
@@ -43,7 +49,7 @@ export async function fetchWithdrawnRules(context: FetchContext): Promise<RulePr
   }).catch(onHubError(() => []));
 }
 
-/** Uses only the retractions that the local cache has received, so it works offline. */
+/** Finds retracted rules using only the local cache, so it works offline. */
 export async function readRetractedRules(paths: ProjectPaths, env: Env): Promise<RuleProblem[]> {
   const read = async () => (await findProjectCache(paths, env, () => undefined))?.entries.read(selectRetractions);
   const retractions = (await read().catch(onHubError(() => undefined))) ?? [];

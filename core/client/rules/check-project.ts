@@ -29,18 +29,21 @@ export interface ProjectCheckOptions extends ChangeSelection {
 }
 
 export interface ProjectCheck {
-  /** True for `all`, and outside Git. */
+  /** Whether whole files were checked. True if `all` is set or the project isn't in a Git repository. */
   readonly isWholeFiles: boolean;
-  /** The files that were selected, whether or not a rule applies to them. */
+  /** The number of selected files, whether or not a rule applies to them. */
   readonly selectedFiles: number;
-  /** The text files that at least one pattern was run on. */
+  /** The number of text files that were checked against at least one pattern. */
   readonly checkedFiles: number;
   /** New violations and new ignore comments, ordered by file and line. Paths are relative to the project. */
   readonly violations: readonly (RuleViolation & { readonly file: string })[];
   readonly ignores: readonly (RuleIgnore & { readonly file: string })[];
   /** Files that couldn't be checked. */
   readonly problems: readonly RuleProblem[];
-  /** Rules without patterns that apply to the selected files, each with the first such file. */
+  /**
+   * The rules that apply to the selected files but have no patterns to check. Each maps to the first file that it
+   * applies to.
+   */
   readonly uncheckedRules: ReadonlyMap<Rule, string>;
 }
 
@@ -48,7 +51,10 @@ export interface ProjectCheck {
 const GENERATED_FILE = /(?:^|\/)(?:\.context\/(?:hub|followed)\/|skills\/team-knowledge\/SKILL\.md$)/;
 const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
 
-/** Returns files with paths relative to the project. `repository` is undefined outside Git. */
+/**
+ * Selects the files to check, with paths relative to the project. `repository` is undefined if the project isn't in a
+ * Git repository.
+ */
 async function selectFiles(root: string, options: ProjectCheckOptions) {
   const repository = findRepositoryRoot(root);
   const folder = path.relative(repository ?? root, root).replaceAll(path.sep, '/');
@@ -71,7 +77,7 @@ async function selectFiles(root: string, options: ProjectCheckOptions) {
   };
 }
 
-/** Returns a test for whether a file is one of the paths, or inside one of them. */
+/** Returns a function that tests whether a file is one of the paths or is inside one of them. */
 function createPathFilter(paths: readonly string[]): (file: string) => boolean {
   const selected = new Set(paths.map((file) => file.normalize('NFC')));
   if (selected.size === 0 || selected.has('')) return () => true;
@@ -80,13 +86,13 @@ function createPathFilter(paths: readonly string[]): (file: string) => boolean {
   return (file) => isSelected(file.normalize('NFC'));
 }
 
-/** Lists the files in some folders of the project, except those that Git ignores. */
+/** Lists the files in the given project folders, excluding files that Git ignores. */
 export async function listProjectFiles(root: string, folders: readonly string[]): Promise<string[]> {
   const { files } = await selectFiles(fs.realpathSync.native(root), { all: true });
   return files.map((file) => file.path).filter(createPathFilter(folders));
 }
 
-/** Returns undefined for binary content. @throws HubError `too_large` */
+/** Decodes a file's content. Returns undefined for binary content. @throws HubError `too_large` */
 function decodeContent(content: FileContent | undefined): string | undefined {
   if (content === undefined || isBinaryContent(content.bytes)) return undefined;
   if (content.size <= MAX_CHECKED_FILE_BYTES) return decodeTextFile(content.bytes);
@@ -106,7 +112,10 @@ function selectNewFindings<T extends RuleViolation | RuleIgnore>(findings: reado
     }));
 }
 
-/** @throws HubError if Git can't tell what changed. A file that can't be read is returned as a problem. */
+/**
+ * Checks the project. A file that can't be read is returned as a problem.
+ * @throws HubError if Git can't determine what changed
+ */
 export async function checkProject(
   projectRoot: string,
   { set, isRuleFile }: Pick<ProjectRules, 'set' | 'isRuleFile'>,
@@ -150,7 +159,7 @@ export async function checkProject(
         problems.push({ file, line: 1, severity: 'error', message });
         break;
       }
-      // Matching the globs counted as the first quarter.
+      // Glob matching accounts for the first quarter of the progress.
       options.onProgress?.(targets.length + 3 * index, 4 * targets.length);
       const staged = blob === undefined ? undefined : await readNextBlob();
       const previousContents: FileContent[] = [];

@@ -71,7 +71,10 @@ export function loadFollowedRules(root: string, config: RulesConfig, problems: R
   });
 }
 
-/** A project that has only its own rules and no ctx block hasn't asked for an index, so it gets no warning. */
+/**
+ * Warns if the rule index is out of date. A project that follows no sources and has no ctx block hasn't opted in to an
+ * index, so it gets no warning.
+ */
 export function findIndexProblems(root: string, config: RulesConfig, set: RuleSet): RuleProblem[] {
   const warn = (line: number, message: string): RuleProblem[] => [
     { file: MAIN_INSTRUCTION_FILE, line, severity: 'warning', message },

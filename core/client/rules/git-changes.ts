@@ -15,12 +15,12 @@ export interface ChangedFile {
   readonly path: string;
   /** The content in Git's index. If undefined, the content is in the working tree. */
   readonly blob?: string | undefined;
-  /** The content before the change: none for a new file, two during a merge. */
+  /** The blobs from before the change. There are none for a new file and two during a merge. */
   readonly previousBlobs: readonly string[];
 }
 
 export interface ChangeSelection {
-  /** Compare with the commit where HEAD branched off this ref. The default is HEAD. */
+  /** Compare with the commit at which HEAD branched off this ref. Defaults to HEAD. */
   readonly base?: string | undefined;
   readonly staged?: boolean | undefined;
 }
@@ -33,7 +33,7 @@ interface DiffRecord {
   readonly isRegularFile: boolean;
 }
 
-/** Above this number of added and deleted files, Git only detects moves without edits. */
+/** If more files than this were added and deleted, Git detects only the moves that didn't change a file's content. */
 const RENAME_LIMIT = 5000;
 const RAW_DIFF = ['diff', '--raw', '-z', '--no-abbrev', '--no-ext-diff', '--no-textconv', '--no-color'];
 const DIFF_OPTIONS = ['--find-renames', `-l${RENAME_LIMIT}`, '--ignore-submodules'];
@@ -46,7 +46,10 @@ async function readGit(...args: Parameters<typeof streamGit>): Promise<string> {
 
 const splitNul = (output: string): string[] => output.split('\0').slice(0, -1);
 
-/** For commands that answer "no" by failing. A broken repository is still noticed, because the next command fails too. */
+/**
+ * Runs a Git command whose failure means "no". A broken repository is still detected, because the next command fails
+ * too.
+ */
 const tryGit = (repository: string, args: readonly string[]): Promise<string | undefined> =>
   readGit(repository, args).then(
     (output) => output.trim(),
@@ -77,11 +80,13 @@ const toPathspec = (folder: string): string[] => (folder === '' ? [] : ['--', `:
 export async function listRepositoryFiles(repository: string, folder: string, which: 'all' | 'untracked') {
   const flags = ['--others', '--exclude-standard', ...(which === 'all' ? ['--cached'] : [])];
   const paths = splitNul(await readGit(repository, ['ls-files', '-z', ...flags, ...toPathspec(folder)]));
-  // A conflicted file is listed once per stage, and a nested repository with a trailing slash.
+  // Git lists a conflicted file once per stage, and lists a nested repository with a trailing slash.
   return [...new Set(paths)].filter((file) => !file.endsWith('/'));
 }
 
-/** Whether Git ignores the folder and tracks nothing in it, as when a home folder is a repository. */
+/**
+ * Whether Git ignores the folder and tracks nothing in it. This can happen when the user's home folder is a repository.
+ */
 export async function isFolderIgnored(repository: string, folder: string): Promise<boolean> {
   return folder !== '' && (await tryGit(repository, ['check-ignore', '--quiet', '--', `./${folder}`])) !== undefined;
 }
@@ -120,9 +125,10 @@ async function resolveBaselines(repository: string, base: string | undefined): P
 }
 
 /**
- * Git doesn't notice that a file was moved until the new path is in the index. So this adds the untracked paths to a
- * temporary copy of the index, and diffs again.
- * @param placeholder any blob ID; Git reads the working tree instead, because the entries have no timestamps
+ * Finds unstaged moves. Git doesn't detect that a file was moved until the new path is in the index, so this adds the
+ * untracked paths to a temporary copy of the index and runs the diff again.
+ * @param placeholder any blob ID. Git reads the working tree instead of this blob, because the index entries have no
+ * timestamps.
  */
 async function findUnstagedMoves(
   repository: string,
@@ -136,7 +142,7 @@ async function findUnstagedMoves(
     const env = { GIT_INDEX_FILE: path.join(folder, 'index') };
     if (fs.existsSync(index)) fs.copyFileSync(index, env.GIT_INDEX_FILE);
     const input = untracked.map((file) => `100644 ${placeholder}\t${file}\0`).join('');
-    // A split index would be written to the repository.
+    // Disable the split index, because Git would write part of it to the repository.
     const settings = ['-c', 'core.splitIndex=false', ...diff.slice(0, diff.indexOf('diff'))];
     await readGit(repository, [...settings, 'update-index', '-z', '--index-info'], { env, input });
     const records = parseRawDiff(await readGit(repository, ['-c', 'core.splitIndex=false', ...diff], { env }));
@@ -146,7 +152,7 @@ async function findUnstagedMoves(
   }
 }
 
-/** Diffs the whole repository, so that a file moved into the project from another folder isn't new. */
+/** Diffs the whole repository, so that a file moved into the project from another folder doesn't count as new. */
 async function diffAgainst(
   repository: string,
   commit: string,
@@ -214,12 +220,12 @@ export async function listChangedFiles(
 }
 
 export interface FileContent {
-  /** Only the start of the file, if it is larger than the limit. */
+  /** The file's content, or only its beginning if the file exceeds the size limit. */
   readonly bytes: Buffer;
   readonly size: number;
 }
 
-/** Reads blobs in order through one Git process, and holds only one of them in memory. */
+/** Reads blobs in order through one Git process, keeping only one blob in memory at a time. */
 export async function* readGitBlobs(
   repository: string,
   blobs: readonly string[],

@@ -12,7 +12,7 @@ export interface ProjectRules {
   readonly config: RulesConfig;
   readonly set: RuleSet;
   readonly localRules: readonly Rule[];
-  /** All mistakes in `rules.yml`, in rule files and in generated files. */
+  /** All problems found in `rules.yml`, rule files and generated files. */
   readonly problems: readonly RuleProblem[];
   readonly skipped: readonly SkippedRuleFile[];
   /** Whether a path, relative to the project, defines rules. Such a file quotes the text that its rules forbid. */
@@ -29,7 +29,7 @@ export function loadProjectRules(root: string): ProjectRules {
   const today = formatLocalDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
   const set = createRuleSet([...local.rules, ...followed], config.exceptions, today);
   problems.push(...set.problems);
-  // The index can't be judged while a rule is unreadable.
+  // The index can't be checked while a rule is unreadable.
   if (problems.every(({ severity }) => severity !== 'error')) problems.push(...findIndexProblems(root, config, set));
   const ruleFiles = new Set(files.map(({ file }) => file).filter((file) => getRuleNameFromPath(file) !== undefined));
   return {

@@ -11,7 +11,10 @@ import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/mode
 import { parseRuleFolders, type RuleFolderFile } from '../../rules/rule-folder';
 import { findRepositoryRoot } from '../project/project-directory';
 
-/** Follows symbolic links, which projects use to share rules between agents, but never out of the repository. */
+/**
+ * Resolves symbolic links, which projects use to share rules between agents. Never follows a link out of the
+ * repository.
+ */
 function resolveInsideRepository(root: string, file: string): string {
   const boundary = fs.realpathSync.native(findRepositoryRoot(root) ?? root);
   const target = withFileErrors('read', file, () => fs.realpathSync.native(path.join(root, file)));

@@ -1,4 +1,4 @@
-/** Reads shared rules straight from the hub, whatever the project's subscription or cache contains. */
+/** Reads shared rules directly from the hub, regardless of the project's subscription or cache. */
 import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';
@@ -10,7 +10,10 @@ import { applyMarks } from '../../sync/entry-flags';
 import { classifyIncoming, type SequencedMark } from '../../sync/validate-incoming';
 import type { HubSession } from '../transport/hub-session';
 
-/** The hub silently leaves out what a token can't read, which would look like a project without rules. */
+/**
+ * Checks that the token may read the project. The hub silently omits entries that a token can't read, so without this
+ * check the project would appear to have no rules.
+ */
 function assertReadable({ hello: { access, identity } }: HubSession, project: string): void {
   const filter = toReadFilter(access, identity.kind === 'client' ? identity.project : undefined);
   if (canRead(filter, { type: 'convention', origin: project })) return;
@@ -29,7 +32,10 @@ function findWithdrawn(marks: readonly SequencedMark[]): ProjectRuleLog['withdra
   return withdrawn;
 }
 
-/** @param project undefined reads every project that has shared a rule @throws HubError `forbidden` */
+/**
+ * @param project the project to read. If omitted, reads every project that has shared a rule.
+ * @throws HubError `forbidden`
+ */
 export async function readRuleLogs(session: HubSession, project?: string): Promise<ProjectRuleLog[]> {
   if (project !== undefined) assertReadable(session, project);
   const filter = project === undefined ? { types: ['convention' as const] } : { origins: [project] };
