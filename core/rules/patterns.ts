@@ -8,7 +8,7 @@ import { compileRegex, type Regex } from './regex';
 
 export interface Pattern extends Regex {
   readonly source: string;
-  /** The length with counted repetitions written out, plus the cost of large character classes. */
+  /** The pattern's length with its counted repetitions expanded, plus the cost of large character classes. */
   readonly size: number;
   /** Whether the pattern uses `\A`, `\z` or `(?-m)`, which behave differently on a whole text than on a single line. */
   readonly hasTextAnchors: boolean;
@@ -48,13 +48,15 @@ function estimateSize(tokens: readonly string[]): number {
   return size;
 }
 
-/** The compile time of a Unicode class such as `\pL`, and of case folding, in units of one ordinary character. */
+/** The cost of compiling a Unicode class such as `\pL` or of case folding. An ordinary character costs 1. */
 const UNICODE_CLASS_COST = 20;
 const FOLDED_CODE_POINT_COST = 1 / 250;
-/** No letter above this has a case. */
+/** No letter above this code point has uppercase and lowercase forms. */
 const MAX_FOLDED_CODE_POINT = 0x1f000;
 
-/** Counts the code points in the ranges of a character class. To ignore case, RE2 visits each of them. */
+/**
+ * Counts the code points in a character class's ranges. For a case-insensitive pattern, RE2 visits every one of them.
+ */
 function countRangeCodePoints(characterClass: string): number {
   const items: readonly string[] = characterClass.match(/\\x\{[\da-f]+\}|\\.|./gisu) ?? [];
   const toCodePoint = (item = ''): number =>
@@ -64,7 +66,10 @@ function countRangeCodePoints(characterClass: string): number {
   return items.reduce((count, item, index) => (item === '-' ? count + measureRange(index) : count), 0);
 }
 
-/** A short class can be slow to compile: `(?i)[B-\x{1E942}]` takes as long as 500 ordinary characters. */
+/**
+ * Estimates the cost of compiling a pattern's character classes. Even a short class can be slow: `(?i)[B-\x{1E942}]`
+ * takes as long as 500 ordinary characters.
+ */
 function estimateClassCost(source: string, tokens: readonly string[]): number {
   const folded = /\(\?[msU]*i/.test(source) ? tokens.filter((token) => token.startsWith('[')) : [];
   const codePoints = folded.reduce((count, token) => count + countRangeCodePoints(token), 0);

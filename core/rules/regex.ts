@@ -20,7 +20,7 @@ let cachedBytes = 0;
 const measureCache = (automaton: Automaton | null): number =>
   automaton === null ? 0 : automaton.stateBudget - automaton.memBudget;
 
-/** Matching rebuilds the states that it needs, so this costs only time. */
+/** Clears the cached states. This only costs time, because matching rebuilds the states that it needs. */
 function clearCaches(): void {
   for (const cache of caches) cache.deref()?.clearCache();
   caches.clear();

@@ -172,8 +172,8 @@ async function findRulesToShare({ paths, io }: Place): Promise<LocalChanges> {
 }
 
 /**
- * Shares edited entries and rules, or with `--rules` all rules. Syncs first, because another machine may have shared a newer version. If the hub is
- * unreachable, the edits are queued.
+ * Shares edited entries and rules. With `--rules`, shares all rules. Syncs first, because another machine may have
+ * shared a newer version. If the hub is unreachable, the edits are queued.
  */
 async function publishChanged(flags: Flags, place: Place): Promise<number> {
   const { io } = place;

@@ -100,7 +100,7 @@ function decodeContent(content: FileContent | undefined): string | undefined {
   throw new HubError('too_large', `The file is larger than ${limit}. Exclude it from the rules that apply to it.`);
 }
 
-/** Copies each line once, because a slice would keep the text of its whole file alive. */
+/** Selects the new findings and copies each one's line once. A slice would keep the whole file's text in memory. */
 function selectNewFindings<T extends RuleViolation | RuleIgnore>(findings: readonly T[], file: string) {
   const lines: string[] = [];
   return findings
