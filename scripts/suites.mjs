@@ -62,7 +62,7 @@ function watch() {
       if (slow !== null) slowFiles.set(slow[1], line);
       if (/^ {2}\d+ failing/.test(line)) failing = true;
       else if (/^(?:===|---|[\w -]+: \d+ passed)/.test(line)) failing = false;
-      const said = /^(?: +(?:passed on retry|not run): |skipped: |SURVIVED |FAILED )/.test(line);
+      const said = /^(?: +(?:retried|not run): |skipped: |SURVIVED |FAILED )/.test(line);
       if ((failing || said) && line.trim() !== '') findings.push(line);
     }
   };

@@ -55,7 +55,7 @@ module.exports = class CountingReporter extends Mocha.reporters.Spec {
     const watch = new Stopwatch();
     runner.on('suite end', (suite) => suite.parent?.root && watch.lap(suite.file));
     runner.once('end', () => {
-      for (const title of retried) console.log(`  passed on retry: ${title}`);
+      for (const title of retried) console.log(`  retried: ${title}`);
       for (const title of skipped) console.log(`  not run: ${title}`);
       for (const line of watch.slowFiles()) console.log(line);
       const { passes, failures } = runner.stats;

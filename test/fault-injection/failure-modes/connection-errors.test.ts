@@ -137,7 +137,7 @@ describe('FM-60: connection diagnostics identify the failing step', function () 
     fake.versions = [9];
     try {
       await makeConnection(project, { hub_addr: await fake.listen() });
-      await names('protocol', 76, /versions/);
+      await names('protocol', 76, /protocol version/);
     } finally {
       await fake.close();
     }

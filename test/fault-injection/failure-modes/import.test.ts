@@ -64,7 +64,7 @@ describe('FM-37: import', () => {
     const told = stderr.trimEnd().split('\n');
     assert.equal(told.length, 21);
     assert.match(told.at(19) ?? '', /line 20 was not imported: /);
-    assert.match(told.at(-1) ?? '', /notes\.txt: 980 more lines of it were not imported\.$/);
+    assert.match(told.at(-1) ?? '', /notes\.txt: 980 more lines were not imported\.$/);
   });
 
   it('reports invalid lines, imports the rest, and exits with 65', async () => {

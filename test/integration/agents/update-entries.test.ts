@@ -112,7 +112,7 @@ describe('an agent', function () {
     const id = /^(\S+) · convention · web/m.exec(found)?.[1] ?? '';
     assert.match(
       await agent.call('flag_team_entry', { id, flag: 'harmful', reason }),
-      /^Marked as wrong for everybody/,
+      /^Marked as wrong for all readers/,
     );
     succeeded(await shop.ctx(['connection', 'sync']));
     assert.match(

@@ -140,7 +140,7 @@ describe('changed entries', function () {
     ]);
     const other = await ada.ctx(add);
     assert.equal(other.code, 65);
-    assert.match(other.stderr, /connection publish --id rule/);
+    assert.match(other.stderr, /ctx share --id rule/);
   });
 
   it('stores an entry or edit once when two users of one repository share it', async () => {

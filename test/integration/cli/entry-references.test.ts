@@ -49,7 +49,7 @@ describe('references between entries', function () {
     assert.match(await run(shop, 'show', 'old'), /Superseded by Rewritten rule \(new\) on /);
     assert.match(await run(web, 'show', 'shop/new'), /Replaces\*\*: Pangolin rule \(old\)/);
     await run(shop, 'sync');
-    assert.match(await run(shop, 'review'), /web has replaced it/);
+    assert.match(await run(shop, 'review'), /web switched to a different entry/);
     assert.match(await run(guest, 'show', 'web/ours'), /Replaces\*\*: \(shop\/new\)/);
     const agent = await startAgent(web);
     const text = await agent.call('get_team_entries', { ids: ['ours'] }).finally(agent.close);
@@ -94,7 +94,7 @@ describe('references between entries', function () {
     await addReleased(web, 'theirs', 'Their rule', 'shop/leak');
     await add(shop, 'unrelated', 'Unrelated rule', '--replaces', 'leak', '--share');
     await run(shop, 'sync');
-    assert.match(await run(shop, 'show', 'leak'), /web has replaced this/);
+    assert.match(await run(shop, 'show', 'leak'), /web switched to a different entry/);
 
     const copies = await retract(shop, 'leak');
     const leaking = logOf(hub).filter(({ content }) => content.includes('Okapi'));

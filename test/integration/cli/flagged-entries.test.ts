@@ -33,7 +33,7 @@ describe('a flagged entry', function () {
     assert.ok(best !== undefined);
     const agent = await startAgent(billing);
     const flag = { id: best.id, flag: 'outdated', reason: 'There is a \u202enew API' };
-    assert.match(await agent.call('flag_team_entry', flag), /^Marked as outdated for everybody/);
+    assert.match(await agent.call('flag_team_entry', flag), /^Marked as outdated for all readers/);
     await agent.close();
     succeeded(await reader.ctx(['connection', 'sync']));
     const [, last] = await found();

@@ -46,7 +46,7 @@ describe('onboarding', function () {
 
   it('the user who runs the hub needs no invitation', async () => {
     const { stdout } = await inFolder('.', 'hub', 'people');
-    const [, name = ''] = /^(\S+) +writer +active +\S+ +- +shop$/m.exec(stdout) ?? [];
+    const [, name = ''] = /^(\S+) +writer +active +\S+ +- +shop +-$/m.exec(stdout) ?? [];
     assert.notEqual(name, '', stdout);
     assert.match((await inFolder('.', 'hub', 'role', name, 'reader')).stderr, /is not a user/);
   });

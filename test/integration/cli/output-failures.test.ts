@@ -74,6 +74,6 @@ describe('an invalid data directory', () => {
     fs.writeFileSync(file, 'text', { mode: 0o600 });
     const { status, stderr } = start(file);
     assert.equal(status, 73, stderr);
-    assert.match(stderr, /file is not a folder/);
+    assert.match(stderr, /file is not a directory/);
   });
 });
