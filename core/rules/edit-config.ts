@@ -5,7 +5,7 @@ import { parseRulesConfig } from './config';
 import { expandIndentTabs, normalizeNewlines } from './decode';
 import { RULES_CONFIG_FILE } from './model';
 
-export type ConfigItem = Readonly<Record<string, string | readonly string[] | undefined>>;
+type ConfigItem = Readonly<Record<string, string | readonly string[] | undefined>>;
 
 export interface ConfigListEdit {
   readonly list: 'sources' | 'exceptions';

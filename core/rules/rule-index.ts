@@ -76,7 +76,10 @@ export function buildRuleIndex(set: RuleSet, maxLines: number, instructions: rea
     RULE_INDEX_MARKER,
     '',
     ...section('For every change:', formatAlwaysItems(always, alwaysRoom)),
-    ...section('Before you create or edit one of these files, read its rules:', formatGlobItems(groups, globRoom)),
+    ...section(
+      'Before you create or edit one of these files, read its rules (search for the glob, or run `ctx rules <path>`):',
+      formatGlobItems(groups, globRoom),
+    ),
     ...formatExceptionNote(set),
   ];
   const spare = maxLines - formatAgentBlock(instructions, render(1, 1)).length;

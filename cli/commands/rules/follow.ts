@@ -127,10 +127,13 @@ function parseSourceArgument(argument: string, options: FollowOptions, root: str
   const isGit = /[/\\:]|^\./.test(argument);
   const { git, name } = isGit ? resolveGitAddress(argument, root, cwd) : { git: undefined, name: argument };
   const { ref, folder, only = [] } = options;
+  if ([argument, ref, folder, ...only].some((value) => value?.replaceAll(',', '').trim() === '')) {
+    throw new HubError('usage', "The source, --ref, --folder and --only can't be empty.");
+  }
   const project = isGit ? undefined : argument.toLowerCase();
   const add = { name: options.name ?? toRuleName(name.replace(/\.git$/, '')), git, project, ref, folder, only };
   const [source] = parseRulesConfig(editRulesConfig('', { list: 'sources', remove: [], add })).config.sources;
-  if (source === undefined) throw new HubError('usage', 'Name the source to follow: ctx rules follow <source>.');
+  if (source === undefined) throw new Error('the edit has added a source');
   return source;
 }
 

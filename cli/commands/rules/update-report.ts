@@ -53,7 +53,7 @@ function formatChange(change: RuleChange): string[] {
 
 export function formatUpdate({ source: { name }, previous, next, changes, flags, text }: PreparedUpdate): string[] {
   const count = pluralize(next.rules.length, 'rule');
-  const from = previous === undefined ? '' : `${shortenVersion(previous)} -> `;
+  const from = previous === undefined || previous.version === next.version ? '' : `${shortenVersion(previous)} -> `;
   const isUnreviewed = !next.reviewed && changes.some(({ after }) => after !== undefined);
   return [
     text === undefined ? `${name}: up to date (${count})` : `${name}: ${from}${shortenVersion(next)} (${count})`,

@@ -9,7 +9,7 @@ import { type EntryVersion, readVersions, wasRetracted } from '../publish/entry-
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
 
-export interface ShareableRule {
+interface ShareableRule {
   readonly rule: Rule;
   readonly content: string;
 }

@@ -87,9 +87,13 @@ export async function prepareUpdate(source: SourceSettings, context: FetchContex
   return prepare().catch(
     onHubError((cause) => {
       context.signal.throwIfAborted();
-      throw new HubError(cause.code, `Couldn't fetch ${source.name}, so nothing was changed. ${cause.message}`, {
-        cause,
-      });
+      throw new HubError(
+        cause.code,
+        `Couldn't get the rules of ${source.name}, so nothing was changed. ${cause.message}`,
+        {
+          cause,
+        },
+      );
     }),
   );
 }

@@ -114,7 +114,35 @@ describe('rules on a hub', function () {
     assert.deepEqual(await readTitles(), ['Second', TIMESTAMP]);
     succeeded(await source.ctx(['share', '--id', 'rule:private']));
     assert.deepEqual(await readTitles(), ['Only for us', 'Second', TIMESTAMP]);
+    assert.doesNotMatch(succeeded(await source.ctx(['status'])).stdout, /New from other projects/);
     await assertNoChange(shop, 65, 'rules', 'follow', 'no-such-project');
+    await assertNoChange(shop, 64, 'rules', 'follow', name, '--only', '');
+  });
+
+  it('can be limited to a folder, and come back after an operator unhides them', async () => {
+    writeRule(source, 'api/errors', '# Return problem details\n');
+    succeeded(await source.ctx(['share', '--rules']));
+    succeeded(await shop.ctx(['rules', 'follow', name, '--folder', '.context/rules/api']));
+    assert.deepEqual(await readTitles(), ['Return problem details']);
+    await operate(hub, 'hide', '--project', name);
+    assert.deepEqual(
+      (await updateSource(shop)).changes.map(({ reason }) => reason),
+      ['hidden'],
+    );
+    await operate(hub, 'unhide', '--project', name);
+    assert.deepEqual(await readTitles(), ['Return problem details']);
+  });
+
+  it('are shared again after a revert, but not when they contain a secret', async () => {
+    fs.rmSync(source.file('rules/changelog.md'));
+    commit(source);
+    succeeded(await source.ctx(['share', '--changed']));
+    assert.deepEqual(await readTitles(), [TIMESTAMP]);
+    git(source, 'revert', '--no-edit', 'HEAD');
+    succeeded(await source.ctx(['share', '--changed']));
+    retitle(source, `Log in with ghp_${'aB3dE6gH9'.repeat(4)}`);
+    assert.equal((await source.ctx(['share', '--changed'])).code, 65);
+    assert.deepEqual(await readTitles(), ['First', TIMESTAMP]);
   });
 
   it('are not deleted or rolled back by a typo, another branch or an outdated clone', async () => {
