@@ -67,17 +67,17 @@ describe('a flagged entry', function () {
 
   it('shows the flag to agents that search for it or read it', async () => {
     const agent = await startAgent(reader);
-    assert.match(await agent.call('search_team_knowledge', { query: QUERY }), /outdated, says/);
+    assert.match(await agent.call('search_team_knowledge', { query: QUERY }), /marked this outdated/);
     assert.match(await agent.call('get_team_entries', { ids: ['1', '2'] }), SAID);
     await agent.close();
   });
 
   it('shows the flag to an agent that has already read it', async () => {
     const agent = await startAgent(reader);
-    assert.doesNotMatch(await agent.call('get_team_entries', { ids: ['1', '2'] }), /wrong, says/);
+    assert.doesNotMatch(await agent.call('get_team_entries', { ids: ['1', '2'] }), /marked this wrong/);
     succeeded(await reader.ctx(['flag', '2', 'wrong', 'It never was']));
     succeeded(await reader.ctx(['connection', 'sync']));
-    assert.match(await agent.call('get_team_entries', { ids: ['1', '2'] }), /wrong, says/);
+    assert.match(await agent.call('get_team_entries', { ids: ['1', '2'] }), /marked this wrong/);
     await agent.close();
   });
 });
