@@ -1,4 +1,7 @@
-/** Builds the index in `AGENTS.md`: it lists the rules for every change, and tells agents where to read the others. */
+/**
+ * Builds the rule index in `AGENTS.md`. The index lists the rules that apply to every change, and tells agents where to
+ * find the remaining rules.
+ */
 import { groupBy } from '../base/group-by';
 import { pluralize } from '../base/units';
 import { type AgentBlock, formatAgentBlock, RULE_INDEX_MARKER } from './agent-block';
@@ -6,11 +9,11 @@ import { formatGlobs, toCodeSpan, toInlineText } from './inline-markdown';
 import { type Rule, RULES_CONFIG_FILE } from './model';
 import { findRuleException, type RuleSet } from './rule-set';
 
-/** Limits the width of a line, as the `index.lines` setting limits their number. */
+/** The maximum number of items listed on one line. The `index.lines` setting limits the number of lines. */
 const MAX_LISTED = 4;
 const MAX_GLOBS_LENGTH = 200;
 
-/** Agents load these by themselves, so the index only points to them. */
+/** Whether agents load the rule automatically, in which case the index only points to it. */
 const isLoadedByAgents = ({ file }: Rule): boolean =>
   /(?:^|\/)(?:\.cursor\/rules|\.claude\/rules|\.github\/instructions)\//.test(file);
 
@@ -19,7 +22,10 @@ function formatShortList(items: readonly string[]): string {
   return items.slice(0, MAX_LISTED).map(toCodeSpan).join(', ') + rest;
 }
 
-/** For example "3 rules in `.context/followed/platform.md`". Many files are summarized by their folders. */
+/**
+ * Formats text such as "3 rules in `.context/followed/platform.md`". If there are many files, lists their folders
+ * instead.
+ */
 function formatLocations(rules: readonly Rule[]): string {
   const files = [...new Set(rules.map(({ file }) => file))];
   const folders = [...new Set(files.map((file) => file.slice(0, file.lastIndexOf('/') + 1) || './'))];
@@ -49,7 +55,10 @@ function formatGlobItems(groups: readonly (readonly [string, readonly Rule[]])[]
   ];
 }
 
-/** The files that the index points to still contain the rules that this project has turned off or replaced. */
+/**
+ * Lists the rules that this project has turned off or replaced. The note is needed because the files that the index
+ * points to still contain those rules.
+ */
 function formatExceptionNote(set: RuleSet): string[] {
   const ids = [...new Set([...set.exceptions.keys(), ...set.shadowed.map(({ rule }) => rule.id)])];
   if (ids.length === 0) return [];
@@ -87,14 +96,17 @@ export function buildRuleIndex(set: RuleSet, maxLines: number, instructions: rea
     const summary = `Before you create or edit a file, run \`ctx rules <path>\` or read the ${formatLocations(active)}.`;
     return [RULE_INDEX_MARKER, summary];
   }
-  // Each section gets half of the spare lines, and whatever the other one doesn't need.
+  // Each section gets half of the spare lines, plus any lines that the other section doesn't need.
   const alwaysItems = formatAlwaysItems(always, Infinity).length;
   const globShare = Math.max(Math.ceil(spare / 2), spare - Math.max(0, alwaysItems - 1));
   const globExtra = Math.min(Math.max(0, groups.length - 1), globShare);
   return render(1 + spare - globExtra, 1 + globExtra);
 }
 
-/** Formatters rewrap lines and change escapes and emphasis marks. None of that makes an index stale. */
+/**
+ * Normalizes the index for comparison. Formatters rewrap lines and change escapes and emphasis marks, and those changes
+ * shouldn't make an index count as stale.
+ */
 const toComparable = (lines: readonly string[]): string =>
   lines
     .join('')

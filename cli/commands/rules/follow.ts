@@ -1,4 +1,4 @@
-/** `ctx rules follow`, `unfollow` and `update`. */
+/** Implements `ctx rules follow`, `unfollow` and `update`. */
 import path from 'node:path';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
@@ -48,7 +48,10 @@ const toFetchContext = (context: CommandContext): FetchContext => ({
   signal: context.io.signal,
 });
 
-/** An error can quote the source, or the server that hosts it. */
+/**
+ * Fetches a source and sanitizes any error message, because the message may quote untrusted text from the source or its
+ * server.
+ */
 const fetchSource = (source: SourceSettings, context: FetchContext): Promise<PreparedUpdate> =>
   prepareUpdate(source, context).catch(
     onHubError((cause) => {
@@ -69,7 +72,7 @@ const formatWritten = (files: readonly string[]): string[] =>
 const listChangedFiles = (updates: readonly PreparedUpdate[]): string[] =>
   updates.flatMap(({ source, text }) => (text === undefined ? [] : [getFollowedFile(source.name)]));
 
-/** Exceptions whose rule was renamed or removed, and followed rules that a local rule replaces. */
+/** Lists exceptions whose rule was renamed or removed, and followed rules that are replaced by a local rule. */
 function listSideEffects(root: string): string[] {
   const { problems, shadowed } = loadProjectRules(root).set;
   return [
@@ -102,7 +105,10 @@ export async function listOfferedSources(options: FollowOptions, context: Comman
   printResult(options, context.io, 'rule_sources', { projects }, toSafeLines(rows.length === 0 ? [none] : rows));
 }
 
-/** A relative path is stored relative to the project, so that it works from any folder and in any clone. */
+/**
+ * Resolves a Git address. A relative path is stored relative to the project, so that it works from any folder and in
+ * any clone.
+ */
 function resolveGitAddress(argument: string, root: string, cwd: string) {
   if (classifyGitAddress(argument) === 'remote') {
     return { git: argument, name: argument.split(/[/:]/).findLast((part) => part !== '') ?? '' };
@@ -137,7 +143,7 @@ function parseSourceArgument(argument: string, options: FollowOptions, root: str
   return source;
 }
 
-/** @returns the position of the source's current settings, or -1 if it is new */
+/** @returns the index of the source in the current configuration, or -1 if the source is new */
 function findReplacedSource({ sources }: RulesConfig, source: SourceSettings): number {
   const index = sources.findIndex(({ name }) => name === source.name);
   const existing = sources[index];
@@ -193,7 +199,7 @@ export async function unfollowSource(name: string, options: JsonFlag, context: C
   );
 }
 
-/** Fetches a few at a time, and reports every source that failed. */
+/** Fetches the sources a few at a time, and reports every source that failed. */
 async function prepareAll(sources: readonly RuleSource[], context: FetchContext): Promise<PreparedUpdate[]> {
   const results: (PreparedUpdate | HubError)[] = [];
   for (let start = 0; start < sources.length; start += CONCURRENT_FETCHES) {
@@ -221,7 +227,7 @@ export async function updateSources(names: readonly string[], options: UpdateOpt
   const apply = async () => {
     const unfollowed = listUnfollowedFiles(root, requireValidConfig(root));
     if (!check) await writeUpdates(root, updates).then(() => removeFollowedFiles(root, unfollowed));
-    // Until the pinned files are written, their problems say nothing about the index.
+    // The index is built from the pinned files, so it can't be checked while those files are out of date.
     const index = check && pinnedFiles.length > 0 ? undefined : await updateRuleIndex(root, io.env, check);
     return { files: [...pinnedFiles, ...unfollowed, ...(index?.files ?? [])], problems: index?.problems ?? [] };
   };

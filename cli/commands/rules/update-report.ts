@@ -1,4 +1,4 @@
-/** Formats what an update changes. Everything that comes from a source is untrusted. */
+/** Formats the changes that an update makes. Everything that comes from a source is untrusted. */
 import { pluralize } from '../../../core/base/units';
 import type { PreparedUpdate } from '../../../core/client/follow/update-sources';
 import { formatFlag } from '../../../core/entry/untrusted-text';
@@ -8,7 +8,7 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { formatLineDiff, sanitizeLine } from '../../common/output';
 import { defuseLogCommands } from './check-report';
 
-/** A longer change is easier to review with `git diff`. */
+/** The maximum number of diff lines to print. A longer change is easier to review with `git diff`. */
 const MAX_DIFF_LINES = 20;
 
 const REMOVAL_NOTES = {

@@ -105,7 +105,10 @@ function resolveFollowedFolder(root: string): string {
   throw new HubError('cannot_create', `${FOLLOWED_RULES_DIR} is a symbolic link. Replace it with a real folder.`);
 }
 
-/** Each source is within the limits by itself, but together they could fail every check in this project. */
+/**
+ * Checks the combined size of all sources. Each source is within the limits on its own, but together they could exceed
+ * them and make every check in this project fail.
+ */
 function assertWithinLimits(root: string, updates: readonly Pick<SourceUpdate, 'source' | 'next'>[]): void {
   const names = new Set(updates.map(({ source }) => source.name));
   const { rules: current, shadowed } = loadProjectRules(root).set;
