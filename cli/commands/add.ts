@@ -192,8 +192,8 @@ function addOne(parent: Command, name: string, type: EntryType, context: Command
 export function addTo(program: Command, context: CommandContext): void {
   const verb = program
     .command('add')
-    .description('Add a decision, learning, convention or task')
-    .showHelpAfterError(`The types are: ${ENTRY_TYPES.join(', ')}. See ctx add --help.`);
+    .description('Add a decision, learning, convention, task or rule')
+    .showHelpAfterError(`The types are: ${[...ENTRY_TYPES, 'rule'].join(', ')}. See ctx add --help.`);
   for (const type of ENTRY_TYPES) {
     addOne(verb, type, type, context);
     const summary = type === 'task' ? 'Complete, skip or reopen a task' : `Add and list ${type}s`;
