@@ -4,8 +4,14 @@ import { HubError } from '../base/errors';
 import { isCalendarDay } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
 import { expandIndentTabs, findConflictMarkerLine, normalizeNewlines } from './decode';
-import { compileGlobs, type PathMatcher, splitGlobList } from './globs';
-import { MAX_RULE_EXCEPTIONS, MAX_RULE_FILE_BYTES, MAX_RULE_FOLDERS, MAX_RULE_SOURCES } from './limits';
+import { compileGlobs, measureGlobs, type PathMatcher, splitGlobList } from './globs';
+import {
+  MAX_RULE_EXCEPTIONS,
+  MAX_RULE_FILE_BYTES,
+  MAX_RULE_FOLDERS,
+  MAX_RULE_SOURCES,
+  MAX_TOTAL_EXCEPTION_SIZE,
+} from './limits';
 import { isRuleName, type RuleProblem, RULES_CONFIG_FILE } from './model';
 
 export interface RuleSource {
@@ -135,7 +141,18 @@ function readSource(node: unknown, line: number): RuleSource {
 
 export const isExceptionDate = (text: string): boolean => /^\d{4}-\d{2}-\d{2}$/.test(text) && isCalendarDay(text);
 
-function readException(node: unknown, line: number): RuleException {
+/** Returns `compileGlobs` with a limit for all calls together, because braces make a short file expensive to compile. */
+function createLimitedGlobCompiler(): typeof compileGlobs {
+  let totalSize = 0;
+  return (globs) => {
+    totalSize += measureGlobs(globs);
+    if (totalSize <= MAX_TOTAL_EXCEPTION_SIZE) return compileGlobs(globs);
+    const limit = `${MAX_TOTAL_EXCEPTION_SIZE} characters, with braces expanded`;
+    throw new HubError('too_large', `The paths of all exceptions exceed ${limit}.`);
+  };
+}
+
+function readException(node: unknown, line: number, compilePaths: typeof compileGlobs): RuleException {
   const fields = readFields(node, ['rule', 'reason', 'paths', 'until']);
   const [rule, reason, until] = ['rule', 'reason', 'until'].map((key) => readText(fields.get(key)));
   if (rule === undefined) throw new ConfigError(node, 'The exception needs a rule.');
@@ -146,7 +163,7 @@ function readException(node: unknown, line: number): RuleException {
   const id = rule.split('/').map((part) => toName(fields.get('rule'), part));
   const paths = readTexts(fields.get('paths'));
   try {
-    return { rule: id.join('/'), reason, paths, matchesPath: compileGlobs(paths), until, line };
+    return { rule: id.join('/'), reason, paths, matchesPath: compilePaths(paths), until, line };
   } catch (error) {
     throw error instanceof HubError ? new ConfigError(fields.get('paths'), error.message) : error;
   }
@@ -216,7 +233,10 @@ export function parseRulesConfig(text: string): { readonly config: RulesConfig; 
     return isFirst;
   });
   const folders = readList('folders', MAX_RULE_FOLDERS, (node, line) => ({ path: readFolder(node), line }));
-  const exceptions = readList('exceptions', MAX_RULE_EXCEPTIONS, readException);
+  const compilePaths = createLimitedGlobCompiler();
+  const exceptions = readList('exceptions', MAX_RULE_EXCEPTIONS, (node, line) =>
+    readException(node, line, compilePaths),
+  );
   const [indexLines = EMPTY_RULES_CONFIG.indexLines] = attempt(() => readIndexLines(fields?.get('index')));
   return { config: { sources, folders, exceptions, indexLines }, problems };
 }

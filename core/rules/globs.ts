@@ -146,8 +146,11 @@ export function compileGlobs(globs: readonly string[]): PathMatcher {
   return (path) => isIncluded(path) && !isExcluded(path);
 }
 
-/** Returns the combined length of the globs after brace expansion. The globs must be valid. */
-export const measureGlobs = (globs: readonly string[]): number => expandBraces(globs).join('').length;
+/** The total length with braces expanded. @throws HubError `bad_data` for invalid globs, or too many */
+export function measureGlobs(globs: readonly string[]): number {
+  globs.forEach(validateGlob);
+  return expandBraces(globs).join('').length;
+}
 
 /** Rewrites a glob that is relative to a subfolder, so that it is relative to the project. */
 export function prefixGlob(folder: string, glob: string): string {

@@ -39,6 +39,8 @@ export const MAX_RULE_FOLDERS = 50;
 /** The maximum number of files and subfolders in one rule folder, whether or not they are rules. */
 export const MAX_RULE_FOLDER_ENTRIES = 10_000;
 export const MAX_RULE_EXCEPTIONS = 1000;
+/** The length of the globs of all exceptions together, after brace expansion. */
+export const MAX_TOTAL_EXCEPTION_SIZE = 50_000;
 
 /** The maximum size of a checked file. Larger text files are reported as not checked. */
 export const MAX_CHECKED_FILE_BYTES = 16 * 1024 * 1024;

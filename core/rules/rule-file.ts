@@ -13,6 +13,7 @@ import {
 import { compileGlobs, measureGlobs, prefixGlob } from './globs';
 import {
   MAX_FRONT_MATTER_LENGTH,
+  MAX_PATTERN_SIZE,
   MAX_RULE_FILE_BYTES,
   MAX_RULE_NAME_LENGTH,
   MAX_RULE_PATTERNS,
@@ -28,7 +29,7 @@ import {
   type RuleSeverity,
   toRuleName,
 } from './model';
-import { compilePattern } from './patterns';
+import { compilePattern, type Pattern } from './patterns';
 
 export interface RuleLocation {
   /** The path to show in messages. Its extension and folder also determine the default scope. */
@@ -203,16 +204,23 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const globSettings = findAll(...GLOB_KEYS);
   const written = globSettings.flatMap((setting) => attempt(setting, () => readSettingGlobs(setting)) ?? []);
   const { scope, globs } = resolveScope(location, [...new Set(written)], read('alwaysapply', readBoolean));
-  const matchesPath = scope === 'on-demand' ? () => false : attempt(globSettings[0], () => compileGlobs(globs));
-  if (matchesPath !== undefined) compiledSize += measureGlobs(globs);
+  const compileScope = (): Rule['matchesPath'] => {
+    compiledSize += measureGlobs(globs);
+    return compileGlobs(globs);
+  };
+  const compileAndCount = (source: string, key: 'forbid' | 'require'): Pattern => {
+    let pattern: Pattern | undefined;
+    try {
+      pattern = compilePattern(source, key);
+      return pattern;
+    } finally {
+      // Rejecting a pattern can take as long as compiling the largest one.
+      compiledSize += pattern?.size ?? MAX_PATTERN_SIZE;
+    }
+  };
+  const matchesPath = scope === 'on-demand' ? () => false : attempt(globSettings[0], compileScope);
   const [forbid = [], require = []] = (['forbid', 'require'] as const).map((key) =>
-    read(key, (setting) =>
-      readPatternSources(setting).map((source) => {
-        const pattern = compilePattern(source, key);
-        compiledSize += pattern.size;
-        return pattern;
-      }),
-    ),
+    read(key, (setting) => readPatternSources(setting).map((source) => compileAndCount(source, key))),
   );
   // Other tools give `severity` and `examples` different meanings, so read these keys only if the rule has patterns.
   const isChecked = findAll('forbid', 'require').length > 0;

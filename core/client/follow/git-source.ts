@@ -39,14 +39,15 @@ async function readFiles({ commit, run }: SourceRepository, files: readonly stri
   });
 }
 
-async function listFiles({ commit, run }: SourceRepository, folder: string): Promise<string[]> {
-  const output = await run(['ls-tree', '-r', '-z', '--name-only', commit, '--', `${folder}/`]);
-  return output.toString().split('\0').slice(0, -1);
+/** `links` has the symbolic links and submodules, whose contents aren't listed. It may be the folder itself. */
+async function listFolder({ commit, run }: SourceRepository, folder: string) {
+  const records = (await run(['ls-tree', '-r', '-z', commit, '--', folder])).toString().split('\0').slice(0, -1);
+  const toPath = (record: string): string => record.slice(record.indexOf('\t') + 1);
+  return {
+    files: records.map(toPath).filter((file) => file !== folder),
+    links: records.filter((record) => !record.startsWith('100')).map(toPath),
+  };
 }
-
-/** Also true for a symbolic link or a submodule, in which `listFiles` finds nothing. */
-const hasEntry = async ({ commit, run }: SourceRepository, file: string): Promise<boolean> =>
-  (await run(['ls-tree', commit, '--', file])).length > 0;
 
 /**
  * Lists the source's own rule folders. Following isn't transitive, so any rules that the source itself follows are
@@ -101,7 +102,7 @@ async function readAuthors(
 async function failWithoutRules(repository: SourceRepository, folders: readonly string[]): Promise<never> {
   const found: string[] = [];
   for (const folder of [RULES_DIR, ...COMMON_FOLDERS].filter((candidate) => !folders.includes(candidate))) {
-    if ((await listFiles(repository, folder)).some((file) => getRuleNameFromPath(file))) found.push(folder);
+    if ((await listFolder(repository, folder)).files.some((file) => getRuleNameFromPath(file))) found.push(folder);
   }
   const advice =
     found[0] === undefined
@@ -113,16 +114,20 @@ async function failWithoutRules(repository: SourceRepository, folders: readonly 
 async function readRules(repository: SourceRepository, source: SourceSettings): Promise<FetchedSource> {
   const folders = source.folder === undefined ? await listRuleFolders(repository) : [source.folder];
   const paths = new Set<string>();
+  const notices: string[] = [];
   for (const folder of folders) {
-    const files = await listFiles(repository, folder);
+    const { files, links } = await listFolder(repository, folder);
     if (files.length > MAX_RULE_FOLDER_ENTRIES) {
       throw new HubError('too_large', `${toSingleLine(folder)} has more than ${MAX_RULE_FOLDER_ENTRIES} files.`);
     }
     // The folder was moved or replaced by a link, so its rules weren't deleted on purpose. Only ours is optional.
-    if (files.length === 0 && (folder !== RULES_DIR || (await hasEntry(repository, folder)))) {
+    if (files.length === 0 && (folder !== RULES_DIR || links.length > 0)) {
       return failWithoutRules(repository, [folder]);
     }
     for (const file of files) paths.add(file);
+    for (const link of links.filter((file) => getRuleNameFromPath(file) === undefined)) {
+      notices.push(`Skipped ${toSingleLine(link)}: linked folders and submodules can't be followed.`);
+    }
   }
   const all = [...paths].flatMap((file) => locateRule(folders, file));
   if (all.length === 0) return failWithoutRules(repository, folders);
@@ -160,7 +165,7 @@ async function readRules(repository: SourceRepository, source: SourceSettings): 
       .map((rule) => ({ rule, entryId: undefined, author: authors.get(rule.name) })),
     invalid,
     removals: new Map(deleted.map(([name, author]): [string, RuleRemoval] => [name, { reason: 'deleted', author }])),
-    notices: [],
+    notices,
   };
 }
 

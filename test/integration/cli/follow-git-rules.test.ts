@@ -150,12 +150,15 @@ describe('following a Git repository', function () {
     assert.doesNotMatch(shop.read('rules.yml'), /changelog/);
   });
 
-  it('keeps the pinned rules when the source replaces its rule folder with a link', async function () {
+  it('warns about a linked subfolder, and keeps the pinned rules when the rule folder becomes a link', async function () {
     if (process.platform === 'win32') this.skip();
     writeProjectFile(source, '.context/rules.yml', 'folders: standards\n');
     writeProjectFile(source, 'standards/review.md', '# Ask for a review\n');
     commit(source);
     await follow();
+    fs.symlinkSync('../../standards', source.file('rules/linked'));
+    commit(source);
+    assert.match((await updateSource(shop)).warnings.join(), /Skipped \.context\/rules\/linked/);
     fs.renameSync(source.file('rules'), path.join(source.dir, 'moved'));
     fs.symlinkSync('../moved', source.file('rules'));
     commit(source);

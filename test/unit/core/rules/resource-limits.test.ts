@@ -2,8 +2,13 @@
 import assert from 'node:assert/strict';
 import v8 from 'node:v8';
 import vm from 'node:vm';
+import { parseRulesConfig } from '../../../../core/rules/config';
 import { compilePattern } from '../../../../core/rules/patterns';
+import { parseRuleFolders } from '../../../../core/rules/rule-folder';
 import { assertFast } from '../../../support/rules';
+
+/** Expands to 128 globs with 4,864 characters. */
+const LARGE_GLOB = '{a,b}'.repeat(7) + 'x'.repeat(31);
 
 function measureHeap(): number {
   v8.setFlagsFromString('--expose-gc');
@@ -25,6 +30,25 @@ describe('the cost of untrusted rules', () => {
     const used = measureHeap() - before;
     assert.ok(used < 48 * 1024 * 1024, `retained ${used} bytes`);
     for (const pattern of patterns) assert.equal(pattern.test(`${'a'.repeat(40)}c`), true);
+  });
+
+  it('limits the globs of all exceptions together', () => {
+    const exception = `- { rule: a, reason: b, paths: '${LARGE_GLOB}' }\n`;
+    const { config, problems } = parseRulesConfig(`exceptions:\n${exception.repeat(12)}`);
+    assert.equal(config.exceptions.length, 10);
+    assert.equal(problems[0]?.line, 12);
+  });
+
+  it('counts invalid patterns and globs toward the size limit, because compiling them takes time too', () => {
+    for (const setting of [`globs: ['${LARGE_GLOB}', '[z-a]']`, "forbid: 'x{999}|'"]) {
+      const read = (): Buffer => Buffer.from(`---\n${setting}\n---\n# Title`);
+      const files = Array.from({ length: 120 }, (_, index) => ({
+        file: `${index}.md`,
+        pathInFolder: `${index}.md`,
+        read,
+      }));
+      assert.match(parseRuleFolders(files).problems.at(-1)?.message ?? '', /later rules were not read/);
+    }
   });
 
   it('rejects character classes that are slow to compile, and accepts ordinary ones', () => {
