@@ -24,11 +24,11 @@ export const MAX_GLOB_LENGTH = 500;
 export const MAX_TOTAL_GLOB_LENGTH = 5000;
 
 /**
- * The size of all patterns and globs in a project's rule folders, and separately of those in all of its sources. It
- * bounds the time and memory to load them.
+ * The maximum combined size of all patterns and globs. The limit applies once to a project's own rule folders and once
+ * to all of its sources together. It bounds the time and memory needed to load the rules.
  */
 export const MAX_TOTAL_RULE_SIZE = 200_000;
-/** For the cached automaton states of all patterns and globs in the process. */
+/** The memory limit for the cached automaton states of all patterns and globs in the process. */
 export const MAX_REGEX_CACHE_BYTES = 32 * 1024 * 1024;
 
 /** The maximum size of the file that holds one source's pinned rules. */
@@ -44,5 +44,8 @@ export const MAX_TOTAL_EXCEPTION_SIZE = 50_000;
 
 /** The maximum size of a checked file. Larger text files are reported as not checked. */
 export const MAX_CHECKED_FILE_BYTES = 16 * 1024 * 1024;
-/** For the matches in one file, old or new. A check also stops once it has found this many new violations. */
+/**
+ * The maximum number of matches in one file, whether old or new. A check also stops once it has found this many new
+ * violations.
+ */
 export const MAX_VIOLATIONS = 100_000;

@@ -120,7 +120,8 @@ async function readRules(repository: SourceRepository, source: SourceSettings): 
     if (files.length > MAX_RULE_FOLDER_ENTRIES) {
       throw new HubError('too_large', `${toSingleLine(folder)} has more than ${MAX_RULE_FOLDER_ENTRIES} files.`);
     }
-    // The folder was moved or replaced by a link, so its rules weren't deleted on purpose. Only ours is optional.
+    // The folder was probably moved or replaced by a link, so don't treat its rules as deleted. Only `.context/rules`
+    // is allowed to be missing.
     if (files.length === 0 && (folder !== RULES_DIR || links.length > 0)) {
       return failWithoutRules(repository, [folder]);
     }
