@@ -11,8 +11,8 @@ address, or a path that contains a slash. Without a source, lists the projects
 on the hub that share rules.
 
 Writes .context/rules.yml, .context/followed/<name>.md and the index in
-AGENTS.md. Review and commit them: your agents will follow these rules. To
-change the options of a source, follow it again.
+AGENTS.md. Review these files before you commit them, because your agents will
+follow these rules. To change a source's options, run this command again.
 
 Examples:
   $ ctx rules follow platform
@@ -30,7 +30,7 @@ Examples:
 
 const OFF_HELP = `
 Records an exception in .context/rules.yml. To exempt a single line, add the
-comment "ctx-ignore <rule>: <reason>" on it or above it.
+comment "ctx-ignore <rule>: <reason>" on that line or the line above.
 
 Examples:
   $ ctx rules off platform/changelog "This service has no customers"
@@ -49,10 +49,10 @@ export function addFollowCommands(rules: Command, context: CommandContext): void
 
   add('follow', 'Follow the rules of a project or Git repository', FOLLOW_HELP)
     .argument('[source]', 'A project name, a Git address or a path')
-    .option('--name <name>', "The prefix of its rule IDs; defaults to the source's name")
+    .option('--name <name>', "Prefix for the followed rules' IDs. Defaults to the source's name")
     .option('--ref <ref>', 'A branch, tag or commit of the Git repository')
     .option('--folder <path>', 'Follow only the rules in this folder of the source')
-    .option('--only <rules>', 'Follow only these rules, separated by commas', appendValue)
+    .option('--only <rules>', 'Follow only these comma-separated rules', appendValue)
     .action(async (source: string | undefined, _options: unknown, command: Command) => {
       const { followSource, listOfferedSources } = await import('./follow');
       const options = command.optsWithGlobals<FollowOptions>();
@@ -60,14 +60,14 @@ export function addFollowCommands(rules: Command, context: CommandContext): void
     });
 
   add('unfollow', 'Stop following a source', '\nExample:\n  $ ctx rules unfollow platform')
-    .argument('<source>', 'Its name in .context/rules.yml')
+    .argument('<source>', 'Name of the source, as listed in .context/rules.yml')
     .action(async (source: string, _options: unknown, command: Command) => {
       await (await import('./follow')).unfollowSource(source, command.optsWithGlobals<JsonFlag>(), context);
     });
 
   add('update', 'Update followed rules and the index in AGENTS.md', UPDATE_HELP)
     .argument('[source...]', 'Fetch only these sources')
-    .option('--check', 'Write nothing, and exit with 1 if a file is out of date')
+    .option('--check', 'Write nothing, and exit with code 1 if a file is out of date')
     .option('--offline', 'Only regenerate the index, without fetching')
     .action(async (sources: string[], _options: unknown, command: Command) => {
       await (await import('./follow')).updateSources(sources, command.optsWithGlobals<UpdateOptions>(), context);
@@ -76,7 +76,7 @@ export function addFollowCommands(rules: Command, context: CommandContext): void
   add('off', 'Turn a rule off for this project', OFF_HELP)
     .argument('<rule>', 'A rule ID or name')
     .argument('<reason>', "Why the rule doesn't apply here")
-    .option('--path <glob>', 'Turn it off only for these files (repeatable)', appendValue)
+    .option('--path <glob>', 'Turn the rule off only for these files (repeatable)', appendValue)
     .option('--until <date>', 'The last day of the exception, as YYYY-MM-DD')
     .action(async (rule: string, reason: string, _options: unknown, command: Command) => {
       await (await import('./exceptions')).turnRuleOff(rule, reason, command.optsWithGlobals<OffOptions>(), context);
