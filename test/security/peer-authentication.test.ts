@@ -125,7 +125,7 @@ describe('cluster peer authentication', function () {
     // Each reason is logged once, even after many attempts, so that rejected peers cannot fill the log.
     for (const why of ['wrong cluster secret', 'invalid handshake']) {
       await until('the log names it', () => said().includes(`Rejected a peer at 127.0.0.1: ${why}`));
-      assert.equal(said().split(`was refused: ${why}`).length, 2);
+      assert.equal(said().split(`Rejected a peer at 127.0.0.1: ${why}`).length, 2);
     }
   });
 

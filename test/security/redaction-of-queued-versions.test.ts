@@ -50,7 +50,7 @@ describe('T16: a queued newer version', function () {
     );
     await hub.stop();
     edit('Two services', 'Three services');
-    assert.match((await shop.ctx(['connection', 'publish', '--id', id])).stderr, /wait|later/);
+    assert.match((await shop.ctx(['connection', 'publish', '--id', id])).stderr, /in the outbox/);
   }
 
   it('is not sent after "ctx retract"', async () => {
@@ -93,7 +93,7 @@ describe('T16: a queued newer version', function () {
   it('is not sent, nor is any later version, after an operator redacts the first one', async () => {
     await leak('third');
     edit('Three services', 'Four services');
-    assert.match((await shop.ctx(['connection', 'publish', '--id', 'third'])).stderr, /wait|later/);
+    assert.match((await shop.ctx(['connection', 'publish', '--id', 'third'])).stderr, /in the outbox/);
     succeeded(await hubCommand(hub.dataDir, 'redact', 'shop/third', '--in', hub.dataDir));
     const before = versions();
     await restart();

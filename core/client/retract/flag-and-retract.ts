@@ -110,6 +110,7 @@ Copies may remain in:
   - Machines that haven't synced yet
   - Hub backups. An operator can run: ctx hub redact <project>/<id> --in <backup>
   - The hub's "before-…" folders, after a restore or recovery
-  - PostgreSQL's old rows, log and backups, and files left by "ctx hub move"
+  - PostgreSQL's write-ahead log, backups and old rows (until VACUUM FULL)
+  - Files left by "ctx hub move"
 To remove them, see "Removing a leaked secret" in the manual (docs/secret-shared.md).
 `;
