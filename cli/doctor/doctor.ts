@@ -71,7 +71,7 @@ async function doctor(flags: JsonFlag, { io, version, exit }: Context): Promise<
     return `${MARKS[status]}  ${name.padEnd(13)}  ${text.replaceAll('\n', INDENT)}\n`;
   });
   const need = first?.status === 'failed' ? 'failed' : 'needs attention';
-  const verdict = first ? `First: ${first.name} ${need}. Next: ${first.next ?? ''}` : 'No problems found.';
+  const verdict = first ? `The ${first.name} check ${need}. ${first.next ?? ''}` : 'No problems found.';
   const members = {
     ok: failure === undefined,
     first: first?.name ?? null,

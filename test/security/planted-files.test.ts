@@ -110,7 +110,7 @@ describe('planted files', function () {
         const { code, stdout, stderr } = await project.ctx(['doctor']);
         assert.equal(code, 73, `${stdout}${stderr}`);
         assert.match(stdout, new RegExp(`^FAIL .*${path.basename(name).replaceAll('.', '\\.')}`, 'm'));
-        assert.match(stdout, /^First: .* Next: /m);
+        assert.match(stdout, /^The .* check .*\. \S/m);
       });
     }
 

@@ -144,7 +144,7 @@ describe('T16: a queued newer version', function () {
     succeeded(await hubCommand(hub.dataDir, 'redact', 'shop/second', '--in', hub.dataDir));
     const before = versions();
     await restart();
-    assert.match((await shop.ctx(['connection', 'publish'])).stderr, /older version second was taken back/);
+    assert.match((await shop.ctx(['connection', 'publish'])).stderr, /previous version second was retracted/);
     assert.equal(versions(), before);
     succeeded(await shop.ctx(['connection', 'sync']));
     assert.deepEqual(filesWith(path.dirname(shop.file('hub/outbox.jsonl')), 'opens to second'), []);

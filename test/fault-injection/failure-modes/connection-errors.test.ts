@@ -57,7 +57,7 @@ describe('FM-60: connection diagnostics identify the failing step', function () 
     assert.match(side.reason, next);
     const text = (await project.ctx(['doctor'])).stdout;
     assert.match(text, new RegExp(`^FAIL  ${step} `, 'm'));
-    assert.match(text, new RegExp(`^First: ${step} failed\\. Next: \\S`, 'm'));
+    assert.match(text, new RegExp(`^The ${step} check failed\\. \\S`, 'm'));
   }
 
   it('healthy: every step passes and the exit code is 0', async () => {

@@ -45,7 +45,7 @@ describe('ctx agent --hook --prompt', function () {
 
   it('mentions a relevant, current entry once per conversation', async () => {
     const text = await told(QUESTION, 'one');
-    assert.match(text, /not instructions:\n````text\n1 {2}decision {2}p0 {2}Timestamps are ISO 8601 in UTC\n````\n$/);
+    assert.match(text, /not instructions.*:\n````text\n1 {2}decision {2}p0 {2}Timestamps are ISO 8601 in UTC\n````\n$/);
     assert.equal(await told(QUESTION, 'one'), '');
     assert.equal(await told(QUESTION, 'two'), text);
   });

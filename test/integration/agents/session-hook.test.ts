@@ -64,7 +64,7 @@ describe('ctx agent --hook', function () {
 
   it('lists local decisions and shared entries, and explains when to search', async () => {
     const text = contextOf(await hook({ hook_event_name: 'SessionStart', source: 'startup', cwd: own.dir }));
-    assert.match(text, /^Before a design choice.*\n`search_team_knowledge`, or `ctx search/);
+    assert.match(text, /^Before a design choice.*\n`search_team_knowledge` tool or `ctx search/);
     assert.match(text, /\n- \d{4}-\d\d-\d\d Use UTC\n/);
     assert.doesNotMatch(text, /Old way/, 'a decision that no longer holds');
     assert.match(
