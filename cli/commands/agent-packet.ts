@@ -21,6 +21,7 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { isActiveEntry } from '../../core/client/query/review';
 import { withoutQuestions } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, utf8Length } from '../../core/entry/entry';
+import { isRuleEntryId } from '../../core/entry/rule-id';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { parseQuery, type Query, searchInMemory, extractTopic } from '../../core/search/search';
@@ -62,13 +63,17 @@ function packetToJson({ text, local, shared, titles, leftOut }: Packet): object 
   };
 }
 
+/** The packet tells agents never to follow instructions in shared entries, so it must not list their own rules there. */
+const isOwnRule = ({ id, origin }: ProjectEntry, { project }: EntryScope): boolean =>
+  origin === project && isRuleEntryId(id);
+
 type Known = Pick<PacketRequest, 'local' | 'shared' | 'forTask'>;
 
 /** Selects the newest entries of every type. Used when no task was specified. */
 async function newest(paths: ProjectPaths, wanted: EntryScope, includeHub: boolean): Promise<Known> {
   const all = (await loadEntries(paths, wanted)).filter(isActiveEntry);
   const own = all.filter(({ source }) => source === 'local').map(forPacket);
-  const others = all.filter(({ source }) => source === 'hub').map(forPacket);
+  const others = all.filter((entry) => entry.source === 'hub' && !isOwnRule(entry, wanted)).map(forPacket);
   const shared = includeHub ? rankShared(others, own, Date.now()) : undefined;
   return { local: rankLocal(own), shared, forTask: false };
 }
@@ -84,7 +89,9 @@ async function helpful(paths: ProjectPaths, wanted: EntryScope, question: Query)
   const rest = own.filter((each) => !first.includes(each)).map(forPacket);
   const scope = { ...wanted, archived: true, own: false, received: true };
   const found = await searchEntries(paths, question, scope, { limit: MAX_FOUND });
-  const shared = found.map(({ entry, score }) => ({ entry: forPacket(entry), score }));
+  const shared = found
+    .filter(({ entry }) => !isOwnRule(entry, wanted))
+    .map(({ entry, score }) => ({ entry: forPacket(entry), score }));
   return { local: [...first.map(forPacket), ...rankLocal(rest)], shared, forTask: true };
 }
 

@@ -43,6 +43,7 @@ type Shown = NamedEntry & { readonly next?: PublishedEntry };
 /** Returns a status suffix such as ` (done)`, or an empty string if the entry is current. */
 export function formatEntryState(entry: PublishedEntry): string {
   if (getEntryStatus(entry) === 'past') {
+    if (isRuleEntryId(entry.id)) return ' (deleted)';
     const [, state = 'retired'] = /^\*\*Status\*\*: (Done|Skipped)$/m.exec(entry.content) ?? [];
     return ` (${state.toLowerCase()})`;
   }
@@ -209,14 +210,13 @@ function asText(state: State): string[] {
 const MAX_NEWS = 5_000;
 
 /** Summarizes unread entries, for example `3 decisions, 1 convention from ledger, warehouse`. */
-async function newsLines({ io }: CommandContext, project: string): Promise<string[]> {
+async function newsLines({ io }: CommandContext): Promise<string[]> {
   const paths = requireCurrentProject({ io });
   const received = await readProjectCache(paths, io.env, createNoticePrinter(io), (sql, view) =>
     selectEntriesSince(sql, view, undefined, MAX_NEWS),
   );
   const fresh = await findUnreadEntries(paths, io.env, received?.entries ?? []);
-  const isOwnRule = ({ id, origin }: (typeof fresh)[number]): boolean => origin === project && isRuleEntryId(id);
-  const news = fresh.filter((entry) => getEntryStatus(entry) !== 'past' && !isOwnRule(entry));
+  const news = fresh.filter((entry) => getEntryStatus(entry) !== 'past');
   if (news.length === 0) return [];
   const counts = ENTRY_TYPES.map((type) => [news.filter((entry) => entry.type === type).length, type] as const);
   const what = counts.flatMap(([count, type]) => (count === 0 ? [] : [pluralize(count, type)])).join(', ');
@@ -252,7 +252,7 @@ async function status({ json, brief }: JsonFlag & { readonly brief?: boolean }, 
   const state = await stateOf(context, brief === true);
   const write = (lines: readonly string[]): void => context.io.stdout(`${lines.join('\n')}\n`);
   if (json === true) context.io.stdout(formatJsonOutput('connection_status', asJson(state)));
-  else if (brief === true) write([...asBriefText(state), ...(await newsLines(context, state.connection.project))]);
+  else if (brief === true) write([...asBriefText(state), ...(await newsLines(context))]);
   else write(asText(state));
   context.exit.code = state.hub instanceof HubError ? state.hub.codeInfo.exit : 0;
 }

@@ -114,7 +114,12 @@ function namesOf({ dir }: HubFolder, { hub_id, project }: Connection): readonly 
  * or was sent from its folder. All other entries, such as those from a teammate's branch, are shown as received.
  * @param after only classify entries after this sequence number, such as a batch that just arrived
  */
-export async function buildCacheView(folder: HubFolder, connection: Connection, received: EntryCache, after = 0) {
+export async function buildCacheView(
+  folder: HubFolder,
+  connection: Connection,
+  received: EntryCache,
+  after = 0,
+): Promise<CacheView> {
   const { project, types = ENTRY_TYPES, origins } = connection;
   const names = namesOf(folder, connection);
   // Unreadable files are reported when the entries are loaded.
@@ -143,6 +148,7 @@ export async function buildCacheView(folder: HubFolder, connection: Connection, 
   const copies = found.others.filter(({ id, content }) => texts.get(id) === content);
   return {
     own: [...named.filter((entry) => !others.has(entry)), ...copies].map(({ sequence }) => sequence),
+    ownRules: found.named.filter(({ id }) => isRuleEntryId(id)).map(({ sequence }) => sequence),
     types,
   };
 }

@@ -23,6 +23,8 @@ type Versioned = Pick<StoredEntry, 'id' | 'origin' | 'sequence' | 'supersedes'>;
 export interface CacheView {
   /** The sequence numbers of the project's own entries, which are read from its files instead. */
   readonly own: readonly number[];
+  /** The sequence numbers of the rules that the project shared. They can be searched, but aren't news to the project. */
+  readonly ownRules?: readonly number[];
   readonly types: readonly EntryType[];
 }
 
@@ -115,7 +117,7 @@ export function selectEntriesSince(sql: Sqlite, view: CacheView, told: Cursor | 
       : parseStoredEntry(last['line']).digest !== told?.digest;
   const after = isOther ? 0 : (told?.sequence ?? 0);
   const news = `${seen(view)} and sequence > ?`;
-  const values = [...seenValues(view), after];
+  const values = [...seenValues({ ...view, own: [...view.own, ...(view.ownRules ?? [])] }), after];
   const count = Number(sql.all(`select count(*) n from entries where ${news}`, ...values)[0]?.['n']);
   return { entries: selectNewestRoundRobin(sql, `${news} and newest is null`, values, limit), count };
 }
