@@ -53,6 +53,14 @@ function collectComments(item: unknown): string | null {
   return comments.filter((comment) => comment !== '').join('\n') || null;
 }
 
+/** Removes the key of an empty list, unless it has comments or is the only setting. */
+function removeEmptyList({ contents }: Document, list: YAMLSeq): void {
+  if (list.items.length > 0 || !isMap(contents) || contents.items.length === 1) return;
+  contents.items = contents.items.filter(
+    ({ key, value }) => value !== list || (collectComments(key) ?? collectComments(value)) !== null,
+  );
+}
+
 /**
  * Applies an edit to the configuration.
  * @param text the current text, which must parse without problems. Empty for a new file.
@@ -77,6 +85,7 @@ export function editRulesConfig(text: string, { list: key, remove, add }: Config
     list.flow = false;
   }
   list.items = list.items.filter((item) => !removed.includes(item));
+  removeEmptyList(document, list);
 
   const edited = document.toString({ lineWidth: 0, flowCollectionPadding: false, singleQuote: true });
   const [problem] = parseRulesConfig(edited).problems;

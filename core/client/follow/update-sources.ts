@@ -15,7 +15,7 @@ import { decodeTextFile } from '../../rules/decode';
 import { type ConfigListEdit, editRulesConfig } from '../../rules/edit-config';
 import { formatFollowedFile, getFollowedFile, isPinnedFrom, parseFollowedFile } from '../../rules/followed-file';
 import { MAX_FOLLOWED_FILE_BYTES, MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/limits';
-import { FOLLOWED_RULES_DIR, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
+import { FOLLOWED_RULES_DIR, refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
 import { measureRules } from '../../rules/rule-set';
 import {
   createSourceSizeError,
@@ -73,6 +73,16 @@ function formatAndVerify({ source: { name }, next }: SourceUpdate): string {
   return text;
 }
 
+/** Exceptions refer to rules by name, so a rename turns the rule back on. */
+function listLostExceptions(root: string, { changes }: SourceUpdate): string[] {
+  const { exceptions } = loadRulesConfig(root, []);
+  return changes.flatMap(({ kind, before, after }) =>
+    kind === 'renamed' && before && after && exceptions.some(({ rule }) => refersToRule(rule, before))
+      ? [`${before.id} is now ${after.id}. To keep its exceptions, use the new name in ${RULES_CONFIG_FILE}.`]
+      : [],
+  );
+}
+
 export async function prepareUpdate(source: SourceSettings, context: FetchContext): Promise<PreparedUpdate> {
   const prepare = async (): Promise<PreparedUpdate> => {
     const { pinned, problems, isNewerFormat } = readFollowedFile(context.paths.root, source.name);
@@ -82,7 +92,15 @@ export async function prepareUpdate(source: SourceSettings, context: FetchContex
       ? withReaderSession(context, (session) => fetchHubSource(session, source, sameOrigin))
       : fetchGitSource(source.git, source, context));
     const update = planSourceUpdate(source, pinned, fetched);
-    return { ...update, text: update.next === pinned && problems.length === 0 ? undefined : formatAndVerify(update) };
+    const { root } = context.paths;
+    const notices = [...update.notices, ...listLostExceptions(root, update)];
+    if (pinned === undefined && fs.existsSync(path.join(root, getFollowedFile(source.name)))) {
+      notices.push(
+        `The pinned file couldn't be read, so every rule is listed as added. Review it with "git diff HEAD".`,
+      );
+    }
+    const text = update.next === pinned && problems.length === 0 ? undefined : formatAndVerify(update);
+    return { ...update, notices, text };
   };
   return prepare().catch(
     onHubError((cause) => {

@@ -78,6 +78,17 @@ describe('following a Git repository', function () {
     assert.doesNotMatch(readProjectFile(shop, 'AGENTS.md'), /Going away/);
   });
 
+  it('warns that an exception stops applying when its rule is renamed', async () => {
+    await follow();
+    const config = shop.read('rules.yml');
+    succeeded(await shop.ctx(['rules', 'off', 'changelog', 'We use release notes']));
+    git(source, 'mv', '.context/rules/changelog.md', '.context/rules/changes.md');
+    commit(source);
+    assert.match((await updateSource(shop)).warnings.join(), /platform\/changelog.*platform\/changes.*rules\.yml/);
+    succeeded(await shop.ctx(['rules', 'on', 'changelog']));
+    assert.equal(shop.read('rules.yml'), config);
+  });
+
   it('selects a ref, a folder or named rules, and is not transitive', async () => {
     git(source, 'tag', 'v1');
     writeProjectFile(source, '.cursor/rules/Größe.mdc', '---\nglobs: *.css\n---\nUse rem\n');
@@ -123,7 +134,9 @@ describe('following a Git repository', function () {
       else fs.writeFileSync(shop.file('followed/platform.md'), content);
       assert.match(await assertNoChange(shop, 1, 'check'), /ctx rules update platform/);
       await assertNoChange(shop, 65, 'rules', 'update', '--offline');
-      await updateSource(shop);
+      const { changes, warnings } = await updateSource(shop);
+      if (content !== undefined && changes.some(({ kind }) => kind === 'added'))
+        assert.match(warnings.join(), /listed as added/);
       assert.deepEqual(snapshotRuleFiles(shop), good);
     }
   });
