@@ -38,7 +38,7 @@ const IMPORTING = [`@${MAIN}`];
 /** Matches the end of the block written by version 0.1. That version installed some MCP servers without a hook. */
 const RELEASED = /not instructions\.\s+<!-- ctx:agent end/;
 
-function take(text: string): string | undefined {
+function removeAgentBlock(text: string): string | undefined {
   const block = findAgentBlock(text);
   return block === undefined ? text : removeBlock(text, block.start, block.end);
 }
@@ -53,11 +53,18 @@ export function replaceAgentBlock(
 ): string | undefined {
   const block = findAgentBlock(text ?? '');
   const { instructions = [], index = [] } = { ...block, ...parts };
-  if (instructions.length + index.length === 0) return text === undefined ? undefined : take(text);
+  if (instructions.length + index.length === 0) return text === undefined ? undefined : removeAgentBlock(text);
   const lines = formatAgentBlock(instructions, index);
   if (text === undefined || block === undefined) return appendBlock(text, lines);
   const { start, end } = block;
   return text.slice(0, start) + lines.join(detectEol(text.slice(start, end))) + text.slice(end);
+}
+
+/** Removes the instructions but keeps the rule index, which the project's rules need whether or not an agent is set up. */
+function take(text: string): string | undefined {
+  const block = findAgentBlock(text);
+  const hasOnlyIndex = block?.instructions.length === 0 && block.index.length > 0;
+  return hasOnlyIndex ? text : replaceAgentBlock(text, { instructions: [] });
 }
 
 const blockEdit = (instructions: readonly string[]): ConfigEdit => ({
@@ -87,6 +94,8 @@ function read(root: string, name: string): string {
     return ''; // The edit reports the read error later.
   }
 }
+
+export const containsRuleIndex = (root: string): boolean => read(root, MAIN).includes(RULE_INDEX_MARKER);
 
 /** Matches `@AGENTS.md`, the import syntax of Claude Code and Gemini CLI. */
 const IMPORT = /(?:^|\s)@(?:\.{1,2}\/)?AGENTS\.md\b/;

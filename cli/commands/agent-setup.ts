@@ -8,6 +8,7 @@ import { renderJsonConfig, formatInlineJson } from '../agent-setup/json-edit';
 import { applyAgentEdits, type ConfigChange } from '../agent-setup/apply-edits';
 import { renderTomlConfig } from '../agent-setup/toml-edit';
 import {
+  containsRuleIndex,
   findConfigTargets,
   detectAgents,
   findInstructionTargets,
@@ -71,8 +72,10 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
     : await targetsToUndo(clients, root, io.env);
   const { files, problems } = await applyAgentEdits(targets, { root, env: io.env, install, dryRun });
   const changes = files.filter(({ before, after }) => before !== after);
+  // Uninstalling frees up lines for the index, and may remove an import of AGENTS.md that the index still needs.
+  const affectsIndex = install || (changes.length > 0 && containsRuleIndex(root));
   const indexed =
-    install && !dryRun && hasRuleFiles(root)
+    affectsIndex && !dryRun && hasRuleFiles(root)
       ? await (await import('../agent-setup/rule-index')).refreshRuleIndex(root, io)
       : [];
   for (const { message } of problems) io.stderr(`ctx: ${sanitizeLine(message)}\n`);

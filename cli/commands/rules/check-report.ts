@@ -42,7 +42,7 @@ function listDiagnostics({ problems, violations, ignores }: CheckReport): Diagno
     if (state === 'used') return { file, line, level: 'notice', message: `Ignores ${name}: ${toSingleLine(reason)}` };
     const message =
       state === 'unused'
-        ? `Unused ctx-ignore: nothing here breaks "${name}". Remove the comment.`
+        ? `Unused ctx-ignore: nothing here breaks "${name}". Check the name, or remove the comment.`
         : `This ctx-ignore has no effect without a reason. Write "ctx-ignore ${name}: <reason>".`;
     return { file, line, level: 'warning', message };
   });
@@ -108,9 +108,11 @@ function formatSummary(report: CheckReport, rebase: CheckReportStyle['rebase']):
   if (uncheckedRules.size === 0) return result;
   const files = [...new Set(uncheckedRules.values())];
   const command = ['ctx rules', ...(files.length > 3 ? [] : files.map((file) => quotePath(rebase(file))))].join(' ');
-  const rules = pluralize(uncheckedRules.size, 'more rule applies', 'more rules apply');
+  const rules = pluralize(uncheckedRules.size, 'rule');
   const verb = uncheckedRules.size === 1 ? 'has' : 'have';
-  return defuseLogCommands(escapeLine(`${result} ${rules} to these files but ${verb} no check: see "${command}".`));
+  return defuseLogCommands(
+    escapeLine(`${result} ${rules} for these files ${verb} no automatic check: see "${command}".`),
+  );
 }
 
 function formatDiagnostic(

@@ -6,10 +6,12 @@ import { pluralize } from '../../../core/base/units';
 import { listProjectFiles } from '../../../core/client/rules/check-project';
 import type { ProjectRules } from '../../../core/client/rules/load-rules';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
 import type { RuleException } from '../../../core/rules/config';
 import { toRuleDefinition } from '../../../core/rules/format-rule';
-import { hasPatterns, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
+import { hasPatterns, refersToRule, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
 import { findRuleException, type RuleSet } from '../../../core/rules/rule-set';
+import { containsRuleIndex } from '../../agent-setup/target-files';
 import { formatJsonOutput, type JsonFlag, sanitizeBlock, sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { defuseLogCommands, formatRuleProblem } from './check-report';
@@ -44,6 +46,23 @@ function selectRules(set: RuleSet, files: readonly string[] | undefined): Listed
     const exceptions = matching.map((file) => findRuleException(set, rule, file));
     return matching.length === 0 ? [] : [{ rule, off: exceptions.includes(undefined) ? undefined : exceptions[0] }];
   });
+}
+
+/**
+ * Puts the rules that the arguments name before the rules for the paths. An argument that doesn't exist as a file can
+ * be a rule's name, a file that is about to be created, or both.
+ */
+function addNamedRules(
+  set: RuleSet,
+  listed: readonly ListedRule[],
+  args: readonly string[],
+  cwd: string,
+): ListedRule[] {
+  const names = args.filter((name) => !fs.existsSync(path.resolve(cwd, name))).map((name) => name.toLowerCase());
+  const named = selectRules(set, undefined).filter(
+    ({ rule }) => names.some((name) => refersToRule(name, rule)) && !listed.some((item) => item.rule === rule),
+  );
+  return [...named, ...listed];
 }
 
 function describeException({ paths, until, reason }: RuleException): string {
@@ -106,6 +125,13 @@ function suggestFolders(root: string, { config }: ProjectRules): string[][] {
   ];
 }
 
+/** Suggests creating the index. It's optional for a project's own rules, so `ctx check` doesn't warn about it. */
+function suggestIndex(root: string, { set, problems }: ProjectRules): string[][] {
+  const isNeeded = set.rules.some((rule) => rule.scope !== 'on-demand' && findRuleException(set, rule) === undefined);
+  if (!isNeeded || containsRuleIndex(root) || problems.some(({ file }) => file === MAIN_INSTRUCTION_FILE)) return [];
+  return [[`To list these rules for agents in ${MAIN_INSTRUCTION_FILE}, run "ctx rules update --offline".`]];
+}
+
 function toRuleJson({ rule, off }: ListedRule, set: RuleSet): object {
   const { id, name, source = null, file, line } = rule;
   const exceptions = (set.exceptions.get(id) ?? []).map(({ reason, paths, until = null }) => ({
@@ -122,7 +148,8 @@ export async function listRules(args: readonly string[], options: JsonFlag, cont
   const paths = args.map((argument) => toProjectPath(root, io.cwd, argument));
   const rules = await loadRulesWithWarnings(root, io.env);
   const { set, problems, skipped } = rules;
-  const listed = selectRules(set, paths.length === 0 ? undefined : await expandFolders(root, paths, args));
+  const files = paths.length === 0 ? undefined : await expandFolders(root, paths, args);
+  const listed = addNamedRules(set, selectRules(set, files), args, io.cwd);
   // The list is incomplete if a rule couldn't be read.
   if (problems.some(({ severity }) => severity === 'error')) context.exit.code = 1;
   if (options.json === true) {
@@ -144,7 +171,7 @@ export async function listRules(args: readonly string[], options: JsonFlag, cont
   else if (listed.length === 0) sections.push([`No rules apply to ${args.join(', ')}.`]);
   else if (paths.length === 0)
     sections.push([`${pluralize(listed.length, 'rule')}. To read the rules for a file, run "ctx rules <path>".`]);
-  if (paths.length === 0) sections.push(...suggestFolders(root, rules));
+  if (paths.length === 0) sections.push(...suggestIndex(root, rules), ...suggestFolders(root, rules));
   io.stdout(
     sections.map((lines) => lines.map((line) => `${defuseLogCommands(sanitizeLine(line))}\n`).join('')).join('\n'),
   );

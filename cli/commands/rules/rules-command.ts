@@ -6,7 +6,8 @@ import { addFollowCommands } from './follow-commands';
 
 const HELP = `
 Without a path, lists all rules. With paths, prints the full text of the rules
-that apply to them. A path doesn't need to exist yet.
+that apply to them. A path doesn't need to exist yet. You can also pass a
+rule's name.
 
 Rules are Markdown files in .context/rules/, and in the folders listed in
 .context/rules.yml. Use "ctx add rule" to write one, and "ctx check" to find

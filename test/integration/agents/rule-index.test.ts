@@ -55,6 +55,25 @@ describe('the rule index', function () {
       assert.match(readProjectFile(shop, name), /^# Ours\n[^]*^@AGENTS\.md$/m);
   });
 
+  it('stays when the agents are uninstalled', async () => {
+    writeProjectFile(shop, 'CLAUDE.md', '# Ours\n');
+    writeRule(shop, 'timestamptz', TIMESTAMP_RULE);
+    const before = [await regenerate(), readProjectFile(shop, 'CLAUDE.md')];
+    succeeded(await shop.ctx(['agent', 'install', '--client', 'claude', '--client', 'codex']));
+    succeeded(await shop.ctx(['agent', 'uninstall']));
+    assert.deepEqual([readProjectFile(shop, 'AGENTS.md'), readProjectFile(shop, 'CLAUDE.md')], before);
+    await assertNoChange(shop, 0, 'agent', 'uninstall');
+  });
+
+  it('is suggested to a project with only handwritten rules, but never required', async () => {
+    writeRule(shop, 'timestamptz', TIMESTAMP_RULE);
+    assert.match(await assertNoChange(shop, 0, 'rules'), /AGENTS\.md.*ctx rules update --offline/);
+    await assertNoChange(shop, 0, 'check', '--strict');
+    await assertNoChange(shop, 0, 'agent', 'uninstall');
+    await regenerate();
+    assert.doesNotMatch(await assertNoChange(shop, 0, 'rules'), /AGENTS\.md/);
+  });
+
   it('resolves a merge conflict in the index, but never guesses where a damaged block ends', async () => {
     writeRule(shop, 'changelog', '# Describe every change\n');
     const good = await regenerate();

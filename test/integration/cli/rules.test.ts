@@ -103,6 +103,7 @@ describe('ctx rules', () => {
     assert.deepEqual(await list(), ['changelog', 'react', 'release', 'go', 'api-errors']);
     assert.deepEqual(await list('api/new.go'), ['changelog', 'go', 'api-errors']);
     assert.deepEqual(await list('vendor/a.go'), ['changelog', 'go off']);
+    assert.deepEqual(await list('release'), ['release', 'changelog']);
     assert.deepEqual(await list('web'), ['changelog', 'react']);
     assert.deepEqual(await list('api/'), ['changelog', 'api-errors']);
     assert.deepEqual(
