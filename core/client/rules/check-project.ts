@@ -2,6 +2,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { withFileErrors } from '../../machine/files/file-errors';
+import { MAIN_INSTRUCTION_FILE } from '../../rules/agent-block';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
 import { decodeTextFile, isBinaryContent } from '../../rules/decode';
 import { MAX_CHECKED_FILE_BYTES, MAX_VIOLATIONS } from '../../rules/limits';
@@ -92,6 +94,38 @@ export async function listProjectFiles(root: string, folders: readonly string[])
   return files.map((file) => file.path).filter(createPathFilter(folders));
 }
 
+function collectParentFolders(files: Iterable<string>): Set<string> {
+  const folders = new Set<string>();
+  for (const file of files) {
+    for (let folder = path.posix.dirname(file); !folders.has(folder); folder = path.posix.dirname(folder))
+      folders.add(folder);
+  }
+  return folders;
+}
+
+/** Reports the requested paths that no check can reach, because they are ignored or belong to another repository. */
+async function findUnreachablePaths(root: string, paths: readonly string[]): Promise<RuleProblem[]> {
+  const existing = [...new Set(paths)].filter((file) => {
+    const absolute = path.join(root, file);
+    // Deleted files and symbolic links have nothing to check.
+    const isReal = fs.existsSync(absolute) && fs.realpathSync.native(absolute) === absolute;
+    return isReal && file !== '' && file.split('/')[0] !== '..';
+  });
+  if (existing.length === 0) return [];
+  const listed = await listProjectFiles(root, existing);
+  const files = new Set(listed.map((file) => file.normalize('NFC')));
+  const folders = collectParentFolders(files);
+  const isReachable = (file: string): boolean => {
+    const [absolute, name] = [path.join(root, file), file.normalize('NFC')];
+    if (!fs.statSync(absolute).isDirectory()) return files.has(name);
+    // Git lists a submodule as if it were a file.
+    if (files.has(name)) return false;
+    return folders.has(name) || withFileErrors('read', absolute, () => fs.readdirSync(absolute)).length === 0;
+  };
+  const message = 'Not checked. The path is ignored, or belongs to a submodule or another repository.';
+  return existing.filter((file) => !isReachable(file)).map((file) => ({ file, line: 1, severity: 'error', message }));
+}
+
 /** Decodes a file's content. Returns undefined for binary content. @throws HubError `too_large` */
 function decodeContent(content: FileContent | undefined): string | undefined {
   if (content === undefined || isBinaryContent(content.bytes)) return undefined;
@@ -150,7 +184,7 @@ export async function checkProject(
   };
   const violations: ProjectCheck['violations'][number][] = [];
   const ignores: ProjectCheck['ignores'][number][] = [];
-  const problems: RuleProblem[] = [];
+  const problems = await findUnreachablePaths(root, options.paths ?? []);
   let checkedFiles = 0;
   try {
     for (const [index, { path: file, blob, previousBlobs, rules }] of targets.entries()) {
