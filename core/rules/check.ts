@@ -164,7 +164,8 @@ function createFindingKeys(): (finding: Finding) => string {
   return (finding) => {
     if (finding.kind === 'ignore') return `${finding.state} ${finding.reference} ${getId(finding.reason)}`;
     const text = finding.kind === 'forbid' ? finding.lineText.trim() : finding.pattern;
-    return `${finding.kind} ${finding.rule.id} ${getId(text)}`;
+    // Removing an ignore comment changes the key, so the violation that it covered becomes new.
+    return `${finding.kind} ${finding.rule.id} ${finding.isIgnored === true} ${getId(text)}`;
   };
 }
 
