@@ -10,6 +10,12 @@ export const AGENT_BLOCK_END = '<!-- ctx:agent end -->';
 export const RULE_INDEX_MARKER = '<!-- ctx:rules -->';
 export const MAIN_INSTRUCTION_FILE = 'AGENTS.md';
 
+const INSTRUCTION_FILE =
+  /(?:^|\/)(?:(?:AGENTS?|CLAUDE|GEMINI|copilot-instructions|steering\/ctx)\.md|\.(?:cursor|windsurf|cline)?rules)$/i;
+
+/** Whether ctx may write its block to the file. */
+export const isInstructionFile = (path: string): boolean => INSTRUCTION_FILE.test(path);
+
 export interface AgentBlock {
   /** Offsets of the block, including its markers. */
   readonly start: number;

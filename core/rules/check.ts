@@ -1,5 +1,5 @@
 /** Finds the rules that a text breaks. The CLI, agent hooks and the language server all use this module. */
-import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from './agent-block';
+import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './agent-block';
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
 import { toSingleLine } from '../entry/untrusted-text';
@@ -59,7 +59,7 @@ type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean };
  * false violations.
  */
 function findGeneratedLines(path: string, lines: readonly string[]): readonly [first: number, last: number] {
-  const first = /\.mdc?$/i.test(path) ? lines.indexOf(AGENT_BLOCK_BEGIN) : -1;
+  const first = isInstructionFile(path) ? lines.indexOf(AGENT_BLOCK_BEGIN) : -1;
   return first === -1 ? [0, 0] : [first + 1, lines.indexOf(AGENT_BLOCK_END, first) + 1];
 }
 

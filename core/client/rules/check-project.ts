@@ -134,6 +134,12 @@ function decodeContent(content: FileContent | undefined): string | undefined {
   throw new HubError('too_large', `The file is larger than ${limit}. Exclude it from the rules that apply to it.`);
 }
 
+/** Returns the project-relative path of the file that holds the text of `AGENTS.md`, if there is one. */
+function resolveInstructionFile(root: string): string | undefined {
+  const file = path.join(root, MAIN_INSTRUCTION_FILE);
+  return fs.existsSync(file) ? path.relative(root, fs.realpathSync.native(file)).replaceAll(path.sep, '/') : undefined;
+}
+
 /** Selects the new findings and copies each one's line once. A slice would keep the whole file's text in memory. */
 function selectNewFindings<T extends RuleViolation | RuleIgnore>(findings: readonly T[], file: string) {
   const lines: string[] = [];
@@ -186,6 +192,8 @@ export async function checkProject(
   const ignores: ProjectCheck['ignores'][number][] = [];
   const problems = await findUnreachablePaths(root, options.paths ?? []);
   let checkedFiles = 0;
+  // If AGENTS.md is a symbolic link, its target contains the generated block.
+  const linkedInstructions = resolveInstructionFile(root);
   try {
     for (const [index, { path: file, blob, previousBlobs, rules }] of targets.entries()) {
       if (violations.length >= MAX_VIOLATIONS) {
@@ -203,8 +211,12 @@ export async function checkProject(
         if (text === undefined) continue;
         const previous = previousContents.flatMap((content) => decodeContent(content) ?? []);
         // Git doesn't have the previous content of an LFS file, so every line would look new.
-        if ([text, ...previous].some((version) => version.startsWith(LFS_POINTER))) continue;
-        const found = checkText(set, { path: file, text, previous }, rules);
+        if (filter === 'lfs' && [text, ...previous].some((version) => version.startsWith(LFS_POINTER))) continue;
+        const found = checkText(
+          set,
+          { path: file === linkedInstructions ? MAIN_INSTRUCTION_FILE : file, text, previous },
+          rules,
+        );
         checkedFiles++;
         for (const violation of selectNewFindings(found.violations, file)) violations.push(violation);
         for (const ignore of selectNewFindings(found.ignores, file)) ignores.push(ignore);

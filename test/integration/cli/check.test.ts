@@ -138,6 +138,16 @@ describe('ctx check', () => {
     }
   });
 
+  it('skips the generated block in the file that AGENTS.md links to', async function () {
+    if (isWindows) this.skip();
+    const block = '<!-- ctx:agent begin -->\nbad\n<!-- ctx:agent end -->\n';
+    const rule = '---\nforbid: bad\n---\n# No bad lines\n';
+    const project = createRuleProject({ '.context/rules/a.md': rule, 'docs/linked.md': block, 'docs/other.md': block });
+    fs.symlinkSync('docs/linked.md', path.join(project.dir, 'AGENTS.md'));
+    const files = (await readCheck(project)).violations.map(({ file }) => file);
+    assert.deepEqual(files, ['docs/other.md']);
+  });
+
   it('stops with an error when there are too many violations to hold in memory', async () => {
     const lines = 'bad\n'.repeat(60_000);
     const project = createRuleProject({

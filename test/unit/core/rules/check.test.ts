@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { AGENTS } from '../../../../cli/agent-setup/agent-configs';
 import { checkRuleExamples, checkText } from '../../../../core/rules/check';
 import { getRulesForPath } from '../../../../core/rules/rule-set';
 import { assertFast, makeRule, makeRuleSet } from '../../../support/rules';
@@ -104,12 +105,23 @@ describe('checking a text', () => {
     assert.deepEqual(describeIgnores(before.replace('bad', 'good')), [['unused', true]]);
   });
 
-  it('skips the generated block in AGENTS.md', () => {
-    assert.deepEqual(
-      findNewLines('forbid: bad', 'bad\n<!-- ctx:agent begin -->\nbad\n<!-- ctx:agent end -->\nbad'),
-      [1, 5],
-    );
-    assert.deepEqual(findNewLines('forbid: bad', '<!-- ctx:agent begin -->\nbad'), [2]);
+  it('reports a violation whose ignore comment was removed or lost its reason', () => {
+    const before = '# ctx-ignore x: legacy\nbad';
+    assert.deepEqual(findNewLines('forbid: bad', 'bad', before), [1]);
+    assert.deepEqual(findNewLines('forbid: bad', '# ctx-ignore x\nbad', before), [2]);
+    assert.deepEqual(findNewLines('require: good', 'bad', before), [1]);
+    assert.deepEqual(findNewLines('forbid: bad', `${before}\n\nbad`, 'bad\n\nbad'), []);
+  });
+
+  it('skips the generated block only in instruction files for agents', () => {
+    const set = makeRuleSet([makeRule('x', 'forbid: bad')]);
+    const findLines = (path: string, text: string): number[] =>
+      checkText(set, { path, text }).violations.map(({ line }) => line);
+    const text = 'bad\n<!-- ctx:agent begin -->\nbad\n<!-- ctx:agent end -->\nbad';
+    for (const file of [...Object.values(AGENTS).flatMap(({ reads }) => reads), 'web/AGENTS.md'])
+      assert.deepEqual(findLines(file, text), [1, 5], file);
+    for (const file of ['README.md', 'docs/NOT-AGENTS.md']) assert.deepEqual(findLines(file, text), [1, 3, 5], file);
+    assert.deepEqual(findLines('AGENTS.md', '<!-- ctx:agent begin -->\nbad'), [2]);
   });
 
   it('tests examples', () => {
