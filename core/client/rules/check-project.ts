@@ -17,6 +17,7 @@ import {
   isFolderIgnored,
   listChangedFiles,
   listRepositoryFiles,
+  readFilterNames,
   readGitBlobs,
 } from './git-changes';
 import type { ProjectRules } from './load-rules';
@@ -177,6 +178,9 @@ export async function checkProject(
       return rules.some(hasPatterns) ? [{ ...file, rules }] : [];
     });
 
+  const toRepositoryPath = (file: ChangedFile): string =>
+    path.relative(repository ?? root, path.join(root, file.path)).replaceAll(path.sep, '/');
+  const filters = repository === undefined ? [] : await readFilterNames(repository, targets.map(toRepositoryPath));
   const blobIds = targets.flatMap(({ blob, previousBlobs }) => [
     ...(blob === undefined ? [] : [blob]),
     ...previousBlobs,
@@ -206,6 +210,13 @@ export async function checkProject(
       const staged = blob === undefined ? undefined : await readNextBlob();
       const previousContents: FileContent[] = [];
       while (previousContents.length < previousBlobs.length) previousContents.push(await readNextBlob());
+      const filter = filters[index];
+      // Git stores the filter's output, such as encrypted text, and we never run a filter to convert it back.
+      if (filter !== undefined && filter !== 'lfs' && (staged !== undefined || previousContents.length > 0)) {
+        const message = `Not checked. Git stores this file through the "${filter}" filter. Check it with --all.`;
+        problems.push({ file, line: 1, severity: 'warning', message });
+        continue;
+      }
       try {
         const text = decodeContent(staged ?? readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES));
         if (text === undefined) continue;

@@ -91,6 +91,16 @@ export async function isFolderIgnored(repository: string, folder: string): Promi
   return folder !== '' && (await tryGit(repository, ['check-ignore', '--quiet', '--', `./${folder}`])) !== undefined;
 }
 
+/** Returns the name of each file's clean/smudge filter, or undefined if the file has none. Runs no filter. */
+export async function readFilterNames(repository: string, files: readonly string[]): Promise<(string | undefined)[]> {
+  if (files.length === 0) return [];
+  const input = files.map((file) => `${file}\0`).join('');
+  // Git prints the path, the attribute and its value for each file.
+  return splitNul(await readGit(repository, ['check-attr', '-z', '--stdin', 'filter'], { input }))
+    .filter((_, index) => index % 3 === 2)
+    .map((value) => (['unspecified', 'unset', 'set', ''].includes(value) ? undefined : value));
+}
+
 /** Whether a path that is missing from the working tree is staged, or was deleted since `base`. */
 export async function isKnownToGit(projectRoot: string, file: string, base: string): Promise<boolean> {
   const repository = findRepositoryRoot(projectRoot);

@@ -199,7 +199,7 @@ describe('ctx check', () => {
   });
 
   it("is unaffected by the user's Git settings, and runs none of their programs", async () => {
-    const project = createRepository({ '.gitattributes': '*.sql filter=x diff=x\n' });
+    const project = createRepository({ '.gitattributes': '*.sql diff=x\n*.txt filter=x\n', 'a.txt': 'one\n' });
     const marker = path.join(tempDir(), 'ran').replaceAll('\\', '/');
     const programs = ['diff.external', 'diff.x.textconv', 'filter.x.clean', 'core.fsmonitor', 'core.pager'];
     const settings = {
@@ -212,9 +212,49 @@ describe('ctx check', () => {
     for (const [key, value] of Object.entries(settings)) git(project, 'config', key, value);
     for (const key of programs) git(project, 'config', key, `touch '${marker}'; cat`);
     fs.rmSync(path.join(project.dir, 'db/old.sql'));
-    writeFiles(project, { 'é.sql': `${OLD}bad\n` });
+    writeFiles(project, { 'é.sql': `${OLD}bad\n`, 'a.txt': 'two\n' });
     assert.deepEqual(await listViolations(project), ['é.sql:7']);
     assert.equal(fs.existsSync(marker), false);
+  });
+
+  it('fails for a path argument that Git ignores or that is in a submodule', async () => {
+    const project = createRepository({ '.gitignore': 'ignored.sql\nbuild/*\n' });
+    const submodule = projectAt(path.join(project.dir, 'vendor'));
+    writeFiles(submodule, { 'a.sql': 'bad\n' });
+    git(submodule, 'init', '-q');
+    commit(submodule);
+    git(project, '-c', 'advice.addEmbeddedRepo=false', 'add', 'vendor');
+    writeFiles(project, { 'ignored.sql': 'bad\n', 'build/a.sql': 'bad\n' });
+    fs.mkdirSync(path.join(project.dir, 'empty'));
+    const skipped = ['build', 'ignored.sql', 'vendor', 'vendor/a.sql'];
+    for (const mode of [[], ['--all'], ['--staged']]) {
+      const { code, problems } = await readCheck(project, ...mode, ...skipped, '.gitignore', 'db', 'empty', '.');
+      assert.deepEqual([code, problems.map(({ file }) => file)], [1, skipped]);
+    }
+  });
+
+  it('treats a file as an LFS pointer only if Git stores it in LFS', async () => {
+    const pointer = 'version https://git-lfs.github.com/spec/v1\n';
+    const project = createRepository({ 'large.sql': pointer });
+    writeFiles(project, { '.gitattributes': 'large.sql filter=lfs\n', 'large.sql': OLD, 'a.sql': `${pointer}bad\n` });
+    assert.deepEqual(await listViolations(project), ['a.sql:2']);
+  });
+
+  it("warns about changes that it can't compare because of a Git filter", async () => {
+    const project = createRepository({ '.gitattributes': 'secret*.sql filter=crypt\n' });
+    git(project, 'config', 'filter.crypt.clean', 'tr a-z n-za-m');
+    writeFiles(project, { 'secret.sql': OLD });
+    commit(project);
+    writeFiles(project, { 'secret.sql': `${OLD}fine\n` });
+    git(project, 'add', '-A');
+    for (const mode of [[], ['--staged']]) {
+      const { code, violations, problems } = await readCheck(project, '--strict', ...mode);
+      const warnings = problems.map(({ file, severity }) => `${severity} ${file}`);
+      assert.deepEqual([code, violations, warnings], [1, [], ['warning secret.sql']]);
+    }
+    writeFiles(project, { 'secret-new.sql': 'bad\n' });
+    assert.deepEqual(await listViolations(project, 'secret-new.sql'), ['secret-new.sql:1']);
+    assert.deepEqual(await listViolations(project, '--all', 'secret.sql'), ['secret.sql:3']);
   });
 
   it('checks whole files outside Git, in an ignored folder, and before the first commit', async () => {
