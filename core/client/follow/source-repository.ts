@@ -12,7 +12,7 @@ import { toSingleLine } from '../../entry/untrusted-text';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { isWindows } from '../../machine/files/platform';
 import { classifyGitAddress, validateGitRef } from '../../rules/git-address';
-import { findGit } from '../project/git';
+import { findGit, RUNS_NOTHING } from '../project/git';
 import type { FetchContext } from './hub-source';
 
 const TIMEOUT_MS = 120_000;
@@ -20,7 +20,7 @@ const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 /** The number of commits to fetch. This is enough history to identify the authors of recent changes. */
 const FETCH_DEPTH = 50;
 
-const SAFE_SETTINGS = ['core.fsmonitor=false', `core.hooksPath=${os.devNull}`, 'gc.auto=0', 'maintenance.auto=false'];
+const SAFE_SETTINGS = [...RUNS_NOTHING, '-c', 'gc.auto=0', '-c', 'maintenance.auto=false'];
 /**
  * Environment variables that Git sets for hooks. If inherited, they would point our commands at the user's own
  * repository.
@@ -42,6 +42,10 @@ interface GitCall {
   readonly isFetch?: boolean;
 }
 
+/**
+ * Runs Git on a source. Unlike `streamGit`, it may use the network and reads another repository, so it has its own
+ * environment, limits its time and output, and stops Git's child processes too.
+ */
 function runSourceGit({ cwd, args, input, isFetch = false }: GitCall, context: FetchContext): Promise<Buffer> {
   const git = findGit();
   if (git === undefined) throw new HubError('config', 'Following a Git repository requires Git. Install it.');
@@ -50,9 +54,8 @@ function runSourceGit({ cwd, args, input, isFetch = false }: GitCall, context: F
   // The list of allowed protocols also applies to redirects and to `insteadOf` rewrites.
   const protocols = { GIT_ALLOW_PROTOCOL: isFetch ? 'https:ssh' : 'none', GIT_NO_LAZY_FETCH: '1' };
   const env = { ...Object.fromEntries(inherited), ...NO_PROMPTS, ...protocols, GIT_LITERAL_PATHSPECS: '1' };
-  const settings = SAFE_SETTINGS.flatMap((setting) => ['-c', setting]);
   // Run Git in its own session, so that ssh has no terminal and can't prompt for a password.
-  const child = spawn(git, [...settings, ...args], { cwd, env, detached: !isWindows, windowsHide: true });
+  const child = spawn(git, [...SAFE_SETTINGS, ...args], { cwd, env, detached: !isWindows, windowsHide: true });
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let [size, stderr] = [0, ''];
