@@ -37,6 +37,11 @@ export interface RuleLocation {
   readonly name: string;
   /** Set for a followed rule. */
   readonly source?: string | undefined;
+  /**
+   * Whether a nested rule folder limits the rule to its parent folder. Defaults to true only for a local rule, because
+   * the globs of a shared or pinned rule already include that folder.
+   */
+  readonly hasFolderScope?: boolean | undefined;
   /** The line of `file` where the text starts, if the file contains several rules. */
   readonly line?: number | undefined;
 }
@@ -125,7 +130,7 @@ const isOnDemandByDefault = (file: string): boolean => /\.mdc$|\.instructions\.m
 const getOwningFolder = (file: string): string | undefined => /^(.+?)\/\.(?:cursor|claude)\/rules\//s.exec(file)?.[1];
 
 function resolveScope(
-  { file, source }: RuleLocation,
+  { file, source, hasFolderScope = source === undefined }: RuleLocation,
   written: readonly string[],
   alwaysApply: boolean | undefined,
 ): { readonly scope: RuleScope; readonly globs: readonly string[] } {
@@ -133,7 +138,7 @@ function resolveScope(
   const matchesAll =
     written.some((glob) => MATCH_ALL_GLOBS.includes(glob)) && !written.some((glob) => glob.startsWith('!'));
   const globs = alwaysApply === true || matchesAll ? [] : written;
-  const folder = source === undefined ? getOwningFolder(file) : undefined;
+  const folder = hasFolderScope ? getOwningFolder(file) : undefined;
   if (folder === undefined) return { scope: globs.length === 0 ? 'always' : 'globs', globs };
   const included = globs.some((glob) => !glob.startsWith('!')) ? [] : ['./**'];
   return { scope: 'globs', globs: [...included, ...globs].map((glob) => prefixGlob(folder, glob)) };

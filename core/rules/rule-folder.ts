@@ -3,9 +3,9 @@ import { HubError } from '../base/errors';
 import { decodeTextFile, findConflictMarkerLine } from './decode';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from './limits';
 import { hasPatterns, type Rule, type RuleProblem } from './model';
-import { getRuleNameFromPath, parseRuleFile } from './rule-file';
+import { getRuleNameFromPath, parseRuleFile, type RuleLocation } from './rule-file';
 
-export interface RuleFolderFile {
+export interface RuleFolderFile extends Pick<RuleLocation, 'hasFolderScope'> {
   /** The path to show in messages. */
   readonly file: string;
   readonly pathInFolder: string;
@@ -24,7 +24,7 @@ export interface ParsedRuleFolders {
   readonly skipped: SkippedRuleFile[];
 }
 
-function readRule({ file, read }: RuleFolderFile, name: string, source: string | undefined) {
+function readRule({ file, read, hasFolderScope }: RuleFolderFile, name: string, source: string | undefined) {
   const fail = (message: string, line = 1) => ({
     rule: undefined,
     compiledSize: 0,
@@ -36,7 +36,7 @@ function readRule({ file, read }: RuleFolderFile, name: string, source: string |
     // A rule about merge conflicts may show the markers in a code block.
     const conflictLine = findConflictMarkerLine(text.split(/^[ \t]*(?:```|~~~)/m, 1).join());
     return conflictLine === undefined
-      ? parseRuleFile(text, { file, name, source })
+      ? parseRuleFile(text, { file, name, source, hasFolderScope })
       : fail('Resolve this merge conflict.', conflictLine);
   } catch (error) {
     if (error instanceof HubError) return fail(error.message);

@@ -146,7 +146,9 @@ async function readRules(repository: SourceRepository, source: SourceSettings): 
     if (bytes === undefined) throw new HubError('bad_data', "The link doesn't lead to a file in the repository.");
     return bytes;
   };
-  const files = selected.map((entry, index) => ({ ...entry, read: () => read(index) }));
+  // Rules keep the scope that they have in the source. A folder selected with --folder is a standalone set of rules.
+  const hasFolderScope = source.folder === undefined;
+  const files = selected.map((entry, index) => ({ ...entry, hasFolderScope, read: () => read(index) }));
   const parsed = parseRuleFolders(files, source.name);
   // The parser stops at its size limit. The files that it didn't reach must not count as deleted.
   const reached = new Set([...parsed.rules, ...parsed.skipped, ...parsed.problems].map(({ file }) => file));
