@@ -254,13 +254,16 @@ const OPERATORS_COMMANDS: Readonly<Record<string, readonly string[]>> = {
   remove: ['not-there'],
   role: ['not-there', 'reader'],
   show: ['alpha/not-there'],
+  unhide: ['alpha/not-there'],
 };
+/** Former command names that still work but are not listed in the help. */
+const UNLISTED = ['show'];
 /** Commands that work only on the hub's machine, through its files or local control channel. */
 const ON_THE_HUBS_MACHINE =
   'backup import move open peer recover rejected repair restore start status stepdown stop token verify'.split(' ');
 
 const namesOf = (help: string): readonly string[] => {
-  const list = help.slice(help.indexOf('\nCommands:\n'), help.indexOf('\nExample'));
+  const list = help.split('\nExample')[0] ?? '';
   return [...list.matchAll(/^ {2}([a-z]+)/gm)].map(([, name = '']) => name).filter((name) => name !== 'help');
 };
 
@@ -443,7 +446,11 @@ export function rightsTable(layout: () => Layout): void {
     it('via commands', async () => {
       const { stdout } = await ctx(['hub', '--help'], { cwd: '.', env: process.env });
       const known = [...Object.keys(OPERATORS_COMMANDS), ...ON_THE_HUBS_MACHINE];
-      assert.deepEqual(sorted(namesOf(stdout)), sorted(known), 'a new command of the hub needs a row');
+      assert.deepEqual(
+        sorted([...namesOf(stdout), ...UNLISTED]),
+        sorted(known),
+        'a new command of the hub needs a row',
+      );
       const three = ROLES.flatMap((role) => people.find((each) => each.name === `${role}-none`) ?? []);
       for (const person of three) {
         const folder = own.get(person);

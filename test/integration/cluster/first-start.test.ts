@@ -98,10 +98,10 @@ describe('the first start of a cluster', function () {
   });
 
   it('rejects more than seven nodes, counting this node whether or not it is listed', async () => {
-    const others = [1, 2, 3, 4, 5, 6, 7].map((host) => `10.0.0.${host}:9900`).join(',');
-    const refused = await ctx(startArgs(0, '--advertise', '10.0.0.8:9900', '--peers', others), options);
+    const [own = '', ...others] = (await freePorts(8)).map((port) => `127.0.0.1:${port}`);
+    const refused = await ctx(startArgs(0, '--advertise', own, '--peers', others.join(',')), options);
     assert.equal(refused.code, 64);
-    assert.match(refused.stderr, /maximum of 7 nodes/);
+    assert.match(refused.stderr, /at most 7 nodes/);
   });
 
   it('warns and suggests --host if it binds to loopback in a multi-machine cluster', async () => {

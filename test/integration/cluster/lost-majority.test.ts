@@ -97,7 +97,7 @@ describe('a cluster that loses nodes', function () {
     const before = files();
     const asked = await hubCommand(node.dataDir, 'recover');
     assert.deepEqual([asked.code, asked.stdout], [64, '']);
-    assert.match(asked.stderr, /highest term[\s\S]*highest index[\s\S]*is lost[\s\S]*--force/);
+    assert.match(asked.stderr, /highest term[\s\S]*highest index[\s\S]*are lost[\s\S]*--force/);
     assert.deepEqual(files(), before);
     const [, term, index, sequence] = /ends at term (\d+), index (\d+); .* sequence (\d+)\./.exec(asked.stderr) ?? [];
     return { node, term: Number(term), index: Number(index), sequence: Number(sequence) };

@@ -270,7 +270,7 @@ describe('a hub that grows into a cluster', function () {
     assert.match(refused.stderr, /no leader, unreachable: 127.* ctx hub recover --force/);
     const status = await hubCommand(kept.dataDir, 'status', '--exit-code');
     assert.equal(status.code, 1);
-    assert.match(status.stdout, /^Problem: +There is no leader: .* Currently unreachable: 127.*$/m);
+    assert.match(status.stdout, /^Problem: +There is no leader\. .* Currently unreachable: 127.*$/m);
     assert.match(status.stdout, /^(?!Problem:).*unreachable: /m);
   });
 });

@@ -42,16 +42,17 @@ describe('invalid input to hub commands', function () {
     const huge = path.join(project.dir, 'huge');
     fs.writeFileSync(huge, '');
     fs.truncateSync(huge, 1 << 30);
+    const [unused = 0] = await freePorts(1);
     for (const [file, says] of [
       [pipe, /pipe: it is not a regular file/],
       ['/dev/zero', /zero: it is not a regular file/],
-      [huge, /huge: it has 1073741824 bytes/],
+      [huge, /huge: it is 1073741824 bytes/],
     ] as const) {
       await fails(register(hub.address, '--token-file', file), 74, says);
       await fails(['hub', 'status', '--addr', hub.address, '--token-file', file], 74, says);
       await fails(['hub', 'client', 'list', '--addr', hub.address, '--token-file', file], 74, says);
       await fails(start('--tls-cert', file, '--tls-key', file), 74, says);
-      await fails(start('--cluster-secret-file', file, '--peers', '127.0.0.1:1'), 74, says);
+      await fails(start('--cluster-secret-file', file, '--peers', `127.0.0.1:${unused}`), 74, says);
     }
   });
 
@@ -70,12 +71,12 @@ describe('invalid input to hub commands', function () {
   });
 
   it("reports the hub's kind when a cluster command is run on another kind of hub", async () => {
-    for (const args of [['peer', 'list'], ['peer', 'add', '127.0.0.1:1'], ['peer', 'remove', '2'], ['stepdown']]) {
+    for (const args of [['peer', 'list'], ['peer', 'add', hub.address], ['peer', 'remove', '2'], ['stepdown']]) {
       await fails(['hub', ...args, '--data-dir', hub.dataDir], 65, /not part of a cluster.*--peers/);
       await fails(['hub', ...args, '--data-dir', hub.dataDir, '--json'], 65, /not part of a cluster/);
     }
     await fails(['hub', 'recover', '--force', '--data-dir', hub.dataDir], 73, /ctx hub stop/);
-    await fails(['hub', 'rejected', '--data-dir', 'nowhere'], 64, /Data directory .* not found/);
+    await fails(['hub', 'rejected', '--data-dir', 'nowhere'], 64, /There is no data directory .*nowhere\./);
     const [port = 0] = await freePorts(1);
     const secretFile = secretFileIn(project.dir);
     fs.chmodSync(secretFile, 0o644);

@@ -264,7 +264,7 @@ describe('the web UI', function () {
     assert.equal((await ctx(register, place)).code, 0);
     const relay = start(['open', '--no-browser'], place);
     const [code = ''] = await relay.says(/[0-9A-Z]{5}-[0-9A-Z]{5}/);
-    await relay.says(/press Ctrl-C/);
+    await relay.says(/Press Ctrl-C/);
     const page = await browser.newPage();
     await page.goto(`${relay.stdout().trim()}/join#${code}`);
     await page.getByRole('heading', { name: 'No shared entries yet' }).waitFor();
