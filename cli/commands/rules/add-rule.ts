@@ -27,9 +27,9 @@ import {
 } from '../../../core/rules/model';
 import { parseRuleFolders } from '../../../core/rules/rule-folder';
 import { createRuleSet } from '../../../core/rules/rule-set';
+import { defuseLogCommands } from '../../common/log-commands';
 import { createNoticePrinter, type JsonFlag, printResult, sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
-import { defuseLogCommands } from './check-report';
 import { createPathRebaser } from './project-paths';
 import { refreshRuleIndex } from '../../agent-setup/rule-index';
 import { reportShares, shareOutcomeToJson } from '../share-report';

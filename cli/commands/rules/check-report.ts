@@ -4,6 +4,7 @@ import type { ProjectCheck } from '../../../core/client/rules/check-project';
 import { escapeInvisible, escapeLine, toSingleLine } from '../../../core/entry/untrusted-text';
 import type { RuleViolation } from '../../../core/rules/check';
 import type { RuleProblem, RuleSeverity } from '../../../core/rules/model';
+import { defuseLogCommands } from '../../common/log-commands';
 
 /** The result of a check, with every kind of problem included. */
 export interface CheckReport extends ProjectCheck {
@@ -59,13 +60,6 @@ export function countCheckFindings({ problems, violations, ignores }: CheckRepor
   const errors = severities.filter((severity) => severity === 'error').length;
   return { errors, warnings: severities.length - errors + ignores.filter(({ state }) => state !== 'used').length };
 }
-
-/**
- * Neutralizes CI log commands in a line. CI runners execute `::name::` at the start of a log line, and `##[name]` or
- * `##vso[name]` anywhere in it.
- */
-export const defuseLogCommands = (line: string): string =>
-  line.replace(/^(\s*):(?=:)/, '$1\\u{3a}').replaceAll(/#(?=#(?:vso|teamcity)?\[)/gi, '\\u{23}');
 
 /** Returns the width of escaped text in terminal columns. */
 const measureWidth = (text: string): number => text.replaceAll(/\p{M}/gu, '').replaceAll(WIDE_CHARACTER, '  ').length;

@@ -12,9 +12,10 @@ import { toRuleDefinition } from '../../../core/rules/format-rule';
 import { hasPatterns, refersToRule, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
 import { findRuleException, type RuleSet } from '../../../core/rules/rule-set';
 import { containsRuleIndex } from '../../agent-setup/target-files';
+import { defuseLogCommands } from '../../common/log-commands';
 import { formatJsonOutput, type JsonFlag, sanitizeBlock, sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
-import { defuseLogCommands, formatRuleProblem } from './check-report';
+import { formatRuleProblem } from './check-report';
 import { createPathRebaser, toProjectPath } from './project-paths';
 import { loadRulesWithWarnings } from './load-with-warnings';
 

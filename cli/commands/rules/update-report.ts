@@ -5,8 +5,8 @@ import { formatFlag } from '../../../core/entry/untrusted-text';
 import { formatPinnedRule, getFollowedFile, type PinnedSource } from '../../../core/rules/followed-file';
 import { isWithdrawn, type RuleChange } from '../../../core/rules/source-update';
 import type { ProgramIo } from '../../../core/base/program-io';
+import { defuseLogCommands } from '../../common/log-commands';
 import { formatLineDiff, sanitizeLine } from '../../common/output';
-import { defuseLogCommands } from './check-report';
 
 /** The maximum number of diff lines to print. A longer change is easier to review with `git diff`. */
 const MAX_DIFF_LINES = 20;
