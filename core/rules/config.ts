@@ -139,7 +139,7 @@ function readSource(node: unknown, line: number): RuleSource {
   };
 }
 
-export const isExceptionDate = (text: string): boolean => /^\d{4}-\d{2}-\d{2}$/.test(text) && isCalendarDay(text);
+const isExceptionDate = (text: string): boolean => /^\d{4}-\d{2}-\d{2}$/.test(text) && isCalendarDay(text);
 
 /** Returns `compileGlobs` with a limit for all calls together, because braces make a short file expensive to compile. */
 function createLimitedGlobCompiler(): typeof compileGlobs {
