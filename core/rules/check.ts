@@ -144,7 +144,7 @@ function scanText(rules: readonly Rule[], path: string, rawText: string, filterP
       throw new HubError('too_large', `The file has more than ${MAX_VIOLATIONS} matches. ${advice}`);
     }
   }
-  if (text.includes(IGNORE_MARKER)) findings = applyIgnores(findings, getLines());
+  if (IGNORE_MARKER.test(text)) findings = applyIgnores(findings, getLines());
   if (findings.length === 0) return { lines: [], findings };
   const [first, last] = findGeneratedLines(path, getLines());
   return {

@@ -12,19 +12,19 @@ export interface IgnoreComment {
   readonly end: number;
 }
 
-export const IGNORE_MARKER = 'ctx-ignore';
+export const IGNORE_MARKER = /ctx-ignore/i;
 
 const COMMENT =
-  /^ctx-ignore[ \t]+([\p{L}\p{N}][\p{L}\p{M}\p{N}._/-]*(?:, ?[\p{L}\p{N}][\p{L}\p{M}\p{N}._/-]*){0,19})(?:[ \t]*:(.*))?/su;
+  /^ctx-ignore[ \t]+([\p{L}\p{N}][\p{L}\p{M}\p{N}._/-]*(?:, ?[\p{L}\p{N}][\p{L}\p{M}\p{N}._/-]*){0,19})(?:[ \t]*:(.*))?/isu;
 const COMMENT_END = /\*\/|-->|--\}\}|#\}|%>/;
 
 export function findIgnoreComments(lines: readonly string[]): IgnoreComment[] {
   return lines.flatMap((text, index) => {
-    const start = text.indexOf(IGNORE_MARKER);
+    const start = text.search(IGNORE_MARKER);
     const [, names, rest = ''] = (start === -1 ? null : COMMENT.exec(text.slice(start))) ?? [];
     if (names === undefined) return [];
     const reason = (rest.split(COMMENT_END, 1)[0] ?? '').trim();
-    const end = text.indexOf(names, start + IGNORE_MARKER.length) + names.length;
+    const end = text.indexOf(names, start + IGNORE_MARKER.source.length) + names.length;
     const rules = names.split(',').map((id) => id.split('/').map(toRuleName).join('/'));
     return rules.map((rule) => ({ rule, reason, line: index + 1, start, end }));
   });

@@ -69,6 +69,11 @@ describe('checking a text', () => {
     assert.deepEqual(findNewLines(settings, 'FROM a\n\n# ctx-ignore x: runs as root'), []);
   });
 
+  it('accepts an ignore comment in any letter case', () => {
+    for (const comment of ['-- CTX-IGNORE X: vendor format', '-- Ctx-Ignore x: vendor format'])
+      assert.deepEqual(check('forbid: bad', `bad ${comment}`).violations, [], comment);
+  });
+
   it('applies an ignore comment to its line and the next, and only with a reason', () => {
     const text = [
       'bad /* ctx-ignore x: vendor format */',
