@@ -11,7 +11,7 @@ import { DAY_MS } from '../base/units';
 import type { Searchable } from '../search/search';
 
 export interface PacketEntry extends Searchable {
-  /** The ID qualified with its project, if the ID alone is ambiguous. */
+  /** The entry's ID prefixed with its project name. Set when the ID alone is ambiguous. */
   readonly name?: string | undefined;
   readonly title: string;
   /** This field and the ones below are set only for shared entries. */
@@ -25,7 +25,7 @@ export const BYTES_PER_TOKEN = 4;
 /** The smallest budget that leaves room for entries. */
 export const MIN_BUDGET_TOKENS = 250;
 
-/** The layout of shared entries. `part` is the maximum fraction of the budget reserved for them. */
+/** The layout of shared entries. `part` is the maximum fraction of the budget reserved for shared entries. */
 interface SharedLayout {
   readonly part: number;
   /** The maximum number of entries shown in full. */
@@ -36,15 +36,15 @@ interface SharedLayout {
 
 const DEFAULT_LAYOUT: SharedLayout = { part: 0.25, whole: Infinity, titles: 0 };
 /**
- * The layout for a specific task. It lists many titles, because they cost few tokens and let the agent choose what to
- * read.
+ * The layout used when the context is for a specific task. This layout lists many titles, because titles cost few
+ * tokens and let the agent choose what to read.
  */
 const TASK_LAYOUT: SharedLayout = { part: 0.7, whole: 5, titles: 40 };
 
 /** Entry types in round-robin order, highest weight first. */
 const TURNS = ENTRY_TYPES.toSorted((a, b) => getTypeInfo(b).weight - getTypeInfo(a).weight);
 
-/** Fences an entry that has an unclosed code block or comment, which would otherwise swallow the following text. */
+/** Wraps an entry in a code fence if it has an unclosed code block or comment that would swallow the text after it. */
 function closed(text: string): string {
   const open = scanBlocks(text).some((block) => (block.kind === 'code' || block.kind === 'html') && !block.closed);
   return open ? wrapInFence(text, 'markdown') : text;
@@ -88,7 +88,7 @@ export interface PacketRequest {
   readonly local: readonly PacketEntry[];
   /** Shared entries, highest ranked first, or `undefined` if they weren't requested. */
   readonly shared: readonly ScoredEntry[] | undefined;
-  /** Whether the entries are search results for a task. If so, only the top results are shown in full. */
+  /** Whether the entries are search results for a task, in which case only the top results are shown in full. */
   readonly forTask: boolean;
   readonly budgetBytes: number;
 }
@@ -98,11 +98,12 @@ export interface Packet {
   /** The shared entries shown in full. */
   readonly shared: readonly ScoredEntry[];
   /**
-   * The shared entries listed by title. This includes the entries shown in full, because their IDs appear nowhere else.
+   * The shared entries listed by title. Entries shown in full are listed here too, because their IDs appear nowhere
+   * else.
    */
   readonly titles: readonly ScoredEntry[];
   readonly leftOut: { readonly local: number; readonly shared: number };
-  /** The rendered packet. Never exceeds the budget. */
+  /** The rendered packet, which never exceeds the budget. */
   readonly text: string;
 }
 
@@ -190,10 +191,10 @@ export function buildAgentPacket({ project, local, shared = [], forTask, budgetB
 // Ranking. Local entries are interleaved by type, newest first. Shared entries are interleaved by project, favoring
 // recent entries and heavily weighted types.
 
-/** An entry of this age has half the score of a new one. */
+/** The age at which an entry's score drops to half that of a new entry. */
 const HALF_LIFE_DAYS = 30;
 
-/** The score multiplier for projects that local entries mention. */
+/** The score multiplier for projects that are mentioned in local entries. */
 const RELATED_WEIGHT = 1.5;
 
 /** Sorts newest first. Undated entries come last, in file order. */

@@ -11,7 +11,7 @@ import {
   splitWords,
 } from '../search/search';
 
-/** How much of a prompt to read. A prompt may include a whole log, but the request usually comes first. */
+/** The number of prompt characters to read. A prompt may include a whole log, but the request usually comes first. */
 const READ_CHARACTERS = 2_000;
 const MAX_TERMS = 40;
 const MAX_MATCHES = 3;
@@ -40,7 +40,7 @@ export function extractQuery(prompt: string): Query {
 const REST = 0.4;
 /** The minimum fraction of the prompt's total term weight that an entry must match. */
 const MIN_PART = 0.4;
-/** The minimum total weight of the matching terms. Two or three rare words reach this weight. */
+/** The minimum total weight of the matching terms. Two or three rare words are enough to reach this minimum. */
 const MIN_WEIGHT = 8.5;
 /** The minimum number of terms that must match in the title or questions. */
 const MIN_WORDS = 2;
@@ -81,7 +81,7 @@ export function findRelevantEntries<E extends { readonly content: string }>(
 
 /**
  * Lists matching entries, truncating titles to stay within the size limit.
- * @param entries `place` identifies where to read each entry
+ * @param entries the matches, each with a `place` that tells the agent where to read the full entry
  */
 export function formatRelevantEntries(entries: readonly { readonly place: string; readonly title: string }[]): string {
   for (let length = TITLE_LENGTH; ; length -= 5) {
@@ -92,8 +92,8 @@ export function formatRelevantEntries(entries: readonly { readonly place: string
 }
 
 /**
- * Matches phrases that users say when correcting an agent. A miss is harmless, because the session start text also asks
- * the agent to record what it learns.
+ * Matches phrases that users type when correcting an agent. Missing a correction is harmless, because the agent is also
+ * asked at the start of each session to record what it learns.
  */
 const CORRECTION = new RegExp(
   [

@@ -1,18 +1,18 @@
 /**
  * Builds the text injected at the start of an agent session: recent local decisions, new entries from other projects,
- * and guidance on when to search. Lists titles only, in a few hundred tokens, so the agent can choose what to read. No
- * I/O.
+ * and guidance on when to search. The text lists only titles, which take a few hundred tokens and let the agent choose
+ * what to read. No I/O.
  */
 import { type StoredEntry, getTitle, utf8Length } from '../entry/entry';
 import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
 import { getEntryStatus } from '../entry/status';
 
 /**
- * The size limit for the text. It comes to at most 1,500 tokens, even if titles tokenize less efficiently than English
- * prose.
+ * The size limit for the session start text. This limit keeps the text within 1,500 tokens, even if titles tokenize
+ * less efficiently than English prose.
  */
 const MAX_BYTES = 4_000;
-/** The part of {@link MAX_BYTES} reserved for the text around the shared titles. */
+/** The portion of {@link MAX_BYTES} reserved for the text that surrounds the list of shared entries. */
 const FRAME_BYTES = 300;
 const MAX_DECISIONS = 5;
 export const MAX_NEWS = 20;
@@ -49,8 +49,8 @@ function lineOf({ sequence, type, origin, timestamp, content }: StoredEntry): st
 }
 
 function newsPart({ news, newsCount, isFirst }: SessionStart, room: number): string {
-  // Skip obsolete entries in the first session. Later sessions include them, because an obsolete entry may replace a
-  // decision that the agent saw earlier.
+  // Skip obsolete entries in the first session. Later sessions include obsolete entries, because one of them may
+  // replace a decision that the agent saw earlier.
   const lines = news.filter((entry) => !isFirst || getEntryStatus(entry) !== 'past').map(lineOf);
   while (utf8Length(lines.join('')) > room) lines.pop();
   if (lines.length === 0) return '';

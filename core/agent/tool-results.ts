@@ -24,7 +24,7 @@ interface AnswerEntry extends PacketEntry {
  * The size limit for a result: 8,000 tokens at three bytes per token, a typical ratio for code and non-English text.
  */
 const MAX_ANSWER_BYTES = 24_000;
-/** The size limit for the entries in a result. It leaves room for the surrounding text. */
+/** The size limit for the entries in a result, set low enough to leave room for the surrounding text. */
 const MAX_ENTRIES_BYTES = MAX_ANSWER_BYTES - 1_000;
 const MAX_LINE_LENGTH = 200;
 
@@ -49,7 +49,7 @@ export async function toToolResult(work: () => Promise<string>) {
   }
 }
 
-/** Returns the leading parts that fit within the size limit. */
+/** Returns as many parts as fit within the size limit, starting with the first. */
 function fitToBudget(parts: readonly string[]): readonly string[] {
   let room = MAX_ENTRIES_BYTES;
   const end = parts.findIndex((part) => (room -= utf8Length(part)) < 0);

@@ -4,12 +4,12 @@
  */
 
 /**
- * Whether a failed request may still take effect. `refused` means that it never will. `unknown` means that it might, so
- * a retry must use the same ID.
+ * Whether a failed request may still take effect. `refused` means that the request will never take effect. `unknown`
+ * means that the request might still take effect, so a retry must use the same ID.
  */
 export type Outcome = 'refused' | 'unknown';
 
-/** Codes a hub may send. The set is closed: a client treats any other code as `internal`. */
+/** The error codes that a hub may send. Clients treat any other code as `internal`. */
 export const WIRE_CODES = [
   'unauthenticated',
   'forbidden',
@@ -30,7 +30,8 @@ export const WIRE_CODES = [
 ] as const;
 
 /**
- * Codes for local errors. They are never sent to a hub, but the local control channel passes them between processes.
+ * Codes for local errors. These codes are never sent to a hub, but they are passed between processes over the local
+ * control channel.
  */
 export const LOCAL_CODES = [
   'usage',
@@ -106,7 +107,7 @@ export interface HubErrorOptions {
   readonly retryAfterMs?: number;
   /** The step that failed, if no session could be opened. */
   readonly step?: ConnectStep;
-  /** The suggested next step. It is appended to the message and also exposed separately. */
+  /** The suggested next step, which is appended to the error message and is also available separately. */
   readonly advice?: string;
 }
 
@@ -140,7 +141,9 @@ export class HubError extends Error {
 /** Returns the message of any thrown value. */
 export const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** Creates a `catch` handler for `HubError`s, optionally limited to certain codes. Rethrows all other errors. */
+/**
+ * Creates a `catch` handler for `HubError`s, optionally limited to certain codes. The handler rethrows other errors.
+ */
 export const onHubError =
   <T>(handle: (fault: HubError) => T, ...codes: readonly ErrorCode[]) =>
   (error: unknown): T => {

@@ -2,12 +2,12 @@
 
 export const MAX_CONTENT_BYTES = 1024 * 1024;
 /**
- * The maximum size of a frame. JSON escaping can expand 1 MiB of content sixfold, and the rest of an entry is under 64
- * KiB.
+ * The maximum size of a frame. JSON escaping can expand 1 MiB of content sixfold, and an entry's other fields total
+ * less than 64 KiB.
  */
 export const MAX_FRAME_BYTES = 8 * 1024 * 1024;
 export const MAX_BATCH_ENTRIES = 64;
-/** The maximum number of entries in one mark. */
+/** The maximum number of entries that a single mark can apply to. */
 export const MAX_MARK_IDS = 256;
 /** The maximum number of IDs in the `versions_and` filter of a `sync` request. */
 export const MAX_SYNC_IDS = 256;

@@ -10,7 +10,7 @@ export interface ProgramIo {
   readonly stdinIsTty: boolean;
   readonly stdoutIsTty: boolean;
   readonly stderrIsTty: boolean;
-  /** Aborted on SIGINT and SIGTERM, so that the program can shut down cleanly. */
+  /** A signal that is aborted on SIGINT or SIGTERM, so that the program can shut down cleanly. */
   readonly signal: AbortSignal;
 }
 

@@ -8,7 +8,7 @@ export class SerialQueue {
     return this.unfinished;
   }
 
-  /** Resolves or rejects with the job's own result. */
+  /** Queues a job and returns a promise for its result. */
   async run<T>(job: () => Promise<T>): Promise<T> {
     const finish = (): void => {
       this.unfinished--;

@@ -49,7 +49,7 @@ class HelpfulCommand extends Command {
 }
 
 /**
- * Creates a root command. Its error messages escape invisible characters in user input.
+ * Creates a root command whose error messages escape invisible characters in user input.
  * @param name `ctx` or `ctx hub`, as shown in the usage line
  */
 export function createProgram(name: string, description: string, io: Pick<ProgramIo, 'stdout' | 'stderr'>): Command {
@@ -65,7 +65,7 @@ export function createProgram(name: string, description: string, io: Pick<Progra
     .helpCommand(false);
 }
 
-/** Command names by help heading, in display order. */
+/** Maps each help heading to the commands listed under it, in display order. */
 export type CommandGroups = Readonly<Record<string, readonly string[]>>;
 
 /**
@@ -87,14 +87,14 @@ export function groupCommands(parent: Command, groups: CommandGroups): void {
 export const addCommand = (program: Command, name: string, description: string, help: string): Command =>
   program.command(name).description(description).addHelpText('after', help.trimEnd());
 
-/** The `--json` option, which every command that prints a result accepts. */
+/** The `--json` option, which is accepted by every command that prints a result. */
 export interface JsonFlag {
   readonly json?: boolean;
 }
 
 /**
  * Formats `--json` output as one line of ASCII, because terminals and line readers may misinterpret other characters.
- * It also escapes `##[name]` and similar text, which CI runners execute anywhere in a log line.
+ * Also escapes sequences such as `##[name]`, which CI runners treat as commands wherever they appear in a log line.
  */
 export function formatJsonOutput(kind: string, fields: object): string {
   const code = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;

@@ -1,8 +1,8 @@
 /**
  * The table of entry types, used by all code that enumerates them. Type-specific text also lives in `ctx add`
  * (cli/commands/add.ts), the file templates (core/markdown/render.ts), and the extension's prompts
- * (extension/common/field-prompts.ts) and outline (extension/language/features.ts). Omitting a type in any of those is
- * a compile error.
+ * (extension/common/field-prompts.ts) and outline (extension/language/features.ts). Omitting an entry type from any of
+ * those files causes a compile error.
  */
 interface EntryTypeInfo {
   /** The display name, for headings and labels. */
@@ -14,7 +14,7 @@ interface EntryTypeInfo {
   readonly form: 'heading' | 'item';
   /** The level of the section headings that group entries. */
   readonly sectionLevel: number;
-  /** The field names, in file order. */
+  /** The field names, in the order they appear in the file. */
   readonly fields: readonly string[];
   readonly required: readonly string[];
   /** The relative usefulness of this type to an agent when there is no search query. */

@@ -17,10 +17,10 @@ export { ENTRY_TYPES, type EntryType };
 
 export const META_KEYS = ['display_name', 'host', 'tool', 'via'] as const;
 type MetaKey = (typeof META_KEYS)[number];
-/** Client-reported metadata. It is informational only and never affects behavior. */
+/** Client-reported metadata, which is informational only and never affects behavior. */
 export type EntryMeta = Readonly<Partial<Record<MetaKey, string>>>;
 
-/** An entry as a client sends it. */
+/** An entry in the form sent by a client. */
 export interface PublishedEntry {
   readonly id: string;
   readonly type: EntryType;
@@ -28,7 +28,7 @@ export interface PublishedEntry {
   readonly content: string;
   /** An RFC 3339 timestamp, stored as sent. */
   readonly timestamp: string;
-  /** If set, must match the token's project, or the hub rejects the entry with `origin_mismatch`. */
+  /** If set, the origin must match the token's project, or the hub rejects the entry with `origin_mismatch`. */
   readonly origin?: string;
   readonly meta?: EntryMeta;
   /** The ID of the entry that this one replaces. */
@@ -43,7 +43,7 @@ export interface StampedEntry extends Omit<PublishedEntry, 'allow_secret'> {
   readonly client: string;
 }
 
-/** The kinds of marks on entries in the log. */
+/** The kinds of marks that can be applied to log entries. */
 export const MARK_KINDS = ['redacted', 'hidden', 'shown', 'outdated', 'wrong', 'unflagged'] as const;
 export type MarkKind = (typeof MARK_KINDS)[number];
 /** The marks that any reader of an entry may set. */
@@ -54,7 +54,7 @@ export const isFlagKind = (kind: string): kind is FlagKind => (FLAG_KINDS as rea
 export type FlagChange = FlagKind | 'unflagged';
 export const changesFlag = (kind: MarkKind): kind is FlagChange => kind === 'unflagged' || isFlagKind(kind);
 
-/** A reader's mark that an entry is outdated or wrong. */
+/** A mark set by a reader to report that an entry is outdated or wrong. */
 export interface Flag {
   readonly kind: FlagKind;
   readonly client: string;
@@ -67,7 +67,9 @@ export type FlaggedEntry = StoredEntry & { readonly flag?: Flag };
 
 export type LineType = EntryType | 'mark';
 
-/** A mark on entries of one project and type. Only clients that may read those entries receive it. */
+/**
+ * A mark applied to entries of a single project and type. The mark is sent only to clients that may read those entries.
+ */
 export interface Mark {
   readonly kind: MarkKind;
   readonly origin: string;
@@ -96,7 +98,7 @@ export interface StoredEntry {
   readonly id: string;
   readonly type: EntryType;
   readonly content: string;
-  /** The base64url hash of the JSON-encoded content. Absent in copies outside the log. */
+  /** The base64url hash of the JSON-encoded content. Absent when the entry is stored outside the log. */
   readonly content_sha256?: string;
   readonly origin: string;
   readonly client: string;
@@ -133,7 +135,7 @@ export function isProjectName(value: string): boolean {
   );
 }
 
-/** Reduces text to the characters allowed in project and client names. */
+/** Sanitizes text so that it contains only the characters allowed in project and client names. */
 export const sanitizeName = (text: string, length: number): string =>
   text
     .normalize('NFKD')
@@ -158,7 +160,7 @@ export function isClientName(value: string): boolean {
 const MONTH_DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /**
- * Whether the date exists. Needed because `Date` parses September 31 as October 1.
+ * Whether the date exists in the calendar. This check is needed because `Date` parses September 31 as October 1.
  * @param text starts with `YYYY-MM-DD`
  */
 export function isCalendarDay(text: string): boolean {
@@ -224,7 +226,7 @@ export function checkMeta(meta: EntryMeta): void {
 }
 
 /**
- * Validates the constraints that types can't express.
+ * Validates the constraints that TypeScript types can't express.
  * @throws HubError `invalid` or `too_large`, identifying the field
  */
 export function checkPublishedEntry(entry: PublishedEntry): void {
@@ -244,7 +246,7 @@ export function checkPublishedEntry(entry: PublishedEntry): void {
 
 // Parsing entries from a hub log, rejected list, outbox or ledger.
 
-/** A parsed line: an entry, `foreign` if the entry belongs to another project, or an error. */
+/** The result of parsing a line: an entry, an error, or `foreign` if the entry belongs to another project. */
 export type EntryLine = PublishedEntry | 'foreign' | HubError;
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null;
@@ -276,7 +278,7 @@ function entryOf(line: Record<string, unknown>, origin: string, where: string): 
  * Parses a JSON Lines file of entries.
  * @param file the file name, for error messages
  * @param origin the project that would publish the entries
- * @returns the entries, except those that a later line removes from the outbox
+ * @returns the entries, excluding any that a later line records as removed from the outbox
  */
 export function parseEntryLines(text: string, file: string, origin: string): readonly EntryLine[] {
   const found = new Map<string, EntryLine>();

@@ -9,7 +9,7 @@ type HexHash = (text: string) => string;
 
 /**
  * Returns a rule's entry ID. Entry IDs must be ASCII, so a non-ASCII name is replaced with an underscore and a hash.
- * The result can't collide with a real name, because rule names never start with an underscore.
+ * A hashed name can't collide with a real name, because rule names never start with an underscore.
  */
 export const toRuleEntryId = (name: string, hash: HexHash): string =>
   `rule:${/^[a-z0-9._-]+$/.test(name) ? name : `_${hash(name).slice(0, HASH_LENGTH)}`}`;
@@ -20,15 +20,15 @@ export const getRuleEntryId = (versionId: string): string | undefined => RULE_EN
 export const isRuleEntryId = (id: string): boolean => RULE_ENTRY_ID.test(id);
 
 /**
- * Derives a version's ID. The same change to the same version yields the same ID on every machine, so the hub stores
- * the change only once.
+ * Derives a version's ID. Making the same change to the same version yields the same ID on every machine, so the hub
+ * stores the change only once.
  */
 export const toRuleVersionId = (ruleId: string, supersedes: string, content: string, hash: HexHash): string =>
   `${ruleId}:${hash(`${supersedes}\n${content}`).slice(0, HASH_LENGTH)}`;
 
 /**
  * Groups rule versions by the ID of their first version, and omits entries that aren't rules. Older clients create
- * versions with ordinary IDs when they refill a restored hub. Such a version belongs to the rule that it supersedes.
+ * versions with ordinary IDs when they refill a restored hub. Those versions are grouped with the rule they supersede.
  * @param versions oldest first
  */
 export function groupRuleVersions<V extends { readonly id: string; readonly supersedes?: string | undefined }>(

@@ -110,8 +110,8 @@ export const PROPOSED_WORDS = `
   planowan*, sugerowan*, zgłoszon*, do uzgodnienia, do potwierdzenia, do rozwazenia, w recenzji, brudnopis, zawieszon*, do weryfikacji, w ocenie, pomysł`;
 
 /**
- * Words that mean an entry is current. Unknown words also count as current, so this list matters only after a negation
- * or another status.
+ * Words that mean an entry is current. Unknown words also count as current, so this list matters only for words that
+ * follow a negation or another status word.
  */
 export const CURRENT_WORDS = `
   accepted, accpeted, approved, adopted, agreed, active, valid, current, in force, in effect, effective, implemented, decided, ratified,
@@ -154,8 +154,8 @@ export const LEADING_WORDS = `
   ta, ten, decyzja, zasada, jest, zostala, zostalo, zostal, byla, potem, pozniej, nastepnie, teraz, obecnie, ale, i, juz, calkowicie, od`;
 
 /**
- * Words that may follow a status word. If any other word follows, the status word is an adjective, as in "rejected
- * requests are logged".
+ * Words that may follow a status word. A status word followed by any other word is treated as an adjective, as in
+ * "rejected requests are logged".
  */
 export const TRAILING_WORDS = `
   by, in, on, at, since, as, with, for, from, due, because, after, before, until, to, see, use, per, via, and, but, or, now, then, later, again, once,

@@ -58,7 +58,7 @@ const cjk = (phrases: string): RegExp =>
 const CJK: readonly (readonly [RegExp, EntryStatus])[] = [
   [cjk(words.PROPOSED_WORDS_CJK), 'proposed'],
   [cjk(words.OBSOLETE_WORDS_CJK), 'past'],
-  // With no object, the verb is passive: "replaced by 12".
+  // If the verb has no object, it is read as passive, as in "replaced by 12".
   [/^(?:已|[^被由]*[被由].*)?(?:取代|替代|替换|替換|代替|覆盖)(?:了|(?:为|為) ?\S+)?$/u, 'past'],
   [cjk(words.CURRENT_WORDS_CJK), 'holds'],
 ];
@@ -84,7 +84,7 @@ const REMOVES =
 function ofStage(stage: string): EntryStatus | undefined {
   for (const part of stage.split(/[::](?=\s)/)) {
     const found = part.split(BETWEEN_CLAUSES).flatMap((clause) => ofClause(clause) ?? []);
-    // Text after a colon is the reason.
+    // Any text after a colon is the reason for the status.
     if (found.length > 0) return found.findLast((status) => status !== 'proposed') ?? found.at(-1);
     if (REMOVES.test(part)) return undefined;
   }
@@ -101,7 +101,7 @@ function stepIn(line: string) {
   const stages = line.replace(new RegExp(DATE, 'gu'), ' ').split(ARROW);
   const found = stages.map(ofStage);
   const status = found.findLast((each) => each !== undefined);
-  // An unfilled template lists every option.
+  // An unfilled template lists every possible status.
   const isTemplate = stages.length === 1 && /[|/].*[|/]/.test(line) && !/\d/.test(line);
   const choices = isTemplate ? new Set(line.split(/[|/]/).map(ofClause)) : undefined;
   return status === undefined || (choices?.has('proposed') === true && choices.has('past'))
@@ -138,7 +138,7 @@ const STRUCK = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;
 const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
 
 function readStatus(status: string): EntryStatus | undefined {
-  // Fast path for the value that ctx writes. The patterns for other words are slow to compile.
+  // Fast path for the status that ctx itself writes. The patterns for other status words are slow to compile.
   if (status === 'Accepted') return 'holds';
   const drawn = status.replaceAll(BADGE, (_, words: string) => words.replaceAll('%20', ' '));
   const written = drawn.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ');
@@ -165,8 +165,8 @@ const NAMES = 'status|state|stand|statut|[ée]tat|estado|situa[cç][aã]o|stato|
 const FIELD = /^\*\*([^*\n]{2,40}?)(?:\*\*[ \t]*[::]|[::][ \t]*\*\*)[ \t]*/gmu;
 const IS_STATUS = new RegExp(`^(?:${NAMES})$`, 'iu');
 /**
- * Matches field names that identify a successor. Excludes "Rejected because" and "Dropped", which describe
- * alternatives.
+ * Matches the names of fields that point to a replacement entry. Excludes "Rejected because" and "Dropped", which
+ * describe rejected alternatives.
  */
 const NAMES_SUCCESSOR =
   / (?:by|durch|par|por|pel[ao]|da|door|przez)$|^(?:deprecated|obsolete|superseded|retired|withdrawn|veraltet)$/i;
@@ -223,7 +223,7 @@ const OF_DECISIONS = /^\W*(?:super|reject|replaced by|withdrawn|overruled|revoke
 /** Whether the line directly below the title is an obsolescence notice, such as `> **Superseded** by 12`. */
 function isPastNotice(line: string, title: string): boolean {
   if (IS_FIELD.test(line) || OF_THINGS.test(line) || (REMOVES.test(title) && !OF_DECISIONS.test(line))) return false;
-  // Long plain lines are body text. Skipping them saves most of the CPU time.
+  // Long unformatted lines are body text, not notices. Skipping those lines eliminates most of the CPU cost.
   if ((line.length > MAX_NOTICE && /^[\p{L}\p{N}`]/u.test(line)) || IS_RULE.test(line)) return false;
   const [said = ''] = line
     .slice(0, MAX_TITLE)
@@ -248,8 +248,8 @@ export const getStaleNote = (content: string): string | undefined =>
   /^\*\*Not confirmed\*\*: (.+)$/m.exec(content)?.[1];
 
 /**
- * Matches the status line of a finished task in its shared form. This applies only to tasks, because a decision marked
- * "Done" is still current.
+ * Matches the status line in the shared version of a finished task. The pattern applies only to tasks, because a
+ * decision marked "Done" is still current.
  */
 const SETTLED_TASK = /^\*\*Status\*\*: (?:Done|Skipped)$/m;
 

@@ -1,21 +1,21 @@
 /** Helpers for rendering untrusted Markdown, shared by the web UI and the extension. No I/O. */
 
 /**
- * The maximum nesting depth to render. Deeper tokens are shown as source text, since real documents don't nest this
- * far.
+ * The maximum nesting depth to render. Tokens nested more deeply are shown as source text, since real documents never
+ * reach this depth.
  */
 export const MAX_MARKDOWN_DEPTH = 12;
 
 const REFERENCES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#39': "'", nbsp: ' ' };
 /**
- * Decodes character references, which the lexer leaves alone. A reference stays encoded if its character could be
- * invisible.
+ * Decodes HTML character references, which the lexer leaves unchanged. References to characters that could be invisible
+ * stay encoded.
  */
 export const decodeEntities = (text: string): string =>
   text.replaceAll(/&(amp|lt|gt|quot|#39|nbsp);/g, (whole, name: string) => REFERENCES[name] ?? whole);
 
 /**
- * Validates a link. Relative links are rejected because they refer to the entry's own project.
+ * Validates a link. Relative links are rejected because they point to files in the project that shared the entry.
  * @returns `undefined` if the link shouldn't be followed
  */
 export function toSafeLink(href: string): URL | undefined {

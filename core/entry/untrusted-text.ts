@@ -3,9 +3,12 @@ import { getTypeInfo } from './entry-types';
 import { type Flag, type StoredEntry, utf8Length } from './entry';
 import { getStaleNote } from './status';
 
-/** Contexts where scripts and emoji need invisible characters. Each pattern examines only a few adjacent characters. */
+/**
+ * Contexts in which writing systems and emoji need invisible characters. Each pattern examines only a few adjacent
+ * characters.
+ */
 const BELONGS = [
-  // Joiners between letters in the scripts from Arabic to Sinhala, as Persian and Hindi require.
+  // Joiners between letters in the Unicode blocks from Arabic through Sinhala. Persian and Hindi need these joiners.
   /[\u200c\u200d](?:(?<=[\u0620-\u0dff].)|(?<![\u200c\u200d].)(?=[\u0620-\u0dff]))/v,
   // Joiners within an emoji sequence, such as a family or a rainbow flag.
   /\u200d(?<=\p{Extended_Pictographic}[\ufe0e\ufe0f]?\p{Emoji_Modifier}?.)(?=\p{Extended_Pictographic})/v,
@@ -16,19 +19,20 @@ const BELONGS = [
 
 /**
  * Matches control characters, format characters (direction marks, zero-width characters and tags), separators and
- * fillers. These can hide text, reorder it, or control a terminal.
+ * fillers. Such characters can hide text, reorder text, or control a terminal.
  */
 const INVISIBLE = /[[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]--[\n\t]]/v;
 
 /**
- * Matches invisible characters. Also matches whole flag emoji (England, Scotland, Wales), so their tags aren't escaped.
+ * Matches invisible characters. Also matches the complete flag emoji for England, Scotland and Wales, so that the tag
+ * characters inside those flags aren't escaped.
  */
 const SHOWN = new RegExp(
   `\\p{RGI_Emoji_Tag_Sequence}|(?!${BELONGS.map(({ source }) => source).join('|')})${INVISIBLE.source}`,
   'gv',
 );
 
-/** A fast path that recognizes plain text, the common case, ten times faster. */
+/** A fast path for the common case of plain text. This check is ten times faster than the full pattern. */
 const UNUSUAL = /[^\n\t -~\xA0-\xAC\xAE-\u024F\u2010-\u2027\u2190-\u27BF]/;
 
 /** Caches escape codes, because malicious text could consist entirely of invisible characters. */
@@ -45,7 +49,7 @@ export function escapeInvisible(text: string): string {
   return !UNUSUAL.test(text) ? text : text.replaceAll(SHOWN, (found) => (found.length > 2 ? found : codeOf(found)));
 }
 
-/** Removes invisible characters, for text that is copied into the project. */
+/** Removes invisible characters from text that is being copied into the project. */
 export function withoutInvisible(text: string): string {
   return !UNUSUAL.test(text) ? text : text.replaceAll(SHOWN, (found) => (found.length > 2 ? found : ''));
 }
@@ -64,8 +68,8 @@ export function withoutAnyInvisible(text: string): string {
 export const escapeLine = (text: string): string => escapeInvisible(text).replaceAll(/[\n\t]/g, codeOf);
 
 /**
- * An entry from another project. It is always rendered as a trusted heading followed by the untrusted text in a code
- * fence, with invisible characters escaped. Rendering takes linear time.
+ * An entry from another project. Such an entry is always rendered as a trusted heading followed by the untrusted text
+ * in a code fence, with invisible characters escaped. Rendering takes linear time.
  */
 export type UntrustedEntry = Pick<StoredEntry, 'type' | 'sequence' | 'origin' | 'client' | 'timestamp' | 'content'> & {
   readonly flag?: Flag | undefined;
@@ -74,7 +78,9 @@ export type UntrustedEntry = Pick<StoredEntry, 'type' | 'sequence' | 'origin' | 
 /** The maximum length of a title in a list. */
 const MAX_TITLE_LENGTH = 120;
 const MAX_REASON_LENGTH = 200;
-/** The minimum fence is longer than the usual three backticks, because entries often contain those. */
+/**
+ * The minimum fence length. It exceeds the usual three backticks, because entries often contain three-backtick fences.
+ */
 const MIN_FENCE_LENGTH = 4;
 const KIB = 1024;
 
@@ -101,7 +107,8 @@ export const toPlainTitle = (title: string, maxLength?: number): string =>
   toSingleLine(title.replaceAll(CODE, '$1').replaceAll(EMPHASIS, '$2'), maxLength);
 
 /**
- * Formats a source line such as `Decision 12 · shop · ada@laptop · 2026-12-17`, replacing invalid characters in names.
+ * Formats an attribution line such as `Decision 12 · shop · ada@laptop · 2026-12-17`, replacing invalid characters in
+ * names.
  */
 function provenance(entry: UntrustedEntry): string {
   const names = [entry.origin, entry.client].map((name) => `\`${name.replaceAll(/[^a-z0-9._@-]/g, '-')}\``);
@@ -113,7 +120,7 @@ function provenance(entry: UntrustedEntry): string {
   return [`${getTypeInfo(entry.type).name} ${entry.sequence}`, ...names, day, ...doubts].join(' · ');
 }
 
-/** Returns a code fence longer than any backtick run in the text, so that the text can't close it. */
+/** Returns a code fence longer than any backtick run in the text, so that the text can't close the fence. */
 export function chooseFence(text: string): string {
   const runs = text.match(/`+/g) ?? [];
   return '`'.repeat(runs.reduce((longest, run) => Math.max(longest, run.length + 1), MIN_FENCE_LENGTH));
@@ -140,13 +147,13 @@ export function renderFencedEntry(heading: string, content: string, id: string |
 }
 
 /**
- * Lists the projects that have replaced an entry for their own use. A replacement doesn't affect the entry's rank or
- * status. Otherwise, any project could bury another project's entries.
+ * Lists the projects that have replaced an entry with one of their own. Such a replacement doesn't affect the original
+ * entry's rank or status, because that would let any project bury another project's entries.
  */
 export const formatReplacedBy = (by: readonly { readonly project: string; readonly date: string }[] = []): string =>
   by.map(({ project, date }) => `${project} switched to a different entry on ${date}`).join('; ');
 
-/** Formats a flag as one line. Show it inside a fence, because the reason is untrusted. */
+/** Formats a flag as one line. Display the result inside a code fence, because the flag's reason is untrusted. */
 export const formatFlag = ({ kind, client, reason }: Flag): string =>
   `${client} marked this ${kind}${reason === '' ? '' : `: ${toSingleLine(reason, MAX_REASON_LENGTH)}`}`;
 

@@ -66,7 +66,7 @@ function withoutDate(title: string): string {
   return /\p{L}/u.test(bare) ? bare : title;
 }
 
-/** Extracts labeled parts from a "Decision" section, where logs often use labels instead of subheadings. */
+/** Extracts labeled parts from a "Decision" section, where decision logs often use labels instead of subheadings. */
 function withLabels(record: RecordParts): RecordParts {
   const parts = record.parts.flatMap((part) => {
     const { values, rest } =
@@ -79,12 +79,12 @@ function withLabels(record: RecordParts): RecordParts {
 class LogReader {
   readonly entries: ParsedEntry[] = [];
   readonly left: SkippedText[] = [];
-  /** The sole top-level section, if there is just one. Its heading is the file's title. */
+  /** The file's top-level section, if there is exactly one. That section's heading is the file's title. */
   private only: Section | undefined;
 
   /**
-   * @param isNamed whether the file identifies itself as a decision log. If so, unlabeled sections also count as
-   * decisions.
+   * @param isNamed whether the file identifies itself as a decision log, in which case unlabeled sections also count
+   * as decisions
    */
   constructor(
     private readonly units: ReadonlySet<Section>,
@@ -112,7 +112,7 @@ class LogReader {
     for (const each of sections) this.read(each, date, hasUnit);
   }
 
-  /** Reads the decisions in a section's own text. @returns the remaining text */
+  /** Reads the decisions in a section's text, excluding its subsections. @returns the remaining text */
   private readText(section: Section, date: FoundDate | undefined, isBeside: boolean): string {
     const { title, text, sections } = section;
     const { tables, rest } = findTables(text);
@@ -156,8 +156,9 @@ class LogReader {
 
 /**
  * Parses a decision log.
- * @param isNamed whether the file name indicates a decision log
- * @param isNumbered whether the file name indicates a single record
+ * @param isNamed whether the file is named like a decision log, such as `DECISIONS.md`
+ * @param isNumbered whether the file name starts with a number, as in `0001-title.md`, which means that the file holds
+ * a single decision
  */
 export function readDecisionLog(text: string, isNamed: boolean, isNumbered = false): ParsedEntries | undefined {
   const hasParts = countStandardFields(splitRecord(text)) > 0;

@@ -1,4 +1,7 @@
-/** Maps one decision record (ADR, MADR, Nygard, Y-statement) to ctx fields. Other sections keep their names. No I/O. */
+/**
+ * Maps one decision record (ADR, MADR, Nygard, Y-statement) to ctx fields. Sections with no matching ctx field keep
+ * their original names. No I/O.
+ */
 import type { HeadingBlock } from '../markdown/blocks';
 import { parseDatedText, findDate, isOnlyDate } from '../markdown/dates';
 import { capitalize, toDraftFieldName, isPlaceholder } from '../markdown/fields';
@@ -29,7 +32,7 @@ function splitReason(fields: Record<string, string>): void {
   const reason = decision.slice(because.index + word.length).trim();
   if (reason === '') return;
   fields['decision'] = sentence.slice(0, because.index).trimEnd().replace(/,$/, '');
-  // Don't prefix a rationale that is a list.
+  // Don't add a word such as "Because" in front of a rationale that is written as a list.
   fields['rationale'] = /^(?:[-*+]|\d+[.)])\s/.test(reason) ? reason : `${capitalize(word)} ${reason}`;
 }
 
@@ -55,7 +58,8 @@ function fieldFor(heading: string) {
 function fieldsOf(parts: readonly LabeledPart[]): Record<string, string> {
   const fields: Record<string, string> = {};
   for (const { name, text } of parts) {
-    // One-word labels like `Issue: #12` and `Impact: high` aren't the same as the sections with those names.
+    // Labels with one-word values, like `Issue: #12` and `Impact: high`, aren't equivalent to sections with the same
+    // names.
     const isWord = /^(?:issue|impact)$/i.test(name) && /^\s*\S+\s*$/.test(text);
     const { field, isSaid } = isWord ? { field: name.toLowerCase(), isSaid: true } : fieldFor(name);
     const value = isSaid ? text.trim() : `### ${name}\n\n${text.trim()}`;
@@ -70,10 +74,10 @@ function fieldsOf(parts: readonly LabeledPart[]): Record<string, string> {
 const textOf = (text: string, { textStart, textEnd }: HeadingBlock): string => text.slice(textStart, textEnd).trim();
 
 /**
- * Returns the headings that start sections. These are the headings at the highest level below the title, plus those at
- * the next level if the highest level only groups parts. Inside a section that maps to a field, subheadings also start
- * sections, beginning with the first subheading that maps to a field itself. This handles MADR, which nests the
- * consequences under the outcome.
+ * Returns the headings that start sections. Sections start at the highest heading level below the title, and also at
+ * the next level if the highest-level headings serve only as groups. Inside a section that maps to a field, subheadings
+ * also start sections, beginning with the first subheading that has a field of its own. The subheading rule is needed
+ * for MADR, which nests the consequences under the outcome.
  */
 function sectionsOf(headings: readonly HeadingBlock[], text: string): readonly HeadingBlock[] {
   const own = new Set(headings.filter((each) => isStandardFieldName(textOf(text, each))));
@@ -170,7 +174,7 @@ export function recordToDecision(record: RecordParts, names: readonly string[]):
     // RFCs use names such as `feature_flags`.
     if (named !== undefined)
       return /^[a-z\d]+(?:_[a-z\d]+)+$/i.test(named) ? fileNameToTitle(named) : withoutNumber(named);
-    // In a log with a single decision, the heading is the log's title rather than the decision's.
+    // In a log with a single decision, the heading names the log, not the decision.
     const isNameless = file === '' || isLogTitle(title) || isOnlyNumber(title);
     const lead = isNameless ? extractLead((fields['decision'] ?? '').replace(/^[-*+\s]+/, '')) : undefined;
     return lead ?? fileNameToTitle(file);
@@ -205,7 +209,8 @@ export function isTemplateName(fileName: string): boolean {
 }
 
 /**
- * Whether a record is a blank template. It is if its name marks it as one, or if it has neither a number nor a title.
+ * Whether a record is a blank template. A record counts as a template if its name says so, or if it has neither a
+ * number nor a title.
  */
 export function isTemplate(fileName: string, { title: heading, parts }: RecordParts): boolean {
   if (isTemplateName(fileName)) return true;

@@ -53,7 +53,7 @@ function unitsBelow(section: Section, depth = 0): readonly Section[] {
   return own.size === 1 && below.length < 2 ? [section] : below;
 }
 
-/** Finds sibling sections whose parts have the same names. This works regardless of the document's language. */
+/** Finds sibling sections whose parts have the same names. Comparing siblings works in any language. */
 export function findParallelSections({ sections }: Section): readonly Section[] {
   const names = sections.flatMap((each) => [...new Set(each.sections.map(({ title }) => title))]);
   const isAlike = new Set(names).size < names.length;
@@ -66,7 +66,8 @@ export function findDecisionSections(root: Section): readonly Section[] {
   const [only] = units;
   const [first] = root.sections;
   if (units.length < 2) return only !== root && only !== first && isLogTitle(first?.title ?? '') ? units : [];
-  // A single decision may group its parts, for example under Summary and Details, but each part then appears only once.
+  // A single decision may group its parts under headings such as Summary and Details, but in that case each part
+  // appears only once.
   const parts = units.flatMap((unit) => [...partsOf(unit)]);
   return new Set(parts).size < parts.length ? units : [];
 }

@@ -49,7 +49,7 @@ const NAMES: Readonly<Record<string, ReadonlySet<string>>> = {
 const SUMMARY = setOf(`summary|abstract|tl dr|tldr|overview|introduction|zusammenfassung|einleitung|résumé|resumen|
   resumo|sommario|riassunto|samenvatting|streszczenie|概要|摘要`);
 
-/** Whether a heading introduces a summary, as in many RFCs, and so can't be the title. */
+/** Whether a heading introduces a summary, as in many RFCs. Such a heading can't be the document's title. */
 export const isSummary = (name: string): boolean => SUMMARY.has(normalizeFieldName(name));
 
 /** Matches compound names: `Context and Problem Statement`, `Kontext und Problemstellung`, `背景と課題`. */

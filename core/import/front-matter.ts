@@ -1,4 +1,4 @@
-/** Parses Markdown front matter as written by static site generators, MADR, Cursor and Copilot. No I/O. */
+/** Parses the Markdown front matter used by static site generators, MADR, Cursor and Copilot. No I/O. */
 import { parse as parseYaml } from 'yaml';
 import { HubError } from '../base/errors';
 import type { LabeledPart } from './labels';

@@ -14,8 +14,8 @@ import { extractLead } from './titles';
 const MAX_RULE = 300;
 
 /**
- * Whether lines are separate rules rather than wrapped prose. They are rules if every line ends with sentence
- * punctuation, or if no line does and every line starts with a capital letter.
+ * Whether lines are separate rules rather than wrapped prose. The lines count as rules if they all end with sentence
+ * punctuation, or if they all start with a capital letter and none ends with such punctuation.
  */
 function areRules(lines: readonly string[]): boolean {
   const ended = lines.filter((line) => /[.!\u3002]\W{0,3}$/.test(line)).length;
@@ -52,7 +52,7 @@ const LEAD = /^(?:\*\*|__)?(\p{L}[^\n.!?]{1,60}?):?(?:\*\*|__)?:?$/u;
 const STEPS =
   /how to|step|order|priorit|precedence|process|procedure|workflow|checklist|install|set.?up|start|deploy|releas|ablauf|schritt|reihenfolge|étape|paso|passo|stappen|kroki|手順|流程|步骤|顺序/iu;
 
-/** Matches headings or lead-ins whose items are independent rules, even if numbered. */
+/** Matches headings or lead-ins that introduce independent rules, even when the list is numbered. */
 const RULES = /gotcha|pitfall|mistake|avoid|princip|prinzip|fehler|fallstrick/i;
 
 const LEADS = /[:\uFF1A][*_]{0,3}\s*$/;
@@ -68,7 +68,8 @@ function leadInto(items: readonly string[], isNumbered: boolean, above: string, 
   const isLed = LEADS.test(above);
   const about = isLed ? `${theme} ${above}` : theme;
   if (isNumbered && (STEPS.test(about) || (isLed && !introducesRules(about) && !RULES.test(about)))) return undefined;
-  // A single word can't stand alone as a rule. Chinese and Japanese don't use spaces, so count characters there.
+  // A single word can't stand alone as a rule. Chinese and Japanese don't use spaces, so count characters in those
+  // languages.
   const isSaid = items.every((item) => /\S\s+\S|\p{Lo}{4}/u.test(item));
   if (!isSaid && (isNumbered || above !== '')) return undefined;
   if (!isLed || isIntroduction(above)) return '';
@@ -110,7 +111,7 @@ function listApart(text: string, theme: string) {
     const isText = (first.kind === 'paragraph' || first.kind === 'heading') && first.depth === 0;
     const isParagraph = isText && !isTableRule(text.slice(start, end).split('\n', 2)[1] ?? '');
     const last = isOpen ? texts.at(-1) : undefined;
-    // Only a paragraph with nothing attached below it can be a list's lead-in.
+    // A paragraph can be a list's lead-in only if no code, table or steps are attached to it.
     const isBare = last?.paragraph.length === (last?.end ?? 0) - (last?.start ?? 0);
     const above = last === undefined ? '' : isBare ? last.paragraph : '…';
     const said = items.map((item) => text.slice(item.contentStart, item.end).replace(/^\[[ xX]\][ \t]+/, ''));
@@ -247,7 +248,7 @@ export function readGuidelines(
   const titled = root.sections.length === 1 && first !== undefined && first.sections.length > 0 ? first : undefined;
   for (const { title, text: own } of titled === undefined ? [root] : [root, titled]) {
     const said = own.trim();
-    // Rule files are written only for agents, so they have no introduction.
+    // Rule files are written only for agents, so their opening text is treated as rules rather than an introduction.
     if (isRuleFile(file) || root.sections.length === 0) {
       take(said, title);
       continue;

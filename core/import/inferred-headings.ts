@@ -33,7 +33,8 @@ const read = (text: string): readonly Line[] =>
   });
 
 /**
- * Whether a section's dated lines are separate decisions, rather than one decision's history, such as status changes.
+ * Whether a section's dated lines are separate decisions rather than events in one decision's history, such as status
+ * changes.
  */
 function isLog(part: string | undefined, section: readonly Line[]): boolean {
   const dated = section.filter((line) => line.dated !== undefined);

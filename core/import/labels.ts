@@ -94,8 +94,8 @@ function wholeOf({ text, more }: Open): string {
 }
 
 /**
- * Extracts labeled values. If every line of a paragraph has a label, any label counts. Otherwise, only bold labels and
- * known field names count.
+ * Extracts labeled values. In a paragraph where every line has a label, all labels are recognized. In other paragraphs,
+ * only bold labels and known field names are recognized.
  */
 export function findLabeledParts(text: string): { readonly values: readonly LabeledPart[]; readonly rest: string } {
   const values: Open[] = [];

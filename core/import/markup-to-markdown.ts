@@ -27,8 +27,8 @@ function fromAsciiDoc(lines: readonly string[]): readonly string[] {
 const UNDERLINE = /^([=\-`:'"~^_*+#<>.])\1{2,}\s*$/;
 
 /**
- * Converts underlined headings. The first underline style in the file marks the top level. Indented `::` blocks are
- * already valid Markdown.
+ * Converts underlined headings. The first underline style in the file is used for top-level headings. Indented `::`
+ * blocks are already valid Markdown.
  */
 function fromReStructuredText(lines: readonly string[]): readonly string[] {
   const levels: string[] = [];

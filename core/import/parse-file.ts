@@ -28,7 +28,7 @@ const NONE: ParsedEntries = { entries: [], left: [] };
 const hiddenIn = (comments: readonly string[]): readonly SkippedText[] =>
   comments.length === 0 ? [] : [{ what: 'comments', text: comments.join('\n'), isMachinery: true }];
 
-/** Reads `## [date] Title` entries, as `ctx` writes them. */
+/** Reads entries in the `## [date] Title` format that `ctx` writes. */
 function readContextEntries(type: EntryType, text: string): ParsedEntries {
   const found = parseContext(type, text).entries;
   // Files with unbracketed or missing dates are decision logs, not ctx files.

@@ -1,4 +1,4 @@
-/** Splits Markdown into lines and a tree of sections, whichever heading levels it uses. Runs in linear time. */
+/** Splits Markdown into lines and a tree of sections, regardless of the heading levels used. Runs in linear time. */
 import { type MarkdownBlock, type HeadingBlock, findLineSpans, scanBlocks } from '../markdown/blocks';
 import { findSectionEnds, isInside } from '../markdown/outline';
 

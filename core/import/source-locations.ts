@@ -32,8 +32,8 @@ export const getRulesScope = (file: string): string | undefined =>
   /^([^.].*?)\/(?:\..+|(?:agents?|claude|gemini|qwen)\.md)$/i.exec(file)?.[1];
 
 /**
- * Whether a file name is numbered or dated. Such a file counts as a decision record even if its sections are
- * nonstandard.
+ * Whether a file name starts with a number or a date. A file named this way counts as a decision record even if its
+ * sections are nonstandard.
  */
 export const isNumbered = (name: string): boolean => /^(?:(?:adr|rfc|tep|dr|decision)[-_ ]?)?\d{2,8}[-_ ]/i.test(name);
 
@@ -60,13 +60,13 @@ export const isIndexFile = (name: string): boolean => /^(?:readme|index|summary|
 export const isImportable = (file: string): boolean =>
   /\.(?:md|markdown|mdown|mkd|mdx|mdc|adoc|asciidoc|asc|rst|rest)$/i.test(file);
 
-/** Whether a file is a document in an unsupported format. The user should be told about such files. */
+/** Whether a file is a document in an unsupported format, which should be reported to the user. */
 export const isUnsupportedFormat = (file: string): boolean =>
   /\.(?:txt|rtf|docx?|odt|pdf|html?|org|textile|wiki|pages)$/i.test(file);
 
 /**
- * Matches decision locations: `architecture-decisions/`, `docs/adr/`, `adr-007-x.md`, `arc42.md`, `DECISIONS.md`,
- * `decisionLog.md`, `09_architecture_decisions.md`.
+ * Matches common paths for decision records: `architecture-decisions/`, `docs/adr/`, `adr-007-x.md`, `arc42.md`,
+ * `DECISIONS.md`, `decisionLog.md`, `09_architecture_decisions.md`.
  */
 const KEPT_DECISIONS =
   /(?:^|\/)(?:(?:\w+[-_ ])?(?:adrs?|decisions?|decision[-_ ]?(?:records?|log)s?)\/[^/]+|(?:[\w-]+[-_ ])?decisions?(?:[-_ ]?(?:log|records?))?\.\w+|rfcs?\/(?:\d[^/]*\/)?\d[^/]*|adrs?[-_ ]?\d[^/]*|arc42\.\w+)$/i;

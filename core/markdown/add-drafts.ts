@@ -29,7 +29,7 @@ export interface AddedEntry {
   readonly line: number;
   /** False if an identical entry already existed, in which case nothing was written. */
   readonly added: boolean;
-  /** Whether the draft replaced the existing text of the same entry. */
+  /** Whether the draft overwrote an existing version of the entry. */
   readonly updated: boolean;
 }
 
@@ -40,7 +40,10 @@ interface Target {
   readonly file: string;
   /** Whether an entry with the same content but a different ID counts as a duplicate. */
   readonly matchContent: boolean;
-  /** Decides whether a draft may replace an entry with the same ID and different content. By default, it may not. */
+  /**
+   * Decides whether a draft may replace an entry that has the same ID but different content. By default, entries are
+   * never replaced.
+   */
   readonly mayReplace?: ((id: string, content: string) => boolean) | undefined;
 }
 
@@ -97,7 +100,10 @@ function attempt<T>(work: () => T): T | HubError {
   }
 }
 
-/** Returns a draft's content as it will be parsed from the file. @throws HubError `invalid` or `too_large` */
+/**
+ * Returns the content that parsing will yield once the draft is written to the file.
+ * @throws HubError `invalid` or `too_large`
+ */
 function contentOf(draft: Draft, target: Target): string {
   const [entry] = withDrafts(parseText(target.type, ''), [draft], target).document.entries;
   const content = entry?.content ?? '';
@@ -107,7 +113,7 @@ function contentOf(draft: Draft, target: Target): string {
 
 interface CheckedDraft {
   readonly draft: Draft;
-  /** The content as it will be parsed from the file, or the reason the draft can't be added. */
+  /** The content that parsing will yield once the draft is written, or an error if the draft can't be added. */
   readonly content: string | HubError;
 }
 
@@ -132,9 +138,9 @@ function replacingDrafts({ document }: ParsedText, drafts: readonly CheckedDraft
 }
 
 /**
- * Matches drafts to existing entries by content. Repeated headings in a source get numbered IDs, and the numbers shift
- * when the same heading is inserted higher up. Matching by content keeps a draft from overwriting an entry that belongs
- * to another draft.
+ * Matches drafts to existing entries by content. Repeated headings in a source file get numbered IDs, and the numbers
+ * shift when another copy of the heading is inserted earlier in the file. Matching by content keeps a draft from
+ * overwriting an entry that belongs to another draft.
  */
 function byText({ document: { entries } }: ParsedText, drafts: readonly CheckedDraft[]): readonly CheckedDraft[] {
   const ids = new Set(entries.map(({ id }) => id));

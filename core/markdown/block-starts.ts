@@ -1,5 +1,6 @@
 /**
- * Recognizes the start of a line in CommonMark 0.31: its indentation and any heading, code, HTML, rule or list marker.
+ * Parses the start of a line according to CommonMark 0.31: the indentation and any marker for a heading, code block,
+ * HTML block, horizontal rule or list item.
  */
 
 const TAB = 0x09;
@@ -11,14 +12,14 @@ export const CODE_INDENT = 4;
 const columnAfter = (code: number, column: number): number =>
   code === TAB ? column + CODE_INDENT - (column % CODE_INDENT) : column + 1;
 
-/** A position in a line, in characters and in columns. */
+/** A position in a line, measured in both characters and columns. */
 export class LineCursor {
   /** The offset of the next character to read, relative to the whole text. */
   at = 0;
   /** The end of the line, excluding the line ending. */
   end = 0;
   private column = 0;
-  /** Offset of the next character that is not a space or tab; {@link end} if the rest is blank. */
+  /** The offset of the next character that isn't a space or tab, or {@link end} if the rest of the line is blank. */
   next = 0;
   /** The number of whitespace columns before {@link next}. */
   indent = 0;

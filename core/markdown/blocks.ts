@@ -28,7 +28,7 @@ interface Place {
 interface Heading {
   readonly kind: 'heading';
   readonly level: number;
-  /** Underlined with `===` or `---` instead of marked with `#`. */
+  /** Whether the heading is underlined with `===` or `---` rather than prefixed with `#`. */
   readonly setext: boolean;
   readonly textStart: number;
   readonly textEnd: number;
@@ -62,18 +62,18 @@ type Open<T> = { -readonly [K in keyof T]: T[K] };
 interface Container {
   /** Undefined for a quote. */
   readonly item?: Open<ItemBlock>;
-  /** Nothing has followed the marker yet, so a blank line ends the item. */
+  /** True if the list item has no content yet, in which case a blank line ends it. */
   empty: boolean;
 }
 
 /** The open leaf block, which the next line may continue. */
 interface Leaf {
   readonly block: Open<OpaqueBlock> | Open<Place & { readonly kind: 'paragraph' }>;
-  /** Whether a line ends fenced code or HTML. */
+  /** Whether a line closes the fenced code block or HTML block. */
   readonly isLast?: ((line: string) => boolean) | undefined;
 }
 
-/** The maximum nesting depth. Deeper blocks are treated as text, which keeps the scan linear. */
+/** The maximum nesting depth. More deeply nested blocks are treated as text, so that the scan runs in linear time. */
 const MAX_NESTING = 20;
 
 /** A fast path: most lines start with a letter or non-ASCII character and can't open a block. */
@@ -220,7 +220,7 @@ class BlockScanner {
   private openItem(rest: string): boolean {
     const [marker, number] = LIST_MARKER.exec(rest) ?? [];
     if (marker === undefined) return false;
-    // An empty item or a number other than 1 cannot interrupt a paragraph.
+    // An empty list item, or a numbered list that doesn't start at 1, can't interrupt a paragraph.
     const isWeak = /^[ \t]*$/.test(rest.slice(marker.length)) || Number(number ?? 1) !== 1;
     if (isWeak && this.allMatched && this.isBelowText) return false;
     const { line } = this;
@@ -252,7 +252,7 @@ class BlockScanner {
     this.closeUnmatched();
     this.leaf = undefined;
     this.fillInnermost();
-    // Mutate instead of spreading: copying objects of so many shapes is six times slower.
+    // Mutate the object instead of using spread syntax, which is six times slower when objects have this many shapes.
     const block = Object.assign(info, { start, end: this.line.end, depth: this.matched });
     this.blocks.push(block);
     this.extendItems();
@@ -307,8 +307,8 @@ export function* findLineSpans(
 export const NO_BREAK_SPACES = /[\u00A0\u202F]/g;
 
 /**
- * Replaces non-breaking spaces after `#` and `-` with the regular spaces that Markdown requires. Some keyboards and web
- * pages produce non-breaking spaces there. Offsets are unchanged.
+ * Replaces non-breaking spaces after `#` and `-` with the regular spaces that Markdown requires. Some keyboard layouts
+ * and web pages insert non-breaking spaces after these markers. Offsets are unchanged.
  */
 export const withPlainSpaces = (text: string): string =>
   text.search(NO_BREAK_SPACES) === -1
@@ -328,7 +328,7 @@ export function scanBlocks(text: string): readonly MarkdownBlock[] {
 export const lineNumberAt = (text: string, at: number): number =>
   (text.slice(0, at).match(/\r\n?|\n/g)?.length ?? 0) + 1;
 
-/** Finds the line numbers of ascending offsets in one pass. */
+/** Returns a function that converts offsets to line numbers in one pass. Offsets must be passed in ascending order. */
 export function createLineCounter(text: string): (at: number) => number {
   let counted = 0;
   let line = 1;

@@ -39,8 +39,8 @@ export function withoutComments(
 }
 
 /**
- * Matches an ID comment at the end of a line, either alone or after whitespace. This position ensures that the comment
- * isn't inside a code span.
+ * Matches an ID comment at the end of a line, either alone or after whitespace. Requiring the end of the line ensures
+ * that the comment isn't inside a code span.
  */
 const ID_COMMENT =
   /(?:^|(?<![ \t\u00A0])[ \t\u00A0]+)<!--[ \u00A0]ctx:id=([A-Za-z0-9._:-]{1,128})[ \u00A0]-->[ \t\u00A0]*$/;

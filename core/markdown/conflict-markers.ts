@@ -3,8 +3,8 @@ import { findLineSpans } from './blocks';
 import type { Span } from './model';
 
 /**
- * Returns conflict regions, including their markers. Searches code blocks too, as Git does, but ignores indented
- * examples.
+ * Returns conflict regions, including their markers. Conflicts inside code blocks count too, as they do for Git, but
+ * indented example markers are ignored.
  */
 export function findConflicts(text: string): readonly Span[] {
   const found: Span[] = [];

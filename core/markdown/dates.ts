@@ -11,7 +11,7 @@ export interface FoundDate {
   readonly day: string;
   /** The date as written. */
   readonly text: string;
-  /** Whether the day or the month comes first, if that is unambiguous. */
+  /** Which comes first in the date, the day or the month. Set only if the order is unambiguous. */
   readonly order?: 'day' | 'month' | undefined;
   /** The alternative interpretation of an ambiguous date such as `05/02/2018`. */
   readonly other?: string | undefined;
@@ -55,7 +55,7 @@ function dayOf(year: string, month: string, day = '1'): string | undefined {
 const MONTH = String.raw`(?<month>\p{L}{3,12})\.?`;
 const DAY = String.raw`(?<day>\d{1,2})(?:st|nd|rd|th|er|[.ºª°])?`;
 
-/** The supported date formats. If there is no day, the first of the month is used. */
+/** The supported date formats. A date without a day is read as the first of the month. */
 const FORMS: readonly RegExp[] = [
   /(?<![\d.])(?<year>\d{4})(?:[-/.]|年 ?)(?<month>\d{1,2})(?:[-/.]|月 ?)(?<day>\d{1,2})(?!\d)(?: ?日)?/gu,
   /(?<![\d./-])(?<first>\d{1,2})(?<mark>[-/.])(?<second>\d{1,2})\k<mark>(?<year>\d{4}|\d{2})(?![\d/-]|\.\d)/gu,
@@ -74,7 +74,7 @@ function readingOf({ year = '', month = '', day, first, mark, second = '' }: Rec
     const found = dayOf(year, month, day);
     return found === undefined ? undefined : { day: found, ...(day === undefined ? { isMonth: true } : {}) };
   }
-  // `3/4/2024` is ambiguous, but dotted dates always put the day first.
+  // `3/4/2024` is ambiguous, but dates written with periods always put the day first.
   const dayFirst = dayOf(year, second, first);
   const monthFirst = mark === '.' ? undefined : dayOf(year, first, second);
   if (dayFirst === undefined) return monthFirst === undefined ? undefined : { day: monthFirst, order: 'month' };
@@ -111,14 +111,17 @@ export function isOnlyDate(text: string, { text: date }: FoundDate): boolean {
   return !/[\p{L}\p{N}]/u.test(rest.replace(new RegExp(TIME, 'i'), ''));
 }
 
-/** Matches the time and punctuation after a date, but not the markers of any bold text that follows. */
+/** Matches the time and punctuation after a date, but not the opening markers of any bold text that follows. */
 const AFTER_DATE = new RegExp(String.raw`^(?:${TIME})?((?:[\s\])|:\uFF1A–—-]|[*_]+(?![*_\p{L}\p{N}"'(\x60]))*)`, 'iu');
 
 export interface DatedText {
   readonly date: FoundDate;
   /** The text after the date, time and surrounding punctuation. */
   readonly said: string;
-  /** Whether punctuation separates the date from the text. `2025-05-02 was a Friday` is just a sentence. */
+  /**
+   * Whether punctuation separates the date from the text. If not, the line is an ordinary sentence, such as `2025-05-02
+   * was a Friday`.
+   */
   readonly isApart: boolean;
 }
 

@@ -29,7 +29,7 @@ function entryProblems({ type, title, titleSpan, fields }: ContextEntry): Proble
   ];
 }
 
-/** Reports entries that have the same ID, and entries without an ID that have the same heading. */
+/** Reports duplicate entries: those that share an ID, and those that have no ID but share a heading. */
 function duplicates(entries: readonly ContextEntry[]): Problem[] {
   const seen = new Set<string>();
   return entries.flatMap(({ type, id, date, title, titleSpan }) => {

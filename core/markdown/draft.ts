@@ -12,7 +12,10 @@ import { isOpaque, parseRegionMarker } from './outline';
 import { hasHeadingEntries } from './parse';
 import { separateTags } from './tags';
 
-/** Control characters other than newlines and tabs. Markdown doesn't need them, and they can spoof terminal output. */
+/**
+ * Control characters other than newlines and tabs. These characters aren't needed in Markdown and can be used to spoof
+ * terminal output.
+ */
 const CONTROL = /[\u0000-\u0008\u000B\u000C\u000E-\u001F\u007F-\u009F\u2028\u2029]/g;
 
 const cleaned = (text: string): string => normalizeContent(toLf(text.toWellFormed()).replaceAll(CONTROL, ''));
@@ -61,7 +64,7 @@ export function cleanDraft(draft: Draft): Draft {
   };
 }
 
-/** Returns the title as it will be parsed from the file, without a task's `#tags`. */
+/** Returns the title that parsing will yield once the draft is written to the file, without a task's `#tags`. */
 export function getParsedTitle({ type, title }: Pick<Draft, 'type' | 'title'>): string {
   return type === 'task' ? onOneLine(separateTags(title).text) : title;
 }
@@ -115,7 +118,7 @@ const isFieldName = (field: string): boolean => /^\p{L}[\p{L}\p{M}\p{N} _'’/&(
 const inWords: FieldLabel = (field) => `field "${field}"`;
 
 /**
- * Checks that a cleaned draft can't break its file's structure. Allows missing fields, as in copied entries.
+ * Checks that a cleaned draft can't break its file's structure. Fields are optional, as copied entries may lack them.
  * @throws HubError `invalid`
  */
 export function checkDraftStructure(draft: Draft, label = inWords): void {

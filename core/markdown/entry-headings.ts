@@ -8,11 +8,11 @@ import { findDate } from './dates';
 import { fieldKey } from './fields';
 import { findSectionEnds, headingText, isInside, type Outline } from './outline';
 
-/** Matches a leading date, either bracketed as ctx writes it or bare. */
+/** Matches a leading date, either in brackets (the format that ctx writes) or without them. */
 const DATED = /^(?:\[(\d{4}-\d{1,2}-\d{1,2}(?:-\w+)?)\][ \t]+|(\d{4}-\d\d-\d\d)(?:[ \t]*[:–—-]+)?[ \t]+)(?=\S)/;
 const DATE = /^\d{4}-\d{2}-\d{2}(?:-(?:[01]\d|2[0-3])[0-5]\d[0-5]\d)?$/;
 
-/** Matches a heading with only a date and an optional remark. Its subheadings are that day's entries. */
+/** Matches a heading that has only a date and an optional remark. The subheadings below it are that day's entries. */
 const DAY = /^\[?(\d{4}-\d\d-\d\d)\]?(?:[ \t]*\(.*\))?$/;
 
 /** Whether the text is a valid date in `YYYY-MM-DD` or `YYYY-MM-DD-HHMMSS` format. */
@@ -28,7 +28,7 @@ export interface EntryHeading {
   readonly heading: HeadingBlock;
   /** The date as written, which may be invalid. */
   readonly written: string | undefined;
-  /** The date from the heading, or else from the `Date` field. */
+  /** The date from the heading or, if the heading has none, from the `Date` field. */
   readonly date: string | undefined;
   readonly titleStart: number;
   /** The offset of the next heading that isn't part of the entry. */
@@ -56,7 +56,7 @@ function labelsBelow(text: string, heading: HeadingBlock, end: number, outline: 
 
 /**
  * Finds the headings that start entries. A level 2 heading with a date always starts an entry. Any other heading starts
- * one if it isn't inside an entry and has a date or entry fields directly below it.
+ * an entry only if it is outside all entries and either has a date or is directly followed by entry fields.
  */
 export function findEntryHeadings(text: string, type: EntryType, outline: Outline): readonly EntryHeading[] {
   const { fields } = getTypeInfo(type);

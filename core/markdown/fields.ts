@@ -19,7 +19,7 @@ export function fieldKey(name: string): string {
 }
 
 /**
- * Returns the name that a field has in a draft. The name is lowercase, like `context`, unless it has custom
+ * Returns the name used for a field in a draft. The name is lowercase, like `context`, unless it has custom
  * capitalization.
  */
 export function toDraftFieldName(name: string): string {
@@ -32,7 +32,7 @@ export function toDraftFieldName(name: string): string {
 const FIELD = /^\*\*([^*\s](?:[^*\n]{0,60}[^*\s])?)(?:\*\*[ \t]*:|:[ \t]*\*\*)[ \t]*/;
 
 /**
- * Finds the fields in a span. Each field runs until the next one.
+ * Finds the fields in a span. Each field extends to the start of the next field.
  * @param opaque sorted code and HTML blocks, which are skipped
  */
 export function findFields(text: string, span: Span, opaque: readonly Span[]): ContextField[] {
@@ -57,10 +57,13 @@ const PLACEHOLDERS: ReadonlySet<string> = new Set(
   ).split('|'),
 );
 
-/** A phrase in brackets is an unfilled template: `[why]`, `<context>`, `{{x}}`. Links and checkboxes are not. */
+/**
+ * Matches unfilled template text in brackets, such as `[why]`, `<context>` or `{{x}}`. Links and checkboxes don't
+ * count.
+ */
 const TEMPLATE = /^(?:\[[^[\]]+\]|<[^<>]+>|\{+[^{}]+\}+)$/;
 
-/** Whether a value is a placeholder: `tbd`, `n/a`, `…`, only punctuation, or the text of a template. */
+/** Whether a value is a placeholder: `tbd`, `n/a`, `…`, punctuation alone, or unfilled template text. */
 export function isPlaceholder(value: string): boolean {
   const bare = value.trim().toLowerCase();
   return (

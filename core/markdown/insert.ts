@@ -24,7 +24,7 @@ import {
 import { findContentEnd, hasHeadingEntries } from './parse';
 import { renderDraft } from './render';
 
-/** The section for conventions and tasks that don't specify one. */
+/** The default section for conventions and tasks. */
 const DEFAULT_SECTION = 'General';
 
 export const detectLineEnding = (text: string): string => /\r\n|\n|\r/.exec(text)?.[0] ?? '\n';
@@ -73,7 +73,7 @@ function appendAtEnd(text: string, rendered: string, blocks: readonly MarkdownBl
   return insertion(text, text.length, gapBefore(text, text.length) + rendered + (ended ? '\n' : ''));
 }
 
-/** Returns the headings outside regions that other tools manage and would overwrite. */
+/** Returns the headings that are outside managed regions, which other tools would overwrite. */
 const ownHeadings = ({ headings, managed }: Outline): HeadingBlock[] =>
   headings.filter(({ start }) => !isInside(start, managed));
 
@@ -90,7 +90,7 @@ function insertBelow(text: string, entry: HeadingBlock, rendered: string, { head
 function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
   const entries = findEntryHeadings(text, type, outline).filter(({ heading }) => heading.level === 2);
   const last = entries.at(-1)?.heading;
-  // Entries are sorted newest first. For equal dates, the most recently added comes first.
+  // Entries are sorted newest first. Among entries with the same date, the most recently added one comes first.
   const newestFirst = drafts.toSorted((a, b) => compareStrings(a.date, b.date)).reverse();
   let at = 0;
   const places = groupBy(newestFirst, (draft) => {
@@ -159,7 +159,7 @@ function insertIntoSection(
   return insertion(text, introduction.end, `\n\n${listOf(drafts)}`);
 }
 
-/** Inserts above the table of contents if there is one, otherwise at the end. */
+/** Inserts new sections above the table of contents, or at the end of the file if there is no table of contents. */
 function insertSections(
   text: string,
   type: EntryType,
@@ -200,7 +200,7 @@ function insertBullets(text: string, type: EntryType, drafts: readonly Draft[], 
 /**
  * Returns one splice per insertion point.
  * @param drafts already cleaned
- * @throws HubError `bad_data` inside an unclosed block, or `invalid`
+ * @throws HubError `bad_data` if an insertion point is inside an unclosed block, or `invalid`
  */
 export function insertEntries(
   text: string,
@@ -213,7 +213,8 @@ export function insertEntries(
     ? insertHeadingEntries(text, type, drafts, outline)
     : insertBullets(text, type, drafts, outline);
   const conflicts = findConflicts(text);
-  // Insert above Git conflict markers. An entry inside them could be lost when the conflict is resolved.
+  // Insert above Git conflict markers, because an entry between the markers could be lost when the conflict is
+  // resolved.
   return splices.map((splice) => {
     const conflict = conflicts.find(({ start, end }) => start < splice.span.start && splice.span.start < end);
     if (conflict === undefined) return splice;

@@ -1,6 +1,6 @@
 /**
- * Merges two versions of a `.context` file entry by entry when Git's line-based merge conflicts. Entries added on both
- * sides and edits to adjacent entries are preserved intact. No I/O.
+ * Merges two versions of a `.context` file entry by entry when Git's line-based merge produces a conflict. The merge
+ * preserves entries that either side added, as well as edits to adjacent entries. No I/O.
  */
 import type { EntryType } from '../entry/entry';
 import { findLineSpans } from './blocks';
@@ -38,7 +38,10 @@ function piecesOf(type: EntryType, text: string): readonly Piece[] {
     seen.set(what, times);
     cuts.push({ key: `${times} ${what}`, start, end, isEntry });
   };
-  /** Makes each line outside an entry its own piece, so that both sides can add rows to an index, for example. */
+  /**
+   * Turns each line outside an entry into a separate piece. This lets both sides add rows to the same index, for
+   * example.
+   */
   const cutLines = (from: number, to: number): void => {
     for (const [start, end] of findLineSpans(text, from, to)) {
       const line = text.slice(start, end);
@@ -59,7 +62,7 @@ function piecesOf(type: EntryType, text: string): readonly Piece[] {
   });
 }
 
-/** Returns the side that changed, or `undefined` if both changed in different ways. */
+/** Returns the text from the side that changed, or `undefined` if the two sides made different changes. */
 function changed(base: string | undefined, ours: string, theirs: string): string | undefined {
   if (ours === theirs || theirs === base) return ours;
   return ours === base ? theirs : undefined;
@@ -81,8 +84,8 @@ function mergeTask(base: string, ours: string, theirs: string): string | undefin
 const dateOf = ({ text }: Piece): string => parseHeadingDate(text.replace(/^#+ /, '')) ?? '';
 
 /**
- * Inserts a new piece after the piece that it followed in its own version of the file. If several new entries follow
- * the same piece, the newest comes first.
+ * Inserts a new piece after the piece that preceded it on the side that added it. If several new entries follow the
+ * same piece, the newest comes first.
  */
 function insert(pieces: Piece[], piece: Piece, after: string | undefined, isNew: (piece: Piece) => boolean): void {
   let at = after === undefined ? 0 : pieces.findIndex(({ key }) => key === after) + 1;

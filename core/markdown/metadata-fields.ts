@@ -36,7 +36,7 @@ export const withoutMetadataField = (content: string, name: NoteName): string =>
     .replaceAll(/\n{3,}/g, '\n\n')
     .trimEnd();
 
-/** Sets the status in content that isn't backed by a file. */
+/** Sets the status field in entry content that isn't stored in a file. */
 export const withStatus = (content: string, status: string): string =>
   `${withoutMetadataField(content, 'status')}\n\n**Status**: ${status}`;
 

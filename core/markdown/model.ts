@@ -23,7 +23,7 @@ export interface ContextEntry {
   readonly title: string;
   /** The date from the heading (`YYYY-MM-DD` or `YYYY-MM-DD-HHMMSS`) or from a task's `#added:` tag. */
   readonly date: string | undefined;
-  /** The ID from the `ctx:id` comment. An entry without one gets a derived ID. */
+  /** The ID from the `ctx:id` comment. An entry without that comment gets a derived ID. */
   readonly id: string | undefined;
   /** From the start of the heading or bullet to the end of the last line, excluding the line ending. */
   readonly span: Span;
@@ -50,7 +50,7 @@ export interface ContextDocument {
   readonly type: EntryType;
   readonly entries: readonly ContextEntry[];
   readonly sections: readonly ContextSection[];
-  /** Unresolved Git conflicts. Nothing in the file is shared until they are resolved. */
+  /** Unresolved Git conflicts. Nothing in the file is shared until the conflicts are resolved. */
   readonly conflicts: readonly Span[];
 }
 
@@ -75,7 +75,7 @@ export interface Draft {
   readonly type: EntryType;
   readonly id: string;
   readonly title: string;
-  /** The creation time in local time, as `YYYY-MM-DD-HHMMSS`. */
+  /** The creation time in the local time zone, as `YYYY-MM-DD-HHMMSS`. */
   readonly date: string;
   /** Standard fields have lowercase names, such as `context`. Custom fields may keep their capitalization. */
   readonly fields: Readonly<Record<string, string>>;
@@ -106,8 +106,9 @@ export const deriveId = (project: string, type: EntryType, heading: string, sha2
   hashId('h1-', ['ctx-derived-id.v1', project, type, heading.normalize('NFC')], sha256);
 
 /**
- * Derives the ID of an edited entry. The same edit to the same version yields the same ID on every machine, so
- * teammates who share a repository publish it only once. Reverting to earlier text also creates a new version.
+ * Derives the ID of an edited entry. Making the same edit to the same version yields the same ID on every machine, so
+ * the edit is published only once even when teammates share a repository. Reverting to earlier text also creates a new
+ * version.
  */
 export const deriveRevisionId = (
   { supersedes, type, content }: { readonly supersedes: string; readonly type: EntryType; readonly content: string },

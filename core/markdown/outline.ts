@@ -84,7 +84,8 @@ export function isInside(at: number, spans: readonly Span[]): boolean {
 }
 
 /**
- * Whether a section is a table of contents, such as `## Themes` for archived entries. Its list items aren't entries.
+ * Whether a section is a table of contents, such as the `## Themes` list of archived entries. List items in a table of
+ * contents aren't entries.
  */
 export const isIndexSection = (title: string): boolean => /^(?:themes|index)$/i.test(title.trim());
 
@@ -97,7 +98,7 @@ export function isAboutFile(title: string): boolean {
   return title.length <= 80 && ABOUT_FILE.test(letters.replaceAll(/[^a-z]+/g, ' ').trim());
 }
 
-/** Returns a heading's text, with the same space replacement as {@link withPlainSpaces}. */
+/** Returns a heading's text, replacing non-breaking spaces in the same way as {@link withPlainSpaces}. */
 export function headingText(text: string, { textStart, textEnd }: HeadingBlock): string {
   const title = text.slice(textStart, textEnd);
   return text.charAt(textStart - 1).search(NO_BREAK_SPACES) === -1 ? title : title.replaceAll(NO_BREAK_SPACES, ' ');

@@ -37,11 +37,11 @@ export function buildDocument(type: EntryType, text: string, outline: Outline): 
   };
 }
 
-/** Returns an entry's heading, which determines its derived ID. */
+/** Returns the heading text used to derive an entry's ID. */
 export const getEntryHeading = ({ title, date }: Pick<ContextEntry, 'title' | 'date'>): string =>
   date === undefined ? title : `[${date}] ${title}`;
 
-/** Returns the content to share. For a finished task, appends its state so that readers can see it. */
+/** Returns the content to share. A finished task's state is appended to the content so that readers can see it. */
 export function getSharedContent({
   content,
   state,
@@ -116,7 +116,7 @@ const CHECKBOX = /^\[([ \u00A0xX-])\](?:[ \t\u00A0]+|$)/;
 
 const stateOf = (mark: string): TaskState => (mark.trim() === '' ? 'open' : mark === '-' ? 'skipped' : 'done');
 
-/** Finds the first ID comment that ends one of the item's lines, outside code. */
+/** Finds the first ID comment at the end of a line in a list item, ignoring comments inside code. */
 function findItemId(text: string, item: ItemBlock, inner: readonly MarkdownBlock[]): IdComment | undefined {
   if (!text.slice(item.contentStart, item.end).includes('ctx:id=')) return undefined;
   const code = inner.filter((block) => block.kind === 'code');

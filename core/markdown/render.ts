@@ -8,7 +8,10 @@ import { capitalize } from './fields';
 import type { Draft } from './model';
 import { hasHeadingEntries } from './parse';
 
-/** Matches values that must start on a new line: lists, quotes, code and tables. Other text follows the field name. */
+/**
+ * Matches values that must start on a new line: lists, quotes, code and tables. Other values go on the same line as the
+ * field name.
+ */
 const STANDS_ALONE = /^(?:[-*+>|]|#{3,6}[ \t]|\d{1,9}[.)]|`{3}|~{3}|<|[^\n|]*\|[^\n]*\n[ \t]*:?-[-:| \t]*(?:\n|$))/;
 
 function renderHeadingEntry({ type, title, date, id, body, fields: given }: Draft): string {

@@ -8,7 +8,10 @@ export interface Untagged {
   readonly tags: readonly string[];
 }
 
-/** `#12` is an issue number, not a tag. If nothing follows the colon, an editor wrapped the value to the next line. */
+/**
+ * Matches a tag. `#12` is an issue number, not a tag. A tag that ends in a colon has had its value wrapped onto the
+ * next line by an editor.
+ */
 const TAG = /^#[A-Za-z][A-Za-z0-9_-]*(?::\S*)?$/;
 
 /** Masks every `#` inside code spans, preserving offsets and lines. */
@@ -36,8 +39,8 @@ function wordsOf(line: string): Word[] {
 }
 
 /**
- * Selects the words that are tags. A tag without a value counts only at the start or end of a line; elsewhere it is
- * prose.
+ * Selects the words that are tags. A `#name` without a value counts as a tag only at the start or end of a line, and is
+ * treated as prose anywhere else.
  */
 function tagsAmong(words: readonly Word[]): ReadonlySet<Word> {
   const first = words.findIndex(({ tag }) => tag === undefined);
@@ -53,7 +56,7 @@ export function separateTags(text: string): Untagged {
   const tags: string[] = [];
   const kept: string[] = [];
   const masked = maskCode(text).split('\n');
-  /** Whether the value of the last tag is on this line. */
+  /** Whether the previous tag's value has wrapped onto this line. */
   let wraps = false;
   for (const [number, line] of text.split('\n').entries()) {
     const words: Word[] = wraps || masked[number]?.includes('#') === true ? wordsOf(masked[number] ?? '') : [];

@@ -30,7 +30,10 @@ export const createProblem = (code: ProblemCode, message: string, { start, end }
 
 const HIDDEN_ENTRY = /^#{1,6}[ \t]+\[\d{4}-\d\d?-\d\d?[^\]\n]*\][ \t]+\S.*$/m;
 
-/** Finds entries inside comments. Early versions of the original ctx wrote entries into the template's comment. */
+/**
+ * Finds entries inside comments. Early versions of the original ctx tool wrote entries inside the file template's
+ * comment.
+ */
 function inComments(text: string, { opaque }: Outline): Problem[] {
   return opaque.flatMap((block) => {
     if (block.kind !== 'html' || !block.comment || !block.closed) return [];
@@ -75,7 +78,7 @@ function looseTexts({ type, entries }: ContextDocument, text: string, { blocks, 
     // Check the Unicode pattern last, because it is slow to compile.
     if (!/[a-z\d]/i.test(said) && (/^[\0-\x7F]*$/.test(said) || !/[\p{L}\p{N}]/u.test(said))) continue;
     const isHeading = block.kind === 'heading' && !block.setext;
-    // A list below a paragraph is part of an explanation. Other lists in the task file are meant as tasks.
+    // A list below a paragraph is part of an explanation. Any other list in the task file is assumed to contain tasks.
     const isApart = type === 'task' && open?.first.kind === 'item' && block.kind !== 'item';
     if (isHeading || isInside(block.start, spans)) {
       if (open !== undefined) open.next = block;
@@ -121,7 +124,7 @@ function unread(document: ContextDocument, text: string, outline: Outline): Prob
       const message = `This text is ignored because it is not formatted as a ${type}. Use ${WELL_FORMED[type]}.`;
       return [createProblem('not-read', message, { start: first.start, end })];
     }
-    // Skip a section that contains entries, because its text only introduces them.
+    // Skip a section that contains entries, because its other text is only an introduction to them.
     const sectionEnd = ends[findFirstIndexFrom(headings, heading.start)] ?? text.length;
     const hasEntry = (spans[findFirstIndexFrom(spans, heading.start)]?.start ?? Infinity) < sectionEnd;
     if (hasEntry || /^(?:\[|group:)/i.test(headingText(text, heading))) return [];
@@ -135,7 +138,7 @@ const COLORED = 'This file contains terminal color codes, so its headings are no
 
 export function findUnparsedText(document: ContextDocument, text: string, outline: Outline): Problem[] {
   const start = text.indexOf(COLOR);
-  // Report only the color codes, because they cause all the other problems.
+  // Report only the terminal color codes, because they are the cause of all the other problems in the file.
   if (start !== -1) return [createProblem('not-read', COLORED, { start, end: start + COLOR.length })];
   const almost = hasHeadingEntries(document.type) ? almostHeadings(document, text, outline) : [];
   return [...inComments(text, outline), ...almost, ...unread(document, text, outline)];

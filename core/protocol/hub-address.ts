@@ -56,7 +56,10 @@ function hostOf(text: string): string | undefined {
 export const createHubAddress = (host: string, port: number): string =>
   `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
-/** Whether the host is a loopback address, so traffic to it stays on this machine. @param host without IPv6 brackets */
+/**
+ * Whether the host is a loopback address, which means that traffic stays on this machine.
+ * @param host a hostname or IP address, without IPv6 brackets
+ */
 export function isLoopbackHost(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
 }

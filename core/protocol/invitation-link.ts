@@ -1,9 +1,9 @@
 /** Builds and recognizes invitation links. The web UI uses this file, so it must not depend on Node's modules. */
 
 const LINK = 'vscode://ctx-hub.ctx-hub/join?';
-/** Captures an invitation's addresses, code, trust and checksum. */
+/** Captures an invitation's addresses, code, trust value and checksum. */
 export const INVITATION_PATTERN = /^([^/]+)\/([\w-]{22})\.(ca|[\w-]{43})\.([0-9a-f]{8})$/;
-/** The maximum length of an invitation. It is generous even for a hub with many addresses. */
+/** The maximum length of an invitation. The limit is generous even for a hub with many addresses. */
 export const MAX_INVITATION_LENGTH = 2_000;
 /** Allows the characters used in addresses and codes, and nothing that a shell or browser would interpret. */
 const HARMLESS = /^[\w.:,[\]/-]+$/;
@@ -15,5 +15,5 @@ export function isInvitationTo(hostnames: readonly string[], text: string): bool
   return hosts.split(',').some((address) => hostnames.includes(address.replace(/:\d+$/, '')));
 }
 
-/** Builds a link that opens VS Code, which asks for confirmation before joining. */
+/** Builds a link that opens VS Code, which then asks the user to confirm before joining the hub. */
 export const buildInvitationLink = (line: string): string => `${LINK}${line}`;

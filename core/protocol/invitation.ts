@@ -40,8 +40,8 @@ export function parseAccessString(text: string): AccessString | undefined {
 }
 
 /**
- * Extracts the invitation from pasted text. The text may be a whole command or link, and an email client may have
- * wrapped it across lines.
+ * Extracts the invitation from pasted text. The text may be a whole command or link, and may have been wrapped across
+ * lines by an email client.
  */
 function bare(text: string): string {
   const line = text.trim().replace(/^["'`$ ]*ctx\s+join\s/, '');

@@ -7,7 +7,7 @@ import { MAX_ID_LENGTH } from '../base/limits';
 import { tryParseJson } from '../base/try-parse-json';
 
 export const LF = 0x0a;
-/** The byte that overwrites retracted or redacted content. */
+/** The byte used to overwrite retracted or redacted content. */
 export const SPACE = 0x20;
 export const QUOTE = 0x22;
 export const COMMA = 0x2c;
@@ -30,14 +30,14 @@ export function formatDigest(batchFirst: number, hash: string): string {
   return `${batchFirst}.${hash.slice(0, 21)}${BASE64URL.charAt(last)}`;
 }
 
-/** Computes the digest of a hub's empty log, which the first line chains to. */
+/** Computes the digest of a hub's empty log, which is the starting point of the digest chain. */
 export function computeEmptyLogDigest(hubId: string, sha256: Sha256): string {
   return formatDigest(0, sha256('base64url', `ctx-hub.v2\n${hubId}`));
 }
 
 /**
- * Computes a line's digest. The digest covers the content hash, which is at the start of the tail, but not the content
- * itself. This allows content to be redacted without breaking the chain.
+ * Computes a line's digest. The digest covers the content hash, which is at the start of `tail`, but not the content
+ * itself. As a result, content can be redacted without breaking the chain.
  * @param previous the previous line's digest, or {@link computeEmptyLogDigest}
  * @param head the line from `{` up to the content field
  * @param tail the line after the content field and its comma, up to the comma before `"digest"`
@@ -81,7 +81,10 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
  */
 export const encodeJsonString = (text: string): Uint8Array => Buffer.from(JSON.stringify(text)).subarray(1, -1);
 
-/** Reverses {@link encodeJsonString}. @returns `undefined` unless the bytes are in exactly that encoding */
+/**
+ * Reverses {@link encodeJsonString}.
+ * @returns `undefined` unless the bytes are exactly what that function would produce
+ */
 export function decodeJsonString(bytes: Uint8Array): string | undefined {
   const quoted = `"${decoder.decode(bytes)}"`;
   const text = tryParseJson(quoted) as string | undefined;
@@ -102,8 +105,8 @@ function tailOf(entry: LineFields, contentHash: string): string {
 }
 
 /**
- * Encodes an entry with its fields in a fixed order, and chains its digest to the previous line's. Only `content`,
- * `meta` and `mark` may hold characters that JSON escapes.
+ * Encodes an entry with its fields in a fixed order, and chains its digest to the previous line's digest. Only
+ * `content`, `meta` and `mark` may contain characters that need escaping in JSON.
  */
 export function encodeLine(sha256: Sha256, entry: LineFields, previous: string, batchFirst: number): EncodedLine {
   const { id, type, content } = entry;
@@ -117,7 +120,7 @@ export function encodeLine(sha256: Sha256, entry: LineFields, previous: string, 
   return { bytes, digest, contentHash };
 }
 
-/** The positions of a line's parts, as offsets into the bytes that contain it. */
+/** The positions of a line's parts, as offsets into the buffer that contains the line. */
 export interface LineParts {
   readonly start: number;
   /** The offset of the first byte after `{"id":"…","type":"…",`. */
@@ -180,7 +183,7 @@ export function hasBytesAt(bytes: Uint8Array, at: number, needle: Uint8Array): b
   return true;
 }
 
-/** Returns the index of the first byte from `at` that isn't in the set, up to `at + limit`. */
+/** Returns the index of the first byte that isn't in the set, searching from `at` up to `at + limit`. */
 function skip(bytes: Uint8Array, at: number, set: Uint8Array, limit: number): number {
   const end = Math.min(bytes.length, at + limit);
   while (at < end && set[bytes[at] ?? 0] === 1) at++;
@@ -238,7 +241,7 @@ export function readEntryName(bytes: Uint8Array, parts: LineParts): { readonly o
 /** Reads a line's origin and ID as a single key. See `entryKey`. */
 export const readEntryKey = (bytes: Uint8Array, parts: LineParts): string => entryKey(readEntryName(bytes, parts));
 
-/** Whether the line was retracted or redacted. Only such lines have content that is all spaces. */
+/** Whether the line was retracted or redacted. No other line has content that consists entirely of spaces. */
 export function isRedactedLine(bytes: Uint8Array, { contentStart, contentEnd }: LineParts): boolean {
   if (bytes[contentEnd - 1] !== SPACE) return false;
   for (let at = contentStart; at < contentEnd; at++) if (bytes[at] !== SPACE) return false;

@@ -1,7 +1,7 @@
 /** Read permissions for users and clients. */
 import { ENTRY_TYPES, type EntryType } from '../entry/entry';
 
-/** Limits on which entries a client may read, or on which entries it is requesting. An absent field means no limit. */
+/** Limits on the entries that a client may read or is requesting. An absent field means no limit. */
 export interface ReadLimits {
   readonly types?: readonly EntryType[] | undefined;
   /** The other projects that the client may read. A client can always read its own project. */
@@ -16,7 +16,7 @@ export interface ReadFilter {
 
 export const NO_ACCESS: ReadFilter = { types: new Set() };
 
-/** Whether a filter permits reading an entry. Every route uses this single check. */
+/** Whether a filter permits reading an entry. All routes share this check. */
 export function canRead(
   { types, origins }: ReadFilter,
   entry: { readonly type: string; readonly origin: string },
@@ -49,7 +49,7 @@ export interface Subscription extends ReadLimits {
   readonly days?: number | undefined;
 }
 
-/** Normalizes access so that equivalent values compare equal. @returns `undefined` if there are no limits */
+/** Normalizes access settings so that equivalent settings compare equal. @returns `undefined` if there are no limits */
 export function normalizeAccess({ pending, types, origins }: ClientAccess): ClientAccess | undefined {
   const access = {
     ...(pending === undefined ? {} : { pending }),
@@ -69,7 +69,7 @@ export function isWithin(inner: ReadLimits, outer: ReadLimits): boolean {
 function common<T>(lists: readonly (readonly T[] | undefined)[]): readonly T[] | undefined {
   const [first, ...others] = lists.filter((list) => list !== undefined);
   const shared = first?.filter((each) => others.every((list) => list.includes(each)));
-  // An empty set of permissions can't be represented, so fall back to the first list.
+  // An empty intersection can't be represented, so fall back to the first list.
   return shared?.length === 0 ? first : shared;
 }
 
@@ -81,7 +81,7 @@ export function intersectLimits(all: readonly ReadLimits[]): ClientAccess | unde
   });
 }
 
-/** Returns a key that is identical for equivalent access, or '' if there are no limits. */
+/** Returns a key that is the same for equivalent access settings, or '' if there are no limits. */
 export function accessKey(access: ClientAccess | undefined): string {
   const normal = normalizeAccess(access ?? {});
   return normal === undefined ? '' : JSON.stringify(normal);

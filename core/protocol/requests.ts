@@ -20,10 +20,13 @@ export const metaSchema = z.strictObject({
   via: z.string().exactOptional(),
 } satisfies Record<(typeof META_KEYS)[number], unknown>);
 
-/** The origin or client of an already stamped entry. The value is copied into the log line verbatim. */
+/**
+ * The origin or client name that a hub has already assigned to an entry. The value is copied into the log line
+ * verbatim.
+ */
 const stampSchema = z.string().regex(/^[^"\\\u0000-\u001f]{1,256}$/, 'is not a valid name');
 
-/** The fields of an already stamped entry, for example in an import. */
+/** The fields of an entry that already has an origin and client, such as an imported entry. */
 export const stampedFields = {
   id: z.string(),
   type: z.enum(ENTRY_TYPES),
@@ -41,7 +44,7 @@ const joiningMachine = z.object({
   token_digest: z.string().regex(/^[0-9a-f]{64}$/),
 });
 
-/** A stamped mark, as forwarded between nodes. */
+/** A mark that already has an origin and client, in the form used to forward it between nodes. */
 export const stampedMarkSchema = z.object({
   id: stampedFields.id,
   content: z.string().min(1),
@@ -65,7 +68,7 @@ export const markRequestFields = {
     origin: z.string().optional(),
     type: z.enum(ENTRY_TYPES).optional(),
     id: z.string().optional(),
-    /** The author: a user, or one of a user's clients. */
+    /** The entries' author, identified by user name or client name. */
     person: z.string().optional(),
     /** Selects entries that the hub received at or after this RFC 3339 time. */
     since: z.string().refine(isTimestamp, 'is not a valid time').optional(),
@@ -98,9 +101,11 @@ const publishedEntry = z.strictObject({
 
 /** Each request has a number that is unique among the pending requests of its session. */
 const requests = [
-  /** Stores entries, each with its own result. */
+  /** Stores entries and returns a separate result for each one. */
   z.object({ ...envelopeFields('publish'), entries: z.array(publishedEntry).min(1).max(MAX_BATCH_ENTRIES) }),
-  /** Streams everything after the cursor, then new entries as they arrive. One listen per session. */
+  /**
+   * Streams everything after the cursor, then new entries as they arrive. A session can have only one `listen` request.
+   */
   z.object({ ...envelopeFields('listen'), ...readMembers }),
   /** Returns one page of entries after `cursor`, stopping at `to`. */
   z.object({
@@ -108,7 +113,7 @@ const requests = [
     ...readMembers,
     to: cursorSchema.optional(),
     /**
-     * Omits entries that don't supersede another entry, unless their ID is in this list. Version 0.1 ignores this
+     * Limits the results to entries that supersede another entry or whose ID is in this list. Version 0.1 ignores this
      * field.
      */
     versions_and: z.array(z.string()).max(MAX_SYNC_IDS).optional(),
@@ -119,9 +124,10 @@ const requests = [
   /** Requests a sign-in code for the web UI. */
   z.object(envelopeFields('page_code')),
   /**
-   * Creates a client token for a project. With the admin token, `client` sets the client's name and replaces any client
-   * with that name. For a joined machine, the hub supplies the name, and `client_id` identifies the folder's previous
-   * client, which is replaced. `repository` is identical across clones of a repository.
+   * Creates a client token for a project. When the request uses the admin token, `client` sets the new client's name,
+   * and any existing client with that name is replaced. When the request comes from a machine that has joined the hub,
+   * the hub chooses the name, and `client_id` identifies the folder's previous client, which is replaced. The
+   * `repository` value is the same for every clone of a repository.
    */
   z.object({
     ...envelopeFields('register'),
@@ -135,7 +141,9 @@ const requests = [
   }),
   z.object(envelopeFields('client_list')),
   z.object({ ...envelopeFields('client_revoke'), client_id: z.string() }),
-  /** Redeems an invitation. The machine generates its own token and sends only the digest of the secret. */
+  /**
+   * Redeems an invitation. The joining machine generates its own token and sends only a digest of the token's secret.
+   */
   z.object({ ...envelopeFields('join'), machine: joiningMachine }),
   /** Creates an invitation. `addresses` overrides the addresses that the hub would advertise. */
   z.object({
@@ -145,14 +153,17 @@ const requests = [
     valid_ms: z.int().min(1).optional(),
     addresses: z.array(z.string()).max(16).optional(),
     /**
-     * If set, this machine joins immediately. The operator passes its token to a CI job or to an agent that doesn't run
-     * ctx.
+     * If set, the specified machine joins immediately. The operator then passes the machine's token to a CI job or to
+     * an agent that doesn't run ctx.
      */
     machine: joiningMachine.optional(),
   }),
   z.object(envelopeFields('person_list')),
   z.object({ ...envelopeFields('person_role'), name: z.string(), role: z.enum(ROLES) }),
-  /** Removes a user. `machine` removes only that machine, and `invited` also removes everyone the user invited. */
+  /**
+   * Removes a user. If `machine` is set, only that machine is removed. If `invited` is set, everyone the user invited
+   * is also removed.
+   */
   z.object({
     ...envelopeFields('person_remove'),
     name: z.string(),

@@ -23,7 +23,9 @@ export type DeepReadonly<T> = T extends Error
 
 const requestId = z.int().min(0);
 
-/** The type that a schema factory validates. Schemas are slow to build, so each is built on first use. */
+/**
+ * The type validated by the schema that a factory returns. Schemas are slow to build, so each is built on first use.
+ */
 type Made<Schema extends () => z.ZodType> = DeepReadonly<z.infer<ReturnType<Schema>>>;
 
 /** The fields common to a request and its response: the kind and the request number. */
@@ -63,14 +65,14 @@ const limits = z.object({
 });
 export type HubLimits = DeepReadonly<z.infer<typeof limits>>;
 
-/** The hub's first frame. */
+/** The first frame that the hub sends in a session. */
 const hello = () =>
   z.object({
     kind: z.literal('hello'),
     versions: z.array(z.int()),
     hub: z.string(),
     role: z.enum(['leader', 'follower']),
-    /** The hash of the process's nonce, which changes each time the hub starts. */
+    /** A hash of the hub process's nonce, which changes each time the hub starts. */
     instance: z.string(),
     /** The end of the log. */
     head: cursorSchema,
@@ -80,16 +82,16 @@ const hello = () =>
     /** The owner of the token. */
     identity: z.discriminatedUnion('kind', [
       z.object({ kind: z.literal('client'), project: z.string(), client: z.string(), role: z.enum(ROLES).optional() }),
-      /** A machine that has joined. */
+      /** A machine that has joined the hub. */
       z.object({ kind: z.literal('machine'), client: z.string(), role: z.enum(ROLES) }),
       z.object({ kind: z.literal('invitation'), person: z.string() }),
       z.object({ kind: z.literal('admin') }),
     ]),
     /** The client's read limits. Absent if there are none. */
     access: reportedAccessSchema.optional(),
-    /** All users who publish as the client's project. */
+    /** All users who publish entries under the client's project name. */
     sharing: z.array(z.string()).optional(),
-    /** Changes whenever a field above changes. Older hubs don't send it. */
+    /** A value that changes whenever any of the fields above changes. Older hubs don't send this field. */
     etag: z
       .string()
       .regex(/^[\w-]{1,100}$/)
@@ -105,7 +107,7 @@ const storedEntry = () =>
     id: z.string(),
     type: z.string(),
     content: z.string(),
-    // Keep the same field order as the log line, because the journal preserves it.
+    // Use the same field order as the log line, because the journal preserves field order.
     content_sha256: z.string().optional(),
     origin: z.string(),
     client: z.string(),
@@ -141,9 +143,11 @@ const markReport = () =>
     count: z.int().min(0),
     /** The affected entries. The list may be truncated. */
     entries: z.array(markedEntry()),
-    /** Versions of the same entry by other authors, which this client may not retract. */
+    /** Other authors' versions of the same entry, which this client isn't allowed to retract. */
     others: z.array(markedEntry()),
-    /** After a redaction, the readable entries that quote the redacted title or text. Older hubs don't send it. */
+    /**
+     * After a redaction, the readable entries that quote the redacted title or text. Older hubs don't send this field.
+     */
     copies: z.array(markedEntry()).optional(),
   });
 export type MarkReport = Made<typeof markReport>;
@@ -161,7 +165,9 @@ const clientInfo = () =>
   });
 export type ClientInfo = Made<typeof clientInfo>;
 
-/** The read-only token of an AI agent or CI job. It belongs to no project, so it is not a client. */
+/**
+ * The read-only token of an AI agent or CI job. The token doesn't belong to a project, so it doesn't count as a client.
+ */
 const agentInfo = () =>
   z.object({
     /** The name to pass to `hub client grant` and `hub remove`. */
@@ -187,11 +193,11 @@ const personInfo = () =>
     last_seen: z.string().optional(),
     machines: z.array(z.object({ name: z.string(), joined_at: z.string(), last_seen: z.string().optional() })),
     projects: z.array(z.string()),
-    /** Read limits that apply to all machines and clients of this person or agent. */
+    /** Read limits that apply to all of this user's or agent's machines and clients. */
     access: reportedAccessSchema.optional(),
     /** Unused invitations that haven't expired. */
     open_invitations: z.array(z.object({ expires_at: z.string(), by: z.string().optional() })),
-    /** Other users who publish as one of these projects, keyed by project. */
+    /** Other users who publish under the same project names as this user, keyed by project. */
     shared_with: z.record(z.string(), z.array(z.string())).optional(),
     removed_at: z.string().optional(),
   });
@@ -235,9 +241,9 @@ const answers = {
       token: z.string(),
       client_id: z.string(),
       hub: z.string(),
-      /** Other users who publish as the same project. */
+      /** Other users who publish under the same project name. */
       others: z.array(z.string()).optional(),
-      /** Users who publish a different repository under this project name. */
+      /** Users who publish from a different repository under this project name. */
       strangers: z.array(z.string()).optional(),
     }),
   clients: () =>
@@ -254,7 +260,10 @@ const answers = {
       expires_at: z.string(),
       /** Whether the hub listens only on loopback, so the invitation won't work from other machines. */
       only_here: z.boolean(),
-      /** Clients that were previously registered under this name with the admin token. They now belong to the user. */
+      /**
+       * Clients that were previously registered under this name with the admin token and now belong to the invited
+       * user.
+       */
       adopted: z.array(z.string()),
       /** The client name of a machine that joined immediately, such as `helper@agent`. */
       client: z.string().optional(),
@@ -267,7 +276,7 @@ const answers = {
     z.object({
       ...envelopeFields('removed'),
       removed: z.array(z.string()),
-      /** Users whom the removed user invited and who still have access. */
+      /** Users who were invited by the removed user and still have access. */
       invited: z.array(z.string()),
     }),
   /** `other_nodes` lists the addresses of unreachable nodes, whose audit lines are missing. */
@@ -286,15 +295,18 @@ const messages = {
    * request number.
    */
   entries: () => z.object({ kind: z.literal('entries'), cursor: cursorSchema, entries: z.array(storedEntry()) }),
-  /** Sent before the hub closes the session. `addresses` lists alternative nodes; if it is empty, retry later. */
+  /**
+   * Sent before the hub closes the session. `addresses` lists alternative nodes. If the list is empty, the client
+   * should retry later.
+   */
   going_away: () => z.object({ kind: z.literal('going_away'), message: z.string(), addresses: z.array(z.string()) }),
 };
 export type ServerMessage = Made<(typeof messages)[keyof typeof messages]>;
 export type EntriesPush = Extract<ServerMessage, { kind: 'entries' }>;
 
 /**
- * Parses a hub's message. Entries of a type that this version doesn't know stay in the list, with a `type` that isn't
- * an {@link EntryType}. They are never displayed, but the cursor still moves past them.
+ * Parses a message from a hub. Entries of an unrecognized type stay in the list, with a `type` that isn't an
+ * {@link EntryType}. Such entries are never displayed, but the cursor still moves past them.
  * @throws HubError `unsupported_version` if the message is invalid
  */
 export function parseServerMessage(value: unknown): ServerMessage {
@@ -329,8 +341,8 @@ export function toWireError<Code extends ErrorCode>(error: HubError, code: Code)
 /** Error messages from a hub are truncated to this length for display in a terminal. */
 const MAX_MESSAGE_LENGTH = 1_000;
 /**
- * The longest retry delay that a client accepts. Hubs never request more than one day, and more than 24 days would
- * overflow a timer and make it fire immediately.
+ * The longest retry delay that a client accepts. Hubs never request a delay longer than one day, and a delay of more
+ * than 24 days would overflow a timer and make it fire immediately.
  */
 const MAX_RETRY_AFTER_MS = DAY_MS;
 

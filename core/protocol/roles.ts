@@ -10,15 +10,16 @@ export type Role = (typeof ROLES)[number];
 
 export const isRole = (value: string): value is Role => (ROLES as readonly string[]).includes(value);
 
-/** Whether `role` has the permissions of `needed`. Each role includes the roles before it. */
+/** Whether `role` has the permissions of `needed`. Each role includes the permissions of all lower roles. */
 export const includesRole = (role: Role, needed: Role): boolean => ROLES.indexOf(role) >= ROLES.indexOf(needed);
 
 /** User and machine names follow the same rules as project names. */
 export const isPersonName = isProjectName;
 
 /**
- * Returns the client name for CI jobs that share entries from a repository's main branch. That client's token can do
- * nothing else. The name can't collide with a user's client name, because those never contain `@@`.
+ * Returns the client name for CI jobs that share entries from a repository's main branch. That client's token can't be
+ * used for anything else. The name can't collide with a user's client name, because users' client names never contain
+ * `@@`.
  */
 export const repositoryClientName = (project: string): string => `repository@@${project}`;
 

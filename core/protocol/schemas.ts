@@ -1,4 +1,4 @@
-/** Schemas shared by messages and files, and readable validation errors. */
+/** Defines the schemas shared by messages and files, and formats validation errors for display. */
 import * as z from 'zod';
 import type { ClientAccess } from './read-access';
 import { ENTRY_TYPES, isProjectName } from '../entry/entry';
@@ -18,7 +18,10 @@ export const accessSchema = z.object({
 /** The operator's changes to a client's access; `all` removes its previous limits. */
 export const limitsSchema = accessSchema.omit({ pending: true }).extend({ all: z.literal(true).optional() });
 
-/** Access as reported by a hub. A newer hub may grant entry types that this version doesn't know. */
+/**
+ * Access settings as reported by a hub. A newer hub may grant access to entry types that this version doesn't
+ * recognize.
+ */
 export const reportedAccessSchema = z.object({
   pending: z.literal(true).optional(),
   types: z.array(z.string()).optional(),
@@ -31,7 +34,7 @@ function placeOf(path: readonly PropertyKey[]): string {
   return steps.join('').replace(/^\./, '');
 }
 
-/** The maximum number of errors to report. A corrupt message could have thousands. */
+/** The maximum number of errors to report. A corrupt message could produce thousands of errors. */
 const MAX_FAULTS = 5;
 
 /** Describes a validation error in one line, such as `watermark.length: Invalid input: expected number`. */

@@ -1,6 +1,6 @@
 /**
  * Detects secrets in text. Patterns for well-known services match only the start of a secret, so they also find
- * truncated secrets. Each pattern matches a bounded length, which keeps the scan linear.
+ * truncated secrets. Each pattern has a maximum match length, so the scan runs in linear time.
  */
 import type { PublishedEntry } from '../entry/entry';
 import { HubError } from '../base/errors';
@@ -8,10 +8,13 @@ import { withoutAnyInvisible } from '../entry/untrusted-text';
 import { INVITATION_CODE } from './invitation';
 import { parseToken, TOKEN_LENGTH } from './token';
 
-/** Anchors prefixes that also occur at the end of ordinary words, such as `sk-` in `task-…`. */
+/**
+ * Requires a prefix to start a word, because some prefixes also occur at the end of ordinary words, such as `sk-` in
+ * `task-…`.
+ */
 const WORD_START = '(?<![A-Za-z0-9])';
 
-/** Known secret formats. Each `kind` includes its article for use in messages. */
+/** Known secret formats. Each `kind` starts with "a" or "an" so that it can be inserted into messages. */
 const FORMATS = [
   { kind: 'an AWS access key', pattern: '(?<![A-Z0-9])(?:A3T[A-Z0-9]|AKIA|ASIA|ABIA|ACCA)[A-Z0-9]{16}' },
   { kind: 'an AWS access key', pattern: 'ABSK[A-Za-z0-9+/]{40}' },
@@ -64,7 +67,10 @@ function knownSecret(text: string): string | undefined {
   return match === null || FILLED.test(match[0]) ? undefined : EACH.find(({ pattern }) => pattern.test(match[0]))?.kind;
 }
 
-/** Character classes. 0 ends a value. A joint (`_ - . / *`) connects words and doesn't affect the randomness score. */
+/**
+ * Character classes. A character of class 0 ends a value. Characters of class `JOINT` (`_ - . / *`) connect words and
+ * don't affect the randomness score.
+ */
 const JOINT = 1;
 const DIGIT = 2;
 const LOWER = 3;
@@ -129,7 +135,8 @@ const isPlaceholder = (text: string): boolean => PLACEHOLDER.test(text);
 const ASSIGNS = String.raw`["'\`\])*_]{0,4}\s{0,4}(?::?=|=?>|:|\b(?:is|was):?)\s{0,4}["'\`(*[]{0,4}$`;
 const PASSWORD = new RegExp(`(?:passw(?:or)?d|passwort|passphrase|passcode|pass|pwd)${ASSIGNS}`, 'i');
 /**
- * Matches secret-like names. Excludes `arn:aws:secretsmanager:…:123456789012:secret:`, which only refers to a secret.
+ * Matches names that suggest a secret. Excludes `arn:aws:secretsmanager:…:123456789012:secret:`, which is only a
+ * reference to a secret.
  */
 const SECRET = new RegExp(
   `(?<!public[ _-]?|:\\d{12}:)(?:secret|token|credentials?|auth|authorization|key|sig)${ASSIGNS}|\\b(?:bearer|basic|token) $`,
@@ -164,7 +171,8 @@ function lineBefore(whole: string, at: number): string {
  * @param whole the text that contains the value
  */
 function secretValue({ text, at, changes }: Value, whole: string): string | undefined {
-  // Compute the class transitions per character. Random text has at least 0.4, and identifiers have at most 0.2.
+  // Compute the number of character class transitions per character. The ratio is at least 0.4 for random text and at
+  // most 0.2 for identifiers.
   const mixed = changes / (text.length - 1);
   if (mixed < 0.08) return undefined;
   const start = text.slice(0, MAX_JUDGED_LENGTH);
@@ -184,11 +192,11 @@ function secretValue({ text, at, changes }: Value, whole: string): string | unde
 // itself.
 
 export interface FoundSecret {
-  /** The kind of secret, including its article: `a GitHub token`. */
+  /** The kind of secret, starting with "a" or "an", such as `a GitHub token`. */
   readonly kind: string;
   /** The 1-based line number. */
   readonly line: number;
-  /** Whether the secret grants access to a hub. If so, `--allow-secret` can't override the check. */
+  /** Whether the secret grants access to a hub, in which case `--allow-secret` can't override the check. */
   readonly isOwnToken: boolean;
 }
 
@@ -205,12 +213,12 @@ function ownToken(text: string): Finding | undefined {
   for (let at = text.indexOf(OWN_TOKEN_START); at !== -1; at = text.indexOf(OWN_TOKEN_START, at + 1)) {
     if (parseToken(text.slice(at, at + TOKEN_LENGTH)) !== undefined) return { kind: OWN_TOKEN, at };
   }
-  // Ignore the address and checksum, because the code alone is enough to join.
+  // Ignore the address and checksum, because the invitation code alone is enough to join the hub.
   const at = text.search(INVITATION_CODE);
   return at === -1 ? undefined : { kind: INVITATION, at };
 }
 
-/** Requires key data after the header, because documentation often mentions the header alone. */
+/** Matches a private key. Key data must follow the header, because documentation often mentions the header alone. */
 const PRIVATE_KEY =
   /Private-Lines: \d{1,3}\s{1,9}[\w+/]{16}|---- ?BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)? ?-----?[\s"'\\+,>|]{0,40}(?:[A-Z][\w-]{1,40}: (?:[^\n]{0,100}\n\s{0,20}|\S{1,100}\s{1,20})){0,4}[\w+/\\]{16}/;
 
@@ -246,10 +254,10 @@ function value(text: string): Finding | undefined {
   return undefined;
 }
 
-/** Returns one secret found in the text, preferring a secret that `--allow-secret` can't override. */
+/** Returns one secret found in the text, preferring a secret that can't be shared even with `--allow-secret`. */
 export function findSecret(text: string): FoundSecret | undefined {
   const plain = withoutAnyInvisible(text);
-  // Invisible characters inside a token don't protect it, because they are trivial to remove.
+  // A token that contains invisible characters is still a leak, because those characters are trivial to remove.
   return (plain === text ? undefined : findIn(plain)) ?? findIn(text);
 }
 

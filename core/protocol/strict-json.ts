@@ -1,6 +1,7 @@
 /**
- * A strict parser for untrusted JSON (PROTOCOL.md, section "Wire"). It limits depth and size, and rejects duplicate
- * keys, dangerous keys and lone surrogates. `JSON.parse` accepts all of these, so a linear scan checks the text first.
+ * A strict parser for untrusted JSON (PROTOCOL.md, section "Wire"). The parser limits depth and size, and rejects
+ * duplicate keys, dangerous keys and lone surrogates. `JSON.parse` has no such restrictions, so the text is first
+ * checked in a linear scan.
  */
 import { BACKSLASH, COMMA, QUOTE } from './log-line';
 import { HubError } from '../base/errors';
@@ -51,9 +52,9 @@ function addKey(keys: Set<string> | undefined, raw: string): void {
   if (keys.size > MAX_JSON_KEYS) return refuse(`an object has more than ${MAX_JSON_KEYS} keys`);
 }
 
-/** Enforces the limits. It may miss syntax errors, which `JSON.parse` catches afterward. */
+/** Enforces the limits. The scan may miss syntax errors, which `JSON.parse` catches afterward. */
 function scan(text: string): void {
-  /** One element per open bracket: the keys seen so far, or `undefined` in an array. */
+  /** One element per open bracket: the keys seen so far for an object, or `undefined` for an array. */
   const open: (Set<string> | undefined)[] = [];
   let values = 0;
   /** The position of the last string, which is a key if a colon follows. */

@@ -61,12 +61,12 @@ export function requireToken(text: string, wanted: TokenKind, what: string): Tok
   return token;
 }
 
-// A trust value lets a client verify a hub's identity before sending any secret. It is included in every credential
-// that the hub issues, so users never have to type or compare fingerprints.
+// A trust value lets a client verify a hub's identity before sending any secret. Every credential that the hub issues
+// includes a trust value, so users never have to type or compare fingerprints.
 
 /**
  * Either the SHA-256 hash of the hub's public key (SPKI) as 43 base64url characters, or `ca`. With `ca`, the client
- * verifies the hostname through a certificate authority, as is needed behind a TLS-terminating proxy.
+ * verifies the hostname through a certificate authority, which is necessary behind a TLS-terminating proxy.
  */
 export type Trust = string;
 
@@ -74,7 +74,7 @@ export const CERTIFICATE_AUTHORITY: Trust = 'ca';
 
 export const isTrust = (text: string): boolean => /^(?:ca|[\w-]{43})$/.test(text);
 
-/** Formats a token as it is issued to users: `<token>.<trust>`. */
+/** Formats a token in the form issued to users: `<token>.<trust>`. */
 export const withTrust = (token: string, trust: Trust): string => `${token}.${trust}`;
 
 /** Splits `<token>.<trust>`. `trust` is `undefined` if the user pasted only the token. */

@@ -25,7 +25,7 @@ export interface EntryLink {
   readonly sequence: number;
   readonly type: EntryType;
   readonly title: string;
-  /** An RFC 3339 timestamp, as are all times in this API. */
+  /** An RFC 3339 timestamp. All times in this API use this format. */
   readonly received_at: string;
   readonly written_at: string;
 }
@@ -82,7 +82,7 @@ export interface EntryList {
   readonly rows: readonly EntryRow[];
   /** The full entry for the first row, included to save a request. */
   readonly first?: EntryDetail | undefined;
-  /** True while the hub is still reading its log. During that time, a search may miss entries. */
+  /** True while the hub is still reading its log, which means that a search may miss entries. */
   readonly incomplete: boolean;
   /** An alias of `incomplete` for older versions of the web UI. */
   readonly partial: boolean;
@@ -126,7 +126,7 @@ export const OVERVIEW_WEEKS = 52;
 export interface SignedIn {
   /** The signed-in identity, such as `ada@laptop` or `operator`. */
   readonly name: string;
-  /** The project whose connection was used to sign in. */
+  /** The project whose hub connection was used to sign in. */
   readonly project?: string | undefined;
   readonly operator: boolean;
 }
@@ -143,7 +143,7 @@ export interface HubNode {
   readonly free_bytes?: number | undefined;
   /** The latency of the node's last durable write. */
   readonly write_ms?: number | undefined;
-  /** The round-trip time from the reporting node. */
+  /** The round-trip time between the reporting node and this node. */
   readonly network_ms?: number | undefined;
   /** Why the node is unreachable or can't write. */
   readonly why?: string | undefined;

@@ -38,7 +38,7 @@ function counted(texts: Texts): ReadonlyMap<string, number> {
   return counts;
 }
 
-/** Whether the change is a version bump, where each changed line has a counterpart that differs only in numbers. */
+/** Whether the change is a version bump, meaning that the old and new lines differ only in their numbers. */
 function isBump(lines: Texts): boolean {
   const twins = groupBy(lines, (line) => line.replaceAll(/\bv\d[\d.]*|(?<!\d)\d+\.\d[\d.]*/g, ''));
   return twins.size > 0 && [...twins.values()].every((each) => new Set(each).size > 1);
@@ -46,7 +46,8 @@ function isBump(lines: Texts): boolean {
 
 /**
  * Extracts the topic of a change, weighting commit messages, file names and changed lines equally.
- * @param all every file in the repository; terms common to many file names describe the project rather than the change
+ * @param all every file in the repository, used to discount terms that appear in many file names and so describe the
+ * project rather than the change
  */
 export function extractDiffTopic(files: Texts, lines: Texts, messages: string, all: Texts): Subject {
   const plain = messages.replaceAll(/https?:\S+|^[\w-]+-by:.*/gim, '');
@@ -90,8 +91,8 @@ export function findRelatedEntries<E extends Searchable>(
   const partOf = (of: Texts): number => 1 - of.filter((term) => !subject.shares.has(term)).length / (of.length || 1);
   const fitOf = ({ type, content }: E): number => {
     const title = parseQuery(getTitle(content)).terms.filter(isWord);
-    // Require two matching words in one line. A single word can match by chance, and so can words scattered across
-    // messages, code or bot boilerplate.
+    // Require two matching words on the same line. A single word can match by chance, and so can words scattered across
+    // commit messages, code or bot boilerplate.
     if (!subject.told.some((line) => title.filter((term) => line.has(term)).length >= 2)) return 0;
     if (subject.isBump && !/version/i.test(content)) return 0;
     // In a title like "Guide: Section", the prefix matches many changes that are unrelated to the section.
@@ -106,7 +107,7 @@ export function findRelatedEntries<E extends Searchable>(
   const fit = (entry: E): number => fits.get(entry) ?? 0;
   const fitting = entries.filter((entry) => fit(entry) >= MIN_FIT);
   const hits = searchInMemory(subject, fitting, { floor: 0 }, others).toSorted((a, b) => fit(b.entry) - fit(a.entry));
-  // Results that score far below the top one usually share only vocabulary with the change.
+  // Results that score far below the top result usually have nothing in common with the change except vocabulary.
   const enough = Math.max(2 * MIN_FIT, ...hits.map(({ entry }) => (fit(entry) * 2) / 3));
   return hits.filter(({ entry }, at) => at === 0 || fit(entry) >= enough);
 }

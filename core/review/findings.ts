@@ -33,8 +33,8 @@ export interface ReviewFinding<E> {
   /** The note shown to readers if the entry refers to deleted code. */
   readonly doubt?: string | undefined;
   /**
-   * Set in a diff review. For a local entry, this is the code being removed. For any other entry, it is the most
-   * relevant line.
+   * Set when reviewing a diff. For a local entry, the value is the code being removed. For any other entry, the value
+   * is the entry's most relevant line.
    */
   readonly about?: string;
 }

@@ -1,5 +1,5 @@
 /**
- * Uses Git history to check whether the files that an entry mentions still exist. When in doubt, it reports nothing,
+ * Uses Git history to check whether the files mentioned in an entry still exist. Uncertain cases aren't reported,
  * because a false warning is worse than no warning. No I/O.
  */
 import { getMetadataField } from '../markdown/metadata-fields';
@@ -31,8 +31,8 @@ export class FileHistory {
   has = (path: string): boolean => (this.now.get(nameOf(path)) ?? []).some((each) => endsWith(each, path));
 
   /**
-   * Returns the most recently removed file with this path. Returns `undefined` if such a file still exists or the path
-   * is ambiguous.
+   * Returns the most recently removed file with this path. Returns `undefined` if a file with this path still exists or
+   * if the path is ambiguous.
    */
   findMissing(path: string): MissingFile | undefined {
     const found = (this.goneByName.get(nameOf(path)) ?? []).filter((each) => isMeant(each.path, path));
@@ -48,7 +48,7 @@ export class FileHistory {
 }
 
 /**
- * Whether a path that an entry mentions refers to this file. A test fixture matches only on its full path, because
+ * Whether a path mentioned in an entry refers to this file. A test fixture matches only on its full path, because
  * fixtures often have the same names as the real files that entries refer to.
  */
 const isMeant = (file: string, path: string): boolean =>
@@ -62,10 +62,13 @@ const PATH = /(?<![\w/.@~$-])(?:\.\/)?((?:[\w@.-]+\/)*[\w@-][\w@.-]*\.[A-Za-z]\w
 const LEAVES =
   /\b(?:remov|delet|drop|replac|migrat|renam|mov(?:e|ed|ing)\b|split|merg|eliminat|supersed|deprecat|retir|obsolet|legacy|former|previous|no longer|used to|instead of|old\b|consolidat|extract|inlin|rip)/i;
 
-/** Matches documents. Plans and notes are often archived after the work is done, which doesn't make an entry stale. */
+/**
+ * Matches documentation files. Plans and notes are often archived after the work is done, and archiving them doesn't
+ * make an entry stale.
+ */
 export const TEXT_FILE_PATTERN = /\.(?:md|mdx|txt|rst|adoc|org)$/i;
 
-/** Matches accounts of past events, which remain true however the code changes. */
+/** Matches descriptions of past events, which remain true no matter how the code changes. */
 const STORY =
   /^\*\*(?:context|status|background|problem|issue|source|copied from|consolidated from|date|replaces|questions|history|links?|related|references?|see also|not confirmed)(?:\*\*[ \t]*:|:[ \t]*\*\*)[\s\S]*?(?=^\*\*[^*\n]+(?:\*\*:|:\*\*)|$(?![\s\S]))/gim;
 

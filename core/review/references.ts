@@ -1,13 +1,14 @@
 /**
- * References from one entry to another: `**Replaces**: (shop/0198a2)` and `**Status**: Superseded by (0198a2) on …`. A
- * reference has no title, because a copied title would outlive a retraction and reach users who aren't allowed to read
- * that project. Version 0.1 wrote the title before the parentheses, and that form can still be parsed. No I/O.
+ * References from one entry to another: `**Replaces**: (shop/0198a2)` and `**Status**: Superseded by (0198a2) on …`.
+ * References omit the title, because a copied title would remain visible after a retraction and would reach users who
+ * aren't allowed to read the referenced project. Version 0.1 wrote the title before the parentheses, and that form can
+ * still be parsed. No I/O.
  */
 import { getMetadataField } from '../markdown/metadata-fields';
 import { toSingleLine } from '../entry/untrusted-text';
 
 export interface EntryReference {
-  /** Absent for an entry of the same project. */
+  /** Absent if the referenced entry is in the same project. */
   readonly origin?: string | undefined;
   readonly id: string;
 }
@@ -33,7 +34,7 @@ export const findReplacedReferences = (content: string): readonly EntryReference
 /** The field values that hold references. */
 function referenceTexts(content: string): readonly string[] {
   const replaces = content.includes('**Replaces') ? getMetadataField(content, 'replaces') : undefined;
-  // An earlier status can remain below the current one.
+  // An entry can still contain an earlier status line below the current one.
   const statuses = content.match(/(?<=Superseded by )[^\r\n]+/g) ?? [];
   return replaces === undefined ? statuses : [replaces, ...statuses];
 }
@@ -64,7 +65,7 @@ export function withTitles(content: string, titleOf: (reference: EntryReference)
 /** {@link findQuotedKeys} finds nothing unless the content contains one of these markers. */
 export const QUOTE_MARKERS: readonly string[] = ['**Replaces', SUPERSEDED_BY, '**Copied from'];
 
-/** The keys under which {@link findQuotedKeys} reports an entry. */
+/** Returns the keys that {@link findQuotedKeys} uses to identify an entry. */
 export const getQuoteKeys = ({
   origin,
   id,

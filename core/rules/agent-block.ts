@@ -1,6 +1,6 @@
 /**
- * The block that ctx manages in an agent's instruction file. It contains general instructions followed by the rule
- * index.
+ * The block that ctx manages in an agent's instruction file. The block contains general instructions followed by the
+ * rule index.
  */
 import { HubError } from '../base/errors';
 
@@ -25,7 +25,11 @@ export interface AgentBlock {
   readonly index: readonly string[];
 }
 
-/** @returns undefined if the text has no block @throws HubError `bad_data` if the text between the markers may not be ours */
+/**
+ * Finds the ctx block in an instruction file.
+ * @returns undefined if the text has no block
+ * @throws HubError `bad_data` if the text between the markers might not have been written by ctx
+ */
 export function findAgentBlock(text: string): AgentBlock | undefined {
   const [start, end] = [text.indexOf(AGENT_BLOCK_BEGIN), text.indexOf(AGENT_BLOCK_END)];
   if (start === -1 && end === -1) return undefined;

@@ -1,4 +1,4 @@
-/** Finds the rules that a text breaks. The CLI, agent hooks and the language server all use this module. */
+/** Finds rule violations in a file's text. The CLI, agent hooks and the language server all use this module. */
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './agent-block';
 import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
@@ -16,14 +16,14 @@ export interface CheckedText {
   readonly path: string;
   readonly text: string;
   /**
-   * The text before the change. There is none for a new file, and there are two texts during a merge. A finding is new
-   * only if it appears in none of them.
+   * The file's text before the change. A new file has no previous version, and a file being merged has two. A finding
+   * counts as new only if it isn't in any previous version.
    */
   readonly previous?: readonly string[];
 }
 
 interface FindingBase {
-  /** One-based. Columns count UTF-16 code units, and `endColumn` is exclusive. */
+  /** The one-based line number. Columns are measured in UTF-16 code units, and `endColumn` is exclusive. */
   readonly line: number;
   readonly column: number;
   readonly endColumn: number;
@@ -47,7 +47,7 @@ export interface RuleIgnore extends FindingBase {
 }
 
 export interface TextCheck {
-  /** The violations in text order, excluding any that an ignore comment suppresses. */
+  /** The violations in order of appearance, excluding any that are suppressed by an ignore comment. */
   readonly violations: readonly RuleViolation[];
   readonly ignores: readonly RuleIgnore[];
 }
@@ -55,8 +55,8 @@ export interface TextCheck {
 type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean };
 
 /**
- * Returns the one-based line range of our block in `AGENTS.md`. The block quotes rules, so checking it would report
- * false violations.
+ * Returns the one-based line range of the ctx block in `AGENTS.md`. The block quotes rules, so checking it would
+ * produce false violations.
  */
 function findGeneratedLines(path: string, lines: readonly string[]): readonly [first: number, last: number] {
   const first = isInstructionFile(path) ? lines.indexOf(AGENT_BLOCK_BEGIN) : -1;
@@ -154,23 +154,24 @@ function scanText(rules: readonly Rule[], path: string, rawText: string, filterP
 }
 
 /**
- * Returns a function that identifies a finding across versions of a file. It ignores indentation, so that wrapping old
- * code doesn't make it new.
+ * Returns a function that identifies a finding across versions of a file. Indentation is ignored, so that moving
+ * existing code into a new block doesn't make its violations count as new.
  */
 function createFindingKeys(): (finding: Finding) => string {
-  // Keys contain numbers instead of text, because a minified line would be copied for every rule that it breaks.
+  // Keys contain numeric IDs instead of line text. Otherwise, a long minified line would be copied once for every rule
+  // that it violates.
   const ids = new Map<string, number>();
   const getId = (text: string): number => ids.get(text) ?? ids.set(text, ids.size).size - 1;
   return (finding) => {
     if (finding.kind === 'ignore') return `${finding.state} ${finding.reference} ${getId(finding.reason)}`;
     const text = finding.kind === 'forbid' ? finding.lineText.trim() : finding.pattern;
-    // Removing an ignore comment changes the key, so the violation that it covered becomes new.
+    // Removing an ignore comment changes the key, so the previously suppressed violation counts as new.
     return `${finding.kind} ${finding.rule.id} ${finding.isIgnored === true} ${getId(text)}`;
   };
 }
 
 /**
- * Checks a text against the rules that apply to its path. Takes linear time in the length of the text.
+ * Checks a file's text against the rules that apply to its path. The running time is linear in the length of the text.
  * @throws HubError `too_large` if the text has too many matches
  */
 export function checkText(set: RuleSet, file: CheckedText, applicable = getRulesForPath(set, file.path)): TextCheck {

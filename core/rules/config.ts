@@ -141,7 +141,10 @@ function readSource(node: unknown, line: number): RuleSource {
 
 const isExceptionDate = (text: string): boolean => /^\d{4}-\d{2}-\d{2}$/.test(text) && isCalendarDay(text);
 
-/** Returns `compileGlobs` with a limit for all calls together, because braces make a short file expensive to compile. */
+/**
+ * Returns a version of `compileGlobs` that enforces one size limit across all calls, because brace expansion can make
+ * even a short file expensive to compile.
+ */
 function createLimitedGlobCompiler(): typeof compileGlobs {
   let totalSize = 0;
   return (globs) => {

@@ -1,4 +1,4 @@
-/** Turns the bytes of rule files and checked files into text. */
+/** Decodes rule files and the files being checked. */
 
 /** The number of bytes at the start of a file to search for a NUL byte. Git detects binary files the same way. */
 export const BINARY_PROBE_BYTES = 8000;

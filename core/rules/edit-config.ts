@@ -12,8 +12,8 @@ export interface ConfigListEdit {
   /** The indexes of the items to remove from the parsed list. */
   readonly remove: readonly number[];
   /**
-   * The item to add. It takes over the position and comments of the first removed item. If nothing is removed, it is
-   * appended.
+   * The item to add. The new item inherits the position and comments of the first removed item. If no item is removed,
+   * the new item is appended to the list.
    */
   readonly add?: ConfigItem | undefined;
 }
@@ -53,7 +53,7 @@ function collectComments(item: unknown): string | null {
   return comments.filter((comment) => comment !== '').join('\n') || null;
 }
 
-/** Removes the key of an empty list, unless it has comments or is the only setting. */
+/** Removes an empty list and its key, unless the list has comments or is the only setting in the file. */
 function removeEmptyList({ contents }: Document, list: YAMLSeq): void {
   if (list.items.length > 0 || !isMap(contents) || contents.items.length === 1) return;
   contents.items = contents.items.filter(

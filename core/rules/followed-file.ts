@@ -23,7 +23,7 @@ export interface PinnedRule {
 }
 
 export interface PinnedSource {
-  /** The settings in `rules.yml` that the rules were fetched with; see {@link describeSourceSettings}. */
+  /** The `rules.yml` settings that were used to fetch the rules; see {@link describeSourceSettings}. */
   readonly settings: string;
   /** A commit hash, or a position in the hub's log. */
   readonly version: string;
@@ -50,8 +50,8 @@ export function formatPinnedRule(rule: Rule): string {
 }
 
 /**
- * Escapes conflict markers with a backslash. A rule may show them as an example, and they must not be mistaken for a
- * real conflict.
+ * Escapes conflict markers with a backslash. A rule may include conflict markers as an example, and those must not be
+ * mistaken for a real conflict.
  */
 const escapeMarkers = (text: string): string => text.replaceAll(/^(?=\\*(?:<{7}|={7}|>{7}|\|{7}))/gm, '\\');
 const unescapeMarkers = (text: string): string => text.replaceAll(/^\\(?=\\*(?:<{7}|={7}|>{7}|\|{7}))/gm, '');
@@ -61,7 +61,7 @@ interface Block {
   readonly text: string;
 }
 
-/** Uses the shortest fence that the text can't close, as Prettier does. */
+/** Formats a code block. Like Prettier, uses the shortest fence that can safely enclose the text. */
 function formatBlock({ info, text }: Block): string {
   const fence = '`'.repeat(Math.max(3, measureBacktickRun(text) + 1));
   return `${fence}${info}\n${text}\n${fence}`;
@@ -173,7 +173,10 @@ export function parseFollowedFile(source: string, content: string, hash: HexHash
   return { pinned, problems };
 }
 
-/** Whether the file came from the same project or repository, regardless of which rules were selected at the time. */
+/**
+ * Whether the pinned file came from the given source's project or repository, regardless of which rules were selected
+ * when it was pinned.
+ */
 export function isPinnedFrom({ settings }: PinnedSource, { git, project }: Omit<RuleSource, 'line'>): boolean {
   const pinned = (tryParseJson(settings) ?? {}) as { readonly git?: unknown; readonly project?: unknown };
   return pinned.git === git && pinned.project === project;

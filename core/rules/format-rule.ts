@@ -1,4 +1,4 @@
-/** Formats a rule in our own file format. `parseRuleFile` parses the result back into the same rule. */
+/** Formats a rule in ctx's own file format. `parseRuleFile` parses the result back into the same rule. */
 import { escapeLine } from '../entry/untrusted-text';
 import type { Rule, RuleExamples, RuleScope, RuleSeverity } from './model';
 

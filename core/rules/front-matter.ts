@@ -17,7 +17,7 @@ export interface RuleSetting {
 
 export interface RuleFrontMatter {
   readonly settings: readonly RuleSetting[];
-  /** Lines that belong to no setting. */
+  /** The lines that aren't part of any setting. */
   readonly strayLines: readonly number[];
   /** The index of the first line after the front matter, or undefined if the closing `---` is missing. */
   readonly bodyStart: number | undefined;
@@ -56,10 +56,13 @@ export function splitRuleFrontMatter(lines: readonly string[]): RuleFrontMatter 
   return { settings, strayLines, bodyStart: end + 1 };
 }
 
-/** Returns undefined for invalid YAML. Every scalar is a string, so `forbid: 1.10` keeps its zero. */
+/**
+ * Parses a YAML value, or returns undefined if it is invalid. Every scalar is read as a string, so `forbid: 1.10` keeps
+ * its trailing zero.
+ */
 function parseYamlValue(text: string): unknown {
-  // Fast path: most values are one word or one quoted string, and starting the YAML parser would take up much of a
-  // short check's time.
+  // Fast path: most values are one word or one quoted string, and starting the YAML parser would add noticeably to the
+  // running time of a short check.
   const simple = /^(?:'([^'\n]*)'|(\w+))$/.exec(text);
   if (simple !== null) return simple[1] ?? simple[2];
   if (text.split(/[[{]|[-?] /).length > MAX_NESTING) return undefined;
@@ -68,7 +71,7 @@ function parseYamlValue(text: string): unknown {
   try {
     return (document.toJS({ maxAliasCount: 0 }) as { value: unknown }).value ?? '';
   } catch {
-    // A glob such as `*.ts` looks like an alias.
+    // YAML mistakes a glob such as `*.ts` for an alias.
     return undefined;
   }
 }
@@ -100,7 +103,7 @@ function getListItems(setting: RuleSetting): string[] | undefined {
   return isList ? lines.map((line) => line.slice(1).trim()) : undefined;
 }
 
-/** Reads free text. It never fails, because a description may contain anything. */
+/** Reads a setting as free text. Reading never fails, because a description may contain anything. */
 export function readSettingText(setting: RuleSetting): string {
   const parsed = readSettingYaml(setting);
   return typeof parsed === 'string' ? parsed.trim() : getContentLines(setting).join(' ');

@@ -11,8 +11,8 @@ const SCP_ADDRESS = new RegExp(`^${USER}${HOST}:(?!//)${PATH}$`, 'i');
 const MAX_ADDRESS_LENGTH = 1000;
 
 /**
- * Whether an address is a local path. Two leading slashes aren't allowed, because on Windows they refer to a network
- * share, which would receive the user's credentials.
+ * Whether an address is a local path. Paths that start with two slashes aren't allowed, because Windows treats them as
+ * network shares and would send the user's credentials to the server.
  */
 const isLocalPath = (address: string): boolean =>
   /^(?:[a-z]:[\\/])?[^:\p{Cc}]+$/iu.test(address) && !/^(?:-|[\\/]{2})/.test(address);

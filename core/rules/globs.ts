@@ -1,5 +1,5 @@
 /**
- * Globs that match in linear time. picomatch translates each glob to a regular expression, and RE2 runs it.
+ * Matches globs in linear time. picomatch translates each glob to a regular expression, and RE2 runs that expression.
  * JavaScript's own engine would backtrack on globs such as `*a*a*a*a*b`.
  */
 import picomatch from 'picomatch';
@@ -9,14 +9,14 @@ import { toSingleLine } from '../entry/untrusted-text';
 import { MAX_GLOB_LENGTH, MAX_GLOBS, MAX_TOTAL_GLOB_LENGTH } from './limits';
 import { compileRegex } from './regex';
 
-/** Takes a path relative to the project, with forward slashes and in Unicode form NFC. */
+/** Tests a project-relative path, which must use forward slashes and be normalized to Unicode NFC. */
 export type PathMatcher = (path: string) => boolean;
 
 const PICOMATCH_OPTIONS = {
   dot: true,
   fastpaths: false,
   keepQuotes: true,
-  // Escaping and the `**/` prefix make a glob longer.
+  // Allow extra length, because escaping and the `**/` prefix make a glob longer.
   maxLength: 3 * MAX_GLOB_LENGTH,
   nobrace: true,
   noextglob: true,
@@ -27,8 +27,8 @@ const PICOMATCH_OPTIONS = {
 };
 
 /**
- * The lookaheads to remove, because RE2 doesn't support them. They only rule out empty, `.` and `..` segments, which
- * normalized paths don't have.
+ * The lookaheads to remove, because RE2 doesn't support them. These lookaheads only reject empty, `.` and `..`
+ * segments, which never occur in normalized paths.
  */
 const LOOKAHEADS = [String.raw`(?!(?:^|\/)\.{1,2}(?:\/|$))`, String.raw`(?!\.{1,2}(?:\/|$))`, '(?=.)'];
 
@@ -103,7 +103,7 @@ function validateGlob(glob: string): void {
 
 /**
  * Converts a glob to a regular expression, following `.gitignore` conventions: a glob without a slash matches at any
- * depth, and a folder includes its contents.
+ * depth, and a glob that matches a folder also matches the folder's contents.
  */
 function toRegexSource(glob: string): string {
   const isAnchored = glob.slice(0, -1).includes('/');
@@ -133,7 +133,7 @@ function compileAlternatives(globs: readonly string[]): PathMatcher {
 
 /**
  * Compiles a list of globs. A path matches if it matches at least one regular glob and none of the `!` globs,
- * regardless of their order. If there are only `!` globs, every path that they don't exclude matches.
+ * regardless of their order. If the list contains only `!` globs, it matches every path that isn't excluded.
  * @throws HubError `bad_data` if a glob is invalid or there are too many globs
  */
 export function compileGlobs(globs: readonly string[]): PathMatcher {
@@ -146,13 +146,16 @@ export function compileGlobs(globs: readonly string[]): PathMatcher {
   return (path) => isIncluded(path) && !isExcluded(path);
 }
 
-/** The total length with braces expanded. @throws HubError `bad_data` for invalid globs, or too many */
+/**
+ * Returns the total length of the globs after brace expansion.
+ * @throws HubError `bad_data` if a glob is invalid or there are too many globs
+ */
 export function measureGlobs(globs: readonly string[]): number {
   globs.forEach(validateGlob);
   return expandBraces(globs).join('').length;
 }
 
-/** Rewrites a glob that is relative to a subfolder, so that it is relative to the project. */
+/** Converts a glob that is relative to a subfolder into one that is relative to the project root. */
 export function prefixGlob(folder: string, glob: string): string {
   if (glob.startsWith('!')) return `!${prefixGlob(folder, glob.replace(/^!+/, ''))}`;
   const prefix = folder.replaceAll(/[*?[\]{},!]/g, '\\$&');

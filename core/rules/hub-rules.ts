@@ -13,14 +13,14 @@ export interface ProjectRuleLog {
   readonly withdrawn: ReadonlyMap<string, 'retracted' | 'hidden'>;
   /** The current flags, keyed by `entryKey`. */
   readonly flags: Readonly<Record<string, Flag>>;
-  /** Whether the project's repository token has published an entry of any type. */
+  /** Whether any entry, of any type, has been published with the project's repository token. */
   readonly hasRepositoryToken: boolean;
 }
 
 export interface HubRule {
   /** The version that followers receive. Undefined if the rule was deleted or exists only as a draft. */
   readonly current: StoredEntry | undefined;
-  /** The version that deleted the rule. */
+  /** The version that records the rule's deletion. */
   readonly deletion: StoredEntry | undefined;
   /** The author of a newer version that hasn't reached the main branch. */
   readonly draftBy: string | undefined;
@@ -30,7 +30,7 @@ export interface HubRule {
 export const isReviewedVersion = ({ client, origin }: StoredEntry): boolean => client === repositoryClientName(origin);
 
 /**
- * @param reviewedOnly whether to count only the versions that the repository token published
+ * @param reviewedOnly whether to count only the versions that were published with the repository token
  * @returns the rules, keyed by entry ID
  */
 export function resolveHubRules(log: ProjectRuleLog, reviewedOnly: boolean): Map<string, HubRule> {
@@ -39,7 +39,7 @@ export function resolveHubRules(log: ProjectRuleLog, reviewedOnly: boolean): Map
     const newest = versions.at(-1);
     const counted = reviewedOnly ? versions.findLast(isReviewedVersion) : newest;
     const isDeleted = counted?.content === formatDeletedRuleEntry(ruleId);
-    // A flag stays relevant when the same text is published again.
+    // A flag still applies if the flagged text is published again.
     const flags = versions.flatMap((version) =>
       version.content === counted?.content ? (log.flags[entryKey(version)] ?? []) : [],
     );

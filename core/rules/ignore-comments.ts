@@ -1,4 +1,7 @@
-/** Finds `ctx-ignore <rule>: <reason>` comments. They work in any comment syntax, because we don't parse the language. */
+/**
+ * Finds `ctx-ignore <rule>: <reason>` comments. Any comment syntax works, because ctx doesn't parse the source
+ * language.
+ */
 import { toRuleName } from './model';
 
 export interface IgnoreComment {

@@ -1,12 +1,12 @@
 /**
- * Escapes untrusted titles, globs and paths so that each fits on one line of a generated Markdown file that agents
- * read.
+ * Escapes untrusted titles, globs and paths for the Markdown files that ctx generates for agents. Each escaped value
+ * fits on one line.
  */
 import { escapeLine } from '../entry/untrusted-text';
 
 /**
- * Neutralizes comment markers and `@path`, which tools search for without parsing Markdown. Comment markers delimit our
- * block, and `@path` imports a file.
+ * Neutralizes comment markers and `@path`, which tools search for without parsing Markdown. Comment markers delimit the
+ * ctx block, and `@path` imports a file.
  */
 const defuse = (text: string): string =>
   escapeLine(text)

@@ -1,4 +1,7 @@
-/** Limits on rules. Rules come from other projects, so each limit is checked before the work that it bounds. */
+/**
+ * Size and count limits for rules. Rules can come from other projects, so each limit is checked before any expensive
+ * work begins.
+ */
 
 /** The maximum number of rules per project, including followed rules. */
 export const MAX_RULES = 1000;
@@ -24,8 +27,8 @@ export const MAX_GLOB_LENGTH = 500;
 export const MAX_TOTAL_GLOB_LENGTH = 5000;
 
 /**
- * The maximum combined size of all patterns and globs. The limit applies once to a project's own rule folders and once
- * to all of its sources together. It bounds the time and memory needed to load the rules.
+ * The maximum combined size of all patterns and globs. The limit applies separately to a project's own rule folders and
+ * to all of its sources combined. Its purpose is to cap the time and memory needed to load the rules.
  */
 export const MAX_TOTAL_RULE_SIZE = 200_000;
 /** The memory limit for the cached automaton states of all patterns and globs in the process. */
@@ -39,13 +42,13 @@ export const MAX_RULE_FOLDERS = 50;
 /** The maximum number of files and subfolders in one rule folder, whether or not they are rules. */
 export const MAX_RULE_FOLDER_ENTRIES = 10_000;
 export const MAX_RULE_EXCEPTIONS = 1000;
-/** The length of the globs of all exceptions together, after brace expansion. */
+/** The maximum combined length of the globs in all exceptions, after brace expansion. */
 export const MAX_TOTAL_EXCEPTION_SIZE = 50_000;
 
 /** The maximum size of a checked file. Larger text files are reported as not checked. */
 export const MAX_CHECKED_FILE_BYTES = 16 * 1024 * 1024;
 /**
- * The maximum number of matches in one file, whether old or new. A check also stops once it has found this many new
- * violations.
+ * The maximum number of matches in one file, counting both existing and new matches. A check also stops once it has
+ * found this many new violations.
  */
 export const MAX_VIOLATIONS = 100_000;

@@ -24,12 +24,12 @@ export interface Rule {
   readonly name: string;
   /** The name of the source in `rules.yml`, or undefined for a local rule. */
   readonly source: string | undefined;
-  /** One line without invisible characters. */
+  /** The title, as a single line with no invisible characters. */
   readonly title: string;
   /** The Markdown below the title. Untrusted. */
   readonly body: string;
   readonly scope: RuleScope;
-  /** Relative to the project. Empty unless the scope is `globs`. */
+  /** The rule's globs, relative to the project root. Empty unless the scope is `globs`. */
   readonly globs: readonly string[];
   /** Whether the rule's scope includes a path. Ignores the project's exceptions. */
   readonly matchesPath: PathMatcher;
@@ -55,7 +55,10 @@ export interface RuleProblem {
 
 export const hasPatterns = (rule: Rule): boolean => rule.forbid.length > 0 || rule.require.length > 0;
 
-/** Reduces text to lowercase letters, digits and single `.`, `_` or `-` separators. The result may be empty. */
+/**
+ * Converts text to a name made of lowercase letters, digits and single `.`, `_` or `-` separators. The result may be
+ * empty.
+ */
 export function toRuleName(text: string): string {
   const words = text
     .normalize('NFC')
@@ -65,7 +68,7 @@ export function toRuleName(text: string): string {
   return words.replace(/^[._-]/, '').replace(/[._-]$/, '');
 }
 
-/** A valid rule or source name is safe in a file name, in Markdown and on a terminal. */
+/** Whether a rule or source name is valid. Valid names are safe to use in file names, Markdown and terminal output. */
 export const isRuleName = (name: string): boolean =>
   name !== '' && name.length <= MAX_RULE_NAME_LENGTH && toRuleName(name) === name;
 

@@ -7,7 +7,7 @@ export interface FileFindings<T> {
   readonly findings: readonly T[];
 }
 
-/** The numbers of lines above and below a finding that must match in both versions, from strictest to loosest. */
+/** How many lines above and below a finding must match in both versions, ordered from strictest to loosest. */
 const CONTEXTS = [32, 16, 8, 4, 2, 1]
   .flatMap((size) => [
     [size, size],

@@ -1,4 +1,4 @@
-/** The patterns of `forbid` and `require`: RE2 syntax, matched in linear time. */
+/** Compiles `forbid` and `require` patterns, which use RE2 syntax and are matched in linear time. */
 import { RE2JS, RE2JSException, RE2Set } from 're2js';
 import { HubError } from '../base/errors';
 import { lazy } from '../base/lazy';
@@ -19,7 +19,7 @@ export interface Pattern extends Regex {
   readonly isSimple: boolean;
 }
 
-/** A quoted run, an escape, a character class, a counted repetition, or any other character. */
+/** Matches one token: quoted text, an escape, a character class, a counted repetition, or any other character. */
 const TOKEN =
   /\\Q[^]*?(?:\\E|$)|\\[pPx]\{\w*\}|\\[^]|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\[^]?|[^\\\]])*\]?|\{\d+(?:,\d*)?\}|[^]/gy;
 
@@ -55,7 +55,8 @@ const FOLDED_CODE_POINT_COST = 1 / 250;
 const MAX_FOLDED_CODE_POINT = 0x1f000;
 
 /**
- * Counts the code points in a character class's ranges. For a case-insensitive pattern, RE2 visits every one of them.
+ * Counts the code points in a character class's ranges. RE2 visits every one of those code points when it compiles a
+ * case-insensitive pattern.
  */
 function countRangeCodePoints(characterClass: string): number {
   const items: readonly string[] = characterClass.match(/\\x\{[\da-f]+\}|\\.|./gisu) ?? [];
@@ -68,7 +69,7 @@ function countRangeCodePoints(characterClass: string): number {
 
 /**
  * Estimates the cost of compiling a pattern's character classes. Even a short class can be slow: `(?i)[B-\x{1E942}]`
- * takes as long as 500 ordinary characters.
+ * takes as long to compile as 500 ordinary characters.
  */
 function estimateClassCost(source: string, tokens: readonly string[]): number {
   const folded = /\(\?[msU]*i/.test(source) ? tokens.filter((token) => token.startsWith('[')) : [];
@@ -117,10 +118,13 @@ export function compilePattern(source: string, setting: 'forbid' | 'require'): P
   };
 }
 
-/** Selects the patterns that may match a line of the text. One pass over a text is much faster than a call per line. */
+/**
+ * Selects the patterns that might match a line in the text. Scanning the whole text once is much faster than testing
+ * each line separately.
+ */
 export type PatternFilter = (text: string, patterns: readonly Pattern[]) => Pattern[];
 
-/** Combining patterns has a startup cost. It pays off after about this many characters have been scanned. */
+/** Combining patterns has a startup cost, which pays off after about this many characters have been scanned. */
 const COMBINE_AFTER_CHARACTERS = 4_000_000;
 const MIN_COMBINED_PATTERNS = 4;
 

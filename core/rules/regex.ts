@@ -1,6 +1,6 @@
 /**
  * RE2 expressions that share one memory limit. re2js caches up to 8 MB of automaton states for each expression, and has
- * no setting for the total.
+ * no way to limit the total.
  */
 import { RE2JS } from 're2js';
 import { MAX_REGEX_CACHE_BYTES } from './limits';
@@ -13,14 +13,14 @@ export interface Regex {
   readonly find: (text: string) => { readonly start: number; readonly end: number } | undefined;
 }
 
-/** The automata that have cached states. The references are weak, so that unloaded rules are freed. */
+/** The automata that have cached states. The references are weak, so that unloaded rules can be garbage collected. */
 const caches = new Set<WeakRef<Automaton>>();
 let cachedBytes = 0;
 
 const measureCache = (automaton: Automaton | null): number =>
   automaton === null ? 0 : automaton.stateBudget - automaton.memBudget;
 
-/** Clears the cached states. This only costs time, because matching rebuilds the states that it needs. */
+/** Clears the cached states. Clearing affects only speed, because states are rebuilt as needed during matching. */
 function clearCaches(): void {
   for (const cache of caches) cache.deref()?.clearCache();
   caches.clear();
@@ -46,7 +46,8 @@ export function compileRegex(source: string, flags: number): Regex {
   return {
     test,
     find: (text) => {
-      // Only `test` uses the automaton, which is much faster than the engines that find positions.
+      // Call `test` first. It is the only method that uses the automaton, which is much faster than the engines that
+      // find match positions.
       if (!test(text)) return undefined;
       const matcher = regex.matcher(text);
       return matcher.find() ? { start: matcher.start(), end: matcher.end() } : undefined;

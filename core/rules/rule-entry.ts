@@ -18,7 +18,7 @@ export interface RuleEntry {
   readonly name: string;
   /** Where the rule is defined in its own project. */
   readonly file: string;
-  /** The rule in our file format. */
+  /** The rule in ctx's own file format. */
   readonly text: string;
 }
 
@@ -34,6 +34,6 @@ export function parseRuleEntry(content: string): RuleEntry | undefined {
   return { name, file, text: `${frontMatter}# ${content.slice(0, start)}` };
 }
 
-/** Formats the version that notifies followers of a rule's deletion. It contains none of the rule's text. */
+/** Formats the entry that notifies followers of a rule's deletion. The entry contains none of the rule's text. */
 export const formatDeletedRuleEntry = (ruleId: string): string =>
   `Rule ${ruleId.slice('rule:'.length)}\n\n**Status**: Retired, because its project has removed it`;

@@ -1,4 +1,4 @@
-/** Parses rule files: ours, and those of Cursor, GitHub Copilot and Claude Code. */
+/** Parses rule files in the ctx, Cursor, GitHub Copilot and Claude Code formats. */
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
 import { normalizeNewlines } from './decode';
@@ -32,14 +32,14 @@ import {
 import { compilePattern, type Pattern } from './patterns';
 
 export interface RuleLocation {
-  /** The path to show in messages. Its extension and folder also determine the default scope. */
+  /** The path to show in messages. The file's extension and folder also determine the rule's default scope. */
   readonly file: string;
   readonly name: string;
   /** Set for a followed rule. */
   readonly source?: string | undefined;
   /**
-   * Whether a nested rule folder limits the rule to its parent folder. Defaults to true only for a local rule, because
-   * the globs of a shared or pinned rule already include that folder.
+   * Whether a rule in a nested rule folder applies only within the folder that contains it. Defaults to true only for a
+   * local rule, because a shared or pinned rule's globs already include that folder.
    */
   readonly hasFolderScope?: boolean | undefined;
   /** The line of `file` where the text starts, if the file contains several rules. */
@@ -47,7 +47,7 @@ export interface RuleLocation {
 }
 
 export interface ParsedRuleFile {
-  /** The parsed rule. Undefined if any of the problems is an error or the file is empty. */
+  /** The parsed rule. Undefined if the file is empty or has errors. */
   readonly rule: Rule | undefined;
   readonly problems: readonly RuleProblem[];
   /** The size of the patterns and globs that were compiled, even if the rule turned out to be invalid. */
@@ -71,7 +71,7 @@ export function getRuleNameFromPath(path: string): string | undefined {
 
 const normalizeKey = (key: string): string => key.toLowerCase().replaceAll(/[_-]/g, '');
 
-/** Whether one insertion, deletion, replacement or swap turns one word into the other. */
+/** Whether two words differ by a single inserted, deleted or replaced character, or by two swapped characters. */
 function isTypoOf(word: string, known: string): boolean {
   let start = 0;
   while (start < word.length && word[start] === known[start]) start++;
@@ -118,8 +118,8 @@ function readPatternSources(setting: RuleSetting): string[] {
 }
 
 /**
- * Cursor and Copilot load a rule that has no globs only on demand. Claude Code always loads such a rule, and so does
- * ctx.
+ * Whether a rule without globs is loaded only on demand, as it is in Cursor and Copilot. Claude Code and ctx always
+ * load rules that have no globs.
  */
 const isOnDemandByDefault = (file: string): boolean => /\.mdc$|\.instructions\.md$|(?:^|\/)\.cursor\//i.test(file);
 
@@ -219,7 +219,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
       pattern = compilePattern(source, key);
       return pattern;
     } finally {
-      // Rejecting a pattern can take as long as compiling the largest one.
+      // Rejecting a pattern can take as long as compiling a pattern of the maximum size.
       compiledSize += pattern?.size ?? MAX_PATTERN_SIZE;
     }
   };

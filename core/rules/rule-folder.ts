@@ -9,7 +9,7 @@ export interface RuleFolderFile extends Pick<RuleLocation, 'hasFolderScope'> {
   /** The path to show in messages. */
   readonly file: string;
   readonly pathInFolder: string;
-  /** Called only for Markdown files. May throw a HubError, which becomes a problem. */
+  /** Reads the file. Called only for Markdown files. If it throws a HubError, the error is reported as a problem. */
   readonly read: () => Uint8Array;
 }
 
@@ -33,7 +33,7 @@ function readRule({ file, read, hasFolderScope }: RuleFolderFile, name: string, 
   try {
     const text = decodeTextFile(read());
     if (text === undefined) return fail('The file is not text. Save it as UTF-8.');
-    // A rule about merge conflicts may show the markers in a code block.
+    // A rule about merge conflicts may include conflict markers in a code block.
     const conflictLine = findConflictMarkerLine(text.split(/^[ \t]*(?:```|~~~)/m, 1).join());
     return conflictLine === undefined
       ? parseRuleFile(text, { file, name, source, hasFolderScope })
@@ -90,7 +90,7 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
         message: `${first.file} has the same name. Rename one of them.`,
       });
     } else {
-      // Many projects keep a copy of each rule for every agent.
+      // Many projects keep a separate copy of each rule for each agent they use.
       skipped.push({ file, reason: `same name as ${first.file}` });
     }
   }

@@ -23,8 +23,8 @@ function formatShortList(items: readonly string[]): string {
 }
 
 /**
- * Formats text such as "3 rules in `.context/followed/platform.md`". If there are many files, lists their folders
- * instead.
+ * Formats text such as "3 rules in `.context/followed/platform.md`". If the rules are spread across many files, the
+ * text lists folders instead of files.
  */
 function formatLocations(rules: readonly Rule[]): string {
   const files = [...new Set(rules.map(({ file }) => file))];
@@ -56,8 +56,8 @@ function formatGlobItems(groups: readonly (readonly [string, readonly Rule[]])[]
 }
 
 /**
- * Lists the rules that this project has turned off or replaced. The note is needed because the files that the index
- * points to still contain those rules.
+ * Builds a note listing the rules that this project has turned off or replaced. The note is needed because those rules
+ * still appear in the files that the index points to.
  */
 function formatExceptionNote(set: RuleSet): string[] {
   const ids = [...new Set([...set.exceptions.keys(), ...set.shadowed.map(({ rule }) => rule.id)])];
@@ -68,14 +68,14 @@ function formatExceptionNote(set: RuleSet): string[] {
 
 /**
  * @param instructions the block's other lines, which count toward `maxLines`
- * @returns the lines of the index, or none if no rule applies
+ * @returns the lines of the index, or an empty array if no rule applies
  */
 export function buildRuleIndex(set: RuleSet, maxLines: number, instructions: readonly string[]): string[] {
   const active = set.rules.filter((rule) => rule.scope !== 'on-demand' && findRuleException(set, rule) === undefined);
   if (active.length === 0) return [];
   const always = active.filter(({ scope }) => scope === 'always');
   const scoped = active.filter(({ scope }) => scope === 'globs');
-  // If not all groups fit, those with the most rules are listed.
+  // If there isn't room for every group, list the groups with the most rules.
   const groups = [...groupBy(scoped, ({ globs }) => formatGlobs(globs))].sort(
     ([a, first], [b, second]) => second.length - first.length || (a < b ? -1 : 1),
   );

@@ -1,4 +1,4 @@
-/** The rules in effect in a project, and which of them apply to a path. */
+/** Determines which rules are in effect in a project and which of them apply to a given path. */
 import type { RuleException } from './config';
 import { measureGlobs } from './globs';
 import { MAX_RULES } from './limits';
@@ -7,7 +7,8 @@ import { createPatternFilter, type PatternFilter } from './patterns';
 
 export interface RuleSet {
   /**
-   * The local rules and then the followed rules. Includes rules that an exception turns off, but not shadowed rules.
+   * The local rules, followed by the rules from other sources. Includes rules that are turned off by an exception, but
+   * excludes shadowed rules.
    */
   readonly rules: readonly Rule[];
   /** Followed rules that are replaced by a local rule with the same name. */
@@ -19,7 +20,7 @@ export interface RuleSet {
   readonly problems: readonly RuleProblem[];
 }
 
-/** The size of all patterns and globs, as it counts toward `MAX_TOTAL_RULE_SIZE`. */
+/** Returns the combined size of all patterns and globs, which counts toward `MAX_TOTAL_RULE_SIZE`. */
 export const measureRules = (rules: readonly Rule[]): number =>
   rules
     .flatMap(({ globs, forbid, require }) => [measureGlobs(globs), ...[...forbid, ...require].map(({ size }) => size)])
@@ -60,7 +61,10 @@ export function createRuleSet(
   return { rules, shadowed, exceptions, filterPatterns, problems };
 }
 
-/** Finds the exception that turns a rule off for a path. Without a path, finds one that covers the whole project. */
+/**
+ * Finds the exception that turns a rule off for a path. If no path is given, finds an exception that covers the whole
+ * project.
+ */
 export function findRuleException(set: RuleSet, rule: Rule, path?: string): RuleException | undefined {
   const covers = ({ paths, matchesPath }: RuleException): boolean =>
     path === undefined ? paths.length === 0 : matchesPath(path.normalize('NFC'));

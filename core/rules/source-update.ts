@@ -127,7 +127,7 @@ export function planSourceUpdate(
   }
 
   const changes = listChanges(previous?.rules ?? [], rules, removalOf);
-  // If the new commits don't change any rule, leave the file unchanged, so that followers don't each get a needless
+  // If the new commits don't change any rule, leave the file unchanged. Otherwise, every follower would get a needless
   // pull request.
   const isCurrent =
     changes.length === 0 &&

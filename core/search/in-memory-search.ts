@@ -15,7 +15,7 @@ import {
 
 /**
  * Searches a list of entries.
- * @param others statistics for entries outside the list, so that scores don't depend on the subset
+ * @param others statistics for entries outside the list, so that scores don't depend on which entries are in the list
  */
 export function searchInMemory<E extends Searchable>(
   question: Query,

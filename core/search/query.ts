@@ -6,8 +6,8 @@ import { stemmer } from 'stemmer';
 
 const WORD = /[\p{L}\p{M}\p{N}]+/gu;
 /**
- * Common punctuation such as dashes, quotes and arrows. Text that contains only these characters and Latin letters
- * tokenizes twice as fast.
+ * Common punctuation such as dashes, quotes and arrows. Tokenizing is twice as fast when the text contains only these
+ * characters and Latin letters.
  */
 const SIGNS = String.raw`\xA0-\xA9\xAB-\xB1\xB6-\xB8\xBB\xD7\u2010-\u2027\u20AC\u2190-\u245F\u2500-\u2775`;
 const HAS_OTHERS = new RegExp(String.raw`[^\0-\x7F\xC0-\u024F${SIGNS}]`);
@@ -22,19 +22,19 @@ const partsBy = (upper: string, lower: string) => ({
 const ASCII_PARTS = partsBy('A-Z', 'a-z');
 const ANY_PARTS = partsBy(String.raw`\p{Lu}`, String.raw`\p{Ll}`);
 /**
- * Scripts that don't separate words with spaces, or that attach suffixes (Hangul). They are indexed as character
- * bigrams.
+ * Writing systems that don't separate words with spaces, or that attach suffixes to words (Hangul). Text in these
+ * writing systems is indexed as character bigrams.
  */
 const UNSPACED = String.raw`\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{scx=Hangul}\p{scx=Thai}\p{scx=Lao}\p{scx=Khmer}\p{scx=Myanmar}`;
 const HAS_UNSPACED = new RegExp(`[${UNSPACED}]`, 'u');
 const isUnspaced = (text: string): boolean => !IS_ASCII.test(text) && HAS_UNSPACED.test(text);
 const SCRIPT_RUN = new RegExp(`[${UNSPACED}]+|[^${UNSPACED}]+`, 'gu');
-/** Matches the words to stem. Words longer than 30 letters are hashes or other data. */
+/** Matches the words to stem. Words longer than 30 letters are assumed to be hashes or other data. */
 const ENGLISH = /^[a-z]{3,30}$/;
 
 /**
- * Matches non-ASCII Latin letters. Accents are stripped only from these, because in other scripts a mark creates a
- * distinct letter.
+ * Matches non-ASCII Latin letters. Accents are stripped only from Latin letters, because in other writing systems a
+ * diacritic creates a distinct letter.
  */
 const LATIN = /[\u00C0-\u024F]/g;
 
@@ -66,7 +66,7 @@ export function splitWords(text: string): readonly string[] {
   return (HAS_OTHERS.test(text) ? text.normalize('NFC').match(WORD) : text.match(PLAIN_WORD)) ?? [];
 }
 
-/** Returns the similarity of two texts, from 0 to 1: the fraction of their words that they share. */
+/** Returns the similarity of two texts, from 0 to 1, measured as the fraction of words they have in common. */
 export function computeSimilarity(one: string, two: string): number {
   const a = new Set(splitWords(one.toLowerCase()));
   const b = new Set(splitWords(two.toLowerCase()));
@@ -103,7 +103,7 @@ function findTerms(word: string): readonly string[] {
   return [word, ...(spelled === word ? [] : [spelled]), ...(has.test(word) ? (word.match(each) ?? []) : [])].map(stem);
 }
 
-/** Bounds the term cache, because a hub can index any number of entries. */
+/** The maximum size of the term cache. A limit is needed because a hub can index any number of entries. */
 const MAX_WORDS = 20_000;
 const known = new Map<string, readonly string[]>();
 
@@ -173,7 +173,7 @@ const isStopWord = (word: string): boolean => STOP_WORDS.has(word.toLowerCase())
 
 /** A parsed query: search terms, and phrases that must match exactly. */
 export interface Query {
-  /** Unique terms. An entry needs to match only one. */
+  /** The unique search terms. An entry needs to match only one of the terms. */
   readonly terms: readonly string[];
   /** Phrases that must all match. */
   readonly phrases: readonly RegExp[];
@@ -216,7 +216,7 @@ export const parseAllWordsQuery = (text: string): Query => ask(text, text.split(
 
 /**
  * Builds a query from the most frequent terms in a text, such as a diff.
- * @param names heavily weighted names, such as those of the changed files
+ * @param names names to weight heavily, such as the names of changed files
  */
 export function extractTopic(names: readonly string[], text: string): Query {
   const counts = new Map<string, number>();

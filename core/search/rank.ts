@@ -43,7 +43,7 @@ export interface SearchFilter {
 
 export interface Hit<E> {
   readonly entry: E;
-  /** Comparable only within one result set. */
+  /** The relevance score. Scores are comparable only within one result set. */
   readonly score: number;
   /** The line that best matches the query. */
   readonly line: string;
@@ -56,7 +56,7 @@ export interface Candidate {
 
 /** The number of hits per round. */
 const TURN = 10;
-/** The maximum hits per project in each round, so that a busy project doesn't crowd out the rest. */
+/** The maximum number of hits per project in each round, so that a busy project doesn't crowd out the rest. */
 const MAX_PER_PROJECT = 4;
 /** Discounts each additional hit from a project, so that equally good hits are spread across projects. */
 const FURTHER_FACTOR = 0.95;
@@ -110,8 +110,8 @@ function nextOf<E>(lines: Iterable<Line<E>>, before: ReadonlyMap<string | undefi
 }
 
 /**
- * Yields entries in rank order. Entries are loaded lazily and queued per project, so a flood of matches from one
- * project adds only the cost of loading them.
+ * Yields entries in rank order. Entries are loaded lazily and queued per project, so if one project has a very large
+ * number of matches, the only extra cost is loading them.
  */
 function* inOrder<E extends Searchable>(
   candidates: readonly Candidate[],
@@ -193,8 +193,8 @@ export function splitSearchFields(content: string): readonly [telling: string, r
   return questions === undefined ? [title, rest] : [`${title}\n${questions}`, rest.replace(questions, '')];
 }
 /**
- * The minimum fraction of a query's weight that an entry must match. An entry below this threshold shares only a common
- * word with the query, so it is better to omit it.
+ * The minimum fraction of a query's weight that an entry must match. Entries below this threshold are omitted, because
+ * they match only a common word in the query.
  */
 const FLOOR = 0.2;
 
@@ -212,14 +212,17 @@ export interface CorpusStats {
 
 export const EMPTY_CORPUS_STATS: CorpusStats = { entries: 0, length: 0, holding: [] };
 
-/** Returns a term's inverse document frequency, given that `holding` of `entries` contain it. */
+/**
+ * Returns a term's inverse document frequency, where `entries` is the total number of entries and `holding` is the
+ * number that contain the term.
+ */
 export function computeTermWeight(holding: number, entries: number): number {
   const all = Math.max(entries, MIN_ENTRIES);
   return Math.log(1 + (all - holding + 0.5) / (holding + 0.5));
 }
 
 /**
- * Returns the scores, by index, of the entries that match at least `floor` of the total term weight.
+ * Scores the entries that match at least `floor` of the total term weight, and returns the scores by entry index.
  * @param lengths the length of each entry, by index
  */
 export function scoreEntries(
@@ -258,7 +261,9 @@ export function scoreEntries(
 /** The maximum number of lines to scan per entry, because there can be many results and each can be long. */
 const LINES_READ = 200;
 
-/** Returns the first line with the most matching terms. Skips the title, which is always shown. */
+/**
+ * Returns the line with the most matching terms, choosing the first in a tie. Skips the title, which is always shown.
+ */
 function matchingLine(content: string, { terms, phrases }: Query, termsIn: TermFinder): string {
   let best = '';
   let limit = -1;

@@ -15,9 +15,9 @@ export interface RejectedResult {
 }
 
 export interface BatchOutcome {
-  /** Entries that the hub stored. They move from the outbox to the ledger. */
+  /** Entries that the hub stored. These entries move from the outbox to the ledger. */
   readonly shared: readonly SharedResult[];
-  /** Entries that the hub permanently rejected. They move from the outbox to the rejected list. */
+  /** Entries that the hub permanently rejected. These entries move from the outbox to the rejected list. */
   readonly rejected: readonly RejectedResult[];
   /**
    * The next step. `one by one` means that a single entry caused the whole batch to fail. An error means that the
@@ -26,7 +26,7 @@ export interface BatchOutcome {
   readonly next: 'go on' | 'one by one' | HubError;
 }
 
-/** Errors caused by the entry itself. Retrying won't fix them. */
+/** Errors that are caused by the entry itself and can't be fixed by retrying. */
 const ENTRY_FAULTS: ReadonlySet<ErrorCode> = new Set([
   'invalid',
   'too_large',
@@ -38,7 +38,7 @@ const ENTRY_FAULTS: ReadonlySet<ErrorCode> = new Set([
 
 const ENVELOPE_BYTES = 1024;
 
-/** Returns as many leading entries as fit in one message, and always at least one. */
+/** Returns as many entries from the front of the queue as fit in one message. Always returns at least one entry. */
 export function selectNextBatch(
   waiting: readonly PublishedEntry[],
   limits: Pick<HubLimits, 'batch_entries' | 'frame_bytes'>,

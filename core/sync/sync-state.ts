@@ -13,14 +13,17 @@ export interface SyncSnapshot {
   readonly phase: SyncPhase;
   readonly address: string | undefined;
   readonly cursor: Cursor | undefined;
-  /** Last known end of the hub's log. The client is behind by `head.sequence - cursor.sequence`. */
+  /** The last known end of the hub's log. The client is behind by `head.sequence - cursor.sequence`. */
   readonly head: Cursor | undefined;
   /** The ETag from the hub's `Hello` message. */
   readonly etag?: string | undefined;
   readonly outbox: number;
   /** The error from the last attempt to send the outbox. */
   readonly outboxError?: HubError | undefined;
-  /** Whether the client is awaiting operator approval. It can send its outbox but receives nothing. */
+  /**
+   * Whether the client is awaiting operator approval. Until it is approved, the client can send entries but can't
+   * receive any.
+   */
   readonly waitsForApproval?: boolean | undefined;
   readonly lastError?: HubError | undefined;
   readonly retryInMs?: number | undefined;

@@ -1,5 +1,5 @@
 /**
- * Compares versions of a text by their words. Used when Git history doesn't show which version an edit was based on. No
+ * Compares versions of a text word by word. Used when Git history doesn't show which version an edit was based on. No
  * I/O.
  */
 
@@ -24,8 +24,8 @@ function diffTerms(before: string, after: string): ReadonlyMap<string, number> {
 }
 
 /**
- * Whether `text` includes the change from `before` to `after`: it has everything that was added and nothing that was
- * removed.
+ * Whether `text` includes the change from `before` to `after`, meaning that it contains everything the change added and
+ * nothing the change removed.
  */
 export function includesChange(before: string, after: string, text: string): boolean {
   const since = diffTerms(after, text);

@@ -60,7 +60,9 @@ export interface IncomingRules {
   readonly origin: string;
   readonly types: readonly EntryType[];
   readonly origins?: readonly string[] | undefined;
-  /** Skips entries received before this time. UTC with milliseconds, like `received_at`. */
+  /**
+   * Skips entries received before this time. The time is in UTC with milliseconds, the same format as `received_at`.
+   */
   readonly since?: string | undefined;
 }
 
@@ -71,7 +73,7 @@ export interface IncomingRules {
 const isSubscribed = ({ type, origin, received_at }: StoredEntry, { types, origins, since }: IncomingRules): boolean =>
   types.includes(type) && origins?.includes(origin) !== false && (since === undefined || received_at >= since);
 
-/** Classifies the entries in a batch, which may include some that were already received. */
+/** Classifies the entries in a batch. The batch may include entries that the client has already received. */
 export function classifyIncoming(entries: readonly StoredEntry[], rules: IncomingRules): IncomingBatch {
   const others: StoredEntry[] = [];
   const own: StoredEntry[] = [];

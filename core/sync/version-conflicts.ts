@@ -18,7 +18,7 @@ export interface VersionConflict {
   /** Queued entries that aren't based on the hub's newest version. `root` is the ID of the first version. */
   readonly outdated: readonly { readonly entry: PublishedEntry; readonly newer: HubVersion; readonly root: string }[];
   /**
-   * Queued entries that fill a gap before the newest version, following a restore. The newest version must be resent
+   * Queued entries that fill a gap that a hub restore left before the newest version. The newest version must be resent
    * after these entries.
    */
   readonly gaps: readonly { readonly entries: readonly PublishedEntry[]; readonly newer: HubVersion }[];
@@ -26,7 +26,7 @@ export interface VersionConflict {
 
 /**
  * Finds conflicts with the hub's versions.
- * @param ledger supplies versions that the hub withholds or that haven't been read
+ * @param ledger supplies the versions that the hub withholds or that the client hasn't read yet
  */
 export function findVersionConflicts(
   queued: readonly PublishedEntry[],
@@ -49,8 +49,8 @@ export function findVersionConflicts(
   for (const entry of queued.filter(({ id }) => !stored.has(id))) {
     const chain = chains.get(entry.id) ?? [];
     const bases = ancestry(entry.id);
-    // A version that follows a retracted version references the first version's ID, so retracted versions count as
-    // bases too.
+    // A version created after a retraction references the first version's ID, so retracted versions also count as valid
+    // base versions.
     const seen = chain.flatMap(({ id }) => {
       const record = recorded.get(id);
       const isBase = bases.has(id) || record?.redacted === true;
