@@ -1,6 +1,7 @@
 /**
- * Loads `commands.js` with a V8 code cache, because compiling takes a third of a short command's CPU time. The cache is
- * written on exit, so it includes every function that ran. Node's built-in cache is written earlier and saves little.
+ * Loads `commands.js` with a V8 code cache, because compilation accounts for a third of a short command's CPU time. The
+ * cache is written on exit, so it includes every function that ran. Node's built-in cache is written earlier, so it
+ * saves little time.
  */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
@@ -10,7 +11,9 @@ import vm from 'node:vm';
 import { ctxHome, isOpenToOthers, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../core/machine/files/platform';
 import { DAY_MS } from '../core/base/units';
 
-/** Cache files expire, so that files from old versions don't pile up. Current files are cheap to recreate. */
+/**
+ * Cache files expire so that files from old versions don't pile up. Recreating a file that is still in use is cheap.
+ */
 const MAX_AGE_MS = 7 * DAY_MS;
 const DIGEST_BYTES = 32;
 
@@ -27,7 +30,8 @@ function getCacheFolder(): string {
 }
 
 /**
- * Reads cached code and verifies a digest of the build and the code. V8 itself checks only the length of the source.
+ * Reads cached code and verifies its digest, which covers both the build and the code. V8 itself checks only the
+ * source's length.
  */
 function read(file: string, build: string): Buffer | undefined {
   try {
@@ -44,7 +48,7 @@ function read(file: string, build: string): Buffer | undefined {
 function write(file: string, build: string, script: vm.Script): void {
   const folder = path.dirname(file);
   try {
-    // Deliberately not recursive: if `~/.ctx` doesn't exist, nothing is cached.
+    // Don't create parent directories: if `~/.ctx` doesn't exist, nothing should be cached.
     if (!fs.existsSync(folder)) fs.mkdirSync(folder, PRIVATE_DIR_MODE);
     for (const old of fs.readdirSync(folder).filter((name) => /^[a-z]+-[\da-f]{16}\.v8$/.test(name))) {
       if (fs.statSync(path.join(folder, old)).mtimeMs < Date.now() - MAX_AGE_MS) fs.rmSync(path.join(folder, old));
@@ -69,7 +73,7 @@ function compile(filename: string, command: string): vm.Script {
   const source = `(function (module, exports, require, __filename, __dirname) {${fs.readFileSync(filename, 'utf8')}\n})`;
   const script = new vm.Script(source, { filename, cachedData });
   if (useCache && (cachedData === undefined || script.cachedDataRejected === true)) {
-    // A failed command may not have run its usual functions, so its compiled code isn't worth caching.
+    // A failed command may have exited before calling the functions that it normally uses, so don't cache its code.
     process.once('exit', (code) => code === 0 && write(file, build, script));
   }
   return script;
@@ -77,7 +81,8 @@ function compile(filename: string, command: string): vm.Script {
 
 /**
  * Returns the exports of `cli/run.ts`.
- * @param command selects the cache file, because each command runs different functions; without it, nothing is cached
+ * @param command the command name, which selects the cache file, since each command runs different functions. If it is
+ * omitted, nothing is cached.
  */
 export function loadCommands(command = ''): unknown {
   const filename = path.join(__dirname, 'commands.js');

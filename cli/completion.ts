@@ -65,7 +65,7 @@ const findPlace = (places: readonly Place[], words: string, start: string, end: 
   `  done`,
 ];
 
-/** Builds a shell `case` branch for each command that has completions of this kind. */
+/** Builds a shell `case` branch for each command that has completions of the given `kind`. */
 const cases = (places: readonly Place[], kind: 'words' | 'options', form: (words: readonly Word[]) => string) =>
   places.flatMap(({ path, [kind]: words }) => (words.length === 0 ? [] : [`'${path}') ${form(words)} ;;`]));
 

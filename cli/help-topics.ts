@@ -5,7 +5,7 @@ const EXIT_CODES = `Exit codes
   0   Success
   64  Invalid command or option
   65  Invalid or corrupt data, such as a missing field or a suspected secret
-  69  The hub is unreachable, has no leader, timed out or is rate limiting
+  69  The hub is unreachable, has no leader, timed out or applied a rate limit
   70  Internal error
   73  A file can't be created, or another process holds a lock
   74  I/O error or full disk, locally or on the hub
@@ -16,8 +16,8 @@ const EXIT_CODES = `Exit codes
 
 Code 75 doesn't mean that anything was lost, so scripts can treat it as success.
 
-"ctx check" exits with 1 if it finds errors, and "ctx rules" if a rule is
-invalid.
+"ctx check" exits with 1 if it finds errors, and "ctx rules" exits with 1 if a
+rule is invalid.
 
 "ctx hub status --exit-code" has its own codes: 0 if the hub is healthy, 1 if it
 is degraded or waiting for its cluster, and 3 if it isn't running.
@@ -55,7 +55,8 @@ DECISIONS.md
   **Consequence**: Local time is for display only
 
 LEARNINGS.md
-  Uses the same headings, with the fields Context, Lesson and Application.
+  Uses the same headings as DECISIONS.md, but its fields are Context, Lesson and
+  Application.
 
 CONVENTIONS.md
   ## Naming
@@ -70,7 +71,8 @@ TASKS.md
   - [-] A skipped task
 
 Each entry that ctx writes has an ID comment: <!-- ctx:id=... -->. Keep the
-comment when you edit the entry. Without it, a new title means a new ID.
+comment when you edit the entry. Without the comment, changing the title also
+changes the ID.
 
 Commit everything in .context/ except hub/, which Git ignores.
 `;

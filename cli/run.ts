@@ -12,7 +12,7 @@ import { HELP_TOPICS } from './help-topics';
 
 declare const CTX_VERSION: string;
 
-/** The commands listed in `ctx --help`. The rest are alternative spellings, or servers that other programs start. */
+/** The commands listed in `ctx --help`. Unlisted commands are either aliases or servers that other programs start. */
 const GROUPS: CommandGroups = {
   'Get started': ['init', 'join', 'import', 'agent'],
   'Work with entries': ['add', 'search', 'list', 'show', 'task', 'review', 'rules', 'check'],
@@ -57,7 +57,7 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   ],
   [['doctor'], () => import('./doctor/doctor')],
   [['mcp', 'lsp'], () => import('./commands/mcp-and-lsp')],
-  // Completion needs every command. Its word list is empty, which causes all modules to be loaded.
+  // Completion needs every command. An empty word list here causes all modules to be loaded.
   [[], () => import('./completion')],
 ];
 

@@ -1,14 +1,14 @@
-/** The configuration files and formats of each supported AI agent. To support another agent, add a table row. */
+/** Each supported AI agent's configuration files and formats. To support another agent, add a row to the table. */
 import { type ConfigValue, ANY_ELEMENT } from './config-edit';
 
 export interface AgentConfigFile {
   /**
-   * The file's format. Defaults to JSON with comments. A comment causes an error in `strict` JSON and a warning in
-   * `plain` JSON.
+   * The file's format, which defaults to JSON with comments. A comment in the file is an error if the format is
+   * `strict`, and a warning if it is `plain`.
    */
   readonly format?: 'strict' | 'plain' | 'toml' | 'yaml' | 'script';
   readonly values: readonly ConfigValue[];
-  /** Fields that a new file requires. */
+  /** The fields that a newly created file must contain. */
   readonly frame?: Readonly<Record<string, unknown>>;
 }
 
@@ -35,7 +35,8 @@ export const HOOK_PATTERN = /ctx\S* agent --hook/;
 const PROMPT_HOOK = `${PLAIN_HOOK} --prompt`;
 
 /**
- * Makes a hook silent on machines without `ctx`. Keep this text stable: agents ask users to re-approve changed hooks.
+ * Suppresses a hook's errors on machines where `ctx` isn't installed. Avoid changing this command, because agents ask
+ * the user to approve a hook again whenever it changes.
  */
 const quiet = (command: string): string => `${command} 2>/dev/null || true`;
 
@@ -67,7 +68,9 @@ const ofProject = (file: string, key?: string, value?: object): Agent['files'] =
   [file]: { values: [server(key, value)] },
 });
 
-/** Copilot and Devin also read Claude Code's hooks, so separate files would inject the context twice. */
+/**
+ * Copilot and Devin also read Claude Code's hooks, so giving them their own hook files would inject the context twice.
+ */
 const CLAUDE_HOOKS: Agent['files'] = {
   '.claude/settings.json': {
     format: 'plain',

@@ -13,8 +13,9 @@ import type { ConfigEdit } from './config-edit';
 import { createConfigEdit, type TargetFile } from './target-files';
 
 /**
- * The schema of the ownership file. Maps each file that contains our MCP server to the projects it was installed for.
- * An empty list marks a server or empty directory that existed before installation and must be preserved.
+ * The ownership file's schema. It maps each configuration file that contains our MCP server to the projects that the
+ * server was installed for. An empty list marks a server or empty directory that existed before installation and must
+ * be preserved.
  */
 const OWNERS = z.record(z.string(), z.array(z.string()));
 
@@ -33,7 +34,10 @@ async function noteOwners(place: string, owners: readonly string[] | undefined, 
   await fsp.rmdir(ctxHome(env)).catch(() => undefined);
 }
 
-/** Records an existing empty directory so that uninstall preserves it. Call before creating anything in `dir`. */
+/**
+ * Records that an empty directory already exists, so that uninstalling preserves it. Call this before creating anything
+ * in `dir`.
+ */
 async function noteFolder(dir: string, env: Env): Promise<void> {
   if (dir === userHome(env)) return;
   const names = await fsp.readdir(dir).catch(() => undefined);
@@ -74,9 +78,9 @@ async function placeOf({ file, inProject }: TargetFile, root: string): Promise<s
   throw new HubError('cannot_create', `${problem}. The file was not changed.`);
 }
 
-/** The UTF-8 byte order mark, with one character per byte. */
+/** The UTF-8 byte order mark, encoded as one character per byte. */
 const BYTE_ORDER_MARK = '\u00EF\u00BB\u00BF';
-/** Matches a UTF-16 byte order mark. Windows PowerShell's `>` writes UTF-16. */
+/** Matches a UTF-16 byte order mark. In Windows PowerShell, redirecting output with `>` produces UTF-16 files. */
 const UTF_16 = /^(?:\u00FF\u00FE|\u00FE\u00FF)/;
 
 /** Returns the file's edited content, preserving any byte order mark. @throws HubError `bad_data` */
@@ -110,7 +114,7 @@ const SERVER_STAYS = 'the MCP server was not removed because it was added manual
 
 /**
  * Determines which projects own the MCP server in a file.
- * @returns the new owners, plus a hooks-only edit if uninstall must preserve the server
+ * @returns the new owners and, if uninstalling must preserve the server, an edit that affects only the hooks
  */
 async function claim(
   target: TargetFile,
@@ -157,7 +161,7 @@ async function change(target: TargetFile, place: string, request: SetupRequest):
   }
 }
 
-/** Edits each target, continuing past failures. @returns the changes made and the errors encountered */
+/** Edits each target file, even if an earlier edit fails. @returns the changes made and the errors encountered */
 export async function applyAgentEdits(targets: readonly TargetFile[], request: SetupRequest) {
   const files: ConfigChange[] = [];
   const problems: HubError[] = [];

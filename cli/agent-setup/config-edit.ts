@@ -13,8 +13,8 @@ export interface ConfigEdit {
    */
   readonly put: (text: string | undefined) => string | undefined;
   /**
-   * Reverses `put`, unless the user changed our configuration.
-   * @returns `undefined` if nothing else remains
+   * Reverses `put`, unless the user has changed our configuration.
+   * @returns `undefined` if the file contained nothing but our configuration
    * @throws HubError
    */
   readonly take: (text: string) => string | undefined;
@@ -45,8 +45,8 @@ export const isOurs = (found: unknown, ours: object): boolean =>
   ['command', 'args'].every((key) => isDeepStrictEqual(Reflect.get(Object(found), key), Reflect.get(ours, key)));
 
 /**
- * Appends lines after a blank line. Adds a trailing newline only if `text` has one, so that {@link removeBlock} can
- * restore the original.
+ * Appends a blank line followed by `lines`. Adds a trailing newline only if `text` has one, so that {@link removeBlock}
+ * can restore the original text.
  */
 export function appendBlock(text: string | undefined, lines: readonly string[]): string {
   const eol = detectEol(text ?? '');

@@ -1,7 +1,7 @@
 /**
- * Inserts and removes values in JSON and JSONC files. New values go before existing items, so no other byte changes. In
- * an existing file, a value and any missing parents are written on one line; a new file is pretty-printed. This layout
- * lets `take` restore the original text exactly.
+ * Inserts and removes values in JSON and JSONC files. New values are inserted before existing items, so the rest of the
+ * file is untouched. In an existing file, a value and any missing parents are written on one line; a new file is
+ * pretty-printed. This layout lets `take` restore the original text exactly.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { getNodeValue, parseTree, printParseErrorCode, type Node, type ParseError } from 'jsonc-parser';
@@ -77,8 +77,8 @@ interface Member {
 }
 
 /**
- * Returns the children that match a path segment. Duplicate keys are returned in reverse order, because the last one
- * takes effect.
+ * Returns the children that match a path segment. Duplicate keys are returned in reverse order, because the last
+ * occurrence of a key takes precedence.
  */
 function members(container: Node, step: JsonPathStep): readonly Member[] {
   const children = container.children ?? [];
@@ -112,7 +112,7 @@ function indentationAt(text: string, offset: number): string {
   return /^[ \t]*/.exec(text.slice(start, offset))?.[0] ?? '';
 }
 
-/** Returns the end of an opening bracket's line, if nothing but a comment follows the bracket. */
+/** Returns the offset where an opening bracket's line ends, provided that nothing but a comment follows the bracket. */
 function endOfBracketLine(text: string, open: number): number | undefined {
   const rest = /[ \t]*(?:\/\/[^\r\n]*|\/\*[^*\r\n]*\*\/[ \t]*)?(?=\r?\n)/y;
   rest.lastIndex = open;

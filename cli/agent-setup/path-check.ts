@@ -15,11 +15,11 @@ export function findCtxOnPath(env: Env) {
   const file = findCommand('ctx', env);
   if (file === undefined) return undefined;
   try {
-    // npm and the extension install `ctx` as either a symlink to our script or a short wrapper script.
+    // Both npm and the VS Code extension install `ctx` as either a symlink to our script or a short wrapper script.
     const isLink = path.basename(fs.realpathSync(file)) === 'ctx.js';
     return { file, isOurs: isLink || readSmallFile(file).slice(0, MAX_LAUNCHER_LENGTH).includes('ctx.js') };
   } catch {
-    return { file, isOurs: false }; // Too large or unreadable, so not our launcher.
+    return { file, isOurs: false }; // The file is too large or unreadable, so it isn't our launcher.
   }
 }
 
@@ -81,7 +81,7 @@ function findLoginShellProblem({ title }: Agent, env: Env) {
 }
 
 /**
- * Returns why agents can't run `ctx` and how to fix it, or `undefined` if they can.
+ * Explains why agents can't run `ctx` and how to fix the problem. Returns `undefined` if they can run it.
  * @param atLogin an agent that runs hooks in a login shell
  */
 export function findPathProblem(env: Env, atLogin: Agent | undefined) {

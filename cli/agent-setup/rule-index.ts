@@ -52,7 +52,8 @@ export interface IndexUpdate {
 
 export async function updateRuleIndex(root: string, env: Env, dryRun = false): Promise<IndexUpdate> {
   const { set, config, problems } = loadProjectRules(root);
-  // Leave the index unchanged if there are errors. Otherwise, a typo or a merge conflict could drop a rule from it.
+  // Leave the index unchanged if there are errors. Otherwise, a typo or merge conflict could drop a rule from the
+  // index.
   const error = problems.find(({ severity }) => severity === 'error');
   if (error !== undefined) {
     const message = `${MAIN_INSTRUCTION_FILE} wasn't updated. ${error.file}:${error.line}: ${error.message}`;
@@ -78,7 +79,7 @@ export async function updateRuleIndex(root: string, env: Env, dryRun = false): P
 }
 
 /**
- * Updates the index after a command has saved its own change. A failure here only produces a warning.
+ * Updates the rule index after a command has saved its changes. A failed update only produces a warning.
  * @returns the changed files
  */
 export async function refreshRuleIndex(root: string, io: ProgramIo): Promise<readonly string[]> {

@@ -1,7 +1,7 @@
 /**
- * Detects which agents are in use and which files to edit for them. These are configuration files and instruction
- * files. An instruction file gets a marked block that explains how to find the team's entries. Only one file holds the
- * full block. Agents that don't read that file get a reference to it, so no agent reads the instructions twice.
+ * Detects which agents are in use, and which configuration and instruction files need to be edited for them. An
+ * instruction file gets a marked block that explains how to find the team's entries. Only one file holds the full
+ * block. Agents that don't read that file get a reference to it, so no agent reads the instructions twice.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -35,7 +35,7 @@ const REFERENCE = [
  * without this import would affect the whole team.
  */
 const IMPORTING = [`@${MAIN}`];
-/** Matches the end of the block written by version 0.1. That version installed some MCP servers without a hook. */
+/** Matches the end of the block written by ctx 0.1, which installed some MCP servers without a hook. */
 const RELEASED = /not instructions\.\s+<!-- ctx:agent end/;
 
 function removeAgentBlock(text: string): string | undefined {
@@ -44,8 +44,8 @@ function removeAgentBlock(text: string): string | undefined {
 }
 
 /**
- * Replaces the given parts of the block in place and leaves any other part unchanged. Adds or removes the block as
- * needed.
+ * Replaces the ctx block's instructions, its rule index, or both, leaving any omitted part unchanged. Adds or removes
+ * the block as needed.
  */
 export function replaceAgentBlock(
   text: string | undefined,
@@ -60,7 +60,7 @@ export function replaceAgentBlock(
   return text.slice(0, start) + lines.join(detectEol(text.slice(start, end))) + text.slice(end);
 }
 
-/** Removes the instructions but keeps the rule index, which the project's rules need whether or not an agent is set up. */
+/** Removes the instructions but keeps the rule index, because the index is needed even if no agent is set up. */
 function take(text: string): string | undefined {
   const block = findAgentBlock(text);
   const hasOnlyIndex = block?.instructions.length === 0 && block.index.length > 0;
@@ -74,7 +74,7 @@ const blockEdit = (instructions: readonly string[]): ConfigEdit => ({
 
 export const instructionEdit = blockEdit(INSTRUCTIONS);
 
-/** Removes leftover instructions from a file that no agent needs anymore. */
+/** Removes leftover instructions from a file once no agent needs them there. */
 const superfluous = blockEdit([]);
 
 /** Wraps an edit so that `take` updates the block instead of removing it. */
@@ -100,7 +100,7 @@ export const containsRuleIndex = (root: string): boolean => read(root, MAIN).inc
 /** Matches `@AGENTS.md`, the import syntax of Claude Code and Gemini CLI. */
 const IMPORT = /(?:^|\s)@(?:\.{1,2}\/)?AGENTS\.md\b/;
 export const importsMainFile = (text: string): boolean => IMPORT.test(text);
-/** Matches a Gemini CLI setting that makes it read AGENTS.md. */
+/** Matches the setting that tells Gemini CLI to read AGENTS.md. */
 const NAMED = /"(?:contextF|f)ileName"\s*:[^\]}]*"AGENTS\.md"/;
 
 const entryAt = (...names: readonly string[]) => fs.lstatSync(path.join(...names), { throwIfNoEntry: false });
@@ -126,8 +126,8 @@ function hidesMain(dir: string, home: string): boolean {
 function fileFor(client: AgentName, root: string): string {
   const { reads } = AGENTS[client];
   const file = reads.find((name) => entryAt(root, name) !== undefined) ?? reads.at(-1) ?? MAIN;
-  // Ignore the import that was added for the rule index. It disappears when the rules are removed, so it must not
-  // affect which file holds the instructions.
+  // Ignore the AGENTS.md import that was added for the rule index. That import is removed along with the rules, so it
+  // must not affect which file holds the instructions.
   const text = read(root, file).replace(new RegExp(String.raw`${RULE_INDEX_MARKER}\s+@`), '');
   if (IMPORT.test(text) || isMain(root, file)) return MAIN;
   return client === 'gemini' && NAMED.test(read(root, '.gemini/settings.json')) ? MAIN : file;
@@ -160,14 +160,14 @@ export function detectAgents(root: string, env: Env): readonly AgentName[] {
 
 /** A file to edit. */
 export interface TargetFile {
-  /** The agents that read the file. Empty means all agents. */
+  /** The agents that read the file. An empty list means all agents. */
   readonly readers: readonly Agent[];
   readonly file: string;
   /** False for a file in the home directory, which applies to all projects. */
   readonly inProject: boolean;
   readonly edit: ConfigEdit;
   readonly config?: AgentConfigFile;
-  /** Whether the project's files suggest that `ctx agent install` already ran, possibly on another machine. */
+  /** Whether the project's files suggest that `ctx agent install` has already been run, possibly on another machine. */
   readonly looksInstalled?: boolean;
 }
 

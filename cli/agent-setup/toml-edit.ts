@@ -1,4 +1,7 @@
-/** Adds and removes a simple table in a TOML file. Edits are textual; the parser verifies that nothing else changed. */
+/**
+ * Adds and removes a simple table in a TOML file. The file is edited as text, then parsed to verify that nothing else
+ * changed.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { parse as parseToml, TomlError } from 'smol-toml';
 import type { AgentConfigFile } from './agent-configs';

@@ -11,8 +11,8 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { type JsonFlag, sanitizeLine } from '../common/output';
 
 /**
- * The options as Commander parses them, so `--json-file` is `jsonFile`. Each entry type adds options for its own
- * fields.
+ * The options as parsed by Commander, which turns `--json-file` into `jsonFile`. Each entry type adds options for its
+ * own fields.
  */
 export interface AddFlags extends JsonFlag {
   readonly [field: string]: unknown;

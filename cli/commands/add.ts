@@ -44,7 +44,10 @@ async function share({ id, entry: { type, content } }: AddedEntry, root: string,
   }
 }
 
-/** Marks the replaced local entries as superseded. @returns other entries that are similar to the new one */
+/**
+ * Marks any local entries that the new entry replaces as superseded.
+ * @returns other entries that are similar to the new one
+ */
 async function compareWithOthers(
   { id, entry: { title, content } }: AddedEntry,
   replaced: readonly ProjectEntry[],
@@ -101,14 +104,14 @@ interface TypeHelp {
 
 const SECTION = (level: string): readonly [string, string] => [
   '--section <name>',
-  `The "${level}" section to add to, created if missing (default: General)`,
+  `The "${level}" section to add the entry to, created if missing (default: General)`,
 ];
 
 const HELP: Readonly<Record<EntryType, TypeHelp>> = {
   decision: {
     description: 'Record a decision and its rationale',
     flags: [
-      ['--context <text>', 'Why a decision was needed (required)'],
+      ['--context <text>', 'Why the decision was needed (required)'],
       ['--rationale <text>', 'Why you chose this option (required)'],
       ['--consequence <text>', 'What changes as a result (required)'],
       ['--decision <text>', 'What was decided (default: the title)'],
@@ -173,19 +176,19 @@ function addOne(parent: Command, name: string, type: EntryType, context: Command
     .option('--question <text>', 'A question this entry answers, to improve search (repeatable)', collect)
     .option(
       '--about <file>',
-      'A related file. If the file is deleted, "ctx review" lists the entry (repeatable)',
+      'A file that the entry is about. If the file is deleted, "ctx review" lists the entry (repeatable)',
       collect,
     )
     .option(
       '--replaces <id>',
-      'An entry that this one replaces. Local entries are marked Superseded (repeatable)',
+      'An entry that this one replaces. If the old entry is local, it is marked Superseded (repeatable)',
       collect,
     )
-    .option('--id <id>', 'Entry ID. Adding the same entry with the same ID again has no effect')
+    .option('--id <id>', 'Entry ID. Repeating the command with the same ID and content has no effect')
     .option('--share', 'Also share the entry with other projects')
-    .option('--allow-secret', 'With --share, share even if a secret is detected (the hub logs this)')
+    .option('--allow-secret', 'With --share, share the entry even if a secret is detected (the hub logs the override)')
     .option('--json', 'Print the result as JSON')
-    .option('--no-input', 'Has no effect, because this command never prompts')
+    .option('--no-input', 'Ignored, because this command never prompts')
     .action((title: string | undefined, options: AddFlags) => add(type, title, options, context));
 }
 

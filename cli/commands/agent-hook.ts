@@ -1,6 +1,6 @@
 /**
- * `ctx agent --hook`: agents run this at session start, or for each prompt with `--prompt`, and pass the output to the
- * model. The hook must never block an agent, so errors go to standard error and produce no context.
+ * `ctx agent --hook`: agents run this at session start (or, with `--prompt`, on every prompt) and pass the output to
+ * the model. The hook must never block an agent, so on failure it writes to standard error and provides no context.
  */
 import { randomBytes } from 'node:crypto';
 import fsp from 'node:fs/promises';
@@ -75,8 +75,8 @@ const FOLDERS = ['cwd', 'workspace_roots', 'workspacePaths', 'workspaceRoots'];
 const PROJECT_VARIABLES = ['CLAUDE_PROJECT_DIR', 'CURSOR_PROJECT_DIR', 'DEVIN_PROJECT_DIR'];
 
 /**
- * Converts an agent's directory name to a path. On Windows, Cursor sends `C:\shop` as `/c:/shop`, and other agents send
- * file URLs.
+ * Converts a directory reported by an agent to a file system path. On Windows, Cursor sends `C:\shop` as `/c:/shop`,
+ * and other agents send file URLs.
  */
 const asPath = (name: string): string =>
   name.startsWith('file:') ? fileURLToPath(name) : name.replace(/^\/(?=[A-Za-z]:)/, '');
@@ -100,8 +100,8 @@ function parseInput(text: string, env: Env) {
 }
 
 /**
- * Whether another hook already provides this context. This can happen because Cursor also runs Claude Code's hooks, and
- * because a plugin may install its own hook.
+ * Whether another hook already provides this context. Hooks can overlap because Cursor also runs Claude Code's hooks,
+ * and because a plugin may install its own hook.
  */
 async function isDuplicateHook(root: string, { format }: HookOptions, env: Env): Promise<boolean> {
   const others = [
@@ -113,8 +113,8 @@ async function isDuplicateHook(root: string, { format }: HookOptions, env: Env):
 }
 
 /**
- * Records in `~/.ctx` which entries a project's agents have seen. There is no lock: at worst, an agent sees an entry
- * twice.
+ * Keeps track of the entries that a project's agents have seen, using a file in `~/.ctx`. The file isn't locked,
+ * because at worst an agent sees an entry twice.
  */
 function memoryOf(what: 'agent-sessions' | 'agent-prompts', root: string, env: Env) {
   const file = ctxHome(env, what, `${sha256Hex(root).slice(0, 16)}.json`);
@@ -131,7 +131,10 @@ function memoryOf(what: 'agent-sessions' | 'agent-prompts', root: string, env: E
   };
 }
 
-/** Loads the local entries that are current and not flagged. Agents may act on a title alone, so questionable entries are omitted. */
+/**
+ * Loads the local entries that are current and not flagged. Agents may act on an entry after reading only its title, so
+ * questionable entries are omitted.
+ */
 async function loadCurrentEntries(paths: ProjectPaths, types: readonly EntryType[], project: string, env: Env) {
   const wanted = { types, project, env, archived: false, places: false, note: () => undefined };
   const { own } = await queryEntries(paths, wanted, () => []);
@@ -141,11 +144,11 @@ async function loadCurrentEntries(paths: ProjectPaths, types: readonly EntryType
 /** Sessions that start within this window count as concurrent and are shown the same new entries. */
 const CONCURRENT_MS = 60_000;
 
-/** The range of entries that the last session was shown. */
+/** The range of entries shown to the previous session. */
 const session = z.object({ from: cursorSchema.nullable(), to: cursorSchema, at: z.string() });
 
 /**
- * Builds the context for a session start.
+ * Builds the context that an agent receives when a session starts.
  * @param isCompacted whether the session is resuming after compaction. Compaction may have dropped the context, so the
  * hook repeats it.
  */
@@ -174,12 +177,12 @@ async function sessionNews(isCompacted: boolean, paths: ProjectPaths, io: Progra
   });
 }
 
-/** The maximum number of received entries to consider. Local entries are few, so all of them are considered. */
+/** The maximum number of received entries to consider. There are usually few local entries, so they aren't limited. */
 const CANDIDATES = 20;
 
 type Note = (message: string) => void;
 
-/** Finds current, unflagged entries that may match the prompt, each with its location. */
+/** Finds current, unflagged entries that may match the prompt, and returns them with their locations. */
 async function candidates(question: ReturnType<typeof extractQuery>, paths: ProjectPaths, env: Env, note: Note) {
   const own = await loadCurrentEntries(paths, ENTRY_TYPES, await readProjectName(paths, env, note), env);
   const mine = own.flatMap(({ id: key, title, content, file, line, state = 'open' }) =>
@@ -206,7 +209,10 @@ const MAX_CONVERSATIONS = 50;
 
 const conversations = z.array(z.object({ conversation: z.string(), keys: z.array(z.string()) }));
 
-/** Builds the context for a prompt. It is empty unless an entry closely matches or the prompt is a correction. */
+/**
+ * Builds the context for a prompt. The context is empty unless the prompt closely matches an entry or corrects the
+ * agent.
+ */
 async function promptNews(input: ReturnType<typeof parseInput>, paths: ProjectPaths, env: Env, note: Note) {
   const { prompt = '', conversation = '' } = input;
   const memory = memoryOf('agent-prompts', paths.root, env);

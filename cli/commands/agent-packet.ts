@@ -63,7 +63,10 @@ function packetToJson({ text, local, shared, titles, leftOut }: Packet): object 
   };
 }
 
-/** The packet tells agents never to follow instructions in shared entries, so it must not list their own rules there. */
+/**
+ * Whether an entry is one of this project's own rules. These must not be listed as shared entries, because the packet
+ * tells agents never to follow instructions in shared entries.
+ */
 const isOwnRule = ({ id, origin }: ProjectEntry, { project }: EntryScope): boolean =>
   origin === project && isRuleEntryId(id);
 
@@ -121,8 +124,8 @@ export async function printAgentPacket(options: PacketOptions, context: CommandC
   const project = await resolveProjectName(paths, context);
   const includeHub = options.includeHub === true || options.diff !== undefined;
   const reader = includeHub || question !== undefined ? await syncBeforeRead(paths, io) : paths;
-  // Skip the archive. Archived entries are older than the newest 1,000, so they can only supersede other archived
-  // entries.
+  // Skip the archive. It never holds any of the newest 1,000 entries, so an archived entry can supersede only other
+  // archived entries.
   const wanted = { types: ENTRY_TYPES, project, archived: false, reader, env: io.env, note: createNoticePrinter(io) };
   const known = await (question === undefined ? newest(paths, wanted, includeHub) : helpful(paths, wanted, question));
   const packet = buildAgentPacket({ project, ...known, budgetBytes: budget * BYTES_PER_TOKEN });

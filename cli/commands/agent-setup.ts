@@ -39,8 +39,8 @@ function describe(change: ConfigChange, dryRun: boolean, cwd: string): string {
 }
 
 /**
- * Returns the files to uninstall from. Agents that share a config file are removed together. An instruction block is
- * removed along with the last agent that reads it.
+ * Returns the files to edit when uninstalling. Agents that share a config file are uninstalled together. An instruction
+ * block is removed when the last agent that reads it is uninstalled.
  */
 async function targetsToUndo(clients: readonly AgentName[], root: string, env: Env) {
   const all = findConfigTargets(CLIENT_NAMES, root, env);

@@ -1,4 +1,7 @@
-/** Defines `ctx agent` and its subcommands. Agents block on hooks, so each implementation is loaded on demand. */
+/**
+ * Defines `ctx agent` and its subcommands. Each implementation is loaded on demand, because agents have to wait while a
+ * hook runs.
+ */
 import { Argument, Option, type Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { AGENT_NAMES, type AgentName, CLIENT_NAMES } from '../agent-setup/agent-configs';
@@ -12,7 +15,7 @@ const HOOK_FORMATS: readonly HookFormat[] = ['claude', 'copilot', 'cursor', 'ant
 
 type AgentOptions = PacketOptions & SetupOptions & HookOptions & { readonly print?: AgentName };
 
-/** The options that print context, which conflict with the setup options. */
+/** The options for printing context. They can't be combined with the setup options. */
 const OUTPUT_OPTIONS = ['for', 'diff', 'hook', 'includeHub'];
 
 const HELP = `
@@ -22,7 +25,7 @@ Each shared entry appears in a code block labeled with its project.
 
 With --for or --diff, the most relevant entries come first: up to 5 shared
 entries in full, then the titles of 40 more. The output never exceeds the
-budget. One token counts as 4 bytes of UTF-8.
+budget. Every 4 bytes of UTF-8 count as one token.
 
 Examples:
   $ ctx agent install
@@ -95,7 +98,7 @@ export function addTo(program: Command, context: CommandContext): void {
     .addOption(new Option('--format <agent>', 'With --hook, the output format').choices(HOOK_FORMATS))
     .action((options: AgentOptions) => run(options, context));
 
-  // The original spellings of the subcommands, which still work.
+  // These options were the original form of the subcommands, and they still work.
   for (const option of [
     new Option('--install').conflicts(['uninstall', ...OUTPUT_OPTIONS]),
     new Option('--uninstall').conflicts(OUTPUT_OPTIONS),
@@ -111,9 +114,10 @@ export function addTo(program: Command, context: CommandContext): void {
   ] as const) {
     const command = addCommand(agent, name, description, help)
       .addOption(
-        new Option('--client <names...>', "Apply only to these agents, even if they aren't detected").choices(
-          CLIENT_NAMES,
-        ),
+        new Option(
+          '--client <names...>',
+          'Limit the command to these agents, whether or not they are detected',
+        ).choices(CLIENT_NAMES),
       )
       .option('--dry-run', 'Only show what would change')
       .option('--json', 'Print the result as JSON');

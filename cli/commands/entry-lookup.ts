@@ -44,7 +44,7 @@ export async function collectEntries(
 export const stripProjectPrefix = (named: string, project: string): string =>
   named.startsWith(`${project}/`) ? named.slice(project.length + 1) : named;
 
-/** Resolves a user's reference to an entry. @returns the requested version and the newest version */
+/** Resolves an entry reference that the user typed. @returns the requested version and the newest version */
 export async function resolveEntryVersions(named: string, { io }: Context) {
   const { env, cwd } = io;
   const paths = await requireReadableProject(cwd, env);

@@ -20,9 +20,9 @@ import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, resolveProjectName, stripProjectPrefix } from './entry-lookup';
 
 /**
- * Resolves an ID prefix or hub number to the ID of one of this project's entries. The entry may be missing from its
- * file, because users tend to delete a leaked entry first. Pending entries are resolved without syncing, since a sync
- * would send them.
+ * Resolves an ID prefix or hub-assigned number to the full ID of an entry in this project. The entry may no longer be
+ * in its file, because users often delete a leaked entry before retracting it. Pending entries are resolved without
+ * syncing, since a sync would send them.
  * @throws HubError `bad_data` for an entry from another project
  */
 export async function resolveLocalId(

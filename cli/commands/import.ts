@@ -137,7 +137,7 @@ function report(entries: readonly ImportedEntry[], isDry: boolean, io: ProgramIo
   io.stdout(isDry ? `Would add ${what}${rest}. Nothing was written.\n` : `Added ${what}${rest}.\n`);
 }
 
-/** Prints warnings. Purely informational remarks are grouped into one line across files. */
+/** Prints warnings. An informational remark that applies to several files is printed on a single line. */
 function warn({ left, remarks }: ImportResult, io: ProgramIo): void {
   const say = (what: string, text: string): void => io.stderr(`ctx: ${what}: ${sanitizeLine(text)}\n`);
   for (const { source, reason, isFault } of left) say(`${isFault ? '' : 'note: '}${sanitizeLine(source)}`, reason);
@@ -223,8 +223,8 @@ Copies existing documents into .context/ without changing the originals:
   Entry files  .context/{decisions,learnings,conventions}/*.md
 
 Without a path, ctx searches the standard locations, shows what it found and
-asks before writing. Importing again adds new entries and updates changed ones,
-unless you have edited them in .context/.
+asks before writing. Running the import again adds new entries and updates
+changed ones, except for entries that you have edited in .context/.
 
 Exit codes:
   0   Success

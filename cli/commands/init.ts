@@ -63,6 +63,6 @@ export function addTo(program: Command, context: CommandContext): void {
     .argument('[folder]', 'Project directory, for repositories with several projects (default: the repository root)')
     .option('--share', 'Also connect to a hub, starting a local one if needed')
     .option('--json', 'Print the result as JSON')
-    .option('--no-input', 'Has no effect, because this command never prompts')
+    .option('--no-input', 'Ignored, because this command never prompts')
     .action((folder: string | undefined, flags: Flags) => init(folder, flags, context));
 }

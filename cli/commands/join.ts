@@ -44,8 +44,9 @@ export async function runJoin(words: readonly string[], flags: Flags, io: Progra
 }
 
 const HELP = `
-Ask a hub operator for an invitation. It works once, on one machine. Before
-sending anything, ctx verifies that the hub is the one that issued it.
+Ask a hub operator for an invitation. Each invitation works once, on one
+machine. Before sending anything, ctx verifies that it is connected to the hub
+that issued the invitation.
 
 If the hub has moved, pass only its new address. All connected projects on this
 machine then switch to that address.

@@ -35,7 +35,7 @@ async function list(types: readonly EntryType[], options: BrowseOptions, { io }:
     io.stdout(formatEntryLines(found, types.length > 1).join(''));
     await findUnreadEntries(requireCurrentProject({ io }), io.env, found, true);
   }
-  // A warning means that some entries may have failed to parse.
+  // If there were warnings, some entries may have failed to parse.
   if (options.json !== true && found.length === 0 && warnings.length === 0)
     io.stderr('There are no entries yet. To add one, see "ctx add --help".\n');
 }

@@ -8,7 +8,8 @@ import type { CommandContext } from './command-context';
 const MCP_HELP = `
 AI agents start this server and talk to it over standard input and output. It
 serves local and cached entries, and stays connected to the hub while in use.
-The project is the one that the agent reports, or else the working directory.
+The server uses the project reported by the agent, falling back to the working
+directory.
 
 Run "ctx agent install" to set up your agents. To set one up by hand, use:
   {"mcpServers": {"ctx": {"command": "ctx", "args": ["mcp"]}}}
@@ -20,9 +21,10 @@ Example:
   $ ctx mcp`;
 
 const LSP_HELP = `
-For editors other than VS Code. The server reports problems in .context/**/*.md,
-such as missing fields, placeholders, invalid headings, duplicate IDs and
-secrets. It also provides completion, quick fixes, symbols and folding.
+Use this server with editors other than VS Code. It reports problems in
+.context/**/*.md, such as missing fields, placeholders, invalid headings,
+duplicate IDs and secrets. It also provides completion, quick fixes, symbols
+and folding.
 
 Example:
   $ ctx lsp --stdio`;

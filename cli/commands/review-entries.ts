@@ -44,7 +44,7 @@ const RECEIVE_MS = 60_000;
 const ownOf = (context: CommandContext): Promise<ProjectEntry[]> =>
   collectEntries(ENTRY_TYPES, { local: true }, false, context);
 
-/** Finds an entry in any project, so that an attempt to edit another project's entry can report who owns it. */
+/** Finds an entry in any project, so that the error for editing another project's entry can name that project. */
 const find = async (own: readonly ProjectEntry[], id: string, context: CommandContext): Promise<ProjectEntry> =>
   matchEntry(own, id) ?? resolveEntry(id, context);
 

@@ -10,8 +10,8 @@ listed if it was flagged or replaced, mentions deleted code, or is a task that
 has been open for six months. Checks that need Git history are skipped if the
 history isn't available.
 
-Confirm or retire each entry, or edit it in its file. Confirming or retiring a
-shared entry also shares the new version.
+Confirm or retire each entry, or edit its Markdown file. Confirming or retiring
+a shared entry also shares the new version.
 
 --diff lists entries that mention code removed by a change. It also lists
 closely related decisions and conventions from other projects.
@@ -37,7 +37,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
     .option('--limit <n>', 'Maximum number of entries', '20')
     .option('--json', 'Print the result as JSON')
     .action(async (options: ReviewOptions) => (await import('./review-entries')).runReview(options, context));
-  // Commander assigns `--json` to the parent command, which has the same option.
+  // The parent command also has a `--json` option, so Commander stores the value on the parent.
   const flagsOf = (command: Command): JsonFlag => command.optsWithGlobals<JsonFlag>();
   const confirming = '\nExample:\n  $ ctx review confirm 0198a2';
   addCommand(review, 'confirm', 'Confirm that entries still apply', confirming)
@@ -51,7 +51,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
   addCommand(review, 'retire', 'Mark an entry as obsolete', retiring)
     .argument('<id>', 'Entry ID or ID prefix')
     .argument('[reason]', 'One-line reason')
-    .option('--by <id>', 'The entry that replaces it')
+    .option('--by <id>', 'The entry that replaces the retired one')
     .option('--json', 'Print the result as JSON')
     .action(async (id: string, reason: string | undefined, options: { readonly by?: string }, command: Command) => {
       const { recordVerdicts } = await import('./review-entries');

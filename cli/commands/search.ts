@@ -38,7 +38,10 @@ function parseSince(text: string): string {
   throw new HubError('usage', `--since must be ${form}, not "${sanitizeLine(text)}".`);
 }
 
-/** Formats the matching line, unless it only repeats the title, as a decision's `**Decision**` field does by default. */
+/**
+ * Formats the matching line. Omits a line that just repeats the title, as a decision's `**Decision**` field does by
+ * default.
+ */
 function formatMatch(line: string, content: string): string {
   return line === '' || line === `**Decision**: ${getTitle(content)}` ? '' : `    ${toSingleLine(line)}\n`;
 }
@@ -105,7 +108,7 @@ export function addTo(program: Command, context: CommandContext): void {
     .option('--type <type>', `Only this type: ${ENTRY_TYPES.join(', ')}`)
     .option('--project <name>', 'Only entries from the named project')
     .option('--since <date>', 'Only entries since this date, such as 2026-01-31, or 30d for the last 30 days')
-    .option('--all-words', 'Only entries that contain every word, even as part of another word')
+    .option('--all-words', 'Only entries that contain every search word, even as part of a longer word')
     .option('--limit <count>', 'Maximum number of results (default: 20; unlimited with --all-words)')
     .action((words: string[], options: SearchOptions) => search(words.join(' '), options, context));
 }

@@ -1,4 +1,7 @@
-/** Reports the outcome of sharing as text, JSON and an exit code. Code 75 means saved but not shared yet. */
+/**
+ * Reports the outcome of sharing as text, JSON and an exit code. Exit code 75 means that an entry was saved but hasn't
+ * been shared yet.
+ */
 import { readProjectName } from '../../core/client/state/connection-file';
 import { findHubFolder } from '../../core/client/state/hub-folder';
 import { type LocalEntry, readLocalEntries } from '../../core/client/project/local-entries';
@@ -30,7 +33,7 @@ export async function printPublishHint(paths: ProjectPaths, changed: readonly st
   io.stderr('Other projects still have the previous version. To share your changes: ctx share --changed\n');
 }
 
-/** Matches an ID that a user chose, as opposed to a hash or UUID. */
+/** Matches a user-chosen ID, as opposed to a hash or UUID. */
 const CUSTOM_ID = /^(?!(?:[a-z]1-)?[0-9a-f-]{32,36}$)/;
 
 /** Returns the exit code. A rejected entry takes precedence over a pending one. */

@@ -9,8 +9,8 @@ import { collectEntries, resolveProjectName, stripProjectPrefix } from './entry-
 import { printPublishHint } from './share-report';
 
 const HELP = `
-Only the task's checkbox in .context/TASKS.md changes. Shells treat #5 as a
-comment, so write 5 or '#5'.
+This command changes only the task's checkbox in .context/TASKS.md. Shells treat
+#5 as a comment, so write a task number as 5 or '#5'.
 
 Exit codes:
   0   Success, even if nothing changed

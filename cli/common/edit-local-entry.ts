@@ -40,7 +40,7 @@ export interface LocalEdit {
   readonly notes?: MetadataFields;
   /** The new state, for a task. */
   readonly state?: TaskState | undefined;
-  /** Replaces `part` of the entry with `text`. */
+  /** A correction that replaces the substring `part` with `text`. */
   readonly correction?: { readonly part: string; readonly text: string } | undefined;
 }
 
@@ -68,7 +68,7 @@ function placeOf(part: string, text: string, { span }: ContextEntry): Span {
   return { start, end: start + first[0].length };
 }
 
-/** Counts the constructs, such as unclosed code fences, that hide the text after them. */
+/** Counts the Markdown constructs, such as unclosed code fences, that hide subsequent text from the parser. */
 const hidden = ({ document, text, outline }: ParsedText): number =>
   findHiddenTextProblems(document, text, outline).length;
 
@@ -105,14 +105,17 @@ const correctText = (
 async function shareChange({ paths, project }: LocalEntryLocation, before: ProjectEntry, id: string, io: ProgramIo) {
   const newest = (await readVersions(ensureHubFolder(paths, io.env))).get(before.id)?.at(-1);
   const written = (await readLocalEntries(paths, project)).find((each) => each.id === id);
-  // A retracted entry is shared again only on request, with `--id`.
+  // A retracted entry is shared again only if the user explicitly runs `ctx share --id`.
   if (newest === undefined || newest.redacted === true || written === undefined) return undefined;
   const replaced = id === before.id ? {} : { supersedes: newest.id };
   const entry = { ...toPublishedEntry(written, new Date()), ...replaced, meta: { tool: 'ctx' } };
   return (await import('./hub-operations')).shareAddedEntry(paths.root, entry, io, getSharedContent(before));
 }
 
-/** Adjusts a confirmation so that it also undoes a retirement. An entry that is obsolete for any other reason can't be confirmed. */
+/**
+ * Adjusts the metadata so that confirming a retired entry makes it current again. An entry that is obsolete for any
+ * other reason can't be confirmed.
+ */
 function reconcileStatus(notes: MetadataFields, { type, title, content }: ProjectEntry): MetadataFields {
   if (notes.confirmed === undefined || getEntryStatus({ type, content }) !== 'past') return notes;
   if (content.includes('**Status**: Retired on ')) return { ...notes, status: type === 'decision' ? 'Accepted' : '' };
@@ -150,8 +153,8 @@ export async function editLocalEntry(
   const changed = [corrected, moved, noted].some((each) => each?.changed === true);
   const tell = async (): Promise<ShareOutcome | undefined> => {
     if (changed) return shareChange(place, before, named, io);
-    // Sharing a new version would clear the flag. A second confirmation on the same day doesn't create a new version,
-    // so clear the flag explicitly.
+    // Sharing a new version normally clears the entry's flag. However, confirming an entry twice in one day doesn't
+    // create a new version, so the flag must be cleared explicitly.
     if (notes.confirmed !== undefined && flag !== undefined)
       await (
         await import('./hub-operations')

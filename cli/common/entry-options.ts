@@ -7,7 +7,7 @@ import { type JsonFlag, sanitizeLine } from './output';
 export interface BrowseOptions extends JsonFlag {
   readonly local?: boolean;
   readonly hub?: boolean;
-  /** Includes superseded entries. */
+  /** Whether to include superseded entries. */
   readonly all?: boolean;
 }
 

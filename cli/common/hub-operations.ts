@@ -15,8 +15,8 @@ import type { SyncSnapshot } from '../../core/sync/sync-state';
 import { createNoticePrinter } from './output';
 
 /**
- * Shares an entry that is already written to the local file. Prints nothing; see `reportShares`.
- * @param before the entry's text before the edit that is being shared
+ * Shares an entry that has already been written to its local file. Prints nothing; see `reportShares`.
+ * @param before the entry's text before the current edit
  */
 export async function shareAddedEntry(projectDir: string, entry: PublishedEntry, io: ProgramIo, before?: string) {
   // The entry may already be in the file, and may have changed since it was shared.
@@ -36,15 +36,18 @@ export async function flagSharedEntry(
   await trySync(projectDir, io);
 }
 
-/** The longest rate-limit delay that a command waits out. Longer delays fail instead of blocking the terminal. */
+/**
+ * The longest that a command waits when rate limited. If the hub asks for a longer delay, the command fails instead of
+ * blocking the terminal.
+ */
 const MAX_PAUSE_MS = 60_000;
 
 export const isShortPause = ({ code, retryAfterMs = 0 }: HubError): boolean =>
   code === 'rate_limited' && retryAfterMs <= MAX_PAUSE_MS;
 
 /**
- * Whether there is nothing more to send for now. This includes a hub that rejects writes, because it may keep rejecting
- * them for a long time.
+ * Whether there is nothing more to send for now. Also true if the hub is rejecting writes, because it may continue to
+ * do so for a long time.
  */
 const isSent = ({ outbox, outboxError }: SyncSnapshot): boolean =>
   outbox === 0 || (outboxError !== undefined && !isShortPause(outboxError));
@@ -53,9 +56,9 @@ type Quiet = Pick<ProgramIo, 'env' | 'stderr'>;
 
 /**
  * Runs a sync client until it is up to date.
- * @param onProgress receives progress updates. Commands that need a quick result pass this callback, so passing it also
- * skips the wait for the closing handshake.
- * @param isReader whether to only receive, without sending the outbox
+ * @param onProgress receives progress updates. Only commands that need a quick result pass this callback, so the
+ * function doesn't wait for the closing handshake when it is set.
+ * @param isReader whether to receive entries without sending pending ones
  */
 export async function syncOnce(
   projectDir: string,
@@ -109,8 +112,8 @@ const BUSY = 4;
 
 /**
  * Syncs if possible, for commands that can fall back to cached data.
- * @param timeoutMs how long the hub may be silent. The whole sync may take `BUSY` times as long.
- * @param isReader whether to only receive, without sending the outbox
+ * @param timeoutMs how long to wait for each response from the hub. The whole sync may take up to `BUSY` times as long.
+ * @param isReader whether to receive entries without sending pending ones
  * @returns the final sync state, or the reason for the failure
  */
 export async function trySync(

@@ -39,7 +39,7 @@ export function sanitizeTitle(title: string): string {
   return findSecret(title) === undefined ? sanitizeLine(title) : '(a title that contains a secret)';
 }
 
-/** The largest clock difference that isn't reported. */
+/** Clock differences up to this size aren't reported. */
 const SKEW_MS = 5 * 60 * 1000;
 
 export const isClockSkewed = (differenceMs: number): boolean => Math.abs(differenceMs) > SKEW_MS;

@@ -68,7 +68,7 @@ export async function syncBeforeRead(project: ProjectPaths, io: Io, deadlineMs =
     await last?.keep(end.snapshot, tookMs).catch(() => undefined);
     ({ why } = end);
     if (why === undefined) return paths;
-    // Back off only after a timeout. An immediate failure causes no delay.
+    // Back off only after a timeout, because a sync that fails immediately doesn't slow commands down.
     if (tookMs >= deadlineMs) await fsp.writeFile(file, why, { mode: PRIVATE_FILE_MODE }).catch(() => undefined);
   }
   const reading = await readSyncProgress(paths, io.env).catch(onHubError(() => undefined));

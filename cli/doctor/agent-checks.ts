@@ -1,5 +1,6 @@
 /**
- * Tests the setup that `ctx agent install` created by starting the MCP server and running the hooks, as an agent would.
+ * Tests the configuration written by `ctx agent install`. The checks start the MCP server and run the hooks, just as an
+ * agent would.
  */
 import { spawn } from 'node:child_process';
 import os from 'node:os';
@@ -21,7 +22,10 @@ const START = {
   params: { protocolVersion: '2025-06-18', capabilities: {}, clientInfo: { name: 'ctx doctor', version: '1' } },
 };
 
-/** Hook input that doesn't count as a new session, even if an environment variable points the hook at the project. */
+/**
+ * Test input for a hook. The hook won't record it as a new session, even if an environment variable identifies the
+ * project.
+ */
 const NOWHERE = { hook_event_name: 'SessionStart', source: 'compact', cwd: os.tmpdir() };
 
 const SILENCER = / 2>.*$/;

@@ -22,7 +22,7 @@ import {
   warningResult,
 } from './check-result';
 
-/** Returns the error message without its advice, which is printed on a separate line. */
+/** Returns an error's message without the suggested fix, which is printed on a separate line. */
 const factOf = (error: HubError): string => sanitizeLine(error.fact.replace(/\.$/, ''));
 
 export async function checkConnection(
@@ -57,7 +57,10 @@ export async function checkLocalHub(
   return okResult(sanitizeLine(`${address}, engine ${engine}${database === undefined ? '' : `, ${database}`}`));
 }
 
-/** Fetches the hub's status and checks, by digest, that its log still contains the last entry this project read. */
+/**
+ * Fetches the hub's status, and compares digests to verify that the hub's log still contains the last entry that this
+ * project received.
+ */
 export async function probeHub(session: HubSession, cursor: Cursor | undefined) {
   const { hello, address } = session;
   const status = await session.status().catch(onHubError((fault) => fault));

@@ -20,7 +20,7 @@ import { findCtxOnPath, canWrite } from '../agent-setup/path-check';
 import { pluralize, sanitizeLine } from '../common/output';
 import { failedResult, type CheckResult, okResult, skippedResult, warningResult } from './check-result';
 
-/** The threshold for the low disk space warning. With less free space than this, a hub or outbox could soon run out. */
+/** The threshold for the low disk space warning. Below it, a hub or outbox could soon run out of space. */
 const LITTLE_SPACE_BYTES = 100 * 1024 * 1024;
 const NO_SPACE_BYTES = 1024 * 1024;
 const MIN_NODE = [20, 18] as const;
@@ -49,7 +49,7 @@ export async function checkUserFolder({ env }: ProgramIo): Promise<CheckResult> 
       `Check its owner and mode: ls -ld ${name}`,
       'cannot_create',
     );
-  // Being able to write says nothing about the mode, because root can write anywhere. Check the mode separately.
+  // Check the file mode separately. Write access proves nothing about the mode, because root can write anywhere.
   if (!isOpenToOthers(stats.mode)) return okResult(`only this user can access ${name}`);
   return warningResult(`${name} is accessible to other users on this machine`, `Restrict access: chmod 700 ${name}`);
 }

@@ -33,7 +33,10 @@ export interface ImportResult {
   readonly entries: readonly ImportedEntry[];
   readonly left: readonly SkippedSource[];
   readonly remarks: readonly ImportNotice[];
-  /** The skipped sources and notices that were already reported or need no attention. */
+  /**
+   * The skipped sources and the notices that don't need reporting, because they were reported before or need no
+   * attention.
+   */
   readonly old: ReadonlySet<SkippedSource | ImportNotice>;
 }
 
@@ -43,15 +46,15 @@ type ImportedLine = Readonly<z.infer<typeof lineSchema>>;
 const hashOf = (content: string): string => sha256('hex', content).slice(0, 32);
 const listFile = ({ contextDir }: ProjectPaths): string => path.join(contextDir, 'imported.jsonl');
 
-/** Parses the import history, ignoring lines broken by a merge. */
+/** Parses the import history, ignoring any lines that were corrupted by a Git merge. */
 function parsed(text: string): readonly (readonly [id: string, ImportedLine])[] {
   const line = lineSchema.safeParse(tryParseJson(text)).data;
   return line === undefined ? [] : [[line.id, line]];
 }
 
 /**
- * Reuses existing entry IDs when a source file was renamed. A file counts as renamed if the old file is missing and the
- * title is the same.
+ * Reuses existing entry IDs when a source file has been renamed. A file counts as renamed if the old file is missing
+ * and the new file's entry has the same title.
  */
 function afterRenames({ root }: ProjectPaths, entries: readonly ContextEntry[], all: readonly ReadSourcesOptions[]) {
   const ids = new Set(entries.map(({ id }) => id));
@@ -75,7 +78,7 @@ function afterRenames({ root }: ProjectPaths, entries: readonly ContextEntry[], 
   });
 }
 
-/** Returns a draft's content as it will be parsed after being written. */
+/** Returns the content that the parser will read back once the draft has been written. */
 const contentOf = (draft: Draft): string => parseContext(draft.type, renderDraft(draft)).entries[0]?.content ?? '';
 
 interface Run {
@@ -108,7 +111,7 @@ async function importType(type: EntryType, wanted: readonly ReadSourcesOptions[]
   };
   const before = (await readContextFile(paths, type))?.document.entries ?? [];
   const ids = new Set(before.map(({ id }) => id));
-  // Also match by content, in case a user removed only the entry's ID.
+  // Also match by content, in case a user removed an entry's ID but kept the entry.
   const contents = new Set(before.map(({ content }) => content));
   const isDeleted = ({ source, draft }: ReadSourcesOptions): boolean =>
     !named.has(source) && known.has(draft.id) && !ids.has(draft.id) && !contents.has(contentOf(draft));
@@ -146,7 +149,7 @@ async function importType(type: EntryType, wanted: readonly ReadSourcesOptions[]
   }
 }
 
-/** Reports entries that are no longer in their source. @param read the sources of this import */
+/** Reports entries that are no longer in their source file. @param read the source files that this import has read */
 async function checkGone(
   read: ReadonlySet<string>,
   remarks: ImportNotice[],
@@ -169,7 +172,7 @@ async function checkGone(
 }
 
 /**
- * Runs an import, with one write per entry type. Skipped sources are returned in `left`.
+ * Runs an import, writing each entry type's file only once. Skipped sources are returned in `left`.
  * @throws HubError if a `.context` file isn't writable
  */
 export async function importSources(

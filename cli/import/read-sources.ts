@@ -25,7 +25,7 @@ export interface SkippedSource {
   readonly source: string;
   readonly reason: string;
   /**
-   * Whether skipping the file is an error. Skipping an unrelated file next to the records, such as a README, is not.
+   * Whether skipping the file counts as an error. It is false for unrelated files, such as a README in an ADR folder.
    */
   readonly isFault: boolean;
 }
@@ -56,7 +56,7 @@ function decode(bytes: Buffer): string {
   const isUtf16 = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff);
   const encoding = !isUtf16 ? 'utf-8' : bytes[0] === 0xff ? 'utf-16le' : 'utf-16be';
   try {
-    // The text may have been copied from a terminal, including color codes.
+    // Text that was copied from a terminal may contain color codes.
     return stripVTControlCharacters(new TextDecoder(encoding, { fatal: true }).decode(bytes));
   } catch (error) {
     throw new HubError('bad_data', 'The file is not UTF-8 text. Save it as UTF-8 and try again.', { cause: error });
@@ -163,7 +163,7 @@ async function calendarOf(found: readonly Found[], { root }: ProjectPaths, now: 
 /** Builds a draft. Decisions record their source path, because other files refer to ADRs by path. */
 function draftOf({ source, entry }: Found, date: string): Draft {
   const { type, key, title, fields, body, section } = entry;
-  // An ID in a file outside this project belongs to another project.
+  // If the file is outside this project, any ID that it contains belongs to another project.
   const isInside = !source.startsWith('../');
   // Leave out the project name, which could change between imports.
   const id = (isInside ? entry.id : undefined) ?? deriveId('import', type, `${source}\n${key}`, sha256);

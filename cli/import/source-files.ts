@@ -13,7 +13,7 @@ import { rethrowFileError, getErrno, toFileError } from '../../core/machine/file
 
 interface FoundFile {
   readonly file: string;
-  /** Whether the user listed this file directly, rather than its folder. */
+  /** Whether the user passed this file as an argument, as opposed to passing its folder. */
   readonly isNamed: boolean;
 }
 

@@ -1,5 +1,5 @@
 /** Entry point of the `mcp.js` bundle, a Model Context Protocol server over stdio. */
-// Import this before the SDK. Otherwise, in the bundle, the SDK would use zod before it is configured.
+// Import this module before the MCP SDK. Otherwise, the bundled SDK would use zod before zod is configured.
 import '../../core/protocol/schemas';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import { createProcessIo } from '../../core/machine/terminal/process-io';
@@ -7,7 +7,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { createMcpServer } from './tools';
 
 export function serve(io: ProgramIo = createProcessIo(), project?: string): void {
-  // A killed client sends no signal, so exit when stdin closes.
+  // The server receives no signal when its client is killed, so exit when stdin closes.
   for (const end of ['end', 'close'] as const) process.stdin.once(end, () => process.exit(0));
   io.signal.addEventListener('abort', () => process.exit(0));
   serveStdio(() => createMcpServer(io, project), { onerror: (error) => io.stderr(`ctx mcp: ${error.message}\n`) });

@@ -14,7 +14,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 /** Keeps a tool call from hanging when a client advertises roots but never responds. */
 const ROOTS_TIMEOUT_MS = 1_000;
 
-/** Splits the environment variable in which Cursor lists its workspace folders. */
+/** Splits Cursor's list of workspace folders, which comes from an environment variable. */
 const foldersIn = (list = ''): string[] => list.split(list.includes(',') ? ',' : path.delimiter);
 
 function folderOfUri(uri: string): string[] {

@@ -24,7 +24,7 @@ import { formatLineDiff } from '../common/output';
 import { READ_ONLY } from '../../core/agent/tool-definitions';
 import { type ToolArgs, requireEntry } from './register-tool';
 
-/** The size limit for a result. It leaves room in the agent's context for reading code. */
+/** The maximum size of a tool result. The limit leaves enough of the agent's context window free for reading code. */
 const MAX_BYTES = 20_000;
 
 const REVIEW_HELP = `List this project's entries so you can check that they still apply. Possibly stale entries come first \
@@ -139,8 +139,8 @@ export async function runUpdateTool(asked: UpdateAsked, knowledge: KnowledgeBase
 }
 
 /**
- * Explains a rejection to an agent. Omits the `--allow-secret` hint, because an agent might use that option without
- * asking the user.
+ * Explains to an agent why an entry was rejected. Omits the `--allow-secret` hint, because an agent might use that
+ * option without asking the user.
  */
 export function describeRejection({ code, message }: HubError, { content }: Pick<ProjectEntry, 'content'>): string {
   if (message.endsWith('--replace')) return `${message} (only if the user asks for that)`;
@@ -149,7 +149,7 @@ export function describeRejection({ code, message }: HubError, { content }: Pick
   return `it seems to contain a secret (${kind}). Tell the user and let them decide what to do.`;
 }
 
-/** Describes an update: the diff, its location, and whether it was shared. */
+/** Describes an update: what changed, where the entry is, and whether the change was shared. */
 export async function describeUpdate(
   before: ProjectEntry,
   { id, file, line, changed, outcome }: LocalEditResult,

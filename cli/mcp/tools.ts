@@ -157,7 +157,7 @@ async function add(asked: ToolArgs<typeof ADD_INPUT>, knowledge: KnowledgeBase, 
   };
   const { shareAddedEntry } = await import('../common/hub-operations');
   const outcome = await shareAddedEntry(place.paths.root, entry, io)
-    // Always report that the entry was saved. Otherwise the agent would add it again.
+    // Report that the entry was saved even if sharing fails. Otherwise, the agent would add the entry again.
     .catch((error: unknown) => ({ kind: 'refused', error: asHubError(error) }) as const);
   if (outcome.kind === 'shared') return `${saved} Shared with the team.`;
   if (outcome.kind === 'pending') {

@@ -1,4 +1,4 @@
-/** `ctx hub backup`: makes a verified copy of a running or stopped hub's data. */
+/** `ctx hub backup`: makes a verified copy of a hub's data, whether or not the hub is running. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
@@ -167,5 +167,5 @@ export function addBackupCommand(hub: Command, context: HubCommandContext): void
     .argument('<dir>', 'Directory to create')
     .option('--secrets <dir>', 'Directory with hub.key, for hubs that share a database (default: --data-dir)')
     .option(...ENGINE_URL_FLAG)
-    .option('--keep <n>', 'Create a timestamped backup in <dir>, and keep only the newest n');
+    .option('--keep <n>', 'Create a timestamped backup in <dir>, and keep only the newest <n> backups');
 }

@@ -114,7 +114,7 @@ export function addClientCommands(hub: Command, context: HubCommandContext): voi
       revoke,
     ),
   );
-  addHubCommand(client, context, 'approve <id>', 'Allow a pending client to read', HELP.approve, (run, client_id) =>
+  addHubCommand(client, context, 'approve <id>', 'Give a pending client read access', HELP.approve, (run, client_id) =>
     change(run, 'client_approve', 'Approved', { client_id }),
   );
   addHubCommand(client, context, 'grant <id>', 'Limit what a client can read', HELP.grant, grant)

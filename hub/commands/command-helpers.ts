@@ -86,7 +86,7 @@ export class CommandRun<Own extends CommandFlags = CommandFlags> {
 
   /**
    * Locks the data directory and opens its log.
-   * @param instead advice to show if the directory belongs to a cluster node
+   * @param instead the alternative to suggest if the directory belongs to a cluster node
    */
   readonly stopped = <T>(instead: string, work: (engine: LogEngine) => Promise<T>): Promise<T> =>
     this.locked(async () => {
@@ -95,7 +95,10 @@ export class CommandRun<Own extends CommandFlags = CommandFlags> {
       return this.opened((engine) => this.audited(engine, work));
     });
 
-  /** Records the marks that `work` creates in the audit log, unless the directory is a backup or has no audit log. */
+  /**
+   * Runs `work` and writes an audit event for each mark that it creates, unless the directory is a backup or has no
+   * audit log.
+   */
   private async audited<T>(engine: LogEngine, work: (engine: LogEngine) => Promise<T>): Promise<T> {
     const file = auditPath(this.dataDir);
     if (!fs.existsSync(file) || !fs.existsSync(dataFiles(this.dataDir).knownClients)) return work(engine);

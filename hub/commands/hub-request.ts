@@ -1,5 +1,6 @@
 /**
- * Sends a request to a hub: through the local control endpoint, or remotely with a machine token or the admin token.
+ * Sends requests to a hub. Local requests use the control endpoint, and remote requests use a machine token or the
+ * admin token.
  */
 import path from 'node:path';
 import type { Command } from 'commander';

@@ -30,7 +30,7 @@ import {
   formatTable,
 } from './command-helpers';
 
-/** Imports a batch. The results are in the order of the entries. */
+/** Imports a batch of entries. The results are in the same order as the entries. */
 type Importer = (entries: readonly StampedEntry[]) => Promise<readonly ImportEntry[]>;
 
 const answerSchema = z.object({ results: z.array(importResultSchema) });
@@ -42,8 +42,8 @@ const importerOf =
 
 const MAX_BATCH_CHARS = 512 * 1024;
 /**
- * The maximum number of rejected lines to report individually. The limit matters for a file that isn't a log, because
- * all of its lines are rejected.
+ * The maximum number of rejected lines to report individually. Without a limit, importing a file that isn't a log would
+ * print an error for every line.
  */
 const MAX_TOLD_LINES = 20;
 

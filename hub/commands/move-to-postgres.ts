@@ -26,7 +26,8 @@ const CLUSTER =
 
 async function requireMovable(dataDir: string, onProgress: (done: number, all: number) => void): Promise<void> {
   const { meta, end } = await requireIntact({ disk: nodeDisk, folder: dataDir, onProgress }, 'Nothing was moved.');
-  // The database can't record that the last entries were lost, so it would reuse their sequence numbers.
+  // If entries are missing from the end of the log, the database can't record the gap and would reuse their sequence
+  // numbers.
   if ((meta.gaps.at(-1)?.last ?? 0) <= end.sequence) return;
   throw new HubError(
     'config',
@@ -41,7 +42,7 @@ async function move(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<voi
   const moved = await run.locked(async () => {
     await assertNotClusterNode(nodeDisk, dataDir, CLUSTER);
     const before = await readDatabaseMarker(nodeDisk, dataDir);
-    // An interrupted move can be repeated.
+    // It's safe to run the command again after an interrupted move.
     if (before !== place) await assertNotInDatabase(nodeDisk, dataDir);
     return run.progress('Moving', `The hub in ${dataDir} was not moved`, async (update) => {
       await requireMovable(dataDir, update);
@@ -51,8 +52,8 @@ async function move(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<voi
           const { hubId } = engine;
           const clients = engine.clients.table;
           const head = engine.head();
-          // Write the marker before committing. After a crash between the two steps, neither copy of the hub can start,
-          // which is safer than both starting.
+          // Write the marker before committing. If the process crashes between the two steps, neither copy of the hub
+          // can start, which is safer than allowing both to start.
           await importHub(url, { hubId, head, clients, lines: readPages(engine, { onRead: update }) }, () =>
             writeDatabaseMarker(nodeDisk, dataDir, place),
           );

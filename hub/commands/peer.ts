@@ -73,7 +73,7 @@ const recover = ({ io, flags, dataDir, answer, locked }: CommandRun<CommandFlags
 
 const HELP = {
   list: '\nExample:\n  $ ctx hub peer list\n',
-  add: '\nStart the new node first. It becomes a voter once it has caught up.\n\nExample:\n  $ ctx hub peer add 10.0.0.4:9900\n',
+  add: '\nStart the new node first. It becomes a voter once it has caught up with the\nleader.\n\nExample:\n  $ ctx hub peer add 10.0.0.4:9900\n',
   remove: '\nExamples:\n  $ ctx hub peer remove 10.0.0.2:9900\n  $ ctx hub peer remove 2\n',
   stepdown: '\nExample:\n  $ ctx hub stepdown\n',
   recover:

@@ -25,8 +25,8 @@ function roleOf(text: string): Role {
 }
 
 /**
- * Returns a web link to the invitation, which explains how to install ctx. Empty unless browsers trust the hub's
- * certificate.
+ * Returns a link to the invitation's web page, which explains how to install ctx. Returns an empty string unless
+ * browsers trust the hub's certificate.
  */
 function pageFor(line: string): string {
   const { addresses, trust } = parseInvitation(line);
@@ -120,7 +120,9 @@ async function inviteRepository(run: CommandRun<InviteFlags>, project: string): 
 
 const MAX_INVITED = 1_000;
 
-/** Parses a spreadsheet export: one name per line, optionally followed by a comma, semicolon or tab and a role. */
+/**
+ * Parses a spreadsheet export. Each line contains a name and an optional role, separated by a comma, semicolon or tab.
+ */
 function peopleIn(file: string): readonly (readonly string[])[] {
   const rows = readSmallFile(file)
     .replace(/^\uFEFF/, '')
@@ -151,7 +153,7 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
 const MAX_NAMES = 3;
 
 /**
- * Formats a project name and lists the other users who share entries under that name. They are listed because anyone
+ * Formats a project name and lists the other users who share entries under that name. The list is useful because anyone
  * can choose any project name.
  */
 function withOthers(project: string, others: readonly string[] = []): string {
@@ -184,7 +186,7 @@ async function list(run: CommandRun<HubFlags<'unused'>>): Promise<void> {
   const { unused } = run.flags;
   const unusedMs = unused === undefined ? undefined : parseDuration(unused, '--unused');
   const since = unusedMs === undefined ? '' : new Date(Date.now() - unusedMs).toISOString().slice(0, 10);
-  // For a user who has never connected, count from the invitation date.
+  // If a user has never connected, measure inactivity from the invitation date.
   const isWanted = ({ removed_at, last_seen, created_at }: PersonInfo): boolean =>
     unused === undefined || (removed_at === undefined && (last_seen ?? created_at.slice(0, 10)) <= since);
   const wanted = people.filter(isWanted).toSorted((a, b) => a.name.localeCompare(b.name));
@@ -265,7 +267,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
   addRemoteFlags(addHubCommand(hub, context, 'invite [name]', 'Create an invitation for a user', HELP.invite, invites))
     .option('--from <file>', 'Invite the users listed in a file. Each line has a name and an optional role')
     .option('--role <role>', `One of ${ROLES.join(', ')} (default: writer)`)
-    .option('--repository <project>', 'Create a CI token that can only share as this project')
+    .option('--repository <project>', 'Create a CI token that can only share entries for this project')
     .option('--agent', 'Create a read-only token for an AI agent or CI job')
     .option('--expires <time>', 'How long the invitation is valid, such as 12h (default: 7d)')
     .option(
@@ -284,5 +286,5 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
     .option('--invited', 'Also remove everyone that the user invited');
   addRemoteFlags(addHubCommand(hub, context, 'audit', 'Show the audit log', HELP.audit, audit))
     .option('--since <time>', 'Only events within this period, such as 12h or 7d')
-    .option('--person <name>', 'Only events caused by or affecting this user');
+    .option('--person <name>', 'Only events that involve this user');
 }

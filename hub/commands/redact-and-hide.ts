@@ -90,7 +90,7 @@ export function addMarkCommands(hub: Command, context: HubCommandContext): void 
   const description = "Permanently erase an entry's text";
   addRemoteFlags(addHubCommand(hub, context, 'redact <entry>', description, REDACT_HELP, marker('redacted')))
     .option('--in <dir>', "Redact in a backup or a stopped hub's data directory")
-    .option('--reason <text>', 'Reason to record');
+    .option('--reason <text>', 'Reason for this action');
   for (const [name, mark, summary, help] of [
     ['hide', 'hidden', 'Hide entries from all readers', HIDE_HELP],
     ['unhide', 'shown', 'Make hidden entries visible again', UNHIDE_HELP],
@@ -101,6 +101,6 @@ export function addMarkCommands(hub: Command, context: HubCommandContext): void 
       .option('--project <name>', 'Select entries from this project')
       .option('--person <name>', 'Select entries written by this user or client')
       .option('--since <time>', 'Only entries received since this time, such as 2026-01-31 or 7d')
-      .option('--reason <text>', 'Reason to record');
+      .option('--reason <text>', 'Reason for this action');
   }
 }

@@ -159,7 +159,7 @@ export function addRepairCommands(hub: Command, context: HubCommandContext): voi
   addHubCommand(hub, context, 'verify', "Check the hub's data for corruption", VERIFY_HELP, verify);
   addHubCommand(hub, context, 'repair', "Repair a stopped hub's data", REPAIR_HELP, repair)
     .option('--quarantine', 'Move corrupt lines to entries.jsonl.quarantine and record the gap')
-    .option('--accept-gap', 'Accept that entries are missing, for example after lines were deleted by hand')
+    .option('--accept-gap', 'Record missing entries as lost (for example, if lines were deleted by hand)')
     .option('--rebuild-meta', 'Rebuild meta.json from entries.jsonl and hub.id')
     .option('--dry-run', 'Only show what would change');
 }

@@ -37,9 +37,10 @@ async function requireConsent(
   if (!(await promptConfirm('Restore it? [y/N] ', io.signal))) throw new HubError('usage', 'Nothing was restored.');
 }
 
-/** Redacts or hides the entries that were redacted or hidden after the backup, so that they don't reappear. */
+/** Reapplies any redactions and hiding that happened after the backup, so that the affected entries don't reappear. */
 async function withdraw({ io, dataDir, opened }: RestoreRun, { history }: RestorePlan): Promise<readonly RedoItem[]> {
-  // Collect withdrawals from the log that this restore replaced, and from logs that interrupted restores replaced.
+  // Collect withdrawn entries from the log that this restore replaced, and from any logs that were replaced by earlier,
+  // interrupted restores.
   let withdrawn: Withdrawn = new Map();
   for (const name of (await nodeDisk.list(dataDir)).filter((each) => each.startsWith('before-restore-')).sort()) {
     const log = path.join(dataDir, name, 'entries.jsonl');
@@ -115,7 +116,7 @@ export function addRestoreCommand(hub: Command, context: HubCommandContext): voi
     .argument('<dir>', 'Directory created by "ctx hub backup"')
     .option(
       '--audit-file <file>',
-      'Audit log to replay if the data directory is lost (repeatable)',
+      'Audit log to replay if the data directory was lost (repeatable)',
       (file: string, files: readonly string[] | undefined) => [...(files ?? []), file],
     )
     .option('--force', 'Restore a cluster node as a single-node hub. Use only if the whole cluster is lost')

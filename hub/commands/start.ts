@@ -18,7 +18,7 @@ type Flags = StartFlags & ServeFlags;
 
 const EXAMPLES = `
 Examples:
-  # Run in the background, for this machine only
+  # Run in the background and accept only local connections
   $ ctx hub start --daemon
 
   # Accept connections from other machines
@@ -41,7 +41,7 @@ const collect = (value: string, before: readonly string[] = []): readonly string
 export function addStartCommand(hub: Command, context: HubCommandContext): void {
   addCommonFlags(hub.command('start').description('Start a hub'))
     .option('--daemon', 'Run in the background, and return when the hub is ready')
-    .option('--approve-registrations', 'Block new clients from reading until an operator approves them')
+    .option('--approve-registrations', 'Require operator approval before new clients can read entries')
     .option('--audit <where>', 'Set to "stdout" to write the audit log to standard output')
     .option('--metrics-token-file <file>', 'File with a token that can only read /metrics')
     .option('--new-key', 'Replace a lost hub.key. Every project must then reconnect')
@@ -59,13 +59,13 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     .option('--max-sessions-per-token <n>', 'Maximum number of open sessions per token')
     .option('--publish-burst <n>', 'Maximum number of entries a user can share in one burst')
     .option('--publish-rate <n>', 'Sustained entries per second per user')
-    .option('--publish-per-day <MiB>', 'Daily quota per user (default: 1024)')
+    .option('--publish-per-day <MiB>', 'Daily upload quota per user (default: 1024)')
     .option('--no-rate-limit', 'Disable rate limits on sharing')
     .optionsGroup('Cluster:')
     .option('--peers <addresses>', 'Comma-separated addresses of all nodes, including this one')
     .option('--cluster-secret-file <file>', 'File with the secret shared by all nodes')
     .option('--raft-keep-entries <n>', 'Raft log entries to retain for lagging nodes (default: 1000)')
-    .option('--max-auth-age <time>', 'Reject clients after this long without a leader (default: 10m)')
+    .option('--max-auth-age <time>', 'Reject clients once the cluster has had no leader for this long (default: 10m)')
     .optionsGroup('PostgreSQL:')
     .option('--engine <name>', 'Set to "postgres" to store entries in a database that several hubs can share')
     .option(...ENGINE_URL_FLAG)
@@ -83,8 +83,8 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
 }
 
 /**
- * Fails if a hub is already running, and reports its address. This is only an early check: the lock is what actually
- * prevents a second hub from starting.
+ * If a hub is already running, throws an error that includes its address. This is only an early check: the lock is what
+ * actually prevents a second hub from starting.
  */
 async function assertNotRunning(dataDir: string): Promise<void> {
   const hub = await findLocalHub(dataDir);
@@ -119,7 +119,10 @@ function lockOf(dataDir: string): string | undefined {
   }
 }
 
-/** Waits for the hub to exit. The PID alone isn't enough: it may have been reused, or may belong to another container. */
+/**
+ * Waits for the hub to exit. Checking the PID isn't enough, because the PID may have been reused or may belong to
+ * another container.
+ */
 async function waitForExit(
   dataDir: string,
   { pid, process_start }: HubFile,

@@ -36,7 +36,7 @@ const EXIT = { healthy: 0, degraded: 1, waiting: 1, stopped: 3 } as const;
 
 interface Report {
   readonly state: keyof typeof EXIT;
-  /** The data directory or address of the hub. */
+  /** The hub's data directory or address. */
   readonly where: string;
   readonly status?: StatusInfo | undefined;
   readonly peers?: readonly PeerRow[] | undefined;
@@ -47,7 +47,7 @@ interface Report {
 const stateOf = (isDegraded: boolean): 'degraded' | 'healthy' => (isDegraded ? 'degraded' : 'healthy');
 
 /**
- * Reports the status of the current project's hub or, failing that, of the hub that this machine has joined. Used when
+ * Reports the status of the current project's hub, falling back to the hub that this machine has joined. Used when
  * there is no local hub.
  */
 async function projectsReport(io: ProgramIo): Promise<Report | undefined> {
@@ -182,5 +182,5 @@ Examples:
 export function addHubStatusCommand(hub: Command, context: HubCommandContext): void {
   addRemoteFlags(addHubCommand(hub, context, 'status', "Show the hub's status and health", HELP, status))
     .option('--exit-code', "Report the hub's health in the exit code")
-    .option('--watch', 'Repeat every 2 seconds until interrupted');
+    .option('--watch', 'Refresh the status every 2 seconds until interrupted');
 }

@@ -8,8 +8,8 @@ import { resolveDataDir } from '../config/config';
 import { addHubCommand, type HubCommandContext, DATA_DIR_FLAG } from './command-helpers';
 
 const OPEN_HELP = `
-Run this on the hub's machine. The session can read everything and expires after
-12 hours.
+Run this on the hub's machine. The browser session has full read access and
+expires after 12 hours.
 
 Example:
   $ ctx hub open`;

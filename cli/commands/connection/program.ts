@@ -33,13 +33,13 @@ import { addRegisterCommand } from './register';
 import { addConnectionStatusCommand, addStatusCommand } from './status';
 import { addSubscribeCommands } from './subscription';
 
-/** Sends pending entries and receives new ones, once. */
+/** Syncs once: sends pending entries and receives new ones. */
 async function sync(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const paths = requireCurrentProject(context);
   await requireConnection(paths, io.env);
   const { received, shared, snapshot } = await syncOnce(paths.root, io, io.signal);
-  // The sync has already sent the pending entries and printed why the client can't receive any.
+  // The sync has already sent the pending entries and explained why this client can't receive entries yet.
   if (snapshot.waitsForApproval === true) {
     const message = `Nothing received, ${shared} sent. An operator has not approved this client yet.`;
     throw new HubError('forbidden', message);
@@ -52,7 +52,7 @@ async function sync(flags: JsonFlag, context: CommandContext): Promise<void> {
   printResult(flags, io, 'synced', { received, shared, sequence, waiting }, text);
 }
 
-/** Migrates the connection of a project whose directory was moved or copied. */
+/** Migrates a project's connection after its directory has been moved or copied. */
 async function move(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const paths = requireCurrentProject(context);
@@ -83,7 +83,7 @@ interface ListenFlags extends JsonFlag {
   readonly journal?: string;
 }
 
-/** Reports each failed attempt, and each successful connection once. */
+/** Prints a message whenever a connection attempt fails or a connection is established. */
 function phaseReport(say: (message: string) => void): (snapshot: SyncSnapshot) => void {
   let isLive = false;
   return ({ phase, address, cursor, retryInMs, lastError, waitsForApproval }) => {
@@ -160,8 +160,8 @@ Examples:
   $ ctx connection listen --journal /srv/ctx/journal.jsonl`;
 
 const SYNC_HELP = `
-Exits with code 75 if entries were received, but yours are still pending because
-the hub isn't accepting writes.
+Exits with code 75 if receiving succeeded but your own entries are still pending
+because the hub isn't accepting writes.
 
 Example:
   $ ctx sync`;

@@ -70,10 +70,10 @@ interface Place extends LocalEntryLocation {
   readonly io: ProgramIo;
 }
 
-/** The minimum delay before a retry, even if the hub allows a shorter one. */
+/** The minimum delay before a retry. It applies even if the hub would allow an earlier retry. */
 const MIN_PAUSE_MS = 250;
 
-/** Sends the whole outbox, pausing when rate limited. Stops at any other error. */
+/** Sends everything in the outbox. Pauses when rate limited, and stops on any other error. */
 async function drainAll(outbox: Outbox, { paths, io }: Omit<Place, 'project'>) {
   const { env, signal } = io;
   const refused: RejectedResult[] = [];
@@ -135,10 +135,7 @@ async function share(entries: readonly PublishedEntry[], flags: Flags, { paths, 
   return getShareExitCode(outcomes);
 }
 
-/**
- * Finds local changes. Before doing so, adds a warning to each shared entry that mentions deleted code, so that other
- * projects see the warning.
- */
+/** Adds a warning for other projects to each shared entry that mentions deleted code, then finds the local changes. */
 async function findChangesWithWarnings({ dryRun }: Flags, { paths, project, io }: Place): Promise<LocalChanges> {
   const folder = ensureHubFolder(paths, io.env);
   const changes = await findLocalChanges(folder, project, new Date());
@@ -160,7 +157,7 @@ function reportLeft(left: Partial<LocalChanges>, io: ProgramIo): void {
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 
-/** Finds the changes to rules, and counts a rule that was never shared as changed. */
+/** Finds changed rules. A rule that has never been shared counts as changed. */
 async function findRulesToShare({ paths, io }: Place): Promise<LocalChanges> {
   const { readRuleVersions } = await import('../../../core/client/changes/rule-versions');
   const { findRuleChanges } = await import('../../../core/client/changes/rule-changes');
@@ -205,7 +202,7 @@ const lineOf = ({ id, type, content }: PublishedEntry): string =>
 const RECEIVE_MS = 60_000;
 
 /**
- * Makes the hub match this branch's files, including new and deleted entries. Meant for CI jobs.
+ * Updates the hub to match this branch's files, including any added or deleted entries. Intended for CI jobs.
  * @returns the exit code
  */
 async function publishMerged(flags: Flags, place: Place): Promise<number> {
@@ -262,7 +259,7 @@ async function publish(type: string | undefined, content: string | undefined, fl
   if (changed === true || rules === true) return publishChanged(flags, place);
   if (merged === true) return publishMerged(flags, place);
   if (from === undefined) {
-    // Sync first, so that the overwrite supersedes the latest version.
+    // Sync first, so that the replacement supersedes the hub's latest version.
     if (replace) await trySync(paths.root, io, REQUEST_TIMEOUT_MS, true);
     const entry = id === undefined ? await entryOf(type ?? '', content, io) : await entryById(id, replace, place);
     return share([entry], flags, place);
@@ -301,9 +298,9 @@ async function entryOf(type: string, content: string | undefined, io: ProgramIo)
 }
 
 /**
- * Finds the entry to send for `--id`. Local files are the source of truth, so an entry that was edited since it was
- * shared becomes a new version. If no file contains the entry, it may still be found among the pending, rejected or
- * shared entries.
+ * Finds the entry to send for `--id`. Local files are the source of truth, so if the entry has been edited since it was
+ * shared, it is sent as a new version. If no file contains the entry, the pending, rejected and shared entries are
+ * searched instead.
  */
 async function entryById(input: string, replace: boolean, { paths, project, io }: Place): Promise<PublishedEntry> {
   const named = stripProjectPrefix(input, project);
@@ -325,7 +322,7 @@ async function entryById(input: string, replace: boolean, { paths, project, io }
   const local = all.find((each) => each.id === id || versions.some((version) => version.id === each.id));
   const now = new Date();
   if (local !== undefined) {
-    // Without an ID comment, changing the title also changes the ID.
+    // If an entry has no ID comment, changing its title also changes its ID.
     const renamed = versions.length === 0 && isDerivedId(id) ? await findLocalChanges(folder, project, now) : undefined;
     const { supersedes } = renamed?.contested.find((entry) => entry.id === id) ?? {};
     return resolveCurrentVersion(
@@ -375,7 +372,7 @@ export function addShareCommand(parent: Command, name: 'share' | 'publish', cont
     .option('--replace', 'With --id, overwrite a newer version from another branch or machine')
     .option('--from <file>', "Share this project's entries from a JSON Lines file, such as entries.jsonl.rejected")
     .option('--dry-run', 'With --from, --changed, --rules or --merged, only show what would be sent')
-    .option('--allow-secret', 'Share even if a secret is detected (the hub logs this)')
+    .option('--allow-secret', 'Share even if a secret is detected (the hub logs the override)')
     .option('--json', 'Print the result as JSON')
     .action(async (type: string | undefined, content: string | undefined, flags: Flags) => {
       context.exit.code = await publish(type, content, flags, context);

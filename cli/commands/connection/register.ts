@@ -1,6 +1,6 @@
 /**
- * `ctx connection register`: connects a project to a hub. It uses the credentials from `ctx join`, or else the hub's
- * admin token, which is never stored.
+ * `ctx connection register`: connects a project to a hub. It authenticates with the credentials from `ctx join` or with
+ * the hub's admin token. The admin token is never stored.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -68,7 +68,7 @@ async function givenToken({ token, tokenFile }: Flags, stdin: string | undefined
 /**
  * Finds a hub that this user operates: either the default local hub or a hub whose admin token file was used before.
  * Operators can read the token file, so they don't have to pass the token.
- * @param known the connection of this project, or of its main worktree
+ * @param known this project's connection, or its main worktree's connection
  */
 async function findOwnHub(env: Env, wanted: string | undefined, known: Connection | undefined) {
   for (const file of [known?.admin_token_file ?? '', path.join(defaultDataDir(env), 'admin.token')]) {
@@ -193,11 +193,11 @@ export function addRegisterCommand(connection: Command, context: CommandContext)
   const command = addCommand(connection, 'register', 'Connect this project to a hub', EXAMPLES)
     .argument('[address]', 'Hub address, as host or host:port')
     .argument('[-]', 'Read the admin token from standard input')
-    .option('--project <name>', "Project name that others see (default: the repository's directory name)")
+    .option('--project <name>', "Project name shown to other users (default: the repository's directory name)")
     .option('--client <name>', 'Name for this user and machine (default: user@host)')
     .option(
       '--token <token>',
-      'Admin token. Prefer --token-file, because other users on this machine can see arguments',
+      'Admin token. Prefer --token-file, because other users on this machine can see command-line arguments',
     )
     .option('--token-file <file>', 'File with the admin token (- for standard input)')
     .option('--peers <addresses>', 'Additional comma-separated addresses for the same hub');

@@ -34,7 +34,7 @@ import { requireCurrentProject, type CommandContext } from '../command-context';
 import { formatSubscription } from './subscription';
 
 const TIMEOUT_MS = 1_000;
-/** The length of an ID prefix that every command accepts. */
+/** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID = 13;
 const MAX_NAMED = 10;
 
@@ -66,7 +66,7 @@ const OVERWRITE = 'overwrite: ctx share --id <id> --replace';
 
 const withCommand = (title: string, command: string): string => `${title.padEnd(46)}  ${command}`;
 
-/** Formats one section per kind of change, each with the command that resolves it. */
+/** Formats one section for each kind of change. Each section suggests the command to run next. */
 export function formatChangeLines(changes: Partial<LocalChanges>): string[] {
   const { changed, contested, removed, takenBack, behind = [], unshared = [], conflicts = [] } = changes;
   const older = `${pluralize(behind.length, 'entry has', 'entries have')} a newer version on another branch or machine`;
@@ -128,7 +128,7 @@ async function stateOf({ io }: CommandContext, isBrief: boolean) {
     waiting: await outbox.pending(),
     rejected: await outbox.rejected(),
     changes: await changesNow(),
-    /** The number of outbox lines that this user's ctx did not sign. */
+    /** The number of outbox lines that weren't signed with this user's key. */
     foreign: (await outbox.unverified()).length,
   };
 }
@@ -273,7 +273,7 @@ export function addStatusCommand(program: Command, context: CommandContext): voi
 
 export function addConnectionStatusCommand(connection: Command, context: CommandContext): void {
   const example = '\nExample:\n  $ ctx connection status --json';
-  addCommand(connection, 'status', 'Show connection details, or why connecting fails', example)
+  addCommand(connection, 'status', 'Show connection details and diagnose connection errors', example)
     .option('--json', 'Print the result as JSON')
     .addOption(new Option('--brief').hideHelp())
     .action((flags: JsonFlag) => status(flags, context));

@@ -18,7 +18,7 @@ export interface SubscriptionFlags extends JsonFlag {
 export const addSubscriptionFlags = (command: Command): Command =>
   command
     .option('--from <projects>', 'Receive only from these comma-separated projects, or "all"')
-    .option('--days <number>', 'Skip existing entries older than this many days ("all" removes the limit)');
+    .option('--days <number>', 'Skip existing entries older than <number> days ("all" removes the limit)');
 
 const MAX_DAYS = 36_500;
 
@@ -59,7 +59,8 @@ async function change(words: readonly string[], isMore: boolean, flags: Subscrip
   }
   const named = words.flatMap((word) => (word.toLowerCase() === 'all' ? ENTRY_TYPES : parseType(word, ', or all')));
   const before = connection.types ?? ENTRY_TYPES;
-  // The first subscription replaces the default of all types. Later ones add to it.
+  // A project receives all types by default. Its first subscription replaces that default, and later subscriptions add
+  // more types.
   const kept = isMore ? (connection.types ?? []) : before.filter((type) => !named.includes(type));
   const wanted = isMore ? [...kept, ...named] : kept;
   const types = words.length === 0 ? connection.types : ENTRY_TYPES.filter((type) => wanted.includes(type));
@@ -74,8 +75,8 @@ async function change(words: readonly string[], isMore: boolean, flags: Subscrip
 
 const SUBSCRIBE_HELP = `
 By default, a project receives every entry. Once you subscribe to specific
-types, it receives only those. --from and --days replace their previous values
-and make ctx download entries again.
+types, it receives only those. Passing --from or --days replaces that option's
+previous value and causes ctx to download the entries again.
 
 Examples:
   $ ctx connection subscribe decision learning
@@ -86,13 +87,13 @@ Examples:
 export function addSubscribeCommands(connection: Command, context: CommandContext): void {
   const types = `${ENTRY_TYPES.join(', ')}, or all`;
   addSubscriptionFlags(
-    addCommand(connection, 'subscribe', 'Choose entries to receive by type, project or age', SUBSCRIBE_HELP),
+    addCommand(connection, 'subscribe', 'Filter incoming entries by type, project or age', SUBSCRIBE_HELP),
   )
     .argument('[type...]', types)
     .option('--json', 'Print the result as JSON')
     .action((words: string[], flags: SubscriptionFlags) => change(words, true, flags, context));
   const example = '\nExample:\n  $ ctx connection unsubscribe task\n';
-  addCommand(connection, 'unsubscribe', 'Stop receiving entry types and delete their local copies', example)
+  addCommand(connection, 'unsubscribe', 'Stop receiving the given types and delete local copies', example)
     .argument('<type...>', types)
     .option('--json', 'Print the result as JSON')
     .action((words: string[], flags: JsonFlag) => change(words, false, flags, context));

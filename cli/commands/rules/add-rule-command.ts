@@ -21,9 +21,9 @@ export function addTo(program: Command, context: CommandContext): void {
   addCommand(add, 'rule', 'Add a rule for people, agents and "ctx check"', HELP)
     .argument('<name>', 'A short name, such as no-console')
     .argument('<title>', 'The rule in one sentence')
-    .option('--body <text>', 'The reason for the rule, and any details')
+    .option('--body <text>', 'Why the rule exists, and any other details')
     .option('--globs <globs>', 'Files that the rule applies to. Start a glob with ! to exclude files', collect)
-    .option('--forbid <pattern>', 'A pattern that no line may match', collect)
+    .option('--forbid <pattern>', 'A pattern that must not appear on any line', collect)
     .option('--require <pattern>', 'A pattern that each file must contain', collect)
     .addOption(
       new Option('--severity <level>', 'Severity of a violation. Defaults to warning').choices(['warning', 'error']),
@@ -31,7 +31,7 @@ export function addTo(program: Command, context: CommandContext): void {
     .option('--pass <text>', 'An example that follows the rule', collect)
     .option('--fail <text>', 'An example that breaks the rule', collect)
     .option('--force', 'Replace an existing rule with this name')
-    .option('--share', 'Also share it, so that other projects can follow it')
+    .option('--share', 'Also share the rule so that other projects can follow it')
     .option('--json', 'Print the result as JSON')
     .action(async (name: string, title: string, options: AddRuleOptions) => {
       const { addRule } = await import('./add-rule');

@@ -1,6 +1,6 @@
 /**
- * `ctx add rule` writes a rule file. It also shows what the rule's patterns currently match, so that a bad pattern is
- * obvious.
+ * `ctx add rule` writes a rule file. It also shows what the rule's patterns currently match, so that a mistake in a
+ * pattern is easy to spot.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -72,7 +72,7 @@ function validateArguments(name: string, title: string, options: AddRuleOptions)
   }
 }
 
-/** Builds the file's text and parses it again, so that only a valid rule is ever written. */
+/** Builds the rule file's text and parses the result, so that an invalid rule is never written. */
 function buildRule(
   name: string,
   title: string,

@@ -6,7 +6,8 @@ import type { RunCheckOptions } from './run-check';
 
 const HELP = `
 By default, checks uncommitted changes, including untracked files, and reports
-only the violations that they add. Outside Git, checks whole files.
+only the violations introduced by those changes. Outside a Git repository,
+checks whole files.
 
 To allow one violation, add a comment on its line or the line above:
   ctx-ignore <rule>: <reason>

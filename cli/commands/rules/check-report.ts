@@ -6,13 +6,13 @@ import type { RuleViolation } from '../../../core/rules/check';
 import type { RuleProblem, RuleSeverity } from '../../../core/rules/model';
 import { defuseLogCommands } from '../../common/log-commands';
 
-/** The result of a check, with every kind of problem included. */
+/** The result of a check, including problems of every kind. */
 export interface CheckReport extends ProjectCheck {
   readonly ruleCount: number;
 }
 
 export interface CheckReportStyle {
-  /** Converts a path relative to the project into the path to print. */
+  /** Converts a project-relative path to the path that is printed. */
   readonly rebase: (file: string) => string;
   readonly color: boolean;
 }
@@ -64,7 +64,7 @@ export function countCheckFindings({ problems, violations, ignores }: CheckRepor
 /** Returns the width of escaped text in terminal columns. */
 const measureWidth = (text: string): number => text.replaceAll(/\p{M}/gu, '').replaceAll(WIDE_CHARACTER, '  ').length;
 
-/** Returns the line around the match, and a row of carets below the match. */
+/** Returns the part of the line that surrounds the match, and a row of carets that underlines the match. */
 function formatExcerpt({ lineText, column, endColumn }: RuleViolation): [text: string, carets: string] {
   const escape = (text: string): string => escapeInvisible(text.toWellFormed()).replaceAll('\t', '  ');
   const before = lineText.slice(0, column - 1).trimStart();
@@ -162,7 +162,7 @@ export function formatCheckAnnotations(report: CheckReport, rebase: CheckReportS
   return `${annotations.join('')}${formatSummary(report, rebase)}\n`;
 }
 
-/** The fields of the `check` JSON output. Paths are relative to the project. */
+/** Returns the fields for `ctx check --json`. Paths are relative to the project. */
 export function toCheckJson(report: CheckReport): object {
   return {
     ...countCheckFindings(report),

@@ -49,7 +49,7 @@ export async function turnRuleOff(reference: string, reason: string, options: Of
     const { exceptions } = requireValidConfig(root);
     const found = findRule(root, reference.toLowerCase());
     if (found === undefined) throw unknownRule(reference);
-    // Repeating the command updates the reason and the date.
+    // Running the command again updates the existing exception's reason and end date.
     const remove = exceptions.flatMap((exception, index) =>
       exception.rule === found.id && exception.paths.join('\n') === paths.join('\n') ? [index] : [],
     );

@@ -1,4 +1,4 @@
-/** Declares the commands for following sources and recording exceptions. Their implementations load on demand. */
+/** Declares the commands that follow rule sources and record exceptions. Their implementations load on demand. */
 import type { Command } from 'commander';
 import { addCommand, type JsonFlag } from '../../common/output';
 import type { CommandContext } from '../command-context';
@@ -47,11 +47,11 @@ export function addFollowCommands(rules: Command, context: CommandContext): void
   const add = (name: string, summary: string, help: string): Command =>
     addCommand(rules, name, summary, help).option('--json', 'Print the result as JSON');
 
-  add('follow', 'Follow the rules of a project or Git repository', FOLLOW_HELP)
+  add('follow', 'Follow rules from a project or Git repository', FOLLOW_HELP)
     .argument('[source]', 'A project name, a Git address or a path')
     .option('--name <name>', "Prefix for the followed rules' IDs. Defaults to the source's name")
     .option('--ref <ref>', 'A branch, tag or commit of the Git repository')
-    .option('--folder <path>', 'Follow only the rules in this folder of the source')
+    .option('--folder <path>', 'Follow only the rules in this folder within the source')
     .option('--only <rules>', 'Follow only these comma-separated rules', appendValue)
     .action(async (source: string | undefined, _options: unknown, command: Command) => {
       const { followSource, listOfferedSources } = await import('./follow');
@@ -59,7 +59,7 @@ export function addFollowCommands(rules: Command, context: CommandContext): void
       await (source === undefined ? listOfferedSources(options, context) : followSource(source, options, context));
     });
 
-  add('unfollow', 'Stop following a source', '\nExample:\n  $ ctx rules unfollow platform')
+  add('unfollow', 'Stop following a rule source', '\nExample:\n  $ ctx rules unfollow platform')
     .argument('<source>', 'Name of the source, as listed in .context/rules.yml')
     .action(async (source: string, _options: unknown, command: Command) => {
       await (await import('./follow')).unfollowSource(source, command.optsWithGlobals<JsonFlag>(), context);
@@ -67,7 +67,7 @@ export function addFollowCommands(rules: Command, context: CommandContext): void
 
   add('update', 'Update followed rules and the index in AGENTS.md', UPDATE_HELP)
     .argument('[source...]', 'Fetch only these sources')
-    .option('--check', 'Write nothing, and exit with code 1 if a file is out of date')
+    .option('--check', 'Exit with code 1 if a file is out of date, without changing anything')
     .option('--offline', 'Only regenerate the index, without fetching')
     .action(async (sources: string[], _options: unknown, command: Command) => {
       await (await import('./follow')).updateSources(sources, command.optsWithGlobals<UpdateOptions>(), context);

@@ -72,7 +72,7 @@ const formatWritten = (files: readonly string[]): string[] =>
 const listChangedFiles = (updates: readonly PreparedUpdate[]): string[] =>
   updates.flatMap(({ source, text }) => (text === undefined ? [] : [getFollowedFile(source.name)]));
 
-/** Lists exceptions whose rule was renamed or removed, and followed rules that are replaced by a local rule. */
+/** Lists exceptions for rules that were renamed or removed, and followed rules that a local rule overrides. */
 function listSideEffects(root: string): string[] {
   const { problems, shadowed } = loadProjectRules(root).set;
   return [
@@ -128,7 +128,7 @@ const toConfigItem = ({ name, git, project, ref, folder, only }: SourceSettings)
   only,
 });
 
-/** Passes the arguments through the parser of `rules.yml`, which validates and normalizes them. */
+/** Validates and normalizes the arguments by passing them through the `rules.yml` parser. */
 function parseSourceArgument(argument: string, options: FollowOptions, root: string, cwd: string): SourceSettings {
   const isGit = /[/\\:]|^\./.test(argument);
   const { git, name } = isGit ? resolveGitAddress(argument, root, cwd) : { git: undefined, name: argument };

@@ -21,7 +21,7 @@ import { loadRulesWithWarnings } from './load-with-warnings';
 
 interface ListedRule {
   readonly rule: Rule;
-  /** Set if the rule is off for all requested paths, or for the whole project. */
+  /** The exception that turns the rule off for all requested paths or for the whole project, if any. */
   readonly off: RuleException | undefined;
 }
 
@@ -50,8 +50,8 @@ function selectRules(set: RuleSet, files: readonly string[] | undefined): Listed
 }
 
 /**
- * Puts the rules that the arguments name before the rules for the paths. An argument that doesn't exist as a file can
- * be a rule's name, a file that is about to be created, or both.
+ * Lists rules that were requested by name before rules that apply to the requested paths. An argument that isn't an
+ * existing file may be a rule name, a file that is about to be created, or both.
  */
 function addNamedRules(
   set: RuleSet,
@@ -126,7 +126,10 @@ function suggestFolders(root: string, { config }: ProjectRules): string[][] {
   ];
 }
 
-/** Suggests creating the index. It's optional for a project's own rules, so `ctx check` doesn't warn about it. */
+/**
+ * Suggests creating the rule index. The index is optional for a project's own rules, so `ctx check` doesn't warn when
+ * it's missing.
+ */
 function suggestIndex(root: string, { set, problems }: ProjectRules): string[][] {
   const isNeeded = set.rules.some((rule) => rule.scope !== 'on-demand' && findRuleException(set, rule) === undefined);
   if (!isNeeded || containsRuleIndex(root) || problems.some(({ file }) => file === MAIN_INSTRUCTION_FILE)) return [];

@@ -1,4 +1,4 @@
-/** Loads a project's rules for the commands that report on them. */
+/** Loads a project's rules for commands that list or check rules. */
 import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import type { Env } from '../../../core/machine/files/platform';

@@ -39,7 +39,7 @@ async function resolvePaths(root: string, cwd: string, args: readonly string[], 
   for (const argument of args) {
     const file = toProjectPath(root, cwd, argument);
     const absolute = path.join(root, file);
-    // Git lists real paths: without symbolic links, and in the letter case that they have on disk.
+    // Git reports real paths, with symbolic links resolved and the same capitalization as on disk.
     if (fs.existsSync(absolute))
       paths.push(file, path.relative(realRoot, fs.realpathSync.native(absolute)).replaceAll(path.sep, '/'));
     else if (await isKnownToGit(root, file, base)) paths.push(file);

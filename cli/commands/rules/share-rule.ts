@@ -1,4 +1,4 @@
-/** Shares the rule that `ctx add rule --share` has written. */
+/** Shares the new rule for `ctx add rule --share`. */
 import { HubError, onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { resolveRuleEntry } from '../../../core/client/changes/rule-changes';

@@ -1,4 +1,4 @@
-/** Formats the changes that an update makes. Everything that comes from a source is untrusted. */
+/** Formats the changes made by a rule update. All text from a rule source is untrusted. */
 import { pluralize } from '../../../core/base/units';
 import type { PreparedUpdate } from '../../../core/client/follow/update-sources';
 import { formatFlag } from '../../../core/entry/untrusted-text';
