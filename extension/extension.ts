@@ -18,7 +18,7 @@ import { registerCommands, setContext, watchFolder } from './common/vscode-helpe
 
 declare const CTX_VERSION: string;
 
-/** Internals exposed to tests, read-only. */
+/** Extension internals that are exposed to tests as read-only values. */
 export interface ExtensionParts extends Pick<App, 'view' | 'projects'> {
   readonly statusBar: StatusBar;
   readonly agentServers: AgentServers;
@@ -34,7 +34,7 @@ function setConditions({ all }: WorkspaceProjects): void {
   set('ctxHub.pending', ({ shares }) => shares.pending > 0);
 }
 
-/** Connects when another window or a terminal has started the local hub, and restarts the hub after a crash. */
+/** Connects to the local hub when another window or a terminal starts it, and restarts the hub after a crash. */
 function followLocalHub({ context, hub, projects }: App): void {
   const reconnect = async (): Promise<void> => {
     if ((await hub.find()) !== undefined) await projects.refreshAll();

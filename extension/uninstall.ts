@@ -1,4 +1,4 @@
-/** The uninstall hook: stops the hub that the extension started and removes its copies of the CLI. */
+/** The uninstall hook, which stops the hub that the extension started and removes the extension's copies of the CLI. */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

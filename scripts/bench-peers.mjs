@@ -1,6 +1,6 @@
-// `npm run bench:peers`: installs any missing servers that the benchmarks compare against, from Debian packages.
-// Debian's nats-server may be too old to fsync every message, so a newer one is built in test-output/peers if Go is
-// installed.
+// `npm run bench:peers`: installs Debian packages for any missing servers that the benchmarks use for comparison.
+// Debian's nats-server may be too old to fsync every message, so if Go is installed, this script builds a newer version
+// in test-output/peers.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';

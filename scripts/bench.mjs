@@ -1,5 +1,5 @@
-// `npm run bench [-- --only publish,fanout,… --quick]`: runs the benchmarks, even from a fresh clone. They are
-// described in docs/benchmarks.md.
+// `npm run bench [-- --only publish,fanout,… --quick]`: runs the benchmarks described in docs/benchmarks.md. This
+// script works even in a fresh clone.
 import { build, checkNode, ensureTestPackages, runOrEnd } from './prepare.mjs';
 import { WITHOUT_CERTIFICATES } from './suites.mjs';
 

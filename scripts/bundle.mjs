@@ -6,8 +6,9 @@ import { build, checkNode, ensureInstalled, root } from './prepare.mjs';
 const { _PACOTE_NO_PREPARE_: fetching, npm_command: command, npm_config_global_prefix: prefix = '' } = process.env;
 
 /**
- * Works around `npm install --global` from Git. While installing the clone's dependencies, npm replaces the install
- * folder with a link to the clone. It later deletes the clone but still expects the folder to exist.
+ * Works around a problem with running `npm install --global` on a Git URL. While installing the clone's dependencies,
+ * npm replaces the install folder with a link to the clone. Later, npm deletes the clone but still expects the install
+ * folder to exist.
  */
 function restoreFolder() {
   for (const folder of ['lib/node_modules', 'node_modules']) {

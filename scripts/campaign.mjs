@@ -1,6 +1,6 @@
-// `npm run campaign [-- --only part,part]`: runs all scalable tests at full size, which takes hours. Run it before a
-// release, and run the relevant parts after changing the store, consensus or the client. Some parts require root on
-// Linux. Test counts and measurements are written to test-output/reliability.json.
+// `npm run campaign [-- --only part,part]`: runs all scalable tests at full size, which takes hours. Run the whole
+// campaign before a release, and run the relevant parts after changing the store, the consensus code or the client.
+// Some parts require root on Linux. Test counts and measurements are written to test-output/reliability.json.
 import { installMissing } from './debian.mjs';
 import { build, checkNode, ensureTools, root } from './prepare.mjs';
 import { beginReliability, figuresOf, reliabilityEnv, writeReliability } from './reliability.mjs';
@@ -10,7 +10,7 @@ const env = { CTX_TEST_SCALE: 'full', ...reliabilityEnv };
 const tests = (name, ...patterns) => ({ name, run: () => mocha(name, patterns, env) });
 const node = (name, ...args) => ({ name, run: () => counted(name, process.execPath, args, reliabilityEnv) });
 
-/** Parts that run in parallel because each uses at most one core. The longest are listed first. */
+/** Campaign parts that can run in parallel because each uses at most one core. The slowest parts are listed first. */
 const SIDE_BY_SIDE = [
   tests('simulation', 'fault-injection/simulation/**/*.test.js', 'integration/conformance/engine/**/*.test.js'),
   node('seeds', 'test/fault-injection/simulation/run.mjs', '--seeds', '50000'),
@@ -26,7 +26,7 @@ const SIDE_BY_SIDE = [
   node('canaries', 'test/fault-injection/mutants/canaries.mjs'),
   node('oldest-vscode', 'test/integration/extension/run.mjs', '--only', 'floor-host,floor-vsix,floor-ui'),
 ];
-/** Parts that run alone because they measure timing or use all cores. */
+/** Campaign parts that must run alone because they measure timing or use all cores. */
 const ALONE = [
   tests('clusters', 'fault-injection/real-clusters/**/*.test.js'),
   tests('postgres', 'integration/postgres/**/*.test.js'),

@@ -1,4 +1,4 @@
-// Generates docs/commands.md from the help of the built CLI. With --print, writes it to standard output instead.
+// Generates docs/commands.md from the built CLI's help text. With --print, writes the page to standard output instead.
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
@@ -47,7 +47,7 @@ function findSubcommands(help) {
   return [...withoutArguments.matchAll(/^ {2}([a-z][a-z-]*) {2,}[A-Z]/gm)].map(([, name]) => name);
 }
 
-/** Renders a command's section, followed by those of its subcommands. */
+/** Renders the section for a command, followed by a section for each subcommand. */
 async function renderCommand(words) {
   const help = await getHelp(words);
   const sections = [`${'#'.repeat(words.length + 1)} ctx ${words.join(' ')}\n\n\`\`\`text\n${help}\n\`\`\``];
@@ -55,7 +55,7 @@ async function renderCommand(words) {
   return sections.join('\n\n');
 }
 
-// Help wraps at the terminal's width, which must not affect the page.
+// Help text wraps at the terminal's width, so use a fixed width to keep the generated page the same everywhere.
 process.stdout.columns = 80;
 const overview = await getHelp([]);
 const names = [...findSubcommands(overview), ...SERVERS];

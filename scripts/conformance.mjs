@@ -1,4 +1,5 @@
-// `npm run test:conformance`: runs every case under $RAFT_TESTDATA. The last line is `N passed, N failed, N skipped`.
+// `npm run test:conformance`: runs every test case under $RAFT_TESTDATA. The last line of output is `N passed, N
+// failed, N skipped`.
 import { build, checkNode, ensureTestPackages } from './prepare.mjs';
 import { mocha } from './suites.mjs';
 

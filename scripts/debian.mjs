@@ -1,10 +1,10 @@
-// Installs missing programs for tests and benchmarks from Debian packages. Requires root.
+// Installs Debian packages for any missing programs that tests and benchmarks need. Requires root.
 import { spawnSync } from 'node:child_process';
 
 const isThere = (command) => spawnSync('sh', ['-c', 'command -v "$1"', 'sh', command]).status === 0;
 
 /**
- * Installs the packages of any commands that aren't on the PATH.
+ * Installs the packages that provide any commands missing from the PATH.
  * @param packages maps each command to the Debian package that provides it
  * @param beside extra packages to install along with any missing ones
  * @returns an error message if a command is still missing, or `undefined`
@@ -16,7 +16,8 @@ export function installMissing(packages, beside = []) {
   const wanted = [...new Set([...lacking.map((command) => packages[command]), ...beside])];
   if (!isThere('apt-get')) return `apt-get is not available. Install ${wanted.join(', ')} manually.`;
   if (process.getuid?.() !== 0) return `Not running as root. Run "sudo apt-get install ${wanted.join(' ')}".`;
-  // RUNLEVEL=1 prevents the packages from starting their services. Tests start their own on free ports of 127.0.0.1.
+  // RUNLEVEL=1 prevents the packages from starting their services. Tests start their own servers on free ports on
+  // 127.0.0.1.
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive', RUNLEVEL: '1' };
   const apt = (...args) => spawnSync('apt-get', ['--quiet', ...args], { stdio: ['ignore', 'ignore', 'inherit'], env });
   apt('update');

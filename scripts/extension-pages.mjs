@@ -5,8 +5,8 @@ import path from 'node:path';
 const RELATIVE_LINK = /(!?)\[([^[\]]*)\]\((?!https?:|#)([^)\s]+)\)/g;
 
 /**
- * With a public repository, makes links relative to its root, so vsce can turn them into HTTPS URLs. Without one, drops
- * the images and keeps only the text of each link.
+ * If the repository is public, makes links relative to the repository root, so that vsce can turn them into HTTPS URLs.
+ * Otherwise, removes the images and replaces each link with its text.
  * @param {string} markdown
  * @param {string} source the file's path in the repository
  * @param {boolean} hasRepository

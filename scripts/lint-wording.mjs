@@ -1,12 +1,12 @@
 // Checks docs, help, messages and comments for paraphrases of standard terms. Readers search for the standard term, so
-// they can't find text that avoids it. This check is part of `npm run lint`. Pass paths as arguments to check only
-// those.
+// they won't find text that uses a paraphrase. This check is part of `npm run lint`. To check specific files, pass
+// their paths as arguments.
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { root } from './prepare.mjs';
 
-/** Each phrase, and what to write instead. */
+/** The phrases to avoid, each paired with its replacement. */
 const PHRASES = [
   [/\b(?:takes?|taken|taking|took) back\b/, 'retract, redact or clear'],
   [/\b(?:some|every|any)body\b/, 'a user, anyone or all users'],
@@ -23,7 +23,9 @@ const PHRASES = [
   [/\bhindrances?\b/, 'error or blocker'],
 ];
 
-/** Paths to skip. Sample data is never edited, and the two source files contain lists of these words. */
+/**
+ * Paths to skip. Fixtures are never edited, and the two source files contain word lists that would trigger this check.
+ */
 const EXCLUDED = ['test/support/fixtures/', 'core/search/query.ts', 'scripts/lint-wording.mjs'];
 const TEXT_FILE = /\.(?:md|tsx?|[cm]js|json|css|html|ya?ml)$/;
 

@@ -1,5 +1,5 @@
-// Defines which suites each command runs. `npm test` runs the suites that catch bugs fastest, `.ci/run` adds the rest
-// at small scale, and `npm run campaign` runs all scalable suites at full size.
+// Defines which suites each command runs. `npm test` runs the suites that catch bugs fastest, `.ci/run` also runs the
+// remaining suites at small scale, and `npm run campaign` runs all scalable suites at full size.
 import fs from 'node:fs';
 import path from 'node:path';
 import { check, counted, mocha } from './suites.mjs';
@@ -23,13 +23,19 @@ function filesOf(folder) {
   return tests.map((file) => [folder, ...file.split(path.sep)].join('/')).filter((file) => !STORIES.includes(file));
 }
 
-/** A suite with the tests of one folder. It's named after the last part of the path: `cli` for `integration/cli`. */
+/**
+ * Creates a suite from a folder's tests. The suite is named after the last path segment, such as `cli` for
+ * `integration/cli`.
+ */
 const folder = (dir) => {
   const name = path.basename(dir);
   return { name, run: () => mocha(name, filesOf(dir)) };
 };
 
-/** Splits a folder into two suites of alternating files, because two processes use the cores better than one. */
+/**
+ * Splits a folder's test files alternately between two suites, because two processes make better use of the CPU cores
+ * than one.
+ */
 const halves = (folder) =>
   [0, 1].map((half) => {
     const name = `${path.basename(folder)} ${half + 1}/2`;
@@ -48,7 +54,7 @@ const extension = (name, legs) => ({
   run: () => counted(name, process.execPath, ['test/integration/extension/run.mjs', '--only', legs]),
 });
 
-/** Tests the web UI in a real browser, which is installed if possible. */
+/** Tests the web UI in a real browser, installing the browser first if necessary and possible. */
 const web = {
   name: 'web',
   run: () => {
@@ -71,7 +77,7 @@ const planted = {
     ]),
 };
 
-/** This list and the next start with the longest suites, so that all parallel workers finish at about the same time. */
+/** `TEST` and `CI` list the slowest suites first, so that all parallel workers finish at about the same time. */
 export const TEST = [
   extension('extension', 'host'),
   ...halves('unit'),

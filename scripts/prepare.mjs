@@ -1,4 +1,4 @@
-// Prepares a clone to run: checks the Node version, installs the locked dependencies and builds the bundles.
+// Sets up a clone of this repository: checks the Node version, installs the locked dependencies and builds the bundles.
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
@@ -28,7 +28,7 @@ export function runOrEnd(command, args, options = {}) {
 /** Runs npm as a script with the current Node, so that no shell is needed. @returns whether npm succeeded */
 function npm(args, cwd) {
   const cli = process.env.npm_execpath;
-  // Under `npm install --global`, the nested npm would inherit the setting and install globally too.
+  // During `npm install --global`, the nested npm process would otherwise inherit the flag and also install globally.
   const env = { ...process.env, npm_config_global: '', npm_config_location: '' };
   const isWindows = process.platform === 'win32';
   const isScript = cli !== undefined && /\.c?js$/.test(cli);
@@ -50,7 +50,8 @@ async function install(folder, ...omit) {
   const state = [wanted, ...omit].join(' ');
   if ([wanted, state].includes(installed)) return;
   const ci = ['ci', '--ignore-scripts', '--no-audit', '--no-fund', ...omit];
-  // Registry lookups take most of the time, so try npm's cache first. Retry online, since the cache may be stale.
+  // Registry lookups take most of the install time, so try npm's cache first. If that fails, retry online, since the
+  // cache may be stale.
   const isInstalled =
     (await npm([...ci, '--prefer-offline', '--loglevel=silent'], folder)) ||
     (await npm([...ci, '--loglevel=error'], folder));
@@ -66,7 +67,10 @@ export const ensureInstalled = () => install(root);
 
 const TOOLS = path.join(root, 'test');
 
-/** Adds an item to the root `node_modules` if it's missing. Links are relative, so that a clone can be copied. */
+/**
+ * Adds an item to the root `node_modules` if it's missing. Symlinks are relative, so they still work if the clone is
+ * copied.
+ */
 function addMissing(name, create) {
   const place = path.join(root, 'node_modules', name);
   if (fs.lstatSync(place, { throwIfNoEntry: false }) !== undefined) return;
@@ -75,8 +79,9 @@ function addMissing(name, create) {
 }
 
 /**
- * Also installs the dependencies in `test/package.json`, which are separate so that installing ctx from Git skips them.
- * They are linked into the root `node_modules`, where `dist-test/`, editors and `npx` can find them.
+ * Installs both the build dependencies and the dependencies in `test/package.json`. The test dependencies are kept
+ * separate so that installing ctx from Git skips them. Each one is linked into the root `node_modules`, where
+ * `dist-test/`, editors and `npx` can find it.
  */
 async function ensureAll(...omit) {
   await Promise.all([ensureInstalled(), install(TOOLS, ...omit)]);

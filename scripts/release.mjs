@@ -1,5 +1,5 @@
-// `npm run release -- 0.2.0`: runs the checks, builds the release and writes the artifacts to `release/0.2.0/`. It doesn't
-// publish them. Do that by hand, or push a tag to run .github/workflows/release.yml.
+// `npm run release -- 0.2.0`: runs the checks, builds the release and writes the artifacts to `release/0.2.0/`. This
+// script doesn't publish the artifacts. Publish them manually, or push a tag to run .github/workflows/release.yml.
 //
 //   --repository URL   The GitHub repository. Needed only once, because it's saved in package.json.
 //   --out DIR          Write the artifacts to a different folder.
@@ -64,7 +64,7 @@ function stamp() {
   };
   const stamped = { ...manifest, version, ...repository };
   fs.writeFileSync(at('package.json'), json(stamped));
-  // The lockfile has the version twice: at the top level and in the root package.
+  // The version appears twice in the lockfile: at the top level and in the root package.
   for (const [file, times] of [
     ['package-lock.json', 2],
     ...['', '.claude-plugin/', '.codex-plugin/', 'antigravity/'].map((of) => [`agent-plugin/${of}plugin.json`, 1]),
@@ -114,7 +114,7 @@ const manifest = stamp();
 
 fs.rmSync(out, { recursive: true, force: true });
 fs.mkdirSync(out, { recursive: true });
-// These two folders make the output a plugin marketplace.
+// Copying these two folders lets the output folder serve as a plugin marketplace.
 for (const name of ['.claude-plugin', 'agent-plugin']) fs.cpSync(at(name), path.join(out, name), { recursive: true });
 fs.writeFileSync(path.join(out, 'notes.md'), notes);
 if (manifest.mcpName === undefined) {

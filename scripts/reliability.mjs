@@ -33,7 +33,9 @@ function notes() {
   );
 }
 
-/** Converts a runner's counts to metrics with the given names. Returns `undefined` if the runner didn't run. */
+/**
+ * Converts a test runner's counts to metrics with the given names. Returns `undefined` if the runner was never started.
+ */
 export function figuresOf(counts, tried, good, bad) {
   if (counts === undefined) return undefined;
   return { [tried]: counts.passed + counts.failed, [good]: counts.passed, [bad]: counts.failed };

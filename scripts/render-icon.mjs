@@ -1,4 +1,4 @@
-// Renders media/icon.svg to media/icon.png (256 × 256) with Chromium. Run it after editing the SVG.
+// Renders media/icon.svg to media/icon.png (256 × 256) with Chromium. Run this script after editing the SVG.
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';

@@ -1,4 +1,4 @@
-// Validates release files against the schemas that their registries and marketplaces publish.
+// Validates release files against the schemas published by the target registries and marketplaces.
 import fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';

@@ -24,10 +24,13 @@ function milliseconds(args) {
   process.exit(64);
 }
 
-/** Returns a round's stages. A short trial starts with the quick ones, so that every stage gets to run. */
+/**
+ * Returns a round's stages. A short trial run starts with the quickest stages, so that every stage gets a chance to
+ * run.
+ */
 function stages(round, isTrial) {
   const seeds = isTrial ? 2_000 : SEEDS_EACH_ROUND;
-  // Derive the seeds from the clock, so that every round uses different ones.
+  // Derive the seeds from the clock, so that every round uses different seeds.
   const from = FIRST_SEED + (Math.floor(Date.now() / 1000) % 4_000_000) * 1_000;
   const env = { ...reliabilityEnv, ...(isTrial ? {} : { CTX_TEST_SCALE: 'full' }) };
   const simulation = [
@@ -73,7 +76,7 @@ const lastMs = milliseconds(process.argv.slice(2));
 const end = performance.now() + lastMs;
 await ensureTestPackages();
 build('--tests');
-// When this runs as part of a campaign, preserve the metrics of the other parts.
+// When the soak test runs as part of a campaign, preserve the metrics from the campaign's other parts.
 if (process.env.CTX_RELIABILITY === undefined) beginReliability();
 const suites = {};
 const sums = {};

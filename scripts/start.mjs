@@ -18,7 +18,9 @@ const dataDir = path.join(tourDir, 'hub-data');
 const env = { ...process.env, CTX_HOME: path.join(tourDir, 'user'), CTX_ADMIN_TOKEN: '' };
 const children = new Set();
 
-/** Starts `ctx`. `waitForOutput(pattern)` resolves with the first match in its output. */
+/**
+ * Starts `ctx`. The returned `waitForOutput(pattern)` function resolves with the first match in the process's output.
+ */
 function start(args, cwd) {
   const child = spawn(process.execPath, [ctxFile, ...args], { cwd, env, stdio: ['pipe', 'pipe', 'pipe'] });
   if (args[0] !== 'mcp') child.stdin.end();

@@ -1,5 +1,5 @@
-// Runs test suites serially or in parallel, and totals their counts. A suite fails if it runs no tests or exits without
-// a result.
+// Runs test suites serially or in parallel, and adds up their test counts. A suite fails if it runs no tests or exits
+// without reporting a result.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -7,7 +7,10 @@ import os from 'node:os';
 import path from 'node:path';
 import { root } from './prepare.mjs';
 
-/** Buffers the output of a suite that runs in parallel. The output is printed in one piece when the suite finishes. */
+/**
+ * Buffers a suite's output while other suites run in parallel. The output is printed all at once when the suite
+ * finishes.
+ */
 const aside = new AsyncLocalStorage();
 
 function say(text) {
@@ -38,7 +41,7 @@ function fail(why) {
   say(`FAILED  ${why}\n`);
 }
 
-/** Maps each slow test file to the reporter's timing line for it. */
+/** Maps each slow test file to the line of reporter output that shows its duration. */
 const slowFiles = new Map();
 const MAX_SLOW_FILES = 12;
 
@@ -69,8 +72,8 @@ function watch() {
 }
 
 /**
- * Prints the durations of the suites and slowest files, the findings and the totals. Sets the exit code from the
- * counts.
+ * Prints a summary: how long the suites and slowest files took, why tests failed or were skipped, and the total counts.
+ * Sets the exit code based on those counts.
  */
 export function close(results) {
   const sum = total(results);
@@ -85,7 +88,10 @@ export function close(results) {
   process.exitCode = sum.failed > 0 || sum.passed === 0 ? 1 : 0;
 }
 
-/** Runs a command and shows its output. @returns the output, the exit code and a description of how it exited */
+/**
+ * Runs a command and shows its output.
+ * @returns the output, the exit code and a description of how the command exited
+ */
 export function run(command, args, env = {}) {
   return new Promise((resolve) => {
     const child = spawn(command, args, {
@@ -107,7 +113,7 @@ export function run(command, args, env = {}) {
   });
 }
 
-/** Returns the reason that a run failed without any test failing, or `undefined` if that didn't happen. */
+/** If a run failed for a reason other than a failing test, returns that reason. Otherwise, returns `undefined`. */
 function brokenBy(counts, code) {
   if (counts === undefined) return 'no result';
   if (counts.passed + counts.failed + counts.skipped === 0) return 'no tests ran';
@@ -172,7 +178,9 @@ const RETRIED_FOLDERS = [
 
 const isRetried = (pattern) => RETRIED_FOLDERS.some((folder) => pattern.startsWith(`${folder}/`));
 
-/** Runs Mocha on bundled test files in dist-test/ and returns the counts. `node` is the command that runs Mocha. */
+/**
+ * Runs Mocha on bundled test files in dist-test/ and returns the test counts. `node` is the command used to run Mocha.
+ */
 export async function mocha(name, patterns, env = {}, node = [process.execPath]) {
   say(`\n=== ${name}\n`);
   const result = path.join(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-result-')), 'result.json');
@@ -189,7 +197,7 @@ export async function mocha(name, patterns, env = {}, node = [process.execPath])
   ];
   const { code, end } = await run(command, [...args, ...patterns.map((pattern) => `dist-test/${pattern}`)], {
     ...WITHOUT_CERTIFICATES,
-    // Full-size tests take measurements, so they need a real disk.
+    // Full-size tests measure performance, so they need a real disk.
     ...(env.CTX_TEST_SCALE === 'full' ? {} : filesInMemory()),
     ...env,
     CTX_TEST_RESULT: result,
@@ -203,7 +211,7 @@ export async function mocha(name, patterns, env = {}, node = [process.execPath])
   return sum;
 }
 
-/** Runs a command whose last line is `N passed, N failed[, N skipped]`, and returns those counts. */
+/** Runs a command whose output ends with `N passed, N failed[, N skipped]`, and returns those counts. */
 export async function counted(name, command, args, env = {}) {
   say(`\n=== ${name}\n`);
   const { code, end, out } = await run(command, args, env);
@@ -221,7 +229,7 @@ export async function counted(name, command, args, env = {}) {
   return counts;
 }
 
-/** Runs a command that passes or fails as a whole. */
+/** Runs a command that counts as a single passing or failing test. */
 export async function check(name, command, args, env = {}) {
   say(`\n=== ${name}\n`);
   const { code, end } = await run(command, args, env);

@@ -1,5 +1,5 @@
-// `npm test`: runs the main suites in a few minutes, from a fresh clone and without root. To select suites from
-// plan.mjs, run `npm test -- --only unit,cli`.
+// `npm test`: runs the main suites in a few minutes. This script works in a fresh clone and doesn't require root. To
+// run specific suites from plan.mjs, use `npm test -- --only unit,cli`.
 import { build, checkNode, ensureTestPackages } from './prepare.mjs';
 import { CI, TEST, isNamed } from './plan.mjs';
 import { close, runSuites } from './suites.mjs';

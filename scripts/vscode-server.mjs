@@ -18,7 +18,7 @@ const RIPGREP_VERSION = '1.18.0';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 
-/** Returns why the server can't run on this machine, or `undefined` if it can. */
+/** Returns the reason the VS Code server can't run on this machine, or `undefined` if it can run. */
 export function serverObstacle() {
   if (os.platform() !== 'linux') return `the VS Code server from npm requires Linux, but this is ${os.platform()}`;
   if (!['x64', 'arm64'].includes(os.arch())) return `npm has no Node ${NODE_VERSION} build for ${os.arch()}`;
@@ -64,7 +64,9 @@ function unpack(folder, name, version, ...only) {
   return place;
 }
 
-/** Dependencies for the server's built-in agents and for Windows. Skipping them saves a third of the install. */
+/**
+ * Dependencies needed only for the server's built-in agents or on Windows. Skipping them cuts the install by a third.
+ */
 const UNUSED = ['@github/copilot-sdk', '@microsoft/mxc-sdk', '@vscode/windows-process-tree'];
 
 function leaveOutUnused(vscode) {
@@ -78,7 +80,7 @@ function leaveOutUnused(vscode) {
 function provideRipgrep(folder, vscode) {
   const wanted = path.join(vscode, 'node_modules/@vscode/ripgrep');
   if (!fs.existsSync(wanted)) return;
-  // Unpack it directly, because `npm install` would remove the other unpacked packages.
+  // Unpack ripgrep directly, because `npm install` would remove the other unpacked packages.
   const ripgrep = unpack(folder, `@vscode/ripgrep-linux-${os.arch()}`, RIPGREP_VERSION);
   const bin = path.join(wanted, 'bin');
   fs.mkdirSync(bin, { recursive: true });
@@ -99,7 +101,7 @@ function build(version, folder) {
 
 /**
  * Returns the given version of the server, installing it if needed.
- * @returns {{main: string, node: string}} the server's script and the Node to run it with
+ * @returns {{main: string, node: string}} the server's script and the Node executable that runs it
  */
 export function ensureServer(version, log = () => {}) {
   const obstacle = serverObstacle();

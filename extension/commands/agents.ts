@@ -65,7 +65,7 @@ export async function showFirstRunOffers(app: App, project: Project): Promise<vo
   }
 }
 
-/** Registers a `ctx mcp` server for each workspace project, so agents in VS Code need no configuration. */
+/** Registers a `ctx mcp` server for each workspace project, so that agents in VS Code work without configuration. */
 export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.McpStdioServerDefinition> {
   private readonly changed = new vscode.EventEmitter<void>();
   readonly onDidChangeMcpServerDefinitions = this.changed.event;
@@ -101,7 +101,7 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
     });
   }
 
-  /** The projects that get a server. Empty in Restricted Mode. */
+  /** The projects for which an MCP server is registered. The list is empty in Restricted Mode. */
   private get served(): WorkspaceProjects['all'] {
     return vscode.workspace.isTrusted ? this.projects.all.filter(({ status }) => status.kind !== 'noContext') : [];
   }

@@ -1,4 +1,4 @@
-/** The services that commands share, and helpers that choose the project a command applies to. */
+/** Services used by all commands, and helpers for choosing which project a command applies to. */
 import * as vscode from 'vscode';
 import { createContextFiles } from '../../core/client/project/context-file';
 import type { FeedController } from '../feed/feed-controller';
@@ -32,12 +32,12 @@ async function chooseProject({ projects }: App): Promise<Project | undefined> {
 }
 
 /**
- * How long a command waits for workspace trust. Without a limit, granting trust much later would run a command that the
- * user has forgotten about.
+ * How long a command waits for the user to trust the workspace. Without this timeout, granting trust much later would
+ * run a command that the user has forgotten about.
  */
 const TRUST_WITHIN_MS = 3 * 60_000;
 
-/** Prompts for workspace trust if needed, and resolves once the user grants it or the prompt times out. */
+/** Prompts for workspace trust if needed, and resolves once the user grants trust or the wait times out. */
 export async function requireTrust(): Promise<boolean> {
   if (vscode.workspace.isTrusted) return true;
   await vscode.commands.executeCommand('workbench.trust.manage');

@@ -47,7 +47,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.importEntries': inProject(runImport),
     'ctxHub.searchEntries': () => showSearch(app),
     'ctxHub.startSharing': inProject(connectToLocalHub),
-    // An invite link passes its invite code as the argument.
+    // When the user opens an invite link, this command receives the invite code as its argument.
     'ctxHub.connect': (invitation) =>
       typeof invitation === 'string' ? followInvitation(app, invitation) : inProject(connectToRemoteHub)(),
     'ctxHub.startLocalHub': () => hub.startLocalHubCommand(app),

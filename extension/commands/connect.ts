@@ -66,7 +66,7 @@ const connectJoined = (app: App, project: Project, hub: JoinedHub): Promise<void
 async function joinHub(text: string): Promise<JoinedHub | undefined> {
   const invitation = parseInvitation(text);
   const { addresses, joined } = await describeInvitation(invitation, env);
-  // Show every address: the client joins through the first one that presents the expected hub key.
+  // Show every address, because the client will join through whichever one first presents the expected hub key.
   const addressList = toMessageText(addresses.join(', '));
   const detail =
     joined === undefined
@@ -123,7 +123,7 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
   await connectWith(app, project, { address, adminToken, ...(await namesOf(project)) });
 }
 
-/** An invitation has a slash between the addresses and the code. */
+/** Distinguishes an invitation from a plain address by the slash that precedes the invite code. */
 const isInvitation = (text: string): boolean => text.replace(/^\s*wss?:\/\//i, '').includes('/');
 
 function addressProblem(text: string): string | undefined {
@@ -156,7 +156,9 @@ async function withToken(connectIt: (token: string) => Promise<void>): Promise<v
   }
 }
 
-/** Prompts for an invitation or address, then for the admin token if this machine hasn't joined the hub. */
+/**
+ * Prompts for an invitation or a hub address. Also prompts for the admin token if this machine hasn't joined the hub.
+ */
 export async function connectToRemoteHub(app: App, project: Project): Promise<void> {
   const joined = await readJoinedHubs(env);
   const defaultAddress = joined[0]?.addresses[0] ?? getSetting('ctxHub.connection.defaultAddress');

@@ -88,7 +88,7 @@ async function confirmCopy(text: string, file: string): Promise<boolean> {
   }
 }
 
-/** Retracts an entry. Asks for confirmation first, because the hub cannot restore the text. */
+/** Retracts an entry after asking for confirmation, because the hub cannot restore retracted text. */
 export async function retractFromFeed(app: App, { source, entry }: SelectedRow): Promise<void> {
   const project = app.projects.byId(source);
   if (project === undefined || entry.own === undefined || !(await requireTrust())) return;
@@ -114,7 +114,7 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedRow):
   });
 }
 
-/** Flags an entry as outdated. Readers see the flag next to the entry, and search ranks it lower. */
+/** Flags an entry as outdated. Readers see the flag next to the entry, and the entry ranks lower in search results. */
 export async function markOutdated(app: App, { source, entry }: SelectedRow): Promise<void> {
   const project = app.projects.byId(source);
   if (project === undefined || !(await requireTrust())) return;
@@ -129,7 +129,7 @@ export async function markOutdated(app: App, { source, entry }: SelectedRow): Pr
 }
 
 interface FilterItem extends vscode.QuickPickItem {
-  /** Returns the changes that selecting this filter makes to the feed's arrangement. */
+  /** Returns the changes to apply to the feed's arrangement when the user selects this filter. */
   readonly add?: ((to: Arrangement) => Partial<Arrangement>) | undefined;
 }
 

@@ -37,7 +37,7 @@ export async function stopLocalHubCommand({ hub }: App): Promise<void> {
 
 export async function openWebUi({ context }: App, { paths }: Project): Promise<void> {
   const page = await createWebUiLink(paths, env);
-  // Keep the relay open for the browser until this window closes.
+  // The browser connects through the relay, so keep the relay open until this VS Code window closes.
   if (page.close !== undefined) context.subscriptions.push({ dispose: page.close });
   await vscode.env.openExternal(vscode.Uri.parse(buildSignInLink(page), true));
 }
@@ -85,7 +85,7 @@ interface Manifest {
   readonly contributes: { readonly configuration: readonly { readonly properties: object }[] };
 }
 
-/** Copies diagnostics for a bug report. They contain no tokens or entry content. */
+/** Copies diagnostics to the clipboard for a bug report. The diagnostics contain no tokens or entry content. */
 export async function copyDiagnostics({ context, hub, projects }: App): Promise<void> {
   const running = await hub.find();
   const { address, pid, version, started_at, degraded } = running ?? {};

@@ -5,7 +5,7 @@ import type { Project } from '../project/project';
 import { showInfo } from '../common/vscode-helpers';
 import type { App } from './app';
 
-/** The import timeout, which is long enough for thousands of records. */
+/** The import timeout, which is long enough to import thousands of decision records. */
 const IMPORT_TIMEOUT_MS = 120_000;
 
 interface Imported {
@@ -18,7 +18,7 @@ interface Imported {
   readonly notes: readonly { readonly source: string; readonly text: string; readonly unsure: boolean }[];
 }
 
-/** Runs `ctx import`. Invalid files are reported in the result, and the rest are still imported. */
+/** Runs `ctx import`. Invalid files are reported in the result and don't prevent valid files from being imported. */
 const importWith = ({ hub }: App, { paths }: Project, ...args: readonly string[]): Promise<Imported> =>
   hub.ask(paths.root, ['import', ...args], IMPORT_TIMEOUT_MS, true);
 
@@ -45,7 +45,7 @@ function rowsOf(found: Imported): readonly (vscode.QuickPickItem & { readonly fi
   });
 }
 
-/** Lists the results of `ctx import` in a quick pick, and imports the selected ones. */
+/** Shows a quick pick of everything that `ctx import` found, and imports the items that the user selects. */
 export async function runImport(app: App, project: Project): Promise<void> {
   const { name, paths } = project;
   const rows = rowsOf(await importWith(app, project));

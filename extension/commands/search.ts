@@ -1,4 +1,4 @@
-/** Search-as-you-type across all projects in the window, ranked the same way as `ctx search`. */
+/** Searches all projects in the window as the user types, using the same ranking as `ctx search`. */
 import * as vscode from 'vscode';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { entryKey } from '../../core/entry/entry';
@@ -40,7 +40,7 @@ function itemOf({ project, hit: { entry, line } }: Found): HitItem {
     ...(flag === undefined ? {} : { description: flag.kind }),
     detail: details.join(' · '),
     iconPath: new vscode.ThemeIcon(flag === undefined ? getTypeInfo(type).icon : 'warning'),
-    // Without this, VS Code hides items that don't contain the typed text.
+    // Without `alwaysShow`, VS Code hides items that don't contain the typed text.
     alwaysShow: true,
   };
 }
@@ -67,7 +67,7 @@ async function searchIn(
   return best.filter((result) => seen.size < seen.add(keyOf(result)).size);
 }
 
-/** Yields ranked hits first, then substring matches, because the last word may be incomplete. */
+/** Yields ranked hits, followed by substring matches in case the user hasn't finished typing the last word. */
 async function* searchAsTyped(projects: readonly Project[], text: string): AsyncGenerator<readonly HitItem[]> {
   const best = await searchIn(projects, parseQuery(text));
   if (best.length > 0) yield best.slice(0, MAX_HITS).map(itemOf);
@@ -89,7 +89,7 @@ class Preview {
   later({ uri, show }: HitItem): void {
     clearTimeout(this.timer);
     this.timer = setTimeout(() => {
-      // Don't close an entry that was already open.
+      // If the entry was already open before the preview, leave it open afterward.
       this.shown = findTab(uri) === undefined ? uri : undefined;
       this.showing = show(true);
     }, PREVIEW_AFTER_MS);
@@ -134,13 +134,14 @@ export async function showSearch(app: App): Promise<void> {
   const projects = app.projects.all.filter(({ status }) => status.kind !== 'noContext');
   if (projects.length === 0) return showInfo('There are no entries yet.', ...CONNECT_ACTIONS);
   const pick = vscode.window.createQuickPick<HitItem>();
-  // Turn off `sortByLabel`, or VS Code re-sorts the results by match position. The typings omit this property.
+  // Turn off `sortByLabel` so that VS Code doesn't re-sort the results by match position. This property is missing from
+  // the type definitions.
   Object.assign(pick, { sortByLabel: false });
   pick.placeholder = 'Search entries from all projects';
   const preview = new Preview();
   try {
     const chosen = await new Promise<HitItem | undefined>((resolve, reject) => {
-      /** The query that produced the current results. It lags behind the input while the user types. */
+      /** The query that produced the current results. This value lags behind the input box while the user is typing. */
       let found = '';
       let isAccepted = false;
       const accept = (): void => {

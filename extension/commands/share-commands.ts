@@ -1,4 +1,4 @@
-/** Commands that create and share entries: new entries, the selected text and existing entries. */
+/** Commands for creating entries, from scratch or from the selected text, and for sharing new and existing entries. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { v7 as uuid } from 'uuid';
@@ -33,7 +33,8 @@ import { type App, requireTrustedProject } from './app';
 type Values = Readonly<Record<string, string>>;
 
 /**
- * Creates an entry. Shares it if all required values are provided; otherwise prompts for them or inserts a template.
+ * Creates an entry, and shares it if all required values are provided. If any are missing, prompts for them or inserts
+ * a template.
  */
 export async function createEntry(app: App, type: EntryType, values: Values): Promise<unknown> {
   const project = await requireTrustedProject(app);
@@ -51,8 +52,8 @@ export async function createEntry(app: App, type: EntryType, values: Values): Pr
 }
 
 /**
- * Prompts for a title, restoring the previous draft if the user pressed Escape or the write failed.
- * @param saveDraft called on every change; `showInputBox` would report the last one too late
+ * Prompts for a title. Restores the previous draft if the last attempt was canceled or couldn't be saved.
+ * @param saveDraft called whenever the text changes, because `showInputBox` would report the final change too late
  */
 function askTitle(type: EntryType, draft: string, saveDraft: (text: string) => void): Promise<string | undefined> {
   const box = vscode.window.createInputBox();
@@ -77,7 +78,7 @@ function askTitle(type: EntryType, draft: string, saveDraft: (text: string) => v
   return asked.finally(() => box.dispose());
 }
 
-/** Inserts a template with tab stops for the missing values. The user shares it from its CodeLens. */
+/** Inserts an entry template with tab stops for the missing values. The user then shares the entry via its CodeLens. */
 async function writeInFile(project: Project, type: EntryType, values: Values): Promise<void> {
   const file = project.paths.files[type];
   if (!fs.existsSync(file)) await createContextFiles(project.paths);
@@ -110,7 +111,7 @@ export async function shareSelection(app: App): Promise<unknown> {
   return createEntry(app, type, hasHeadingEntries(type) ? { context: text } : { title: text.replaceAll(/\s+/g, ' ') });
 }
 
-/** The location passed by the CodeLens, or the cursor position. */
+/** Returns the location passed by the CodeLens, or the cursor position if no location was passed. */
 function getLocation(argument: unknown): { readonly uri: vscode.Uri; readonly offset: number } | undefined {
   if (typeof argument === 'object' && argument !== null && 'uri' in argument && 'offset' in argument) {
     const { uri, offset } = argument;
@@ -136,8 +137,8 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
 }
 
 /**
- * Shares an entry, asking first if that would overwrite a version that its text is not based on.
- * @param before the text before the edit, if the extension made the edit itself
+ * Shares an entry. If the entry isn't based on the newest shared version, asks before overwriting that version.
+ * @param before the entry's previous text, if the extension made the edit itself
  */
 async function shareEntryOf(
   sharing: Sharing,
@@ -197,7 +198,9 @@ async function withReplaced(project: Project, entry: PublishedEntry, sharing: Sh
   return now === undefined ? entry : toPublishable(project, now);
 }
 
-/** Lets the user choose which edited entries to share. Edits are never sent automatically: they may be private. */
+/**
+ * Lets the user choose which edited entries to share. Edits are never sent automatically, because they may be private.
+ */
 export async function shareChanges({ sharing }: App, project: Project): Promise<void> {
   const entryChanges = await findLocalChanges(project.folder, project.origin, new Date());
   const { changed, contested } = await addRuleChanges(project.folder, entryChanges);

@@ -4,7 +4,7 @@ import { describePhase } from '../project/connection-status';
 import { toMessageText } from '../common/safe-text';
 import type { App } from './app';
 
-/** A menu item, or a group heading if it has no command. */
+/** A menu item. An item without a command is a group heading. */
 type MenuItem = readonly [label: string, command?: string, isShown?: boolean, description?: string];
 
 export async function showMenu({ projects, hub }: App): Promise<void> {

@@ -4,7 +4,7 @@ import type { EntryType } from '../../core/entry/entry';
 /** `name` is `title` or a lowercase field name. */
 type FieldStep = readonly [name: string, prompt: string, example: string];
 
-/** The required fields. Optional ones, such as section and priority, are edited in the file. */
+/** The required fields for each entry type. Optional fields, such as section and priority, are edited in the file. */
 export const FIELD_STEPS: Readonly<Record<EntryType, readonly FieldStep[]>> = {
   decision: [
     ['title', 'What was decided?', 'Store timestamps in UTC'],

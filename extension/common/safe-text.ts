@@ -1,7 +1,10 @@
 /** Sanitizes entry text for the VS Code UI by removing invisible characters, command links and Markdown formatting. */
 import { toSingleLine as visibleOneLine, toPlainTitle } from '../../core/entry/untrusted-text';
 
-/** Flattens text and breaks `[text](command:…)` links, which notifications and input boxes would make clickable. */
+/**
+ * Converts text to a single line and disables `[text](command:…)` links, which would otherwise be clickable in
+ * notifications and input boxes.
+ */
 export function toMessageText(text: string, maxLength = 200): string {
   return visibleOneLine(text.replaceAll('](', '] ('), maxLength);
 }

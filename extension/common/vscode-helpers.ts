@@ -18,7 +18,9 @@ export const createAction = (title: string, command: `ctxHub.${string}`, ...args
 
 type Show = (message: string, ...titles: string[]) => Thenable<string | undefined>;
 
-/** Shows a notification with links disabled. Resolves once it is dismissed or the chosen action has run. */
+/**
+ * Shows a notification with links disabled. Resolves once the notification is dismissed or the chosen action has run.
+ */
 const messages =
   (show: Show) =>
   async (message: string, ...offers: MessageAction[]): Promise<void> => {

@@ -21,7 +21,7 @@ export const findEntry = async (
   address: EntryAddress,
 ): Promise<FlaggedEntry | undefined> => projects.byId(address.source)?.findReceived(address);
 
-/** Loads an entry for display, along with the titles of the entries that it refers to. */
+/** Loads an entry for display, along with the titles of any entries it references. */
 async function findTitledEntry(projects: WorkspaceProjects, address: EntryAddress): Promise<FlaggedEntry | undefined> {
   const project = projects.byId(address.source);
   const entry = await findEntry(projects, address);
@@ -57,7 +57,7 @@ export function parseEntryUri(uri: vscode.Uri): EntryAddress | undefined {
 
 export function provideDocuments(projects: WorkspaceProjects): vscode.Disposable {
   const changed = new vscode.EventEmitter<vscode.Uri>();
-  // Refresh open documents, which may show retracted text or be missing a new flag.
+  // Refresh open documents, because they may still show retracted text or be missing a new flag.
   const refreshing = projects.onNews(([, { kind }]) => {
     const open = vscode.workspace.textDocuments.filter(({ uri }) => kind === 'marked' && uri.scheme === SCHEME);
     for (const { uri } of open) changed.fire(uri);
@@ -93,7 +93,7 @@ export async function showLocalEntry(
   await vscode.window.showTextDocument(vscode.Uri.file(file), options);
 }
 
-/** The tab that shows the document, as text or as a preview. */
+/** Finds the tab in which the document is open, either as text or as a Markdown preview. */
 export function findTab(uri: vscode.Uri): vscode.Tab | undefined {
   const shows = ({ input }: vscode.Tab): boolean =>
     (input instanceof vscode.TabInputText || input instanceof vscode.TabInputCustom) &&
@@ -136,7 +136,7 @@ const ACTIONS = [
 const OWN_ACTIONS = [OPEN, ['ctxHub.feed.takeBack', 'Retract']];
 
 /**
- * Builds a row's hover. The entry text is sanitized, and only the action links below it may run commands.
+ * Builds the hover for a feed row. The entry text is sanitized, so only the action links below it can run commands.
  * @returns `undefined` if the entry no longer exists
  */
 export async function buildHover(

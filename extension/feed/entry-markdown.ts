@@ -11,10 +11,13 @@ import { wrapInFence, formatFlag, escapeLine, escapeInvisible } from '../../core
 import { getPersonName } from '../../core/protocol/roles';
 import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
 
-/** The maximum length to render. Longer entries would block the editor for seconds, so they are shown verbatim. */
+/**
+ * The maximum length of an entry that is rendered as Markdown. Rendering a longer entry would block the editor for
+ * seconds, so such entries are shown verbatim.
+ */
 const MAX_LENGTH = 200_000;
 
-/** Escapes every character that has meaning in Markdown, inline or at the start of a line. */
+/** Escapes every character that has a special meaning in Markdown, whether inline or at the start of a line. */
 const asText = (text: string): string =>
   text
     .replaceAll(/[\\`*_[\]<>&~$|^!]/g, String.raw`\$&`)
@@ -101,7 +104,7 @@ function listOf({ ordered, start, items }: Tokens.List, depth: number): string {
     .join('\n');
 }
 
-/** Renders a paragraph, placing a field name on its own line above the value. */
+/** Renders a paragraph. If the paragraph is a field, the field name goes on its own line above the value. */
 function paragraphOf(tokens: readonly Token[], depth: number): string {
   const [name, first, ...more] = tokens;
   if (depth > 1 || name?.type !== 'strong' || first?.raw.startsWith(':') !== true) return inline(tokens, depth);
@@ -158,17 +161,17 @@ function inertMarkdown(text: string): string {
   }
 }
 
-/** The reader is warned if the author's clock was ahead of the hub's by more than this. */
+/** A warning is shown if the author's clock was ahead of the hub's clock by more than this threshold. */
 const SKEW_THRESHOLD_MS = 5 * 60_000;
 
 function skewNote(entry: StoredEntry): string {
   const aheadMs = Date.parse(entry.timestamp) - Date.parse(entry.received_at);
-  // An entry can be shared long after it was written, so only a future timestamp indicates skew.
+  // An entry can be shared long after it was written, so only a timestamp in the future indicates clock skew.
   if (!(aheadMs > SKEW_THRESHOLD_MS)) return '';
   return ` The author's clock was ${Math.round(aheadMs / 60_000)} minutes ahead of the hub's.`;
 }
 
-/** The word that users see for an entry's status. */
+/** Returns the user-facing label for an entry's status. */
 export const statusLabel = (status: EntryStatus): string => (status === 'past' ? 'obsolete' : status);
 
 function dayOf(timestamp: string): string {

@@ -16,7 +16,9 @@ import type { FeedView } from './feed-view';
 const MAX_REMEMBERED = 1_000;
 /** Throttles the check for entries that need review, because scanning Git history is slow. */
 const REVIEW_THROTTLE_MS = 30_000;
-/** Storage keys. Grouping and hidden projects persist between sessions; filters don't. */
+/**
+ * Storage keys for the grouping mode and the hidden projects, which persist between sessions. Filters don't persist.
+ */
 const GROUPED = 'feed.by';
 const HIDDEN = 'feed.hidden';
 
@@ -49,7 +51,7 @@ export class FeedController {
     });
   }
 
-  /** Reloads from disk and shows any deferred entries. */
+  /** Reloads the feed from disk and shows any deferred entries. */
   async refresh(): Promise<void> {
     await this.projects.refreshAll(true);
     this.view.showHeld();
@@ -105,7 +107,10 @@ export class FeedController {
     this.looking.changed();
   }
 
-  /** Finds entries that need review. Requires trust, because a repository's Git config can run arbitrary commands. */
+  /**
+   * Finds entries that need review. Requires workspace trust, because a repository's Git config can run arbitrary
+   * commands.
+   */
   private async findStale(): Promise<void> {
     if (!vscode.workspace.isTrusted) return;
     const found = this.projects.all.map(({ paths, origin }) => {
@@ -116,8 +121,8 @@ export class FeedController {
   }
 
   /**
-   * Clamps the read mark to the hub's latest sequence. Entries that predate the first connection count as read. After a
-   * hub is restored from a backup, an unclamped mark would make new entries count as read too.
+   * Clamps the read mark to the hub's latest sequence number. Entries that predate the first connection count as read.
+   * Without clamping, new entries would also count as read after the hub is restored from a backup.
    */
   private noteLive(project: Project): void {
     const { status } = project;
@@ -156,7 +161,10 @@ export class FeedController {
     else this.view.setState(filled, note, note === undefined ? undefined : reason);
   }
 
-  /** The storage key for a read mark. Includes the hub ID, because sequence numbers are per hub. */
+  /**
+   * Returns the storage key for a read mark. The key includes the hub ID, because each hub has its own sequence
+   * numbers.
+   */
   private key(project: Project): string {
     return `read:${project.id}:${project.connection?.hubId ?? ''}`;
   }

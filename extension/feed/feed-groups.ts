@@ -6,7 +6,7 @@ import type { FeedEntry, FeedRow } from './feed-model';
 export interface Arrangement {
   readonly by: 'project' | 'day';
   readonly unreadOnly: boolean;
-  /** The types to show. In this filter and the project filter, an empty list matches everything. */
+  /** The entry types to show. An empty list matches everything, as it does in the project filter. */
   readonly types: readonly EntryType[];
   readonly projects: readonly string[];
   /** Projects that the user does not want to see. */
@@ -21,7 +21,7 @@ export const isFiltering = ({ unreadOnly, types, projects, hidden }: Arrangement
 export interface FeedGroup {
   /** The project's name, or the date (`YYYY-MM-DD`) when rows are grouped by day. */
   readonly name: string;
-  /** Newest first, except that entries flagged as outdated or wrong come last. */
+  /** The group's rows, newest first, except that entries flagged as outdated or wrong come last. */
   readonly rows: readonly FeedRow[];
   readonly unread: number;
 }

@@ -9,7 +9,7 @@ import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
 import type { EntryFlags } from '../../core/sync/entry-flags';
 import { MAX_FEED_ENTRIES } from '../project/connection-status';
 
-/** An entry without its content, which stays on disk to save memory. */
+/** An entry without its content. The content is left on disk to save memory. */
 export interface FeedEntry {
   readonly id: string;
   readonly type: EntryType;
@@ -20,7 +20,7 @@ export interface FeedEntry {
   readonly receivedAt: string;
   readonly writtenAt: string;
   readonly supersedes?: string | undefined;
-  /** Set only for local entries of workspace projects. */
+  /** Present only if the entry is local to one of the workspace's projects. */
   readonly own?: LocalEntryInfo;
 }
 
@@ -45,7 +45,10 @@ export interface FeedRow {
   readonly flag?: Flag | undefined;
 }
 
-/** The persisted read state: all entries up to a sequence number, plus individual later ones. */
+/**
+ * The persisted read state: a sequence number up to which all entries are read, plus any later entries that the user
+ * has read.
+ */
 export interface ReadMark {
   readonly upTo: number;
   readonly beyond: readonly string[];
@@ -53,7 +56,7 @@ export interface ReadMark {
   readonly looked: number;
 }
 
-/** The read mark used before the first connection and while entries are loading. It is never stored. */
+/** The read mark used before the first connection and while entries are loading. This mark is never persisted. */
 export const EVERYTHING_READ: ReadMark = { upTo: Number.MAX_SAFE_INTEGER, beyond: [], looked: Number.MAX_SAFE_INTEGER };
 
 class Source {
@@ -113,7 +116,7 @@ export class FeedModel {
     return source;
   }
 
-  /** Replaces the received entries of a source, for example with those on disk. */
+  /** Replaces a source's received entries, for example with entries reloaded from disk. */
   reset(id: SourceId, entries: readonly FeedEntry[], read: ReadMark): void {
     const source = this.change(id);
     source.shown = [];
@@ -132,7 +135,7 @@ export class FeedModel {
     this.change(id).flags = flags;
   }
 
-  /** Removes entries that the source no longer has, by {@link entryKey}. */
+  /** Removes entries that are no longer in the source. Entries are identified by {@link entryKey}. */
   takeAway(id: SourceId, keys: ReadonlySet<string>): void {
     const source = this.change(id);
     const stays = (entry: FeedEntry): boolean => !keys.has(entryKey(entry));

@@ -1,4 +1,4 @@
-/** Shows the {@link FeedModel} as a tree, with icons, ages and labels for screen readers. */
+/** Shows the {@link FeedModel} as a tree whose rows have an icon, the entry's age and a screen reader label. */
 import * as vscode from 'vscode';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { formatLocalDate } from '../../core/markdown/draft';
@@ -18,7 +18,7 @@ import { throttle, formatRelativeTime, formatShortAge } from './relative-time';
 
 /** The minimum interval between redraws. VS Code itself redraws a tree at most every 200 ms. */
 const GATHER_MS = 300;
-/** How long new entries are deferred after the user last selected a row, so the list doesn't shift. */
+/** How long to defer new entries after the user selects a row, so that the list doesn't shift. */
 const QUIET_BEFORE_MOVING_MS = 60_000;
 const TIMES_REFRESH_MS = 60_000;
 
@@ -30,7 +30,9 @@ interface GroupNode extends FeedGroup {
   readonly kind: 'group';
 }
 
-/** A local entry that needs review because it changed since it was shared or may be out of date. */
+/**
+ * A local entry that needs review, either because it was edited after being shared or because it may be out of date.
+ */
 type StaleEntry = ReviewFinding<ProjectEntry>;
 
 type FeedNode =
@@ -40,13 +42,13 @@ type FeedNode =
   | { readonly kind: 'look'; readonly doubted: readonly StaleEntry[] }
   | ({ readonly kind: 'doubted' } & StaleEntry);
 
-/** If there are more groups than this, those without unread entries are initially collapsed. */
+/** When the number of groups exceeds this limit, groups without unread entries start out collapsed. */
 const FEW_GROUPS = 3;
 
 const STATE_ICONS = { shared: undefined, waiting: 'clock', refused: 'error' };
 const STATE_LABELS = { shared: 'shared', waiting: 'pending', refused: 'rejected' };
 
-/** Marks unread rows with a dot. Extensions can't make labels bold, and a dot doesn't rely on color. */
+/** Marks unread rows with a dot, because extensions can't make labels bold and a dot is visible without color. */
 const labelOf = (text: string, unread: boolean): string => (unread ? `● ${text}` : text);
 
 /** Wraps right-to-left titles in bidi isolates, so the age appears next to the title instead of inside it. */
@@ -82,7 +84,9 @@ function groupItem({ name, rows, unread }: GroupNode, by: Arrangement['by'], isO
   });
 }
 
-/** Builds an entry row. The description is minimal: the age, plus anything the group heading doesn't show. */
+/**
+ * Builds an entry's row. The description shows only the entry's age and any details that aren't in the group heading.
+ */
 function entryItem(node: EntryNode, by: Arrangement['by']): vscode.TreeItem {
   const { entry, unread, source, flag } = node;
   const { type, own, origin, writtenAt, standing } = entry;
@@ -160,9 +164,9 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   private currentArrangement: Arrangement = { ...SHOW_ALL, by: 'project' };
   private stale: readonly StaleEntry[] = [];
   private readonly pageSize = getSetting('ctxHub.feed.pageSize');
-  /** How many entries a group shows, if the user has loaded more. */
+  /** The number of entries to show in each group where the user has loaded more entries. */
   private readonly limits = new Map<string, number>();
-  /** Each group's initial expanded state. VS Code remembers later changes by the user. */
+  /** Whether each group starts out expanded. VS Code remembers when the user later expands or collapses a group. */
   private readonly opened = new Map<string, boolean>();
   private readonly subscriptions: vscode.Disposable;
 
@@ -208,7 +212,10 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     setContext('ctxHub.feedByDay', arrangement.by === 'day');
   }
 
-  /** @param reason why syncing has stopped; shown next to the title, because a message would hide the welcome view */
+  /**
+   * @param reason why syncing has stopped. The reason appears next to the view's title, because showing it as a message
+   * would hide the welcome view.
+   */
   setState(state: FeedState, message: string | undefined, reason: string | undefined): void {
     setContext('ctxHub.feedState', state);
     const { unreadOnly, types, projects } = this.arrangement;
@@ -259,7 +266,8 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   getChildren(node?: FeedNode): FeedNode[] {
     if (node === undefined) {
       const groups = this.groups();
-      // Omit "Needs review" if the feed is filtered. Omit it from an empty feed too, or it would hide the welcome view.
+      // Omit the "Needs review" group if the feed is filtered. Also omit the group if the feed is empty, because it
+      // would hide the welcome view.
       const isShown = this.stale.length > 0 && groups.length > 0 && !isFiltering(this.arrangement);
       return isShown ? [{ kind: 'look', doubted: this.stale }, ...groups] : groups;
     }

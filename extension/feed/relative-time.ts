@@ -8,7 +8,10 @@ const UNITS: readonly (readonly [Intl.RelativeTimeFormatUnit, number])[] = [
   ['minute', 60],
 ];
 
-/** Formats a relative time. Future times (clock skew) count as now, and invalid ones are returned unchanged. */
+/**
+ * Formats a timestamp as a relative time. A future timestamp (caused by clock skew) is treated as the current time, and
+ * an invalid timestamp is returned unchanged.
+ */
 export function formatRelativeTime(timestamp: string, nowMs: number, language: string): string {
   const then = Date.parse(timestamp);
   if (Number.isNaN(then)) return timestamp;
@@ -29,7 +32,7 @@ export function formatShortAge(timestamp: string, nowMs: number, language: strin
   );
 }
 
-/** Throttles a callback: the first change fires immediately, and later changes within `pauseMs` are batched. */
+/** Throttles a callback. The first call runs immediately, and further calls within `pauseMs` are batched. */
 export function throttle(
   pauseMs: number,
   notify: () => void,

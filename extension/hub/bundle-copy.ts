@@ -7,7 +7,10 @@ import { createPrivateDir, replaceFile } from '../../core/machine/files/platform
 
 /** Bundles that only VS Code loads. All other bundles make up the CLI and must stay together in one folder. */
 const EDITOR_BUNDLES = ['extension.js', 'uninstall.js'];
-/** A copy counts as unused after this long. On every start, the extension updates the timestamp of the copy it uses. */
+/**
+ * How long before a copy of the CLI is considered unused. The extension updates its own copy's timestamp on every
+ * start.
+ */
 const UNUSED_AFTER_MS = 7 * 24 * 60 * 60_000;
 
 /** Writes a file if its content has changed. The write is atomic, because another process may be running the file. */
@@ -21,13 +24,13 @@ async function put(file: string, data: Buffer, mode: number): Promise<void> {
 
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
-/** `ctx-hub` is for users who already have another program named ctx. */
+/** The launcher names. `ctx-hub` is an alias for users who already have another program named ctx. */
 const COMMANDS = ['ctx', 'ctx-hub'];
 
 export interface BundleCopy {
   /** The path of the copied `ctx.js`. */
   readonly script: string;
-  /** The folder with the launchers, which is added to the integrated terminal's PATH. */
+  /** The folder that contains the launchers. This folder is added to the integrated terminal's PATH. */
   readonly binDir: string;
 }
 
@@ -46,7 +49,7 @@ export async function copyBundles(distDir: string, home: string, version: string
   const node = process.execPath;
   const forShells = `#!/bin/sh\nELECTRON_RUN_AS_NODE=1 exec ${quoted(node)} ${quoted(script)} "$@"\n`;
   const forWindows = `@echo off\r\nsetlocal\r\nset ELECTRON_RUN_AS_NODE=1\r\n"${node}" "${script}" %*\r\n`;
-  // Launchers in the parent folder have stable paths across updates, so users can link to them.
+  // Launchers in the parent folder keep the same path across updates, so users can create symlinks to them.
   for (const name of [binDir, path.dirname(binDir)].flatMap((dir) =>
     COMMANDS.map((command) => path.join(dir, command)),
   )) {
@@ -72,7 +75,7 @@ export async function removeOldCopies(home: string, runningVersion: string | und
   }
 }
 
-/** Identifies the hub that the extension started. Uninstalling stops only this hub. */
+/** Identifies the hub that the extension started. Uninstalling the extension stops only this hub. */
 interface Started {
   readonly dataDir: string;
   readonly nonce: string;

@@ -61,7 +61,7 @@ export class HubService {
     await stopLocalHub(this.options());
   }
 
-  /** Starts the hub, for example after a reboot, if the user has not stopped it. */
+  /** Starts the hub (after a reboot, for example) unless the user has explicitly stopped it. */
   async startOnDemand(): Promise<LocalHubInfo | undefined> {
     if (this.isWanted) return this.start();
     this.log.info('the local hub is not running, and automatic start is off');
@@ -69,10 +69,7 @@ export class HubService {
     return undefined;
   }
 
-  /**
-   * Restarts the hub if it crashed.
-   * @returns whether it was restarted
-   */
+  /** Restarts the hub if it has crashed. @returns whether the hub was restarted */
   revive(): Promise<boolean> {
     this.reviving ??= this.reviveOnce().finally(() => (this.reviving = undefined));
     return this.reviving;
@@ -117,7 +114,7 @@ export class HubService {
   /** Offers to restart the hub after an extension update, because the hub is still running the old version. */
   async offerRestart({ version }: LocalHubInfo): Promise<void> {
     const alreadyOffered = this.context.globalState.get(SKEW_TOLD) === this.version;
-    // Never downgrade a newer hub started by another editor: this version might not be able to read its data.
+    // Never downgrade a newer hub that another editor started, because this version might not be able to read its data.
     if (alreadyOffered || !isOlderVersion(version, this.version)) return;
     await this.context.globalState.update(SKEW_TOLD, this.version);
     const mismatch = `The local hub is running version ${version}, but the extension is version ${this.version}.`;
@@ -138,7 +135,9 @@ export class HubService {
     return readHubText(this.dataDir, 'admin.token');
   }
 
-  /** This version's copy of the CLI, in a folder that survives extension updates. */
+  /**
+   * Returns the copy of the CLI for this extension version. The copy is in a folder that survives extension updates.
+   */
   commandLine(): Promise<BundleCopy> {
     const { distDir, home, version } = this.options();
     return copyBundles(distDir, home, version);
@@ -155,7 +154,10 @@ export class HubService {
     throw new HubError('bad_data', stderr.replaceAll(/^ctx: /gm, '').trim() || `exit code ${code}`);
   }
 
-  /** Adds `ctx` to the end of the integrated terminal's PATH, so another program named ctx takes precedence. */
+  /**
+   * Appends the `ctx` launcher's folder to the integrated terminal's PATH, so that any existing program named ctx takes
+   * precedence.
+   */
   async offerCommandLine(): Promise<void> {
     const { binDir } = await this.commandLine();
     const variables = this.context.environmentVariableCollection;

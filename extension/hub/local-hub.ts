@@ -1,4 +1,7 @@
-/** Manages the local hub that all windows share. It runs detached, from a copy of the CLI. Does not import `vscode`. */
+/**
+ * Manages the local hub, which all windows share. The hub runs as a detached process from a copy of the CLI. This
+ * module does not import `vscode`.
+ */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs/promises';
 import net from 'node:net';
@@ -26,7 +29,7 @@ export interface LocalHubOptions {
 }
 
 const PORTS_TO_TRY = 20;
-/** The startup timeout. It is long because the hub verifies its whole log at startup. */
+/** The startup timeout, which is long because the hub verifies its entire log when it starts. */
 const START_TIMEOUT_MS = 130_000;
 const STOP_TIMEOUT_MS = 20_000;
 const ANSWER_TIMEOUT_MS = 15_000;
@@ -51,7 +54,7 @@ export async function findRunningHub(dataDir: string, withinMs = 0): Promise<Loc
   }
 }
 
-/** Detects a crash: a clean shutdown removes the hub file, but a crash leaves it behind. */
+/** Returns whether the hub has crashed. A clean shutdown removes `hub.json`, but a crash leaves the file behind. */
 export const hasCrashed = async (dataDir: string): Promise<boolean> =>
   readHubFile(dataDir) !== undefined && (await findLocalHub(dataDir)).kind === 'stopped';
 
@@ -68,10 +71,7 @@ async function startOnce(script: string, port: number, options: LocalHubOptions)
   throw new HubError('unreachable', `The local hub did not start: ${stderr.trim() === '' ? fallback : stderr.trim()}`);
 }
 
-/**
- * Starts the hub unless it is already running.
- * @throws HubError with the reason it failed to start
- */
+/** Starts the hub unless it is already running. @throws HubError explaining why the hub failed to start */
 export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHubInfo> {
   const { dataDir, home, port: preferredPort } = options;
   const running = await findRunningHub(dataDir);
@@ -123,7 +123,7 @@ export function runCtx(
   timeoutMs: number,
   cwd?: string,
 ): Promise<{ readonly code: number | null; readonly stdout: string; readonly stderr: string }> {
-  // VS Code's environment variables would change how the child process behaves.
+  // Remove VS Code's environment variables, which would change how the child process behaves.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(VSCODE_|ELECTRON_)/.test(name)));
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [script, ...args], {

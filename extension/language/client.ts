@@ -1,4 +1,4 @@
-/** Starts the language server and keeps it informed of which entries are shared. */
+/** Starts the language server and notifies it whenever an entry's share state changes. */
 import * as vscode from 'vscode';
 import { LanguageClient, TransportKind } from 'vscode-languageclient/node';
 import { SHARES_NOTIFICATION, type ProjectShares } from './share-states';
@@ -7,7 +7,7 @@ const PATTERN = '**/.context/**/*.md';
 
 type Symbols = vscode.DocumentSymbol[] | vscode.SymbolInformation[] | null | undefined;
 
-/** Keeps only list item symbols, because VS Code already lists Markdown headings. */
+/** Keeps only the symbols for list items, because VS Code already shows Markdown headings in the outline. */
 function withoutHeadings(symbols: Symbols): vscode.DocumentSymbol[] {
   return (symbols ?? []).flatMap((symbol) => {
     if (!('children' in symbol)) return [];
@@ -29,7 +29,9 @@ function entryAt(document: vscode.TextDocument, line: number): number {
   return start;
 }
 
-/** Suppresses empty-field warnings until the cursor leaves the entry, so the user has a chance to fill it in. */
+/**
+ * Suppresses empty-field warnings until the cursor leaves the entry, so the user has a chance to fill in the fields.
+ */
 class DeferredDiagnostics implements vscode.Disposable {
   private readonly found = new Map<string, { readonly diagnostics: vscode.Diagnostic[]; readonly show: Show }>();
   /** The file and first line of the entry under the cursor. */

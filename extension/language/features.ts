@@ -94,7 +94,9 @@ export function getDiagnostics(text: TextDocument, problems: readonly Problem[])
   }));
 }
 
-/** Warns about each entry that appears to contain a secret, on the line with the secret. */
+/**
+ * Returns a warning for each entry that appears to contain a secret. The warning points to the line with the secret.
+ */
 export function getSecretDiagnostics(text: TextDocument, { entries }: ContextDocument): Diagnostic[] {
   return entries.flatMap(({ span }) => {
     const range = rangeOf(text, span);
@@ -124,7 +126,7 @@ const quickFix = (
   edit: { documentChanges: [TextDocumentEdit.create({ uri, version }, edits)] },
 });
 
-/** The "Add Missing Fields" quick fix, for entries in the range. */
+/** Returns the "Add Missing Fields" quick fix for entries in the given range. */
 export function getQuickFixes(
   text: TextDocument,
   { entries, type }: ContextDocument,
@@ -206,7 +208,10 @@ export function getCompletions(
   ];
 }
 
-/** Builds a CodeLens for sharing each entry. Clicking it passes the file and the entry's offset to the command. */
+/**
+ * Builds a CodeLens for sharing each entry. Clicking a CodeLens passes the file and the entry's offset to the share
+ * command.
+ */
 export function getCodeLenses(text: TextDocument, document: ContextDocument, shares: ProjectShares): CodeLens[] {
   return document.entries.map((entry) => {
     const state = shares.states[getLocalId(entry, shares.project)];

@@ -41,7 +41,7 @@ interface Scanned {
   readonly document: ContextDocument;
 }
 
-/** A cache of parsed documents, so that each version is parsed only once. */
+/** A cache of parsed documents, which ensures that each document version is parsed only once. */
 const scans = new Map<string, { readonly version: number; readonly scanned: Scanned }>();
 
 function scan(uri: string): Scanned | undefined {
@@ -56,7 +56,7 @@ function scan(uri: string): Scanned | undefined {
   return scanned;
 }
 
-/** Scans a user-edited file, skipping generated mirrors and archives. */
+/** Parses a file that users edit directly. Generated mirror files and archives are skipped. */
 function scanOwn(uri: string): Scanned | undefined {
   const scanned = scan(uri);
   return scanned?.file.role === 'truth' ? scanned : undefined;

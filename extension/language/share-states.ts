@@ -1,7 +1,7 @@
 /** The share state of local entries, which the extension sends to the language server after each change. */
 
 export type ShareState =
-  /** `id` belongs to the latest version. The local file may still have a previous version's ID. */
+  /** `id` is the ID of the entry's latest version. The local file may still contain a previous version's ID. */
   | { readonly kind: 'shared'; readonly id: string; readonly sequence: number; readonly sha256: string }
   | { readonly kind: 'pending'; readonly sha256: string }
   | { readonly kind: 'refused'; readonly reason: string };
@@ -9,7 +9,7 @@ export type ShareState =
 export interface ProjectShares {
   /** The folder that contains `.context`, as a file path. */
   readonly root: string;
-  /** The project's name on the hub. It is needed to compute derived entry IDs. */
+  /** The project's name on the hub, which is needed to compute derived entry IDs. */
   readonly project: string;
   /** The share state of each entry, by entry ID. */
   readonly states: Readonly<Record<string, ShareState>>;

@@ -4,7 +4,7 @@ import type { ContextEntry, Draft, Splice } from '../../core/markdown/model';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { FIELD_STEPS } from '../common/field-prompts';
 
-/** Private-use characters that mark where a field's tab stop goes. They don't occur in real files. */
+/** Private-use characters that mark the position of a field's tab stop. These characters don't occur in real files. */
 const [OPEN, CLOSE] = ['\uE000', '\uE001'];
 const STOP = new RegExp(`${OPEN}(\\w+)${CLOSE}`, 'g');
 
@@ -22,7 +22,9 @@ export function createEmptyDraft(
 
 const escaped = (text: string): string => text.replaceAll(/[$}\\]/g, String.raw`\$&`);
 
-/** Returns a field's prompt. Brackets mark the prompt as a placeholder, so that it can't be shared by mistake. */
+/**
+ * Returns a field's prompt in brackets. The brackets mark the text as a placeholder, so it can't be shared by mistake.
+ */
 function promptOf(type: ContextEntry['type'], name: string): string {
   const [, prompt = name] = FIELD_STEPS[type].find(([field]) => field === name) ?? [];
   return `[${prompt}]`;
@@ -32,7 +34,7 @@ function promptOf(type: ContextEntry['type'], name: string): string {
 export function toSnippet(type: ContextEntry['type'], rendered: string): string {
   const stops: string[] = [];
   return escaped(rendered).replaceAll(STOP, (_, name: string) => {
-    // Link repeated fields, so the user types the value only once.
+    // Reuse the same tab stop for a repeated field, so the user types the value only once.
     if (stops.includes(name)) return `$${stops.indexOf(name) + 1}`;
     stops.push(name);
     return `\${${stops.length}:${escaped(promptOf(type, name))}}`;

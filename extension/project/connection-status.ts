@@ -2,7 +2,10 @@
 import type { EntryType } from '../../core/entry/entry';
 import type { SyncSnapshot } from '../../core/sync/sync-state';
 
-/** Above this limit, the feed shows only each project's newest entries. The local cache keeps them all. */
+/**
+ * If there are more entries than this limit, the feed shows only each project's newest entries. The local cache still
+ * keeps every entry.
+ */
 export const MAX_FEED_ENTRIES = 5_000;
 
 export interface ConnectionInfo {
@@ -22,7 +25,9 @@ export type ProjectStatus =
   | { readonly kind: 'foreign'; readonly reason: string }
   | { readonly kind: 'connected'; readonly connection: ConnectionInfo; readonly sync: SyncSnapshot };
 
-/** The feed states, healthiest first. Each maps to the reason that new entries can't arrive, if there is one. */
+/**
+ * The feed states, from most to least healthy. Each state maps to the reason, if any, that new entries can't arrive.
+ */
 const FEED = {
   filtered: undefined,
   filling: undefined,
@@ -50,7 +55,7 @@ export const getCachedNotice = (state: FeedState): string | undefined =>
 export const getLag = ({ cursor, head }: SyncSnapshot): number =>
   Math.max(0, (head?.sequence ?? 0) - (cursor?.sequence ?? 0));
 
-/** Whether the client stopped before contacting any hub because it couldn't open its local files. */
+/** Whether the client failed to open its local files and therefore stopped before contacting any hub. */
 const hasNotStarted = ({ phase, address }: SyncSnapshot): boolean => phase === 'stopped' && address === undefined;
 
 function stateOf(status: ProjectStatus): FeedState {

@@ -62,7 +62,10 @@ export class OpenProject {
   private readonly note: (message: string) => void;
   private link: { readonly client: SyncClient; readonly key: string } | undefined;
   private readonly jobs = new SerialQueue();
-  /** Events buffered while the local cache is loading, since the loaded snapshot may not include them. */
+  /**
+   * Events that arrive while the local cache is loading. They are buffered because the loaded snapshot may not reflect
+   * them.
+   */
   private late: FeedEvent[] | undefined;
   private watched: { readonly file: string; readonly end: () => void } | undefined;
   private closed = false;
@@ -159,7 +162,7 @@ export class OpenProject {
     if (this.closed) return;
     await this.readShares();
     const exists = fs.existsSync(this.paths.contextDir);
-    // An untrusted workspace shows cached entries only.
+    // In an untrusted workspace, show only cached entries.
     if (!exists || !vscode.workspace.isTrusted) return this.letGo({ kind: exists ? 'notConnected' : 'noContext' });
     try {
       const connection = await readConnection(this.paths, env);
@@ -175,7 +178,10 @@ export class OpenProject {
     }
   }
 
-  /** If the folder was connected before it was moved or copied, asks once whether to use that connection. */
+  /**
+   * If the folder was connected to a hub before being moved or copied, asks the user once whether to reuse that
+   * connection.
+   */
   private async noteNotConnected(): Promise<void> {
     const previous = await findPreviousFolder(this.paths, env);
     await this.letGo({ kind: 'notConnected' });
@@ -257,7 +263,7 @@ export class OpenProject {
 
   private async readShares(): Promise<void> {
     const folder = findHubFolder(this.paths, env);
-    // Watch this file directly: VS Code drops file events under load, and users can disable its watcher.
+    // Watch this file directly, because VS Code's file watcher drops events under load and users can disable it.
     const file = folder?.connection.file ?? userKeyPath(env);
     if (!this.closed && this.watched?.file !== file) {
       this.watched?.end();

@@ -11,7 +11,10 @@ import { userHome } from '../../core/machine/files/platform';
 import type { HubService } from '../hub/hub-service';
 import { type FeedEvent, OpenProject, type Project } from './project';
 
-/** The paths of the project that contains `dir`, or of the project that would be created there. */
+/**
+ * Returns the paths for the project that contains `dir`. If no project does, returns the paths for a new project in
+ * `dir`.
+ */
 const pathsOf = (dir: string): ProjectPaths =>
   findProject(dir, userHome(process.env)) ?? projectPaths(chooseProjectRoot(dir));
 
@@ -20,7 +23,7 @@ export class WorkspaceProjects implements vscode.Disposable {
   private readonly changed = new vscode.EventEmitter<Project | undefined>();
   private readonly news = new vscode.EventEmitter<readonly [Project, FeedEvent]>();
   private readonly watching = vscode.workspace.onDidChangeWorkspaceFolders(() => this.update());
-  /** Fires with the project that changed, or with `undefined` when one is added or removed. */
+  /** Fires with the project that changed, or with `undefined` when a project is added or removed. */
   readonly onDidChange = this.changed.event;
   readonly onNews = this.news.event;
 
@@ -33,7 +36,7 @@ export class WorkspaceProjects implements vscode.Disposable {
     return [...this.byRoot.values()];
   }
 
-  /** The project of the active editor, or the first project if there is no such editor. */
+  /** The project that contains the active editor's file. Falls back to the first project. */
   get current(): Project | undefined {
     return this.active ?? this.all[0];
   }

@@ -8,7 +8,7 @@ export interface Shares {
   readonly pending: number;
   /** The time at which each entry was shared, by entry ID. */
   readonly times: Readonly<Record<string, string>>;
-  /** The share state of each entry. The ID of any of the entry's versions works as a key. */
+  /** The share state of each entry. An entry can be looked up by the ID of any of its versions. */
   readonly states: Readonly<Record<string, ShareState>>;
 }
 

@@ -51,7 +51,7 @@ export async function addLocally(
 }
 
 /**
- * Copies a received entry into the project with a new ID.
+ * Copies a received entry into the project and gives the copy a new ID.
  * @param confirm previews the text and asks for confirmation
  * @returns the file path, or `undefined` if the user canceled
  */

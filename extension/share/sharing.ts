@@ -32,7 +32,7 @@ export const CONNECT_ACTIONS = [
 
 async function mayShareSecret(content: string): Promise<boolean | undefined> {
   const secret = findSecret(content);
-  // No prompt is needed for a ctx token: `shareEntry` always rejects those.
+  // Don't prompt if the secret is a ctx token, because `shareEntry` always rejects entries that contain one.
   if (secret === undefined || secret.isOwnToken) return undefined;
   return showConfirmation(
     'This entry appears to contain a secret. Share it anyway?',
@@ -42,7 +42,7 @@ async function mayShareSecret(content: string): Promise<boolean | undefined> {
 }
 
 export class Sharing {
-  /** IDs of the hubs whose current outage has been reported to the user. */
+  /** The IDs of hubs that the user has already been warned about during the current outage. */
   private readonly told = new Set<string>();
   private readonly showLog: MessageAction;
 
@@ -86,12 +86,12 @@ export class Sharing {
     return outcome;
   }
 
-  /** Records that the user chose this hub explicitly, so the first share needs no confirmation. */
+  /** Records that the user chose this hub explicitly, so that sharing the first entry doesn't require confirmation. */
   async nameHub(project: Project, address: string): Promise<void> {
     await this.memory.update(NAMED_HUBS, { ...this.memory.get(NAMED_HUBS, {}), [project.id]: address });
   }
 
-  /** Confirms the hub's address before the first share from a workspace. */
+  /** Asks the user to confirm the hub's address the first time an entry is shared from a workspace. */
   private async hubIsKnown(project: Project, { address, project: name }: ConnectionInfo): Promise<boolean> {
     if (this.memory.get<Readonly<Record<string, unknown>>>(NAMED_HUBS, {})[project.id] === address) return true;
     const detail = `The entry will be shared from project "${name}", and everyone connected to that hub can read it. You won't be asked again.`;
@@ -103,7 +103,7 @@ export class Sharing {
   private tellOutage(project: Project, { hubId, isLocal }: ConnectionInfo, reason: string): void {
     if (this.told.has(hubId) || !getSetting(WARN)) return;
     this.told.add(hubId);
-    // Show only the first sentence. The log has the details.
+    // Show only the first sentence of the error. The full message is in the log.
     const [summary = ''] = reason.split(/(?<=\.)\s/);
     void showWarning(
       `Saved in .context, not shared yet: ${summary} It will be sent when the hub is back online.`,

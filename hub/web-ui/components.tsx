@@ -5,7 +5,7 @@ import type { EntryLink, HighlightedText } from '../../core/protocol/web-api';
 import { DAY_MS } from '../../core/base/units';
 import { entryHref, navigate } from './state';
 
-/** Paths in a 16 × 16 square. */
+/** SVG path data for each icon, drawn on a 16 × 16 grid. */
 const ICONS = {
   decision: 'M8 2v12M4.5 14h7M3 4.5h10M3 4.5 1.2 9.3a2 2 0 0 0 3.6 0ZM13 4.5l-1.8 4.8a2 2 0 0 0 3.6 0Z',
   learning: 'M6 11.5a4.2 4.2 0 1 1 4 0V13H6ZM6.5 15h3',
@@ -47,7 +47,7 @@ interface LinkProps {
   readonly tabIndex?: number;
 }
 
-/** An internal link. With a modifier key, it opens a new tab like any other link. */
+/** An internal link. Clicking it while holding a modifier key opens a new tab, as with any other link. */
 export function Link({ href, current, label, ...props }: RenderableProps<LinkProps>): JSX.Element {
   const follow = (event: MouseEvent): void => {
     if (event.metaKey || event.ctrlKey || event.shiftKey || event.button !== 0) return;
@@ -76,7 +76,10 @@ export const EntryBrief = <E extends EntryLink>({ entries, renderDetails }: Entr
   </ul>
 );
 
-/** Parses a date in local time. A bare date would be parsed as UTC, which is the previous day in the Americas. */
+/**
+ * Parses a date in local time. By default, a date without a time is parsed as midnight UTC, which falls on the previous
+ * day in the Americas.
+ */
 const dateOf = (text: string): Date => new Date(text.includes('T') ? text : `${text}T00:00`);
 
 const format = (options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat => new Intl.DateTimeFormat('en-US', options);
@@ -87,12 +90,15 @@ const monthAndYear = format({ month: 'short', year: 'numeric' });
 const dayAndYear = format({ day: 'numeric', month: 'short', year: 'numeric' });
 const weekday = format({ weekday: 'long', day: 'numeric', month: 'long' });
 
-/** Six months. For older dates, the year is more useful than the day. */
+/** Six months. Dates older than this are shown with the year instead of the day. */
 const LONG_MS = 182 * DAY_MS;
 
 export const formatTime = (time: string | number): string => clock.format(new Date(time));
 
-/** Formats a date by age: `15:33` or `today`, then `Dec 16`, then `Mar 2025`. */
+/**
+ * Formats a date according to its age: `15:33` or `today` for today, `Dec 16` for recent dates and `Mar 2025` for older
+ * ones.
+ */
 export function formatShortDate(text: string): string {
   const date = dateOf(text);
   if (date.toDateString() === new Date().toDateString()) return text.includes('T') ? clock.format(date) : 'today';

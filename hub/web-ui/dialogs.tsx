@@ -31,7 +31,7 @@ interface QuestionProps {
   readonly send: (fields: Readonly<Partial<Record<string, string>>>) => Promise<ComponentChildren>;
 }
 
-/** A form dialog that replaces the form with the result after it is submitted. */
+/** A dialog that shows a form and then, once the form is submitted, shows the result. */
 export function ConfirmDialog({ title, verb, send, children }: RenderableProps<QuestionProps>): JSX.Element {
   const result = useSignal<ComponentChildren>(undefined);
   const problem = useSignal('');

@@ -180,7 +180,7 @@ function List(): JSX.Element {
 
 const markdown = signal<typeof Markdown | undefined>(undefined);
 
-/** Longer text is truncated until the user expands it. */
+/** Entry text that exceeds this length is truncated until the user expands it. */
 const LONG_TEXT = 16 * 1024;
 
 function Text({ text }: { readonly text: string }): JSX.Element {
@@ -202,7 +202,7 @@ function Text({ text }: { readonly text: string }): JSX.Element {
   );
 }
 
-/** Which copy button was last used, for brief feedback. */
+/** The most recently clicked copy button, which briefly shows a confirmation. */
 const copied = signal('');
 const COPIED_MS = 2_000;
 
@@ -227,7 +227,10 @@ function asMarkdown(entry: EntryDetail): string {
   return `${[`## ${title}`, ...body, `**Source**: ${source}, ${linkTo(entry)}`].join('\n\n')}\n`;
 }
 
-/** The sender, timestamps and log position. Collapsed by default because they are rarely needed. */
+/**
+ * Shows an entry's sender, timestamps and log position. These details are rarely needed, so they are collapsed by
+ * default.
+ */
 function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { client, origin, received_at, timestamp, sequence, last, digest } = entry;
   return (

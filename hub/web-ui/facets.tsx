@@ -1,4 +1,4 @@
-/** Type and project filters, shown next to the entry list, or above it on small screens. */
+/** The type and project filters. They appear beside the entry list on large screens and above it on small screens. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { type EntryType, getTypeInfo } from '../../core/entry/entry-types';
@@ -7,7 +7,7 @@ import * as state from './state';
 
 type Facet = 'type' | 'project';
 
-/** The number of projects shown before the "Show all" button. */
+/** The number of projects to list until the user clicks "Show all". */
 const FEW = 11;
 
 export function Facets(): JSX.Element {
@@ -44,7 +44,7 @@ export function Facets(): JSX.Element {
   );
 }
 
-/** The filter menu for small screens. It closes after a selection. */
+/** The filter menu for small screens, which closes when the user selects a filter. */
 export function FacetMenu(): JSX.Element {
   const { type, project } = state.filters.value;
   const chosen = `${type === undefined ? 'All types' : getTypeInfo(type).plural}, ${project ?? 'all projects'}`;

@@ -118,10 +118,10 @@ const NODE_STATES = { leads: 'leader', follows: 'in sync', behind: 'catching up'
 const percent = (samples: number): string => `${(100 * samples) / MAX_SAMPLES}%`;
 
 function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.Element {
-  // Find the most recent outage that the node recovered from.
+  // Find the node's most recent outage that has already ended.
   const gap = [...lane.matchAll(/[^-](-+)(?=[^-])/g)].at(-1);
   const gapEnd = gap === undefined ? 0 : MAX_SAMPLES - lane.length + gap.index + gap[0].length;
-  // The leader has the thicker line.
+  // Draw a thicker line for periods when the node was the leader.
   const columns = Array.from(lane, (letter): readonly Part[] =>
     letter === '-' ? [] : letter === 'l' ? [['l', 0.32, 0.68]] : [[letter, 0.44, 0.56]],
   );

@@ -77,7 +77,8 @@ const KEYS = [
 ] as const;
 
 /**
- * Storage key for turning off single-key shortcuts, which speech input software can trigger by accident (WCAG 2.1.4).
+ * Storage key for the setting that turns off single-key shortcuts. Speech input software can trigger such shortcuts by
+ * accident (WCAG 2.1.4).
  */
 const LETTERS = 'ctx-letters-off';
 const lettersOff = signal(localStorage.getItem(LETTERS) !== null);
@@ -182,7 +183,7 @@ function takeCode(): string {
 const linked = signal(takeCode());
 /** On the hub's own machine, the web UI uses a dedicated hostname. */
 const hubNames = location.hostname === WEB_UI_HOST ? ['127.0.0.1', 'localhost', '[::1]'] : [location.hostname];
-/** Anyone can put any invitation in a link, so accept only invitations to this hub. */
+/** Anyone can craft a link that contains an invitation to another hub, so accept only invitations to this hub. */
 const invitation = isInvitationTo(hubNames, linked.peek()) ? linked.peek() : undefined;
 
 function Page(): JSX.Element {

@@ -1,12 +1,12 @@
 /**
  * Renders untrusted Markdown by mapping tokens to elements. Raw HTML is never inserted, so an entry can create only the
- * elements listed here. Loaded lazily with the first entry.
+ * elements listed in this file. This module is loaded lazily when the first entry is displayed.
  */
 import { Lexer, type Token, type Tokens } from 'marked';
 import type { ComponentChildren, JSX } from 'preact';
 import { decodeEntities, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 
-/** Shows a link's or image's URL and title, which would otherwise be visible only in the source. */
+/** Shows the URL and title of a link or image, which would otherwise be visible only in the Markdown source. */
 const addressOf = ({ href, title }: Tokens.Link | Tokens.Image): JSX.Element => (
   <span class="host"> ({[href, ...(title ? [`"${title}"`] : [])].join(' ')})</span>
 );

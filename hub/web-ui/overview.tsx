@@ -29,7 +29,7 @@ function stepFor(max: number): number {
 
 const lastDayOf = (monday: string): string => new Date(Date.parse(monday) + 6 * DAY_MS).toISOString().slice(0, 10);
 
-/** Moves between weeks with the arrow keys. The chart is a single tab stop. */
+/** Lets the user move between weeks with the arrow keys, because the whole chart is a single tab stop. */
 function move(event: KeyboardEvent): void {
   const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
   const all = [...document.querySelectorAll<HTMLElement>('.year a')].filter((link) => link.offsetParent !== null);

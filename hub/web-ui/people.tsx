@@ -23,7 +23,7 @@ function CopyField({ name, text }: { readonly name: string; readonly text: strin
   );
 }
 
-/** Creates an invitation. The code is shown only once, because the hub stores only its digest. */
+/** Creates an invitation. The invite code is shown only once, because the hub stores only the code's digest. */
 async function invite({ name: typed = '', role }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> {
   const name = typed.trim();
   const isKnown =
@@ -74,7 +74,10 @@ const Invite = (): JSX.Element => (
   </ConfirmDialog>
 );
 
-/** Hides a removed user's entries. Reports a failure as text, because the removal has already succeeded. */
+/**
+ * Hides a removed user's entries. On failure, returns a message instead of throwing, because the user has already been
+ * removed.
+ */
 const hideAll = (person: string): Promise<string> =>
   state.sendAdminRequest('mark', { mark: 'hidden', reason: `${person} was removed`, of: { person } }).then(
     ({ count }) => `Hid ${formatEntryCount(count)}. To unhide them, run: ctx hub unhide --person ${person}`,

@@ -1,4 +1,4 @@
-/** The Projects screen: how much each project shares, and which are inactive. */
+/** The Projects screen, which shows how much each project shares and which projects are inactive. */
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { getTypeInfo } from '../../core/entry/entry-types';

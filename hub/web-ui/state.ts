@@ -43,7 +43,7 @@ export const entryHref = (sequence: number): string => `/e/${sequence}${queryOf(
 
 /* API responses. */
 
-/** Cached responses by path. Null means not found or not accessible. */
+/** Cached responses, keyed by path. A null value means that the resource doesn't exist or isn't accessible. */
 const responses = signal<ReadonlyMap<string, unknown>>(new Map());
 const responseFor = <T>(path: string): ReadonlySignal<T | null | undefined> =>
   computed(() => responses.value.get(path) as T | null | undefined);
@@ -74,10 +74,10 @@ export const hasProblems = computed(
 /** Whether access is denied because an operator hasn't approved this client yet. */
 export const forbidden = signal(false);
 export const offlineSince = signal<Date | undefined>(undefined);
-/** The open dialog. It may show an invitation. */
+/** The dialog that is currently open. Its content may include an invitation. */
 export const dialog = signal<JSX.Element | undefined>(undefined);
 
-/** Storage key for the latest entry seen on the previous visit. */
+/** Storage key for the sequence number of the newest entry that the user saw on their previous visit. */
 const SEEN = 'ctx-seen';
 const seenBefore = Number(localStorage.getItem(SEEN) ?? Infinity);
 export const isNew = ({ sequence }: page.EntryRow): boolean => sequence > seenBefore;
@@ -112,10 +112,10 @@ export async function loadResource(path: string): Promise<void> {
   if (body !== undefined) cache(path, body);
 }
 
-/** Cancels a query when the next one starts. */
+/** Aborts the current list request when a new one starts. */
 let listRequest = new AbortController();
 const RETRY_MS = 400;
-/** The query that produced the current list. It is cleared when the list's rows may be stale. */
+/** The query that produced the current list. This value is cleared when the list's rows may be stale. */
 let listed: string | undefined;
 
 async function loadList(): Promise<void> {
@@ -127,7 +127,7 @@ async function loadList(): Promise<void> {
   const { first, incomplete } = found;
   if (first !== undefined) cache(pathOf(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(SEEN, String(first.last));
-  // Keep rows loaded by scrolling, so the user doesn't lose their place when an entry arrives.
+  // Keep the rows that were loaded during scrolling, so the user doesn't lose their place when a new entry arrives.
   const before = listed === query ? (entryList.peek()?.rows ?? []) : [];
   const end = before.findIndex(({ sequence }) => sequence === found.rows.at(-1)?.sequence);
   cache(ENTRIES, { ...found, rows: [...found.rows, ...(end === -1 ? [] : before.slice(end + 1))] });
@@ -217,12 +217,12 @@ function signedIn(known: page.SignedIn): void {
   connect();
 }
 
-/* Live updates use the same WebSocket as other clients. Hidden tabs disconnect. */
+/* Live updates use the same WebSocket protocol as other clients. A tab disconnects while it is hidden. */
 
 let socket: WebSocket | undefined;
 let waitMs = 1_000;
 const MAX_WAIT_MS = 15_000;
-/** Batches a burst of entries into one request. */
+/** How long to wait before refreshing, so that a burst of new entries triggers only one request. */
 const REFRESH_DELAY_MS = 250;
 let refreshing: ReturnType<typeof setTimeout> | undefined;
 
