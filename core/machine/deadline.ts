@@ -19,7 +19,8 @@ export async function raceAbort<T>(signal: AbortSignal, work: Promise<T>, undo?:
 }
 
 /**
- * Runs `work` with a signal that aborts on timeout or when `signal` aborts. On timeout, the abort reason is `late()`.
+ * Runs `work` with a signal that is aborted when the timeout expires or when `signal` is aborted. After a timeout, the
+ * abort reason is the result of `late()`.
  */
 export async function withTimeout<T>(
   ms: number,

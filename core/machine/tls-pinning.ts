@@ -1,4 +1,6 @@
-/** Verifies a hub's identity over TLS, by pinned key or host name, before a client or node sends it anything. */
+/**
+ * Verifies a hub's identity over TLS, by pinned key or host name, before a client or node sends any data to the hub.
+ */
 import { createHash, type KeyObject } from 'node:crypto';
 import net from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -10,7 +12,10 @@ import { raceAbort } from './deadline';
 
 export const MIN_TLS_VERSION = 'TLSv1.2'; // Older versions are insecure (RFC 8996).
 
-/** Options for connections with a pinned key. They stop Node from loading its CA certificates, which takes 50 ms. */
+/**
+ * Options for connections with a pinned key. These options save 50 ms by stopping Node from loading its CA
+ * certificates.
+ */
 export const EMPTY_CA_OPTIONS: { readonly ca: string[] } = { ca: [] };
 
 /**
@@ -26,8 +31,8 @@ export function computeKeyPin(publicKey: KeyObject): Trust {
 }
 
 /**
- * Returns the pin of the key that the peer has proved it owns, or an empty string without TLS. Doesn't validate the
- * peer's certificate.
+ * Returns the pin for the key that the peer used in the TLS handshake, or an empty string if the socket doesn't use
+ * TLS. Doesn't validate the peer's certificate.
  */
 export function getPeerKeyPin(socket: Duplex): Trust {
   const key = socket instanceof tls.TLSSocket ? socket.getPeerX509Certificate()?.publicKey : undefined;
@@ -40,7 +45,7 @@ function authorities(): { readonly ca?: string[] } {
   return get === undefined ? {} : { ca: [...get('default'), ...get('system')] };
 }
 
-/** Advice for when a server fails verification by pinned key or by host name. */
+/** Advice to show when a server can't be verified by its pinned key or host name. */
 const BY_KEY =
   'Another program may be using that port. If the hub was replaced, reconnect this project: ctx connection register.';
 const BY_NAME =
@@ -90,8 +95,8 @@ export async function openTls(
     host,
     port,
     ...(socket === undefined ? {} : { socket }),
-    // A hub presents its CA-issued certificate only if the client sends a server name (SNI). Otherwise, it presents its
-    // own key.
+    // A hub presents its CA-issued certificate only if the client sends a server name (SNI). Without a server name, the
+    // hub presents its own key.
     ...(byName && net.isIP(host) === 0 ? { servername: host } : {}),
     ...(byName ? authorities() : EMPTY_CA_OPTIONS),
     minVersion: MIN_TLS_VERSION,

@@ -26,8 +26,8 @@ import {
 const ignore = (): undefined => undefined;
 
 /**
- * Deletes the databases that no connection uses, because retractions would never reach them.
- * @param current a connection that may not be saved yet
+ * Deletes cache databases that no connection uses, because retracted text would never be erased from them.
+ * @param current a connection that is in use but may not have been saved yet
  */
 export async function pruneCaches(env: Env, current?: Connection): Promise<void> {
   const connections = (await listConnectedProjects(env)).map(({ connection }) => connection).concat(current ?? []);
@@ -53,7 +53,7 @@ export async function releaseCache(env: Env, { connection: { token }, entries }:
   if (!isShared) await entries.remove();
 }
 
-/** Copies the entries that the new subscription includes, so that they can be searched before the next sync. */
+/** Copies the entries that match the new subscription, so that they can be searched before the next sync. */
 async function carryOver(source: EntryCache, env: Env, connection: Connection): Promise<void> {
   const target = createProjectCache(env, connection, ignore).entries;
   if (target.file === source.file) return;
@@ -74,7 +74,7 @@ export async function replaceConnection(
   previous: Connection | undefined,
   next: Connection,
 ): Promise<void> {
-  // The cache can be rebuilt from the hub, so its errors must not prevent the change.
+  // The cache can be rebuilt from the hub, so a cache error must not prevent the connection from being replaced.
   const source =
     previous !== undefined && isSameHub(previous, next)
       ? await openProjectCache(ensureHubFolder(paths, env), env, previous, ignore).catch(onHubError(ignore))

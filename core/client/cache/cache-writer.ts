@@ -48,10 +48,10 @@ export interface CacheListener {
   readonly onMarks?: ((marks: readonly SequencedMark[]) => void) | undefined;
   /** Called when the cache is cleared for a full resync. Entries that the hub still has will arrive again. */
   readonly onStartedOver?: (() => void) | undefined;
-  /** Called when the project switches to another database, so displayed entries must be reloaded. */
+  /** Called when the project switches to another database, which means that displayed entries must be reloaded. */
   readonly onCacheReplaced?: (() => void) | undefined;
   readonly journal?: Journal | undefined;
-  /** Set by short-lived commands that only fetch new entries. The export is left alone unless entries arrive. */
+  /** Set by short-lived commands that only fetch new entries. These update the export only if entries arrive. */
   readonly isBrief?: boolean | undefined;
 }
 
@@ -62,16 +62,19 @@ interface IntakeOptions extends CacheListener {
 }
 
 const COPY_AFTER_MS = 500;
-/** The pause after an export, as a multiple of the time that the export took. */
+/** The pause after each export, as a multiple of the export's duration. */
 const COPY_PAUSES = 10;
 
 const sequenceOf = (cursor: Cursor | undefined): number => cursor?.sequence ?? 0;
 
 export class CacheWriter {
   private reading: SyncProgress | undefined;
-  /** The last position that this process handled. Other processes may have advanced the cache further. */
+  /** The last log position that this process handled. Other processes may have already cached later entries. */
   private seen: Cursor | undefined;
-  /** The last sequence number reported or already cached. Unhiding an entry can make earlier entries arrive again. */
+  /**
+   * The last sequence number that was reported or was already cached. This prevents duplicate notifications when
+   * earlier entries arrive again after an entry is unhidden.
+   */
   private told = 0;
   private readonly known = new Set<string>();
   /** The IDs of local entries whose text was erased by a retraction. */
@@ -82,8 +85,8 @@ export class CacheWriter {
   private copyLater: NodeJS.Timeout | undefined;
   private copyAfterMs = COPY_AFTER_MS;
   /**
-   * Whether the hub has granted read access to this token. Until it has, entries that other projects cached aren't
-   * exported.
+   * Whether the hub has granted read access to this token. Until access is granted, entries cached by other projects
+   * aren't exported.
    */
   private isAuthorized = false;
   private needsSweep = false;
@@ -98,14 +101,14 @@ export class CacheWriter {
     if (!isBrief) await assertNotTracked(folder.project);
     const intake = new CacheWriter(options, await openProjectCache(folder, env, connection, log));
     for (const { id, redacted, sha256 } of (await options.outbox.compact()).values()) {
-      // A placeholder record has no hash. Its entry was never received and may still arrive.
+      // A placeholder record has no hash. The entry that it stands for hasn't been received and may still arrive.
       if (sha256 !== '') intake.known.add(id);
       if (redacted === true) intake.forgotten.add(id);
     }
     await intake.look();
     intake.told = sequenceOf(intake.seen);
     intake.copied = readExportPosition(folder.project);
-    // Replace an export that was edited or came from another database, even when offline.
+    // Even when offline, replace the export if it was edited or was generated from another database.
     const isUsable = readExportedSequence(folder.project, intake.reading?.epoch) !== undefined;
     if (!isUsable && intake.copied !== intake.place) intake.copySoon(ENTRY_TYPES);
     return intake;
@@ -115,7 +118,7 @@ export class CacheWriter {
     return this.received.connection;
   }
 
-  /** The position to listen from, so that no destination misses an entry. */
+  /** The log position to start listening from, chosen so that no destination misses an entry. */
   get cursor(): Cursor | undefined {
     const { journal } = this.options;
     return journal === undefined || sequenceOf(this.seen) <= sequenceOf(journal.cursor) ? this.seen : journal.cursor;
@@ -154,7 +157,8 @@ export class CacheWriter {
   }
 
   /**
-   * Called when the hub denies read access. The project keeps its entries, but stops seeing the shared cache's updates.
+   * Called when the hub denies read access. The project keeps the entries that it already has, but no longer sees
+   * updates to the shared cache.
    */
   async freeze(): Promise<void> {
     const { env, folder } = this.options;
@@ -179,8 +183,8 @@ export class CacheWriter {
   }
 
   /**
-   * Fetches the entries that are missing after a legacy mirror was migrated. A mirror didn't store its own project's
-   * entries.
+   * Fetches the entries that are missing after a legacy mirror was migrated. Legacy mirrors stored only entries from
+   * other projects.
    */
   async backfill(session: Pick<HubSession, 'syncPage'>): Promise<void> {
     const { project } = this.options.connection;
@@ -201,7 +205,7 @@ export class CacheWriter {
     }
   }
 
-  /** Handles a diverged hub log: requeues the entries that this machine sent, and resyncs everything else. */
+  /** Recovers when the hub's log has diverged: requeues the entries that this machine sent, and resyncs the rest. */
   async rewind(): Promise<void> {
     const { outbox, journal, log } = this.options;
     const back = await outbox.refillFromLedger();
@@ -249,14 +253,14 @@ export class CacheWriter {
       // text.
       if (kind === 'redacted') await outbox.forget(ids, Date.parse(at));
     }
-    // Entries from this project that aren't in its files come from a teammate's branch, or from another repository with
-    // the same project name.
+    // If an entry has this project's name but isn't in the project's files, it came from a teammate's branch or from
+    // another repository that uses the same name.
     const elsewhere = await this.notInFiles(own);
     if (after < cursor.sequence) this.seen = cursor;
     if (skipped > 0 && cursor.sequence > after) log(`Skipped ${skipped} entries that this version of ctx can't read.`);
     const arrived = [...others, ...elsewhere];
-    // Include local entries, because an export that was already running would mistake them for another project's
-    // entries.
+    // Re-export the types of local entries too, because an export that was already running would have mistaken those
+    // entries for another project's.
     this.copySoon([...others, ...own, ...marks].map(({ type }) => type));
     const isNew = ({ sequence }: { readonly sequence: number }): boolean => sequence > this.told;
     const [news, newMarks] = [arrived.filter(isNew), marks.filter(isNew)];
@@ -312,8 +316,7 @@ export class CacheWriter {
 
   private get place(): string {
     const { connection, entries } = this.received;
-    // `freeze` trusts this position, so the position must not advance beyond what this token is known to be allowed to
-    // read.
+    // `freeze` relies on this position, so advance it only after confirming that this token may read the entries.
     const isConfirmed = this.isAuthorized || entries.file === frozenCachePath(this.options.env, connection);
     return formatExportPosition(this.reading?.epoch, isConfirmed ? this.seen : undefined);
   }
@@ -332,8 +335,8 @@ export class CacheWriter {
   }
 
   /**
-   * Applies this database's retractions to the user's other files. This includes retractions that a previous version of
-   * ctx received.
+   * Applies this database's retractions to the user's other files, including retractions received by an earlier version
+   * of ctx.
    */
   private async sweep(): Promise<void> {
     if (!this.needsSweep) return;
@@ -346,8 +349,8 @@ export class CacheWriter {
     }));
     if (found?.reading === undefined) return;
     const { reading, retractions } = found;
-    // Always check this project's legacy mirror, because earlier sweeps couldn't find a project that only version 0.1
-    // had used.
+    // Always check this project's legacy mirror. If the project had only been used with ctx 0.1, earlier cleanups
+    // couldn't have found it.
     await eraseFromLegacyMirror(folder, retractions);
     if (reading.swept === retractions.length) return;
     const failures = await eraseRetracted(env, connection, retractions);
@@ -368,7 +371,7 @@ export class CacheWriter {
       for (const type of types) this.stale.add(type);
       throw error;
     });
-    // Throttle exports, which would otherwise dominate the first sync with a large hub.
+    // Throttle exports, which would otherwise take up most of the time during the first sync with a large hub.
     this.copyAfterMs = Math.max(COPY_AFTER_MS, COPY_PAUSES * (performance.now() - began));
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Erases retracted text from everything that ctx stores for this user. A project that is idle or deleted, or whose
- * token was revoked, never receives the retraction. So the first project to receive it cleans up all of the user's
- * projects.
+ * Erases retracted text from everything that ctx stores for this user. A project never receives a retraction if the
+ * project is idle, was deleted or had its token revoked. The first project that does receive the retraction therefore
+ * cleans up all of the user's projects.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -30,7 +30,7 @@ type LineTest = (line: string) => boolean;
 
 interface StoredText {
   readonly id?: unknown;
-  /** Absent in the outbox and the ledger, which hold only local entries. */
+  /** The outbox and the ledger omit this field, because they hold only local entries. */
   readonly origin?: unknown;
   readonly content?: unknown;
 }
@@ -62,8 +62,8 @@ const jsonLineFiles = (dir: string): string[] =>
   listDirectory(dir).flatMap((name) => (name.endsWith('.jsonl') ? [path.join(dir, name)] : []));
 
 /**
- * Deletes the mirror that version 0.1 wrote if it holds retracted text. If version 0.1 runs again, it downloads the
- * entries again.
+ * Deletes the legacy mirror written by ctx 0.1 if the mirror contains retracted text. If the user runs ctx 0.1 again,
+ * that version rebuilds the mirror from the hub.
  */
 export async function eraseFromLegacyMirror(folder: HubFolder, retractions: readonly RetractedIds[]): Promise<void> {
   if (retractions.length === 0) return;
@@ -102,12 +102,15 @@ async function eraseFromLedger({ connection, backupDir, folder }: ConnectedProje
 }
 
 export interface EraseFailure {
-  /** A file or directory that may still hold the text. */
+  /** A file or directory that may still contain the retracted text. */
   readonly path: string;
   readonly reason: string;
 }
 
-/** Erases the entries from all projects of the same hub. A failure in one location doesn't stop the others. */
+/**
+ * Erases retracted entries from every project that is connected to the same hub. If one location fails, the remaining
+ * locations are still cleaned up.
+ */
 export async function eraseRetracted(
   env: Env,
   current: Connection,
@@ -140,7 +143,7 @@ async function journalContains(file: string, isRetracted: LineTest): Promise<boo
   try {
     let line = '';
     for await (const part of readline.createInterface({ input, crlfDelay: Infinity })) {
-      // Node also splits lines at U+2028 and U+2029, which an entry may contain, so rejoin the parts.
+      // Node also treats U+2028 and U+2029 as line breaks. An entry may contain them, so rejoin the split lines.
       line = part.startsWith('{"id":') ? part : line + part;
       if (isRetracted(line)) return true;
     }
@@ -162,7 +165,7 @@ export async function findRemainingCopies(folder: HubFolder, env: Env, retractio
   const dirs = [folder.dir, ...others].flatMap((dir) => [dir, path.join(dir, 'set-aside'), path.join(dir, 'archive')]);
   const disconnected = listBackupDirs(env).filter((dir) => !connected.has(dir));
   const found: string[] = [];
-  // List unreadable files too, because they may contain the text.
+  // List unreadable files too, because they may contain the retracted text.
   for (const file of [...dirs, ...disconnected].flatMap(jsonLineFiles)) {
     found.push(...(await filterFiles([file], isRetracted).catch(() => [file])));
   }

@@ -1,6 +1,7 @@
 /**
- * A journal stores each of a hub's entries as one JSON line, appended and fsynced on arrival, for `ctx hub import` to
- * read. It resumes where it left off after an interruption, and has only one writer at a time.
+ * A journal is a copy of a hub's entries that `ctx hub import` can read. Each entry is appended as one JSON line and
+ * fsynced when it arrives. A journal resumes where it left off after an interruption, and has only one writer at a
+ * time.
  */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -21,9 +22,9 @@ import { PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { tryParseJson } from '../../base/try-parse-json';
 
 /**
- * A checkpoint that is stored next to the journal when the last line doesn't reflect the sync position. This happens
- * when some entry types were filtered out. It also happens when the hub resends entries that the file already has
- * (`byId`), after a restore or an access change.
+ * A checkpoint stored next to the journal. The checkpoint is needed when the journal's last line doesn't reflect the
+ * sync position, which happens in two cases: some entry types were filtered out, or the hub resent entries that the
+ * journal already has (`byId`) after a restore or an access change.
  */
 const placeSchema = z.object({
   bytes: z.int().min(0),
@@ -33,7 +34,7 @@ const placeSchema = z.object({
 });
 type Place = z.infer<typeof placeSchema>;
 
-/** Returns the last complete line and the offset of its end. The next append truncates anything after it. */
+/** Returns the last complete line and its end offset. The next append discards any data after that offset. */
 async function lastLine(file: string): Promise<{ readonly line: string; readonly bytes: number } | undefined> {
   if (!fs.existsSync(file)) return undefined;
   const { handle, stats } = await openRegularFile(file, fs.constants.O_RDONLY);
@@ -62,9 +63,12 @@ async function readPlace(file: string): Promise<Place | undefined> {
 }
 
 export class Journal {
-  /** The entries in the file, loaded only after a full resync. Otherwise, sequence numbers identify duplicates. */
+  /**
+   * The entries already in the journal. They are loaded only after a full resync, because sequence numbers are normally
+   * enough to detect duplicates.
+   */
   private known: Set<string> | undefined;
-  /** The client's read limits when the journal was written. Absent if there were none. */
+  /** The client's read limits when the journal was written. Absent if the client had no limits. */
   access: ClientAccess | undefined;
   cursor: Cursor | undefined;
 
@@ -81,7 +85,7 @@ export class Journal {
       const last = await lastLine(file);
       const place = await readPlace(journal.placeFile);
       const byLine = last && cursorIn(last.line, file);
-      // After a crash between writing the journal and writing the checkpoint, the last line is ahead of the checkpoint.
+      // If the process crashed after writing the journal but before writing the checkpoint, the checkpoint is stale.
       journal.cursor = place?.bytes === (last?.bytes ?? 0) ? place.cursor : byLine;
       journal.access = place?.access;
       if (place?.byId === true) journal.known = await journal.keys();
@@ -96,7 +100,7 @@ export class Journal {
     return `${this.file}.place`;
   }
 
-  /** Appends entries. They are durable when the promise resolves. */
+  /** Appends entries, which are safely on disk by the time the promise resolves. */
   async append(entries: readonly StoredEntry[], cursor: Cursor): Promise<void> {
     const after = this.cursor?.sequence ?? 0;
     const fresh = entries.filter((each) => each.sequence > after && this.known?.has(entryKey(each)) !== true);
@@ -127,7 +131,8 @@ export class Journal {
     const keys = new Set<string>();
     if (!fs.existsSync(this.file)) return keys;
     let id: string | undefined;
-    // Node also splits lines at U+2028, which an entry may contain, so the origin can be in a later part than the ID.
+    // Node also splits lines at U+2028, which an entry may contain, so an entry's ID and origin can end up in different
+    // fragments.
     for await (const part of readline.createInterface({ input: fs.createReadStream(this.file), crlfDelay: Infinity })) {
       // Every line that ctx writes starts with the ID, so there is no need to parse the content.
       id = /^\{"id":"([A-Za-z0-9._:-]{1,128})"/.exec(part)?.[1] ?? id;

@@ -35,7 +35,7 @@ interface MirrorState {
   readonly shown?: number;
   readonly flags?: EntryFlags;
   readonly files: Records;
-  /** The records of an update in progress. After a crash, a file may already match these. */
+  /** The expected file records after the update in progress. After a crash, a file may already match its new record. */
   readonly next?: Records;
   readonly archive: Readonly<Record<string, FileRecord>>;
 }
@@ -79,7 +79,7 @@ export async function readLegacyMirror({ dir, mirrorState }: HubFolder, connecti
   return entries && { entries, flags, access, reading: { cursor, since, shown } };
 }
 
-/** Lists the JSON files that can contain entries. Each Markdown file is a rendering of one of them. */
+/** Lists the mirror's JSON files that can contain entries. The Markdown files are generated from these files. */
 export const listLegacyMirrorFiles = ({ dir }: HubFolder): readonly string[] => [
   ...ENTRY_TYPES.map((type) => path.join(dir, `${type}s.jsonl`)),
   ...listDirectory(path.join(dir, 'archive')).map((name) => path.join(dir, 'archive', name)),

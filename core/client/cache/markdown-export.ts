@@ -1,4 +1,7 @@
-/** Exports recent entries from other projects as files for users, agents and other tools. ctx never reads them back. */
+/**
+ * Exports recent entries from other projects to files for users, agents and other tools. ctx itself never loads entries
+ * from these files.
+ */
 import fs from 'node:fs';
 import { ENTRY_TYPES, entryKey, type EntryType } from '../../entry/entry';
 import { getTypeInfo } from '../../entry/entry-types';
@@ -51,7 +54,10 @@ export function readExportedSequence(paths: ProjectPaths, epoch: string | undefi
   return epoch !== undefined && exportedEpoch === epoch ? Number(sequence) : undefined;
 }
 
-/** Returns the path of a type's JSON Lines export. The Markdown export has the same name, ending in `.md`. */
+/**
+ * Returns the path of the JSON Lines export for an entry type. The Markdown export has the same name but a `.md`
+ * extension.
+ */
 export const exportFilePath = (paths: ProjectPaths, type: EntryType): string =>
   joinNormalized(copiesDir(paths), `${getTypeInfo(type).plural.toLowerCase()}.jsonl`);
 
@@ -65,7 +71,7 @@ const stampsOf = (paths: ProjectPaths, noted: string): string =>
       ENTRY_TYPES.flatMap((type) => [exportFilePath(paths, type), markdownFile(paths, type)].map(getFileStamp)).join(),
   );
 
-/** The maximum size of one entry's text in the Markdown file, to protect an agent's context window. */
+/** The maximum size of one entry's text in the Markdown file. The limit protects an agent's context window. */
 const MAX_TEXT_BYTES = 16 * 1024;
 
 const header = (type: EntryType): string => `# ${getTypeInfo(type).plural} from other projects
@@ -94,7 +100,7 @@ const appendCopy = (file: string, bytes: Buffer): Promise<void> =>
   fs.promises.appendFile(file, bytes).catch(rethrowFileError('write', file));
 
 export async function removeExport(paths: ProjectPaths): Promise<void> {
-  // Symbolic links don't count, because a repository could plant one at this path.
+  // Don't treat a symbolic link as a directory, because a repository could plant a link at this path.
   const isReal = (dir: string): boolean => fs.lstatSync(dir, { throwIfNoEntry: false })?.isDirectory() === true;
   if (![paths.hubDir, copiesDir(paths)].every(isReal)) return;
   await fs.promises
@@ -116,7 +122,7 @@ export async function writeExport(
   const paths = folder.project;
   const view = await buildCacheView(folder, connection, received);
   await createIgnoredDir(paths, copiesDir(paths));
-  // Any command that receives entries also exports them, so several may write concurrently.
+  // Any command that receives entries also exports them, so several processes may write at the same time.
   await withLock(joinNormalized(copiesDir(paths), '.lock'), { what: 'the Markdown export' }, async () => {
     const epoch = place === undefined ? (await received.progress())?.epoch : undefined;
     const upTo = place === undefined ? (readExportedSequence(paths, epoch) ?? 0) : Infinity;
@@ -130,7 +136,7 @@ export async function writeExport(
   });
 }
 
-/** Exports one entry type. Appends when possible, since the usual change adds one entry to megabytes of text. */
+/** Exports one entry type. Appends when possible, because a typical update adds one entry to a multi-megabyte file. */
 async function writeCopy(
   paths: ProjectPaths,
   type: EntryType,
@@ -138,7 +144,7 @@ async function writeCopy(
   view: CacheView & { readonly upTo: number },
   [count, hash]: NonNullable<Contents[EntryType]> = [0, ''],
 ): Promise<Contents[EntryType]> {
-  // The transaction blocks other processes, so do only the queries here.
+  // The transaction blocks other processes, so run only the queries inside it.
   const found = await received.read((sql) => {
     const sequences = view.types.includes(type) ? selectExportedSequences(sql, view, type) : [];
     const [all, flags] = [sequences.filter((sequence) => sequence <= view.upTo), selectFlags(sql)];

@@ -1,6 +1,6 @@
 /**
- * Skips a sync when nothing has changed. Most commands find nothing new on the hub, yet opening a session accounts for
- * a quarter of their work. If the project's files are unchanged since the last session, one conditional request for the
+ * Skips a sync when nothing has changed. Most commands find nothing new on the hub, yet spend a quarter of their time
+ * opening a session. If the project's files haven't changed since the last session, one conditional request for the
  * hub's `hello` shows whether a new session is needed.
  */
 import { once } from 'node:events';
@@ -20,8 +20,8 @@ import { readExportPosition, formatExportPosition } from './markdown-export';
 import { createProjectCache } from './project-cache';
 
 /**
- * The check is used only if the last session took less time than this. A slower hub, or one behind a proxy, wouldn't
- * respond to the check in time.
+ * The not-modified check runs only if the last session was faster than this threshold. A slower hub, or a hub behind a
+ * proxy, wouldn't respond to the check in time.
  */
 const NEAR_MS = 250;
 
@@ -59,13 +59,17 @@ export async function loadLastSync(folder: HubFolder, env: Env, connection: Conn
       if (!isSyncTimeFresh(reading)) await entries.begin(undefined, true);
       return true;
     },
-    /** Records a sync. @param end the final state of a complete sync. If omitted, the next command skips the check. */
+    /**
+     * Records a sync.
+     * @param end the final state of a completed sync. If this is omitted, the next command skips the not-modified
+     * check.
+     */
     async keep(end: SyncSnapshot | undefined, tookMs: number): Promise<void> {
       const isDone =
         end?.outbox === 0 &&
         end.waitsForApproval !== true &&
         copied === formatExportPosition(reading?.epoch, reading?.cursor);
-      // Record only syncs with the primary address, because a fallback node may be cut off from its cluster.
+      // Record the sync only if it used the primary address, because a fallback node may be cut off from its cluster.
       const isNear = tookMs < NEAR_MS && end?.address === connection.hub_addr;
       if (!isDone || !isNear || end.etag === undefined) await fs.promises.rm(file, { force: true });
       else await fs.promises.writeFile(file, `${here} ${end.etag}`, { mode: PRIVATE_FILE_MODE });

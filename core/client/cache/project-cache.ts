@@ -22,7 +22,7 @@ import type { ProjectPaths } from '../project/project-directory';
 import { archivedLedgerName } from '../publish/share-ledger';
 import { readVersions } from '../publish/entry-versions';
 
-/** Identifies a hub. Anyone can create a hub with a copied ID, so the key or address is included too. */
+/** Identifies a hub by its ID plus its key or address. The ID alone isn't enough, because anyone can copy it. */
 const hubKey = ({ hub_id, trust, hub_addr }: Connection): readonly string[] => [
   hub_id,
   trust === CERTIFICATE_AUTHORITY ? hub_addr : trust,
@@ -34,8 +34,8 @@ const shortHash = (key: unknown): string => sha256Hex(JSON.stringify(key)).slice
 const databaseFile = (env: Env, key: readonly unknown[]): string => ctxHome(env, 'received', `${shortHash(key)}.db`);
 
 /**
- * Returns the path of the private database for a project without read access. The database is deleted when the hub
- * accepts the token again.
+ * Returns the path of the private database that a project uses after losing read access. The database is deleted when
+ * the hub accepts the project's token again.
  */
 export const frozenCachePath = (env: Env, connection: Connection): string =>
   databaseFile(env, [...hubKey(connection), connection.token]);
@@ -44,7 +44,8 @@ export function cacheFilePath(env: Env, connection: Connection): string {
   const frozen = frozenCachePath(env, connection);
   if (fs.existsSync(frozen)) return frozen;
   const { project, access, types, origins, days } = connection;
-  // A hub always sends a project its own entries, so a cache that is filtered by origin is specific to the project.
+  // A hub always sends a project's own entries to that project, so projects can't share a cache that is filtered by
+  // origin.
   const isLimited = origins !== undefined || access?.origins !== undefined;
   const wanted = accessKey({ types, origins });
   return databaseFile(env, [...hubKey(connection), accessKey(access), wanted, days, isLimited && project]);
@@ -59,7 +60,7 @@ export const liveMarkerPath = (env: Env, connection: Connection): string =>
 export const LIVE_MARKER_INTERVAL_MS = 2_000;
 
 export interface ProjectCache {
-  /** The connection, including the read limits under which the entries were received. */
+  /** The connection, including the read limits that applied when the cached entries were received. */
   readonly connection: Connection;
   readonly entries: EntryCache;
 }
@@ -93,7 +94,10 @@ export async function openProjectCache(
   return here;
 }
 
-/** Opens the project's cache, or returns `undefined` if this user hasn't connected it. @throws HubError `config` */
+/**
+ * Opens the project's cache, or returns `undefined` if this user hasn't connected the project to a hub.
+ * @throws HubError `config`
+ */
 export async function findProjectCache(paths: ProjectPaths, env: Env, note: (message: string) => void) {
   const folder = findHubFolder(paths, env);
   const connection = folder && (await readConnection(paths, env));
@@ -132,11 +136,11 @@ export async function buildCacheView(
   const versions = await readVersions(folder);
   const isOurs = (id: string): boolean =>
     texts.has(id) || versions.get(id)?.some((version) => version.entry !== undefined || texts.has(version.id)) === true;
-  // Don't classify rules as local. Searches don't read rule files, so they can find the project's own rules only among
-  // the received entries.
+  // Don't classify rules as local. Search doesn't read rule files, so it can find the project's own rules only if they
+  // are treated as received entries.
   const named = found.named.filter(({ id }) => !isRuleEntryId(id));
   const chains = names.flatMap((name) => [...buildVersionChains(named.filter(({ origin }) => origin === name))]);
-  /** Returns the entries that have no known version. */
+  /** Returns the entries for which none of the version IDs passes `isKnown`. */
   const strange = (isKnown: (id: string) => boolean): typeof named => {
     const known = new Set(chains.flatMap(([id, chain]) => (isKnown(id) ? chain : [])));
     return named.filter((entry) => !known.has(entry));
@@ -144,7 +148,7 @@ export async function buildCacheView(
   const isWanted = origins?.includes(project) !== false && strange(isOurs).length > 0;
   const before = isWanted ? await readBranchIds(folder, names) : undefined;
   const others = new Set(before === undefined ? [] : strange((id) => isOurs(id) || before.has(id)));
-  // IDs are unique only within a project, so compare the text too for entries from other projects.
+  // IDs are unique only within a project, so also compare the text of entries from other projects.
   const copies = found.others.filter(({ id, content }) => texts.get(id) === content);
   return {
     own: [...named.filter((entry) => !others.has(entry)), ...copies].map(({ sequence }) => sequence),

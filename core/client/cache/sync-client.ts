@@ -1,11 +1,12 @@
 /**
  * Keeps a project in sync with its hub: connects, receives new entries, sends queued ones, and reconnects when the
- * session ends. Used by both the CLI and the editor. It runs until closed, and detects when another process changes the
- * outbox or the connection.
+ * session ends. Both the CLI and the editor use this client. The client runs until it is closed, and detects when
+ * another process changes the outbox or the connection. It has these states:
  *
- * - `connecting`, `replaying`, `live`: opens a session, catches up on missed entries, then streams new ones.
- * - `waiting`: the hub is unreachable or the session was lost. Retries after a backoff, or when there is a send request.
- * - `stopped`: every address has permanently rejected this client, or its local files are unusable.
+ * - `connecting`, `replaying`, `live`: the client opens a session, catches up on missed entries, then streams new ones.
+ * - `waiting`: the hub is unreachable or the session was lost. The client retries after a backoff, or sooner if it is
+ *   asked to send entries.
+ * - `stopped`: the client was permanently rejected at every address, or its local files are unusable.
  */
 import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -52,7 +53,7 @@ export interface SyncClientOptions extends CacheListener {
   /** Receives a message when another user starts sharing under this project's name. Defaults to `log`. */
   readonly onSharing?: ((message: string) => void) | undefined;
   readonly onShared?: ((outcome: BatchOutcome) => void) | undefined;
-  /** Only receive entries, and never send the outbox. */
+  /** If true, the client only receives entries and never sends queued ones. */
   readonly isReader?: boolean | undefined;
   readonly random?: Random | undefined;
 }
@@ -63,7 +64,7 @@ export interface SyncClientOptions extends CacheListener {
  */
 const REPLACED_TOKEN_GRACE_MS = 2_000;
 
-/** Errors that retrying the same address can't fix. */
+/** Errors that can't be fixed by retrying the same address. */
 const HOPELESS: ReadonlySet<ErrorCode> = new Set([
   'unauthenticated',
   'forbidden',
@@ -102,7 +103,7 @@ export class SyncClient {
   private preferred: readonly string[] = [];
   /** Aborted when the client is closed or its connection is replaced. */
   private attempt = new AbortController();
-  /** Aborted on a send request, to cut the backoff short. */
+  /** Aborted when the client is asked to send entries, which ends the backoff early. */
   private pause = new AbortController();
   private taking: Promise<void> = Promise.resolve();
   private readonly fileChanges = new SerialQueue();
@@ -125,12 +126,12 @@ export class SyncClient {
     });
   }
 
-  /** Starts the client. Never throws, and reports errors in the snapshot instead. */
+  /** Starts the client. Errors are reported in the client's snapshot instead of being thrown. */
   start(): void {
     const { env, isBrief = false, log } = this.options;
     const { outbox, connection } = this.folder;
     if (!isBrief && this.unwatch === undefined) {
-      // The joined hubs file has the new address if the hub has moved.
+      // Also watch the list of joined hubs, which is updated when the hub moves to a new address.
       this.unwatch = watchFiles([outbox.file, connection.file, joinedHubsPath(env)], () => {
         this.fileChanges.run(() => this.noteChange()).catch((error: unknown) => log(asHubError(error).message));
       });
@@ -150,7 +151,9 @@ export class SyncClient {
     }
   }
 
-  /** Sends the outbox. If the client is waiting to reconnect or failed to start, it connects immediately. */
+  /**
+   * Sends the queued entries. If the client is waiting to reconnect or has failed to start, it connects immediately.
+   */
   flush(): void {
     this.sender.wake();
     this.pause.abort();
@@ -225,7 +228,8 @@ export class SyncClient {
     const { intake, connection } = await this.openIntake();
     await this.sender.count();
     await this.sender.settled;
-    // Read the ledger before opening the session, so that every entry in it was acknowledged before the `hello`.
+    // Read the ledger before opening the session. This guarantees that the hub acknowledged every ledger entry before
+    // sending its `hello`.
     const ledger = await readLedger(this.folder);
     const addresses = [...new Set([...this.preferred, ...listAddresses(connection)])];
     this.show({ phase: 'connecting', address: addresses[0], cursor: intake.cursor });
@@ -252,7 +256,7 @@ export class SyncClient {
   /** Returns the cache writer. The last session's writer is reused unless the connection has changed. */
   private async openIntake(): Promise<{ readonly intake: CacheWriter; readonly connection: Connection }> {
     const connection = await this.stored().catch((error: unknown) => {
-      // The file may be temporarily unreadable, but the project is still connected.
+      // The connection file may be temporarily unreadable even though the project is still connected.
       if (this.connection !== undefined && asHubError(error).code !== 'config') return this.connection;
       this.connection = undefined;
       throw error;
@@ -264,7 +268,7 @@ export class SyncClient {
       const [folder, outbox] = [this.folder, this.outbox];
       this.intake = intake = await CacheWriter.open({ ...this.options, folder, connection, outbox });
     }
-    // Use the read limits under which the cached entries were received.
+    // Use the read limits that applied when the cached entries were received.
     this.connection = { ...connection, access: intake.connection.access };
     return { intake, connection: this.connection };
   }
@@ -283,7 +287,7 @@ export class SyncClient {
     const take = async (push: EntriesPush): Promise<void> => {
       if (this.session !== session || place.isMoved) return;
       place.isMoved = (await intake.apply(push)) === 'rebased';
-      // Another process reset the cache, so listen again from its current position.
+      // Another process reset the cache, so start listening again from the cache's current position.
       if (place.isMoved) leave();
       else this.moveTo(push.cursor, push.cursor);
     };
@@ -291,7 +295,7 @@ export class SyncClient {
     let failure: HubError | undefined;
     try {
       this.show({ address: session.address, head: session.hello.head, etag: session.hello.etag });
-      // Start sending without waiting for the replay.
+      // Start sending without waiting for missed entries to be replayed.
       if (this.options.isReader !== true) this.sender.begin(session, signal);
       const rewind = async (): Promise<Cursor> => {
         await intake.rewind();
@@ -328,7 +332,11 @@ export class SyncClient {
     if (isLive) this.showLife();
   }
 
-  /** Starts listening for entries. @returns the head of the hub's log at that time @throws HubError `diverged` */
+  /**
+   * Starts listening for entries.
+   * @returns the head of the hub's log when listening began
+   * @throws HubError `diverged`
+   */
   private async listen(
     session: HubSession,
     intake: CacheWriter,
@@ -352,15 +360,15 @@ export class SyncClient {
       await intake.backfill(session);
     }
     const { cursor, filter } = intake;
-    // Without subscriptions, or while approval is pending, the session is used only for sending.
+    // If the project subscribes to nothing or is awaiting approval, the session is used only for sending.
     const isIdle = isPending || filter.types?.length === 0;
     this.show({ cursor: isIdle ? head : cursor });
     return isIdle ? head : session.listen(cursor, filter, take);
   }
 
   /**
-   * Notifies the user when someone else starts sharing under this project's name. Any user can connect a project under
-   * that name.
+   * Notifies the user when someone else starts sharing under this project's name. This can happen because project names
+   * aren't reserved.
    */
   private async noteSharing({ hello: { sharing } }: HubSession): Promise<void> {
     if (sharing === undefined || this.connection === undefined) return;
@@ -368,7 +376,7 @@ export class SyncClient {
     const fresh = filterOtherUsers(sharing, this.connection).filter((name) => known?.includes(name) !== true);
     if (known !== undefined && fresh.length === 0) return;
     await this.remember({ sharing });
-    // On the first connection, there is no earlier list to compare with.
+    // On the first connection, there is no earlier list of users to compare against.
     if (known === undefined) return;
     const what = `${fresh.join(' and ')} now also ${fresh.length === 1 ? 'shares' : 'share'} as ${project}.`;
     const next = 'If that is another project, ask them to rename it: ctx connection register --project <name>';
@@ -392,15 +400,17 @@ export class SyncClient {
       new HubError('diverged', `The hub has lost entry #${at}, which it had acknowledged.`);
     const records = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
     const { sequence = 0 } = records.at(-1) ?? {};
-    // A cluster node may just be lagging.
+    // In a cluster, the entry may be missing only because this node is lagging behind.
     if (sequence > head.sequence && cluster.length === 0) throw lost(sequence);
     const { entry, sequence: sent = 0 } = records.findLast((record) => record.entry !== undefined) ?? {};
     if (entry === undefined || sent <= (intake.cursor?.sequence ?? 0)) return;
-    // Check for a newer version first, because resending a lost entry would place it after that version in the log.
+    // Check for a newer version first, because resending the lost entry would put it after the newer version in the
+    // log.
     const outdated = new OutdatedVersions(session, this.outbox).isLostAndOutdated(entry, ledger, intake.cursor);
     if (await outdated.catch(onHubError((error) => error.code === 'diverged'))) throw lost(sent);
-    // The log may have lost entries and grown again. Resending is idempotent, and the response gives the entry's
-    // position. A failed resend proves nothing, because a hub that rejects writes may still be readable.
+    // The log may have lost entries and then grown again, so resend the entry. Resending is idempotent, and the
+    // response includes the entry's position. Ignore a failed resend, because a hub that rejects writes may still be
+    // readable.
     const [result] = await session.publish([entry]).catch(onHubError(() => []));
     if (result !== undefined && 'sequence' in result && result.sequence !== sent) throw lost(sent);
   }

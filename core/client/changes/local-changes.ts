@@ -23,7 +23,9 @@ export interface NamedEntry {
   readonly title: string;
   /** The entry's ID in the local file. */
   readonly id: string;
-  /** The version to share if this branch is treated as authoritative. Absent if there is nothing to share. */
+  /**
+   * The version to share if this branch is treated as authoritative. The field is absent if there is nothing to share.
+   */
   readonly merged?: PublishedEntry | undefined;
   /** The ID of the newest shared version, if a title change gave the entry a new ID. */
   readonly supersedes?: string;
@@ -44,12 +46,12 @@ export interface LocalChanges {
   readonly contested: readonly NamedEntry[];
   /** Entries that were deleted locally but are still shared. */
   readonly removed: readonly NamedEntry[];
-  /** Entries whose text matches an older version, such as on another branch or in a stale clone. */
+  /** Entries whose local text matches an older version, as can happen on another branch or in a stale clone. */
   readonly behind: readonly NamedEntry[];
   readonly unshared: readonly NamedEntry[];
   /**
-   * Entries whose shared version the hub withholds, and whose local text either differs from that version or can't be
-   * compared with it.
+   * Entries whose shared version is withheld by the hub, and whose local text either differs from that version or can't
+   * be compared with it.
    */
   readonly takenBack: readonly NamedEntry[];
   /** One message for each file that can't be shared. */
@@ -59,7 +61,10 @@ export interface LocalChanges {
 const pastOf = (chain: readonly EntryVersion[], branch: BranchHistory | undefined): TextHistory | undefined =>
   chain.map(({ id }) => branch?.texts.get(id)).find((texts) => texts !== undefined);
 
-/** Compares an entry with its newest version. Returns nothing if it is unchanged, retracted or was never shared. */
+/**
+ * Compares an entry with its newest version. Returns nothing if the entry is unchanged, was retracted or was never
+ * shared.
+ */
 function differenceOf(each: LocalEntry, versions: VersionIndex, now: Date) {
   const chain = versions.get(each.id) ?? [];
   const newest = chain.at(-1);
@@ -84,9 +89,9 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
   const found = await readLocalEntries(folder.project, project);
   const local = found.filter(({ blocker }) => blocker === undefined);
   const present = new Set(found.map(({ id }) => versions.get(id)));
-  // Deletions can't be detected in a file with a merge conflict.
+  // Skip files with merge conflicts, because deleted entries can't be detected in them.
   const unclear = new Set(found.filter(({ blocker }) => blocker !== undefined).map(({ entry }) => entry.type));
-  // Rules have their own files: see `rule-changes.ts`.
+  // Rules are stored in separate files and are handled in `rule-changes.ts`.
   const entryChains = [...new Set(versions.values())].filter((chain) => !chain.some(({ id }) => isRuleEntryId(id)));
   const gone = entryChains.filter(
     (chain) => !present.has(chain) && chain.at(-1)?.redacted !== true && !chain.some(({ type }) => unclear.has(type)),
@@ -113,12 +118,12 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
     const { type, title, state } = each.entry;
     const named = { type, title, id: each.id };
     const branch = await history.texts(type);
-    // After a retraction, new text is shared only if the user passes the entry's ID.
+    // After a retraction, new text is shared only if the user explicitly specifies the entry's ID.
     const next = newest.redacted === true ? undefined : toVersionedEntry(entry, versions, true);
     // The entry was deleted and later restored.
     const isRestored =
       newest.sha256 === sha256Hex(withStatus(entry.content, REMOVED)) && isCommittedAfter(newest, branch?.at);
-    // The hub may already have this exact version and be withholding it.
+    // The hub may already have this exact version but be withholding it from readers.
     if (next === undefined || versions.has(next.id)) takenBack.push(named);
     else if ((await history.baseOf(entry, chain)) !== 'older') changed.push({ ...named, state, next });
     else if (isOld) behind.push({ ...named, merged: isRestored ? next : undefined });
@@ -133,7 +138,7 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
     const { id, type, entry } = newest;
     const branch = await history.texts(type);
     const before = pastOf(chain, branch);
-    // Without Git history, an entry is known to have been in this file only if this machine shared it.
+    // Without Git history, the only evidence that an entry was once in this file is that this machine shared it.
     if (before === undefined && (branch !== undefined || entry === undefined)) continue;
     const content = before && withStatus(before.content, REMOVED);
     // The deletion has already been shared.

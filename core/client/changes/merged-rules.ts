@@ -1,6 +1,7 @@
 /**
- * Determines which rule versions `ctx share --merged` sends. Followers accept only the versions that the repository
- * token publishes. So the CI job publishes a rule from the main branch even if a user has already shared the same text.
+ * Determines which rule versions `ctx share --merged` sends. Followers accept only versions published with the
+ * repository token, so the CI job publishes a rule from the main branch even if a user has already shared the same
+ * text.
  */
 import { onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
@@ -32,12 +33,12 @@ function parseCommit(text = ''): Commit | undefined {
 }
 
 /**
- * Whether the checkout is outdated. This check keeps a rerun of an old job from rolling back every follower's rules.
+ * Whether the checkout is outdated. Without this check, rerunning an old CI job would roll back every follower's rules.
  */
 async function isOutdatedCheckout(root: string, head: Commit, lastPublished: Commit | undefined): Promise<boolean> {
   if (await isBehindDefaultBranch(root)) return true;
-  // A shallow clone has no information about the default branch, so compare with the commit that the last job
-  // published.
+  // A shallow clone has no information about the default branch, so compare against the commit published by the last CI
+  // job.
   if (lastPublished === undefined || lastPublished.seconds <= head.seconds) return false;
   return queryGit(root, ['merge-base', '--is-ancestor', lastPublished.hash, 'HEAD']).then(
     () => false,
@@ -47,11 +48,11 @@ async function isOutdatedCheckout(root: string, head: Commit, lastPublished: Com
 
 export interface MergedRules {
   readonly entries: readonly PublishedEntry[];
-  /** The rules that are not sent, and why. */
+  /** The rules that aren't sent, grouped by reason. */
   readonly skipped: Pick<LocalChanges, 'behind' | 'takenBack' | 'conflicts'>;
 }
 
-/** Plans the versions to send. Call this after a sync, so that the ledger has every version. */
+/** Determines which rule versions to send. Call this after a sync, so that the ledger has every version. */
 export async function planMergedRules(folder: HubFolder, signal: AbortSignal): Promise<MergedRules> {
   const { project: paths, env } = folder;
   const connection = await requireConnection(paths, env);
@@ -80,7 +81,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const history = missing.size === 0 ? undefined : await readRuleHistory({ root, folders, ruleIds: missing }, ['HEAD']);
   const deleted = [...missing].filter((ruleId) => {
     const reviewed = onHub.get(ruleId)?.findLast(isReviewedVersion);
-    // A rule that this branch never had is a draft from another branch, so it doesn't count as deleted.
+    // If a rule never existed on this branch, it's a draft from another branch and doesn't count as deleted.
     if (isRepository && reviewed !== undefined) return reviewed.content !== formatDeletedRuleEntry(ruleId);
     return history?.has(ruleId) === true || edits.has(ruleId);
   });

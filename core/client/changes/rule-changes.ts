@@ -26,7 +26,7 @@ interface RuleDifference {
   /** The local rule, or undefined if its file was deleted. */
   readonly rule: Rule | undefined;
   readonly content: string;
-  /** Whether the local text was shared before. */
+  /** Whether the local text matches a previously shared version. */
   readonly isOld: boolean;
 }
 
@@ -93,7 +93,7 @@ export async function findRuleChanges(versions: RuleVersions): Promise<LocalChan
     } else if (isBased && next !== undefined) {
       const before = parseSharedRule(newest) ?? commits?.find((commit) => commit.rule !== undefined)?.rule;
       changed.push({ ...describe(ruleId, before?.title ?? ruleId), state: undefined, next });
-      // If the rule was renamed, also share it under its new name. Otherwise, followers would lose the rule.
+      // If the rule was renamed, also share it under its new name. Otherwise, followers would see only the deletion.
       const [id, renamed] = [...unshared].find(([, other]) => before && isRenameOf(before, other.rule)) ?? [];
       if (id === undefined || renamed === undefined) continue;
       unshared.delete(id);

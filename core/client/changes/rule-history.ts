@@ -1,5 +1,6 @@
 /**
- * Reads the previous texts of a project's rules from Git. This history distinguishes an edit from an outdated checkout.
+ * Reads earlier versions of a project's rules from Git. ctx uses this history to tell an edit from an outdated
+ * checkout.
  */
 import path from 'node:path';
 import { onHubError } from '../../base/errors';

@@ -1,4 +1,4 @@
-/** Reads a project's rule files and their versions on the hub, and builds the next version to share. */
+/** Reads a project's rule files and the rules' shared versions, and builds the next version to share. */
 import { HubError } from '../../base/errors';
 import type { PublishedEntry } from '../../entry/entry';
 import { groupRuleVersions, toRuleEntryId, toRuleVersionId } from '../../entry/rule-id';
@@ -56,7 +56,7 @@ export function createRuleVersion(ruleId: string, content: string, chain: readon
   return isWithheld ? undefined : { ...entry, id, supersedes };
 }
 
-/** Like {@link createRuleVersion}, but if the text is unchanged, returns the newest version exactly as it was sent. */
+/** Like {@link createRuleVersion}, but returns the newest version exactly as it was sent if the text is unchanged. */
 export function requireRuleVersion(ruleId: string, content: string, chain: readonly EntryVersion[]): PublishedEntry {
   const newest = chain.at(-1);
   if (newest !== undefined && newest.redacted !== true && newest.sha256 === sha256Hex(content)) {

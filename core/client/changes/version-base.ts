@@ -1,6 +1,7 @@
 /**
- * Decides whether a local text is based on the newest shared version of its entry. If it isn't, sharing it would undo a
- * correction for all readers. `outdated-versions.ts` repeats the check against the hub when the text is sent.
+ * Determines whether an entry's local text is based on the newest shared version. Sharing text that is based on an
+ * older version would undo a correction for all readers. `outdated-versions.ts` repeats the check against the hub when
+ * the text is sent.
  */
 import { withoutMetadataField } from '../../markdown/metadata-fields';
 import { checkPublishedEntry, type EntryType, type PublishedEntry } from '../../entry/entry';
@@ -29,24 +30,24 @@ import {
 } from '../publish/entry-versions';
 
 /**
- * The version that a text is based on. It is `unknown` if there is no Git history and comparing the texts is
- * inconclusive.
+ * Which shared version the local text is based on. The value is `unknown` if there is no Git history and a text
+ * comparison is inconclusive.
  */
 export type VersionBase = 'newest' | 'older' | 'unknown';
 
 type LocalText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
 
-/** Commit times have no milliseconds. */
+/** Git records commit times in whole seconds. */
 const SECOND_MS = 1_000;
 
 /** Whether a commit was made after another machine shared this version. */
 export const isCommittedAfter = ({ received_at: shared }: EntryVersion, committed: string | undefined): boolean =>
   committed !== undefined && (shared === undefined || Date.parse(shared) < Date.parse(committed) + SECOND_MS);
 
-/** Strips the "not confirmed" field. A CI job adds this field without committing it, so it appears on no branch. */
+/** Strips the "not confirmed" field. A CI job adds this field without committing it, so it isn't on any branch. */
 const withoutDoubt = (text: string): string => withoutMetadataField(text, 'not confirmed');
 
-/** Whether the commits contain the newest version. @param commits newest first */
+/** Whether any of the commits contains the newest version. @param commits the commits to search, newest first */
 export function hasNewest(commits: readonly Pick<CommittedText, 'sha256'>[], chain: readonly EntryVersion[]): boolean {
   const hashes = commits.map(({ sha256 }) => sha256);
   const [newest = '', previous = '', ...older] = chain.map(({ sha256 }) => sha256).toReversed();
@@ -56,7 +57,7 @@ export function hasNewest(commits: readonly Pick<CommittedText, 'sha256'>[], cha
   return !isRevert || hashes.indexOf(newest) < hashes.lastIndexOf(previous);
 }
 
-/** Caches Git history across any number of entries. Use one instance per command. */
+/** Caches Git history so that it can be reused for many entries. Use one instance per command. */
 export class VersionHistory {
   private readonly logs = new Map<string, Promise<BranchHistory | undefined>>();
   private otherRefs: Promise<readonly string[]> | undefined;
@@ -67,7 +68,10 @@ export class VersionHistory {
     private readonly project: string,
   ) {}
 
-  /** Returns the committed texts of one entry type. @param refs in `git log` syntax. Defaults to the current branch. */
+  /**
+   * Returns the committed text of all entries of one type.
+   * @param refs revisions in `git log` syntax. Defaults to the current branch.
+   */
   texts(type: EntryType, refs: readonly string[] = []): Promise<BranchHistory | undefined> {
     const key = [type, ...refs].join(' ');
     const log = this.logs.get(key) ?? readBranchHistory(this.folder.project, this.project, [type], refs);
@@ -75,7 +79,7 @@ export class VersionHistory {
     return log;
   }
 
-  /** Determines which version a text is based on. @param before the text before the edit, if ctx made the edit */
+  /** Determines which version the local text is based on. @param before the original text, if ctx made the edit */
   async baseOf(local: LocalText, chain: readonly EntryVersion[], before?: string): Promise<VersionBase> {
     const newest = chain.at(-1);
     if (newest === undefined || (before !== undefined && sha256Hex(before) === newest.sha256)) return 'newest';
@@ -99,8 +103,8 @@ export class VersionHistory {
 
     const branch = await this.texts(local.type);
     if (newest.entry !== undefined) {
-      // The newest version was shared from this folder, so the local text is an edit of it, unless a branch switch or a
-      // stash replaced the file.
+      // The newest version was shared from this folder, so the local text is an edit of that version, unless the user
+      // has since switched branches or stashed the file.
       if (branch === undefined) return 'newest';
       const isNewer = (text: CommittedText): boolean =>
         text.sha256 === newest.sha256 ||
@@ -113,7 +117,7 @@ export class VersionHistory {
       bases.some((base) => countDifferingTerms(base, text) < countDifferingTerms(newestText, text));
     if (isOld) return 'older';
     if (branch === undefined) return resemblesOld ? 'older' : 'unknown';
-    // In a shallow clone, only the time of the commit is known.
+    // In a shallow clone, the commit time is the only available evidence.
     const isCommittedLater =
       commits.some((commit) => commit.sha256 === sha256) && isCommittedAfter(newest, branch.only);
     const isShallowEdit = isCommittedLater && (earlier.length === 0 || !resemblesOld);
@@ -121,10 +125,10 @@ export class VersionHistory {
   }
 
   /**
-   * Prepares a local entry for the hub. Returns the entry as it was last sent, or a new version if it has changed
-   * since.
+   * Prepares a local entry for the hub. Returns the entry as it was last sent, or a new version if the entry has
+   * changed since then.
    * @param before see {@link baseOf}
-   * @throws HubError `id_conflict` if it is not based on the newest version
+   * @throws HubError `id_conflict` if the entry isn't based on the newest version
    */
   async nextVersion(entry: PublishedEntry, versions: VersionIndex, before?: string): Promise<PublishedEntry> {
     const chain = versions.get(entry.supersedes ?? entry.id) ?? [];
@@ -155,7 +159,7 @@ export class VersionHistory {
     const first = (await this.commits(local, chain, ['--all', ...stashes, '^HEAD'])).findLast(isNewer);
     if (first === undefined) return false;
     if (isOld) return true;
-    // An amend or a rebase leaves the original commit on the remote branch.
+    // After an amend or a rebase, the original commit is still on the remote branch.
     const tips = await (this.rewrittenRefs ??= listPreviousTips(root));
     const rewritten = tips.length === 0 ? [] : await this.commits(local, chain, [...tips, '^HEAD']);
     if (rewritten.some(({ commit }) => commit === first.commit)) return false;
@@ -165,14 +169,17 @@ export class VersionHistory {
     return !later.some(({ sha256 }) => here.has(sha256) && !chain.some((version) => version.sha256 === sha256));
   }
 
-  /** Returns an entry's committed texts, newest first. Checks all its IDs, since derived IDs change with the title. */
+  /**
+   * Returns an entry's committed versions, newest first. Looks up every ID that the entry has had, because a derived ID
+   * changes with the title.
+   */
   private async commits({ id, type }: LocalText, chain: readonly EntryVersion[], refs?: readonly string[]) {
     const log = await this.texts(type, refs);
     const ids = new Set([id, ...chain.flatMap((version) => [version.id, version.supersedes ?? version.id])]);
     return [...ids].flatMap((name) => log?.texts.get(name)?.commits ?? []).sort((a, b) => a.position - b.position);
   }
 
-  /** Returns the locally available text of each version, by hash. */
+  /** Returns the text of each version that is available locally, keyed by hash. */
   private async versionTexts(chain: readonly EntryVersion[], commits: readonly CommittedText[]) {
     const { project, env } = this.folder;
     const sequences = chain.flatMap(({ entry, sequence }) => (entry === undefined ? (sequence ?? []) : []));
@@ -190,7 +197,7 @@ export class VersionHistory {
 }
 
 export interface VersionOptions {
-  /** The user has asked to overwrite the newest version, whatever it is. */
+  /** Whether the user has asked to overwrite the newest version unconditionally. */
   readonly replace?: boolean | undefined;
   /** The text before the edit, if ctx made the edit itself. */
   readonly before?: string | undefined;

@@ -39,7 +39,10 @@ async function readFiles({ commit, run }: SourceRepository, files: readonly stri
   });
 }
 
-/** `links` has the symbolic links and submodules, whose contents aren't listed. It may be the folder itself. */
+/**
+ * Lists a folder's files. `links` lists the symbolic links and submodules, whose contents aren't included. If the
+ * folder itself is a link or submodule, `links` contains the folder.
+ */
 async function listFolder({ commit, run }: SourceRepository, folder: string) {
   const records = (await run(['ls-tree', '-r', '-z', commit, '--', folder])).toString().split('\0').slice(0, -1);
   const toPath = (record: string): string => record.slice(record.indexOf('\t') + 1);
@@ -62,7 +65,7 @@ async function listRuleFolders(repository: SourceRepository): Promise<string[]> 
   throw new HubError('bad_data', `Its ${problem.file} is invalid at line ${problem.line}: ${problem.message}`);
 }
 
-/** Returns the name of the rule in a file, using the same naming conventions as a local rule folder. */
+/** Returns the rule name for a file, using the same naming conventions as for local rule files. */
 function locateRule(folders: readonly string[], file: string) {
   const folder = folders.find((candidate) => candidate === '.' || file.startsWith(`${candidate}/`));
   if (folder === undefined) return [];
@@ -73,8 +76,8 @@ function locateRule(folders: readonly string[], file: string) {
 }
 
 /**
- * Finds who last changed or deleted each rule. Ignores the oldest fetched commit, because in a shallow fetch it appears
- * to add every file.
+ * Finds out who last changed or deleted each rule. Ignores the oldest fetched commit, because a shallow fetch makes
+ * that commit look as if it added every file.
  */
 async function readAuthors(
   { commit, run }: SourceRepository,
@@ -146,11 +149,11 @@ async function readRules(repository: SourceRepository, source: SourceSettings): 
     if (bytes === undefined) throw new HubError('bad_data', "The link doesn't lead to a file in the repository.");
     return bytes;
   };
-  // Rules keep the scope that they have in the source. A folder selected with --folder is a standalone set of rules.
+  // Rules keep their original scope, except that a folder selected with --folder is treated as a standalone rule set.
   const hasFolderScope = source.folder === undefined;
   const files = selected.map((entry, index) => ({ ...entry, hasFolderScope, read: () => read(index) }));
   const parsed = parseRuleFolders(files, source.name);
-  // The parser stops at its size limit. The files that it didn't reach must not count as deleted.
+  // The parser stops at its size limit, and any files left unparsed must not count as deleted.
   const reached = new Set([...parsed.rules, ...parsed.skipped, ...parsed.problems].map(({ file }) => file));
   if (selected.some(({ file }) => !reached.has(file))) throw createSourceSizeError();
   const invalid = new Map<string, string>();

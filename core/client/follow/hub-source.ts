@@ -1,4 +1,4 @@
-/** Fetches the rules of a project on the hub. */
+/** Fetches a project's rules from the hub. */
 import { HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { isProjectName } from '../../entry/entry';
@@ -32,8 +32,8 @@ export interface FetchContext {
 }
 
 /**
- * Runs `work` with a session. Uses the project's connection if it has one, and otherwise the hub that this user has
- * joined.
+ * Runs `work` with a hub session. Uses the project's connection if there is one, and otherwise connects to the hub that
+ * this user has joined.
  */
 export async function withReaderSession<T>(
   { paths: project, env, signal }: FetchContext,
@@ -74,7 +74,7 @@ function explainRemovals(
   });
 }
 
-/** @param previous the pinned rules, if they came from the same project */
+/** @param previous the currently pinned rules, if they came from the same source project */
 export async function fetchHubSource(
   session: HubSession,
   source: SourceSettings,

@@ -17,7 +17,7 @@ import type { FetchContext } from './hub-source';
 
 const TIMEOUT_MS = 120_000;
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
-/** The number of commits to fetch. This is enough history to identify the authors of recent changes. */
+/** The number of commits to fetch, which is enough to identify the authors of recent changes. */
 const FETCH_DEPTH = 50;
 
 const SAFE_SETTINGS = [...RUNS_NOTHING, '-c', 'gc.auto=0', '-c', 'maintenance.auto=false'];
@@ -43,8 +43,9 @@ interface GitCall {
 }
 
 /**
- * Runs Git on a source. Unlike `streamGit`, it may use the network and reads another repository, so it has its own
- * environment, limits its time and output, and stops Git's child processes too.
+ * Runs Git on a source repository. Unlike `streamGit`, this function may use the network and reads a repository other
+ * than the user's. It therefore gives Git a separate environment, limits Git's running time and output, and also stops
+ * Git's child processes.
  */
 function runSourceGit({ cwd, args, input, isFetch = false }: GitCall, context: FetchContext): Promise<Buffer> {
   const git = findGit();
@@ -112,8 +113,8 @@ export async function withSourceRepository<T>(
   }
   const cwd = await fsp.mkdtemp(path.join(os.tmpdir(), 'ctx-rules-')).catch(rethrowFileError('create', os.tmpdir()));
   try {
-    // The repository isn't bare, because the user's `safe.bareRepository` setting could reject a bare one. Its working
-    // tree stays empty.
+    // Don't create a bare repository, because the user's `safe.bareRepository` setting could make Git reject it. The
+    // working tree stays empty.
     await runSourceGit({ cwd, args: ['init', '--quiet', '--template='] }, context);
     const options = ['--quiet', '--no-tags', '--no-recurse-submodules', `--depth=${FETCH_DEPTH}`];
     await runSourceGit({ cwd, args: ['fetch', ...options, '--', address, ref ?? 'HEAD'], isFetch: true }, context);

@@ -32,8 +32,8 @@ import { fetchGitSource } from './git-source';
 import { type FetchContext, fetchHubSource, withReaderSession } from './hub-source';
 
 /**
- * Loads `rules.yml` and throws if it has any problems. The parser omits invalid sources, so without this check, a typo
- * could make a source look as if it had been removed.
+ * Loads `rules.yml` and throws if the file has any problems. The parser omits invalid sources, so without this check, a
+ * typo could make a source look as if it had been removed.
  */
 export function requireValidConfig(root: string): RulesConfig {
   const problems: RuleProblem[] = [];
@@ -49,7 +49,10 @@ export async function withRulesLock<T>(paths: ProjectPaths, work: () => Promise<
   return withLock(paths.filesLock, { deadlineMs: 2 * REQUEST_TIMEOUT_MS, what: RULES_CONFIG_FILE }, work);
 }
 
-/** @returns a function that saves the edit, so that a caller can validate it before writing other files */
+/**
+ * @returns a function that saves the edit. Saving is a separate step so that the caller can validate the edit before
+ * writing other files.
+ */
 export function prepareConfigEdit(root: string, edit: ConfigListEdit): () => Promise<void> {
   const file = path.join(root, RULES_CONFIG_FILE);
   const stats = fs.lstatSync(file, { throwIfNoEntry: false });
@@ -66,14 +69,16 @@ export interface PreparedUpdate extends SourceUpdate {
 function formatAndVerify({ source: { name }, next }: SourceUpdate): string {
   const text = formatFollowedFile(name, next, sha256Hex);
   if (Buffer.byteLength(text) > MAX_FOLLOWED_FILE_BYTES) throw createSourceSizeError();
-  // Escaping can push a rule over a size limit. A pinned file with such a rule would make every check in this project
-  // fail.
+  // Escaping can push a rule over a size limit. Pinning an oversized rule would make every check in this project fail.
   const [problem] = parseFollowedFile(name, text, sha256Hex).problems;
   if (problem !== undefined) throw new HubError('bad_data', `One of its rules can't be pinned: ${problem.message}`);
   return text;
 }
 
-/** Exceptions refer to rules by name, so a rename turns the rule back on. */
+/**
+ * Warns about exceptions that will stop working. Exceptions refer to rules by name, so renaming a rule turns it back
+ * on.
+ */
 function listLostExceptions(root: string, { changes }: SourceUpdate): string[] {
   const { exceptions } = loadRulesConfig(root, []);
   return changes.flatMap(({ kind, before, after }) =>
@@ -124,8 +129,8 @@ function resolveFollowedFolder(root: string): string {
 }
 
 /**
- * Checks the combined size of all sources. Each source is within the limits on its own, but together they could exceed
- * them and make every check in this project fail.
+ * Checks the combined size of all sources. Sources that are each within the size limits could exceed those limits
+ * together, which would make every check in this project fail.
  */
 function assertWithinLimits(root: string, updates: readonly Pick<SourceUpdate, 'source' | 'next'>[]): void {
   const names = new Set(updates.map(({ source }) => source.name));
@@ -147,7 +152,7 @@ function assertWithinLimits(root: string, updates: readonly Pick<SourceUpdate, '
   }
 }
 
-/** Call this under {@link withRulesLock}. */
+/** Writes the pinned files. Call this inside {@link withRulesLock}. */
 export async function writeUpdates(root: string, updates: readonly PreparedUpdate[]): Promise<void> {
   const changed = updates.flatMap(({ source, next, text }) => (text === undefined ? [] : [{ source, next, text }]));
   if (changed.length === 0) return;
@@ -157,11 +162,14 @@ export async function writeUpdates(root: string, updates: readonly PreparedUpdat
   for (const { source, text } of changed) await writeFileAtomic(path.join(root, getFollowedFile(source.name)), text);
 }
 
-/** Call this under {@link withRulesLock}. @param files in `.context/followed`, relative to the project */
+/**
+ * Deletes pinned files. Call this inside {@link withRulesLock}.
+ * @param files project-relative paths of files in `.context/followed`
+ */
 export async function removeFollowedFiles(root: string, files: readonly string[]): Promise<void> {
   if (files.length === 0) return;
   const folder = resolveFollowedFolder(root);
   for (const file of files) await fsp.rm(path.join(root, file), { force: true }).catch(rethrowFileError('write', file));
-  // This fails while other files remain.
+  // Remove the folder if it's now empty.
   await fsp.rmdir(folder).catch(() => undefined);
 }

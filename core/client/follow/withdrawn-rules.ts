@@ -21,7 +21,7 @@ interface HubSource {
 const listHubSources = (root: string): HubSource[] =>
   loadRulesConfig(root, []).sources.flatMap(({ name, project }) => (project === undefined ? [] : [{ name, project }]));
 
-/** @param withdrawn what happened to a version, by its entry ID */
+/** @param withdrawn how each version was withdrawn, keyed by entry ID */
 function listWarnings(root: string, source: string, withdrawn: ReadonlyMap<string, string>): RuleProblem[] {
   const pinned = withdrawn.size === 0 ? [] : (readFollowedFile(root, source).pinned?.rules ?? []);
   return pinned.flatMap(({ rule: { id, file, line }, entryId = '' }): RuleProblem[] => {
@@ -32,8 +32,8 @@ function listWarnings(root: string, source: string, withdrawn: ReadonlyMap<strin
 }
 
 /**
- * Queries the hub for withdrawn rules, so it also covers sources outside the subscription. A source that can't be read
- * produces no warning.
+ * Finds withdrawn rules by querying the hub, so sources outside the project's subscription are also covered. Sources
+ * that can't be read are skipped without a warning.
  */
 export async function fetchWithdrawnRules(context: FetchContext): Promise<RuleProblem[]> {
   const { root } = context.paths;
@@ -49,7 +49,7 @@ export async function fetchWithdrawnRules(context: FetchContext): Promise<RulePr
   }).catch(onHubError(() => []));
 }
 
-/** Finds retracted rules using only the local cache, so it works offline. */
+/** Finds retracted rules. Uses only the local cache, and therefore works offline. */
 export async function readRetractedRules(paths: ProjectPaths, env: Env): Promise<RuleProblem[]> {
   const read = async () => (await findProjectCache(paths, env, () => undefined))?.entries.read(selectRetractions);
   const retractions = (await read().catch(onHubError(() => undefined))) ?? [];

@@ -48,8 +48,8 @@ export interface UpdateFileOptions {
 }
 
 /**
- * Updates a file atomically. The change is durable on success, and the file is untouched on failure.
- * @param change called again if an editor saves the file in the meantime
+ * Updates a file atomically. On success, the change is safely on disk. On failure, the file is untouched.
+ * @param change computes the update. It is called again if an editor saves the file during the update.
  */
 export async function updateContextFile<T>(
   paths: ProjectPaths,
@@ -106,8 +106,8 @@ export async function addEntries(
     const { text: next, outcomes } = addDrafts(parseText(type, text ?? getFileTemplate(type)), drafts, target);
     return { text: next, result: outcomes };
   });
-  // A fresh clone has no merge driver configured yet, and an older project has no `.gitattributes` that selects the
-  // driver.
+  // Install the merge driver, because a fresh clone doesn't have it configured, and an older project has no
+  // `.gitattributes` file to select it.
   const isChanged = added.some((outcome) => !(outcome instanceof HubError) && outcome.added);
   if (isChanged && options.dryRun !== true) installMergeDriver(paths);
   return added;

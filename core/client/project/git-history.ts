@@ -16,7 +16,7 @@ async function placeInGit(root: string): Promise<{ readonly isShallow: boolean; 
   return { isShallow: isShallow !== 'false', prefix };
 }
 
-/** Lists non-ignored files relative to `root`. Returns `undefined` without Git or a repository. */
+/** Lists non-ignored files relative to `root`. Returns `undefined` if Git isn't installed or there is no repository. */
 export async function listGitFiles(root: string): Promise<readonly string[] | undefined> {
   const question = ['ls-files', '--cached', '--others', '--exclude-standard', '-z'];
   const files = await queryGit(root, question).catch(() => undefined);
@@ -27,7 +27,7 @@ export async function listGitFiles(root: string): Promise<readonly string[] | un
 const anywhere = (file: string): string =>
   `:(top,glob)**/${path.posix.basename(file).replaceAll(/[*?[\]\\]/g, String.raw`\$&`)}`;
 
-/** With more paths than this, Git is faster without a pathspec. */
+/** Above this number of paths, it's faster to run Git without a pathspec. */
 const MAX_PATHS = 200;
 
 /** Returns each file's first commit date, following renames. @param files `/`-separated paths relative to `root` */
@@ -48,7 +48,7 @@ export async function readFirstCommitDates(
       const [, from, to] = line.split('\t');
       const file = names.get(to ?? from ?? '');
       if (file === undefined || from === undefined) continue;
-      // The log is newest first, so the last value written comes from the first commit.
+      // The log lists the newest commit first, so the value that remains at the end is the earliest commit's date.
       days.set(file, day);
       names.set(from, file);
     }
@@ -58,7 +58,7 @@ export async function readFirstCommitDates(
   return days;
 }
 
-/** The maximum number of commits to read. It limits the work in a repository with a long history. */
+/** The maximum number of commits to read. The limit keeps repositories with long histories from being slow. */
 const MAX_COMMITS = 20_000;
 
 /**
@@ -76,7 +76,7 @@ export async function findRemovedFiles(cwd: string, words: readonly string[]): P
   const log = await logOf('-M').catch(() => logOf('-M100%'));
   const gone: MissingFile[] = [];
   let [day, at] = ['', Date.now()];
-  // Each commit starts with its date and time, followed by a status, a path and, for a rename, the new path.
+  // Each commit's output starts with its date and time, followed by a status, a path and, for a rename, the new path.
   for (const [, date, seconds, kind = '', file = '', to] of log.matchAll(
     /^(?:\u0001(\S+) (\d+)|([DR])\d*\t([^\t\n]+)(?:\t(.+))?)$/gm,
   )) {
@@ -87,8 +87,8 @@ export async function findRemovedFiles(cwd: string, words: readonly string[]): P
   const list = ['ls-files', '-z', '--full-name', '--exclude-standard'];
   const deleted = new Set((await queryGit(cwd, [...list, '--deleted', ':/'])).split('\0'));
   const known = (await queryGit(cwd, [...list, '--cached', '--others', ':/'])).split('\0');
-  // A file that is now ignored was only removed from the index, not deleted. `git check-ignore` fails if none of the
-  // files are ignored.
+  // If a removed file is now ignored, it was only untracked, not deleted. `git check-ignore` fails if none of the files
+  // are ignored.
   const asked = gone.map((file) => `:/${file.path}\0`).join('');
   const ignored = await queryGit(cwd, ['check-ignore', '--no-index', '--stdin', '-z'], asked).catch(() => '');
   const now = known.filter((file) => !deleted.has(file));
@@ -97,7 +97,7 @@ export async function findRemovedFiles(cwd: string, words: readonly string[]): P
 
 export interface CommittedLine {
   readonly text: string;
-  /** When the line was last changed, in epoch milliseconds. The current time if the line is uncommitted. */
+  /** When the line was last changed, in epoch milliseconds. For an uncommitted line, this is the current time. */
   readonly at: number;
 }
 
@@ -108,7 +108,10 @@ export async function readCommittedLines(file: string): Promise<readonly Committ
   return Array.from(lines, ([, seconds, text = '']) => ({ text, at: Number(seconds) * 1_000 }));
 }
 
-/** Returns an ID that all clones share, so that the hub can detect two repositories using one project name. */
+/**
+ * Returns an ID that is the same in every clone, so that the hub can detect when two different repositories use the
+ * same project name.
+ */
 export async function readRepositoryId(root: string): Promise<string | undefined> {
   try {
     const { isShallow, prefix } = await placeInGit(root);

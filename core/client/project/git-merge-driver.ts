@@ -20,14 +20,17 @@ const ATTRIBUTES = `# git merges these files entry by entry if ctx is installed.
 `;
 
 /**
- * The exit code for a conflict that needs manual resolution. It can't be 1, because Node exits with 1 when the script
- * is missing.
+ * The exit code for a conflict that needs manual resolution. Exit code 1 can't be used, because Node exits with 1 when
+ * the script is missing.
  */
 const CONFLICT_LEFT = 3;
 
 const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
-/** Builds the driver command. It falls back to `git merge-file` if ctx was uninstalled, so that no text is lost. */
+/**
+ * Builds the merge driver's command. To avoid losing text, the command falls back to `git merge-file` if ctx has been
+ * uninstalled.
+ */
 function driverOf(script: string): string {
   const ctx = `ELECTRON_RUN_AS_NODE=1 ${quoted(process.execPath)} ${quoted(script)} merge-file %A %O %B %P`;
   return `${ctx}; case $? in 0) exit 0;; ${CONFLICT_LEFT}) exit 1;; esac; git merge-file %A %O %B`;
@@ -36,7 +39,7 @@ function driverOf(script: string): string {
 /** Installs the merge driver. Never throws, because the only cost of a missing driver is more merge conflicts. */
 export function installMergeDriver({ root, contextDir }: ProjectPaths): void {
   try {
-    // Write this even outside a repository, so that the first commit includes it.
+    // Write `.gitattributes` even if there is no repository yet, so that the first commit includes the file.
     fs.writeFileSync(path.join(contextDir, '.gitattributes'), ATTRIBUTES, { flag: 'wx' });
   } catch (error) {
     if (getErrno(error) !== 'EEXIST') return;
@@ -53,7 +56,7 @@ export function installMergeDriver({ root, contextDir }: ProjectPaths): void {
     for (const [name, value] of Object.entries(settings))
       execFileSync(git, ['config', '--local', `merge.ctx.${name}`, value], { cwd: repository, stdio: 'pipe' });
   } catch {
-    // For example, the repository may be read-only for this user.
+    // Installation can fail if, for example, the repository is read-only for this user.
   }
 }
 

@@ -1,4 +1,4 @@
-/** Runs Git commands whose output must be read completely, however large it is. */
+/** Runs Git commands whose output must be read in full, no matter how large it is. */
 import { spawn } from 'node:child_process';
 import { getErrorMessage, HubError } from '../../base/errors';
 import { FETCHES_NOTHING, findGit, RUNS_NOTHING } from './git';

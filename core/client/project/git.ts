@@ -26,7 +26,7 @@ export function findGit(): string | undefined {
 
 /**
  * Options that stop Git from running programs configured by the repository, such as a file system monitor or hooks.
- * Programs that only one Git command runs are disabled where that command is built.
+ * Programs specific to one Git command are disabled in the code that builds that command.
  */
 export const RUNS_NOTHING = ['-c', 'core.fsmonitor=false', '-c', `core.hooksPath=${os.devNull}`];
 export const FETCHES_NOTHING = { GIT_ALLOW_PROTOCOL: 'none', GIT_OPTIONAL_LOCKS: '0', GIT_TERMINAL_PROMPT: '0' };
@@ -67,7 +67,7 @@ export async function queryGit(cwd: string, words: readonly string[], input?: st
     throw new HubError('config', 'ctx needs Git to detect changes. Install Git and try again.');
   }
   const { error, stdout, stderr } = answer;
-  // Truncated output is still enough to show what a change is about.
+  // Accept truncated output, which is still enough to give a general picture of a change.
   if (error === null || error.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER') return stdout;
   const [reason = ''] = stderr.trim().split('\n');
   const isLate = error.killed === true;
@@ -76,7 +76,10 @@ export async function queryGit(cwd: string, words: readonly string[], input?: st
   throw new HubError('config', `Could not read changes from Git: ${why}`);
 }
 
-/** Returns options that disable all filters. Git runs filters on changed files, and a repository can define them. */
+/**
+ * Returns options that disable all Git filters. A repository can define filter programs, and Git would run them on
+ * changed files.
+ */
 export async function withoutFilters(cwd: string): Promise<readonly string[]> {
   const pattern = String.raw`^filter\..*\.(clean|smudge|process|required)$`;
   const found = await runGit(cwd, ['config', '--null', '--name-only', '--get-regexp', pattern]);
@@ -93,7 +96,7 @@ export async function withoutFilters(cwd: string): Promise<readonly string[]> {
   return [...names].flatMap(settingsOf);
 }
 
-/** Builds `git diff` arguments that compare the working tree with its merge base with `ref`. */
+/** Builds `git diff` arguments that compare the working tree against the merge base of `HEAD` and `ref`. */
 export async function buildDiffArgs(cwd: string, ref: string): Promise<readonly string[]> {
   if (ref.startsWith('-')) throw new HubError('usage', `"${ref}" is not a commit or branch.`);
   const base = (await queryGit(cwd, ['merge-base', ref, 'HEAD'])).trim();
@@ -118,8 +121,9 @@ export async function readDiff(cwd: string, diff: readonly string[], without: re
 }
 
 /**
- * Keeps `.context/hub` out of Git. Each folder has its own `.gitignore`, so we neither depend on nor edit the user's
- * ignore files. Git still commits files that it already tracks, so {@link assertNotTracked} checks for those.
+ * Keeps `.context/hub` out of Git. Each folder has its own `.gitignore`, so we don't have to rely on or edit the user's
+ * ignore files. Ignore rules don't apply to files that are already tracked, so {@link assertNotTracked} checks for such
+ * files.
  */
 const IGNORE_ALL = '*\n';
 /** Lets ripgrep and similar tools search the Markdown export despite `.gitignore`. Our internal files stay excluded. */
@@ -155,7 +159,7 @@ async function isIgnored(dir: string): Promise<boolean> {
 }
 
 /**
- * Creates a private folder with its own ignore file, since a checkout may replace the parent's.
+ * Creates a private folder with its own ignore file, because a checkout may replace the parent folder's ignore file.
  * @throws HubError `config`
  */
 export async function createIgnoredDir(paths: ProjectPaths, dir: string): Promise<void> {
@@ -164,14 +168,15 @@ export async function createIgnoredDir(paths: ProjectPaths, dir: string): Promis
   if ((await isIgnored(paths.hubDir)) && (await isIgnored(dir))) return;
   await assertNotTracked(paths);
   await fsp.mkdir(dir, { recursive: true, mode: PRIVATE_DIR_MODE }).catch(rethrowFileError('create', dir));
-  // Don't change the mode of the parent's ignore file, because other users of this working tree read it too.
+  // Don't change the permissions on the parent folder's ignore file, because other users of this working tree read it
+  // too.
   const mode = PRIVATE_FILE_MODE;
   for (const each of [dir, paths.hubDir]) await writeFileAtomic(path.join(each, '.gitignore'), IGNORE_ALL, { mode });
 }
 
 /**
- * Returns a tracked file in `.context/hub`, if any. If Git is missing or fails, returns `undefined`, because Git can't
- * commit anything in that case.
+ * Returns one of the tracked files in `.context/hub`, if there are any. Returns `undefined` if Git is missing or fails,
+ * because nothing can be committed in that case.
  */
 export async function findTrackedFile({ contextDir, hubDir }: ProjectPaths): Promise<string | undefined> {
   const context = fs.realpathSync(contextDir);

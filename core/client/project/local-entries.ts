@@ -13,7 +13,7 @@ import type { ProjectPaths } from './project-directory';
 
 export interface LocalEntry {
   readonly entry: ContextEntry;
-  /** The ID in the file, or one derived from the project, type and heading. */
+  /** The ID stored in the file or, if there is none, an ID derived from the project, type and heading. */
   readonly id: string;
   /** The error that currently prevents sharing any entry in this file. */
   readonly blocker?: HubError | undefined;

@@ -13,9 +13,9 @@ export interface ProjectPaths {
   readonly root: string;
   readonly contextDir: string;
   readonly files: Readonly<Record<EntryType, string>>;
-  /** Ignored by Git. Contains one folder per user. See `hub-folder.ts`. */
+  /** The folder that contains one subfolder per user and is ignored by Git. See `hub-folder.ts`. */
   readonly hubDir: string;
-  /** The lock held during a read-modify-write of a `.context` file. */
+  /** The lock that is held while a `.context` file is read, modified and written back. */
   readonly filesLock: string;
 }
 
@@ -27,7 +27,7 @@ export function projectPaths(root: string): ProjectPaths {
 }
 
 function isDirectory(file: string): boolean {
-  // This can fail on a symlink loop or another user's folder, for example.
+  // `statSync` can fail, for example on a symbolic link loop or in another user's folder.
   return withFileErrors('read', file, () => fs.statSync(file, { throwIfNoEntry: false })?.isDirectory() === true);
 }
 

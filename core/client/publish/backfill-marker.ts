@@ -1,7 +1,7 @@
 /**
  * A marker file that exists while the outbox holds previously shared entries, such as after a hub restore. The hub may
- * have a newer version of any of these entries. So while the marker exists, the sender checks every queued entry for
- * newer versions, even entries that supersede nothing.
+ * have a newer version of any of these entries. While the marker exists, the sender therefore checks the hub for newer
+ * versions of every queued entry, including entries that don't supersede an earlier version.
  */
 import fs from 'node:fs';
 import path from 'node:path';

@@ -13,7 +13,7 @@ import { type ProjectPaths, findRepositoryRoot } from '../project/project-direct
 /** The maximum number of commits read per file, so that the cost doesn't grow with the project's age. */
 const MAX_COMMITS = 100;
 
-/** An entry's text at one commit, in the form in which it would be shared. */
+/** An entry's text at one commit, formatted as it would be for sharing. */
 export interface CommittedText {
   readonly commit: string;
   /** The commit's index in the log, where 0 is the newest. */
@@ -23,9 +23,9 @@ export interface CommittedText {
 }
 
 export interface TextHistory {
-  /** Newest first. */
+  /** The entry's committed versions, newest first. */
   readonly commits: readonly CommittedText[];
-  /** The title in the newest commit. */
+  /** The entry's title as of the newest commit. */
   readonly title: string;
   readonly content: string;
 }
@@ -104,7 +104,7 @@ const linesFrom = (root: string, words: readonly string[]): Promise<readonly str
 const reflogOf = (root: string, ref: string): Promise<readonly string[]> =>
   linesFrom(root, [...PLAIN_LOG, '--walk-reflogs', `--max-count=${MAX_COMMITS}`, '--format=%H', ref, '--']);
 
-/** Lists all stash commits, because `git log --all` includes only the latest one. */
+/** Lists all stash commits, because `git log --all` includes only the latest stash. */
 export const listStashCommits = (root: string): Promise<readonly string[]> => reflogOf(root, 'refs/stash');
 
 /** Lists the previous tips of the current branch, including commits replaced by an amend or a rebase. */
@@ -132,7 +132,7 @@ export async function readBranchIds(
 ): Promise<ReadonlySet<string> | undefined> {
   const ids = new Set<string>();
   if (findRepositoryRoot(root) === undefined) return ids;
-  // This fails if there is no commit yet or Git isn't installed.
+  // The query fails if the repository has no commits yet or Git isn't installed.
   const info = await queryGit(root, ['rev-parse', '--is-shallow-repository', 'HEAD']).catch(
     onHubError(() => undefined),
   );

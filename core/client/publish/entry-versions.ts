@@ -29,8 +29,8 @@ export const wasRetracted = (chain: readonly EntryVersion[], sha256: string): bo
   chain.some((version) => version.redacted === true && version.sha256 === sha256);
 
 /**
- * Whether sending this entry might overwrite a teammate's newer version. If two entries have the same derived ID, that
- * proves only that their headings match.
+ * Whether sending this entry might overwrite a teammate's newer version. A matching derived ID proves only that two
+ * entries have the same heading.
  */
 function isUnsure(newest: EntryVersion, entry: PublishedEntry): boolean {
   const isSeenOnly = newest.entry === undefined && newest.redacted !== true;
@@ -42,7 +42,7 @@ export const formatOverwriteAdvice = (id: string): string =>
   `Merge or rebase to get the newer version, then run "ctx share --changed". To overwrite it for all readers: ctx share --id ${id} --replace`;
 
 /**
- * Returns the entry as it was last sent or, if it has changed, as a new version.
+ * Returns the entry as it was last sent, or a new version if the entry has changed.
  * @param replace whether to overwrite a version shared by another machine
  */
 export function toVersionedEntry(entry: PublishedEntry, versions: VersionIndex, replace: boolean): PublishedEntry {
@@ -58,16 +58,16 @@ export function toVersionedEntry(entry: PublishedEntry, versions: VersionIndex, 
     throw new HubError('id_conflict', `A version of entry ${entry.id} was retracted, so yours was not sent. ${advice}`);
   }
   if (newest.sha256 === hash && newest.type === entry.type) {
-    // Resend it unchanged, so that the hub detects the duplicate.
+    // Resend the entry unchanged, so that the hub recognizes it as a duplicate.
     return newest.entry ?? { ...entry, id, ...(supersedes === undefined ? {} : { supersedes }) };
   }
   if (!replace && isUnsure(newest, entry)) {
-    // The texts differ, and this machine didn't send the shared one. Only the user can choose between them.
+    // The local text differs from a version that another machine shared, so the user must decide which one to keep.
     const problem = `Another machine has shared entry ${entry.id} with different text, so yours was not sent.`;
     throw new HubError('id_conflict', problem, { advice: formatOverwriteAdvice(entry.id) });
   }
   const { type, content } = entry;
-  // A fresh clone never receives retracted versions, so refer to the ID in the file, which every clone has.
+  // A fresh clone never receives retracted versions, so refer to the ID stored in the file, which every clone knows.
   const before = newest.redacted === true ? entry.id : id;
   const revision = deriveRevisionId({ supersedes: before, type, content }, sha256);
   // Use the current time, because the hub rejects text that predates a retraction, and there may be a retraction that

@@ -1,4 +1,4 @@
-/** Sends a project's outbox over an open session. Does not open connections. */
+/** Sends a project's queued entries over an existing session. This module never opens a connection itself. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
 import type { Random } from '../../base/program-io';
@@ -19,7 +19,7 @@ export const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /**
  * Sends batches until the outbox is empty or the hub stops accepting entries.
- * @returns the error that left entries queued, if any
+ * @returns the error that prevented the remaining entries from being sent, if any
  */
 export async function drainOutbox(
   session: HubSession,
@@ -29,7 +29,7 @@ export async function drainOutbox(
 ): Promise<HubError | undefined> {
   const { limits } = session.hello;
   const wait = { deadlineMs: LOCK_DEADLINE_MS, signal, what: 'sending the outbox' };
-  /** The number of entries still to be sent individually. */
+  /** The number of entries that still have to be sent one at a time instead of in a batch. */
   let single = 0;
   const outdated = new OutdatedVersions(session, outbox);
   for (;;) {
@@ -71,9 +71,9 @@ interface SenderOptions {
 
 /** Drains the outbox while a session is open. Sends again when entries are added, and retries with backoff. */
 export class OutboxSender {
-  /** The number of queued entries at the last count. */
+  /** The number of queued entries when the outbox was last checked. */
   waiting = 0;
-  /** The error that left entries queued in the last attempt. */
+  /** The error that prevented the last attempt from sending all queued entries. */
   lastError: HubError | undefined;
   /** Aborted when there is something to send. */
   private wakeController = new AbortController();
@@ -119,8 +119,8 @@ export class OutboxSender {
     while (!signal.aborted) {
       this.wakeController = new AbortController();
       const { signal: woken } = this.wakeController;
-      // Sending a batch locks out other processes. Check that the node responds first, so that a hung node doesn't
-      // block processes connected to a healthy one.
+      // Sending a batch locks out other processes. First check that the node is responding, so that a hung node doesn't
+      // block processes that are connected to a healthy node.
       const lastError = await raceAbort(signal, session.answers())
         .then(() => drainOutbox(session, outbox, signal, onBatch))
         .catch(asHubError);

@@ -1,8 +1,8 @@
 /**
- * The outbox: a durable queue of entries to send to the hub. Entries are fsynced to `outbox.jsonl` before the first
- * attempt to send them. An entry moves to the ledger once the hub accepts it. If the hub permanently rejects it, it
- * moves to the rejected list along with the reason. Every change is made under one short-lived lock, so any number of
- * processes can share and send concurrently.
+ * The outbox is a durable queue of entries to send to the hub. Entries are fsynced to `outbox.jsonl` before the first
+ * attempt to send them. An entry moves to the ledger once the hub accepts it. A permanently rejected entry moves to the
+ * rejected list, along with the reason for the rejection. Every change is made under one short-lived lock, so any
+ * number of processes can share and send concurrently.
  */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -56,7 +56,10 @@ function fold({ values, foreign }: SignedLines): Contents {
 
 const same = (a: PublishedEntry | undefined, b: PublishedEntry): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-/** Returns `ids` plus the IDs of their newer versions written up to `untilMs`. @param entries oldest first */
+/**
+ * Returns `ids` plus the IDs of any newer versions written no later than `untilMs`.
+ * @param entries the entries to search, oldest first
+ */
 function versionsOf(ids: readonly string[], entries: readonly PublishedEntry[], untilMs = Infinity): Set<string> {
   const versions = new Set(ids);
   for (const { id, supersedes = '', timestamp } of entries) {
@@ -101,7 +104,9 @@ export class Outbox {
     private readonly options: OutboxOptions = {},
   ) {}
 
-  /** Queues entries, replacing any with the same ID. The entries are durable when the promise resolves. */
+  /**
+   * Queues entries, replacing any with the same ID. The entries are safely on disk by the time the promise resolves.
+   */
   add(entries: readonly PublishedEntry[]): Promise<void> {
     const { maxEntries = MAX_OUTBOX_ENTRIES, maxBytes = MAX_OUTBOX_BYTES } = this.options;
     const { outbox } = this.folder;
@@ -117,7 +122,7 @@ export class Outbox {
     });
   }
 
-  /** Merges in the ledger, rejected list and outbox of another of this user's folders. See `migrateMovedProject`. */
+  /** Imports the ledger, rejected list and outbox from another of this user's folders. See `migrateMovedProject`. */
   takeIn(other: HubFolder): Promise<void> {
     return this.locked(async () => {
       for (const name of ['ledger', 'rejected', 'outbox'] as const)
@@ -188,7 +193,7 @@ export class Outbox {
       await this.dropRefusals(new Set(shared.map(({ entry }) => entry.id)));
       const again = shared.filter(({ duplicate }) => duplicate);
       if (again.length === 0) return;
-      // The hub already had these entries, but their text may have been redacted.
+      // The hub already had these entries, and their text may have been redacted in the meantime.
       const known = await readLedger(this.folder);
       await this.forgetIds(
         new Set(again.flatMap(({ entry: { id } }) => (known.get(id)?.redacted === true ? [id] : []))),
@@ -201,7 +206,9 @@ export class Outbox {
     if (entries.length > 0) await this.locked(() => this.folder.ledger.append(records));
   }
 
-  /** Records this project's entries that the hub withholds. This machine may never have received them. */
+  /**
+   * Records which of this project's entries the hub is withholding. This machine may never have received those entries.
+   */
   async recordWithheld(marks: readonly Pick<Mark, 'ids'>[]): Promise<void> {
     if (marks.length === 0) return;
     await this.locked(async () => {
@@ -245,7 +252,10 @@ export class Outbox {
     });
   }
 
-  /** Requeues every entry that this machine has sent. The hub skips duplicates. @returns the number requeued */
+  /**
+   * Requeues every entry that this machine has sent. The hub skips duplicates.
+   * @returns the number of requeued entries
+   */
   refillFromLedger(): Promise<number> {
     return this.locked(async ({ waiting }) => {
       const sent = [...(await readLedger(this.folder)).values()];

@@ -28,8 +28,8 @@ function rejection(entry: PublishedEntry, newer: HubVersion, id: string): Reject
 }
 
 /**
- * Returns a time that is earlier than when the hub received any of these versions, or `undefined` if a version's time
- * is unknown.
+ * Returns a time before the hub received the earliest of these versions, or `undefined` if any version's time is
+ * unknown.
  */
 function startOf(ids: readonly string[], ledger: Ledger): string | undefined {
   const times = ids.map((id) => Date.parse(ledger.get(id)?.received_at ?? ledger.get(id)?.entry?.timestamp ?? ''));
@@ -43,8 +43,8 @@ export class OutdatedVersions {
   /** The IDs of entries that the hub has but withholds, because they are redacted or hidden. */
   private readonly withheld = new Set<string>();
   /**
-   * The IDs of the queued entries and their base versions. Apart from these entries, only marks and new versions are
-   * fetched.
+   * The IDs of the queued entries and their base versions. Only these entries, marks and new versions are fetched from
+   * the hub.
    */
   private ids: ReadonlySet<string> = new Set();
   private cursor: Cursor | undefined;
@@ -56,8 +56,8 @@ export class OutdatedVersions {
   ) {}
 
   /**
-   * Finds queued entries that are outdated. If a backfill is about to resend older versions, also requeues the newest
-   * version, so that it still comes last in the log.
+   * Finds queued entries that are outdated. If a backfill is about to resend older versions, this method also requeues
+   * the newest version, so that the newest version still comes last in the log.
    * @returns the entries that must not be sent
    * @throws HubError if the hub can't be read right now
    */
@@ -80,7 +80,7 @@ export class OutdatedVersions {
     for (const { entries, newer } of gaps) {
       const { id: supersedes, type, content, timestamp } = newer;
       const id = deriveRevisionId({ supersedes, type, content }, sha256);
-      // Only the author may allow a secret, so don't resend another machine's text that contains one.
+      // Only the author may approve sharing a secret, so don't resend another machine's text if it contains a secret.
       if (findSecret(content) !== undefined)
         rejected.push(...entries.map((entry) => rejection(entry, newer, entry.id)));
       else await this.outbox.add([{ id, type, content, timestamp, supersedes }]);
@@ -89,7 +89,7 @@ export class OutdatedVersions {
   }
 
   /**
-   * Whether the hub has lost an entry that it once acknowledged but has a newer version of that entry.
+   * Whether the hub has lost a previously acknowledged entry but has a newer version of that entry.
    * @param cursor a position before the entry
    * @throws HubError if the hub can't be read
    */
@@ -102,7 +102,7 @@ export class OutdatedVersions {
     return outdated.length + gaps.length > 0;
   }
 
-  /** Sets the IDs to fetch, and starts over if earlier reads may have skipped one of them. */
+  /** Sets the IDs to fetch, and rereads the log if earlier reads may have skipped any of those IDs. */
   private track(ids: readonly string[]): void {
     if (this.ids.size > MAX_SYNC_IDS || ids.every((id) => this.ids.has(id))) return;
     this.ids = new Set(ids);

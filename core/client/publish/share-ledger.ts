@@ -1,6 +1,6 @@
 /**
- * The ledger (`shared.jsonl`): this machine's record of the project's entries on the hub. Entries sent from this
- * machine are stored in full, so they can be resent unchanged if the hub loses them, such as after a restore.
+ * The ledger (`shared.jsonl`) is this machine's record of which of the project's entries are on the hub. Entries sent
+ * from this machine are stored in full, so they can be resent unchanged if the hub loses them, such as after a restore.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -16,7 +16,10 @@ export interface SharedRecord {
   /** The hex-encoded content hash, used to detect later edits to the local entry. */
   readonly sha256: string;
   readonly supersedes?: string | undefined;
-  /** When the hub received the entry (RFC 3339), if another machine sent it. Older ctx versions didn't record it. */
+  /**
+   * When the hub received the entry (RFC 3339). Set only for entries sent by another machine, and not recorded by older
+   * ctx versions.
+   */
   readonly received_at?: string | undefined;
   /** The entry as this machine sent it. Absent if another machine sent it. */
   readonly entry?: PublishedEntry | undefined;
@@ -34,7 +37,10 @@ export function createSeenRecord(
   return { id, type, sequence, sha256: sha256Hex(content), supersedes, received_at };
 }
 
-/** Creates a placeholder for a withheld entry that this machine never received. It only marks the ID as taken. */
+/**
+ * Creates a placeholder for a withheld entry that this machine never received. The placeholder only records that the ID
+ * is in use.
+ */
 export const createWithheldRecord = (id: string): SharedRecord => ({
   id,
   type: 'task',
@@ -44,8 +50,8 @@ export const createWithheldRecord = (id: string): SharedRecord => ({
 });
 
 /**
- * Builds the ledger. The last line for an ID wins, but the stored copy of a sent entry is kept even if a later line
- * omits it.
+ * Builds the ledger from its lines. If several lines have the same ID, the last one wins, but the stored copy of a sent
+ * entry is kept even if a later line omits it.
  */
 export function buildLedger(lines: readonly object[]): Ledger {
   const ledger = new Map<string, SharedRecord>();

@@ -1,4 +1,6 @@
-/** Shares entries: checks them for secrets, adds them to the outbox, then sends them within one deadline. */
+/**
+ * Shares entries by checking them for secrets, adding them to the outbox, then sending them within a single timeout.
+ */
 import type { PublishedEntry } from '../../entry/entry';
 import { HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
@@ -19,11 +21,13 @@ import { readLedger } from './share-ledger';
 
 export type ShareOutcome =
   | { readonly kind: 'shared'; readonly id: string; readonly sequence: number; readonly duplicate: boolean }
-  /** Queued in the outbox. `ctx connection listen`, the editor or `ctx share` sends it later. */
+  /**
+   * The entry is queued in the outbox, and will be sent later by `ctx connection listen`, the editor or `ctx share`.
+   */
   | { readonly kind: 'pending'; readonly id: string; readonly reason: HubError }
   /**
-   * The entry wasn't sent because it contains a secret, or the hub permanently rejected it and it is now in the
-   * rejected list.
+   * Either the entry wasn't sent because it contains a secret, or it was permanently rejected by the hub and moved to
+   * the rejected list.
    */
   | { readonly kind: 'refused'; readonly id: string; readonly error: HubError };
 
@@ -57,7 +61,10 @@ export async function addToOutbox(outbox: Outbox, entries: readonly PublishedEnt
 /** The maximum number of connection attempts. Several nodes may go down in a row while entries are being sent. */
 const MAX_TRIES = 3;
 
-/** Drains the outbox, failing over if a node goes down. @returns the error that left entries queued, if any */
+/**
+ * Drains the outbox, failing over if a node goes down.
+ * @returns the error that prevented the remaining entries from being sent, if any
+ */
 async function sendAll(
   project: { readonly paths: ProjectPaths; readonly env: Env },
   outbox: Outbox,
@@ -106,7 +113,7 @@ export async function shareEntries(
   ).catch(asHubError);
 
   if (entries.some(({ id }) => !outcomes.has(id))) {
-    // Another process may have sent them in the meantime.
+    // Another process may have sent these entries in the meantime.
     const waiting = new Set((await outbox.pending()).map(({ id }) => id));
     const isLeft = ({ id }: { readonly id: string }): boolean => !waiting.has(id) && !outcomes.has(id);
     for (const { id, sequence } of [...(await readLedger(folder)).values()].filter(isLeft))

@@ -49,10 +49,10 @@ export async function searchEntries(
 
 /**
  * The minimum score for a near-duplicate. The score is the sum of title similarity and text similarity, so it is at
- * most 2. Entries with lower scores merely share a topic.
+ * most 2. Entries that score below this threshold are merely about the same topic.
  */
 const ALIKE = 0.9;
-/** The minimum text similarity, because a generic title such as "Testing" means little on its own. */
+/** The minimum text similarity. A matching title isn't enough, because it may be as generic as "Testing". */
 const MIN_OF_TEXT = 0.1;
 const CANDIDATES = 10;
 

@@ -13,10 +13,10 @@ import { resolveTitles } from './reference-titles';
 import { readSyncProgress } from '../cache/project-cache';
 
 interface KnowledgeOptions {
-  /** A folder in the project. A request can override it. */
+  /** Any folder inside the project. Individual requests can specify a different folder. */
   readonly cwd: string;
   readonly env: Env;
-  /** Receives warnings about the files. Each message is reported once. */
+  /** Receives warnings about the project's files. Each warning is reported only once. */
   readonly note: (message: string) => void;
   /** Syncs with the hub before each query. @returns whether the cache is up to date */
   readonly fetch?: ((reader: ProjectPaths) => Promise<boolean>) | undefined;
@@ -33,7 +33,10 @@ export class KnowledgeBase {
     return findProject(this.options.cwd, userHome(this.options.env)) !== undefined;
   }
 
-  /** Returns the project to write to. @param from the project's folder, if this process wasn't started in one */
+  /**
+   * Returns the project to write to.
+   * @param from the project's folder, needed if this process was started outside a project
+   */
   async place(from = this.options.cwd) {
     const paths = requireProject(from, userHome(this.options.env));
     return { paths, project: await readProjectName(paths, this.options.env, () => undefined) };

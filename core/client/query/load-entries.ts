@@ -32,7 +32,10 @@ import { readVersions, type VersionIndex } from '../publish/entry-versions';
 
 export interface ProjectEntry {
   readonly source: 'local' | 'hub';
-  /** The ID in the file, or one derived from the project, type and heading. Unique only within a project. */
+  /**
+   * The ID stored in the file, or an ID derived from the project, type and heading. IDs are unique only within a
+   * project.
+   */
   readonly id: string;
   /** The qualified name `project/id`, set if another entry has the same ID. */
   readonly name?: string;
@@ -46,13 +49,13 @@ export interface ProjectEntry {
   readonly content: string;
   readonly tags: readonly string[];
 
-  // Local entries only.
+  // The following fields are set only for local entries.
   readonly section?: string | undefined;
   readonly state?: TaskState | undefined;
   /** The sequence numbers of the entry's shared versions, oldest first. */
   readonly shared_as?: readonly number[];
 
-  // Received entries only.
+  // The following fields are set only for received entries.
   readonly origin?: string | undefined;
   readonly client?: string | undefined;
   readonly sequence?: number | undefined;
@@ -65,7 +68,7 @@ export interface ProjectEntry {
   /** Set if a user has flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
   /**
-   * The projects that have replaced this entry for their own use. The entry still applies in the project that owns it.
+   * The projects that use their own replacement for this entry. The entry still applies in the project that owns it.
    */
   readonly replaced_for?: readonly { readonly project: string; readonly date: string }[];
 }
@@ -76,7 +79,7 @@ export async function loadLocalEntries(
   project: string,
   note: (message: string) => void,
 ): Promise<ProjectEntry[]> {
-  // Skip this file and still use the rest.
+  // Skip this file, but keep loading the other files.
   const notText = (): void =>
     note(`${paths.files[type]} is not UTF-8 text and was skipped. Save it as UTF-8 in your editor.`);
   const read = await readContextFile(paths, type).catch(onHubError(notText, 'bad_data'));
@@ -132,9 +135,9 @@ function withHubMetadata(
 export interface EntryScope {
   readonly types: readonly EntryType[];
   readonly project: string;
-  /** Whether to include received entries that are not among the newest of their type. */
+  /** Whether to also include older received entries, instead of only the most recent entries of each type. */
   readonly archived: boolean;
-  /** The project whose cache to read, if it isn't this one. See `resolveReaderProject`. */
+  /** The project whose cache should be read, if different from the current project. See `resolveReaderProject`. */
   readonly reader?: ProjectPaths | undefined;
   /** Set to false to skip the slow line number lookup for received entries. */
   readonly places?: boolean | undefined;
@@ -173,7 +176,7 @@ export async function queryEntries(
   const named = (entry: ProjectEntry): ProjectEntry =>
     found?.common.has(entry.id) === true ? { ...entry, name: `${entry.origin ?? project}/${entry.id}` } : entry;
   const folder = findHubFolder(paths, env);
-  // Unreadable files are reported when the user shares.
+  // Ignore unreadable files here, because they are reported when the user shares an entry.
   const versions = folder && (await readVersions(folder).catch(() => undefined));
   return {
     own: isAsked ? withHubMetadata(own, found?.flags ?? {}, project, versions).map(named) : [],
@@ -216,7 +219,7 @@ export const loadEntries = async (paths: ProjectPaths, wanted: EntryScope): Prom
  * number by using that number as its ID.
  * @param id a number, an ID or an ID prefix
  * @param versions the versions of local entries. The file has the first version's ID, but readers may cite a later one.
- * @param isWhole disables prefix matching. Agents never shorten an ID, but they do mistype them.
+ * @param isWhole whether to disable prefix matching. Agents never shorten IDs, but they do mistype them.
  * @throws HubError `usage` if several entries match
  */
 export function matchEntry(

@@ -7,7 +7,7 @@ import { readJoinedHubs } from '../state/joined-hubs';
 import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
 
 async function machineProject(env: Env): Promise<ProjectPaths | undefined> {
-  // Commands that need the joined hubs file report its errors themselves.
+  // Ignore errors here, because commands that need the list of joined hubs report any problems with that file.
   const hub = (await readJoinedHubs(env).catch(() => [])).at(-1);
   if (hub === undefined) return undefined;
   const { addresses, token, client, hub_id, trust } = hub;
@@ -21,7 +21,10 @@ async function machineProject(env: Env): Promise<ProjectPaths | undefined> {
   return paths;
 }
 
-/** Returns the project whose cache to read: `paths` if it's connected, or else the user's read-only project, if any. */
+/**
+ * Returns the project whose cache should be read. This is `paths` if that project is connected, and otherwise the
+ * user's read-only project, if there is one.
+ */
 export async function resolveReaderProject(paths: ProjectPaths, env: Env): Promise<ProjectPaths> {
   // Connection errors are reported when the entries are loaded.
   const isConnected = await readConnection(paths, env).then(
@@ -31,7 +34,7 @@ export async function resolveReaderProject(paths: ProjectPaths, env: Env): Promi
   return isConnected ? paths : ((await machineProject(env)) ?? paths);
 }
 
-/** Like `requireProject`, but for reading. Outside a project, only received entries are available. */
+/** Like `requireProject`, but for commands that only read. Outside a project, only received entries are available. */
 export async function requireReadableProject(cwd: string, env: Env): Promise<ProjectPaths> {
   const home = userHome(env);
   const project = findProject(cwd, home) ?? (await machineProject(env));

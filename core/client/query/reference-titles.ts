@@ -1,4 +1,4 @@
-/** Looks up the titles of referenced entries for display, among the entries that this project can read. */
+/** Looks up the titles of referenced entries for display. Searches only the entries that this project can read. */
 import { findUntitledReferences, withTitles } from '../../review/references';
 import { loadEntriesWithReplacements, type ProjectEntry, type EntryScope } from './load-entries';
 import type { ProjectPaths } from '../project/project-directory';

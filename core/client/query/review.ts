@@ -1,4 +1,4 @@
-/** Collects evidence about a project's entries and finds the ones that need review. */
+/** Collects evidence about a project's entries and identifies the entries that need review. */
 import path from 'node:path';
 import { formatLocalDate } from '../../markdown/draft';
 import { getMetadataField } from '../../markdown/metadata-fields';
@@ -38,8 +38,8 @@ export const isActiveEntry = (entry: ProjectEntry): boolean =>
 const ifGit = <T>(question: Promise<T>): Promise<T | undefined> => question.catch(onHubError(() => undefined));
 
 /**
- * Returns the time at which a line was written. A date without a time means the end of that day, or the commit time if
- * that is earlier.
+ * Returns the time when a line was written. If the date has no time of day, this function uses the end of that day or
+ * the commit time, whichever is earlier.
  */
 function writtenAt(date: string | undefined, line: CommittedLine | undefined): readonly number[] {
   const [, day = '', hour = '23', minute = '59', second = '59'] =
@@ -103,8 +103,8 @@ async function olderEntries(
 }
 
 /**
- * Whether a name now appears only in documentation. The entry itself mentions the name, so if there are no matches at
- * all, the search must have failed.
+ * Whether a name from the code now appears only in documentation. The entry itself mentions the name, so if there are
+ * no matches at all, the search must have failed.
  */
 async function isGone(root: string, name: string): Promise<boolean> {
   const words = ['grep', '--untracked', '--no-recurse-submodules', '-IlwF', '-e', name, '--', ':/'];
@@ -113,11 +113,12 @@ async function isGone(root: string, name: string): Promise<boolean> {
 }
 
 const MAX_FROM_OTHER_PROJECTS = 3;
-/** Generated files, which are excluded because they reflect unrelated changes. */
+/** Generated files, which are excluded from the review because their diffs include unrelated changes. */
 const GENERATED = ['*.lock', '*-lock.json', '*-lock.yaml', '*go.sum', '*CHANGELOG.md'];
 
 /**
- * Finds local entries that mention code removed by a change, and related decisions and conventions from other projects.
+ * Finds local entries that mention code removed by a change. Also finds related decisions and conventions from other
+ * projects.
  * @param ref the revision to compare with
  * @throws HubError see {@link buildDiffArgs}
  */

@@ -1,4 +1,4 @@
-/** Finds entries that arrived from other projects in the last day and that this user hasn't seen in a list yet. */
+/** Finds entries that arrived from other projects in the past 24 hours and haven't yet been listed for this user. */
 import { DAY_MS } from '../../base/units';
 import type { Env } from '../../machine/files/platform';
 import { findHubFolder } from '../state/hub-folder';

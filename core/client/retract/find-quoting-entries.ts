@@ -16,11 +16,11 @@ import { readVersions } from '../publish/entry-versions';
 export interface QuotingEntry {
   readonly origin: string;
   readonly id: string;
-  /** The sequence number, for a version on the hub. */
+  /** The version's sequence number, if the version is on the hub. */
   readonly sequence?: number;
-  /** `file:line` of a local entry, relative to the project. */
+  /** A local entry's location, as `file:line` with a project-relative path. */
   readonly place?: string;
-  /** True for a version in the outbox. */
+  /** Whether the version is queued in the outbox. */
   readonly queued?: boolean;
 }
 
@@ -58,7 +58,10 @@ export async function findQuotingEntries(
   ];
 }
 
-/** Lists the copies and the steps to remove them. Returns an empty string if there are none. */
+/**
+ * Lists the entries that quote retracted text and explains how to remove the quotes. Returns an empty string if there
+ * are no such entries.
+ */
 export function describeQuotingEntries(copies: readonly QuotingEntry[]): string {
   if (copies.length === 0) return '';
   const lines = copies.map(({ origin, id, sequence, place }) => {

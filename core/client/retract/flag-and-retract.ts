@@ -28,7 +28,10 @@ async function ask(projectDir: string, order: MarkRequest, options: MarkOptions)
   );
 }
 
-/** Sets or clears a flag that all readers of the entry see. @param reason a one-line explanation, which may be empty */
+/**
+ * Sets or clears an entry's flag, which is visible to all readers.
+ * @param reason a one-line explanation, which may be empty
+ */
 export async function flagEntry(
   projectDir: string,
   { origin, type, id }: EntryName,
@@ -54,7 +57,8 @@ export async function flagEntry(
 const SENDING_MS = 10_000;
 
 /**
- * Retracts all versions of an entry that this user shared. Idempotent, and doesn't change the local file.
+ * Retracts all versions of an entry that this user shared. The operation is idempotent and doesn't change the local
+ * file.
  * @returns the hub's report, plus `waited` (whether a queued or rejected version was dropped), `copies` (entries that
  * quote it) and `files` (paths that still contain the text)
  */
@@ -103,7 +107,10 @@ async function eraseLocally(folder: HubFolder, env: MarkOptions['env'], ids: rea
   return [...new Set([...failures.map(({ path }) => path), ...(await findRemainingCopies(folder, env, retraction))])];
 }
 
-/** Lists the copies that a retraction or redaction doesn't erase. Printed by every command that does either. */
+/**
+ * A notice listing the copies that a retraction or redaction can't erase. Every command that retracts or redacts an
+ * entry prints this notice.
+ */
 export const REMAINING_COPIES_NOTICE = `If the text contained a secret, rotate it first: it may already have been read.
 Copies may remain in:
   - .context files, Git history, journals and AI agent notes

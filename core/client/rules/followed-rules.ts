@@ -37,7 +37,7 @@ export function readFollowedFile(root: string, source: string): ParsedFollowedFi
   }
 }
 
-/** Lists the generated files of sources that are no longer in `rules.yml`. Files that ctx didn't write are left out. */
+/** Lists the generated files for sources that are no longer in `rules.yml`. Excludes files that ctx didn't write. */
 export function listUnfollowedFiles(root: string, { sources }: RulesConfig): string[] {
   return listDirectory(path.join(root, FOLLOWED_RULES_DIR)).flatMap((entry) => {
     const name = entry.replace(/\.md$/, '');
@@ -72,8 +72,8 @@ export function loadFollowedRules(root: string, config: RulesConfig, problems: R
 }
 
 /**
- * Warns if the rule index is out of date. A project that follows no sources and has no ctx block hasn't opted in to an
- * index, so it gets no warning.
+ * Warns if the rule index is out of date. There is no warning if the project follows no sources and has no ctx block,
+ * because such a project hasn't opted in to an index.
  */
 export function findIndexProblems(root: string, config: RulesConfig, set: RuleSet): RuleProblem[] {
   const warn = (line: number, message: string): RuleProblem[] => [

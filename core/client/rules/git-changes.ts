@@ -1,6 +1,6 @@
 /**
- * Lists the files to check, and the blobs to compare them with. It uses only Git's raw output, which settings such as
- * `diff.noprefix`, `diff.external` and `color.ui` don't affect.
+ * Lists the files to check and the blobs to compare them against. This module uses only Git's raw output, which isn't
+ * affected by settings such as `diff.noprefix`, `diff.external` and `color.ui`.
  */
 import fs from 'node:fs';
 import os from 'node:os';
@@ -11,11 +11,11 @@ import { streamGit } from '../project/git-stream';
 import { findRepositoryRoot } from '../project/project-directory';
 
 export interface ChangedFile {
-  /** Relative to the repository, with forward slashes. */
+  /** The file's path relative to the repository root, with forward slashes. */
   readonly path: string;
-  /** The content in Git's index. If undefined, the content is in the working tree. */
+  /** The ID of the file's blob in Git's index. If undefined, the content is read from the working tree. */
   readonly blob?: string | undefined;
-  /** The blobs from before the change. There are none for a new file and two during a merge. */
+  /** The file's blobs from before the change. A new file has none, and a file that is being merged has two. */
   readonly previousBlobs: readonly string[];
 }
 
@@ -33,7 +33,7 @@ interface DiffRecord {
   readonly isRegularFile: boolean;
 }
 
-/** If more files than this were added and deleted, Git detects only the moves that didn't change a file's content. */
+/** If the number of added and deleted files exceeds this limit, Git detects a move only if the file is unchanged. */
 const RENAME_LIMIT = 5000;
 const RAW_DIFF = ['diff', '--raw', '-z', '--no-abbrev', '--no-ext-diff', '--no-textconv', '--no-color'];
 const DIFF_OPTIONS = ['--find-renames', `-l${RENAME_LIMIT}`, '--ignore-submodules'];
@@ -47,8 +47,8 @@ async function readGit(...args: Parameters<typeof streamGit>): Promise<string> {
 const splitNul = (output: string): string[] => output.split('\0').slice(0, -1);
 
 /**
- * Runs a Git command whose failure means "no". A broken repository is still detected, because the next command fails
- * too.
+ * Runs a Git command that answers a yes-or-no question, and treats failure as "no". A broken repository is still
+ * detected, because the next Git command fails too.
  */
 const tryGit = (repository: string, args: readonly string[]): Promise<string | undefined> =>
   readGit(repository, args).then(
@@ -66,7 +66,7 @@ function parseRawDiff(output: string): DiffRecord[] {
       status: status.charAt(0),
       path: fields[index] ?? '',
       oldBlob: oldMode.startsWith('100') ? oldBlob : undefined,
-      // Git prints zeros if the working tree differs from the index.
+      // Git prints an all-zero blob ID if the file in the working tree differs from the index.
       newBlob: /^0+$/.test(newBlob ?? '') ? undefined : newBlob,
       isRegularFile: newMode.startsWith('100'),
     });
@@ -76,7 +76,7 @@ function parseRawDiff(output: string): DiffRecord[] {
 
 const toPathspec = (folder: string): string[] => (folder === '' ? [] : ['--', `:(literal)${folder}`]);
 
-/** Lists the files in a folder of the repository, except ignored ones. */
+/** Lists the non-ignored files in one of the repository's folders. */
 export async function listRepositoryFiles(repository: string, folder: string, which: 'all' | 'untracked') {
   const flags = ['--others', '--exclude-standard', ...(which === 'all' ? ['--cached'] : [])];
   const paths = splitNul(await readGit(repository, ['ls-files', '-z', ...flags, ...toPathspec(folder)]));
@@ -91,11 +91,11 @@ export async function isFolderIgnored(repository: string, folder: string): Promi
   return folder !== '' && (await tryGit(repository, ['check-ignore', '--quiet', '--', `./${folder}`])) !== undefined;
 }
 
-/** Returns the name of each file's clean/smudge filter, or undefined if the file has none. Runs no filter. */
+/** Returns the name of each file's clean/smudge filter, or undefined if the file has none. Doesn't run the filters. */
 export async function readFilterNames(repository: string, files: readonly string[]): Promise<(string | undefined)[]> {
   if (files.length === 0) return [];
   const input = files.map((file) => `${file}\0`).join('');
-  // Git prints the path, the attribute and its value for each file.
+  // For each file, Git prints the path, the attribute name and the attribute value.
   return splitNul(await readGit(repository, ['check-attr', '-z', '--stdin', 'filter'], { input }))
     .filter((_, index) => index % 3 === 2)
     .map((value) => (['unspecified', 'unset', 'set', ''].includes(value) ? undefined : value));
@@ -152,7 +152,7 @@ async function findUnstagedMoves(
     const env = { GIT_INDEX_FILE: path.join(folder, 'index') };
     if (fs.existsSync(index)) fs.copyFileSync(index, env.GIT_INDEX_FILE);
     const input = untracked.map((file) => `100644 ${placeholder}\t${file}\0`).join('');
-    // Disable the split index, because Git would write part of it to the repository.
+    // Disable the split index, because Git would otherwise write part of the temporary index to the repository.
     const settings = ['-c', 'core.splitIndex=false', ...diff.slice(0, diff.indexOf('diff'))];
     await readGit(repository, [...settings, 'update-index', '-z', '--index-info'], { env, input });
     const records = parseRawDiff(await readGit(repository, ['-c', 'core.splitIndex=false', ...diff], { env }));
@@ -190,7 +190,7 @@ async function diffAgainst(
     file,
     { path: file, blob, previousBlobs: previous === undefined ? [] : [previous] },
   ];
-  // A sparse checkout leaves changed files out of the working tree.
+  // In a sparse checkout, a changed file may be missing from the working tree.
   const readsIndex = (file: string): boolean => isStaged || !fs.existsSync(path.join(repository, file));
   return new Map([
     ...records
@@ -257,7 +257,7 @@ export async function* readGitBlobs(
         header = '';
         chunk = chunk.subarray(end + 1);
       }
-      // A line feed follows the content.
+      // Git prints a line feed after each blob's content.
       const part = chunk.subarray(0, blob.size + 1 - blob.received);
       if (blob.received < maxBytes) blob.parts.push(part);
       blob.received += part.length;

@@ -1,4 +1,4 @@
-/** Loads the rules that are in effect in a project. Reads only the working tree, so it works offline. */
+/** Loads the rules that are in effect in a project. This reads only the working tree, so it works offline. */
 import { formatLocalDate } from '../../markdown/draft';
 import type { RulesConfig } from '../../rules/config';
 import { FOLLOWED_RULES_DIR, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
@@ -15,7 +15,9 @@ export interface ProjectRules {
   /** All problems found in `rules.yml`, rule files and generated files. */
   readonly problems: readonly RuleProblem[];
   readonly skipped: readonly SkippedRuleFile[];
-  /** Whether a path, relative to the project, defines rules. Such a file quotes the text that its rules forbid. */
+  /**
+   * Whether the file at a project-relative path defines rules. Rule files often quote the very text that they forbid.
+   */
   readonly isRuleFile: (path: string) => boolean;
 }
 
@@ -29,7 +31,7 @@ export function loadProjectRules(root: string): ProjectRules {
   const today = formatLocalDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
   const set = createRuleSet([...local.rules, ...followed], config.exceptions, today);
   problems.push(...set.problems);
-  // The index can't be checked while a rule is unreadable.
+  // Check the rule index only if all of the rules could be read.
   if (problems.every(({ severity }) => severity !== 'error')) problems.push(...findIndexProblems(root, config, set));
   const ruleFiles = new Set(files.map(({ file }) => file).filter((file) => getRuleNameFromPath(file) !== undefined));
   return {

@@ -22,7 +22,7 @@ function resolveInsideRepository(root: string, file: string): string {
   throw new HubError('bad_data', `${file} links to a location outside the repository. Replace it with a copy.`);
 }
 
-/** @param file relative to the project @throws HubError if the file is missing, too large or not a regular file */
+/** @param file a project-relative path @throws HubError if the file is missing, too large or not a regular file */
 export function readRuleBytes(root: string, file: string, maxBytes = MAX_RULE_FILE_BYTES): Buffer {
   const validate = (stats: fs.Stats): void => {
     if (!stats.isFile()) throw new HubError('bad_data', 'This is not a regular file.');

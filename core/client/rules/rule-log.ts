@@ -62,7 +62,7 @@ export async function readRuleLogs(session: HubSession, project?: string): Promi
     const withdrawn = findWithdrawn(marksByProject.get(name) ?? []);
     return {
       project: name,
-      // A mark can arrive on a later page than the text that it withdraws.
+      // The mark that withdraws a version can arrive on a later page than the version itself.
       versions: (versionsByProject.get(name) ?? []).filter(({ id }) => !withdrawn.has(id)),
       withdrawn,
       flags: applyMarks({}, marksByProject.get(name) ?? []),

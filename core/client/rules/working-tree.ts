@@ -1,4 +1,4 @@
-/** Lists and reads the files of a working tree for a check. Never follows symbolic links. */
+/** Lists and reads working tree files for a rule check. Never follows symbolic links. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';

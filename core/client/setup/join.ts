@@ -1,4 +1,7 @@
-/** Joins a hub with an invitation. The machine generates its own secret and sends the verified hub only a digest. */
+/**
+ * Joins a hub with an invitation. The machine generates its own secret, verifies the hub's identity, and sends only a
+ * digest of the secret.
+ */
 import { randomBytes } from 'node:crypto';
 import { HubError, onHubError } from '../../base/errors';
 import { type AccessString, type Invitation, deriveInvitationToken } from '../../protocol/invitation';
@@ -18,7 +21,10 @@ interface JoinContext {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Returns an invitation's hub, and whether this machine has already joined it. Makes no network requests. */
+/**
+ * Returns the hub that an invitation is for, and whether this machine has already joined that hub. Makes no network
+ * requests.
+ */
 export async function describeInvitation({ addresses, trust }: Invitation, env: Env) {
   // A certificate authority vouches for many hubs, so only a pinned key proves that this is the same hub.
   const joined = (await readJoinedHubs(env)).find((hub) => trust !== CERTIFICATE_AUTHORITY && hub.trust === trust);
@@ -34,7 +40,8 @@ export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinCon
   const { token, trust } = hub;
   const session = await openFirstReachable(hub.addresses, { token, trust }, REQUEST_TIMEOUT_MS, signal).catch(refused);
   const addresses = [...new Set([...hub.addresses, ...filterUsableAddresses(session.hello.cluster)])];
-  // The extra addresses are only for failover, so a full disk must not fail this request.
+  // The extra addresses are used only for failover, so don't fail the request if they can't be saved, as on a full
+  // disk.
   if (addresses.length > hub.addresses.length) await changeAddresses(hub, addresses, env).catch(() => undefined);
   return session;
 }
@@ -56,7 +63,7 @@ async function prepared(invitation: Invitation, used: Token, env: Env): Promise<
   return hub;
 }
 
-/** @throws HubError `forbidden` if the invitation is used or expired, `unreachable` or `unauthenticated` */
+/** @throws HubError `forbidden` (if the invitation has been used or has expired), `unreachable` or `unauthenticated` */
 export async function joinWithInvitation(invitation: Invitation, { env, signal }: JoinContext): Promise<JoinedHub> {
   const used = deriveInvitationToken(invitation.code, sha256Hex);
   const hub = await prepared(invitation, used, env);
@@ -79,7 +86,9 @@ export async function joinWithInvitation(invitation: Invitation, { env, signal }
   });
 }
 
-/** Joins with a reusable token, such as a CI job's. The token belongs to a machine or to the project in `cwd`. */
+/**
+ * Joins a hub with a reusable token, such as a CI token. The token belongs to either a machine or the project in `cwd`.
+ */
 export async function joinWithToken(
   { addresses, token, trust }: AccessString,
   { env, signal, cwd }: JoinContext & { readonly cwd: string },
@@ -108,7 +117,7 @@ export async function joinWithToken(
   return joined;
 }
 
-/** Finds a joined hub that moved without announcing its new address. Its key proves that it is the same hub. */
+/** Finds a joined hub that moved without announcing its new address. The hub is recognized by its key. */
 export async function relocateHub(address: string, { env, signal }: JoinContext): Promise<JoinedHub> {
   const known = await readJoinedHubs(env);
   const byKey = known.filter(({ trust }) => trust !== CERTIFICATE_AUTHORITY);

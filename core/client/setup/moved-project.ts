@@ -25,7 +25,7 @@ export async function migrateMovedProject(earlier: HubFolder, env: Env): Promise
   if (connection === undefined) throw await createNotConnectedError(project, env);
   const here = ensureHubFolder(project, env);
   await new Outbox(here).takeIn(earlier);
-  // ctx stores these files only for the user's reference.
+  // Copy the quarantined files and archived ledgers, which ctx keeps only for the user's reference.
   const isKept = (file: string): boolean =>
     file === dir || /^(?:set-aside|shared-.+\.jsonl$)/.test(path.relative(dir, file));
   await fsp.cp(dir, here.dir, { recursive: true, force: false, filter: isKept });
@@ -36,7 +36,8 @@ export async function migrateMovedProject(earlier: HubFolder, env: Env): Promise
 }
 
 /**
- * Finds queued entries that this user's key can't verify. They may be forged, so ctx never sends them automatically.
+ * Finds queued entries that can't be verified with this user's key. These entries may be forged, so ctx never sends
+ * them automatically.
  */
 export async function findOrphanedOutboxes(folder: HubFolder, origin: string) {
   const waiting = await new Outbox(folder).pending();

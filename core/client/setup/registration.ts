@@ -31,7 +31,7 @@ interface Wanted {
 /** A registration that uses the admin token, which is never stored. Addresses must be normalized. */
 export interface Registration extends Wanted {
   readonly address: string;
-  /** The admin token as the hub issues it, including the trust suffix. */
+  /** The admin token exactly as issued by the hub, including the trust suffix. */
   readonly adminToken: string;
   /** The file that the admin token was read from. */
   readonly adminTokenFile?: string | undefined;
@@ -41,14 +41,14 @@ export interface Registration extends Wanted {
    * that folder's token.
    */
   readonly otherClient?: string | undefined;
-  /** Additional addresses of the same hub. */
+  /** Additional addresses for the same hub. */
   readonly peers?: readonly string[];
 }
 
 export interface RegistrationResult {
   readonly connection: Connection;
   readonly clientId: string;
-  /** Whether this replaced another folder's registration and revoked its token. */
+  /** Whether this registration replaced another folder's registration and revoked that folder's token. */
   readonly replaced: boolean;
   /** Other users who share under the same project name. */
   readonly others: readonly string[];
@@ -66,7 +66,7 @@ interface Issued extends Awaited<ReturnType<HubSession['register']>> {
   readonly adminTokenFile?: string | undefined;
 }
 
-/** The number of attempts to use a newly issued token, and the delay after the first one. */
+/** The number of attempts to use a newly issued token, and the delay after the first attempt. */
 const TRIES = 5;
 const FIRST_PAUSE_MS = 200;
 
@@ -84,7 +84,9 @@ async function clusterSeenBy({ address, token, trust }: Issued, signal: AbortSig
   }
 }
 
-/** Returns the current connection. An unreadable one counts as missing, because it's about to be replaced. */
+/**
+ * Returns the current connection. An unreadable connection is treated as missing, because it's about to be replaced.
+ */
 export const readPreviousConnection = (paths: ProjectPaths, env: Env): Promise<Connection | undefined> =>
   readConnection(paths, env).catch(onHubError(() => undefined, 'config'));
 

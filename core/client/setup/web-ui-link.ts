@@ -22,7 +22,7 @@ const PAGE_HOST_LEADS_TO: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 export const buildSignInLink = ({ address, code }: Readonly<Record<'address' | 'code', string>>): string =>
   `${address}/join#${code}`;
 
-/** Forwards each connection to the hub unchanged. Browsers still need a sign-in code or a cookie. */
+/** Forwards each connection to the hub unchanged. Browsers that use the relay still need a sign-in code or a cookie. */
 async function relay(address: HubAddress, trust: Trust) {
   const server = net.createServer({ noDelay: true }, (browser) => {
     dialHub({ address, trust, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }).then(
@@ -39,7 +39,10 @@ async function relay(address: HubAddress, trust: Trust) {
   return { port: (server.address() as net.AddressInfo).port, close: () => void server.close() };
 }
 
-/** @returns the web UI's address, a single-use sign-in code valid for one minute, and a function to stop any relay */
+/**
+ * @returns the web UI's address, a single-use sign-in code that is valid for one minute, and a function that stops the
+ * relay if one was started
+ */
 export async function createWebUiLink(paths: ProjectPaths, env: Env, signal?: AbortSignal) {
   const connection = await requireConnection(paths, env);
   const opening = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);

@@ -1,4 +1,6 @@
-/** The projects that this user has connected on this machine, found through their backup files in `~/.ctx/projects`. */
+/**
+ * Finds the projects that this user has connected on this machine by looking for their backups in `~/.ctx/projects`.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
 import { readValues } from '../../machine/files/append-file';
@@ -31,7 +33,9 @@ async function readProject(env: Env, key: Uint8Array, backupDir: string): Promis
   return connection && { connection, backupDir, folder: isPresent ? folder : undefined };
 }
 
-/** Includes `~/.ctx/anywhere`. Skips backups that are corrupt or signed with another key. */
+/**
+ * Lists the connected projects, including `~/.ctx/anywhere`. Skips backups that are corrupt or signed with another key.
+ */
 export async function listConnectedProjects(env: Env): Promise<readonly ConnectedProject[]> {
   const key = readUserKey(env);
   if (key === undefined) return [];

@@ -46,7 +46,7 @@ export interface Connection extends Subscription {
   /** The path of this user's admin token file. The token itself isn't stored here. */
   readonly admin_token_file?: string | undefined;
   readonly sharing?: readonly string[] | undefined;
-  /** The client's read limits, as last reported by the hub. Absent if there are none. */
+  /** The client's read limits, as last reported by the hub. Absent if the client has no limits. */
   readonly access?: ClientAccess | undefined;
 }
 
@@ -76,8 +76,9 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
   if (isGone && fs.existsSync(paths.contextDir)) await createHubFolder(folder);
   const connection = await readFolderConnection(folder);
   if (connection === undefined) return undefined;
-  // After "ctx join <address>", every project on this machine uses the hub's new address. Only the key proves that it's
-  // the same hub, because anyone can copy the ID or get a certificate for another host name.
+  // After "ctx join <address>", every project on this machine uses the hub's new address. Only a matching key proves
+  // that the hub at the new address is the same hub, because anyone can copy a hub ID or get a certificate for another
+  // host name.
   const hubs = connection.trust === CERTIFICATE_AUTHORITY ? [] : await readJoinedHubs(env);
   const joined = hubs.find(({ trust }) => trust === connection.trust);
   if (joined === undefined) return connection;
@@ -86,10 +87,12 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
   return { ...connection, peers: [...peers] };
 }
 
-/** Returns the `user@machine` prefix of a client name, which `ada@laptop` and `ada@laptop.shop-fix` share. */
+/** Returns a client name's `user@machine` prefix. For example, `ada@laptop.shop-fix` becomes `ada@laptop`. */
 const machineOf = (client: string): string => /^[^@]*@[^.]*/.exec(client)?.[0] ?? client;
 
-/** Filters a list of names that share entries under this project. Removes this user and the repository's CI jobs. */
+/**
+ * Removes this user and the repository's CI jobs from the list of clients that share entries under this project's name.
+ */
 export function filterOtherUsers(
   names: readonly string[],
   { client, project }: Pick<Connection, 'client' | 'project'>,
@@ -98,7 +101,7 @@ export function filterOtherUsers(
   return names.filter((name) => !own.includes(name) && machineOf(name) !== machineOf(client));
 }
 
-/** Builds a client name unique to a folder, for a user who connects several folders as the same project. */
+/** Builds a folder-specific client name, for users who connect several folders under the same project name. */
 export function buildFolderClientName(client: string, { root }: ProjectPaths): string {
   const name = `${client}.${sha256Hex(path.resolve(root)).slice(0, 6)}`;
   return isClientName(name) ? name : client;
@@ -125,7 +128,7 @@ export async function readProjectName(paths: ProjectPaths, env: Env, note: (mess
   return connection?.project ?? defaultProjectName(paths.root);
 }
 
-/** Finds this user's hub folder from before the project was moved or copied. */
+/** Finds the hub folder that this user had before the project was moved or copied. */
 export async function findPreviousFolder(paths: ProjectPaths, env: Env): Promise<HubFolder | undefined> {
   const [key, here] = [readUserKey(env), findHubFolder(paths, env)];
   if (key === undefined || here === undefined) return undefined;
@@ -134,7 +137,7 @@ export async function findPreviousFolder(paths: ProjectPaths, env: Env): Promise
     const { place } = (stored ?? {}) as Partial<Record<keyof Stored, unknown>>;
     if (typeof place !== 'string') continue;
     const folder = buildHubFolder(paths, env, key, place);
-    // A valid signature proves the previous location, because only this user could have created it.
+    // Only this user can create a valid signature, so a valid signature confirms the project's previous location.
     if (path.basename(folder.dir) === name && (await readFolderConnection(folder)) !== undefined) return folder;
   }
   return undefined;
@@ -185,7 +188,7 @@ export async function updateConnection(
   return { ...known, ...change };
 }
 
-/** Fails if {@link writeConnection} would fail, but leaves an existing connection unchanged. */
+/** Throws if {@link writeConnection} would fail. Doesn't change an existing connection. */
 export async function checkConnectionWritable(paths: ProjectPaths, env: Env): Promise<void> {
   const folder = ensureHubFolder(paths, env);
   await createHubFolder(folder);

@@ -18,7 +18,7 @@ export type HubFolder = Readonly<ReturnType<typeof buildHubFolder>>;
 
 const placeOf = ({ root }: ProjectPaths): string => withFileErrors('read', root, () => fs.realpathSync.native(root));
 
-/** Cached signers, because one query can open its project's folder ten times. */
+/** Signers are cached because a single query can open the project's folder ten times. */
 const seals = new Map<string, Signer>();
 
 /** @param place the real path of the project's folder, which signatures are bound to */
@@ -41,10 +41,10 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     /** Entries that the hub permanently rejected, with the reasons. */
     rejected: sealed('rejected.jsonl'),
     ledger: sealed('shared.jsonl'),
-    /** The cached entry IDs from the current branch's history, so that Git runs only once per commit. */
+    /** The entry IDs from the current branch's history. They are cached so that Git runs only once per commit. */
     branch: sealed('branch.jsonl'),
     seen: sealed('seen.jsonl'),
-    /** The state of the legacy mirror, written by older versions. */
+    /** The state of the legacy mirror, which was written by older versions of ctx. */
     mirrorState: sealed('mirror.jsonl'),
     mirrorLock: joinNormalized(dir, '.mirror.lock'),
     asideDir: joinNormalized(dir, 'set-aside'),
@@ -52,12 +52,15 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     outboxLock: joinNormalized(dir, '.outbox.lock'),
     /** Held while an outbox batch is being sent to the hub. */
     drainLock: joinNormalized(dir, '.drain.lock'),
-    /** A folder in `~/.ctx` with hard links to the first four files, as a backup in case Git deletes ignored files. */
+    /**
+     * A folder in `~/.ctx` with hard links to the connection, outbox, rejected list and ledger. The links serve as a
+     * backup in case Git deletes ignored files.
+     */
     keptDir: ctxHome(env, 'projects', `${seal.id}-${ino.toString(36)}-${birthtimeMs.toString(36)}`),
   };
 }
 
-/** Lists the hub folders of other users, and this user's folders from the project's previous locations. */
+/** Lists other users' hub folders, plus any folders that this user created before the project was moved. */
 export function listOtherFolders({ hubDir }: ProjectPaths, own: HubFolder | undefined): readonly string[] {
   const names = fs.existsSync(hubDir) ? fs.readdirSync(hubDir) : [];
   return names.filter((name) => /^[0-9a-f]{16}$/.test(name) && path.join(hubDir, name) !== own?.dir);
@@ -97,8 +100,8 @@ export async function createHubFolder(folder: HubFolder): Promise<void> {
 }
 
 /**
- * Refreshes the backup. Call this after any change other than an append. Appends reach the backup through the hard
- * links.
+ * Refreshes the backup. Call this after any change other than an append. Appended data is backed up automatically,
+ * because the backup files are hard links.
  */
 export function backUpFolderFiles(folder: HubFolder): void {
   try {
@@ -113,6 +116,6 @@ export function backUpFolderFiles(folder: HubFolder): void {
       link(each.file, kept);
     }
   } catch {
-    // The backup is best effort. The originals are intact unless Git deletes them.
+    // Ignore backup errors, because the backup is needed only if Git deletes the original files.
   }
 }

@@ -1,4 +1,7 @@
-/** The hubs that this user has joined from this machine. Projects can connect to them without another secret. */
+/**
+ * Stores the hubs that this user has joined from this machine. Projects can connect to these hubs without another
+ * invitation or token.
+ */
 import * as z from 'zod';
 import { HubError } from '../../base/errors';
 import { parseHubAddress } from '../../protocol/hub-address';
@@ -11,7 +14,10 @@ import { ensureUserKey, Signer } from './signed-file';
 
 const knownHubSchema = z.object({
   invitation: z.string(),
-  /** Absent until the hub responds. As long as the ID is absent, a retry repeats the same join request. */
+  /**
+   * The hub's ID, which is absent until the hub responds. While the ID is absent, a retry repeats the same join
+   * request.
+   */
   hub_id: z.string().optional(),
   addresses: z.array(z.string()).min(1).readonly(),
   trust: z.string().refine(isTrust),
@@ -20,7 +26,7 @@ const knownHubSchema = z.object({
   token: z.string(),
 });
 
-/** Unknown fields are preserved, because a newer version may share the file. */
+/** Unknown fields are preserved, because a newer version of ctx may use the same file. */
 const fileSchema = z.object({ format: z.literal(1), hubs: z.array(knownHubSchema.loose()) });
 
 export type KnownHub = Readonly<z.infer<typeof knownHubSchema>>;
@@ -46,8 +52,8 @@ async function readKnownHubs(env: Env): Promise<readonly KnownHub[]> {
 }
 
 /**
- * Updates the file under a lock. An editor and a terminal may join concurrently, and an overwritten token can't be
- * recovered because invitations are single-use.
+ * Updates the list of joined hubs under a lock. An editor and a terminal command may join hubs at the same time, and an
+ * overwritten token can't be recovered because invitations are single-use.
  */
 export async function updateKnownHubs(
   env: Env,

@@ -17,7 +17,7 @@ import {
 
 export interface SignedLines {
   readonly values: readonly object[];
-  /** Lines without a valid signature. They came from the repository or from another user of the folder. */
+  /** Lines without a valid signature. Such lines come from the repository or from another user of the folder. */
   readonly foreign: readonly string[];
 }
 
@@ -49,7 +49,7 @@ export class SignedFile {
     return { values, foreign };
   }
 
-  /** Appends signed lines. They are durable when the promise resolves. */
+  /** Appends signed lines, which are safely on disk by the time the promise resolves. */
   append(values: readonly object[]): Promise<void> {
     return appendLines(this.file, this.lines(values));
   }
@@ -81,7 +81,7 @@ const MEMBERS_AT = BEGIN.length + Math.ceil((SEAL_BYTES * 4) / 3) + '",'.length;
  */
 export class Signer {
   private readonly key: Buffer;
-  /** The name of this user's folder in `.context/hub`. It reveals nothing about the key. */
+  /** The name of this user's folder in `.context/hub`. The name reveals nothing about the user's key. */
   readonly id: string;
 
   constructor(userKey: Uint8Array, place: string) {
@@ -109,7 +109,10 @@ export class Signer {
     return Buffer.concat([nonce, secret, cipher.getAuthTag()]).toString('base64url');
   }
 
-  /** @param encrypted ciphertext from a verified line, which proves that this user encrypted it here */
+  /**
+   * @param encrypted ciphertext from a verified line. The line's signature proves that this user encrypted the text at
+   * this location.
+   */
   decrypt(encrypted: string): string {
     const bytes = Buffer.from(encrypted, 'base64url');
     const decipher = createDecipheriv(CIPHER, this.key, bytes.subarray(0, NONCE_BYTES));

@@ -1,4 +1,4 @@
-/** Opens a session with the first reachable address of a hub, within one overall timeout. */
+/** Opens a session using the first of a hub's addresses that responds, within one overall timeout. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
 import { parseHubAddress } from '../../protocol/hub-address';
@@ -22,12 +22,12 @@ export const filterUsableAddresses = (named: readonly string[]): readonly string
   });
 
 /**
- * An attempt on every address starts within this time. It is short so that a node without a leader can still report
- * that problem before the overall timeout.
+ * The time within which connection attempts to all addresses are started. The time is short so that a node without a
+ * leader can still report the missing leader before the overall timeout.
  */
 const ALL_TRIED_MS = 1_000;
 
-/** Tries the next address when one fails or is slow to respond. The slow attempt continues and may still win. */
+/** Tries the next address when an attempt fails or is slow. A slow attempt keeps running and may still finish first. */
 export async function openFirstReachable(
   addresses: readonly string[],
   { token, trust, hub_id: hubId }: Pick<Connection, 'token' | 'trust'> & { readonly hub_id?: string },
@@ -64,9 +64,9 @@ export async function openFirstReachable(
     return attempt;
   });
   return Promise.any(attempts).catch(() => {
-    // Cancel the last delay.
+    // Cancel the timer that is still pending.
     decided.abort();
-    // An error that a hub returned is more informative than an "unreachable" error.
+    // An error returned by a hub is more informative than an "unreachable" error.
     throw failures.find(({ code }) => code !== 'unreachable') ?? failures[0] ?? asHubError(signal?.reason);
   });
 }
@@ -96,8 +96,8 @@ export async function saveAdvertisedAddresses(
   const before = listAddresses(known);
   const named = filterUsableAddresses(hello.cluster);
   if (named.every((address) => before.includes(address))) return known;
-  // Put the newest addresses first, so that the addresses of removed nodes don't crowd them out.
+  // Put the newest addresses first, so that they aren't crowded out by the addresses of removed nodes.
   const peers = [...new Set([...named, ...before])].filter((address) => address !== known.hub_addr);
-  // The addresses are only for failover, so a full disk must not fail this session.
+  // The addresses are used only for failover, so don't fail the session if they can't be saved, as on a full disk.
   return updateConnection(paths, env, known, { peers: peers.slice(0, MAX_ADDRESSES) }).catch(onHubError(() => known));
 }

@@ -1,6 +1,6 @@
 /**
- * Opens a WebSocket to a hub step by step, so that errors identify the failed step. The hub's identity is verified
- * before the token is sent.
+ * Opens a WebSocket to a hub in separate steps, so that an error can say which step failed. The hub's identity is
+ * verified before the token is sent.
  */
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
@@ -110,7 +110,7 @@ async function dialTcp(options: DialOptions): Promise<net.Socket> {
   const ways = [direct, connectThroughProxy(proxy, address, signal)];
   try {
     const socket = await Promise.any(ways);
-    // The losing attempt may have connected too.
+    // The slower attempt may also have connected, so close its socket.
     const close = (other: net.Socket): unknown => other === socket || other.destroy();
     for (const way of ways) way.then(close, () => undefined);
     return socket;
@@ -125,7 +125,10 @@ async function dialTcp(options: DialOptions): Promise<net.Socket> {
   }
 }
 
-/** Connects to a hub and verifies its identity. @throws HubError with the failed step, or the signal's reason */
+/**
+ * Connects to a hub and verifies its identity.
+ * @throws a HubError that identifies the failed step, or the signal's abort reason
+ */
 export async function dialHub(options: DialOptions): Promise<net.Socket> {
   const { address, trust, signal, onStep } = options;
   const plain = await dialTcp(options);
@@ -168,7 +171,7 @@ async function refusedUpgrade(address: string, token: string, response: Incoming
   if (status === 426)
     return createConnectError(address, 'protocol', 'the hub does not support this version (HTTP 426)');
   if (status === 429) {
-    // Ignore the HTTP date form of this header.
+    // `Retry-After` can also be an HTTP date, but only a number of seconds is supported here.
     const seconds = Number(headers['retry-after']);
     const retryAfterMs = (seconds > 0 ? Math.min(seconds, MAX_RETRY_AFTER_S) : 1) * 1_000;
     const what = `The hub at ${address} rejected the session (rate limited, HTTP 429): this token has too many open sessions.`;
@@ -200,7 +203,7 @@ export async function connectToHub(options: DialOptions & { readonly token: stri
   });
   const opened = new Promise<WebSocket>((resolve, reject) => {
     ws.once('open', () => {
-      // The first frame may arrive in the same packet as the upgrade, so hold it until there is a listener.
+      // The first frame may arrive in the same packet as the upgrade response, so pause until a listener is attached.
       ws.pause();
       resolve(ws);
     });

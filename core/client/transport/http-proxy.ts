@@ -53,8 +53,8 @@ function refusal(status: string): string {
 }
 
 /**
- * Opens a CONNECT tunnel. Avoids `http.request`, which VS Code patches.
- * @throws Error that identifies the proxy and the reason
+ * Opens a CONNECT tunnel. Doesn't use `http.request`, because VS Code patches that function.
+ * @throws an Error that names the proxy and explains the failure
  */
 export async function connectThroughProxy(proxy: URL, { text }: HubAddress, signal: AbortSignal): Promise<net.Socket> {
   const name = `the proxy ${proxy.host} (HTTPS_PROXY)`;

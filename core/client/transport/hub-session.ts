@@ -1,6 +1,6 @@
 /**
- * One session with a hub. It provides requests with timeouts, a single `listen` and a heartbeat check. A session never
- * reconnects.
+ * A single session with a hub. A session supports requests with timeouts, one `listen` call and a heartbeat check. It
+ * never reconnects.
  */
 import { WebSocket } from 'ws';
 import type { PublishedEntry } from '../../entry/entry';
@@ -36,11 +36,14 @@ interface SessionOptions {
   /** The token, which may include a trust suffix. See `withTrust`. */
   readonly token: string;
   /**
-   * How to verify the hub. Defaults to the token's trust suffix. If there is no suffix, a certificate authority is
-   * used.
+   * How to verify the hub's identity. Defaults to the token's trust suffix. If the token has no suffix, the hub is
+   * verified through a certificate authority.
    */
   readonly trust?: Trust | undefined;
-  /** The expected hub ID. Any other hub is rejected, even one with the same key, because its entries differ. */
+  /**
+   * The expected hub ID. A hub with a different ID is rejected even if it has the same key, because it holds different
+   * entries.
+   */
   readonly hubId?: string | undefined;
   readonly timeoutMs?: number | undefined;
   readonly openMs?: number | undefined;
@@ -54,8 +57,8 @@ type AnswerOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>
 export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor'>;
 
 /**
- * Handles pushed entries. If the handler returns a promise, the session pauses until the promise settles, and closes if
- * it rejects.
+ * Handles pushed entries. If the handler returns a promise, the session pauses until the promise settles. If the
+ * promise rejects, the session closes.
  */
 type EntriesHandler = (push: EntriesPush) => void | Promise<void>;
 
@@ -106,11 +109,11 @@ interface Waiting {
 }
 
 export class HubSession {
-  /** Resolves with the hub's `hello`. Rejects if the session ends before it arrives. */
+  /** Resolves with the hub's `hello`. Rejects if the session ends before the `hello` arrives. */
   readonly greeted: Promise<Hello>;
   /** Resolves with the close reason and any other addresses that the hub suggested. Never rejects. */
   readonly closed: Promise<{ readonly error: HubError; readonly addresses: readonly string[] }>;
-  /** How far the hub's clock was ahead of ours at `hello`, accurate to half a round trip. */
+  /** How far the hub's clock was ahead of ours when the `hello` arrived, accurate to within half a round trip. */
   clockOffsetMs = 0;
   private receivedHello: Hello | undefined;
   private onHello: (hello: Hello) => void = () => undefined;
@@ -194,7 +197,7 @@ export class HubSession {
       default: {
         const waiting = this.waiting.get(message.request);
         waiting?.resolve(message);
-        // An error that matches no request explains why the hub is about to close the session.
+        // If an error doesn't belong to any request, the hub is explaining why it's about to close the session.
         if (waiting === undefined && message.kind === 'error') this.fault ??= fromWireError(message.error);
       }
     }
@@ -220,7 +223,10 @@ export class HubSession {
     this.ws.terminate();
   }
 
-  /** Sends a request. @throws HubError the hub's error, `timeout`, or the reason that the session closed */
+  /**
+   * Sends a request.
+   * @throws HubError if the hub returns an error, the request times out (`timeout`) or the session closes
+   */
   async request<K extends HubResponse['kind']>(body: RequestBody, kind: K): Promise<AnswerOf<K>> {
     if (this.ws.readyState !== WebSocket.OPEN) {
       throw new HubError('unreachable', `The session with the hub at ${this.address} has ended.`);
@@ -250,7 +256,10 @@ export class HubSession {
     return this.request({ kind: 'sync', ...request }, 'page');
   }
 
-  /** Subscribes to entries, at most once per session. @returns the head of the hub's log at that time */
+  /**
+   * Subscribes to entries. Call this at most once per session.
+   * @returns the head of the hub's log when the subscription began
+   */
   async listen(cursor: Cursor | undefined, wanted: FeedFilter | undefined, onEntries: EntriesHandler): Promise<Cursor> {
     this.onEntries = onEntries;
     return (await this.request({ kind: 'listen', ...wanted, cursor }, 'listening')).head;

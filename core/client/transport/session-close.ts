@@ -1,10 +1,13 @@
-/** Converts a WebSocket close into an error, and detects a hub that has stopped responding. */
+/** Converts a WebSocket close event into an error, and detects when a hub stops responding. */
 import type { WebSocket } from 'ws';
 import { ERROR_CODE_INFO, HubError, WIRE_CODES, type WireCode } from '../../base/errors';
 import { escapeLine } from '../../entry/untrusted-text';
 import { HEARTBEAT_TIMEOUT_MS } from '../../base/limits';
 
-/** Maps a private close code to an error code. If several errors share a close code, the first in the table wins. */
+/**
+ * Maps an application-specific WebSocket close code to an error code. If several errors share a close code, the first
+ * one in the table is used.
+ */
 function codeOfClose(close: number): WireCode | undefined {
   if (close < 4000) return close === 1001 ? 'going_away' : undefined;
   return WIRE_CODES.find((code) => ERROR_CODE_INFO[code].close === close);
@@ -25,7 +28,10 @@ export function createCloseError(address: string, close: number, reason: string)
 /** The number of checks per heartbeat interval, which determines how precisely a timeout is detected. */
 const CHECKS = 3;
 
-/** Returns the bytes read from the underlying socket. This shows activity even in the middle of a large frame. */
+/**
+ * Returns the number of bytes read from the underlying socket. The count shows activity even while a large frame is
+ * still arriving.
+ */
 const bytesRead = (ws: WebSocket): number =>
   (ws as unknown as { _socket?: { bytesRead: number } | null })._socket?.bytesRead ?? 0;
 

@@ -1,6 +1,7 @@
 /**
  * The local cache of entries received from a hub. Projects with the same access share one file, and any number of
- * processes can write to it. It can always be rebuilt from the hub, so corruption costs only a resync.
+ * processes can write to that file. The cache can always be rebuilt from the hub, so a corrupt file only requires a
+ * resync.
  */
 import fs from 'node:fs';
 import { entryKey, type Flag, type StoredEntry, getTitle } from '../../entry/entry';
@@ -28,11 +29,11 @@ export interface SyncProgress {
   readonly lacks?: readonly string[] | undefined;
   /** The folders whose legacy mirrors have been migrated into this cache. */
   readonly adopted?: readonly string[] | undefined;
-  /** When the hub last responded, by this machine's clock (RFC 3339). */
+  /** When the hub last responded (RFC 3339), according to this machine's clock. */
   readonly at?: string | undefined;
   /**
-   * The cursor of the previous subscription. That subscription's entries are used until the first sync. Ignored once
-   * `cursor` is set.
+   * The previous subscription's cursor. That subscription's entries are used until the first sync. This field is
+   * ignored once `cursor` is set.
    */
   readonly seeded?: Cursor | undefined;
   /** How many of the retractions in this database were also applied to the user's other files. */
@@ -63,12 +64,10 @@ export interface LegacyCacheData {
   readonly reading: Partial<SyncProgress> & { readonly cursor: Cursor };
 }
 
-/** Entries per transaction, so that other processes can search during a long copy. */
+/** The number of entries copied per transaction. The limit lets other processes search during a long copy. */
 const BATCH_SIZE = 500;
 
-/**
- * The number of export slots per type. The slots are filled with each project's newest entries in round-robin order.
- */
+/** The number of export slots per entry type. Projects take turns filling the slots with their newest entries. */
 const COPIED_PLACES = 1_000;
 /** The size of one export slot. A longer entry takes several slots. */
 const PLACE_LENGTH = 32 * 1024;
@@ -114,8 +113,8 @@ function joinVersions(sql: Sqlite, entry: StoredEntry): void {
 }
 
 /**
- * Returns a UTC timestamp that sorts correctly as text. The timestamp is capped, so that a wrong clock can't pin an
- * entry above newer ones.
+ * Returns a UTC timestamp that sorts correctly as text. The timestamp is capped at the time when the hub received the
+ * entry, so that an incorrect clock can't keep an entry above newer ones.
  */
 export function getUtcTimestamp({ timestamp, received_at }: Pick<StoredEntry, 'timestamp' | 'received_at'>): string {
   return new Date(Math.min(Date.parse(timestamp), Date.parse(received_at))).toISOString();
@@ -163,7 +162,7 @@ function add(sql: Sqlite, received: StoredEntry): void {
   joinVersions(sql, entry);
 }
 
-/** Trims the set of exported entries. To amortize the cost, this waits until the set is 50% over its limit. */
+/** Trims the set of exported entries. To amortize the cost, the set is trimmed only when it's 50% over its limit. */
 function chooseCopied(sql: Sqlite): void {
   for (const row of sql.all('select type, sum(places) places from copied group by type')) {
     if (Number(row['places']) <= COPIED_PLACES * 1.5) continue;
@@ -236,8 +235,8 @@ export const selectRetractions = (sql: Sqlite): readonly Retraction[] =>
   }));
 
 /**
- * Adds entries that don't come from the hub's stream. Skips retracted entries, because their source may have missed a
- * retraction.
+ * Adds entries that were copied from somewhere other than the hub's stream. Skips retracted entries, because the source
+ * of the copy may have missed a retraction.
  */
 function addUnlessRetracted(sql: Sqlite, entries: readonly StoredEntry[]): void {
   const retracted = new Set(
@@ -290,7 +289,8 @@ export class EntryCache {
   }
 
   /**
-   * Stores a batch, skipping entries that are already cached. The batch is durable when the promise resolves.
+   * Stores a batch, skipping entries that are already cached. The batch is safely on disk by the time the promise
+   * resolves.
    * @returns `behind` if the cache was cleared and the batch would leave a gap. Read again from the cache's cursor.
    */
   applyBatch({ after, entries, marks, cursor }: ReceivedBatch): Promise<'taken' | 'behind'> {
@@ -303,7 +303,8 @@ export class EntryCache {
       const news = marks.filter(({ sequence }) => sequence > known);
       const again = news.findLast(({ kind, sequence }) => kind === 'shown' && sequence > shown);
       if (again !== undefined) {
-        // Unhidden entries reappear at their original positions, before the cursor, so start over.
+        // Unhidden entries reappear at their original log positions, which are before the cursor, so start a full
+        // resync.
         sql.exec(CLEAR_STATEMENTS);
         setReading(sql, newReading({ since: reading.since, adopted: reading.adopted, shown: again.sequence }));
         return 'behind';
@@ -317,7 +318,7 @@ export class EntryCache {
     });
   }
 
-  /** Backfills entries from before the cursor. @param done a project whose entries are now complete */
+  /** Backfills entries from before the cursor. @param done a project whose entries have now all been fetched */
   fill(entries: readonly StoredEntry[], done?: string): Promise<void> {
     return this.database.write((sql) => {
       addUnlessRetracted(sql, entries);
@@ -328,7 +329,8 @@ export class EntryCache {
   }
 
   /**
-   * Imports a project's legacy mirror, which has every entry up to its cursor except the project's own.
+   * Imports a project's legacy mirror. The mirror contains all entries up to its cursor, except for the project's own
+   * entries.
    * @param folder the mirror's folder name, recorded so that it's imported only once
    */
   async adopt(folder: string, project: string, earlier: LegacyCacheData): Promise<void> {
@@ -391,7 +393,7 @@ export class EntryCache {
       const included = batch.filter(isIncluded);
       last = included.at(-1) ?? last;
       await this.database.write((sql) => {
-        // An entry that is missing before the cursor was hidden or retracted.
+        // If an entry comes before the cursor but isn't in the cache, it must have been hidden or retracted.
         const known = selectSyncProgress(sql)?.cursor?.sequence ?? 0;
         const entries = included.filter(({ sequence }) => sequence > known);
         addUnlessRetracted(sql, entries);
@@ -404,7 +406,7 @@ export class EntryCache {
     }
   }
 
-  /** Applies retractions that another database has received. The cursor doesn't move. */
+  /** Applies retractions that were recorded in another database, without moving the cursor. */
   async erase(retractions: readonly Retraction[]): Promise<void> {
     if (!fs.existsSync(this.file)) return;
     await this.database.write((sql) => {

@@ -1,11 +1,11 @@
-/** Builds the full-text index's documents and queries from space-separated `core/search` terms. */
+/** Builds documents and queries for the full-text index, using space-separated terms from `core/search`. */
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
 import { type SearchFilter, splitSearchFields, toSearchTerms, splitWords } from '../../search/search';
 
 /** The columns of the index. */
 export type IndexText = readonly [telling: string, rest: string, labels: string];
 
-// Private use characters never occur in a term, so they can mark the type and project labels in the index.
+// Unicode private use characters never occur in search terms, so they can safely prefix the type and project labels.
 const typeTerm = (type: EntryType): string => `\uE000${type}`;
 const originTerm = (origin: string): string => `\uE001${Buffer.from(origin).toString('hex')}`;
 
@@ -34,7 +34,7 @@ export function buildMatchExpression(
   const from = project === undefined ? origins && [...origins] : [project];
   const all = [
     match,
-    // Omit the filter if it includes every type, since it would scan the postings of all entries.
+    // Omit the type filter if it includes every type, because SQLite would needlessly scan the index for all entries.
     ...(types && types.length < ENTRY_TYPES.length ? [labelled(types.map(typeTerm))] : []),
     ...(from ? [labelled(from.map(originTerm))] : []),
   ].join(' AND ');

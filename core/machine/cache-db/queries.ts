@@ -23,7 +23,7 @@ type Versioned = Pick<StoredEntry, 'id' | 'origin' | 'sequence' | 'supersedes'>;
 export interface CacheView {
   /** The sequence numbers of the project's own entries, which are read from its files instead. */
   readonly own: readonly number[];
-  /** The sequence numbers of the rules that the project shared. They can be searched, but aren't news to the project. */
+  /** The sequence numbers of the project's own shared rules. These rules are searchable, but aren't reported as new. */
   readonly ownRules?: readonly number[];
   readonly types: readonly EntryType[];
 }
@@ -40,7 +40,7 @@ const foundIn = ({ line, newest, standing }: SqlRow): CachedEntry => ({
   standing: (standing as EntryStatus | null) ?? undefined,
 });
 
-/** The newest entries of each type, which are the ones in the export. */
+/** Selects the newest entries of each type, which are the entries included in the export. */
 const COPIED = 'copied cross join entries using (sequence, type, origin)';
 
 /**
@@ -73,7 +73,7 @@ export const selectLines = (sql: Sqlite, sequences: readonly number[]): readonly
     .all('select line from json_each(?) cross join entries on sequence = value', JSON.stringify(sequences))
     .map(({ line }) => String(line));
 
-/** Creates a lookup for an entry's 1-based line number in the export, or 0 if the entry isn't exported. */
+/** Creates a function that returns an entry's 1-based line number in the export, or 0 if the entry isn't exported. */
 export function createExportLineLookup(sql: Sqlite, view: CacheView): (entry: StoredEntry) => number {
   const lines = view.types.flatMap((type) =>
     selectExportedSequences(sql, view, type).map((each, at) => [each, at + 1] as const),
@@ -82,7 +82,10 @@ export function createExportLineLookup(sql: Sqlite, view: CacheView): (entry: St
   return ({ sequence }) => places.get(sequence) ?? 0;
 }
 
-/** Selects recent entries from each project in turn, newest first. @param which a SQL condition that binds `values` */
+/**
+ * Selects recent entries from each project in turn, newest first.
+ * @param which a SQL condition whose parameters are in `values`
+ */
 function selectNewestRoundRobin(sql: Sqlite, which: string, values: readonly SqlValue[], limit: number): StoredEntry[] {
   const turns = `select sequence, row_number() over (partition by origin order by sequence desc) turn
     from entries where ${which}`;
@@ -142,7 +145,10 @@ export function selectEntriesByReference(sql: Sqlite, view: CacheView, named: st
 
 type Named = Pick<StoredEntry, 'id'>;
 
-/** Returns those IDs of the given entries that another project also uses. @param own the project's local entries */
+/**
+ * Returns the IDs of any given entries whose ID is also used in another project.
+ * @param own the project's local entries
+ */
 export function selectAmbiguousIds(sql: Sqlite, view: CacheView, own: readonly Named[], received: readonly Named[]) {
   // Find duplicate IDs using only the index.
   const twice = 'select value from json_each(?) where (select count(*) from entries where entries.id = value) > 1';
@@ -152,7 +158,7 @@ export function selectAmbiguousIds(sql: Sqlite, view: CacheView, own: readonly N
   return new Set(sql.all(text, ownIds, JSON.stringify(view.own), ids).map(({ id }) => id));
 }
 
-/** Selects entries that may be a project's own, because their origin or ID matches. */
+/** Selects entries that may belong to the project, because they have a matching origin or ID. */
 export function selectPossiblyLocalEntries(
   sql: Sqlite,
   names: readonly string[],
@@ -186,13 +192,15 @@ const MIN_SCORED = 50;
  * come from a project that has reached its quota.
  */
 const SCORED_FOR_A_HIT = 3;
-/** A term that occurs in more entries than this isn't selective and is slow to rank. */
+/** If a term occurs in more than this many entries, the term isn't selective and its matches are slow to rank. */
 const MANY = 15_000;
-/** The maximum number of entries that are ranked despite matching only one term. */
+/** The maximum number of entries to rank that match only one search term. */
 const FEW = MANY / 5;
-/** The number of entries ranked per query, from which each project's candidates are chosen. */
+/** The number of entries ranked per query. Each project's candidates are chosen from these entries. */
 const RANKED = 300;
-/** The maximum number of rounds. Each one excludes the projects that dominated the previous round's results. */
+/**
+ * The maximum number of ranking rounds. Each round excludes the projects that dominated the previous round's results.
+ */
 const ROUNDS = 3;
 
 /**
@@ -214,7 +222,9 @@ function twoOf(terms: readonly string[]): readonly string[] {
 function matchesFor(terms: readonly string[], holding: readonly number[]): readonly string[] {
   const known = terms.map((term, at) => ({ term, held: holding[at] ?? 0 })).filter(({ held }) => held > 0);
   known.sort((a, b) => a.held - b.held);
-  /** Takes the next rarest terms whose entry counts add up to at most `limit`, and always at least one. */
+  /**
+   * Takes terms in order of rarity until their combined entry count would exceed `limit`. Always takes at least one.
+   */
   const rarest = (limit: number, from = 0): string[] => {
     let sum = 0;
     const some = known.slice(from).filter(({ held }, at) => ((sum += held) <= limit && held < MANY) || at === 0);
@@ -248,11 +258,13 @@ function rank(sql: Sqlite, match: string, filter: SearchFilter, { own }: CacheVi
   return { sequences: String(row?.['ranked']), isAll: Number(row?.['n']) < limit };
 }
 
-/** Takes the top-ranked entries of the remaining projects, and stops reading once it has enough. */
+/**
+ * Selects the top-ranked entries from the projects that haven't been excluded, and stops once it has enough entries.
+ */
 const FIRST_OF = `select sequence, origin from json_each(?) cross join entries on sequence = value
   where origin not in (select value from json_each(?)) limit ?`;
 
-/** Adds the best matches. If a few projects dominate them, also adds the best matches from the other projects. */
+/** Adds the best matches. If most of them come from a few projects, also adds the best matches from other projects. */
 function addFairlyBest(
   found: Set<number>,
   sql: Sqlite,
@@ -282,7 +294,10 @@ function addFairlyBest(
   }
 }
 
-/** Finds entries that contain every part of the phrases as a substring. This is a full scan, so it runs last. */
+/**
+ * Finds entries that contain every part of the search phrases as a substring. This requires a full scan, so it runs
+ * last.
+ */
 function withPhrases(sql: Sqlite, { phrases }: Query, view: CacheView, room: number): CachedEntry[] {
   const parts = phrases.flatMap(({ source }) => source.split(String.raw`\s+`));
   // LIKE ignores case only for ASCII, and JSON escapes some characters, so replace non-ASCII and escaped characters

@@ -6,14 +6,14 @@ export const CLEAR_STATEMENTS = `delete from entries; delete from copied; delete
    insert into words (words) values ('delete-all');`;
 
 /**
- * Matches entries involved in a replacement. SQLite uses the partial index only if a query contains this exact
- * condition.
+ * Matches entries that replace another entry or have a newer version. SQLite uses the partial index only if a query
+ * contains this exact condition.
  */
 export const REPLACING_CONDITION = "(newest is not null or instr(line, '**Replaces'))";
 
 /**
- * The migrations, in order. To change the schema, append a migration, because every version must be able to open older
- * files.
+ * The migrations, in order. To change the schema, append a new migration instead of editing an existing one, because
+ * every version of ctx must be able to open older files.
  */
 export const CACHE_SCHEMA = [
   `create table entries (
@@ -37,14 +37,13 @@ export const CACHE_SCHEMA = [
    create table flags (origin text, id text, flag text not null, primary key (origin, id)) without rowid;
    create table state (value text not null);`,
   'alter table entries rename column day to written;',
-  // Retractions are recorded because each project erases its own copies, but the mark may have reached only one
-  // project.
+  // Record retractions so that every project can erase its own copies, even if only one project received the mark.
   'create table taken_back (origin text not null, at text not null, ids text not null);',
   // Precompute each entry's status and the total text length, instead of computing them for every search.
   `alter table entries add column standing text;
    create table totals (entries integer not null, length integer not null);
    insert into totals select count(*), coalesce(sum(length(json_extract(line, '$.content'))), 0) from entries;`,
-  // The indexed word forms changed, so rebuild the cache.
+  // The way words are normalized for the index has changed, so rebuild the cache.
   CLEAR_STATEMENTS,
   `create index replacing on entries (sequence, newest) where ${REPLACING_CONDITION};`,
 ] as const;

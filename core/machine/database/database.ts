@@ -38,7 +38,9 @@ const isSqliteError = (error: unknown): error is Error =>
 const isDamage = (error: unknown): boolean =>
   isSqliteError(error) && /malformed|not a database|unsupported file format/.test(error.message);
 
-/** With less free space than this, the disk counts as full. SQLite itself reports only an I/O error. */
+/**
+ * The disk is considered full if it has less than this much free space. SQLite itself reports only a generic I/O error.
+ */
 const FULL_BYTES = 256 * 1024;
 
 function isFull(file: string): boolean {
@@ -51,17 +53,17 @@ function databaseError(error: Error, doing: string, file: string): HubError {
   return toFileError(isNoSpace ? Object.assign(new Error(error.message), { code: 'ENOSPC' }) : error, doing, file);
 }
 
-/** The lock polling interval. It's short because transactions are short. */
+/** How often to poll the lock. The interval is short because transactions finish quickly. */
 const PAUSE_MS = 8;
-/** The lock timeout. It's generous because many processes may be queued on a busy machine. */
+/** How long to wait for the lock. The timeout is generous because many processes may be waiting on a busy machine. */
 const DEADLINE_MS = 30_000;
 /** After using the file continuously for this long, a process yields to other processes. */
 const BURST_MS = 100;
 
 interface Turns {
-  /** The queue of pending transactions. Waiting in it is faster than polling the file lock. */
+  /** This process's pending transactions. Waiting in this queue is faster than polling the file lock. */
   readonly queue: SerialQueue;
-  /** When the current burst began, by this process's clock. */
+  /** When the current burst of transactions began, according to this process's clock. */
   began: number;
 }
 
@@ -93,8 +95,8 @@ export class Database {
       try {
         return await this.withLock(() => (fs.existsSync(file) ? this.transaction(work) : undefined));
       } catch (error) {
-        // On a full or read-only disk, no process can lock or change the file. Read it without the lock, unless a write
-        // was interrupted.
+        // On a full or read-only disk, no process can lock or change the file, so read the file without the lock unless
+        // an earlier write was interrupted.
         const isFixed =
           error instanceof HubError && (error.code === 'cannot_create' || error.message.startsWith('Cannot lock'));
         if (!isFixed || fs.existsSync(`${file}-journal`)) throw error;
@@ -160,7 +162,7 @@ export class Database {
   }
 
   private changeAll<T>(sql: Sqlite, work: (sql: Sqlite) => T): T {
-    // Deleted text must not remain in the file.
+    // Overwrite deleted text, so that it doesn't remain in the database file.
     sql.exec('pragma secure_delete = on; begin immediate');
     this.upgrade(sql);
     const result = work(sql);
@@ -185,7 +187,9 @@ export class Database {
     this.options.onDamaged?.();
   }
 
-  /** Deletes the database and its rollback journal. A journal left by a killed writer also contains entry text. */
+  /**
+   * Deletes the database and its rollback journal, because a journal left by a killed process also contains entry text.
+   */
   private deleteFiles(): void {
     const { file } = this.options;
     for (const name of [file, `${file}-journal`])

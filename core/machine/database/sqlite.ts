@@ -1,6 +1,7 @@
 /**
- * A common interface for two SQLite builds: Node's built-in one if it has the features we need, and a WebAssembly
- * fallback. Their locks are incompatible, so only `database.ts` may use this module, under our own lock.
+ * A common interface for two SQLite builds. Node's built-in SQLite is used if it has the features we need, and a
+ * WebAssembly build is the fallback. The two builds use incompatible locks, so this module may be used only by
+ * `database.ts`, which takes its own lock.
  */
 /* eslint-disable @typescript-eslint/no-require-imports -- Each build is loaded lazily and synchronously. */
 import fs from 'node:fs';
@@ -23,7 +24,10 @@ export interface Sqlite {
   readonly close: () => void;
 }
 
-/** The statement interface common to both builds. One takes parameters as arguments, the other as an array. */
+/**
+ * The statement interface common to both builds. One build takes SQL parameters as separate arguments, and the other
+ * takes them as an array.
+ */
 interface Statement {
   readonly all: (...values: unknown[]) => unknown[];
   readonly run: (...values: unknown[]) => unknown;
@@ -41,7 +45,7 @@ interface Build {
   readonly given: (values: readonly SqlValue[]) => readonly unknown[];
 }
 
-/** Exercises full-text search the way our schema uses it, then closes the handle. @throws if a feature is missing */
+/** Tests the full-text search features that our schema uses, then closes the handle. @throws if a feature is missing */
 function probeFeatures(handle: Handle): void {
   try {
     handle.exec(`begin; create virtual table a using fts5(b); insert into a (a, rank) values ('secure-delete', 1);
@@ -61,7 +65,7 @@ const PROBE_URI = 'file:///probe?mode=memory';
 function nodeBuild(): Build | undefined {
   const emitWarning = process.emitWarning.bind(process);
   try {
-    // Suppress the experimental warning that Node would print on every start.
+    // Suppress the "experimental feature" warning that Node would otherwise print on every run.
     process.emitWarning = () => undefined;
     const { DatabaseSync } = require('node:sqlite') as { readonly DatabaseSync: new (name: string) => Handle };
     probeFeatures(new DatabaseSync(PROBE_URI));
@@ -92,20 +96,20 @@ function withoutOptimizing(): void {
 function wasmBuild(): Build {
   // The hub searches in a long-running worker thread, where optimization pays off.
   if ((require('node:worker_threads') as typeof threads).isMainThread) withoutOptimizing();
-  // Loaded lazily, because it's slow to load and most processes don't need it.
+  // Load the WebAssembly build lazily, because loading is slow and most processes don't need this build.
   const { Database } = require('node-sqlite3-wasm') as {
     readonly Database: new (file: string, options: { readonly readOnly: boolean }) => Handle;
   };
-  // Trigger lazy compilation now, instead of while other processes are waiting for the lock.
+  // Trigger lazy compilation now, so that it doesn't happen later while other processes are waiting for the lock.
   probeFeatures(new Database(':memory:', { readOnly: false }));
   return {
     open: (file, readOnly) => {
       const handle = new Database(file, { readOnly });
       const { mkdirSync } = fs;
       try {
-        // node-sqlite3-wasm locks by creating a directory. After a crash, the stale directory looks like a live writer
-        // and blocks journal rollback. We already hold our own lock, so stub `mkdirSync` while it takes its one
-        // exclusive lock.
+        // node-sqlite3-wasm locks a database by creating a directory. After a crash, the stale directory looks like an
+        // active writer and blocks journal rollback. We already hold our own lock, so stub out `mkdirSync` while the
+        // library acquires its exclusive lock, which it does only once.
         fs.mkdirSync = () => undefined;
         handle.exec('pragma locking_mode = exclusive; pragma user_version');
         return handle;
@@ -131,7 +135,7 @@ function buildNamed(name: SqliteDriver): Build {
   return known;
 }
 
-/** Preloads a build. Loading can take longer than any transaction, so do it before taking the lock. */
+/** Preloads a SQLite build. Loading can take longer than any transaction, so call this before taking the lock. */
 export const loadSqlite = (build: SqliteDriver = 'node'): void => void buildNamed(build);
 
 /** Opens a database, creating the file if it's missing. */

@@ -1,6 +1,6 @@
 /**
- * An append-only JSON Lines file. Lines are appended and fsynced under the caller's lock. A partial last line left by a
- * crash or power loss was never acknowledged, so the next append removes it.
+ * An append-only JSON Lines file. Lines are appended and fsynced under the caller's lock. A crash or power loss may
+ * leave a partial last line. That write was never acknowledged, so the next append removes the partial line.
  */
 import type { FileHandle } from 'node:fs/promises';
 import path from 'node:path';
@@ -24,8 +24,8 @@ async function lengthOfWholeLines(handle: FileHandle, size: number): Promise<num
 }
 
 /**
- * Writes all bytes at an offset. On failure, truncates the partial write. If truncating fails too, the next append
- * removes it.
+ * Writes all bytes at an offset. If the write fails, the partial data is truncated. If truncating also fails, the next
+ * append removes the partial data.
  */
 async function writeAt(handle: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
   try {
@@ -41,7 +41,7 @@ async function writeAt(handle: FileHandle, bytes: Uint8Array, position: number):
   }
 }
 
-/** Appends lines. They are durable when the promise resolves. */
+/** Appends lines, which are safely on disk by the time the promise resolves. */
 export async function appendLines(file: string, lines: readonly string[]): Promise<void> {
   if (lines.length === 0) return;
   try {

@@ -1,6 +1,6 @@
 /**
- * Writes files atomically, even across a power loss: write a temporary file, fsync it, rename it, then fsync the
- * directory. Never writes through a symbolic link or replaces a read-only file.
+ * Writes files atomically, even if the machine loses power. Each write creates a temporary file, fsyncs it, renames it,
+ * then fsyncs the directory. A write never follows a symbolic link or replaces a read-only file.
  */
 import { randomBytes } from 'node:crypto';
 import fs, { type Stats } from 'node:fs';
@@ -26,7 +26,7 @@ interface AtomicWriteOptions {
   readonly expected?: { readonly stats: Stats | undefined };
 }
 
-/** Returns the existing file's stats, if any. @throws HubError `cannot_create` if it must not be replaced */
+/** Returns the existing file's stats, if any. @throws HubError `cannot_create` if the file must not be replaced */
 async function existingFile(file: string): Promise<Stats | undefined> {
   const stats = fs.lstatSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return undefined;
@@ -65,7 +65,7 @@ async function writeTemporary(
   try {
     await handle.writeFile(data);
     if (before !== undefined && !isWindows) {
-      // Preserve the owner, so that running with `sudo` doesn't lock the user out.
+      // Preserve the file's owner, so that running ctx with `sudo` doesn't lock the user out of the file.
       if (process.getuid?.() === 0 && (before.uid !== 0 || before.gid !== 0))
         await handle.chown(before.uid, before.gid);
       await handle.chmod(forceMode ? mode : before.mode & 0o7777);
@@ -76,7 +76,7 @@ async function writeTemporary(
   }
 }
 
-/** Replaces a file atomically. The new content is durable on success, and the old content is intact on failure. */
+/** Replaces a file atomically. On success, the new content is safely on disk. On failure, the old content is intact. */
 export async function writeFileAtomic(
   file: string,
   data: string | Uint8Array,
@@ -117,7 +117,7 @@ export function createOnce(file: string, content: string | Uint8Array, flush: bo
       fs.linkSync(temporary, file);
     } catch (error) {
       if (!NO_HARD_LINKS.has(getErrno(error))) throw error;
-      // Without hard links (FAT and some network drives), readers may briefly see an empty file.
+      // On file systems without hard links (FAT and some network drives), readers may briefly see an empty file.
       write(file);
     }
     return true;

@@ -22,7 +22,7 @@ const EXPLAINED: Readonly<Record<string, readonly [ErrorCode, string]>> = {
   ENFILE: ['io_failed', 'too many open files on this machine'],
 };
 
-/** Node has no name for EDQUOT. It reports "Unknown system error" with the negated error number. */
+/** Node doesn't recognize EDQUOT, and reports it as "Unknown system error" with a negative error number. */
 const QUOTA = -os.constants.errno.EDQUOT;
 
 export function getErrno(error: unknown): string | undefined {
@@ -63,8 +63,8 @@ export function ignoreErrno(errno: string): (error: unknown) => undefined {
 }
 
 /**
- * Converts any error to a HubError, the only kind of error shown to users. Any other kind is a bug and gets the code
- * `internal`.
+ * Converts any error to a HubError, the only kind of error shown to users. An error of any other kind indicates a bug
+ * and is given the code `internal`.
  */
 export function asHubError(error: unknown): HubError {
   if (error instanceof HubError) return error;

@@ -1,7 +1,7 @@
 /**
  * A lock between processes on one machine, implemented as a small file that identifies its holder. If the holder dies,
- * another process takes over, so `kill -9` never leaves a stuck lock. It isn't designed for several machines on a shared
- * drive, where a dead holder blocks the other machines for a minute.
+ * another process takes over, so `kill -9` never leaves a stuck lock. The lock isn't designed for several machines that
+ * share a drive. In that setup, a dead holder blocks the other machines for a minute.
  *
  * Takeover is race-free. To remove the file of a dead holder H, a process must first create a *claim* file named after
  * H's nonce, which only one process can do. If that claimant dies too, the next process creates a claim named after the
@@ -26,14 +26,20 @@ interface LockOptions {
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
   readonly pauseMs?: number;
-  /** The subject in the message "Another process is working on <what>". Defaults to the lock file's path. */
+  /**
+   * The text that replaces <what> in the message "Another process is working on <what>". Defaults to the lock file's
+   * path.
+   */
   readonly what?: string;
   /**
    * Whether to flush the lock file to disk. Use this for long-held locks, since a power loss could leave an empty file
    * that blocks other processes.
    */
   readonly survivesPowerCut?: boolean;
-  /** How long a holder from another boot or container on this machine can be inactive before it's presumed dead. */
+  /**
+   * How long a lock holder can be inactive before it's presumed dead, if it runs in another container on this machine
+   * or dates from before a reboot.
+   */
   readonly watchMs?: number;
   /** Called when another process takes over the lock because this process seemed dead, such as after a long pause. */
   readonly onLost?: () => void;
@@ -44,7 +50,7 @@ interface Holder {
   readonly pid: number;
   readonly started?: string | undefined;
   readonly machine: string;
-  /** The lock file's original path, used to detect that its folder was copied. */
+  /** The lock file's original path, used to detect whether the containing folder has been copied. */
   readonly place?: string | undefined;
   readonly modifiedMs: number;
 }
@@ -58,7 +64,10 @@ const DEFAULT_PAUSE_MS = 40;
 const TOUCH_INTERVAL_MS = 5_000;
 const SILENCE_IS_DEATH_MS = 60_000;
 const MAX_CLAIM_CHAIN = 16;
-/** The read limit. A real lock file is a few hundred bytes, but a repository could put any file at its path. */
+/**
+ * The maximum number of bytes to read from a lock file. A real lock file is a few hundred bytes, but a repository could
+ * put any file at that path.
+ */
 const MAX_HOLDER_BYTES = 4_096;
 
 let ownStart: string | undefined;
@@ -77,8 +86,8 @@ function parseHolder(text: string, modifiedMs: number): Holder {
     const textOf = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
     return { nonce, pid, started: textOf(started), machine: textOf(machine) ?? '', place: textOf(place), modifiedMs };
   }
-  // The file is half written or not ours, so only a missing heartbeat can show that the holder is dead. The
-  // modification time stands in for the nonce.
+  // The lock file is incomplete or wasn't written by ctx, so a missing heartbeat is the only way to tell that the
+  // holder is dead. Use the modification time as the nonce.
   return { nonce: Math.trunc(modifiedMs).toString(16), pid: 0, machine: '', modifiedMs };
 }
 
@@ -94,7 +103,8 @@ async function readHolder(file: string): Promise<Holder | undefined> {
     }
   } catch (error) {
     if (getErrno(error) === 'ENOENT') return undefined;
-    // The file belongs to another user of this working tree, so only a missing heartbeat can show that it's stale.
+    // The lock file belongs to another user of this working tree, so a missing heartbeat is the only way to tell that
+    // the lock is stale.
     if (getErrno(error) === 'EACCES') return parseHolder('', (await fsp.lstat(file)).mtimeMs);
     throw error;
   }
@@ -103,7 +113,7 @@ async function readHolder(file: string): Promise<Holder | undefined> {
 /** Returns the file system's current time. This clock is read only as a last resort. */
 type FileClock = () => Promise<number>;
 
-/** Reads the file system's clock, because another machine may set the timestamps on a network drive. */
+/** Reads the file system's clock, because timestamps on a network drive may come from another machine's clock. */
 const clockOf =
   (file: string): FileClock =>
   async () => {
@@ -126,9 +136,10 @@ async function isDead(holder: Holder, clock: FileClock): Promise<boolean> {
 }
 
 /**
- * Watches a lock from another boot or container on this machine. The holder's PID can't be checked, so it's presumed
- * dead only if it stops touching its file, as measured by a monotonic clock.
- * @returns a function that gives the time at which an inactive holder is presumed dead
+ * Watches a lock that was taken before a reboot or in another container on this machine. The holder's PID can't be
+ * checked, so the holder is presumed dead only if it stops touching the lock file. Inactivity is measured with a
+ * monotonic clock.
+ * @returns a function that calculates when an inactive holder will be presumed dead
  */
 function silenceWatch(watchMs: number): (holder: Holder) => number {
   let watched: { readonly holder: Holder; readonly since: number } | undefined;
@@ -172,7 +183,7 @@ async function sweep(file: string, fileMs: number): Promise<void> {
 }
 
 function held(file: string, nonce: string, onLost?: () => void): FileLock {
-  /** Touches the lock file, and recreates it if it was deleted so that other processes still see the lock. */
+  /** Touches the lock file. If the file was deleted, recreates it so that other processes still see the lock. */
   const showLife = async (): Promise<void> => {
     const holder = await readHolder(file);
     if (holder === undefined) createExclusive(file, nonce);
@@ -184,7 +195,7 @@ function held(file: string, nonce: string, onLost?: () => void): FileLock {
   };
   let showing: Promise<void> | undefined;
   const timer = setInterval(() => {
-    // A failure is harmless on this machine, where other processes check our PID and start time.
+    // A failed heartbeat doesn't affect processes on this machine, because they check our PID and start time instead.
     showing = showLife().catch(() => undefined);
   }, TOUCH_INTERVAL_MS).unref();
   const giveBack = async (): Promise<void> => {
@@ -196,18 +207,21 @@ function held(file: string, nonce: string, onLost?: () => void): FileLock {
   return { release: () => (released ??= giveBack()) };
 }
 
-/** Returns the original lock's path if `file` is in a copy of its folder. */
+/** Returns the original lock file's path if `file` is in a copy of the original folder. */
 export async function findOriginalLockPath(file: string): Promise<string | undefined> {
   const holder = await readHolder(file).catch(() => undefined);
   if (holder?.place === undefined || holder.place === path.resolve(file)) return undefined;
   const original = await readHolder(holder.place).catch(() => undefined);
   if (original?.nonce !== holder.nonce) return undefined;
   const [one, other] = [fs.statSync(file), fs.statSync(holder.place)];
-  // The same inode means that this is another path to the same folder, not a copy.
+  // If the inodes match, both paths lead to the same folder, so the folder isn't a copy.
   return one.ino === other.ino && one.dev === other.dev ? undefined : holder.place;
 }
 
-/** The maximum wait for a suspended holder, which may stay suspended for hours. */
+/**
+ * The maximum time to wait for a suspended lock holder. The wait is short because a process may stay suspended for
+ * hours.
+ */
 const SUSPENDED_MS = 1_000;
 
 const isHeldUp = ({ machine, pid }: Holder): boolean => machine === machineId() && isSuspended(pid);
@@ -247,7 +261,8 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
       }
       const end = deadAt === Infinity ? began + deadlineMs : Math.max(began + deadlineMs, deadAt);
       if (now >= end || (now >= began + SUSPENDED_MS && isHeldUp(holder))) throw lockedError(file, holder, what);
-      // Checking that the file exists is much cheaper than a full attempt, so only that check is polled quickly.
+      // Checking whether the lock file exists is much cheaper than trying to take the lock, so poll frequently only for
+      // its existence.
       const next = nowMs() + DEFAULT_PAUSE_MS;
       do await delay(1 + Math.random() * pauseMs, undefined, { signal });
       while (nowMs() < next && fs.existsSync(file));

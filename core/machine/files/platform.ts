@@ -1,11 +1,14 @@
-/** Operating system differences, and the location of the user's ctx folder. */
+/** Handles differences between operating systems, and locates the user's ctx folder. */
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Modes for files and folders that contain secrets. Windows ignores them, but protects the user's folder with ACLs. */
+/**
+ * Permission modes for files and folders that contain secrets. Windows ignores these modes, but protects the user's
+ * folder with ACLs.
+ */
 export const PRIVATE_DIR_MODE = 0o700;
 export const PRIVATE_FILE_MODE = 0o600;
 
@@ -17,7 +20,7 @@ export const NO_WAIT = (fs.constants.O_NONBLOCK as number | undefined) ?? 0;
 
 const errorCode = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
 
-/** Makes a new or renamed file in `dir` survive a power loss. Windows neither supports nor needs this. */
+/** Ensures that a new or renamed file in `dir` survives a power loss. Windows neither supports nor needs this step. */
 export async function syncDirectory(dir: string): Promise<void> {
   if (isWindows) return;
   const handle = await fsp.open(dir, 'r');
@@ -68,7 +71,7 @@ export async function createPrivateDir(dir: string): Promise<void> {
 /** Whether the mode gives access to users other than the owner. Always false on Windows, which ignores modes. */
 export const isOpenToOthers = (mode: number): boolean => !isWindows && (mode & 0o077) !== 0;
 
-/** Whether the mode is read-only. We check this ourselves, because the OS would still let root write. */
+/** Whether the mode is read-only. We check the mode ourselves, because the OS lets root write to read-only files. */
 export const isMarkedReadOnly = (mode: number): boolean => (mode & 0o222) === 0;
 
 function isProgram(file: string): boolean {
@@ -94,7 +97,7 @@ export function isProcessAlive(pid: number): boolean {
   } catch (error) {
     return errorCode(error) === 'EPERM';
   }
-  // A zombie counts as dead. In some containers, PID 1 reaps zombies late or never.
+  // A zombie process counts as dead. In some containers, PID 1 is slow to reap zombies or never reaps them.
   const state = procStat(pid)?.[0];
   return state !== 'Z' && state !== 'X';
 }
@@ -102,7 +105,7 @@ export function isProcessAlive(pid: number): boolean {
 /** Whether the process is suspended, such as by Ctrl-Z. Detected only on Linux. */
 export const isSuspended = (pid: number): boolean => procStat(pid)?.[0] === 'T';
 
-/** Reads a Linux-only value. On other systems, the host name alone identifies the machine. */
+/** Reads a value that is available only on Linux. On other systems, the host name alone identifies the machine. */
 function linuxFact(read: () => string): string {
   try {
     return read();
@@ -111,14 +114,17 @@ function linuxFact(read: () => string): string {
   }
 }
 
-/** Returns monotonic time in milliseconds. Avoids `performance.now()`, which makes Node load nine modules. */
+/**
+ * Returns monotonic time in milliseconds. Doesn't use `performance.now()`, because calling it makes Node load nine
+ * modules.
+ */
 export const nowMs = (): number => process.uptime() * 1_000;
 
 let machine: string | undefined;
 
 /**
- * Returns an ID of the form `host/…` that is unique to this boot and PID namespace. A stored PID can be checked only if
- * it was stored with the same ID.
+ * Returns an ID of the form `host/…` that is unique to the current boot and PID namespace. A stored PID is meaningful
+ * only if it was stored along with the same machine ID.
  */
 export function machineId(): string {
   if (machine !== undefined) return machine;
@@ -141,7 +147,8 @@ function procStat(pid: number): string[] | undefined {
   if (process.platform !== 'linux') return undefined;
   try {
     const stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8');
-    // The second field is the program name in parentheses. It may contain any character, so find the last parenthesis.
+    // The second field is the program name in parentheses. The name may itself contain parentheses or any other
+    // character, so look for the last closing parenthesis.
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   } catch {
     return undefined; // The process has exited, or /proc is not accessible.
@@ -150,7 +157,10 @@ function procStat(pid: number): string[] | undefined {
 
 export type Env = Readonly<Record<string, string | undefined>>;
 
-/** Joins already normalized parts. A command builds many paths, and `path.join` would normalize each one again. */
+/**
+ * Joins path segments that are already normalized. A command builds many paths, and `path.join` would waste time
+ * normalizing each one again.
+ */
 export const joinNormalized = (...parts: readonly string[]): string => parts.join(path.sep);
 
 /** The cached home path. ctx never changes its working directory, so a relative path always resolves the same way. */
@@ -164,7 +174,9 @@ export function ctxHome(env: Env, ...names: readonly string[]): string {
   return joinNormalized(home.resolved, ...names);
 }
 
-/** Returns the user's home folder. It's read from the environment, so that tests and services can override it. */
+/**
+ * Returns the user's home folder. The path is read from the environment, so that tests and services can override it.
+ */
 export function userHome(env: Env): string {
   const named = process.platform === 'win32' ? env['USERPROFILE'] : env['HOME'];
   return named !== undefined && named !== '' ? named : os.homedir();

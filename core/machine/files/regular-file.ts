@@ -1,6 +1,6 @@
 /**
- * Opens regular files only. A repository could replace a file with a device, an endless pipe, or a link that points
- * outside the project. These are rejected without being followed or read.
+ * Opens regular files only. A repository could replace a file with a device, a pipe that never closes, or a link that
+ * points outside the project. Such files are rejected without being followed or read.
  */
 import fs, { type Stats } from 'node:fs';
 import fsp from 'node:fs/promises';
@@ -17,7 +17,7 @@ function notAFile(file: string, stats: Stats): HubError {
     : new HubError('cannot_create', `${file} is not a regular file. Move or delete it.`);
 }
 
-/** Opens a file and checks its type before any read or write. @param flags for open(2) */
+/** Opens a file and checks its type before any read or write. @param flags the flags to pass to open(2) */
 export async function openRegularFile(
   file: string,
   flags: number,
@@ -69,7 +69,10 @@ export function listDirectory(dir: string): readonly string[] {
   }
 }
 
-/** Creates a cache for files that one query reads several times. A file is parsed again only if its bytes change. */
+/**
+ * Creates a cache for files that are read several times during one query. A file is parsed again only if its content
+ * changes.
+ */
 export function createParseCache<T>(): (key: string, bytes: Buffer, parse: () => T) => T {
   const known = new Map<string, { readonly bytes: Buffer; readonly parsed: T }>();
   return (key, bytes, parse) => {

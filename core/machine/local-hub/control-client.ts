@@ -1,4 +1,7 @@
-/** Finds a data directory's running hub through its `hub.json`, and sends it control requests. Never sends signals. */
+/**
+ * Uses `hub.json` to find the hub that is running in a data directory, and sends control requests to that hub. This
+ * module never sends process signals.
+ */
 import { once } from 'node:events';
 import http from 'node:http';
 import * as z from 'zod';
@@ -16,12 +19,15 @@ import { ctxHome, type Env, isProcessAlive, processStartTime } from '../files/pl
 import { tryParseJson } from '../../base/try-parse-json';
 import { type HubFile, hubLockPath, deriveInstanceId, readHubFile } from './hub-file';
 
-/** Returns the default data directory of this user's hub. */
+/** Returns the default data directory for this user's hub. */
 export const defaultDataDir = (env: Env): string => env['CTX_HUB_DATA_DIR'] ?? ctxHome(env, 'hub-data');
 
 export type LocalHub =
   | { readonly kind: 'running'; readonly file: HubFile; readonly degraded: boolean }
-  /** A node that is waiting to join a cluster, and can be stopped. `why` comes from its `hub.json`. */
+  /**
+   * A node that is waiting to join a cluster but can already be stopped. `why` is the reason recorded in its
+   * `hub.json`.
+   */
   | { readonly kind: 'waiting'; readonly file: HubFile; readonly why: string }
   /** The hub's process is alive but doesn't respond on its port. */
   | { readonly kind: 'silent'; readonly file: HubFile }
@@ -32,12 +38,13 @@ const healthSchema = z.object({ ok: z.boolean(), degraded: z.boolean(), instance
 export const parseHealth = (text: string) => healthSchema.safeParse(tryParseJson(text)).data;
 
 /**
- * Finds a data directory's hub. The server at the recorded address must prove that it is this hub by knowing the nonce.
+ * Finds the hub that is running in a data directory. The server at the recorded address must prove its identity by
+ * showing that it knows the nonce.
  */
 export async function findLocalHub(dataDir: string): Promise<LocalHub> {
   const file = readHubFile(dataDir);
-  // In a copied data directory, `hub.json` still refers to the original directory's hub. Commands for the copy must not
-  // touch that hub.
+  // In a copied data directory, `hub.json` still refers to the original directory's hub. Commands that are run on the
+  // copy must not affect the original hub.
   if (file === undefined || (await findOriginalLockPath(hubLockPath(dataDir))) !== undefined)
     return { kind: 'stopped' };
   try {
@@ -46,7 +53,7 @@ export async function findLocalHub(dataDir: string): Promise<LocalHub> {
     if (!health.ok) return { kind: 'waiting', file, why: file.waiting ?? 'It is not ready yet' };
     return { kind: 'running', file, degraded: health.degraded };
   } catch (error) {
-    // A dead hub leaves its file behind. A hub that is alive but doesn't respond may be hung or shutting down.
+    // A crashed hub leaves `hub.json` behind. A hub that is alive but not responding may be hung or shutting down.
     const isSilent = mayBeAlive(file, error) && readHubFile(dataDir)?.nonce === file.nonce;
     return isSilent ? { kind: 'silent', file } : { kind: 'stopped' };
   }
@@ -99,7 +106,7 @@ export function createNotRunningError(dataDir: string): HubError {
   );
 }
 
-/** Returns the address at which a local process can reach the hub, which may be listening on all interfaces. */
+/** Returns an address that a local process can use to reach the hub, even if the hub listens on all interfaces. */
 export function localAddress(file: HubFile): string {
   const { host, port } = parseHubAddress(file.address);
   return createHubAddress(host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port);
@@ -116,7 +123,7 @@ export const sendControlRequest = (
 ): Promise<HttpResponse> =>
   askFile(file, `/v1/control/${action}`, { body: JSON.stringify(parameters), token: file.control_token, timeoutMs });
 
-/** Requests the detailed status, which requires the control secret. */
+/** Requests the hub's detailed status. The request requires the control secret. */
 export const sendStatusRequest = (file: HubFile): Promise<HttpResponse> =>
   askFile(file, '/v1/status', { token: file.control_token });
 
@@ -124,7 +131,10 @@ interface HttpRequest {
   readonly body?: string;
   readonly token?: string;
   readonly timeoutMs: number;
-  /** How to verify the hub. If this is omitted, the server could be any program, so don't send a token. */
+  /**
+   * How to verify the hub's identity. If this option is omitted, the server could be any program, so don't send a
+   * token.
+   */
   readonly trust?: Trust | undefined;
 }
 

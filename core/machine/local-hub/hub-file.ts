@@ -38,7 +38,7 @@ export async function writeHubFile(dataDir: string, value: HubFile): Promise<voi
 export function readHubFile(dataDir: string): HubFile | undefined {
   try {
     const text = readChecked(hubFilePath(dataDir)).bytes.toString('utf8');
-    // If the file is incomplete or not ours, the caller reports that no hub is running.
+    // If the file is incomplete or wasn't written by ctx, the caller reports that no hub is running.
     return schema.safeParse(tryParseJson(text)).data;
   } catch (error) {
     const errno = getErrno(error);

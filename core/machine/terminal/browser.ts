@@ -1,4 +1,4 @@
-/** Opens a link that contains a secret in the user's browser, or prints instructions if there is no browser. */
+/** Opens a secret link in the user's browser, or prints instructions if no browser is available. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { ProgramIo } from '../../base/program-io';

@@ -20,14 +20,16 @@ async function readAll(deadlineMs?: number): Promise<string> {
 
 /** Exits when stdout fails. A closed pipe (`ctx list | head`) isn't an error, but a full disk is. */
 function endOnOutputError(error: NodeJS.ErrnoException): void {
-  // Keeps the exit code of a finished command, so that a failed `ctx check | head` still fails.
+  // Keep the finished command's exit code, so that `ctx check | head` still fails if the check failed.
   if (error.code === 'EPIPE') process.exit();
   const failure = toFileError(error, 'write to', 'standard output');
   process.stderr.write(`ctx: ${failure.message}\n`);
   process.exit(failure.codeInfo.exit);
 }
 
-/** Installs signal handlers on demand. If a command doesn't call this, a signal terminates it immediately. */
+/**
+ * Installs signal handlers on demand. A command that doesn't call this function is terminated immediately by a signal.
+ */
 function signalOnInterrupt(): AbortSignal {
   const abort = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => abort.abort(signal));
@@ -45,7 +47,7 @@ export function createProcessIo(): ProgramIo {
     get cwd() {
       return withFileErrors('read', 'the current folder', () => process.cwd());
     },
-    // Evaluated lazily, because creating the streams slows down startup.
+    // Use getters, because creating the standard streams up front would slow down startup.
     get stdinIsTty() {
       return process.stdin.isTTY;
     },
@@ -104,7 +106,7 @@ export async function promptSecret(question: string, signal: AbortSignal): Promi
     output: silent,
     terminal: true,
   });
-  // The terminal doesn't send SIGINT for Ctrl-C in raw mode, so send it ourselves.
+  // In raw mode, the terminal doesn't send SIGINT for Ctrl-C, so send the signal ourselves.
   asked.once('SIGINT', () => process.kill(process.pid, 'SIGINT'));
   process.stderr.write(question);
   try {
