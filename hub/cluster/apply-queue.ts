@@ -98,8 +98,8 @@ export class ApplyQueue {
   }
 
   /**
-   * Schedules {@link purge} if a redaction is unfinished. The redaction may be left over from the previous run or come
-   * from a snapshot.
+   * Schedules {@link purge} if a redaction is unfinished. An unfinished redaction may be left over from the previous
+   * run, or it may have arrived in a snapshot.
    */
   purgeSoon(): void {
     if (this.parts.machine.isRedacting) void this.enqueue(() => this.purge());

@@ -18,7 +18,7 @@ import { PeerLink } from './peers/peer-link';
 import { isPeerPath, PeerServer } from './peers/peer-server';
 import type { PeerIdentity } from './peers/handshake';
 
-/** The status that a node serves while it waits for its peers. */
+/** The status that a node reports while it waits for its peers. */
 export interface BootstrapView {
   readonly answer: RequestListener;
   readonly waiting: (message: string) => void;

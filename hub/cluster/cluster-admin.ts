@@ -1,4 +1,7 @@
-/** Handles operator requests for membership changes and leadership transfer (thesis chapter 4) on any node. */
+/**
+ * Handles operator requests for membership changes and leadership transfers (thesis chapter 4). Any node can accept
+ * these requests.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { HubError, onHubError } from '../../core/base/errors';
@@ -12,9 +15,9 @@ import { NO_NODE } from './raft/message';
 import type { Replica } from './replica';
 import type { StateMachine } from './state-machine';
 
-/** The timeout for a change, including retries. */
+/** The timeout for a membership or leadership change, including retries. */
 const CHANGE_TIMEOUT_MS = 10_000;
-/** A request fails after this long without a leader. This is longer than a normal election takes. */
+/** A request fails if the cluster has no leader for this long. A normal election takes less time. */
 const NO_LEADER_TIMEOUT_MS = 4_000;
 const TRANSFER_TIMEOUT_MS = 3_000;
 const INFO_TIMEOUT_MS = 1_000;
@@ -54,7 +57,7 @@ export class ClusterAdmin {
     const deadline = performance.now() + CHANGE_TIMEOUT_MS;
     const wasMember = request.action === 'remove' && this.memberAt(request.peer) !== undefined;
     for (;;) {
-      // Peers disconnect from a removed node, possibly before it receives the leader's response.
+      // Peers disconnect from a removed node, so that node may never receive the leader's response.
       if (wasMember && this.memberAt(request.peer) === undefined) return `${request.peer} is no longer a member.`;
       const isLeader = this.replica.role === 'leader';
       const message = await (isLeader ? this.runAsLeader(request, deadline) : this.forward(request));
@@ -91,7 +94,7 @@ export class ClusterAdmin {
     const member = (): Member | undefined => this.machine.now.members.find(({ uid }) => uid === info.uid);
     const before = member();
     if (before !== undefined) return `${address} is already node ${before.id}.`;
-    // Reject a previously removed node, which would get a new ID while keeping the state from its old ID.
+    // Reject a previously removed node, because it would get a new ID but still have the state from its old membership.
     if (info.state === 'member' && info.node < this.machine.now.nextId) {
       throw invalid(
         `The node at ${address} was removed from this cluster. Stop it, empty its data directory and restart it before you add it again.`,

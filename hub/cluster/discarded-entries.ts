@@ -15,7 +15,7 @@ import type { RaftEntry } from './raft/message';
 import { decodeBatch } from './command-batch';
 import { raftFolder } from './node-data';
 
-/** How long saved entries stay pending, which gives their publisher time to retry or give up. */
+/** How long saved entries stay pending. The delay gives the publishing client time to retry or give up. */
 export const SETTLE_MS = 5_000;
 
 export const rejectedPath = (folder: string): string => path.join(folder, 'entries.jsonl.rejected');
@@ -25,7 +25,7 @@ const REASON = 'stored by a leader that had lost its majority, then overwritten 
 const lineSchema = z.looseObject({ id: z.string(), origin: z.string() });
 type RejectedLine = z.infer<typeof lineSchema>;
 
-/** Reads saved entries. Skips a torn last line, whose entry is still in the Raft log or the pending file. */
+/** Reads saved entries. A torn last line is skipped, because its entry is still in the Raft log or the pending file. */
 export async function readRejectedLines(file: string): Promise<readonly RejectedLine[]> {
   return (await readValues(file)).flatMap((value) => lineSchema.safeParse(value).data ?? []);
 }
@@ -34,12 +34,15 @@ export class RejectedEntries {
   private timer: NodeJS.Timeout | undefined;
   private closed = false;
   private settling: Promise<void> = Promise.resolve();
-  /** Serializes changes to the files. */
+  /** Serializes changes to the pending-entries and rejected-entries files. */
   private readonly turns = new SerialQueue();
-  /** The number of saves so far. Entries saved during a catch-up must wait for the next round. */
+  /**
+   * The number of saves so far. Entries that are saved while the node is catching up aren't moved until the next
+   * attempt.
+   */
   private saves = 0;
   private isCaughtUp: () => Promise<boolean> = () => Promise.resolve(false);
-  /** The error message if saved entries currently can't be moved. */
+  /** The error message that explains why saved entries can't be moved, if there is currently an error. */
   fault: string | undefined;
 
   constructor(
@@ -55,7 +58,7 @@ export class RejectedEntries {
     this.settleLater();
   }
 
-  /** Saves the entries durably. Don't remove them from the Raft log until this resolves. */
+  /** Saves the entries durably. Don't remove them from the Raft log until the returned promise resolves. */
   async save(entries: readonly RaftEntry[], at: Date): Promise<void> {
     const published = entries.flatMap((entry) =>
       entry.kind !== 'data'

@@ -2,12 +2,12 @@
 
 export const TICK_MS = 50;
 export const HEARTBEAT_MS = 100;
-/** The base election timeout. The actual timeout is randomized between this value and twice this value. */
+/** The base election timeout. The actual timeout is a random value between one and two times the base. */
 export const ELECTION_TIMEOUT_MS = 1_000;
-/** The bounds of the random delay before an election when the leader's connection closes. */
+/** The minimum and maximum random delay between losing the connection to the leader and starting an election. */
 export const CLOSED_LEADER_MIN_MS = 50;
 export const CLOSED_LEADER_MAX_MS = 150;
-/** The number of fast election attempts, with exponential backoff, before the normal election timeout applies. */
+/** The number of fast election attempts before the normal election timeout applies. Attempts back off exponentially. */
 export const CLOSED_LEADER_TRIES = 4;
 
 /** Starts elections after a random delay, because simultaneous candidates could split the vote. */

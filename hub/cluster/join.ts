@@ -64,7 +64,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
         'then add the other nodes: ctx hub peer add <address>. To start from scratch, choose an empty --data-dir.',
     );
   }
-  // Gaps from a repair are recorded only in the local `meta.json`, so other nodes wouldn't know about them.
+  // Sequence gaps left by a repair are recorded only in the local `meta.json`, so other nodes wouldn't know about them.
   if (hasGaps) {
     throw new HubError(
       'config',
@@ -73,7 +73,8 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
     );
   }
   const store = await openStore({ ...options, now: Date.now });
-  // Convert a single hub to a one-node cluster with the same log. A new UID is safe: no peer knows the old one.
+  // Convert a single hub to a one-node cluster with the same log. It is safe to generate a new UID, because no peer
+  // knows the old one.
   const node = createNodeFile(advertise);
   await writeNodeFile(disk, folder, node);
   const members = [{ id: 1, uid: node.uid, address: advertise }];

@@ -28,7 +28,7 @@ interface Connections {
 }
 
 const INFO_TIMEOUT_MS = 1_000;
-/** The maximum number of unreachable members that a message lists by address. */
+/** The maximum number of unreachable members whose addresses are listed in a message. */
 const MAX_NAMED = 3;
 
 export class MemberDirectory extends EventEmitter<{ undelivered: [node: number]; opened: []; closed: [node: number] }> {
@@ -37,10 +37,10 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   /** The membership as of the last applied change. Empty until the first snapshot arrives. */
   private members: readonly Member[] = [];
   private readonly connections = new Map<number, Connections>();
-  /** The command version that each member last reported, even if the connection was then rejected. */
+  /** The command version that each member last reported, even if that member's connection was then rejected. */
   private readonly versions = new Map<number, number>();
 
-  /** @param requiredVersion the oldest command version that enforces the restrictions of the cluster's tokens */
+  /** @param requiredVersion the oldest command version that enforces the restrictions on the cluster's tokens */
   constructor(
     private readonly node: JoinedNode,
     readonly secret: string,
@@ -93,8 +93,8 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
         if (peer.cluster !== '' && peer.cluster !== identity.cluster) {
           return `it belongs to another cluster (${peer.cluster})`;
         }
-        // Record the version only for cluster members, because ctx 0.1.0 doesn't report its version before it has
-        // joined.
+        // Record the version only for cluster members, because a ctx 0.1.0 node doesn't report its version until it has
+        // joined the cluster.
         if (peer.cluster !== '') this.versions.set(id, version);
         return this.versionProblem(address, version);
       },
@@ -132,8 +132,8 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   }
 
   /**
-   * Returns text to append to a message, listing each unreachable member and the reason. Returns '' if all members are
-   * connected.
+   * Returns a message suffix that lists the unreachable members and explains why each is unreachable. Returns '' if all
+   * members are connected.
    */
   unreached(opening = ', '): string {
     const all = this.others().flatMap(({ id, address }) => {
@@ -148,7 +148,7 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   /** @returns the reason to reject a peer's connection, or undefined to accept it */
   refusal(peer: PeerIdentity, commandVersion: number): string | undefined {
     const { cluster } = this.identity;
-    // A node that hasn't joined a cluster yet may connect to discover this one.
+    // A node that hasn't joined any cluster yet is allowed to connect, so that it can discover this cluster.
     if (peer.cluster === '') return undefined;
     if (peer.cluster !== cluster) return `this node belongs to another cluster (${cluster})`;
     const known = this.members.find(({ id }) => id === peer.node);
@@ -176,8 +176,8 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   }
 
   /**
-   * Returns each member's command version. For an offline member, returns its last known version or, failing that, the
-   * minimum allowed version.
+   * Returns each member's command version. For an offline member, this is the last version it reported, or the minimum
+   * allowed version if it never reported one.
    */
   running(): readonly RunningNode[] {
     return this.all().map(({ id, address }) => {

@@ -55,7 +55,7 @@ const peerRowSchema = z.object({
   role: z.enum(['leader', 'follower', 'learner']).optional(),
   term: z.int().optional(),
   sequence: z.int().optional(),
-  /** The number of entries by which this node trails the most up-to-date node. */
+  /** How many entries this node is behind the most up-to-date node. */
   lag: z.int().optional(),
   /** The latency of the node's last durable write. High values indicate a slow disk. */
   sync_ms: z.number().optional(),

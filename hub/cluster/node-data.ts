@@ -30,7 +30,9 @@ const schema = z.object({
   address: z.string(),
   /** Set once the node has joined a cluster. Until then, the node doesn't vote. */
   joined: z.object({ cluster: z.string(), node: z.int().min(1), contacts: z.array(memberSchema) }).optional(),
-  /** Set when a leader discovered that this node lost entries. Explains why the node must never vote again. */
+  /**
+   * Set if a leader discovered that this node had lost entries. The text explains why the node must never vote again.
+   */
   lost: z.string().optional(),
 });
 export type NodeFile = z.infer<typeof schema>;
@@ -113,7 +115,7 @@ export async function assertNotLostNode(disk: Disk, folder: string): Promise<voi
     .then((found) => parseRaftWatermark(found?.meta.raft))
     .catch(onHubError(() => undefined, 'bad_data'));
   if (watermark === undefined) return;
-  // A backup has no `clients.known.json`, whereas every directory that a hub has run in has one.
+  // Backups don't include `clients.known.json`, but the file exists in every directory where a hub has run.
   if ((await disk.stat(files.clients)) !== undefined && (await disk.stat(files.knownClients)) === undefined) return;
   const lost = createLostDataError(
     `${raftFolder(folder)} is missing, but this node had applied Raft entry ${watermark.index}`,
@@ -122,11 +124,15 @@ export async function assertNotLostNode(disk: Disk, folder: string): Promise<voi
   throw new HubError(lost.code, why);
 }
 
-/** Guards commands that only work on a single hub. @param instead advice for cluster nodes @throws HubError `config` */
+/**
+ * Prevents a single-hub command from running on a cluster node.
+ * @param instead the advice to show on a cluster node
+ * @throws HubError `config`
+ */
 export async function assertNotClusterNode(disk: Disk, folder: string, instead: string): Promise<void> {
   const node = await readNodeFile(disk, folder);
   if (node === undefined) return assertNotLostNode(disk, folder);
-  // The node never joined a cluster, so this is still a single hub's data.
+  // The node never joined a cluster, so the directory still holds a single hub's data.
   if (node.joined === undefined) return;
   throw new HubError('config', `${folder} belongs to a cluster node. ${instead}`);
 }
@@ -138,7 +144,10 @@ export type NodeData = Awaited<ReturnType<typeof openNodeData>>;
 
 const endOf = ({ recovered }: OpenedRaftLog): number => recovered.entries.at(-1)?.index ?? recovered.base.index;
 
-/** Opens the node's data. Checks for missing data before changing anything, so the next start sees the same state. */
+/**
+ * Opens the node's data. The checks for missing data run before anything is modified, so if they fail, they will also
+ * fail on the next start.
+ */
 export async function openNodeData(options: Pick<JoinOptions, 'disk' | 'folder' | 'warn' | 'onProgress'>) {
   const { disk, folder, warn } = options;
   const found = await readMeta(disk, dataFiles(folder));
@@ -185,8 +194,8 @@ function requireEntries(folder: string, raft: OpenedRaftLog, watermark: RaftWate
 }
 
 /**
- * Checks that the Raft log still contains the entry that produced the last log line. A power failure can lose the line
- * but never the Raft entry, so a missing entry means data loss.
+ * Checks that the Raft log still contains the entry that produced the last log line. A power failure can wipe out the
+ * log line but never the Raft entry, so a missing Raft entry indicates data loss.
  */
 async function requireLines(disk: Disk, folder: string, raft: OpenedRaftLog, from: number): Promise<void> {
   const last = await readLastAfterWatermark(disk, folder);

@@ -1,6 +1,6 @@
 /**
- * Assembles a cluster node's engine. Each component depends only on components created before it, and uses events to
- * notify those created after it.
+ * Assembles a cluster node's engine. Each component depends only on components that were created earlier, and
+ * communicates with later components through events.
  */
 import { HubError } from '../../core/base/errors';
 import { formatDuration } from '../config/cluster-config';
@@ -142,7 +142,7 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
     caughtUp: async () => {
       if (!(await replica.catchUp())) throw new HubError('no_leader', 'This node has not caught up yet. Try again.');
     },
-    // Another node may have just registered the client, so catch up first. That is possible only if there is a leader.
+    // Another node may have just registered the client, so catch up first. Catching up requires a leader.
     refreshClients: async () => {
       if (replica.leader !== NO_NODE) await replica.catchUp();
     },

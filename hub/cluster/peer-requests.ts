@@ -19,13 +19,17 @@ import type { RaftEntry, Message } from './raft/message';
 import { decodeSnapshot, decodeMember, type StateMachine } from './state-machine';
 
 const FETCH_RETRY_MS = 200;
-/** If fetching lines fails repeatedly, a warning is logged each time this many attempts have failed. */
+/** The number of failed attempts to fetch log lines between one warning and the next. */
 const WARN_ROUNDS = 25;
-/** The approximate size of a fetched range. Even at 2 Mbit/s, a range arrives before the connection's idle timeout. */
+/**
+ * The approximate size of each range of log lines fetched from a peer. Even at 2 Mbit/s, a range arrives before the
+ * connection times out.
+ */
 const RANGE_BYTES = 512 * 1024;
 
 /**
- * Rejects entries that this node can't apply. If they reached the Raft log, they would crash the node on every start.
+ * Rejects entries that this node can't apply. If such entries reached the Raft log, they would crash the node on every
+ * start.
  */
 export class IncomingEntryCheck {
   private refused: { readonly from: number; readonly why: string } | undefined;
@@ -72,8 +76,8 @@ export class IncomingEntryCheck {
 }
 
 /**
- * Creates a function that fetches missing log lines. It tries the leader and then the other peers until one of them
- * returns valid lines.
+ * Creates a function that fetches missing log lines. The function tries the leader first, and then each of the other
+ * peers, until it receives valid lines.
  */
 export const createLineFetcher =
   (directory: MemberDirectory, warn: (message: string) => void, closing: AbortSignal) =>
@@ -94,7 +98,10 @@ export const createLineFetcher =
     throw new HubError('going_away', 'The node is stopping.');
   };
 
-/** Validates each line as startup does, and checks that it extends the hash chain. @throws HubError `bad_data` */
+/**
+ * Runs the startup validation on each line, and checks that the line extends the hash chain.
+ * @throws HubError `bad_data`
+ */
 function checkedLines(range: readonly Uint8Array[], after: Cursor): readonly LogLine[] {
   let previous: Cursor = after;
   return range.map((bytes) => {

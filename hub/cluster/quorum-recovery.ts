@@ -28,7 +28,7 @@ async function readJoinedFile(disk: Disk, folder: string): Promise<JoinedFile> {
   throw new HubError('invalid', `Nothing to recover: ${folder} does not belong to a cluster node.`);
 }
 
-/** Reports how much data a node has. Read-only. @throws HubError `bad_data` if the Raft log is corrupt */
+/** Reports how much data a node has, without modifying it. @throws HubError `bad_data` if the Raft log is corrupt */
 export async function readDataExtent(disk: Disk, folder: string) {
   const file = await readJoinedFile(disk, folder);
   const options = { disk, folder: raftLogFolder(folder), warn: () => undefined, readOnly: true };
@@ -91,7 +91,7 @@ async function recoverFrom({ store, raft, state: cluster }: NodeData, file: Join
   const hardState = { term: base.term, vote: 0, commit: base.index };
   await log.write({ restore: base, hardState, entries: [], sync: true });
   await log.close();
-  // Clear `lost`, because the missing entries were only acknowledged to the old cluster.
+  // Clear `lost`, because only the old cluster was relying on this node to have the missing entries.
   await writeNodeFile(nodeDisk, folder, { format, uid, address, joined: { cluster: randomUUID(), node, contacts } });
   const { sequence } = state.head;
   // These entries were only in this node's Raft log, and may or may not have been committed.

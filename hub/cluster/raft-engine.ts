@@ -35,7 +35,7 @@ const MAX_BATCHES_IN_FLIGHT = 16;
 const MAX_BATCH_BYTES = 1024 * 1024;
 
 interface OpenCommand extends PendingCommand {
-  /** Whether another node forwarded this command. If so, it is never forwarded again. */
+  /** Whether another node forwarded this command. A command is never forwarded a second time. */
   readonly forwarded: boolean;
   /** The number of attempts whose outcome is unknown. */
   tries: number;
@@ -49,7 +49,7 @@ export class RaftEngine {
   private waiting: OpenCommand[] = [];
   /** Proposed batches, by Raft index. */
   private readonly proposed = new Map<number, { readonly term: number; readonly batch: readonly OpenCommand[] }>();
-  /** Forwarded batches, mapped to the leader they were sent to. */
+  /** Maps each forwarded batch to the leader that it was sent to. */
   private readonly forwarded = new Map<readonly OpenCommand[], number>();
   private stopping = false;
   private allAnswered: () => void = () => undefined;
@@ -175,8 +175,8 @@ export class RaftEngine {
     this.forwarded.set(batch, leader);
     // The outcome is unknown until the leader responds.
     for (const pending of batch) pending.tries++;
-    // Returns false once the batch has been resent to a new leader. After that, results from the old leader are still
-    // accepted, but its errors are ignored.
+    // `isCurrent` returns false once the batch has been resent to a new leader. From then on, results from the old
+    // leader are still accepted, but errors from the old leader are ignored.
     const isCurrent = (): boolean => this.forwarded.has(batch);
     try {
       const body = [encodeBatch(asBatch(batch))];
@@ -223,7 +223,7 @@ export class RaftEngine {
     if (this.waiting.length > 0) this.dispatchSoon();
   }
 
-  /** Retries outstanding commands after the role, the leader or a connection changes. */
+  /** Retries outstanding commands when this node's role, the leader or a peer connection changes. */
   changed(): void {
     const { role, leader } = this.replica;
     if (role !== 'leader') {

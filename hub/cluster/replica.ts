@@ -1,4 +1,4 @@
-/** Drives one node's consensus core. Works with Raft entries and messages, and knows nothing about commands. */
+/** Drives one node's consensus core. This module deals only with Raft entries and messages, not with commands. */
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
 import { type HubError, getErrorMessage, onHubError } from '../../core/base/errors';
@@ -10,9 +10,12 @@ import { type RaftEntry, type Message, NO_NODE } from './raft/message';
 import { type Output, type Persist, type RaftStatus, RawNode } from './raft/raw-node';
 import { DEFAULT_RAFT_LIMITS, type Recovered, type RaftRole } from './raft/state';
 
-/** If a tick is this late, the process was paused, and its peers may have elected a new leader in the meantime. */
+/**
+ * If a tick is late by this much, the process must have been paused, and its peers may have elected a new leader in the
+ * meantime.
+ */
 const PAUSED_MS = 500;
-/** Followers do not report that they installed a snapshot, so the leader probes them again after this long. */
+/** Followers don't report when they have installed a snapshot, so the leader probes them again after this delay. */
 const SNAPSHOT_REPORT_MS = 1_000;
 /** The timeout for catching up before serving a query that needs all committed entries. */
 const CATCH_UP_TIMEOUT_MS = 4_000;
@@ -29,7 +32,7 @@ export interface ReplicaDeps extends Pick<ApplyQueueDeps, 'machine' | 'log' | 'k
 
 interface ReplicaEvents {
   readonly applied: [entry: RaftEntry, results: readonly CommandResult[]];
-  /** Emitted when the role, the leader or the write error changes. */
+  /** Emitted when this node's role, the leader or the current write error changes. */
   readonly changed: [];
 }
 
@@ -138,8 +141,8 @@ export class Replica extends EventEmitter<ReplicaEvents> {
   }
 
   /**
-   * Handles a closed peer connection. If the peer was the leader, it has probably exited, so this node starts an
-   * election early.
+   * Handles a closed peer connection. If the peer was the leader, the leader has probably exited, so this node starts
+   * an election early.
    */
   disconnected(node: number): void {
     if (this.stopping || this.leader !== node || this.role !== 'follower') return;

@@ -35,7 +35,10 @@ const watermarkSchema = stateSchema.extend({
    * With `installed`, the snapshot is complete, but the Raft log might not have recorded it yet.
    */
   snapshot: z.enum(['begun', 'installed']).optional(),
-  /** The client table version at the watermark. An older `clients.json` would let revoked clients reconnect. */
+  /**
+   * The client table version at the watermark. Starting with an older `clients.json` would let revoked clients
+   * reconnect.
+   */
   clients: count.optional(),
 });
 /** The `raft` field of `meta.json`, which holds the cluster state at the watermark. */
@@ -45,7 +48,10 @@ export type RaftWatermark = Readonly<z.infer<typeof watermarkSchema>>;
 export const parseRaftWatermark = (value: unknown): RaftWatermark | undefined =>
   parseWithSchema(watermarkSchema.optional(), value, 'bad_data', 'The "raft" field in meta.json is corrupt');
 
-/** A snapshot's payload. It contains no entries: the receiver fetches the log lines up to `head` from its peers. */
+/**
+ * A snapshot's payload. The payload contains no entries, so the receiver fetches the log lines up to `head` from its
+ * peers.
+ */
 const snapshotSchema = z.object({
   ...membership,
   head: cursorSchema,
@@ -92,7 +98,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
   redactions: number;
   private endedRedactions = 0;
   private toRedact: number[] = [];
-  /** Batches that were decoded before their entry was committed. */
+  /** A cache of batches that were decoded before their Raft entries were committed. */
   private readonly decoded = new Map<number, { readonly data: Uint8Array; readonly batch: CommandBatch }>();
 
   constructor(private readonly parts: StateMachineDeps) {
@@ -142,7 +148,7 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     const isNewer = index > (state.clients.appliedIndex ?? 0);
     const clients = isNewer && plan.clients !== undefined ? { ...plan.clients, appliedIndex: index } : state.clients;
     if (clients !== state.clients) await store.replaceClients(clients);
-    // Don't use `await` after this point, so that a snapshot always matches its index.
+    // Don't use `await` after this point, so that a snapshot's contents always match the snapshot's index.
     this.toRedact.push(...plan.redacted);
     plan.commit();
     this.moveTo(entry);
@@ -194,8 +200,8 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
   async install({ term, index, configuration, data }: Snapshot): Promise<void> {
     const { store, state } = this.parts;
     const { members, nextId, head, clients } = decodeSnapshot(data);
-    // Startup checks the log lines and clients against the Raft log, so record that they are about to come from a
-    // snapshot instead.
+    // On startup, the log lines and client table are checked against the Raft log. Record that they are about to be
+    // loaded from a snapshot instead.
     await this.writeWatermark('in use', 'begun');
     await this.catchUp(head);
     await store.replaceClients(clients);

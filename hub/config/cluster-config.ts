@@ -12,7 +12,7 @@ export type ClusterFlags = Readonly<
  * The maximum number of members, including learners. More nodes would slow down every write without improving safety.
  */
 export const MAX_NODES = 7;
-/** The number of Raft log entries retained below the watermark, for followers that are slightly behind. */
+/** The number of Raft log entries retained before the watermark, so that slightly lagging followers can catch up. */
 const DEFAULT_KEEP_ENTRIES = 1_000;
 
 const MIN_SECRET_CHARACTERS = 32;
@@ -57,7 +57,7 @@ export function getUnreachableHint(host: string, address: string, peers: readonl
   );
 }
 
-/** Parses a node's address. Other nodes connect to it, so the wildcard address is rejected. */
+/** Parses a node's address. The wildcard address is rejected, because other nodes can't connect to it. */
 export function parseNodeAddress(text: string): string {
   const { text: address, host } = parseHubAddress(text);
   if (host !== '0.0.0.0' && host !== '::') return address;

@@ -1,4 +1,4 @@
-/** Validates the flags of `ctx hub start` and builds the hub configuration. */
+/** Validates the `ctx hub start` flags and builds the hub configuration. */
 import fs from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
@@ -76,7 +76,7 @@ function proxiesOf(ranges: readonly string[]): net.BlockList {
   return list;
 }
 
-/** Returns the data directory from the flag, or the user's default, with symlinks resolved. */
+/** Returns the data directory specified by the flag, or the user's default data directory. Symlinks are resolved. */
 export function resolveDataDir(flag: string | undefined, io: Surroundings): string {
   // An empty value usually comes from an unset shell variable, so don't treat it as the current directory.
   if (flag === '') throw new HubError('usage', '--data-dir must not be empty.');
@@ -84,7 +84,7 @@ export function resolveDataDir(flag: string | undefined, io: Surroundings): stri
   try {
     return fs.realpathSync(named);
   } catch {
-    return named; // The directory is missing or unreadable. The error is reported when it is opened.
+    return named; // The directory is missing or unreadable. Opening it later reports the error.
   }
 }
 
@@ -138,7 +138,9 @@ export function parseHubConfig(flags: StartFlags, io: Surroundings) {
     secrets: flags.secrets === undefined ? dataDir : resolve(flags.secrets),
     host,
     port: wholeNumber(flags, 'port', DEFAULT_PORT, 0, 65_535),
-    /** The operator's certificate, for browsers. Clients authenticate the hub by the hub key instead. */
+    /**
+     * The operator's certificate, which is served to browsers. Clients use the hub key to authenticate the hub instead.
+     */
     certificate,
     behindProxy: flags.behindProxy !== undefined,
     guard: { proxies: proxiesOf(flags.behindProxy ?? []), origins: new Set((flags.allowOrigin ?? []).map(originOf)) },

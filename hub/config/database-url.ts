@@ -14,8 +14,8 @@ const DEFAULT_SCHEMA = 'ctx_hub';
 const DEFAULT_PORT = '5432';
 const EXAMPLE = 'postgres://user:password@db.example.org/ctx?sslmode=verify-full';
 /**
- * Captures four parts of the URL: the scheme with the user, the hosts, the path and the query. An @ in the path
- * indicates an unescaped slash in the password.
+ * Captures four parts of the URL: the scheme and user, the hosts, the path, and the query. An @ in the path indicates
+ * an unescaped slash in the password.
  */
 const FORM = /^(postgres(?:ql)?:\/\/(?:[^@/?#]*@)?)([^@/?#]*)(\/[^@?#]*)?(\?[^#]*)?$/;
 /** The `sslmode` values allowed for remote servers. */
@@ -52,7 +52,8 @@ function normalizeSslOptions(query: URLSearchParams, env: ProgramIo['env']): voi
 function serverOf(start: string, host: string, rest: string, query: URLSearchParams) {
   const url = `${start}${host}${rest}?${query.toString()}`;
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
-  // Don't echo the value: if the URL has no host, this text is the user name and password.
+  // Don't include the invalid host in the error. If the URL has no host, the text in its place is the user name and
+  // password.
   if (parsed === undefined) throw bad('has an invalid host');
   const name = query.get('host') ?? decodeURIComponent(parsed.hostname).replace(/^\[(.*)\]$/, '$1');
   const isSocket = name === '' || name.startsWith('/');

@@ -29,10 +29,16 @@ export const MAX_HEADER_BYTES = 8 * 1024;
 /** The maximum size of a control request. An import batch is at most one frame. */
 export const MAX_CONTROL_BODY_BYTES = MAX_FRAME_BYTES;
 
-/** The limits on a session's pending requests, by count and size. At either limit, the hub stops reading the socket. */
+/**
+ * The maximum number and total size of a session's pending requests. When either limit is reached, the hub stops
+ * reading from the socket.
+ */
 export const MAX_PENDING_REQUESTS = 256;
 export const MAX_PENDING_REQUEST_BYTES = 16 * 1024 * 1024;
-/** The limit on a session's unsent responses. At this limit, the hub stops reading the session's requests. */
+/**
+ * The maximum size of a session's unsent responses. When this limit is reached, the hub stops reading the session's
+ * requests.
+ */
 export const MAX_UNSENT_RESPONSE_BYTES = 1024 * 1024;
 
 /**
@@ -41,22 +47,27 @@ export const MAX_UNSENT_RESPONSE_BYTES = 1024 * 1024;
  */
 export const MAX_UNSENT_FEED_BYTES = 1024 * 1024;
 export const MIN_UNSENT_FEED_BYTES = 64 * 1024;
-/** The total buffer budget for lagging listeners. The budget is divided among all listeners that are lagging. */
+/** The total send buffer size for lagging listeners, divided among all of them. */
 export const MAX_UNSENT_FEED_BYTES_TOTAL = 64 * 1024 * 1024;
 /** The maximum size of a multi-line feed frame. A longer line is sent in its own frame. */
 export const MAX_FEED_FRAME_BYTES = 512 * 1024;
-/** The hub disconnects a listener whose send buffer hasn't drained for this long. The client resumes later. */
+/**
+ * The hub disconnects a listener whose send buffer hasn't drained for this long. The client can reconnect and resume
+ * later.
+ */
 export const STALLED_LISTENER_MS = 60_000;
 
 /**
- * After this many authentication failures per minute from one address, the hub delays its responses to further
- * failures.
+ * The number of authentication failures allowed per minute from one address before the hub starts delaying its error
+ * responses.
  */
 export const FREE_AUTH_FAILURES_PER_MINUTE = 10;
 export const AUTH_FAILURE_DELAY_MS = 1_000;
 export const MAX_DELAYED_AUTH_FAILURES = 100;
 
-/** How long the hub waits for in-flight requests during shutdown. Clients retry any that don't finish. */
+/**
+ * How long the hub waits for in-flight requests during shutdown. Clients retry any requests that don't finish in time.
+ */
 export const SHUTDOWN_DRAIN_MS = 5_000;
 /** How long the hub waits during shutdown for a client to complete the closing handshake. */
 export const CLOSE_TIMEOUT_MS = 2_000;

@@ -1,6 +1,6 @@
 /**
- * Reads and writes `clients.json`, the client table. A checksum detects manual edits, so that the hub can log them when
- * it applies them.
+ * Reads and writes `clients.json`, the client table. The file has a checksum so that the hub can detect and log manual
+ * edits.
  */
 import * as z from 'zod';
 import { accessKey } from '../../core/protocol/read-access';
@@ -26,7 +26,7 @@ const fileSchema = z.looseObject({
   applied_index: z.int().min(0).optional(),
 });
 
-/** Computes the checksum over the fields as stored. Older files have no `people` field. */
+/** Computes the checksum over the fields exactly as they are stored. Older files have no `people` field. */
 const checksumOf = (version: number, records: readonly unknown[], people: readonly unknown[]): string =>
   sha256Hex(JSON.stringify(people.length === 0 ? [version, records] : [version, records, people]));
 
@@ -42,7 +42,9 @@ export function encodeClients({ version, records, people, appliedIndex }: Client
   });
 }
 
-/** Strips the applied index for a directory that has no Raft log. The checksum doesn't cover the index. */
+/**
+ * Removes the applied index, for use in a directory that has no Raft log. The checksum doesn't cover the applied index.
+ */
 export const withoutAppliedIndex = (file: string, bytes: Uint8Array): Uint8Array =>
   encodeJsonFile({ ...(parseJsonFile(bytes, corruptFileError(file)) as object), applied_index: undefined });
 
@@ -161,7 +163,7 @@ async function readBeside(known: ClientTable | undefined, disk: Disk, files: Dat
       throw new HubError('bad_data', `${error.message} ${back}`, { cause: error });
     }
   }
-  // A lost file must not revoke every client.
+  // Fail if clients.json is missing, because treating it as empty would revoke every client.
   if (known !== undefined && known.records.length > 0) {
     throw new HubError(
       'bad_data',
@@ -189,7 +191,7 @@ export async function openClients(
   const known = await writtenByHub(disk, files.knownClients);
   const { table, isEdited } = await readBeside(known, disk, files);
   const isOlder = least !== 'raft' && table.version < least;
-  // A crash between the two writes leaves the reference copy one version behind.
+  // A crash between writing clients.json and writing its reference copy leaves the copy one version behind.
   if (!isEdited && !isOlder && table.version >= (known?.version ?? 0)) return table;
   const changes = known === undefined ? [] : changesBetween(known, table);
   const what = isEdited ? 'was edited manually' : 'is older than the last version that the hub wrote';

@@ -20,7 +20,7 @@ export const dataFiles = (folder: string) => ({
   index: path.join(folder, 'entries.index'),
   meta: path.join(folder, 'meta.json'),
   clients: path.join(folder, 'clients.json'),
-  /** The last version of `clients.json` that the hub wrote. Used to detect and describe manual edits. */
+  /** A copy of `clients.json` as the hub last wrote it. The copy is used to detect and describe manual edits. */
   knownClients: path.join(folder, 'clients.known.json'),
   quarantine: path.join(folder, 'entries.jsonl.quarantine'),
   /** The journal of redactions in progress. */
@@ -30,7 +30,10 @@ export const dataFiles = (folder: string) => ({
   hubKey: path.join(folder, 'hub.key'),
 });
 
-/** An error whose message ends with the `ctx hub repair` command that fixes it. Cluster nodes override that advice. */
+/**
+ * An error whose message ends with a `ctx hub repair` command that fixes the problem. Cluster nodes replace the repair
+ * advice with their own.
+ */
 export class RepairableError extends HubError {
   constructor(what: string, mode: 'quarantine' | 'rebuild-meta', { folder }: DataFiles, cause?: unknown) {
     super('bad_data', `${what} ctx hub repair --${mode} --data-dir ${folder}`, { cause });
@@ -68,7 +71,8 @@ export async function createDataFolders(disk: Disk, folder: string): Promise<voi
 }
 
 /**
- * Patterns that identify the original `ctx` hub's files. That hub uses the same default directory, but has no `hub.id`.
+ * Patterns that identify the original `ctx` hub's files. The original hub uses the same default directory as this hub,
+ * but has no `hub.id`.
  */
 const ORIGINAL_FILES = [
   ['meta', /^\s*\{\s*"sequence_counter"/],
@@ -91,7 +95,7 @@ export async function assertNotOriginalHub(disk: Disk, files: DataFiles): Promis
 }
 
 /**
- * Creates the data directory if needed, and checks that it is private and not the original hub's.
+ * Creates the data directory if needed. Checks that it is private and doesn't belong to the original ctx hub.
  * @throws HubError `config`, `cannot_create`
  */
 export async function prepareDataDirectory(disk: Disk, folder: string): Promise<DataFiles> {
@@ -134,7 +138,7 @@ export async function writeHubId(disk: Disk, files: DataFiles, hubId: string = r
 
 /** @param onLost called if another process takes over the lock, after which all writing must stop */
 export async function lockDataDirectory(dataDir: string, onLost?: (error: HubError) => void): Promise<FileLock> {
-  // Files left by a killed command must be private, or the next start would reject them.
+  // Create all files as private. Otherwise, the next start would reject any files left behind by a killed command.
   process.umask(0o077);
   const lock = hubLockPath(dataDir);
   const takenOver =
@@ -154,7 +158,7 @@ export async function lockDataDirectory(dataDir: string, onLost?: (error: HubErr
     if (copied === undefined) {
       throw new HubError('locked', `${error.fact} Stop it first: ctx hub stop --data-dir ${dataDir}`, { cause: error });
     }
-    // Don't suggest `ctx hub stop`, which would stop the hub in the original directory.
+    // The lock file was copied, so don't suggest `ctx hub stop`, which would stop the hub in the source directory.
     const original = path.dirname(copied);
     throw new HubError(
       'locked',

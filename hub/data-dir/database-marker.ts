@@ -1,4 +1,7 @@
-/** The `hub.database` marker. It records that the entries are in a database, so no hub starts from the stale files. */
+/**
+ * The `hub.database` marker file. The marker records that the entries are stored in a database, which prevents a hub
+ * from starting with the stale local files.
+ */
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import { dataFiles } from './data-directory';

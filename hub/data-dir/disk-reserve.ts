@@ -19,12 +19,16 @@ export class DiskReserve {
     try {
       fs.rmSync(this.file, { force: true });
     } catch (error) {
-      // ENOTDIR means that the data directory's path isn't a directory, which the startup check reports.
+      // ENOTDIR means that the data directory's path doesn't point to a directory. The startup check reports that
+      // error.
       if (getErrno(error) !== 'ENOTDIR') throw error;
     }
   }
 
-  /** Frees the reserved space while `work` runs, and stops the periodic {@link keep} from reclaiming it early. */
+  /**
+   * Frees the reserved space while `work` runs, and prevents periodic calls to {@link keep} from reserving it again too
+   * early.
+   */
   async lend(work: () => Promise<void>): Promise<void> {
     this.release();
     this.isLent = true;
@@ -39,11 +43,11 @@ export class DiskReserve {
     if (this.isLent) return;
     try {
       const missing = RESERVE_BYTES - (fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0);
-      // Write random bytes, because some file systems don't allocate space for zeros. Flush the file, because some
-      // don't allocate space until a flush.
+      // Write random bytes, because some file systems don't allocate space for zeros. Flush the file, because some file
+      // systems don't allocate space until the data is flushed.
       if (missing > 0) fs.appendFileSync(this.file, randomBytes(missing), { mode: PRIVATE_FILE_MODE, flush: true });
     } catch (error) {
-      // The disk is full or unresponsive. Other checks report that.
+      // The disk is full or unresponsive. Other health checks report both conditions.
       if (getErrno(error) === undefined) throw error;
     }
   }

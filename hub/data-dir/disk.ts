@@ -17,7 +17,7 @@ export interface DiskFile {
   readonly read: (into: Uint8Array, position: number) => Promise<number>;
   /** Writes at a byte offset. A nearly full disk may cause a short write. @returns the number of bytes written */
   readonly write: (bytes: Uint8Array, position: number) => Promise<number>;
-  /** Calls fdatasync. Once it resolves, the written bytes and the file length survive a power failure. */
+  /** Calls fdatasync. Once the call resolves, the written bytes and the file length will survive a power failure. */
   readonly sync: () => Promise<void>;
   readonly truncate: (length: number) => Promise<void>;
   readonly size: () => Promise<number>;
@@ -53,7 +53,7 @@ export interface Disk {
 
 export const ignoreMissing = <T>(work: Promise<T>): Promise<T | undefined> => work.catch(ignoreErrno('ENOENT'));
 
-/** Whether an error means that the disk is full. This is the only write error that is treated as transient. */
+/** Whether an error means that the disk is full. A full disk is the only write error that is treated as transient. */
 export function isDiskFull(error: unknown): boolean {
   const errno = getErrno(error);
   return errno === 'ENOSPC' || errno === 'EDQUOT' || errno === 'EFBIG';
@@ -133,7 +133,7 @@ export async function readFreeBytes(folder: string): Promise<number> {
   return bavail * bsize;
 }
 
-/** The real disk. Operations that may wait for a device do not block the event loop. */
+/** The real file system implementation. Operations that may have to wait for the device don't block the event loop. */
 export const nodeDisk: Disk = {
   open: openFile,
   stat: toFileInfo,

@@ -75,10 +75,12 @@ export async function createFile(disk: Disk, file: string, fill: (created: DiskF
 export const writeNewFile = (disk: Disk, file: string, bytes: Uint8Array): Promise<void> =>
   createFile(disk, file, (created) => writeFully(created, bytes, 0));
 
-/** A failed file replacement. `stage` indicates whether the new content may be in place anyway. */
+/**
+ * Thrown when a file replacement fails. `stage` indicates whether the new content may be in place despite the error.
+ */
 export class ReplaceError extends Error {
   override readonly name = 'ReplaceError';
-  /** The errno of the cause, as on Node's file system errors. */
+  /** The underlying error's code, in the same format as `code` in Node's file system errors. */
   readonly code: string | undefined;
   constructor(
     file: string,

@@ -29,7 +29,7 @@ const gapSchema = z.looseObject({
   first: z.int().min(1),
   last: z.int().min(1),
   recorded_at: z.string(),
-  /** SHA-256 of the line after the gap, unless that line continues the chain from before the gap. */
+  /** The SHA-256 of the line after the gap. Absent if that line continues the hash chain from before the gap. */
   next_sha256: z.optional(z.string().regex(/^[0-9a-f]{64}$/)),
 });
 
@@ -43,7 +43,7 @@ const metaSchema = z.looseObject({
   gaps: z.array(gapSchema),
   /** The inode of `entries.jsonl`. A different inode means that the log was copied, for example from a backup. */
   log_inode: z.int().min(0).optional(),
-  /** The version of `clients.json`. An older file would restore access for removed users. */
+  /** The current `clients.json` version. Starting with an older version would restore access for removed users. */
   clients: z.int().min(0).optional(),
   /** Cluster state. Only the Raft engine reads and writes this field. */
   raft: z.unknown().optional(),
@@ -57,7 +57,7 @@ export type Watermark = Meta['watermark'];
 /** The parsed file. `edited` is true if the file was modified after the hub wrote it. */
 export type MetaFile = { readonly meta: Meta; readonly edited: boolean };
 
-/** Computes the checksum over the fields as stored. */
+/** Computes the checksum over the fields exactly as they are stored. */
 const checksumOf = (fields: object): string => sha256Hex(JSON.stringify(fields));
 
 /**
@@ -118,8 +118,8 @@ export const encodeJsonFile = (value: object): Uint8Array => Buffer.from(`${JSON
 const NO_JSON = ' is not valid JSON';
 
 /**
- * @param toError creates the error to throw. The reason passed to it omits the parser's excerpt of the file, because
- * the excerpt could contain a secret.
+ * @param toError creates the error to throw. The reason passed to `toError` omits the file excerpt from the parser's
+ * message, because the excerpt could contain a secret.
  */
 export function parseJsonFile(bytes: Uint8Array, toError: (why: string, cause: unknown) => HubError): unknown {
   const text = Buffer.from(bytes).toString('utf8');

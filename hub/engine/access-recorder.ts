@@ -1,7 +1,7 @@
 /**
- * Writes the result of every access change to the audit log, so that a restore can replay it (PROTOCOL.md, section
- * "Recovery records"). The recorder watches engine state instead of requests, so it can't miss a kind of change, and
- * each node also records changes made through other nodes.
+ * Writes the result of every access change to the audit log, so that a restore can replay the change (PROTOCOL.md,
+ * section "Recovery records"). The recorder watches the engine's state instead of individual requests. As a result, it
+ * captures every kind of change, including changes made through other nodes.
  */
 import { onHubError } from '../../core/base/errors';
 import { ACCESS_EVENTS, ACCESS_STATE, type AuditLog, MARK_STATE } from '../monitoring/audit-log';
@@ -62,8 +62,8 @@ export async function recordAccess(
 
   let isBehind = false;
   /**
-   * Proposes a command and waits until this node has applied it. A follower may receive the result earlier, but it must
-   * record the change before responding.
+   * Proposes a command and waits until this node has applied it. A follower may receive the result before applying the
+   * command, but must not respond until it has recorded the change.
    */
   const proposeAndCatchUp = async (command: Command): Promise<CommandResult> => {
     const result = await engine.propose(command);

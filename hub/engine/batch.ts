@@ -6,7 +6,8 @@ import type { LogLine } from '../state/hub-state';
 
 const MAX_BATCH_COMMANDS = 1_024;
 /**
- * The maximum total size of pending requests across all sessions. Further commands are rejected with `rate_limited`.
+ * The maximum total size of pending requests across all sessions. Commands that exceed the limit are rejected with
+ * `rate_limited`.
  */
 export const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
 
@@ -52,7 +53,8 @@ export interface RunningNode {
   /** The newest command version that the node supports. */
   readonly commandVersion: number;
   /**
-   * Whether the node hasn't reported its version. If so, `commandVersion` is the oldest version it could be running.
+   * Whether the node's version is unknown. If so, `commandVersion` is the oldest version that the node could be
+   * running.
    */
   readonly isUnknown?: boolean;
 }
@@ -70,7 +72,7 @@ function unsupportedBy(nodes: readonly RunningNode[]): HubError {
   return new HubError('unsupported_version', sentences.filter((sentence) => sentence !== false).join(' '));
 }
 
-/** Rejects commands that any of the nodes is too old to apply. @returns the remaining commands */
+/** Rejects a command if any node is too old to apply it. @returns the remaining commands */
 export function rejectUnsupported<T extends PendingCommand>(batch: readonly T[], nodes: readonly RunningNode[]) {
   return batch.filter(({ command, reject }) => {
     const old = nodes.filter(({ commandVersion }) => commandVersion < getCommandVersion(command));
@@ -142,7 +144,9 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
     close: (): Promise<void> => (this.closing ??= this.drain()),
   };
 
-  /** Schedules a job to run before one of the next two batches. Repeated calls with the same job are coalesced. */
+  /**
+   * Schedules a job to run before the next batch or the one after it. Repeated calls with the same job are coalesced.
+   */
   soon(job: () => Promise<void>): void {
     this.jobs.add(job);
     this.start();
@@ -173,7 +177,7 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
   }
 }
 
-/** The idle time after the last batch before the watermark is written. */
+/** How long the engine must be idle after a batch before it writes the watermark. */
 const WATERMARK_IDLE_MS = 1_000;
 /** The maximum delay between writing a batch and advancing the watermark past it. */
 const WATERMARK_MAX_AGE_MS = 30_000;

@@ -84,7 +84,8 @@ class FileEngine {
     }
     plan.commit();
     const { lines, redacted } = plan;
-    // If the redaction fails, the commands get the error and the next start completes the redaction.
+    // If the redaction fails, the commands fail with the same error, and the hub finishes the redaction on its next
+    // start.
     if (redacted.length > 0) {
       const done = this.store.redact(redacted).then(() => this.store.endRedaction());
       await done.catch((error: unknown) => rejectBatch(batch, error));

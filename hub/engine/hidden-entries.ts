@@ -1,6 +1,6 @@
 /**
- * Tracks the entries that are withheld from readers because they were hidden or redacted. Without this filter, a page
- * that was read from disk just before an entry was marked could still deliver the entry's text afterward.
+ * Tracks the entries that are withheld from readers because they were hidden or redacted. Without this filter, an entry
+ * that was read from disk just before being hidden or redacted could still be sent to a reader afterward.
  */
 import { entryKey, type StampedEntry } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
@@ -8,13 +8,16 @@ import { HOUR_MS } from '../../core/base/units';
 import { type LogLine, parseMark, parseLineTail } from '../store/log-reader';
 import type { LogEngine } from './log-engine';
 
-/** The maximum number of rejected versions to remember. Queued versions of an entry arrive close together. */
+/**
+ * The maximum number of rejected versions to remember. A limit is safe because an entry's queued versions arrive close
+ * together.
+ */
 const MAX_REFUSED = 10_000;
 
 export class HiddenEntries {
   private readonly hiddenSequences = new Set<number>();
   readonly sequences: ReadonlySet<number> = this.hiddenSequences;
-  /** The sequences of redacted entries, which can never be unhidden. */
+  /** The sequence numbers of redacted entries. Redacted entries can never be unhidden. */
   private readonly redacted = new Set<number>();
   /** Redaction times in milliseconds, by entry key. */
   private readonly redactedAt = new Map<string, number>();
@@ -39,7 +42,8 @@ export class HiddenEntries {
   }
 
   /**
-   * Rejects a new version that was written before the previous version was redacted. Both may contain the same secret.
+   * Rejects a new version that was written before the previous version was redacted, because both versions may contain
+   * the same secret.
    * @throws HubError `invalid`
    */
   checkVersion({ id, origin, supersedes, timestamp }: Omit<StampedEntry, 'content'>): void {

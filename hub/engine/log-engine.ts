@@ -14,7 +14,7 @@ export interface EngineStatus {
   readonly role: 'leader' | 'follower';
   /** A human-readable description of the database and its durability. Absent if entries are in the data directory. */
   readonly database?: string;
-  /** The reason that writes are currently rejected, for the operator. Undefined while writes are accepted. */
+  /** A message for the operator that explains why writes are being rejected. Undefined while writes are accepted. */
   readonly writeFault: string | undefined;
 }
 
@@ -44,7 +44,10 @@ export interface LogEngine extends LogReader {
   readonly otherAddresses: () => readonly string[];
   /** Returns the engine's alerts, such as a failed store or corruption detected at run time. */
   readonly alerts: () => readonly AlertCause[];
-  /** Checks for changes that no request would reveal, such as a deleted log or a full disk that has space again. */
+  /**
+   * Checks for changes that would otherwise go unnoticed, such as the log being deleted or disk space becoming
+   * available again.
+   */
   readonly check: () => Promise<void>;
   /** Returns the end of the log on disk. Data before that point never changes. */
   readonly durableEnd: () => Watermark;

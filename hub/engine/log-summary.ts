@@ -1,13 +1,14 @@
 /**
- * An in-memory summary of the log: which entries are versions of each other, and which clients have published for each
- * project. It scans the log on first use and then reads only new lines, so no request triggers a full rescan.
+ * An in-memory summary of the log: which entries are versions of each other, and which clients have published entries
+ * for each project. The summary scans the log on first use and then reads only new lines, so no request triggers a full
+ * rescan.
  */
 import { entryKey, isEntryType, type StoredEntry } from '../../core/entry/entry';
 import { SerialQueue } from '../../core/base/serial-queue';
 import { QUOTE_MARKERS, findQuotedKeys } from '../../core/review/references';
 import { type LogLine, type LogReader, readPages, parseLineTail } from '../store/log-reader';
 
-/** Limits the memory that one entry can take up in the index. */
+/** The maximum number of quotations indexed per entry, which limits memory use. */
 const MAX_QUOTES = 100;
 
 export class LogSummary {
@@ -68,7 +69,7 @@ export class LogSummary {
 
   private indexCopies({ bytes, origin, id }: LogLine): void {
     const line = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    // Few lines have a marker, so most are never parsed.
+    // Few lines contain a quotation marker, so this check avoids parsing most lines.
     if (!QUOTE_MARKERS.some((marker) => line.includes(marker))) return;
     const { content } = JSON.parse(line.toString('utf8')) as StoredEntry;
     const copy = { origin, id };

@@ -20,7 +20,7 @@ type Selection = MarkRequest['of'];
 export interface MarkAuthor {
   /** The client recorded in the log as the mark's author. */
   readonly client: string;
-  /** The entries that the author can read. Any other entry is treated as nonexistent. */
+  /** The entries that the mark's author can read. All other entries are treated as nonexistent. */
   readonly readable: ReadFilter;
   /** Restricts the author to marking their own entries. Absent for operators, who can mark any entry they can read. */
   readonly own?: {
@@ -28,14 +28,14 @@ export interface MarkAuthor {
     /** Whether the given client is this client or belongs to the same user. */
     readonly wrote: (client: string) => boolean;
   };
-  /** Called with the number of entries about to be redacted. It can throw a HubError to deny the request. */
+  /** Called with the number of entries about to be redacted. The callback can throw a HubError to deny the request. */
   readonly redacting?: (count: number) => void;
 }
 
 /** The author of marks made through local control on the hub's machine. */
 export const OPERATOR: MarkAuthor = { client: 'operator', readable: {} };
 
-/** Whether the client belongs to the given user, or has exactly that name. */
+/** Whether the client belongs to the given user or has the same name as the user. */
 export const isClientOf = (client: string, person: string): boolean =>
   client === person || getPersonName(client) === person;
 
@@ -57,12 +57,12 @@ function entryIn(line: LogLine, { origin, person, since, type }: Selection): Fou
 
 /** The maximum number of passes that look for entries shared while marking was in progress. */
 const MAX_ROUNDS = 5;
-/** The maximum number of entries listed in a response. The rest are only counted. */
+/** The maximum number of entries listed in a response. Additional entries are counted but not listed. */
 const NAMED_ENTRIES = 100;
 /** The minimum length of an abbreviated ID, so that a typo is unlikely to match a different entry. */
 const SHORTEST_ID = 6;
 
-/** Scans the whole log. Only operators can trigger this. */
+/** Scans the whole log. Only operators can trigger a full scan. */
 async function scan(engine: LogEngine, of: Selection, isWanted: (entry: FoundEntry) => boolean = () => true) {
   const found: FoundEntry[] = [];
   for await (const lines of readPages(engine)) {
@@ -98,7 +98,7 @@ async function find(search: Search, of: Selection): Promise<readonly FoundEntry[
   return found.sort((a, b) => a.sequence - b.sequence);
 }
 
-/** Finds the readable entries that still contain a copy of the originals' title or text. */
+/** Finds the readable entries that still contain a copy of an original entry's title or text. */
 async function findCopiesOnHub({ engine, summary, marker }: Search, originals: readonly FoundEntry[]) {
   const copies: FoundEntry[] = [];
   for (const name of await summary.copiesOf(originals.flatMap(getQuoteKeys))) {
@@ -140,7 +140,7 @@ function checkMarker({ own }: MarkAuthor, { mark, of }: MarkRequest): void {
 
 type About = Omit<Mark, 'kind'>;
 
-/** Groups entries into marks. Each mark covers a limited number of entries from one project and type. */
+/** Groups entries into marks. Each mark covers a limited number of entries, all with the same project and type. */
 function marksFor(entries: readonly FoundEntry[]): readonly About[] {
   const marks: (About & { readonly ids: string[] })[] = [];
   for (const { origin, type, id } of entries) {
@@ -182,7 +182,10 @@ const named = (entries: readonly FoundEntry[]): readonly MarkedEntry[] =>
     .slice(0, NAMED_ENTRIES)
     .map(({ id, type, origin, client, sequence }) => ({ id, type, origin, client, sequence }));
 
-/** Marks the selected entries. Already marked entries are skipped, so requests are idempotent. @throws HubError */
+/**
+ * Marks the selected entries. Entries that are already marked are skipped, so requests are idempotent.
+ * @throws HubError
+ */
 export async function markEntries(
   engine: LogEngine,
   hidden: ReadonlySet<number>,
@@ -230,7 +233,7 @@ function noEntries({ origin, id, person }: Selection): HubError {
   return new HubError('invalid', `This hub has no entries ${whose}.`);
 }
 
-/** Reapplies the marks from a log that a restore replaced. @returns the number of marked entries */
+/** After a restore, reapplies the marks from the replaced log. @returns the number of marked entries */
 export async function reapplyWithdrawals(engine: LogEngine, withdrawn: Withdrawn): Promise<number> {
   const found = (await scan(engine, {})).filter(({ isRedacted }) => !isRedacted);
   let count = 0;

@@ -1,6 +1,6 @@
 /**
- * Validates entries and proposes them to the engine. All entries pass through here, so engines and logs don't
- * revalidate.
+ * Validates entries and proposes them to the engine. Every entry passes through this module, so engines and logs don't
+ * need to validate entries again.
  */
 import * as z from 'zod';
 import { checkPublishedEntry, type PublishedEntry, type StampedEntry } from '../../core/entry/entry';
@@ -13,7 +13,7 @@ import { executeCommand, type LogEngine } from './log-engine';
 
 /**
  * Proposes a batch.
- * @param stamp can reject an entry
+ * @param stamp stamps each entry, and can reject it
  * @returns one result per entry
  * @throws HubError if the whole batch fails
  */

@@ -1,4 +1,4 @@
-/** Redacts or hides the entries in a restored log that were redacted or hidden after the backup was made. */
+/** After a restore, redacts or hides any entries that were redacted or hidden after the backup was made. */
 import * as z from 'zod';
 import { entryKey } from '../../core/entry/entry';
 import { onHubError } from '../../core/base/errors';
@@ -30,7 +30,7 @@ const COMMANDS = { redacted: 'redact', hidden: 'hide' } as const;
 
 function foldMarks(marks: readonly MarkRecord[]): Withdrawn {
   const unique = [...new Map(marks.map((mark) => [mark.id, mark])).values()];
-  // Sort by time. A restore reuses sequence numbers, so they are used only to break ties.
+  // Sort by time. Sequence numbers are reused after a restore, so they serve only as a tiebreaker.
   unique.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at) || a.sequence - b.sequence);
   const withdrawn = new Map<string, 'redacted' | 'hidden'>();
   for (const { kind, origin, ids } of unique) {
@@ -59,7 +59,9 @@ function redoMark(mark: keyof typeof COMMANDS, subject: string): RedoItem {
   return { code: 'mark', subject, message };
 }
 
-/** Replays a request that has no `mark_state` record. The replay may select more entries than the original did. */
+/**
+ * Replays a request that has no `mark_state` record. The replay may select more entries than the original request did.
+ */
 async function repeatEvent(engine: LogEngine, hidden: HiddenEntries, line: AuditLine): Promise<readonly RedoItem[]> {
   const [origin, id, person, since] = ['origin', 'entry_id', 'person', 'since'].map((field) =>
     getTextField(line, field),
@@ -79,7 +81,7 @@ async function repeatEvent(engine: LogEngine, hidden: HiddenEntries, line: Audit
 
 /**
  * Replays the marks.
- * @param replaced the entries withdrawn in the replaced logs
+ * @param replaced the entries that were redacted or hidden in the logs that the restore replaced
  * @returns `count`, the number of newly marked entries
  */
 export async function replayMarks(

@@ -1,4 +1,7 @@
-/** The hub's alerts: the single source for status, health checks, metrics, log messages and error responses. */
+/**
+ * Defines the hub's alerts. Status output, health checks, metrics, log messages and error responses all use these
+ * definitions.
+ */
 import type { Logger } from 'pino';
 import type { HubError } from '../../core/base/errors';
 
@@ -76,7 +79,7 @@ export class Alerts {
       const since = before.get(name)?.since ?? new Date().toISOString();
       now.set(name, { name, what: same === undefined ? what : `${same.what} ${what}`, next, since });
     }
-    // Update this before logging, because a logging failure calls back into this class.
+    // Update `known` before logging, because a logging failure calls back into this class.
     this.known = now;
     for (const trouble of now.values()) {
       if (before.get(trouble.name)?.next !== trouble.next)

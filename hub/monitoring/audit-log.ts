@@ -1,6 +1,6 @@
 /**
- * The audit log, `audit.jsonl`. It records who did what, and who was admitted or denied, but never tokens, codes or
- * entry text.
+ * The audit log, `audit.jsonl`. The log records who did what and who was granted or denied access. It never contains
+ * tokens, codes or entry text.
  */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
@@ -26,7 +26,7 @@ export type AuditLog = Readonly<ReturnType<typeof openAuditLog>>;
  */
 export const ACCESS_STATE = 'access_state';
 export const MARK_STATE = 'mark_state';
-/** The events whose effect a recovery record describes. */
+/** The events whose effects are also captured in recovery records. */
 export const ACCESS_EVENTS: ReadonlySet<string> = new Set([
   ...['register', 'revoke', 'grant', 'approve'],
   ...['invite', 'join', 'role', 'remove', 'mark'],
@@ -83,7 +83,7 @@ function parseAuditLog(text: string): readonly AuditLine[] {
   return text.split('\n').flatMap((each) => (tryParseJson(each) as AuditLine | undefined) ?? []);
 }
 
-/** Removes the data that only a restore needs. */
+/** Removes the data that is needed only for restores. */
 function toEvents(lines: readonly AuditLine[]): readonly AuditLine[] {
   return lines
     .filter(({ event }) => event !== ACCESS_STATE && event !== MARK_STATE)

@@ -101,7 +101,7 @@ export class RotatingFile {
       this.failed(error as Error);
     }
     const fd = this.open();
-    // If rotation failed, let the file grow by the same amount before trying again.
+    // If rotation failed, don't try again until the file has grown by the size limit once more.
     this.bytes = 0;
     return fd;
   }
@@ -112,7 +112,10 @@ export class RotatingFile {
 }
 
 const REPEAT_INTERVAL_MS = 60_000;
-/** The maximum number of rejection sources tracked per minute. Further addresses are counted together. */
+/**
+ * The maximum number of addresses whose rejections are tracked separately each minute. Additional addresses share one
+ * count.
+ */
 const MAX_KEPT = 64;
 const OTHERS = 'other addresses';
 

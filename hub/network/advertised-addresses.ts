@@ -32,8 +32,8 @@ export const isLoopbackOnly = (addresses: readonly string[]): boolean =>
   addresses.every((each) => isLoopbackHost(parseHubAddress(each).host));
 
 /**
- * Returns an address that the operator's certificate is valid for. Many agents are served that certificate only if they
- * connect by host name and therefore send SNI.
+ * Returns an address covered by the operator's certificate. Many agents receive that certificate only when they connect
+ * by host name, because they don't send SNI otherwise.
  */
 export function findCertifiedAddress(addresses: readonly string[], cert: string): string {
   const certificate = new X509Certificate(cert);

@@ -47,7 +47,7 @@ export function isFromThisMachine(guard: OriginGuard, request: ReceivedRequest):
   return !comesByProxy(guard, request) && (LOOPBACK.test(plainIp(remoteAddress)) || remoteAddress === localAddress);
 }
 
-/** Whether a request comes from the web UI's own origin. The guard separately validates the host. */
+/** Whether a request comes from the web UI's own origin. The origin guard validates the host separately. */
 export const isSameOrigin = (origin: string, host = ''): boolean =>
   origin === `https://${host}` || (LOOPBACK_HOST.test(host) && origin === `http://${host}`);
 
@@ -64,7 +64,7 @@ export function findGuardViolation(
   // Over TLS, the browser has already verified the host name.
   if (isEncrypted(request) || comesByProxy(guard, request)) return undefined;
   if (!LOOPBACK.test(plainIp(request.socket.remoteAddress ?? ''))) return 'plain';
-  // Only clients use these tokens, and clients always use TLS.
+  // Only ctx clients use these token types, and ctx clients always use TLS.
   if (/^Bearer ctx_(?:cli|mac|inv)_/.test(authorization)) return 'plain';
   return LOOPBACK_HOST.test(host) ? undefined : 'host';
 }

@@ -1,6 +1,6 @@
 /**
- * TLS setup: the hub key that clients pin, its self-signed certificate, and the operator's certificate for other
- * callers.
+ * TLS setup: the hub key that clients pin, the key's self-signed certificate, and the operator's certificate, which is
+ * served to all other callers.
  */
 import crypto, { X509Certificate } from 'node:crypto';
 import fs from 'node:fs';
@@ -100,7 +100,7 @@ function certificateOf(key: crypto.KeyObject): string {
 }
 
 /**
- * Loads the operator's certificate. Expiry only raises an alert ({@link checkExpiry}), so the hub can still start.
+ * Loads the operator's certificate. An expired one raises an alert ({@link checkExpiry}) but doesn't block startup.
  * @throws HubError `config`
  */
 export function openCertificate({ certFile, keyFile }: CertificateFiles) {
@@ -137,13 +137,13 @@ const HANDSHAKE = 0x16;
 const SERVER_NAME = 0;
 const ALPN = 16;
 
-/** Reads a length or type field from a TLS message. Returns 0 past the end. */
+/** Reads a length or type field from a TLS message. Returns 0 if the field lies past the end of the message. */
 const numberAt = (data: Buffer, at: number, size: number): number =>
   data.subarray(at, at + size).reduce((sum, byte) => sum * 256 + byte, 0);
 
 /**
- * Whether the ClientHello (RFC 8446, 4.1.2) uses SNI or offers HTTP/2, as all browsers do. ctx clients that have pinned
- * the hub key do neither.
+ * Whether the ClientHello (RFC 8446, 4.1.2) uses SNI or offers HTTP/2, as all browsers do. A ctx client that has pinned
+ * the hub key uses neither SNI nor HTTP/2.
  */
 function isThirdPartyClient(hello: Buffer): boolean {
   let at = 43; // Next come the length-prefixed session ID, cipher suites and compression methods.

@@ -11,7 +11,7 @@ import { readSecret, writeSecret } from '../network/tls-certificate';
 import { dataFiles } from '../data-dir/data-directory';
 import { type StoredToken, mintToken } from '../server/authenticator';
 
-/** The polling interval for detecting a token replaced by another process. */
+/** How often to check whether another process has replaced the admin token. */
 const CHECK_INTERVAL_MS = 500;
 
 export const adminTokenPath = (folder: string): string => dataFiles(folder).adminToken;
@@ -30,7 +30,7 @@ export async function createAdminToken(folder: string, trust: Trust) {
 
 /**
  * Loads or creates the admin token.
- * @returns the token text only if it is new, so that it is shown once
+ * @returns the token text, but only if the token was just created, so that it is shown only once
  * @throws HubError `config`
  */
 export async function openAdminToken(folder: string, trust: Trust) {
@@ -47,7 +47,10 @@ export async function openAdminToken(folder: string, trust: Trust) {
   return { kept, made: text === fresh ? fresh : undefined };
 }
 
-/** Watches the token, which any process sharing the directory can replace. @returns a function that stops watching */
+/**
+ * Watches for changes to the admin token, because any process that shares the directory can replace it.
+ * @returns a function that stops watching
+ */
 export function watchAdminToken(folder: string, replaced: (admin: StoredToken) => void): () => void {
   const file = adminTokenPath(folder);
   const check = (): void => {

@@ -67,7 +67,7 @@ export function createControlActions(parts: ControlDeps): ReadonlyMap<string, Co
     client_approve: taking(client, ({ client_id }) => grant(client_id, { approve: true })),
     client_grant: taking(client.extend(limitsSchema.shape), ({ client_id, ...limits }) => grant(client_id, { limits })),
     audit_here: taking(query, async (asked) => ({ lines: await parts.audit.read(asked) })),
-    // The log is append-only, so the files can be copied up to this point while the hub is running.
+    // The log is append-only, so a backup can safely copy everything up to this position while the hub is running.
     backup_point: () => Promise.resolve(parts.opened.engine.durableEnd()),
     import: taking(importSchema, async ({ entries }) => ({
       results: await importEntries(parts.opened.engine, entries as readonly StampedEntry[]),

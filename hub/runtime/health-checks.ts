@@ -1,4 +1,4 @@
-/** Periodic health checks for problems that no request would reveal. */
+/** Periodic health checks for problems that handling requests wouldn't reveal. */
 import fsp from 'node:fs/promises';
 import { HubError } from '../../core/base/errors';
 import {

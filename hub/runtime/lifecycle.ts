@@ -1,4 +1,7 @@
-/** Starts a hub. On shutdown or a failed start, resources are closed in reverse order. */
+/**
+ * Starts a hub. When the hub shuts down or fails to start, its resources are closed in the reverse of the order they
+ * were opened.
+ */
 import { randomBytes } from 'node:crypto';
 import fsp from 'node:fs/promises';
 import type { Logger } from 'pino';
@@ -29,10 +32,10 @@ interface StartOptions {
   readonly version: string;
   readonly openLog: (failed: WriteErrorHandler) => Logger;
   readonly onProgress: (doneBytes: number, allBytes: number) => void;
-  /** Called with a message that lists the nodes a new cluster is still waiting for. */
+  /** Called with a message listing the nodes that a new cluster is still waiting for. */
   readonly onWaiting: (message: string) => void;
   readonly signal: AbortSignal;
-  /** Logs an unexpected error and exits, so that nothing more is acknowledged. */
+  /** Logs an unexpected error and exits, so that the hub doesn't acknowledge any more requests. */
   readonly crash: (error: unknown) => void;
 }
 
@@ -165,7 +168,9 @@ async function open(options: StartOptions, atEnd: (step: Step) => void, cleanUp:
   atEnd(() => audit.note('hub_stop'));
   return {
     address,
-    /** The admin token with its trust suffix, if this start created it. It is shown only once. */
+    /**
+     * The admin token and its trust suffix, if the token was created during this startup. The token is shown only once.
+     */
     adminToken,
     /** Aborted when local control asks the hub to stop. */
     stopRequested,

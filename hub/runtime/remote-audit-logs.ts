@@ -1,4 +1,6 @@
-/** Fetches the audit logs of the hub's other processes, so that an operator can query any process for all of them. */
+/**
+ * Fetches audit logs from the hub's other processes, so that an operator can get every audit log from any one process.
+ */
 import { createHmac } from 'node:crypto';
 import { sendHttpRequest } from '../../core/machine/local-hub/control-client';
 import { sha256Hex } from '../../core/machine/files/sha256';

@@ -1,4 +1,7 @@
-/** Wires together a running hub (engine, clients, feed, request gate and server) and closes everything it opens. */
+/**
+ * Wires together a running hub's components (engine, clients, feed, request gate and server) and closes them on
+ * shutdown.
+ */
 import type { Logger } from 'pino';
 import { createHubAddress, parseHubAddress } from '../../core/protocol/hub-address';
 import { sha256Hex } from '../../core/machine/files/sha256';
@@ -91,7 +94,7 @@ export class RunningHub {
   private readonly trustCheck = setInterval(() => {
     if (this.deps.opened.engine.tokensUntrustedBecause() !== undefined) this.sessions.recheck();
   }, TRUST_CHECK_MS).unref();
-  /** The components to close after the server, in order. */
+  /** The components to close, in order, once the server has closed. */
   private readonly parts: readonly ({ close: () => void | Promise<void> } | undefined)[];
   private stopping = false;
   private admin: StoredToken;
@@ -189,7 +192,8 @@ export class RunningHub {
   private routes(context: SessionContext, page: WebUiRoutes): Routes {
     const { gate, signIn, lastSeen } = context;
     const { config, alerts, opened, crash, stop } = this.deps;
-    // The code grants no additional access, because an operator on the hub's machine can already read the admin token.
+    // The sign-in code grants no additional access, because an operator on the hub's machine can already read the admin
+    // token.
     const pageCode = () => ({
       code: signIn.newCode({ kind: 'admin', id: this.admin.id }),
       port: parseHubAddress(this.address).port,

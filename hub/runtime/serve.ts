@@ -56,7 +56,7 @@ function announcement(
   return `${lines.join('\n')}\n`;
 }
 
-/** Installs a handler that exits on any unexpected error, so that nothing more is acknowledged. */
+/** Installs a handler that exits on any unexpected error, so that the hub doesn't acknowledge any more requests. */
 function crashOn(log: () => Logger | undefined): (error: unknown) => void {
   const crash = (error: unknown): void => {
     if (error instanceof HubError) {
@@ -99,7 +99,7 @@ export async function serveHub(
     const error = asIoError(thrown, `Cannot start the hub in ${config.dataDir}`);
     if (!(error instanceof HubError)) throw error;
     if (error.code === 'going_away' && report === undefined) {
-      // Startup was canceled while waiting for other nodes, which counts as a normal stop.
+      // Startup was canceled while the hub was waiting for other nodes. Treat the cancellation as a normal shutdown.
       log?.info(error.message);
       return 0;
     }

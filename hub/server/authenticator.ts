@@ -6,15 +6,15 @@ import type { Role } from '../../core/protocol/roles';
 import { formatToken, parseToken, splitTrust, type Token, type TokenKind } from '../../core/protocol/token';
 import type { ClientDirectory } from '../state/client-directory';
 
-/** A token as stored: its public ID and the hex SHA-256 of its secret. */
+/** A stored token, consisting of its public ID and the hex-encoded SHA-256 of its secret. */
 export interface StoredToken {
   readonly id: string;
   readonly digest: string;
 }
 
 /**
- * A token's owner, with the role and token digest as they were when the session opened. If either changes, the session
- * is closed.
+ * A token's owner, including the owner's role and token digest at the time the session opened. If the role or digest
+ * changes, the session is closed.
  */
 interface Owner extends StoredToken {
   readonly role: Role;
@@ -56,7 +56,10 @@ export type SessionIdentity = ClientIdentity | MachineIdentity | InvitationIdent
 export type WebIdentity = ClientIdentity | AdminIdentity;
 export type Identity = SessionIdentity | ControlIdentity;
 
-/** Returns the name for the audit log: the user's name, or the credential kind for an unnamed operator. */
+/**
+ * Returns the name to record in the audit log. This is the user's name or, for an unnamed operator, the type of
+ * credential.
+ */
 export const getAuditName = (identity: Identity): string =>
   identity.person ?? (identity.kind === 'client' ? identity.client : identity.kind);
 
@@ -90,7 +93,10 @@ export class Authenticator {
     return parsed !== undefined && matches ? owner : undefined;
   }
 
-  /** Returns a token's current owner. The caller must have already verified ownership some other way. */
+  /**
+   * Returns a token's current owner without checking its secret. The caller must have already authenticated the request
+   * some other way.
+   */
   ownerOf({ kind, id }: Pick<SessionIdentity, 'kind' | 'id'>): Identity | undefined {
     return this.find(KINDS[kind], id);
   }

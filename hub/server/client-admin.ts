@@ -30,7 +30,8 @@ export class ClientAdmin {
   /** Registers a client. @param access the read access granted by an operator on the hub's machine */
   register(registration: Registration, client: string, access?: ClientAccess) {
     const info = { ...registration, client, ...(access && { access }) };
-    // When approval is required, always use a new ID. Otherwise another token could replace the one under review.
+    // When approval is required, always use a new ID. Otherwise, a second registration could replace the token that the
+    // operator is reviewing.
     return this.context.needsApproval && access === undefined
       ? this.enter({ ...info, access: { pending: true } }, 'admin')
       : this.enter(info, 'admin', () => true);
@@ -61,7 +62,7 @@ export class ClientAdmin {
     this.context.audit.note('revoke', { client_id: clientId, by });
   }
 
-  /** Whether the user affected by this grant would still have a client awaiting approval after the grant. */
+  /** Whether the affected user would still have a client awaiting approval after this grant. */
   private leavesPending(clientId: string, change: AccessChange): boolean {
     const { clients } = this.context.engine;
     const name = clients.active(clientId)?.person ?? clientId;
@@ -74,7 +75,7 @@ export class ClientAdmin {
 
   /**
    * Stores a client.
-   * @param isSame whether an existing client with the same names keeps its ID and only gets a new secret
+   * @param isSame whether an existing client with the same project and client name keeps its ID and gets a new secret
    */
   private async enter(
     { repository, ...facts }: Registration & Pick<ClientRecord, 'client' | 'person' | 'access' | 'is_guest'>,
@@ -94,7 +95,7 @@ export class ClientAdmin {
     await executeCommand(engine, { kind: 'register', record }, 'registered');
     const isReader = person !== undefined && clients.person(person)?.role === 'reader';
     const others = isReader ? [] : clients.peopleOf(project).filter((name) => name !== (person ?? client));
-    // Find clients that share a different repository under the same project name.
+    // Find clients that use the same project name for a different repository.
     const isOtherRepository = ({ id: other, project: name, repository: its = repository }: ClientRecord): boolean =>
       name === project && its !== repository && repository !== undefined && clients.active(other) !== undefined;
     const found = isReader ? [] : clients.list().filter(isOtherRepository);
@@ -106,7 +107,7 @@ export class ClientAdmin {
 
   /**
    * Whether a user with read limits is connecting a project that belongs to other users. Project names aren't secret,
-   * so knowing one must not grant access to its entries.
+   * so knowing a project's name must not be enough to read its entries.
    */
   private async isGuest(person: string, project: string): Promise<boolean> {
     const { engine, summary } = this.context;

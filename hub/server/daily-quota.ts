@@ -59,7 +59,7 @@ export class DailyQuota {
     this.turn();
     for (const line of lines) {
       const { client, received_at } = parseLineTail(line);
-      // A new cluster node also receives entries from earlier days.
+      // Skip entries from earlier days, which a new cluster node receives while it catches up.
       if (!received_at.startsWith(this.day)) continue;
       const person = getPersonName(client);
       const owner = this.source.clients.person(person) === undefined ? client : person;

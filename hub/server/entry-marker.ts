@@ -11,7 +11,7 @@ import type { HubContext } from './hub-context';
 
 /**
  * The number of entries that one user can redact remotely per hour. The limit prevents an attacker with a stolen token
- * from wiping the log, even if the attacker issues invitations under other names.
+ * from wiping the log, even if the attacker creates additional users by issuing invitations.
  */
 const REMOTE_REDACTIONS = 20;
 
@@ -50,7 +50,7 @@ export class EntryMarker {
   }
 
   /**
-   * Enforces the redaction limit, which is computed from the log so that it spans all nodes.
+   * Enforces the redaction limit. Usage is computed from the log, so the limit applies across all nodes.
    * @throws HubError `forbidden`
    */
   private limit(identity: Identity, count: number): void {

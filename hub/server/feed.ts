@@ -29,9 +29,11 @@ export interface FeedListener {
   readonly socket: FeedSocket;
   readonly owner: string;
   filter: LineFilter;
-  /** The sequence of the last line scanned for this listener. */
+  /** The sequence number of the last line scanned for this listener. */
   position: number;
-  /** The sequence of the last cursor sent. It trails `position` while no lines match the filter. */
+  /**
+   * The sequence number of the last cursor sent. This number falls behind `position` when no lines match the filter.
+   */
   lastSentSequence: number;
   /** Closes the session when the log can't be read past this listener's cursor. */
   readonly fail: (error: unknown) => void;
@@ -153,7 +155,10 @@ export class Feed {
     if (group?.listeners.size === 0) this.live.delete(key);
   }
 
-  /** Streams the log until the listener has caught up. For a new listener, call this after sending `listening`. */
+  /**
+   * Streams the log until the listener has caught up. For a new listener, call this after sending the `listening`
+   * response.
+   */
   run(listener: FeedListener): void {
     this.leave(listener);
     this.lagging.add(listener);
@@ -163,7 +168,10 @@ export class Feed {
     });
   }
 
-  /** Sends successive ranges, waiting for the socket to drain between them, until the listener is live. */
+  /**
+   * Sends one range of lines at a time until the listener has caught up. Waits for the socket to drain after each
+   * range.
+   */
   private async pump(listener: FeedListener): Promise<void> {
     const isLagging = (): boolean => this.lagging.has(listener) && listener.socket.isOpen();
     for (;;) {

@@ -1,5 +1,5 @@
 /**
- * Helpers for HTTP requests and responses. Each rejection status has one fixed message, so that a response doesn't
+ * Helpers for HTTP requests and responses. Each error status code has one fixed message, so that a response doesn't
  * reveal why the request was rejected.
  */
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';

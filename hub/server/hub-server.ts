@@ -92,7 +92,10 @@ export class HubServer {
     return (this.http.address() as AddressInfo).port;
   }
 
-  /** Stops accepting connections and closes each session after its in-flight requests. Called during shutdown. */
+  /**
+   * Stops accepting connections, and closes each session once its in-flight requests have finished. Called during
+   * shutdown.
+   */
   async close(message: string): Promise<void> {
     const closed = new Promise((resolve) => this.http.close(resolve));
     this.connections.destroyAll();
@@ -126,7 +129,10 @@ export class HubServer {
     return offered.includes(SUBPROTOCOL) ? identity : 426;
   }
 
-  /** Checks the limits and counts the session atomically. Otherwise concurrent connections could all pass the check. */
+  /**
+   * Checks the session limits and registers the session in one atomic step. Otherwise, concurrent connections could all
+   * pass the check.
+   */
   private admit(
     identity: SessionIdentity | RejectionStatus,
     request: IncomingMessage,
@@ -170,14 +176,14 @@ export class HubServer {
 }
 
 /**
- * Returns a key that identifies a connection. The socket object can't be the key, because TCP and TLS use separate
- * objects.
+ * Returns a key that identifies a connection. The socket object can't be the key, because a TLS connection has separate
+ * socket objects for TCP and TLS.
  */
 const endOf = ({ remoteAddress = '', remotePort }: Socket): string => `${remoteAddress} ${remotePort ?? ''}`;
 
 /** Tracks unauthenticated connections and limits their number, so that they can't crowd out real clients. */
 class Connections {
-  /** The connections in arrival order, which a Map preserves. */
+  /** The unauthenticated connections, oldest first. A Map preserves insertion order. */
   private readonly unknown = new Map<string, { readonly socket: Socket; readonly since: number }>();
 
   constructor(private readonly hardLimit: number) {}

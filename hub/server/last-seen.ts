@@ -29,7 +29,7 @@ export class LastSeen {
     this.timer = undefined;
     const ids = [...this.waiting];
     this.waiting.clear();
-    // On failure, the next session heartbeat records these clients again.
+    // If the command fails, these clients are recorded again on the next session heartbeat.
     await this.engine.propose({ kind: 'seen', ids, day: today() }).catch(onHubError(() => undefined));
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Decides which log lines a reader receives: the requested types and projects, within the token's read limits. Equal
- * filters have the same key, so that listeners can share frames.
+ * Decides which log lines a reader receives: those with the requested types and projects, subject to the token's read
+ * limits. Identical filters have the same key, so that listeners can share frames.
  *
- * Readers skip corrupt parts of the log. A reader receives the intact lines, and its cursors are altered from then on
- * to record the gap. After a repair, the hub no longer recognizes the altered cursors, so the reader starts over and
- * receives the recovered entries.
+ * Readers skip corrupt parts of the log. A reader that has skipped lines still receives the intact ones, but every
+ * cursor sent to it afterward is altered to indicate the gap. After a repair, the hub no longer recognizes the altered
+ * cursors, so the reader starts over and receives the recovered entries.
  */
 import { canRead, type ReadFilter, toReadFilter, type ReadLimits } from '../../core/protocol/read-access';
 import type { Cursor } from '../../core/protocol/log-line';
@@ -23,7 +23,9 @@ export interface LineFilter {
 export const getPartialFilter = (filter: LineFilter): LineFilter =>
   filter.isPart === true ? filter : { ...filter, key: `${filter.key}/part`, isPart: true };
 
-/** Converts a cursor to or from its "skipped lines" form by reversing the hash in its digest. */
+/**
+ * Converts between a normal cursor and one that indicates skipped lines, by reversing the hash in the cursor's digest.
+ */
 export function reverseCursorHash({ sequence, digest }: Cursor): Cursor {
   const dot = digest.indexOf('.') + 1;
   return { sequence, digest: digest.slice(0, dot) + Buffer.from(digest.slice(dot)).reverse().toString() };
@@ -65,7 +67,7 @@ export function matchesLine({ wanted, granted }: LineFilter, line: LogLine): boo
 export const isVersionOrListed = (line: LogLine, ids: ReadonlySet<string>): boolean =>
   line.type === 'mark' || ids.has(line.id) || parseLineTail(line).supersedes !== undefined;
 
-/** The sequences withheld from all readers. */
+/** The sequence numbers of the entries that are withheld from all readers. */
 export type HiddenSequences = ReadonlySet<number>;
 
 export function filterLines(
@@ -78,8 +80,8 @@ export function filterLines(
 }
 
 /**
- * Finds the last position received before the given time, using binary search. Every engine stores receive times, which
- * are in order unless a clock was set back.
+ * Uses binary search to find the last line received before the given time. Every engine stores the time that each line
+ * was received, and these times are in order unless a clock was set back.
  * @returns undefined if no entry is older
  */
 export async function findLastBefore(
@@ -91,7 +93,7 @@ export async function findLastBefore(
   while ((found?.sequence ?? 0) < end) {
     const middle = Math.floor(((found?.sequence ?? 0) + end) / 2);
     const [line] = await readAfter(middle, 1);
-    // A repair may have left a gap there.
+    // A repair may have left a gap at this position.
     if (line === undefined || line.sequence > end) end = middle;
     else if (Date.parse(parseLineTail(line).received_at) < Date.parse(time)) found = line;
     else end = middle;

@@ -42,7 +42,7 @@ export class LineReader {
   }
 
   /**
-   * Resolves the start position: after the cursor, or the start of the log.
+   * Returns the position to read from, which is just after the cursor or, without a cursor, the start of the log.
    * @throws HubError `diverged` if the cursor doesn't match
    */
   async startingAt(cursor: Cursor | undefined, filter: LineFilter) {

@@ -79,7 +79,10 @@ function checkName(name: string): void {
   );
 }
 
-/** Requires local control, so that an operator's stolen laptop can't be used to create more operators. */
+/**
+ * Requires the request to come from the hub's machine, so that an operator's stolen laptop can't be used to create more
+ * operators.
+ */
 function requireHubHost({ kind }: Identity, what: string): void {
   if (kind === 'control') return;
   throw new HubError('forbidden', `You must be on the hub's machine to ${what}. Run the same command there.`);
@@ -101,7 +104,7 @@ const agentsOf = ({ name, machines, access }: PersonRecord): readonly AgentInfo[
     }));
 
 export class PeopleAdmin {
-  /** Serializes audit queries, because each may read the entire audit log. */
+  /** Serializes audit queries, because each query may read the entire audit log. */
   private readonly audits = new SerialQueue();
   private readonly marker: EntryMarker;
 
@@ -188,8 +191,7 @@ export class PeopleAdmin {
       expires_at,
       ...(by.person !== undefined && 'client' in by ? { by: by.client } : {}),
     };
-    // If a node that runs an older version would reject the agent's join, fail now, before creating a user or
-    // invitation.
+    // If any node is too old to let an agent join, fail now, before creating a user or an invitation.
     const minVersion = request.machine && RESTRICTED_TOKEN_VERSION;
     const { person } = await executeCommand(engine, { kind: 'invite', name, role, invitation, minVersion }, 'person');
     if (limits !== undefined && known === undefined) {
@@ -215,7 +217,8 @@ export class PeopleAdmin {
   }
 
   /**
-   * Creates a token for CI jobs. The token can share entries as one project and can read only that project's entries.
+   * Creates a token for CI jobs. The token can share entries on behalf of one project and can read only that project's
+   * entries.
    */
   private async inviteRepository(project: string, by: Identity): Promise<OrderAnswer> {
     requireHubHost(by, 'create a repository token');
@@ -287,11 +290,11 @@ export class PeopleAdmin {
       await executeCommand(engine, { kind: 'remove', name, at: now(), machine }, 'person');
     }
     audit.note('remove', { by, person: name, ...(machine === undefined ? {} : { machine }) });
-    // Revoke each client explicitly, so that the audit log has events for a restore to replay.
+    // Revoke each client explicitly, so that the audit log contains a revocation event that a restore can replay.
     for (const { id } of left()) await clients.revoke(id, by);
   }
 
-  /** Lists all users in a single pass over the clients, because there may be thousands of each. */
+  /** Lists all users. Makes only one pass over the clients, because there may be thousands of users and clients. */
   listPeople(): readonly PersonInfo[] {
     const { clients } = this.parts.engine;
     const people = new Map(clients.table.people.map((person) => [person.name, person]));

@@ -7,7 +7,7 @@ import type { Identity, SessionIdentity } from './authenticator';
 /** How a caller authenticated: the token kind, or `page` for the web UI cookie. */
 type Credential = SessionIdentity['kind'] | 'page' | 'repository' | 'agent';
 
-/** Actions requested over HTTP rather than in a session, such as by the web UI or monitoring. */
+/** Actions that are requested over HTTP rather than in a session, for example by the web UI or a monitoring system. */
 type HttpAction = 'page_entries' | 'page_hub' | 'page_mark' | 'page_invite' | 'page_remove' | 'mcp' | 'figures';
 type Action = RequestKind | HttpAction;
 
@@ -16,7 +16,7 @@ export const PERMISSIONS: Readonly<Record<Action, Readonly<Partial<Record<Creden
   publish: { client: 'writer', repository: 'writer' },
   // A machine token has no project, so it owns no entries.
   mark: { client: 'writer', machine: 'operator', admin: 'operator' },
-  // The operator's web UI shows live updates, even though the admin token alone can't read entries.
+  // Operators get live updates in the web UI, even though the admin token by itself doesn't allow reading entries.
   listen: { client: 'reader', machine: 'reader', agent: 'reader', page: 'reader', repository: 'reader' },
   sync: { client: 'reader', machine: 'reader', agent: 'reader', repository: 'reader' },
   status: { client: 'reader', machine: 'reader', agent: 'reader', admin: 'reader', repository: 'reader' },
@@ -58,8 +58,8 @@ function meansOf(identity: SessionIdentity): Credential {
 }
 
 /**
- * Whether the identity can perform the action. Local control can perform every action, because anyone who knows its
- * secret already has access to the data directory.
+ * Whether the identity can perform the action. Local control can perform every action, because anyone who knows the
+ * local control secret already has access to the data directory.
  */
 export function hasPermission(identity: Identity, action: Action): boolean {
   if (identity.kind === 'control') return identity.isNode !== true;
@@ -90,9 +90,9 @@ function whyNot(identity: SessionIdentity, action: Action): string {
 }
 
 /**
- * The rate limit cost of expensive requests, measured in entries. Some of these requests rewrite the client table or
- * read the audit log. Others append to the audit log, where a flood of requests would rotate out older lines. The costs
- * are low enough for an operator to invite a large team in one go.
+ * The rate limit cost of each expensive request, expressed as an equivalent number of published entries. Some of these
+ * requests rewrite the client table or read the audit log. Others append to the audit log, where a flood of requests
+ * would rotate out older lines. The costs are low enough for an operator to invite a large team all at once.
  */
 const COSTS: Readonly<Partial<Record<RequestKind, number>>> = {
   register: 100,
@@ -107,6 +107,7 @@ const COSTS: Readonly<Partial<Record<RequestKind, number>>> = {
 
 /** Returns a request's rate limit cost. @param kind any request other than `publish` */
 export function getRequestCost(kind: RequestKind, { kind: credential }: SessionIdentity): number {
-  // Charge the admin token the invitation rate for registrations, because setting up a hub involves many of them.
+  // A registration with the admin token costs the same as an invitation, because setting up a hub involves many
+  // registrations.
   return COSTS[kind === 'register' && credential === 'admin' ? 'person_invite' : kind] ?? 0;
 }

@@ -2,7 +2,7 @@
 import { HubError } from '../../core/base/errors';
 import type { SessionIdentity } from './authenticator';
 
-/** The maximum number of buckets. When it is exceeded, all buckets are cleared. */
+/** The maximum number of buckets. When this limit is exceeded, all buckets are cleared. */
 const MAX_BUCKETS = 10_000;
 
 export class RateLimiter {
@@ -14,7 +14,7 @@ export class RateLimiter {
     private readonly perSecond: number,
   ) {}
 
-  /** Charges a request that costs the given number of entries. @throws HubError `rate_limited` */
+  /** Deducts a request's cost, measured in entries, from the caller's bucket. @throws HubError `rate_limited` */
   spend({ id, person }: SessionIdentity, entries: number, nowMs: number): void {
     const retryAfterMs = entries === 0 ? 0 : this.take(person ?? id, entries, nowMs);
     if (retryAfterMs === 0) return;

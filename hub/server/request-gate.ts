@@ -30,7 +30,7 @@ export class RequestGate {
     private readonly auth: Authenticator,
     audit: AuditLog,
     log: Logger,
-    /** The web UI sign-in. Absent until the web UI is available. */
+    /** The web UI's sign-in handler. Absent until the web UI is available. */
     private readonly page?: WebUiSignIn,
     private readonly refreshClients?: () => Promise<void>,
   ) {
@@ -71,8 +71,8 @@ export class RequestGate {
   }
 
   /**
-   * Resolves after the failure delay. If too many responses are already delayed, closes the connection and never
-   * resolves.
+   * Resolves after the delay for a failed authentication. If too many responses are already being delayed, this method
+   * closes the connection and never resolves.
    */
   async failed(request: IncomingMessage): Promise<401> {
     const from = getRemoteAddress(this.guard, request);

@@ -1,6 +1,6 @@
 /**
- * A session's connection. Frames are written directly to the TCP or TLS socket. They can't interleave with frames from
- * `ws`, because `ws` also writes only complete frames.
+ * A session's connection. This module writes frames directly to the TCP or TLS socket. Its frames are never interleaved
+ * with partial frames from `ws`, because `ws` also writes only complete frames.
  */
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -14,21 +14,22 @@ import type { LogLine } from '../store/log-reader';
 const SMALL_FRAME_BYTES = 32 * 1024;
 const MAX_REASON_BYTES = 123;
 
-/**
- * Wraps a session's socket. It is a class rather than a set of closures, to save memory with thousands of listeners.
- */
+/** Wraps a session's socket. Using a class rather than closures saves memory when there are thousands of listeners. */
 export class SessionSocket {
   private waiters: { readonly bytes: number; readonly done: () => void }[] = [];
   /** The responses queued in this event loop tick. They are sent before any other frame. */
   private answers: Uint8Array[] = [];
   private answerBytes = 0;
   private heardAt = performance.now();
-  /** The number of bytes sent as of the last check, and the time that number last changed. */
+  /** The number of bytes sent as of the last liveness check, and when that number last changed. */
   private sentBytes = 0;
   private sentAt = performance.now();
 
   constructor(
-    /** Don't send on this directly. Frames and the closing handshake must go through this class to stay in order. */
+    /**
+     * Don't send directly on this WebSocket. Frames and the closing handshake must go through this class to stay in
+     * order.
+     */
     readonly ws: WebSocket,
     private readonly stream: Duplex & Partial<Pick<Socket, 'bytesWritten'>>,
   ) {
@@ -68,7 +69,7 @@ export class SessionSocket {
   offer(frame: Uint8Array, maxUnsent: number): boolean {
     this.flush();
     if (this.stream.writableLength > maxUnsent) return false;
-    // Checking the state is enough: a broken stream ignores writes.
+    // Checking `readyState` is enough, because a broken stream ignores writes.
     if (this.ws.readyState === WebSocket.OPEN) this.write(frame);
     return true;
   }
@@ -96,7 +97,7 @@ export class SessionSocket {
   }
 
   private write(frame: Uint8Array): void {
-    // If no caller can be waiting for the socket to drain, skip the callback to save time.
+    // If so little data is buffered that no caller can be waiting for a drain, skip the write callback to save time.
     if (this.stream.writableLength + frame.length < SMALL_FRAME_BYTES) this.stream.write(frame);
     else this.stream.write(frame, this.wake);
   }
@@ -125,8 +126,8 @@ function cut(reason: string): string {
   return `${start.replace(/\ufffd$/, '')}…`;
 }
 
-// Builds WebSocket text frames (RFC 6455, 5.2), each as one buffer that can be written to any number of listeners. Log
-// lines are copied into them exactly as they are on disk.
+// The following functions build WebSocket text frames (RFC 6455, 5.2). Each frame is a single buffer that can be
+// written to any number of listeners. Log lines are copied into the frame exactly as they appear on disk.
 
 const FINAL_TEXT = 0x81;
 

@@ -13,8 +13,8 @@ const CHECKS_PER_BEAT = 3;
 const CHECK_INTERVAL_MS = HEARTBEAT_INTERVAL_MS / CHECKS_PER_BEAT;
 
 /**
- * Returns a session's counter keys: its token ID and its user, if any. IDs are hexadecimal, so they don't collide with
- * names.
+ * Returns the keys that a session is counted under: its token ID and its user, if any. Token IDs are hexadecimal, so
+ * they don't collide with user keys.
  */
 const keysOf = ({ id, person }: SessionIdentity): readonly string[] =>
   person === undefined ? [id] : [id, `person:${person}`];

@@ -1,6 +1,6 @@
 /**
- * A WebSocket session, which reads requests and responds to them. It applies backpressure and rechecks its token on
- * every message. An error in one request doesn't affect other requests.
+ * A WebSocket session, which reads requests and responds to them. The session applies backpressure when needed, and
+ * rechecks its token on every message. An error in one request doesn't affect other requests.
  */
 import { accessKey } from '../../core/protocol/read-access';
 import { type ErrorCode, HubError, toWireCode } from '../../core/base/errors';
@@ -53,7 +53,10 @@ function requestNumber(value: unknown): number | null {
   return typeof request === 'number' && Number.isSafeInteger(request) && request >= 0 ? request : null;
 }
 
-/** The extra rate limit cost of resending a redacted entry. Each resend makes the hub search for copies again. */
+/**
+ * The extra rate limit cost of resending a redacted entry. Each resend makes the hub search for copies of the entry
+ * again.
+ */
 const REDACTED_ENTRIES = 100;
 
 const REVOKED = new HubError('unauthenticated', 'This token was revoked or replaced. Register again.');
@@ -68,11 +71,14 @@ export class Session {
   private readonly pages = new SerialQueue();
   private idle: (() => void)[] = [];
   /**
-   * Whether a request to revoke permissions is in progress. This lets an operator who revokes their own permissions
-   * receive the response before the session closes.
+   * Whether a request to revoke permissions is in progress. Tracking this state lets operators who revoke their own
+   * permissions receive the response before their session closes.
    */
   private isRevokingAccess = false;
-  /** The permissions when the session opened. If they change, the session closes and the client reconnects. */
+  /**
+   * The permissions at the time the session opened. If the permissions change, the session closes and the client
+   * reconnects.
+   */
   private readonly openedWith: string;
 
   constructor(
@@ -123,8 +129,8 @@ export class Session {
   }
 
   /**
-   * Returns an error if this session's token can't be trusted. The admin token is local, so it stays valid without a
-   * leader.
+   * Returns an error if this session's token can't be trusted. The admin token is stored locally, so it stays valid
+   * even when the cluster has no leader.
    */
   private tokensUntrustedBecause(): HubError | undefined {
     return this.identity.kind === 'admin' ? undefined : this.context.engine.tokensUntrustedBecause();
@@ -152,7 +158,10 @@ export class Session {
     if (this.listener !== undefined) this.context.feed.end(this.listener);
   }
 
-  /** Records the client as active. Call this on open and then periodically, because a session can last for days. */
+  /**
+   * Records the client as active. Call this when the session opens and periodically afterward, because a session can
+   * last for days.
+   */
   recordSeen(): void {
     const { clock, lastSeen } = this.context;
     if ('page' in this.identity && clock.now() > this.identity.page) this.endWith(REVOKED);
@@ -290,7 +299,7 @@ export class Session {
     if (!this.socket.isOpen()) return;
     this.listener = listener;
     this.answer({ kind: 'listening', request: request.request, head: engine.head() });
-    // Even if no entries follow, the client needs its position.
+    // Send the starting cursor, because the client needs to know its position even if no entries follow.
     if (start !== undefined && request.cursor === undefined) this.socket.send(encodeEntriesFrame([], start));
     feed.run(listener);
   }

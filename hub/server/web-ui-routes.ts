@@ -25,8 +25,8 @@ import { getRequestCost, hasPermission, requirePermission } from './permissions'
 import type { SessionContext } from './session';
 
 /**
- * The static files by path, built from `hub/web-ui` by esbuild.mjs. File names include a hash, and the app shell is at
- * `/`.
+ * The static files, keyed by path. esbuild.mjs builds them from `hub/web-ui`. File names include a hash, and the app
+ * shell is served at `/`.
  */
 declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonly text: string }>>;
 
@@ -65,7 +65,7 @@ function answerFile(path: string, request: IncomingMessage, response: ServerResp
     ...(zips ? { 'content-encoding': 'gzip' } : {}),
     'content-type': file.type,
     'content-length': String(body.length),
-    // The shell refers to the other files by their hash.
+    // The other files can be cached indefinitely, because the app shell refers to them by names that include a hash.
     'cache-control': path === '/' ? 'no-cache' : 'public, max-age=31536000, immutable',
     vary: 'accept-encoding',
   });
@@ -156,7 +156,10 @@ export class WebUiRoutes {
     return handleMcpRequest(ask, request, message, response);
   }
 
-  /** Handles an operator request with the same rules and response as in a session. */
+  /**
+   * Handles an operator's request from the web UI. The rules and the response are the same as for a request sent in a
+   * session.
+   */
   private async follow(identity: SessionIdentity, request: IncomingMessage): Promise<Reply> {
     const { auth, gate, people, rate } = this.parts;
     const parameters = await readJsonBody(request, MAX_BODY_BYTES);

@@ -1,7 +1,7 @@
 /**
- * Web UI sign-in. The browser exchanges a one-time code for a cookie, and the hub stores neither of them on disk. The
- * cookie identifies a registered client and is signed with an HMAC. It grants the client's current read access, and
- * becomes invalid on every node when the client is revoked or re-registers.
+ * Web UI sign-in. The browser exchanges a one-time code for a cookie. The hub stores neither the code nor the cookie on
+ * disk. The cookie identifies a registered client and is signed with an HMAC. The cookie grants the client's current
+ * read access, and becomes invalid on every node when the client is revoked or re-registers.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
@@ -11,7 +11,7 @@ import { DAY_MS } from '../../core/base/units';
 
 const CODE_MS = 60_000;
 const MAX_CODES = 1_000;
-/** Base 32 without letters that are easily confused. */
+/** A base-32 alphabet that omits easily confused letters. */
 const LETTERS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 const CODE_LENGTH = 10;
 /** A cookie expires after this long without use. */
@@ -21,7 +21,7 @@ const OPERATOR_MS = DAY_MS / 2;
 
 type Owner = Pick<WebIdentity, 'kind' | 'id'>;
 
-/** Normalizes a typed code, which may contain lowercase letters, spaces or look-alike characters. */
+/** Normalizes a code that a user entered, which may contain lowercase letters, spaces or look-alike characters. */
 function normalCode(text: string): string {
   return text.slice(0, 64).toUpperCase().replaceAll(/[\s-]/g, '').replaceAll('O', '0').replaceAll(/[IL]/g, '1');
 }
@@ -38,8 +38,8 @@ export class WebUiSignIn {
     hubId: string,
     private readonly key: string,
   ) {
-    // The `__Host-` prefix stops other hosts from setting the cookie. The hub ID gives each hub on a machine its own
-    // cookie.
+    // The `__Host-` prefix stops other hosts from setting the cookie. Including the hub ID gives each hub on the same
+    // machine a separate cookie.
     this.name = `__Host-ctx-${hubId.slice(0, 8)}`;
   }
 

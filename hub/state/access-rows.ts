@@ -8,12 +8,12 @@ export type AccessRow = ClientRecord | PersonRecord;
 /** Changed rows by ID. `undefined` represents a deleted row. */
 export type RowChanges = ReadonlyMap<string, AccessRow | undefined>;
 
-/** The digest of a token that can't be used. No secret hashes to it. */
+/** The digest stored for a disabled token. No secret hashes to this value. */
 export const DISABLED_DIGEST = '0'.repeat(64);
 
 /**
- * The fingerprint length. A fingerprint is long enough to tell tokens apart but too short to verify a token, so a
- * forged audit log can't be used to add one.
+ * The fingerprint length. A fingerprint is long enough to tell tokens apart but too short to verify a token, so an
+ * attacker can't add a token by forging an audit log.
  */
 const FINGERPRINT_CHARS = 16;
 const fingerprintOf = (digest: string): string => digest.slice(0, FINGERPRINT_CHARS);
@@ -36,7 +36,7 @@ export function applyRows(table: ClientTable, changes: RowChanges): ClientTable 
   };
 }
 
-/** Sorts keys and omits activity dates, so that every node encodes the same access as the same text. */
+/** Sorts keys and omits activity dates, so that identical access settings produce identical text on every node. */
 function canonicalize(key: string, value: unknown): unknown {
   if (key === 'last_seen') return undefined;
   if (key === 'token_digest') return fingerprintOf(value as string);
@@ -44,7 +44,7 @@ function canonicalize(key: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** A cache of encoded rows. Rows are immutable, and a change affects only a few. */
+/** A cache of encoded rows. Rows are immutable, and each change affects only a few rows. */
 const encoded = new WeakMap<AccessRow, string>();
 
 function encodeRow(row: AccessRow): string {
@@ -59,7 +59,7 @@ export const encodeRows = (table: ClientTable): ReadonlyMap<string, string> =>
 export const hashAccess = (table: ClientTable): string =>
   sha256Hex([...encodeRows(table).values()].sort().join('\n')).slice(0, FINGERPRINT_CHARS);
 
-/** Indexes the token digests in the tables by fingerprint. */
+/** Builds a map from fingerprint to token digest for all tokens in the given tables. */
 export function indexDigests(tables: readonly ClientTable[]): ReadonlyMap<string, string> {
   const tokens = tables.flatMap(({ records, people }) => [
     ...records,

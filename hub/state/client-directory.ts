@@ -9,7 +9,7 @@ export class ClientDirectory {
   private people: ReadonlyMap<string, PersonRecord> = new Map();
   private machines: ReadonlyMap<string, Owned<MachineRecord>> = new Map();
   private invitations: ReadonlyMap<string, Owned<InvitationRecord>> = new Map();
-  /** The users who can share as each project, by project name. */
+  /** The users who can share entries on behalf of each project, by project name. */
   private sharing: ReadonlyMap<string, readonly string[]> = new Map();
 
   constructor(public table: ClientTable) {
@@ -44,7 +44,7 @@ export class ClientDirectory {
     return record.person === undefined || this.person(record.person) !== undefined ? record : undefined;
   };
 
-  /** Returns the users, and the clients without a user, that can share as this project. */
+  /** Returns the users who can share entries on behalf of this project, plus any such clients that have no user. */
   readonly peopleOf = (project: string): readonly string[] => this.sharing.get(project) ?? [];
 
   /** Returns all clients, including revoked clients. */

@@ -8,7 +8,10 @@ export interface ClientTable {
   readonly version: number;
   readonly records: readonly ClientRecord[];
   readonly people: readonly PersonRecord[];
-  /** In a cluster, the index of the Raft entry that produced this version. It makes log replay idempotent. */
+  /**
+   * In a cluster, the index of the Raft entry that produced this version. Storing the index makes log replay
+   * idempotent.
+   */
   readonly appliedIndex?: number | undefined;
 }
 
@@ -73,7 +76,7 @@ function changedAccess(before: ClientAccess, change: AccessChange): ClientAccess
 }
 
 /**
- * Changes read access. Limits apply to all of a user's clients, so a new project can't bypass them.
+ * Changes read access. Limits apply to all of a user's clients, so connecting a new project doesn't bypass them.
  * @param id a client ID or user name
  */
 export function withGranted(table: ClientTable, id: string, change: AccessChange) {

@@ -19,7 +19,9 @@ import {
 const id = z.string().refine(isEntryId, 'is not a valid ID');
 const time = z.string().refine(isTimestamp, 'is not a valid timestamp');
 
-/** Validates only the fields that the log depends on. The node that accepted the entry has checked the other rules. */
+/**
+ * Validates only the fields that the log depends on. The node that accepted the entry has already validated the rest.
+ */
 const accepted = z.object({ ...stampedFields, id, timestamp: time, supersedes: id.optional() }).omit({ content: true });
 
 const accessChange = z.union([
@@ -32,7 +34,7 @@ const accessChange = z.union([
  */
 export type AccessChange = DeepReadonly<z.infer<typeof accessChange>>;
 
-/** A mark with everything except its position in the log. */
+/** A mark that is complete except for its position in the log. */
 export type StampedMark = DeepReadonly<z.infer<typeof stampedMarkSchema>>;
 
 /**
@@ -48,7 +50,7 @@ export const commandSchema = z.discriminatedUnion('kind', [
   /** Replaces any active record with the same project and client name, regardless of ID. Read limits are preserved. */
   z.object({ kind: z.literal('register'), record: recordSchema }),
   z.object({ kind: z.literal('revoke'), clientId: z.string(), at: time }),
-  /** `clientId` is a client ID or a user name. A change to one of a user's clients applies to all of them. */
+  /** `clientId` is a client ID or a user name. A change to one client applies to all of that user's clients. */
   z.object({ kind: z.literal('grant'), clientId: z.string(), access: accessChange, minVersion }),
   /** Adds an invitation, and creates the user if needed. */
   z.object({
@@ -94,7 +96,8 @@ function clientSince(record: ClientRecord): number {
 const machineSince = ({ is_agent }: MachineRecord): number => (is_agent === true ? RESTRICTED_TOKEN_VERSION : 1);
 
 /**
- * Returns the oldest version that applies a command correctly. The command is proposed only if all nodes support it.
+ * Returns the oldest version that applies a command correctly. The command is proposed only if all nodes support that
+ * version.
  */
 export function getCommandVersion(command: Command): number {
   switch (command.kind) {
@@ -121,7 +124,7 @@ interface TokenOwners {
   readonly people: readonly PersonRecord[];
 }
 
-/** A cache of results per immutable table, because a leader may check on every batch. */
+/** Caches the required version for each immutable table, because a leader may check the version on every batch. */
 const requiredVersions = new WeakMap<TokenOwners, number>();
 
 /**

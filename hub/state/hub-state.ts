@@ -111,7 +111,8 @@ class Draft {
     if (known === undefined) return { kind: 'stored', id, sequence: this.append(entry) };
     const isSame = known.type === entry.type && known.supersedes === entry.supersedes;
     if (isSame && known.contentHash === hashContent(sha256, entry.content)) {
-      // Redact again: the repeated command contains the text and may have copied it into the Raft log.
+      // Redact the entry again, because the duplicate command contains the text and may have put it back in the Raft
+      // log.
       if (known.isBlank === true) this.redacted.push(known.sequence);
       return { kind: 'duplicate', id, sequence: known.sequence };
     }
@@ -161,7 +162,9 @@ export class HubState {
   private nextSequence: number;
   readonly directory: ClientDirectory;
 
-  /** @param initial the initial state. `nextSequence` skips ahead of the head if the end of the log was lost. */
+  /**
+   * @param initial the initial state. If the end of the log was lost, `nextSequence` skips the lost sequence numbers.
+   */
   constructor(initial: { readonly head: Cursor; readonly nextSequence?: number; readonly clients: ClientTable }) {
     this.head = initial.head;
     this.nextSequence = initial.nextSequence ?? initial.head.sequence + 1;
@@ -193,9 +196,11 @@ export class HubState {
     const redacted: readonly number[] = draft.redacted;
     const clients = draft.clients === this.clients ? undefined : draft.clients;
     return {
-      /** The lines to append as one batch. Each digest includes the sequence of the first line. */
+      /**
+       * The lines to append as one batch. Each line's digest includes the sequence number of the batch's first line.
+       */
       lines,
-      /** The sequences of the entries to redact once the lines are durable. */
+      /** The sequence numbers of the entries to redact once the lines are durable. */
       redacted,
       /** The client table after the batch, or undefined if it is unchanged. */
       clients,

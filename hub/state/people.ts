@@ -1,5 +1,6 @@
 /**
- * Operations on users, machines and invitations in the client table. They are pure, so every node gets the same result.
+ * Operations on users, machines and invitations in the client table. These functions are pure, so every node gets the
+ * same result.
  */
 import { HubError } from '../../core/base/errors';
 import { intersectLimits } from '../../core/protocol/read-access';
@@ -37,8 +38,8 @@ function activePerson(table: ClientTable, name: string): PersonRecord | HubError
 }
 
 /**
- * Assigns to the user any clients that were registered under the user's name with the admin token. The user inherits
- * the read limits of those clients.
+ * Gives the user ownership of any clients that were registered under that user's name with the admin token. The user
+ * inherits those clients' read limits.
  */
 function withAdopted(table: ClientTable, person: PersonRecord): ClientTable {
   const isTheirs = (record: ClientRecord): boolean =>
@@ -99,7 +100,7 @@ function freeName(preferred: string, machines: readonly MachineRecord[]): string
   }
 }
 
-/** Redeems an invitation. It is idempotent, so a machine that missed the response can retry. */
+/** Redeems an invitation. Redeeming is idempotent, so a machine that missed the response can retry. */
 export function withJoined(table: ClientTable, { invitationId, machine, from }: Order<'join'>): ClientTable | HubError {
   const person = table.people.find(({ invitations }) => invitations.some(({ id }) => id === invitationId));
   const invitation = person?.invitations.find(({ id }) => id === invitationId);
@@ -121,7 +122,7 @@ export function withJoined(table: ClientTable, { invitationId, machine, from }: 
       `This invitation expired on ${formatUtcTime(expires_at)}. Ask the person who invited you for a new one.`,
     );
   }
-  // The machine chooses its own ID, so make sure that it can't take over another machine's.
+  // Each machine chooses its own ID, so make sure that the ID doesn't already belong to another machine.
   if (table.people.some(({ machines }) => machines.some(({ id }) => id === machine.id))) {
     return refused('Another machine already has this ID. Ask for a new invitation and join again.');
   }
@@ -142,7 +143,7 @@ export function withRole(table: ClientTable, name: string, role: Role): ClientTa
   return person.role === role ? table : withPerson(table, { ...person, role });
 }
 
-/** A user with all of their machines, or a single machine. */
+/** The target of a removal: either a user and all of their machines, or a single machine. */
 export type RemovalTarget = Omit<Order<'remove'>, 'at'>;
 
 /** Whether a client name matches the target. @param by a client name such as `ada@laptop` */
@@ -150,8 +151,8 @@ const isBy = ({ name, machine }: RemovalTarget, by = ''): boolean =>
   machine === undefined ? getPersonName(by) === name : by === `${name}@${machine}`;
 
 /**
- * Finds the users and machines that the target invited, directly or indirectly. The result includes individual machines
- * whose users were invited by someone else.
+ * Finds the users and machines that the target invited, directly or indirectly. The result includes any machine that
+ * the target invited, even if someone else invited the machine's user.
  */
 export function findInvitees({ people }: ClientTable, host: RemovalTarget): readonly RemovalTarget[] {
   const found: RemovalTarget[] = [host];

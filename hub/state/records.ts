@@ -21,7 +21,7 @@ const record = z.looseObject({
   id: tokenId,
   project: projectSchema,
   client: clientName,
-  /** The client's user. Absent for clients registered with the admin token, which are writers. */
+  /** The user who owns the client. Absent for clients registered with the admin token, which have the writer role. */
   person: personName.exactOptional(),
   token_digest: digest,
   created_at: z.string(),
@@ -29,12 +29,15 @@ const record = z.looseObject({
   access,
   /** Set when a user with read limits connects another user's project. A guest can't read that project's entries. */
   is_guest: z.literal(true).exactOptional(),
-  /** The repository identifier reported by the client, which is the same for all clones. */
+  /** The repository identifier that the client reported. All clones of a repository have the same identifier. */
   repository: z.string().exactOptional(),
   revoked_at: z.string().exactOptional(),
 });
 
-/** Renames a repository client that has the legacy name, which could collide with a user named `repository`. */
+/**
+ * Renames a repository client that still has its legacy name, because that name could collide with a user named
+ * `repository`.
+ */
 export function withCurrentName<R extends Pick<ClientRecord, 'project' | 'client' | 'person' | 'access'>>(given: R): R {
   const { project, client, person, access: reads } = given;
   const isOlder = client === `repository@${project}` && person === undefined && reads?.origins?.join() === project;
@@ -61,7 +64,8 @@ export const machineSchema = z.looseObject({
 });
 
 /**
- * An invitation for one machine. The record is kept after it is used, so that a second attempt gets a helpful error.
+ * An invitation for one machine. The record is kept after the invitation is used, so that trying to use it again
+ * produces a helpful error.
  */
 export const invitationSchema = z.looseObject({
   id: tokenId,
@@ -74,7 +78,7 @@ export const invitationSchema = z.looseObject({
 });
 
 export const personSchema = z.looseObject({
-  /** The user name. It is never reused, even after the user is removed. */
+  /** The user's name. Names are never reused, even after a user is removed. */
   name: personName,
   role: z.enum(ROLES),
   created_at: z.string(),
@@ -87,7 +91,7 @@ export const personSchema = z.looseObject({
   removed_at: z.string().exactOptional(),
 });
 
-/** The fields that this version recognizes. */
+/** The record fields that this version of ctx recognizes. */
 type Known<T extends z.ZodObject> = DeepReadonly<z.infer<z.ZodObject<T['shape']>>>;
 
 export type ClientRecord = Known<typeof record>;

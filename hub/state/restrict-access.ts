@@ -1,6 +1,6 @@
 /**
- * Merges two versions of the client table when it is unknown which is newer. Each token gets the more restrictive of
- * its two access settings.
+ * Merges two versions of the client table when there is no way to tell which is newer. Each token gets the more
+ * restrictive of its two access settings.
  */
 import { type ClientAccess, normalizeAccess } from '../../core/protocol/read-access';
 import { includesRole } from '../../core/protocol/roles';
@@ -16,7 +16,7 @@ export function restrictReads<T extends AccessRow>(row: T, other: ClientAccess =
   const own = row.access ?? {};
   const types = intersect(own.types, other.types);
   const origins = intersect(own.origins, other.origins);
-  // An empty limit isn't valid. To deny all reads, mark the client as awaiting approval instead.
+  // A read limit can't be an empty list. To deny all reads, mark the client as awaiting approval instead.
   const isEmpty = types?.length === 0 || origins?.length === 0;
   const pending = own.pending ?? other.pending;
   const access = normalizeAccess(isEmpty ? { ...own, pending: true } : { types, origins, pending });

@@ -33,7 +33,8 @@ async function makeTarget({ disk, target }: Target): Promise<void> {
   const info = await disk.stat(target);
   if (info === undefined) {
     const parent = path.dirname(target);
-    // A missing parent may be an unmounted disk. Creating it would put the backup on the wrong disk.
+    // A missing parent directory may mean that a disk isn't mounted. Creating the directory would put the backup on the
+    // wrong disk.
     const missing = `The directory ${parent} does not exist. Create it first, or choose another backup location.`;
     if ((await disk.stat(parent)) === undefined) throw new HubError('cannot_create', missing);
     await disk.makeFolder(target);
@@ -47,7 +48,10 @@ async function makeTarget({ disk, target }: Target): Promise<void> {
   );
 }
 
-/** Copies the audit log. If the data directory is lost, a restore needs it to find out which users were removed. */
+/**
+ * Copies the audit log. If the data directory is lost, a restore needs the audit log to find out which users were
+ * removed.
+ */
 async function copyAudit(disk: Disk, from: string, to: string): Promise<void> {
   for (const name of (await disk.list(from)).filter((each) => AUDIT.test(each))) {
     const lines = await readWholeFile(disk, path.join(from, name));
@@ -111,7 +115,7 @@ export async function backUpData(
     const clients = await readWholeFile(disk, from.clients);
     const copy = clients === undefined ? encodeClients(NO_CLIENTS) : withoutAppliedIndex(from.clients, clients);
     await writeNewFile(disk, to.clients, copy);
-    // Clients recognize the restored hub by its key.
+    // Back up the hub key, because clients use it to recognize the restored hub.
     const key = await readWholeFile(disk, from.hubKey);
     if (key !== undefined) await writeNewFile(disk, to.hubKey, key);
     return meta;
@@ -120,11 +124,13 @@ export async function backUpData(
   return backUp(options, fill, () => readRedactedSequences(disk, from), advice);
 }
 
-/** Options for backing up a database-backed hub. The result is a data directory that runs without a database. */
+/**
+ * Options for backing up a database-backed hub. The backup is a data directory that a hub can use without a database.
+ */
 interface LinesBackup extends Target {
   readonly hubId: string;
   readonly key: Uint8Array | undefined;
-  /** The data directory of a hub that uses the database. The audit log is copied from there. */
+  /** The data directory to copy the audit log from. The directory must belong to a hub that uses the database. */
   readonly folder?: string;
   readonly clients: ClientTable;
   readonly lines: AsyncIterable<readonly LogLine[]>;

@@ -1,7 +1,7 @@
 /**
- * Maps entry keys to log lines in about 16 bytes per entry, using an open-addressing hash table of 32-bit fingerprints.
- * Lookups return candidates, which the caller checks against the log. The table is split into partitions that grow
- * independently, so resizing never stalls a write for long.
+ * Maps entry keys to log lines using an open-addressing hash table of 32-bit fingerprints, which takes about 16 bytes
+ * per entry. Lookups return candidates, which the caller checks against the log. The table is split into partitions
+ * that grow independently, so resizing never stalls a write for long.
  */
 
 const PARTS = 256;
@@ -105,7 +105,7 @@ export class IdTable {
   }
 
   /**
-   * Bulk-loads fingerprints one partition at a time. This has far better memory locality than loading them in log
+   * Bulk-loads fingerprints one partition at a time, which gives far better memory locality than loading them in log
    * order.
    */
   addPrints(prints: Uint32Array): void {
@@ -119,13 +119,13 @@ export class IdTable {
       ends[part] = at;
       ordinals[at] = ordinal;
     }
-    // `ends` now holds the start of each part.
+    // `ends` now holds the start offset of each partition.
     this.parts.forEach((part, number) =>
       part.insertAll(prints, ordinals, ends[number] ?? 0, ends[number + 1] ?? prints.length),
     );
   }
 
-  /** Returns the ordinals that may have this key, or undefined if the key is definitely new. */
+  /** Returns the ordinals of the lines that may have this key, or undefined if the key is definitely new. */
   candidates(key: string): readonly number[] | undefined {
     const print = fingerprint(key, this.seed);
     return this.partOf(print).find(print);

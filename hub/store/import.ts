@@ -86,7 +86,7 @@ export async function* readImport(
 export type Withdrawn = ReadonlyMap<string, 'redacted' | 'hidden'>;
 
 /**
- * Finds the entries that are redacted or hidden by marks in a log or journal. Their content may still be in the file.
+ * Finds the entries that a log or journal marks as redacted or hidden. The file may still contain their content.
  * @param before the result for older logs
  */
 export async function readWithdrawals(file: string, before: Withdrawn = new Map()): Promise<Withdrawn> {
@@ -103,7 +103,7 @@ export async function readWithdrawals(file: string, before: Withdrawn = new Map(
   return gone;
 }
 
-/** The client name for entries from the original hub, which didn't record one. */
+/** The client name used for entries from the original hub, which didn't record client names. */
 const CLIENT = 'original';
 const NO_TEXT = '(no text)';
 
@@ -140,8 +140,8 @@ function metaFrom({ author, meta }: OriginalEntry): EntryMeta | undefined {
 }
 
 /**
- * Converts entries from the original hub (PROTOCOL.md). Results depend only on earlier lines, so imports are
- * repeatable.
+ * Converts entries from the original hub (PROTOCOL.md). Each line's conversion depends only on earlier lines, so
+ * imports are repeatable.
  */
 export class LegacyEntryConverter {
   /** Maps each renamed project's old name to its new name. */
@@ -149,7 +149,7 @@ export class LegacyEntryConverter {
   /** The number of entries whose ID was changed, and the number whose content was changed. */
   ids = 0;
   contents = 0;
-  /** The latest version of each ID in the file. Several entries may share an ID. */
+  /** The latest version of the entry with each ID. Several entries in the file may share an ID. */
   private readonly versions = new Map<string, Version>();
 
   convert(line: OriginalEntry): StampedEntry {

@@ -1,8 +1,8 @@
-/** Tracks the offset of each log line, and the CRC-32 that each block of lines had when it was verified. */
+/** Tracks each log line's offset, and each block's CRC-32 at the time the block was verified. */
 import { crc32 } from 'node:zlib';
 
 const FIRST_LINES = 1024;
-/** The factor by which the table grows. It is well below 2 to save memory, because a log can have millions of lines. */
+/** The table's growth factor. A log can have millions of lines, so the factor is kept well below 2 to save memory. */
 const GROWTH = 1.25;
 /** A block is full when it has this many lines or this many bytes. */
 const BLOCK_LINES = 64;

@@ -84,7 +84,7 @@ export class LogFile {
   }
 
   /**
-   * Checks that the file hasn't been moved or deleted. If it had been, further writes would be lost.
+   * Checks that the file hasn't been moved or deleted, because further writes to such a file would be lost.
    * @throws HubError `store_failed`, outcome `unknown`
    */
   async checkPath(): Promise<void> {
@@ -130,7 +130,7 @@ export class LogFile {
     }
   }
 
-  /** Marks the store as failed. Only a restart, which rereads the file, can determine what is on disk. */
+  /** Marks the store as failed. The file's contents remain unknown until the hub restarts and rereads the file. */
   fail(what: string, cause: unknown): HubError {
     const fact = `${this.path}: ${what} (${getErrorMessage(cause)}). Writing has stopped.`;
     const options = { cause, outcome: 'unknown', advice: ALERTS.write_failed } as const;

@@ -100,7 +100,7 @@ export class LogRanges {
       this.readOne(ordinal).catch(onHubError(() => undefined));
     const bytes = await this.log.read(block.offset, block.endOffset);
     const good: LogLine[] = [];
-    // Verify each line against the sequence and digest that the previous line claims.
+    // Verify each line against the sequence number and digest stated in the previous line.
     let before: Cursor | undefined =
       block.first === 0 ? emptyLogEnd(this.atStart.hub_id) : await lineAt(block.first - 1);
     for (let [ordinal, at] = [block.first, 0]; ordinal < block.end; ordinal++) {
@@ -171,7 +171,7 @@ export class LogRanges {
     return fault && new HubError('store_failed', fault.what, { advice: ALERTS.log_damaged });
   }
 
-  /** Stops serving the block. */
+  /** Marks the block as corrupt so that it is no longer served. */
   private noteDamage({ number, first, end, offset, endOffset }: LineBlock, reason: string): void {
     if (this.damaged.has(number)) return;
     const where = `lines ${first + 1} to ${end} at bytes ${offset} to ${endOffset}`;
@@ -181,8 +181,8 @@ export class LogRanges {
   }
 
   /**
-   * Verifies the log in the background. This is needed after starting from a checkpoint, because such a start skips
-   * most lines.
+   * Verifies the log in the background. Background verification is needed when the hub starts from a checkpoint,
+   * because startup then skips most lines.
    */
   protected async verifyAll(): Promise<void> {
     for (const block of [...this.tables.lines.blocks]) {
@@ -225,7 +225,10 @@ export class LogRanges {
     return places;
   }
 
-  /** Blanks content, blocking reads until done. @throws a file system error, or HubError for a corrupt block */
+  /**
+   * Blanks entry content. Reads are blocked until blanking is done.
+   * @throws a file system error, or HubError for a corrupt block
+   */
   protected async blank(places: readonly TextLocation[]): Promise<void> {
     const { lines } = this.tables;
     const blocks = new Map<LineBlock, ReadBlock>();

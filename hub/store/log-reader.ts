@@ -8,7 +8,7 @@ import { readDigest, readLineType } from './integrity/hash-chain';
 
 export type { LogLine };
 
-/** A raw log line. It is parsed lazily, because range readers usually only inspect the last line. */
+/** A raw log line. Lines are parsed lazily, because callers that read a range usually inspect only its last line. */
 export class StoredLine implements LogLine {
   private found: LineParts | undefined;
 
@@ -113,7 +113,7 @@ const PAGE_BYTES = 1024 * 1024;
 interface PageRange {
   readonly after?: number;
   readonly last?: number;
-  /** Called with the last sequence that was read. */
+  /** Called with the last sequence number that was read. */
   readonly onRead?: (sequence: number, last: number) => void;
 }
 

@@ -1,4 +1,7 @@
-/** The part of a mark that a restore needs: which entries it redacts, hides or unhides. Contains no entry content. */
+/**
+ * A summary of a mark for use in restores. The summary lists the entries that the mark redacts, hides or unhides, and
+ * contains no entry content.
+ */
 import type { Mark } from '../../core/entry/entry';
 import { type LogLine, parseMark, parseLineTail } from './log-reader';
 

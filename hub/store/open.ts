@@ -1,4 +1,4 @@
-/** Opens a data directory. This initializes a new directory, rejects inconsistent files, and recovers the log. */
+/** Opens a data directory. Initializes the directory if it is new, rejects inconsistent files, and recovers the log. */
 import { crc32 } from 'node:zlib';
 import { readEntryKey, splitLine } from '../../core/protocol/log-line';
 import { openClients, describeActiveClients } from '../data-dir/clients-file';
@@ -35,7 +35,10 @@ export interface StoreOptions extends Pick<SurveyOptions, 'onProgress'> {
   readonly disk: Disk;
   readonly now: () => number;
   readonly warn: (message: string) => void;
-  /** Startup verifies logs up to this size in full, and longer logs only from the checkpoint onward. */
+  /**
+   * The size of the largest log that is fully verified on startup. For larger logs, verification starts at the
+   * checkpoint.
+   */
   readonly fullVerifyBytes?: number;
   /** Whether to reject a manually edited `clients.json`. Set in a cluster, where the Raft log controls access. */
   readonly refuseClientEdits?: boolean | undefined;
@@ -108,7 +111,10 @@ async function usableCheckpoint(
   return fits ? checkpoint : undefined;
 }
 
-/** Returns the warning for a copied data directory, which may restore permissions that were revoked after the copy. */
+/**
+ * Returns the warning for a copied data directory. Using a copy may restore permissions that were revoked after the
+ * copy was made.
+ */
 function copyNotice({ entries }: DataFiles, clients: ClientTable): string {
   return (
     `${entries} is a copy, possibly from a backup. Users and clients with access: ${describeActiveClients(clients)}. Anyone removed after the copy was made ` +

@@ -54,7 +54,8 @@ export async function beginRedaction(disk: Disk, files: DataFiles, places: reado
 type Range = Pick<TextLocation, 'offset' | 'length'>;
 
 /**
- * Overwrites content with spaces. The caller must have checked that each range holds the content or is partly blank.
+ * Overwrites content with spaces. The caller must have checked that each range contains either the original content or
+ * a partly blanked version of it.
  */
 export async function blankTexts(log: DiskFile, places: readonly Range[]): Promise<void> {
   for (const { offset, length } of places) await writeFully(log, new Uint8Array(length).fill(SPACE), offset);
@@ -101,7 +102,8 @@ export async function redactCopy(disk: Disk, to: DataFiles, taken: ReadonlySet<n
   for await (const { bytes, offset } of readFileChunks(disk, to.entries)) {
     for (let start = 0, end = bytes.indexOf(LF); end !== -1; start = end + 1, end = bytes.indexOf(LF, start)) {
       const text = bytes.indexOf(CONTENT_PREFIX, start) + CONTENT_PREFIX.length;
-      // Search for the next field, not the closing quote, because an escaping backslash may already be blanked.
+      // Search for the next field rather than the closing quote, because the backslash before an escaped quote may
+      // already be blanked.
       const textEnd = bytes.indexOf(AFTER_TEXT, text);
       if (textEnd === -1 || textEnd > end) continue;
       const sequence = /"sequence":(\d+)/.exec(bytes.toString('latin1', textEnd, end))?.[1];
@@ -138,8 +140,8 @@ export async function blankCopies(
 }
 
 /**
- * Finds copies of an entry. Lines are matched by ID, even if they are torn. Lines whose ID is corrupt are matched by
- * content.
+ * Finds copies of an entry. Lines are matched by ID, including torn lines. If a line's ID is corrupt, the line is
+ * matched by content instead.
  */
 function copiesIn(bytes: Buffer, { id, origin }: TextLocation, text: Uint8Array): readonly Range[] {
   const found: Range[] = [];

@@ -27,10 +27,10 @@ function auditFilesIn(folder: string): readonly string[] {
   return [...listRotatedFiles(file), ...(fs.existsSync(file) ? [file] : [])];
 }
 
-/** The latest time up to which the backup is known to include every access change. */
+/** Returns the latest time for which the backup is known to include all earlier access changes. */
 async function findBackupTime(folder: string, meta: Meta, { records, people }: ClientTable): Promise<string> {
-  // A database backup doesn't record the client table version. Use the time the backup started, because it reads the
-  // clients at that point and copies the audit log later.
+  // A database backup doesn't record the client table version. Use the backup's start time, because the backup reads
+  // the client table first and copies the audit log later.
   if (meta.clients === undefined) return meta.created_at;
   const times = [
     (await readAuditHistory(auditFilesIn(folder).slice(-1))).last,
@@ -90,11 +90,12 @@ export async function planRestore(
     now: now.toISOString(),
   });
 
-  // Keep this hub's existing key, which may be newer than the backup's. Don't keep the key of a new data directory,
-  // because no client knows it.
+  // Keep this hub's existing key, which may be newer than the backup's. Don't keep a new data directory's key, because
+  // no client has pinned that key.
   const keepsKey = isSameHub && (await disk.stat(to.hubKey)) !== undefined;
   const key = keepsKey ? undefined : await readWholeFile(disk, from.hubKey);
-  // Check whether the backup's key has since been replaced, because that may mean the key was leaked.
+  // Check whether the hub key was replaced after the backup, because a replacement may mean that the old key was
+  // leaked.
   const isReplaced = key !== undefined && access.key !== undefined && parseHubKey(key.toString()).trust !== access.key;
   const hasAdminToken = (await disk.stat(to.adminToken)) !== undefined;
   const source = history.last === '' ? 'the backup' : 'the backup and the audit log';

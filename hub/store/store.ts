@@ -28,7 +28,7 @@ interface StoreParts {
   readonly end: LogEnd;
   readonly clients: ClientTable;
   readonly warn: (message: string) => void;
-  /** The checkpoint that startup resumed from. The lines it covers haven't been verified yet. */
+  /** The checkpoint that was loaded on startup. The lines that the checkpoint covers haven't been verified yet. */
   readonly checkpoint: Checkpoint | undefined;
   readonly reserve: DiskReserve | undefined;
 }
@@ -57,7 +57,10 @@ export class Store extends LogRanges {
     this.verified = checkpoint && this.verifyAll();
   }
 
-  /** Creates the hub state at the end of the log. Sequence numbers lost in a trailing gap are never reused. */
+  /**
+   * Creates the hub state as of the end of the log. If the log ends in a gap, the lost sequence numbers are never
+   * reused.
+   */
   newState(): HubState {
     const { sequence, digest } = this.durableEnd;
     const gap = this.meta.gaps.find(({ first }) => first === sequence + 1);
@@ -66,7 +69,7 @@ export class Store extends LogRanges {
   }
 
   /**
-   * Appends lines. With `lazily`, they become durable at the next watermark.
+   * Appends lines. With `lazily`, the lines don't become durable until the next watermark is written.
    * @throws HubError see {@link LogFile.append}
    */
   async append(lines: readonly LogLine[], sync?: 'lazily'): Promise<void> {
@@ -101,7 +104,8 @@ export class Store extends LogRanges {
       });
     });
     if (when !== 'unless edited') return;
-    // Record the version last. A crash in between leaves clients.json newer than meta.json expects, which is safe.
+    // Record the version in meta.json last. A crash between the two writes leaves clients.json newer than the recorded
+    // version, which is safe.
     await this.replaceMeta({ clients: table.version }).catch(onHubError(() => undefined, 'disk_full'));
   }
 
@@ -153,8 +157,8 @@ export class Store extends LogRanges {
   }
 
   /**
-   * Writes the checkpoint. A failure is only logged as a warning, because its sole effect is to slow down the next
-   * start.
+   * Writes the checkpoint. A failure is just logged as a warning, because a missing checkpoint only slows down the next
+   * startup.
    */
   private async writeCheckpoint(): Promise<void> {
     const { files, tables } = this;

@@ -76,7 +76,7 @@ export type AgentSearch = Readonly<z.infer<z.ZodObject<typeof SEARCH_INPUT>>>;
 
 export interface AgentResult {
   readonly text: string;
-  /** The sequences of the entries included in the text. */
+  /** The sequence numbers of the entries included in the text. */
   readonly sequences: readonly number[];
 }
 
@@ -85,14 +85,14 @@ const flagsOf = (sql: Sqlite, { origin, id }: StoredEntry): readonly Flag[] =>
     .all('select flag from flags where origin = ? and id = ?', origin, id)
     .map(({ flag }) => JSON.parse(String(flag)) as Flag);
 
-/** Returns the ID of the newest version that the reader can read. */
+/** Returns the ID of the newest version that is visible to the reader. */
 function newestId(sql: Sqlite, entry: StoredEntry, newest: string | undefined, reader: ReadFilter): string | undefined {
   return newest !== undefined && (reader.types === undefined || selectNewestVersion(sql, entry, reader))
     ? newest
     : undefined;
 }
 
-/** Searches the index, most relevant first. */
+/** Searches the index and returns the most relevant entries first. */
 function search(
   sql: Sqlite,
   question: Query,
@@ -101,7 +101,7 @@ function search(
   limit = limits.after + MAX_SEARCH_RESULTS,
 ): Hit<StoredEntry & { readonly superseded_by: string | undefined }>[] {
   const { type, project, from: since, to } = limits;
-  // `~` sorts after every timestamp on that day.
+  // Append `~`, which sorts after any time of day, so that the range includes the entire end date.
   const until = to && `${to}~`;
   const types = ENTRY_TYPES.filter((each) => (type ?? each) === each && reader.types?.has(each) !== false);
   if (types.length === 0 || reader.origins?.size === 0) return [];
@@ -153,7 +153,7 @@ export class EntryIndex {
     this.entries = new EntryCache(file);
   }
 
-  /** Opens the index. @returns its log cursor and the first indexed sequence */
+  /** Opens the index. @returns the index's log cursor and the first indexed sequence number */
   async open(): Promise<{ readonly cursor: Cursor | undefined; readonly first: number }> {
     const { cursor } = await this.entries.begin(undefined, false);
     const first = await this.entries.read((sql) => {
@@ -163,7 +163,7 @@ export class EntryIndex {
     return { cursor, first: Number(first ?? (cursor?.sequence ?? 0) + 1) };
   }
 
-  /** Resets the index to contain no entries. @param lines all marks up to the cursor */
+  /** Clears all entries from the index. @param lines all marks up to the cursor */
   async begin(cursor: Cursor, lines: Uint8Array): Promise<void> {
     await this.entries.remove();
     await this.open();
@@ -219,7 +219,7 @@ export class EntryIndex {
     return this.read((sql) => buildOverview(sql, this.count(sql, reader), nowMs, reader));
   }
 
-  /** Searches for an agent, returning the same text as `ctx mcp`. */
+  /** Runs an agent's search and returns the same text as `ctx mcp`. */
   find({ query, since: from, limit, ...limits }: AgentSearch, reader: ReadFilter): Promise<AgentResult> {
     return this.read((sql) => {
       const found = search(sql, parseQuery(query), reader, { ...limits, from, after: 0 }, limit);
@@ -230,7 +230,7 @@ export class EntryIndex {
   }
 
   /**
-   * Returns full entries for an agent.
+   * Returns the full entries that an agent requested.
    * @param ids entry IDs or numbers
    * @throws HubError `bad_data` if none of the entries is visible to the reader
    */

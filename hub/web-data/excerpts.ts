@@ -23,7 +23,7 @@ export function parseEntryFields(content: string) {
   return { status: shown, fields };
 }
 
-/** The length of the prefix that is searched for an excerpt. */
+/** The number of characters at the start of an entry that are searched for an excerpt. */
 const MAX_SCANNED_CHARS = 16 * 1024;
 /** The fields that best summarize an entry. */
 const SUMMARY_FIELDS = ['decision', 'lesson', 'context'];

@@ -1,6 +1,6 @@
 /**
- * Hub statistics for the web UI: node status, and a sample every few seconds for the last hour. Samples are held in a
- * fixed-size memory buffer, so viewing them adds almost no load.
+ * Hub statistics for the web UI: node status, and the last hour of samples, taken every few seconds. Samples are held
+ * in a fixed-size memory buffer, so viewing them adds almost no load.
  */
 import {
   type HubNode,
@@ -87,7 +87,7 @@ export class HubStats {
   }
 }
 
-/** The lag, in entries, at which a node is shown as behind. */
+/** The number of entries that a node must lag by to be shown as behind. */
 const BEHIND = 16;
 
 /** Converts the rows of `ctx hub peer list` to node samples. */

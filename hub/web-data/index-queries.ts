@@ -1,4 +1,6 @@
-/** Index queries for the web UI. Results exclude superseded versions and entries that the reader can't read. */
+/**
+ * Index queries for the web UI. Results exclude superseded versions and any entries that aren't visible to the reader.
+ */
 import type { ReadFilter } from '../../core/protocol/read-access';
 import { getMetadataField } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, type EntryType, type Flag, type StoredEntry, getTitle } from '../../core/entry/entry';
@@ -30,7 +32,7 @@ const FOR_READER = 'with recursive reader (types, origins) as (values (?, ?))';
 const among = (column: string, limit: 'types' | 'origins'): string =>
   `((select ${limit} from reader) is null or ${column} in (select value from json_each((select ${limit} from reader))))`;
 export const READABLE_CONDITION = `${among('type', 'types')} and ${among('origin', 'origins')}`;
-/** Matches the newest version of each entry that the reader can read. */
+/** Matches each entry's newest version among those visible to the reader. */
 export const CURRENT_CONDITION = `${READABLE_CONDITION} and (newest is null or ((select types from reader) is not null and not exists (
   select 1 from entries later where later.origin = entries.origin and later.supersedes = entries.id
   and later.sequence > entries.sequence and ${among('later.type', 'types')})))`;
@@ -67,7 +69,7 @@ export interface EntryCount {
   readonly count: number;
 }
 
-/** Counts entries by project, type and day. @param after count only entries after this sequence */
+/** Counts entries by project, type and day. @param after count only entries after this sequence number */
 export function countEntries(sql: Sqlite, reader: ReadFilter, after: number): readonly EntryCount[] {
   const text = `${FOR_READER} select origin, type, substr(written, 1, 10) day, count(*) count
     from entries ${after === 0 ? 'indexed by by_kind' : 'not indexed'}
@@ -113,7 +115,10 @@ export function selectRecentEntries(sql: Sqlite, limits: Omit<EntryQuery, 'q'>, 
   return selectEntriesWhere(sql, reader, `sequence in (${subquery}) ${order}`, from, to, type, project, after);
 }
 
-/** Selects the newest version that the reader can read. @returns `undefined` if that is the entry itself */
+/**
+ * Selects the newest version that is visible to the reader.
+ * @returns `undefined` if there is no newer visible version
+ */
 export function selectNewestVersion(
   sql: Sqlite,
   { id, origin, sequence }: StoredEntry,
@@ -177,14 +182,14 @@ export function buildOverview(sql: Sqlite, all: readonly EntryCount[], nowMs: nu
   return { projects: new Set(counted.map(getOrigin)).size, weeks, decided, look };
 }
 
-/** Returns the content for display, with the titles of referenced entries that the reader can read. */
+/** Returns the content for display, adding the title of each referenced entry that is visible to the reader. */
 export const addReferenceTitles = (sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string =>
   withTitles(entry.content, ({ origin = entry.origin, id }) => {
     const [found] = selectEntriesWhere(sql, reader, `+origin = ? and id = ? and ${READABLE_CONDITION}`, origin, id);
     return found && getTitle((selectNewestVersion(sql, found, reader) ?? found).content);
   });
 
-/** Describes the entry that this one replaces. Returns undefined if the titles are the same. */
+/** Describes the older entry that the given entry replaces. Returns undefined if both have the same title. */
 function replacedBy(sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string | undefined {
   const { origin, supersedes, content } = entry;
   const named = getMetadataField(addReferenceTitles(sql, entry, reader), 'replaces')?.replace(/(?:^| )\([^()]*\)$/, '');

@@ -1,7 +1,7 @@
 /**
- * Serves web UI queries from an index that follows the log. On most hubs the web UI is rarely open, so the worker
- * thread starts on the first query and stops when idle. The index is a cache: missing entries are loaded from the log,
- * newest first.
+ * Serves web UI queries from an index that is kept in sync with the log. On most hubs the web UI is rarely open, so the
+ * worker thread starts on the first query and stops when idle. The index is a cache: missing entries are loaded from
+ * the log, newest first.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -23,11 +23,14 @@ const PAGE_BYTES = 256 * 1024;
 const SLICE = 200;
 /** The number of new entries to batch per worker message. One message per entry would slow down publishing. */
 const MAX_FRESH = 256;
-/** How long a query waits for indexing. After that, the response omits the newest entries and is marked incomplete. */
+/**
+ * How long a query waits for indexing. If indexing takes longer, the response omits the newest entries and is marked
+ * incomplete.
+ */
 const MAX_WAIT_MS = 2_000;
 const FREE_BYTES = 128 * 1024 * 1024;
 const IDLE_MS = 10 * 60_000;
-/** How often a failed index is tried again, so that its alert clears even if no user has the web UI open. */
+/** How often indexing is retried after a failure, so that the alert clears even if no user has the web UI open. */
 const RETRY_MS = 30_000;
 const STILL_READING = 'The hub is still indexing, so some entries are missing. Try again in a minute.';
 
@@ -51,7 +54,7 @@ export class IndexService {
   private readonly thread: IndexWorker;
   /** How far the index has read the log, or undefined if not known yet. */
   private cursor: Cursor | undefined;
-  /** Entries before this sequence are not in the index yet. */
+  /** Entries before this sequence number are not in the index yet. */
   private first = 1;
   /** The number of older entries to backfill in the next step. */
   private slice = SLICE;
@@ -177,7 +180,9 @@ export class IndexService {
     return work.catch(onHubError(() => undefined)).catch(this.parts.warn);
   }
 
-  /** Awaits a change to the index. Failure raises an alert, because searches would silently miss entries. */
+  /**
+   * Waits for an index update. A failed update raises an alert, because searches would otherwise silently miss entries.
+   */
   private async monitor<T>(change: Promise<T>): Promise<T> {
     try {
       return await change;

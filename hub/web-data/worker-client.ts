@@ -74,7 +74,8 @@ export class IndexWorker {
   }
 
   private start(): Worker {
-    // Only this worker uses the file. A crashed worker may have left a lock that still has this process's ID.
+    // Remove any stale lock. Only this worker uses the file, and a crashed worker may have left a lock that contains
+    // this process's ID.
     fs.rmSync(`${this.file}-lock`, { force: true });
     const worker = new Worker(path.join(__dirname, 'page-index.js'), {
       workerData: this.file,

@@ -1,6 +1,6 @@
 /**
- * The entry index worker's entry point. It is bundled separately as `page-index.js`, without the rest of the hub, to
- * keep the thread's memory use low.
+ * The entry point for the index worker thread. This file is bundled separately as `page-index.js`, without the rest of
+ * the hub, to keep the thread's memory use low.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { HubError } from '../../core/base/errors';

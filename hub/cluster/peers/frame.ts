@@ -50,7 +50,10 @@ export function decodeFrame(bytes: Buffer): Frame {
  */
 export const MAX_PEER_FRAME_BYTES = 64 * 1024 * 1024;
 export const PEER_HANDSHAKE_MS = 5_000;
-/** The idle timeout on both sides. After a partition, reconnecting is faster than waiting for TCP to recover. */
+/**
+ * The idle timeout for both ends of a peer connection. After a network partition, reconnecting is faster than waiting
+ * for TCP to recover.
+ */
 export const PEER_SILENCE_MS = 3_000;
 const PING_MS = 1_000;
 
@@ -113,7 +116,10 @@ export function encodeMessage(message: Message): Buffer {
   return encodeFrame({ raft: { ...message, snapshot } }, [data]);
 }
 
-/** A legacy message. A ctx 0.1.0 node that is deposed during a leadership transfer may send it to the new leader. */
+/**
+ * A legacy message type. A ctx 0.1.0 node that loses leadership during a transfer may send this message to the new
+ * leader.
+ */
 const forwardedTransfer = z.object({ kind: z.literal('forward-transfer') });
 
 /** @returns undefined if the message should be ignored @throws HubError `invalid` */
@@ -137,7 +143,7 @@ export function decodeMessage(raft: unknown, parts: Frame['parts']): Message | u
 }
 
 /**
- * Whether a message uses the bulk channel. Empty appends use it too, because the follower would reject an empty append
- * that overtook earlier entries.
+ * Whether a message uses the bulk channel. Even empty appends use the bulk channel, because the follower would reject
+ * an empty append that arrived ahead of earlier entries.
  */
 export const isBulk = (message: Message): boolean => message.kind === 'snapshot' || message.kind === 'append';

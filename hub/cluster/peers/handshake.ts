@@ -14,7 +14,7 @@ export type PeerChannel = keyof typeof PEER_PATHS;
 const identitySchema = z.object({
   cluster: z.string(),
   node: z.int().min(0),
-  /** Generated once per data directory, so a wiped node isn't mistaken for its former self. */
+  /** A unique ID generated once per data directory, so that a wiped node is treated as a new node. */
   uid: z.string(),
   address: z.string(),
 });

@@ -126,7 +126,8 @@ export class PeerLink {
       maxPayload: MAX_PEER_FRAME_BYTES,
       handshakeTimeout: PEER_HANDSHAKE_MS,
       followRedirects: false,
-      // No CA is needed, because both handshake proofs cover the TLS key. Without SNI, the node presents the hub key.
+      // No CA is needed, because both handshake proofs cover the TLS key. The peer presents the hub key when the
+      // connection doesn't use SNI.
       ...EMPTY_CA_OPTIONS,
       rejectUnauthorized: false,
       ...({ servername: '' } as object),

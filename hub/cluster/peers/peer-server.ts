@@ -113,7 +113,7 @@ export class PeerServer {
     });
   }
 
-  /** @returns the peer's identity, or undefined if the peer authenticated but was rejected with a reason */
+  /** @returns the peer's identity, or undefined if the peer authenticated but was then rejected and told why */
   private checkDial(ws: WebSocket, given: Challenge, data: Buffer, from: string): PeerIdentity | undefined {
     const { secret, identity, commandVersion, refusal } = this.parts;
     const dial = dialSchema.parse(JSON.parse(data.toString('utf8')));

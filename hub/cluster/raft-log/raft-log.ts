@@ -26,7 +26,7 @@ export interface RaftWrite {
   readonly hardState?: HardState | undefined;
   /** The position of an installed snapshot, which replaces the whole log. */
   readonly restore?: LogPosition | undefined;
-  /** New entries. They overwrite any existing entries at or after the first one's index. */
+  /** The new entries, which overwrite any existing entries from the first new index onward. */
   readonly entries: readonly RaftEntry[];
   /** Whether to fsync the write. */
   readonly sync: boolean;
@@ -82,13 +82,13 @@ export class RaftLog {
     const file = await disk.open(name, 'update');
     const end = await file.size();
     // The previous run may have exited after a failed fsync, which leaves unwritten pages marked clean in the page
-    // cache. Rewrite them so that the next fsync really flushes them.
+    // cache. Rewrite those pages so that the next fsync actually flushes them.
     if (end > durable) await writeFully(file, await readFully(file, durable, end - durable), durable);
     await file.sync();
     return { log: new RaftLog(options, segments, new LogFile(file, name, end), recovered), recovered };
   }
 
-  /** The latency of the last durable write, or the elapsed time of the current one if that is longer. */
+  /** The latency of the last durable write, or the time spent on the current write so far, whichever is longer. */
   get syncMs(): number {
     const { lastSyncMs, syncBegan } = this;
     return syncBegan === undefined ? lastSyncMs : Math.max(lastSyncMs, performance.now() - syncBegan);
@@ -111,7 +111,7 @@ export class RaftLog {
       }
       const last = entries.at(-1)?.index;
       if (last === undefined) return;
-      // This write replaced all entries after `last`, so no segment can end later than that.
+      // This write discarded all entries after `last`, so no segment can end after that index.
       this.segments.forEach((each, at) => {
         each.lastIndex = at === this.segments.length - 1 ? last : Math.min(each.lastIndex, last);
       });
@@ -130,7 +130,7 @@ export class RaftLog {
   }
 
   /**
-   * Removes entries up to `base`, which the state machine has made durable.
+   * Removes entries up to `base`. The state machine must already have made those entries durable.
    * @returns the last index in the old segments that couldn't be deleted yet, or 0 if none remain
    * @throws HubError the same errors as {@link write}
    */
@@ -173,8 +173,8 @@ export class RaftLog {
 }
 
 /**
- * Orders the records of a write so that every prefix is a valid state, because a crash can tear the write. A term
- * precedes its entries, and a commit index follows the entries that it covers.
+ * Orders a write's records so that the log is valid even if a crash interrupts the write partway through. A new term is
+ * written before its entries, and a commit index is written after the entries that it covers.
  */
 function recordsOf({ hardState, restore, entries }: RaftWrite, onDisk: HardState): readonly LogRecord[] {
   const content: readonly LogRecord[] = [

@@ -1,6 +1,7 @@
 /**
- * The record format of Raft log segments: `ctxr`, length, CRC-32 of the body, body. The body starts with the segment's
- * durable length at the time of the write. Bad data before that offset is corruption, not a torn write.
+ * The record format for Raft log segments. Each record consists of `ctxr`, the length, the body's CRC-32 and the body.
+ * The body starts with the number of bytes in the segment that were durable when the record was written. Invalid data
+ * within those bytes indicates corruption rather than a torn write.
  */
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
@@ -26,7 +27,7 @@ export interface ReadRecord extends LogRecord {
 const MAGIC = Buffer.from('ctxr');
 /** The size of a record's header: the magic number, length and CRC. */
 const FRAME_BYTES = 12;
-/** The size of the body's header: the durable offset (6 bytes) and type (1 byte). */
+/** The size of the header inside a record's body: the durable offset (6 bytes) and type (1 byte). */
 const BODY_HEAD_BYTES = 7;
 
 export function encodeRecord(durable: number, { type, payload }: LogRecord): Uint8Array {

@@ -56,7 +56,7 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
     durable = records.at(-1)?.durable ?? 0;
     segments.push({ number, lastIndex: entries.reduce((a, b) => Math.max(a, b), 0) });
   }
-  // Overwritten entries may have had a higher index.
+  // A segment's last index may belong to an entry that was later overwritten, so cap it at the end of the log.
   for (const segment of segments) segment.lastIndex = Math.min(segment.lastIndex, replay.lastIndex);
   return { segments, durable, recovered: replay.result(folder) };
 }
@@ -74,7 +74,8 @@ function checkFormat(file: string, first: ReadRecord | undefined): void {
 }
 
 /**
- * Truncates a torn write. If a later record shows that the bad bytes had been made durable, reports corruption instead.
+ * Truncates a torn write. If a later record shows that the invalid bytes were already durable, this function reports
+ * corruption instead.
  */
 async function cutTorn(options: RecoverSegmentsOptions, file: string, bytes: Buffer, end: number): Promise<void> {
   const { disk, readOnly = false, warn } = options;

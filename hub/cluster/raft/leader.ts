@@ -1,4 +1,4 @@
-/** The leader's handling of responses, proposals and configuration changes (thesis §3.5, §3.10, §6.2, chapter 4). */
+/** Handles responses, proposals and configuration changes on the leader (thesis §3.5, §3.10, §6.2, chapter 4). */
 import { type Configuration, type NodeId, quorumVote } from './configuration';
 import { type EntryContent, type LogPosition, type MessageOf, NO_NODE } from './message';
 import type { Progress } from './progress';
@@ -13,21 +13,22 @@ export function handleAppendRejected(
 ): void {
   const { from, index, hint } = message;
   progress.recentlyActive = true;
-  // None of the follower's entries up to `hint.index` has a term above `hint.term`. The logs therefore can't match
-  // beyond the leader's last entry whose term is at most `hint.term`.
+  // None of the follower's entries up to `hint.index` has a term above `hint.term`. The two logs therefore can't match
+  // beyond the leader's last entry with a term of `hint.term` or lower.
   const meeting = hint.term > 0 ? state.log.lastAtOrBelow(hint.index, hint.term).index : hint.index;
   if (!progress.reject(index, meeting)) return;
   if (progress.mode === 'replicate') progress.becomeProbe();
   sendAppend(state, from);
 }
 
-/** Records that `from`, which may be the leader itself, has all entries up to `index`. */
+/** Records that the node `from` has all entries up to `index`. That node may be the leader itself. */
 export function handleAppendAccepted(state: RaftState, from: NodeId, progress: Progress, index: number): void {
   progress.recentlyActive = true;
   const news = progress.acknowledge(index);
   const probed = progress.mode === 'probe' && progress.match === index;
   if (!news && !probed) return;
-  // It doesn't matter which snapshot the follower has, as long as the log still contains every entry that it lacks.
+  // It doesn't matter which snapshot the follower has, as long as the leader's log still contains every entry that the
+  // follower is missing.
   const hasSnapshot = progress.mode === 'snapshot' && progress.match + 1 >= state.log.firstIndex;
   if (progress.mode === 'probe' || hasSnapshot) progress.becomeReplicate();
   const self = from === state.options.id;
@@ -43,7 +44,7 @@ export function handleAppendAccepted(state: RaftState, from: NodeId, progress: P
 
 export function handleHeartbeatResponse(state: RaftState, from: NodeId, progress: Progress): void {
   progress.recentlyActive = true;
-  // Earlier messages have been either acknowledged or lost by now.
+  // By the time a heartbeat response arrives, all earlier messages have been either acknowledged or lost.
   progress.flowPaused = false;
   if (progress.match < state.log.lastIndex || progress.mode === 'probe') sendAppend(state, from);
 }
@@ -74,7 +75,7 @@ export function checkQuorum(state: RaftState): void {
 /** @returns the new entry's log position, or undefined if the proposal was dropped */
 export function propose(state: RaftState, content: EntryContent): LogPosition | undefined {
   const { role, term, log, transferTarget } = state;
-  // Drop proposals during a leadership transfer, because they would delay it (thesis §3.10).
+  // Drop proposals during a leadership transfer, because new entries would delay the transfer (thesis §3.10).
   if (role !== 'leader' || !isMember(state, state.options.id) || transferTarget !== NO_NODE) return undefined;
   const admitted = admit(state, content);
   if (!appendAsLeader(state, admitted)) return undefined;
@@ -84,8 +85,8 @@ export function propose(state: RaftState, content: EntryContent): LogPosition | 
 }
 
 /**
- * Replaces a configuration change with a no-op if another change is pending (thesis §4.1). The proposer therefore still
- * sees an entry applied at the index it was given.
+ * Replaces a configuration change with a no-op if another change is pending (thesis §4.1). Because a no-op is appended,
+ * an entry is still applied at the index that the proposer is waiting for.
  */
 function admit(state: RaftState, content: EntryContent): EntryContent {
   const isPending = state.pendingConfigurationIndex > state.log.applied;
@@ -95,8 +96,9 @@ function admit(state: RaftState, content: EntryContent): EntryContent {
 /**
  * Switches to a new configuration. A change takes effect when it is applied, not when it is appended, so only one
  * change may be pending (see `admit`). As a result, callers must remove at most one voter at a time and must leave at
- * least two voters. Otherwise the remaining servers might not know that the change is committed. They would need votes
- * from removed servers, which have longer logs, know they were removed, and never campaign again.
+ * least two voters. Otherwise, the remaining servers might not know that the change is committed, and would still need
+ * votes from the removed servers. The removed servers have longer logs, so they would withhold their votes. They also
+ * know that they were removed, so they would never campaign themselves.
  */
 export function switchConfiguration(state: RaftState, configuration: Configuration): void {
   state.configuration = configuration;
@@ -104,12 +106,12 @@ export function switchConfiguration(state: RaftState, configuration: Configurati
   if (state.role !== 'leader') return;
   const { id, stepDownOnRemoval } = state.options;
   if (!isMember(state, id) || isLearner(state, id)) {
-    // Without `stepDownOnRemoval`, a removed leader keeps leading, without counting itself toward the quorum, until it
-    // is told to step down or transfers leadership (thesis §4.2.2).
+    // Without `stepDownOnRemoval`, a removed leader keeps leading until it is told to step down or it transfers
+    // leadership. In the meantime, it doesn't count itself toward the quorum (thesis §4.2.2).
     if (stepDownOnRemoval) becomeFollower(state, state.term, NO_NODE);
     return;
   }
-  // A smaller quorum may commit more entries immediately. Probe new members without waiting for a heartbeat.
+  // With a smaller quorum, more entries may be ready to commit. Probe new members without waiting for a heartbeat.
   if (advanceCommit(state)) broadcastAppend(state);
   else for (const [follower] of getFollowers(state)) sendMissing(state, follower);
   if (!configuration.voters.includes(state.transferTarget)) state.transferTarget = NO_NODE;

@@ -15,11 +15,14 @@
  */
 import { type RaftEntry, type EntryContent, invariant, LOG_START, type LogPosition, type Snapshot } from './message';
 
-/** The part of the log that isn't on disk yet. Writing it overwrites all stored entries from its first index onward. */
+/**
+ * The part of the log that isn't on disk yet. Writing this part overwrites any stored entries at or after its first
+ * index.
+ */
 export interface UnstablePart {
   readonly snapshot: Snapshot | undefined;
   readonly entries: readonly RaftEntry[];
-  /** Entries that this write may overwrite on disk. It is unknown whether they were committed. */
+  /** The entries on disk that this write may overwrite. This server doesn't know whether they were committed. */
   readonly replaced: readonly RaftEntry[];
 }
 
@@ -29,7 +32,7 @@ export class MemoryLog {
   applied: number;
   private applying: number;
   private entries: RaftEntry[];
-  /** The last position that was compacted away. */
+  /** The position of the last entry removed by compaction. */
   private base: LogPosition;
   /** A snapshot that was received but isn't durable yet. */
   private pendingSnapshot: Snapshot | undefined;
@@ -65,12 +68,15 @@ export class MemoryLog {
     return this.pendingSnapshot !== undefined;
   }
 
-  /** @returns undefined when the entry was compacted away, or is beyond the end */
+  /** @returns undefined if the entry was removed by compaction or the index is past the end of the log */
   termAt(index: number): number | undefined {
     return index === this.base.index ? this.base.term : this.entries[index - this.firstIndex]?.term;
   }
 
-  /** Whether the log contains `position`, and so matches up to that point (Log Matching Property, thesis §3.5). */
+  /**
+   * Whether this log contains `position`. If it does, it matches the other server's log up to that point (Log Matching
+   * Property, thesis §3.5).
+   */
   matches(position: LogPosition): boolean {
     return this.termAt(position.index) === position.term;
   }
@@ -125,8 +131,8 @@ export class MemoryLog {
 
   /**
    * Returns the highest position at or below `index` whose term is at most `term`. No later position can match a log
-   * that has `term` at `index`, so a rejected append can skip whole terms (thesis §3.5, end). A returned term of 0
-   * means unknown, because the entry was compacted.
+   * that has `term` at `index`, so the leader can skip whole terms after a rejected append (end of thesis §3.5). If the
+   * returned term is 0, the entry was compacted and its term is unknown.
    */
   lastAtOrBelow(index: number, term: number): LogPosition {
     for (let at = index; at > 0; at -= 1) {
@@ -137,7 +143,9 @@ export class MemoryLog {
     return LOG_START;
   }
 
-  /** Advances the commit index, which never decreases. An index past the end of the log is a caller bug. */
+  /**
+   * Advances the commit index, which never decreases. Passing an index past the end of the log is a bug in the caller.
+   */
   commitTo(index: number): boolean {
     if (index <= this.committed) return false;
     invariant(index <= this.lastIndex, () => `commit index ${index} is beyond the log's end ${this.lastIndex}`);
@@ -218,11 +226,14 @@ export class MemoryLog {
   }
 }
 
-/** The approximate per-entry overhead on the wire. Only used for limits. */
+/** The approximate per-entry overhead on the wire. This estimate is used only to enforce size limits. */
 const ENTRY_OVERHEAD_BYTES = 32;
 const CHANGE_BYTES = 16;
 
-/** Returns an entry's payload size. A no-op counts as 0, so limits never stop a leader from starting its term. */
+/**
+ * Returns an entry's payload size. A no-op counts as 0 bytes, so size limits never prevent a new leader from appending
+ * its initial no-op.
+ */
 function payloadBytes(entry: EntryContent): number {
   if (entry.kind === 'data') return entry.data.length;
   if (entry.kind === 'no-op') return 0;

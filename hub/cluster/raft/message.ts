@@ -13,14 +13,17 @@ export interface LogPosition {
 export const LOG_START: LogPosition = { term: 0, index: 0 };
 
 export type EntryContent =
-  /** A leader's first entry in its term (thesis §6.4, step 1). Also replaces a rejected configuration change. */
+  /**
+   * A leader's first entry in its term (thesis §6.4, step 1). A no-op also stands in for a rejected configuration
+   * change.
+   */
   | { readonly kind: 'no-op' }
   | { readonly kind: 'data'; readonly data: Uint8Array }
   | { readonly kind: 'configuration'; readonly change: ConfigurationChange };
 
 export type RaftEntry = LogPosition & EntryContent;
 
-/** The state machine's state, which replaces all entries up to and including `index` (thesis §5). */
+/** A snapshot of the state machine, which replaces all entries up to and including `index` (thesis §5). */
 export interface Snapshot extends LogPosition {
   readonly configuration: Configuration;
   readonly data: Uint8Array;
@@ -49,7 +52,7 @@ export type MessageBody =
       readonly entries: readonly RaftEntry[];
       readonly commit: number;
     }
-  /** All entries up to `index` match. */
+  /** The follower's log matches the leader's up to `index`. */
   | { readonly kind: 'append-accepted'; readonly index: number }
   /** The follower has no matching entry at `index`. `hint` is a position where the logs may match. */
   | { readonly kind: 'append-rejected'; readonly index: number; readonly hint: LogPosition }
@@ -68,7 +71,7 @@ export type MessageBody =
 export type Message = Envelope & MessageBody;
 export type MessageOf<Kind extends MessageBody['kind']> = Envelope & Extract<MessageBody, { readonly kind: Kind }>;
 
-// Errors for invariant violations in the consensus core. These errors stop the node before it can do harm.
+// Errors for invariant violations in the consensus core. These errors stop the node before it can do any damage.
 
 export class RaftInvariantError extends Error {
   override readonly name = 'RaftInvariantError';

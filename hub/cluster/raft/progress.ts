@@ -12,17 +12,23 @@ export interface WindowLimits {
 }
 
 export class Progress {
-  /** The highest index known to match ("matchIndex", thesis figure 3.1). It never decreases within a term. */
+  /**
+   * The highest index at which the follower's log is known to match the leader's ("matchIndex", thesis figure 3.1).
+   * This index never decreases within a term.
+   */
   match = 0;
   mode: ProgressMode = 'probe';
   /** Whether the follower has responded since the last quorum check (thesis §6.2). */
   recentlyActive = false;
   /** The index of the snapshot in flight, or 0. */
   pendingSnapshot = 0;
-  /** Unacknowledged appends and their last indexes, limited by count and size (thesis §10.2.1, pipelining). */
+  /**
+   * The last index and size of each unacknowledged append. Both the number of appends and their total size are limited
+   * (thesis §10.2.1, pipelining).
+   */
   inflight: readonly { readonly through: number; readonly bytes: number }[] = [];
   flowPaused = false;
-  /** The highest commit index sent so far that this follower could use. */
+  /** The highest commit index sent to this follower, capped at the last entry sent to it. */
   toldCommit = 0;
 
   /** @param next the index of the next entry to send ("nextIndex"); always above `match` */
@@ -42,7 +48,7 @@ export class Progress {
     return this.inflight.length >= maxInflightMessages || bytes >= maxInflightBytes;
   }
 
-  /** If a snapshot was sent, probing starts after it. */
+  /** Switches to probe mode. If a snapshot was sent, probing starts at the entry after the snapshot. */
   becomeProbe(): void {
     this.enter('probe', Math.max(this.match, this.pendingSnapshot) + 1);
     this.regressToldCommit();
@@ -72,7 +78,8 @@ export class Progress {
       return;
     }
     if (count > 0) {
-      // Advance optimistically. The next append's consistency check detects any loss (thesis §10.2.1).
+      // Advance `next` optimistically. If this append is lost, the next append will fail its consistency check (thesis
+      // §10.2.1).
       this.next += count;
       this.inflight = [...this.inflight, { through: this.next - 1, bytes }];
     }

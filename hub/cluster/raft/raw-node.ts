@@ -25,11 +25,14 @@ type SoftState = Readonly<Pick<RaftState, 'leader' | 'role'>>;
 export interface Persist extends UnstablePart {
   readonly number: number;
   /**
-   * The hard state must be written first, because a server that stores a configuration entry must also know the commit
-   * index at that time.
+   * The hard state, which must be written before the entries. A server that stores a configuration entry must also know
+   * what the commit index was when it received that entry.
    */
   readonly hardState: HardState | undefined;
-  /** False if only the commit index changed, which is safe to lose in a power failure. */
+  /**
+   * Whether the write needs an fsync. False if only the commit index changed, because the commit index can safely be
+   * lost in a power failure.
+   */
   readonly mustSync: boolean;
 }
 
@@ -40,7 +43,7 @@ export interface Output {
   /** Work that the driver can do immediately. */
   readonly now: {
     readonly messages: readonly Message[];
-    /** Entries that are committed, and durable on this server. */
+    /** Entries that are both committed and durable on this server. */
     readonly apply: readonly RaftEntry[];
     readonly reads: readonly ReadState[];
   };
@@ -59,7 +62,7 @@ export class RawNode {
   private lastHardState: HardState;
   private lastSoftState: SoftState;
   private writes = 0;
-  /** The write in progress, and the self-addressed messages to deliver once it is durable. */
+  /** The write in progress, and the messages that this server will deliver to itself once the write is durable. */
   private underWay: { readonly persist: Persist; readonly own: readonly Message[] } | undefined;
 
   constructor(options: RaftOptions, restart: RestartState) {
@@ -119,7 +122,7 @@ export class RawNode {
     return propose(this.state, { kind: 'configuration', change });
   }
 
-  /** Requests a read index, which arrives in `now.reads` unless the request is lost. `read` must be unique. */
+  /** Requests a read index, which is returned in `now.reads` unless the request is lost. `read` must be a unique ID. */
   askRead(read: string): void {
     const { leader, options } = this.state;
     if (this.isLeader) handleReadIndex(this.state, options.id, read);
@@ -130,14 +133,15 @@ export class RawNode {
     if (this.isLeader) startTransfer(this.state, target);
   }
 
-  /** Reports that messages to `id` were lost. Falls back to probing until the follower responds. */
+  /** Reports that messages to follower `id` were lost. The leader falls back to probing until the follower responds. */
   reportUnreachable(id: NodeId): void {
     const progress = this.isLeader ? this.state.progress.get(id) : undefined;
     if (progress?.mode === 'replicate') progress.becomeProbe();
   }
 
   /**
-   * Reports that the snapshot for `id` was sent a while ago. The leader resumes probing to find out whether it arrived.
+   * Reports that some time has passed since a snapshot was sent to follower `id`. The leader resumes probing to find
+   * out whether the snapshot arrived.
    */
   reportSnapshot(id: NodeId): void {
     const progress = this.isLeader ? this.state.progress.get(id) : undefined;
@@ -147,8 +151,8 @@ export class RawNode {
   }
 
   /**
-   * Forgets a disconnected leader so that an election can start early. Any further message from that leader undoes
-   * this.
+   * Forgets a disconnected leader so that an election can start early. If another message arrives from that leader,
+   * this server follows it again.
    */
   forgetLeader(): void {
     if (this.state.role === 'follower') this.state.leader = NO_NODE;
@@ -181,7 +185,8 @@ export class RawNode {
     this.lastSoftState = this.softState;
     const { stable } = log;
     const persist = this.underWay === undefined && this.needsWrite ? this.startWrite() : undefined;
-    // An output that includes a write may apply that write's entries. Otherwise, only durable entries can be applied.
+    // If the output includes a write, that write's entries can be applied too. Otherwise, only durable entries can be
+    // applied.
     const apply = log.nextToApply(persist === undefined ? stable : log.lastIndex, options.limits.maxApplyBytes);
     log.handedOut(apply.at(-1)?.index ?? 0);
     const messages = outbox.now.splice(0);
@@ -192,7 +197,7 @@ export class RawNode {
       return { softState, persist, now, afterPersist };
     }
     if (this.underWay === undefined) {
-      // Nothing is left to write, so messages that waited for the disk can be sent.
+      // Nothing is left to write, so send the messages that were waiting for a write to finish.
       messages.push(...outbox.afterPersist.splice(0));
       for (const own of outbox.own.splice(0)) this.step(own);
     }
@@ -225,8 +230,8 @@ export class RawNode {
   }
 
   /**
-   * Applies a committed configuration change. Call this before passing the entry to the state machine. A snapshot taken
-   * between those two steps must not include the entry.
+   * Applies a committed configuration change. Call this before passing the entry to the state machine. If a snapshot is
+   * taken after this call but before the state machine receives the entry, the snapshot must not include the entry.
    */
   applyChange(change: ConfigurationChange): Configuration {
     switchConfiguration(this.state, applyConfigurationChange(this.state.configuration, change));
@@ -237,7 +242,10 @@ export class RawNode {
     this.state.log.appliedTo(index);
   }
 
-  /** Removes log entries up to `index`. From now on, `options.snapshot` must be at `index` or later (thesis §5.1). */
+  /**
+   * Removes log entries up to `index`. After this call, `options.snapshot` must return a snapshot at `index` or later
+   * (thesis §5.1).
+   */
   compact(index: number): void {
     this.state.log.compact(index);
   }

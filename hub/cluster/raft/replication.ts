@@ -1,4 +1,7 @@
-/** How the leader sends appends, snapshots and heartbeats, commits entries and confirms reads (thesis §3.5, §3.6, §6.4). */
+/**
+ * Leader-side replication: sending appends, snapshots and heartbeats; committing entries; and confirming reads (thesis
+ * §3.5, §3.6, §6.4).
+ */
 import { type NodeId, quorumIndex, quorumVote } from './configuration';
 import { sumPayloadBytes } from './log';
 import { type EntryContent, invariant } from './message';
@@ -14,7 +17,8 @@ export function appendAsLeader(state: RaftState, content: EntryContent): boolean
   if (state.uncommittedBytes > 0 && bytes > 0 && isTooMuch) return false;
   state.uncommittedBytes += bytes;
   log.append([{ term, index: log.lastIndex + 1, ...content }]);
-  // The leader counts itself only once the entries are on its own disk. Followers may be faster (thesis §10.2.1).
+  // The leader counts itself toward the quorum only once the entries are on its own disk. Followers may finish writing
+  // first (thesis §10.2.1).
   send(state, options.id, { kind: 'append-accepted', index: log.lastIndex });
   return true;
 }
@@ -39,7 +43,10 @@ export function broadcastAppend(state: RaftState): void {
 
 export const sendMissing = (state: RaftState, to: NodeId): boolean => sendAppend(state, to, false);
 
-/** Sends the missing entries, or an empty append if none are missing. Sends nothing while the follower's flow is paused. */
+/**
+ * Sends a follower the entries it is missing, or an empty append if it has them all. Sends nothing while replication to
+ * that follower is paused.
+ */
 export function sendAppend(state: RaftState, to: NodeId, evenIfEmpty = true): boolean {
   const { log, options } = state;
   const progress = state.progress.get(to);
@@ -47,7 +54,8 @@ export function sendAppend(state: RaftState, to: NodeId, evenIfEmpty = true): bo
   const index = progress.next - 1;
   const term = log.termAt(index);
   if (term === undefined) return sendSnapshot(state, to, progress);
-  // If the window is full, send an empty append. The response reveals whether the in-flight messages were lost.
+  // If the in-flight window is full, send an empty append. The follower's response reveals whether any in-flight
+  // messages were lost.
   const throttled = progress.mode === 'replicate' && progress.isFull;
   const entries = throttled ? [] : (log.slice(progress.next, log.lastIndex, options.limits.maxAppendBytes) ?? []);
   if (entries.length === 0 && !evenIfEmpty) return false;
@@ -71,7 +79,10 @@ function sendSnapshot(state: RaftState, to: NodeId, progress: Progress): boolean
   return true;
 }
 
-/** Asserts leadership (thesis §3.4) and requests confirmation of the newest read, which covers all older reads. */
+/**
+ * Sends heartbeats to maintain leadership (thesis §3.4). Each heartbeat asks the follower to confirm the newest read,
+ * which also confirms all older reads.
+ */
 export function broadcastHeartbeat(state: RaftState): void {
   const read = [...state.reads.keys()].at(-1);
   for (const [id, progress] of getFollowers(state)) {
@@ -87,8 +98,8 @@ export function broadcastHeartbeat(state: RaftState): void {
 /** @param from the leader itself, or the follower that forwarded the read */
 export function handleReadIndex(state: RaftState, from: NodeId, read: string): void {
   const { log } = state;
-  // A new leader doesn't know the commit index until it commits an entry in its own term (§6.4, step 1). Its last index
-  // is a safe upper bound.
+  // A new leader doesn't know the commit index until it commits an entry in its own term (§6.4, step 1). Until then,
+  // the leader's last log index is a safe upper bound.
   const index = log.termAt(log.committed) === state.term ? log.committed : log.lastIndex;
   state.reads.set(read, { from, index, confirmedBy: new Map() });
   confirmRead(state, state.options.id, read);

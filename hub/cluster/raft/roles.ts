@@ -6,7 +6,10 @@ import { Progress } from './progress';
 import { appendAsLeader, broadcastAppend } from './replication';
 import { isLearner, isMember, type RaftState, send } from './state';
 
-/** Resets all per-term state, including replication progress from an earlier term as leader (thesis §3.4, §3.5). */
+/**
+ * Resets all per-term state, including any replication progress left over from when this server was leader (thesis
+ * §3.4, §3.5).
+ */
 function enterTerm(state: RaftState, term: number): void {
   const { id, electionTicks, random, limits } = state.options;
   if (state.term !== term) {
@@ -44,8 +47,8 @@ function becomeLeader(state: RaftState): void {
   const own = state.progress.get(state.options.id);
   own?.becomeReplicate();
   if (own !== undefined) own.recentlyActive = true;
-  // Any uncommitted entry could be a previous leader's configuration change, so block new changes until all of them are
-  // applied (§4.1).
+  // Any uncommitted entry could be a previous leader's configuration change, so block new changes until all existing
+  // entries are applied (§4.1).
   state.pendingConfigurationIndex = state.log.lastIndex;
   state.uncommittedBytes = sumPayloadBytes(state.log.uncommitted());
   // Committing this no-op also commits entries from earlier terms (thesis §3.6.2).
@@ -121,7 +124,8 @@ export function handleVoteRequest(state: RaftState, request: MessageOf<'request-
   const free = state.vote === NO_NODE && state.leader === NO_NODE;
   const maySupport = state.vote === from || free || (preVote && request.term > state.term);
   const granted = maySupport && state.log.allowsCandidate(request.last);
-  // A grant carries the candidate's term. A pre-vote does not raise this server's own term (thesis §9.6).
+  // A granted vote carries the candidate's term. Granting a pre-vote doesn't increase this server's own term (thesis
+  // §9.6).
   send(state, from, { kind: 'vote', preVote, granted }, granted ? request.term : state.term);
   if (preVote || !granted) return;
   state.vote = from;

@@ -30,12 +30,16 @@ export interface RaftOptions {
   /** The base election timeout. The actual timeout is randomized within [electionTicks, 2 × electionTicks). */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  /** Returns a uniform value in [0, 1) for election timeouts (thesis §3.4). The core's only source of randomness. */
+  /**
+   * Returns a uniform random value in [0, 1) for election timeouts (thesis §3.4). This function is the core's only
+   * source of randomness.
+   */
   readonly random: () => number;
   /** Whether to run a pre-vote before each election (thesis §9.6). */
   readonly preVote: boolean;
   /**
-   * Whether a leader without a quorum steps down, and servers with a live leader withhold votes (thesis §6.2, §4.2.3).
+   * Whether to enable quorum checks. If enabled, a leader steps down when it loses its quorum, and servers withhold
+   * their votes while they have a live leader (thesis §6.2, §4.2.3).
    */
   readonly checkQuorum: boolean;
   /** Whether a removed or demoted leader steps down immediately instead of waiting for a successor (thesis §4.2.2). */
@@ -74,7 +78,7 @@ export class RaftState {
   readonly outbox: {
     readonly now: Message[];
     readonly afterPersist: Message[];
-    /** Self-addressed messages, delivered once the current write is durable. */
+    /** Messages that this server sends to itself. They are delivered once the current write is durable. */
     readonly own: Message[];
     readonly reads: ReadState[];
   } = { now: [], afterPersist: [], own: [], reads: [] };
@@ -127,10 +131,10 @@ export function syncProgressWithMembers(state: RaftState): void {
   );
 }
 
-/** Whether the message depends on state that must be durable before it is sent (thesis §3.8). */
+/** Whether the message must be held until the state that it depends on is durable (thesis §3.8). */
 function mustWaitForDisk(body: MessageBody): boolean {
-  // If vote requests didn't wait, a candidate could crash, lose its log tail, campaign again in the same term, and
-  // count votes that were granted to the longer log.
+  // If vote requests were sent before the write finished, a candidate could crash, lose the end of its log, campaign
+  // again in the same term, and count votes that were granted on the basis of its longer log.
   if (body.kind === 'request-vote') return !body.preVote;
   return body.kind === 'append-accepted' || body.kind === 'append-rejected' || body.kind === 'vote';
 }

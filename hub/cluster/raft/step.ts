@@ -8,7 +8,10 @@ import { isMember, type RaftState, send } from './state';
 
 type LeaderMessage = MessageOf<'append' | 'heartbeat' | 'snapshot'>;
 
-/** Whether this is a message type that only the term's single leader sends (Election Safety, thesis figure 3.2). */
+/**
+ * Whether the message is of a type that only a leader sends. Each term has at most one leader (Election Safety, thesis
+ * figure 3.2).
+ */
 const isFromLeader = (message: Message): message is LeaderMessage =>
   message.kind === 'append' || message.kind === 'heartbeat' || message.kind === 'snapshot';
 
@@ -36,7 +39,10 @@ export function step(state: RaftState, message: Message): void {
   } else if (message.kind === 'read-answer') state.outbox.reads.push({ read: message.read, index: message.index });
 }
 
-/** Whether a message's higher term should be adopted. Pre-votes and their grants carry a future term (thesis §9.6). */
+/**
+ * Whether this server should adopt the message's higher term. Pre-vote requests and granted pre-votes carry a future
+ * term, which must not be adopted (thesis §9.6).
+ */
 function raisesTerm(message: Message): boolean {
   if (message.kind === 'request-vote') return !message.preVote;
   return message.kind !== 'vote' || !message.preVote || !message.granted;
@@ -45,8 +51,9 @@ function raisesTerm(message: Message): boolean {
 function answerStale(state: RaftState, message: Message): void {
   const { checkQuorum, preVote } = state.options;
   if (message.kind === 'append' || message.kind === 'heartbeat') {
-    // This server has a higher term than the leader but hasn't requested votes in that term. Unless it responds, the
-    // leader will never learn of the term, and this server can never rejoin (thesis §9.6, last paragraph; §6.2).
+    // This server has a higher term than the leader but hasn't requested votes in that term. Unless this server
+    // responds, the leader will never learn of the higher term, and this server will never be able to rejoin (thesis
+    // §9.6, last paragraph; §6.2).
     if (checkQuorum || preVote) send(state, message.from, { kind: 'append-accepted', index: 0 });
   } else if (message.kind === 'request-vote' && message.preVote) {
     send(state, message.from, { kind: 'vote', preVote: true, granted: false });
@@ -81,7 +88,7 @@ function follow(state: RaftState, message: LeaderMessage): void {
 function takeAppend(state: RaftState, { from, previous, entries, commit }: MessageOf<'append'>): void {
   const { log } = state;
   if (previous.index < log.committed) {
-    // The message is stale. All committed entries already match.
+    // The append is stale. This log already matches the leader's up to the commit index.
     send(state, from, { kind: 'append-accepted', index: log.committed });
     return;
   }
@@ -91,7 +98,7 @@ function takeAppend(state: RaftState, { from, previous, entries, commit }: Messa
     send(state, from, { kind: 'append-rejected', index: previous.index, hint });
     return;
   }
-  // Beyond the entries that this append verified, the log may still differ from the leader's (thesis §3.5).
+  // This log may still differ from the leader's after the last entry that this append verified (thesis §3.5).
   log.commitTo(Math.min(commit, matching));
   send(state, from, { kind: 'append-accepted', index: matching });
 }

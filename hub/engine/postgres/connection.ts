@@ -1,4 +1,4 @@
-/** A PostgreSQL connection that detects connection loss promptly. The client library alone may wait forever. */
+/** A PostgreSQL connection that detects disconnects promptly. On its own, the client library could wait forever. */
 import net from 'node:net';
 import { Client, DatabaseError, type QueryResultRow } from 'pg';
 import { HubError } from '../../../core/base/errors';
@@ -39,7 +39,10 @@ export interface PgConnectionOptions {
   readonly silenceMs?: number;
 }
 
-/** Settings that keep acknowledged entries durable and intact. The hub refuses to use a server without them. */
+/**
+ * The server settings that keep acknowledged entries durable and intact. The hub refuses to use a server that lacks
+ * these settings.
+ */
 const NEEDED = [
   ['fsync', ['on']],
   ['synchronous_commit', ['on', 'remote_apply']],
@@ -159,7 +162,8 @@ export class PgConnection {
       this.socket.setTimeout(this.silenceMs);
       try {
         const answer = await Promise.race([ask(), this.whenLost]);
-        // If a commit is canceled while it waits for a standby, PostgreSQL confirms it with only a warning.
+        // If a commit is canceled while waiting for a standby, PostgreSQL still reports success and only issues a
+        // warning.
         // eslint-disable-next-line @typescript-eslint/no-unnecessary-condition -- set by the notice handler
         if (this.warned)
           throw this.cut('it confirmed a write with a warning, so the write may not have reached a standby');
@@ -223,14 +227,14 @@ export class PgConnectionPool {
     this.open = Array.from({ length: count }, () => undefined);
   }
 
-  /** Returns a connection, round-robin. @throws LogUnreachableError */
+  /** Returns the next connection in round-robin order. @throws LogUnreachableError */
   async take(): Promise<PgConnection> {
     const place = this.next++ % this.open.length;
     for (;;) {
       const before = this.open[place];
       const link = await before?.catch(() => undefined);
       if (link?.isLost === false) return link;
-      // Only one of the callers waiting for this connection reopens it.
+      // If several callers are waiting for this connection, only one of them reopens it.
       if (this.open[place] === before) return (this.open[place] = this.connect(place));
     }
   }

@@ -1,4 +1,6 @@
-/** Copies a whole hub into an empty schema in one transaction, preserving its ID, sequences and digests. */
+/**
+ * Copies an entire hub into an empty schema in one transaction, preserving the hub's ID, sequence numbers and digests.
+ */
 import type { Cursor } from '../../../core/protocol/log-line';
 import { HubError } from '../../../core/base/errors';
 import type { DatabaseUrl } from '../../config/database-url';
@@ -16,7 +18,9 @@ export interface HubDump {
   readonly lines: AsyncIterable<readonly LogLine[]>;
 }
 
-/** A longer timeout than usual, because a standby may take a while to replicate this much data. */
+/**
+ * The import's query timeout. It is longer than usual because a standby may take a while to replicate an entire hub.
+ */
 const SILENCE_MS = 120_000;
 
 async function isThere(link: PgConnection, { schema, place }: DatabaseUrl, hub: HubDump): Promise<boolean> {

@@ -1,7 +1,7 @@
 /**
- * The registry of hub processes that share a database. Each process updates its own row periodically. That write also
- * validates a new connection: the commit waits for the standbys, so it fails on a former primary that has restarted
- * without them. A backup process has no row, so it writes a WAL message instead.
+ * The registry of hub processes that share a database. Each process updates its own row periodically. The same update
+ * is used to validate a new connection: the commit waits for the standbys, so it fails on a former primary that has
+ * restarted without standbys. A process that is making a backup has no row, so it writes a WAL message instead.
  */
 import type { AlertCause } from '../../monitoring/alerts';
 import { randomUUID } from 'node:crypto';
@@ -14,11 +14,14 @@ import type { HubProcesses } from '../shared-log/shared-engine';
 import type { PgConnection, PgConnectionPool } from './connection';
 
 const REFRESH_MS = 5_000;
-/** The handover timeout, so that a hub can stop even when its database is unreachable. */
+/** The handover timeout, which lets a hub stop even when its database is unreachable. */
 const HAND_OVER_MS = 1_000;
 /** How long a killed process remains listed. */
 const LIVE = "interval '20 seconds'";
-/** The number of missed notifications that indicates a delivery problem. A single one may still be in transit. */
+/**
+ * The number of missed notifications that indicates a delivery problem. A single missing notification may just be in
+ * transit.
+ */
 const MISSING = 3;
 /** The status note for a connection that drops notifications, such as PgBouncer in transaction mode. */
 const NO_NOTIFICATIONS = "; notifications are not arriving, so other hubs' entries are delayed by up to a second";
@@ -44,7 +47,7 @@ export class NodeRegistry implements HubProcesses {
   readonly id = randomUUID();
   private live: readonly NodeRow[] = [];
   private timer: NodeJS.Timeout | undefined;
-  /** The number of this process's test notifications missed since the last one arrived. */
+  /** The number of test notifications that this process has sent since it last received a notification. */
   private unheard = 0;
   refresh = (): Promise<void> => Promise.resolve();
   private server = '';
@@ -110,8 +113,8 @@ export class NodeRegistry implements HubProcesses {
   }
 
   /**
-   * Reports hubs that run different versions. A mismatch is temporary during a rolling upgrade. At any other time, it
-   * means that a hub wasn't upgraded.
+   * Raises an alert if the hubs run different versions. A temporary mismatch is normal during a rolling upgrade. At any
+   * other time, a mismatch means that a hub wasn't upgraded.
    */
   alerts(): readonly AlertCause[] {
     const { own } = this;

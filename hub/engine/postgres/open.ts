@@ -56,7 +56,7 @@ export async function openPostgresEngine(options: PostgresEngineOptions): Promis
   const log = new PostgresLog(url, hubId, processes);
   const engine = await openSharedEngine({ log, processes, maxAuthAgeMs, crash, clock });
   if (own === undefined) return engine;
-  // If the database cannot be written now, the next change to the clients records the version.
+  // If the database isn't writable now, the next client table change will record the required version.
   await log.requireVersionFor(engine.clients.table).catch((error: unknown) => {
     warn(`Cannot record the minimum hub version in the database: ${getErrorMessage(error)}`);
   });

@@ -115,8 +115,8 @@ class Statements implements LogStatements {
   }
 
   /**
-   * Confirms this turn's reads by committing a write. Another process's commit can become visible before it has been
-   * replicated, but our commit doesn't return until both commits have been replicated.
+   * Confirms the reads made during this turn by committing a write. Another process's commit can become visible before
+   * it has been replicated, but this process's commit doesn't return until both commits have been replicated.
    */
   readonly confirm = async (): Promise<void> => {
     const { turn } = this;
@@ -144,9 +144,10 @@ class Statements implements LogStatements {
          ) as sized where bytes <= $4 or sequence = first order by sequence`,
         [sequence, end, rows, limit],
       );
-    // Keep the range short. For a long range, a server without statistics might sort all remaining lines.
+    // Query a short range, because a server without table statistics might sort all remaining lines to serve a long
+    // one.
     const lines = await upTo(Math.min(last, sequence + rows));
-    // The range can only be empty if a repair left a gap that large.
+    // The range can be empty only if a repair left a gap that spans the entire range.
     return lines.length > 0 || sequence + rows >= last ? lines : upTo(last);
   };
 
@@ -228,7 +229,7 @@ export class PostgresLog implements SharedLog {
     try {
       return await work(new Statements(this, link));
     } finally {
-      // If the connection was lost, the turn ended with it.
+      // If the connection was lost, the write lock has already been released.
       if (!link.isLost && link.isInTransaction) await link.run('rollback').catch(() => undefined);
     }
   };

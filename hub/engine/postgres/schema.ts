@@ -11,8 +11,8 @@ import type { PgConnection } from './connection';
 const FORMAT = 1;
 
 /**
- * Builds the DDL. `line` is text because it holds the exact bytes defined in PROTOCOL.md; jsonb would reorder the
- * fields.
+ * Builds the DDL. The `line` column has type text because it must hold the exact bytes defined in PROTOCOL.md. A jsonb
+ * column would reorder the fields.
  */
 const tables = (schema: string, hubId: string): string => `
   begin;

@@ -1,8 +1,9 @@
 /**
- * The engine for a log shared by several hub processes: batch commands → plan against the last known head → append →
- * commit, respond, notify listeners. If another process appended first, or an ID is already in the log, the engine
- * waits for its turn (the write lock), reads the new entries, looks up the IDs and plans again. It recovers from a lost
- * connection the same way, because the IDs reveal whether the append succeeded.
+ * The engine for a log shared by several hub processes. The engine batches commands, plans the batch against the last
+ * known head, appends it, and then commits, responds and notifies listeners. If another process appended first, or an
+ * ID is already in the log, the engine waits for its turn (the write lock), reads the new entries, looks up the IDs and
+ * plans again. The engine recovers from a lost connection the same way, because looking up the IDs reveals whether the
+ * append succeeded.
  */
 import { entryKey } from '../../../core/entry/entry';
 import { HubError } from '../../../core/base/errors';
@@ -151,8 +152,8 @@ class SharedEngine {
   }
 
   /**
-   * Resolves when this process has read everything currently in the log. All calls made before a read starts share that
-   * read.
+   * Resolves when this process has read everything currently in the log. Calls that are waiting for the next read to
+   * start all share that read.
    */
   catchUp(): Promise<void> {
     return (this.following ??= new Promise((resolve) => {
@@ -165,7 +166,10 @@ class SharedEngine {
     }));
   }
 
-  /** Retries while the log is unreachable, up to the timeout. Use it only for read-only operations. */
+  /**
+   * Retries an operation until the log is reachable or the timeout expires. Use this method only for read-only
+   * operations.
+   */
   async withRetries<T>(read: () => Promise<T>, timeoutMs = TIMEOUT_MS): Promise<T> {
     const { clock } = this.options;
     const deadline = clock.monotonic() + timeoutMs;
@@ -180,7 +184,7 @@ class SharedEngine {
     }
   }
 
-  /** Records why the log is unavailable. An unexpected error or a replaced log terminates the process. */
+  /** Records why the log is unavailable. The process exits if the error is unexpected or the log has been replaced. */
   private failed(error: unknown): void {
     if (error instanceof HubError && error.code === 'diverged') this.options.crash(error);
     else if (error instanceof HubError) this.logAlert = toAlertCause('database', error);

@@ -39,14 +39,14 @@ export interface LogStatements {
   /** Returns the log's current position. @param own the last position that the caller has seen */
   readonly position: (own: Cursor) => Promise<Position>;
   /**
-   * @param after the head for which the lines were planned
-   * @param redacted the sequences of entries to redact in the same step
+   * @param after the log head that the lines were planned against
+   * @param redacted the sequence numbers of the entries to redact in the same step
    * @returns true once the lines are durable; false, with nothing changed, if another process appended first or one of
    * the IDs is already in the log
    */
   readonly append: (after: Cursor, lines: readonly LogLine[], redacted: readonly number[]) => Promise<boolean>;
   /**
-   * Updates the client table. Processes too old for the tokens in `after` then see a different history and exit.
+   * Updates the client table. Processes too old for the tokens in `after` will then detect a changed history and exit.
    * @returns the same as `append`
    */
   readonly changeClients: (before: ClientTable, after: ClientTable) => Promise<boolean>;
@@ -75,14 +75,14 @@ export interface SharedLog {
   readonly exclusively: <T>(work: (turn: LogStatements) => Promise<T>) => Promise<T>;
   /** Performs a throwaway write. Fails like an append if the disk is full. */
   readonly tryWriting: () => Promise<void>;
-  /** Calls the listener when other processes may have written, at least every two seconds. */
+  /** Calls the listener whenever another process may have written to the log, and at least every two seconds. */
   readonly onWake: (listener: () => void) => void;
   readonly close: () => Promise<void>;
 }
 
 // Conversion between the client table and row-level changes.
 
-/** The prefix of user row IDs. It can't collide with a client ID, which is hexadecimal. */
+/** The prefix for user row IDs. Client IDs are hexadecimal, so they can't collide with user row IDs. */
 const PERSON = 'person:';
 
 type Rows = ReadonlyMap<string, ClientRecord | PersonRecord>;

@@ -13,7 +13,10 @@ type LogState =
   /** The log ends in a torn write. Nothing from `bad` onward was acknowledged. */
   | { readonly kind: 'torn'; readonly bad: BadLine }
   | { readonly kind: 'damaged'; readonly bad: BadLine }
-  /** The log and meta.json are from different times or hubs. `halfLine` is true if the log ends mid-line. */
+  /**
+   * The log and meta.json come from different points in time or different hubs. `halfLine` is true if the log ends
+   * mid-line.
+   */
   | { readonly kind: 'mismatch'; readonly reason: string; readonly halfLine: boolean };
 
 export type LogExamination = Survey & { readonly state: LogState };
@@ -32,7 +35,7 @@ function stateOf({ firstBad: bad, end, fileBytes, overtaken, markSeen }: Survey,
   const { watermark, closed } = meta;
   const mismatch = (reason: string): LogState => ({ kind: 'mismatch', reason, halfLine: bad !== undefined });
   const cutShort = fileBytes < watermark.length;
-  // If the file is too short, report that instead of its incomplete last line.
+  // If the file is too short, report the truncation rather than the incomplete last line.
   const floor = cutShort ? (bad?.reason === MISSING_NEWLINE ? 0 : fileBytes) : closed ? Infinity : watermark.length;
   if (bad !== undefined && (overtaken || bad.offset < floor)) return { kind: 'damaged', bad };
   const [entries, bytes] = [end.sequence - watermark.sequence, fileBytes - watermark.length];

@@ -16,7 +16,7 @@ import { openRecoveredLog } from './interrupted-writes';
 
 export interface BadRegion {
   readonly offset: number;
-  /** The length in bytes. 0 if lines were deleted rather than corrupted. */
+  /** The region's length in bytes. The length is 0 if lines were deleted rather than corrupted. */
   readonly length: number;
   /** The 1-based number of the region's first line. `lines` is the region's line count. */
   readonly lineNumber: number;
@@ -29,7 +29,10 @@ export interface BadRegion {
    * verify that line.
    */
   readonly nextSha256: string | undefined;
-  /** Whether the hash chain verifies the next line. If false, the line is merely plausible. */
+  /**
+   * Whether the hash chain verifies the first line after the region. If false, that line looks valid but can't be
+   * verified.
+   */
   readonly nextIsProven: boolean;
   readonly atEnd: boolean;
 }
@@ -65,10 +68,10 @@ interface Unproven extends Cursor, Pick<BadLine, 'offset' | 'lineNumber'> {
 }
 
 interface OpenRegion extends BadLine {
-  /** The sequence and digest that the previous line claims, if it is readable. */
+  /** The sequence number and digest stated in the previous line, if that line is readable. */
   stated?: Cursor | undefined;
   unproven?: Unproven | undefined;
-  /** The highest sequence number from later batches in the region. */
+  /** The highest sequence number among the region's lines that belong to later batches. */
   lastLater: number;
 }
 
@@ -142,7 +145,10 @@ class Surveyor {
     return (this.open ??= { offset, lineNumber, reason, expected, lastLater: 0 });
   }
 
-  /** Handles an unparsable line. If the previous line is plausible, that line is kept and a new region starts here. */
+  /**
+   * Handles an unparsable line. If the previous line looks valid, it is kept, and a new corrupt region starts at the
+   * unparsable line.
+   */
   private unreadable(offset: number, reason: string): void {
     this.keepUnproven();
     const open = this.openAt(offset, reason);
@@ -162,7 +168,8 @@ class Surveyor {
     }
     open.stated = at;
     if (parts.batchFirst > expected) open.lastLater = Math.max(open.lastLater, parts.sequence);
-    // The line is corrupt if a readable previous line contradicts it, or if it claims to follow the last valid line.
+    // The line is corrupt if the previous line is readable but doesn't chain to it, or if its sequence number says that
+    // it directly follows the last valid line.
     const mayBeGood = stated === undefined && parts.sequence > expected && this.isPlausible(line, parts, offset);
     open.unproven = mayBeGood
       ? {
@@ -176,7 +183,7 @@ class Surveyor {
       : undefined;
   }
 
-  /** Whether the line follows `before` in the chain. If so, the check continues from this line. */
+  /** Whether the line follows `before` in the hash chain. If so, verification continues from this line. */
   private follows(before: Cursor, line: Uint8Array): boolean {
     const checker = new ChainChecker(before, this.gaps);
     if (typeof checker.check(line, 0, line.length) === 'string') return false;
@@ -191,7 +198,7 @@ class Surveyor {
     return tryParseJson(Buffer.from(line).toString('utf8')) !== undefined;
   }
 
-  /** Ends the region before its unverified line, unless that line could be part of a torn write. */
+  /** Ends the corrupt region just before the unverified line, unless that line could be part of a torn write. */
   private keepUnproven(): void {
     const unproven = this.open?.unproven;
     if (unproven === undefined) return;
@@ -203,7 +210,7 @@ class Surveyor {
 
   /**
    * Ends the open region, if any.
-   * @param next the first valid line after it. Skipped sequence numbers count as lost.
+   * @param next the first valid line after the region. Skipped sequence numbers count as lost.
    */
   private close(
     next: Pick<Unproven, 'offset' | 'lineNumber'> & Partial<Unproven>,
@@ -229,7 +236,7 @@ class Surveyor {
   }
 
   finish(fileBytes: number) {
-    // The last line has no successor to verify it.
+    // The last line can't be verified against a later line, because there isn't one.
     if (this.open?.unproven?.end === fileBytes) this.keepUnproven();
     const last = Math.max(this.mark?.sequence ?? 0, this.open?.lastLater ?? 0);
     this.close({ offset: fileBytes, lineNumber: this.lineNumber + 1, sequence: last + 1 }, true, true);

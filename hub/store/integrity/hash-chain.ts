@@ -49,7 +49,10 @@ export class ChainChecker {
     return (this.gaps.get(sequence + 1)?.last ?? sequence) + 1;
   }
 
-  /** @returns the parts of a valid line, which becomes the new head, or the reason the line is invalid */
+  /**
+   * Checks a line. A valid line becomes the new head.
+   * @returns the line's parts, or the reason that the line is invalid
+   */
   check(bytes: Uint8Array, start: number, end: number): LineParts | string {
     const parts = splitLine(bytes, start, end);
     if (typeof parts === 'string') return parts;

@@ -3,7 +3,7 @@
  * missing final newline. Integrity checks read the log as if both were finished, so the digests can be verified.
  *
  * `entries.redacting` records the locations being redacted (PROTOCOL.md, section "Redaction"). Until the redaction
- * finishes, any of them may be partly blanked.
+ * finishes, any of those locations may be partly blanked.
  */
 import * as z from 'zod';
 import { HubError } from '../../../core/base/errors';
@@ -37,8 +37,8 @@ export async function readPendingRedaction(disk: Disk, files: DataFiles): Promis
 }
 
 /**
- * Drops locations that no longer match the log. This can happen when a cluster node truncates its log on startup, or
- * when an operator restores a different log.
+ * Drops locations that no longer match the log. A location can become stale when a cluster node truncates its log on
+ * startup, or when an operator restores a different log.
  */
 export async function filterValidLocations(
   log: DiskFile,
@@ -58,8 +58,8 @@ export async function filterValidLocations(
 }
 
 /**
- * Opens a view of the log with unfinished writes completed.
- * @param length the watermark offset. A partial line after it was never acknowledged, and isn't completed.
+ * Opens a view that shows the log as if all unfinished writes had completed.
+ * @param length the watermark offset. A partial line after this offset was never acknowledged, so it isn't completed.
  */
 export async function openRecoveredLog(disk: Disk, files: DataFiles, length?: number): Promise<DiskFile> {
   const redacting = (await readPendingRedaction(disk, files)) ?? [];

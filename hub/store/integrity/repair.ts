@@ -39,8 +39,8 @@ async function oldMeta({ disk, files, rebuildMeta }: RepairOptions): Promise<Met
 }
 
 /**
- * Whether a region is an unacknowledged tail that the next start will truncate. A clean shutdown never leaves such a
- * tail.
+ * Whether a region is an unacknowledged tail that the hub will truncate on its next start. A clean shutdown never
+ * leaves an unacknowledged tail.
  */
 function isTorn({ atEnd, lost, offset }: BadRegion, meta: Meta | undefined): boolean {
   const mayTear = meta === undefined || (!meta.closed && offset >= meta.watermark.length);
@@ -106,7 +106,7 @@ export async function planRepair(options: RepairOptions) {
     format: DATA_FORMAT,
     hub_id: hubId,
     created_at: own?.created_at ?? recorded_at,
-    // A torn tail is left for the next start to truncate, so the log doesn't end at the watermark.
+    // If there is a torn tail, the log doesn't end at the watermark. The hub truncates the tail on its next start.
     closed: tail === undefined,
     watermark: { sequence, digest, length: fileBytes - gone },
     gaps: joined([...known, ...gaps].sort((a, b) => a.first - b.first)),
@@ -138,11 +138,12 @@ export async function applyRepair(options: RepairOptions, plan: RepairPlan): Pro
   await closeAfter(await disk.open(files.entries, 'update'), (log) => appendMissingNewline(log, plan.fileBytes));
   if (plan.moved.some(({ length }) => length > 0)) await moveOut(options, plan);
   if (!plan.changesMeta) return;
-  // The log may be a new file now. Record its inode, or the next start would mistake it for a copy.
+  // The repair may have replaced the log file. Record the file's inode, or the hub would mistake the file for a copy on
+  // its next start.
   await writeMeta(disk, files, { ...plan.meta, log_inode: (await disk.stat(files.entries))?.inode });
 }
 
-/** Rewrites the log without the corrupt regions, after saving them durably to the quarantine file. */
+/** Saves the corrupt regions durably to the quarantine file, then rewrites the log without them. */
 async function moveOut(options: RepairOptions, { moved, fileBytes }: RepairPlan): Promise<void> {
   const { disk, files } = options;
   const temporary = `${files.entries}.new`;
@@ -204,11 +205,12 @@ async function appendTo(
   });
 }
 
-// An operator can also move corrupt lines to the quarantine file manually. The next start then accepts the gap.
+// An operator can also move corrupt lines to the quarantine file manually. The hub then accepts the resulting gap on
+// its next start.
 
 const HEADER = /^\{"(quarantined|accepted)_at":"[^"]*"(?:,"offset":\d+,"length":(\d+))?/;
 
-/** Counts the manually quarantined lines that startup hasn't accepted yet. */
+/** Counts the manually quarantined lines that haven't been recorded as a gap yet. */
 function movedByHand(quarantined: Buffer): number {
   let count = 0;
   for (let at = 0; at < quarantined.length;) {

@@ -80,7 +80,7 @@ export async function recoverLog(options: RecoverOptions): Promise<{ readonly fi
     if (state.kind === 'torn') await cutTail(options, file, found, state.bad);
     if (!meta.closed) {
       // After a failed fsync and a crash, data past the watermark may be marked clean in the page cache without ever
-      // reaching the disk. Rewrite it so that the next fdatasync really flushes it.
+      // reaching the disk. Rewrite that data so that the next fdatasync actually flushes it.
       const { length } = meta.watermark;
       await copyRange(file, length, end.length, file, length);
       await file.sync();

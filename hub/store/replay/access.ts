@@ -15,9 +15,9 @@ export interface AccessSources {
   readonly backup: ClientTable;
   /** The backup includes every change up to this time. */
   readonly backupTime: string;
-  /** The client table in the data directory. On a cluster node, it may lag behind the cluster. */
+  /** The client table in the data directory. On a cluster node, this table may lag behind the rest of the cluster. */
   readonly surviving: { readonly table: ClientTable; readonly isNode: boolean } | undefined;
-  /** The data directory's audit log, merged with any that the operator supplied. */
+  /** The data directory's audit log, merged with any audit logs that the operator supplied. */
   readonly history: AuditHistory;
   /** The lines that appear only in the operator-supplied audit logs. */
   readonly otherLines: readonly AuditLine[];
@@ -35,7 +35,7 @@ const CHANGES = 'revocations, removals, role changes, read limits, replaced toke
 
 function isFromOtherHub(lines: readonly AuditLine[], hubId: string): boolean {
   const hubs = new Set(lines.flatMap(({ hub }) => hub ?? []));
-  // Events without a recovery record don't identify their hub.
+  // Events that have no recovery record don't say which hub they came from.
   const hasLegacyEvents = lines.some(({ hub, recorded }) => hub === undefined && recorded === undefined);
   return hubs.size > 0 && !hubs.has(hubId) && !hasLegacyEvents;
 }
@@ -89,7 +89,7 @@ function combine(sources: AccessSources, records: readonly StateRecord[]): Omit<
     return replayLog(surviving.table.version < backup.version ? backup : surviving.table, sources, records);
   }
   if (otherLines.length === 0) return { table: surviving.table, redo: [] };
-  // Replay the logs anyway, because the surviving table may come from an earlier restore that didn't have them.
+  // Replay the audit logs anyway, because the surviving table may come from an earlier restore that ran without them.
   const { table, redo } = replayLog(backup, sources, records);
   const [before, after, rows] = [encodeRows(backup), encodeRows(table), indexRowsById(table)];
   const changed = [...before.keys(), ...after.keys()].filter((id) => before.get(id) !== after.get(id));
@@ -106,7 +106,7 @@ export function restoreAccess(sources: AccessSources): RestoredAccess {
   }
   const combined = combine(sources, records);
   const { table, redo } = dropUnusableTokens(combined.table, now);
-  // Later changes must sort after every change in the audit log.
+  // Choose a version that makes future changes sort after every change in the audit log.
   const version = records.reduce((highest, record) => Math.max(highest, record.version), table.version) + 1;
   return { table: { ...table, version }, key: records.at(-1)?.key, redo: [...combined.redo, ...redo] };
 }

@@ -1,4 +1,6 @@
-/** Reads audit logs for a restore. They may be large, rotated, corrupt, or mixed with a container's other output. */
+/**
+ * Reads audit logs for a restore. The logs may be large, rotated, corrupt, or mixed with a container's other output.
+ */
 import fs from 'node:fs';
 import readline from 'node:readline';
 import { tryParseJson } from '../../../core/base/try-parse-json';
@@ -10,18 +12,18 @@ import { LOG_FILES } from '../../monitoring/logger';
 interface CorruptLine {
   /** The location, formatted as `file:line`. */
   readonly location: string;
-  /** The line's timestamp. If the timestamp is unreadable, the previous line's is used. */
+  /** The line's timestamp, or the previous line's timestamp if this one is unreadable. */
   readonly at: string;
-  /** The event name, if enough of the line survives. */
+  /** The event name, if that part of the line is readable. */
   readonly event: string | undefined;
 }
 
 export interface AuditHistory {
-  /** The lines about access and marks, oldest first, without duplicates. */
+  /** The lines that record access changes or marks, oldest first, without duplicates. */
   readonly lines: readonly AuditLine[];
-  /** Unreadable lines that may have been about access or marks. */
+  /** Unreadable lines that may have recorded access changes or marks. */
   readonly corrupt: readonly CorruptLine[];
-  /** The times of the oldest and newest lines of any kind. Empty if there are none. */
+  /** The timestamps of the oldest and newest lines of any kind. Both are empty if there are no lines. */
   readonly first: string;
   readonly last: string;
 }

@@ -20,10 +20,13 @@ import type { RedoItem } from './redo';
 /** The placeholder ID for a token that an event mentions but doesn't identify. */
 const UNKNOWN_ID = '0'.repeat(16);
 
-/** The maximum assumed delay between a request and its audit event. */
+/** The assumed maximum delay between a request and its audit event. */
 const MAX_REQUEST_MS = 60_000;
 
-/** Parses the output of `formatReadLimits`. The audit log truncates long values, possibly within a project name. */
+/**
+ * Parses the output of `formatReadLimits`. The audit log truncates long values, so the text may end in the middle of a
+ * project name.
+ */
 function parseLimits(text: string): ReadLimits {
   const whole = text.length < MAX_VALUE_LENGTH ? text : text.slice(0, text.lastIndexOf(','));
   const list = (name: string): string[] | undefined => new RegExp(`${name}: ([^;]+)`).exec(whole)?.[1]?.split(', ');
@@ -84,7 +87,10 @@ export class EventReplay {
     this.redo.push({ code: 'read_limits', subject: id, message });
   }
 
-  /** Replaces the previous token. Later events can refer to the new client, so it is added without a token. */
+  /**
+   * Replays a registration, which replaces the client's previous token. The new client is added without a usable token
+   * so that later events can refer to it.
+   */
   private register(id: string, line: AuditLine): void {
     const { by, project = '', client, at } = line;
     const known = this.table.records.find((record) => record.id === id);
@@ -97,7 +103,10 @@ export class EventReplay {
     if (record !== undefined) this.table = withRegistered(this.table, record);
   }
 
-  /** Replays an invitation. A new user adopts existing clients with the same name, which inherit the user's role. */
+  /**
+   * Replays an invitation. A new user takes ownership of existing clients registered under that user's name, and those
+   * clients inherit the user's role.
+   */
   private invite(name: string, line: AuditLine): void {
     const { at: created_at, expires_at } = line;
     const token = { id: UNKNOWN_ID, token_digest: DISABLED_DIGEST, created_at, expires_at };

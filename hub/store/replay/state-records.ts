@@ -21,7 +21,7 @@ const lineSchema = z.object({
   row: z.string().optional(),
 });
 
-/** One change or snapshot, collected from its lines. */
+/** A single change or snapshot, assembled from one or more audit log lines. */
 export interface StateRecord extends Omit<z.infer<typeof lineSchema>, 'id' | 'row'> {
   readonly changes: Map<string, AccessRow | undefined>;
 }
@@ -97,14 +97,15 @@ function replayUpTo(base: ClientTable, newer: readonly StateRecord[], all: reado
   const replayed = applyRecords(reachesBase ? base : applyRecords(base, newer), chain);
   const table = { ...replayed, version: newest.version };
   if (hashAccess(table) === newest.state) return { table, redo: [] };
-  // Only rows written after the gap are current. If the chain has no gap, one of its rows was altered.
+  // Only rows written after the gap are known to be current. If the chain has no gap, the hash mismatch means that a
+  // row was altered.
   const [oldest] = chain;
   const hasGap = !reachesBase && oldest !== undefined && (oldest.previous !== '' || !isComplete(oldest));
   const verified = new Set(hasGap ? chain.flatMap(({ changes }) => [...changes.keys()]) : []);
   return failClosed(table, verified, 'An access change is missing from the audit log');
 }
 
-/** @param baseTime a time up to which `base` includes every change */
+/** @param baseTime a time such that `base` includes all earlier changes */
 export function replayRecords(
   base: ClientTable,
   baseTime: string,
