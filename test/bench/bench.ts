@@ -17,7 +17,7 @@ export type Group = (bench: Bench) => Promise<readonly Row[]>;
 
 export const SLICE_MS = 250;
 
-/** Returns the number of quiet rounds to run. */
+/** Returns the number of quiet rounds (rounds with little background load) to run. */
 export const roundsWanted = (bench: Bench): number => (bench.quick ? 4 : 15);
 
 export function race(bench: Bench, contenders: readonly Contender[], rounds = roundsWanted(bench)): Promise<Finished> {
@@ -25,7 +25,7 @@ export function race(bench: Bench, contenders: readonly Contender[], rounds = ro
   return runRounds(contenders, { rounds, maxRounds, sliceMs: SLICE_MS, watchMachine });
 }
 
-/** Collects resources and closes all of them, even after an error. */
+/** Tracks resources and closes all of them, even after an error. */
 export class Closer {
   private readonly close: (() => Promise<void> | void)[] = [];
 

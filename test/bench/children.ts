@@ -1,5 +1,6 @@
 /**
- * Manages the server processes that benchmarks start. Any that are still running when the run exits are stopped by PID.
+ * Manages the server processes that benchmarks start. When the benchmark exits, any servers that are still running are
+ * stopped by PID.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import net from 'node:net';
@@ -111,7 +112,7 @@ export function freePort(): Promise<number> {
   });
 }
 
-/** Waits until a starting server accepts connections. */
+/** Waits until a newly started server accepts connections. */
 export async function accepts(child: Child, port: number, deadlineMs = 20_000): Promise<void> {
   const end = performance.now() + deadlineMs;
   while (!(await canConnect(port))) {

@@ -1,5 +1,6 @@
 /**
- * Everyday developer prompts that are unrelated to any shared entry. They measure the prompt hook's false positives.
+ * Everyday developer prompts that are unrelated to any shared entry. These prompts are used to measure the prompt
+ * hook's false positive rate.
  */
 export const EVERYDAY: readonly string[] = [
   'Fix the typo in the second paragraph of the README.',
@@ -32,7 +33,7 @@ export const EVERYDAY: readonly string[] = [
   'Thanks! Now do the same for the invoices.',
   'Is there a faster way to find duplicates in this array?',
   'Resolve the merge conflict in package.json and keep both dependencies.',
-  // The prompts below were held out when the hook's thresholds were tuned.
+  // The prompts below were not used to tune the hook's thresholds.
   'Bump the version to 2.4.1 and tag it.',
   'Why is this variable undefined here?',
   'Please make the table header sticky.',

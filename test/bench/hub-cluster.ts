@@ -80,7 +80,7 @@ export class HubCluster {
   }
 
   /**
-   * Kills the leader, and publishes at another node until an entry is acknowledged.
+   * Kills the leader, and publishes to another node until an entry is acknowledged.
    * @returns the failover time in seconds, after restarting the killed node
    */
   async failover(): Promise<number> {

@@ -11,7 +11,8 @@ export const entryText = (number: number): string =>
   '"timestamp":"2026-01-01T00:00:00Z"}';
 
 /**
- * A counter that keeps IDs unique across sessions. The hub would acknowledge a duplicate ID without writing anything.
+ * A counter that keeps IDs unique across sessions. If an ID were reused, the hub would acknowledge the entry without
+ * writing anything.
  */
 let published = 0;
 
@@ -33,7 +34,7 @@ export class HubSession {
   }
 
   private async connect(port: number, token: string): Promise<void> {
-    // The hub sends the first message. Treat that hello as the response to an imaginary request 0.
+    // The hub speaks first, so treat its hello message as the response to an imaginary request 0.
     const hello = new Promise<ServerMessage>((resolve, reject) => this.answers.set(0, { resolve, reject }));
     this.socket = await openHubSocket({
       port,

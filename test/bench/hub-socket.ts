@@ -1,6 +1,7 @@
 /**
- * A minimal WebSocket client, so that the hub's clients add no more overhead than the clients of the other servers. It
- * uses a raw socket and a manual handshake, splits frames without copying, and delivers payloads as bytes.
+ * A minimal WebSocket client, which ensures that the hub is benchmarked with no more client overhead than the other
+ * servers. The client uses a raw socket and a manual handshake, splits frames without copying, and delivers payloads as
+ * bytes.
  */
 import { randomBytes } from 'node:crypto';
 import { SUBPROTOCOL } from '../../core/protocol/responses';

@@ -1,4 +1,7 @@
-/** Closed-loop load generators shared by all contenders. Each sends its next request only after a response. */
+/**
+ * Closed-loop load generators shared by all contenders. Each generator waits for a response before sending its next
+ * request.
+ */
 import { within } from './children';
 import type { Sample } from './rounds';
 
@@ -7,7 +10,10 @@ const SLICE_DEADLINE_MS = 30_000;
 /** Publishes one entry; resolves when the server has acknowledged it. */
 export type PublishOne = () => Promise<unknown>;
 
-/** Keeps `inFlight` publishes pending for one slice. Requests still pending at the end are awaited and counted. */
+/**
+ * Keeps `inFlight` publish requests pending for one time slice. Requests that are still pending when the slice ends are
+ * awaited and counted.
+ */
 export async function publishLoop(publish: PublishOne, inFlight: number, sliceMs: number): Promise<Sample> {
   const began = performance.now();
   const end = began + sliceMs;
@@ -45,7 +51,8 @@ export interface FanOut {
 }
 
 /**
- * Publishes bursts of `size` entries, waiting for full delivery after each. Measures deliveries per server CPU second.
+ * Publishes bursts of `size` entries, waiting for each burst to be fully delivered. Measures deliveries per server CPU
+ * second.
  */
 export function burstSlices(fanOut: FanOut, size: number): (sliceMs: number) => Promise<Sample> {
   let sent = 0;

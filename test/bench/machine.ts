@@ -19,7 +19,7 @@ function readText(file: string): string | undefined {
   try {
     return fs.readFileSync(file, 'utf8');
   } catch {
-    // The process or thread has just exited, so it no longer counts.
+    // The process or thread has just exited, so ignore it.
     return undefined;
   }
 }
@@ -50,7 +50,8 @@ interface ProcessTimes {
 function timesOf(pid: string): ProcessTimes | undefined {
   const text = readText(`/proc/${pid}/stat`);
   if (text === undefined) return undefined;
-  // Take the fields after the command name, which is in parentheses and may contain anything. The state comes first.
+  // Take the fields after the command name, which is in parentheses and may contain any character. The first of these
+  // fields is the process state.
   const fields = text
     .slice(text.lastIndexOf(')') + 2)
     .split(' ')

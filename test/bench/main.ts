@@ -1,6 +1,6 @@
 /**
- * The `npm run bench` entry point. It runs the selected groups, prints a table for each and writes
- * test-output/bench.json. Missing a performance goal never fails the run.
+ * The `npm run bench` entry point, which runs the selected benchmark groups, prints a table for each group and writes
+ * test-output/bench.json. A missed performance goal never causes the run to fail.
  */
 import { findPeers, describePeers } from './peers/peers';
 import type { Bench, Group } from './bench';

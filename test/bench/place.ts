@@ -1,4 +1,7 @@
-/** The benchmarks' scratch directory. It is on a real disk, because fdatasync is free on an in-memory file system. */
+/**
+ * The benchmarks' scratch directory. The directory must be on a real disk, because fdatasync takes no time on an
+ * in-memory file system.
+ */
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';

@@ -1,11 +1,11 @@
-/** Builds result rows from rounds, and outputs them as a table and as JSON. */
+/** Builds result rows from the benchmark rounds, and outputs the rows as a table and as JSON. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { compare, keepQuiet, type Comparison, type Finished } from './rounds';
 
 export interface Goal {
   readonly kind: 'at least' | 'at most';
-  /** A ratio if the row compares two contenders; otherwise in the row's unit. */
+  /** The value is a ratio if the row compares two contenders. Otherwise, the value is in the row's unit. */
   readonly value: number;
 }
 
@@ -20,12 +20,12 @@ export interface Row {
   readonly unit: string;
   readonly ours?: number;
   readonly other?: number;
-  /** The hub's result divided by the other contender's, as the median across rounds. */
+  /** The ratio of the hub's result to the other contender's result (the median across rounds). */
   readonly ratio?: number;
   readonly spread?: readonly [number, number];
   readonly goal?: Goal;
   readonly reached?: boolean;
-  /** What an acknowledgment guarantees on each side. */
+  /** The durability that each contender guarantees when it acknowledges an entry. */
   readonly durability: string;
   readonly rounds?: { readonly kept: number; readonly discarded: number; readonly noisy: boolean };
   /** The reason that there is no result, or a caveat about the result. */
@@ -120,7 +120,7 @@ function verdict({ reached, rounds, ratio, ours }: Row): string {
 
 const HEADINGS = ['workload', 'hub', 'compared with', 'its result', 'ratio (quartiles)', 'goal', 'verdict'] as const;
 
-/** Formats one table per group, with the durability and notes below it. */
+/** Formats one table per group, followed by the durability guarantees and notes. */
 export function formatTable(group: string, rows: readonly Row[]): string {
   const cells = rows.map((row) => [
     row.name,

@@ -5,7 +5,7 @@
  */
 import { median, quantile } from './statistics';
 
-/** The work done in a slice and its cost, in wall-clock seconds or server CPU seconds. */
+/** The work done in a time slice, and how long that work took in wall-clock seconds or server CPU seconds. */
 export interface Sample {
   readonly count: number;
   readonly seconds: number;
@@ -17,7 +17,7 @@ export interface Contender {
 }
 
 export interface Round {
-  /** Samples by contender. A contender that failed in this round is missing. */
+  /** The samples, keyed by contender. Contenders that failed in this round are omitted. */
   readonly samples: ReadonlyMap<string, Sample>;
   /** The average number of cores used by background processes during the round, or `undefined` if unknown. */
   readonly foreignCores: number | undefined;
@@ -47,8 +47,8 @@ export const QUIET_CORES = 0.15;
 export const isQuiet = (round: Round): boolean => round.foreignCores === undefined || round.foreignCores <= QUIET_CORES;
 
 /**
- * Runs rounds until there are enough quiet ones. The order rotates, so that a contender doesn't always run after the
- * same rival.
+ * Runs rounds until enough of them are quiet (have little background load). The order of the contenders rotates, so
+ * that a contender doesn't always run after the same rival.
  */
 export async function runRounds(contenders: readonly Contender[], options: RoundsOptions): Promise<Finished> {
   const rounds: Round[] = [];
@@ -110,7 +110,7 @@ export function keepQuiet(rounds: readonly Round[], wanted: number): Kept {
 const rate = (sample: Sample): number => sample.count / sample.seconds;
 
 export interface Comparison {
-  /** The median per-round ratio of rates, or of times if `measure` is `time`. */
+  /** The median of the per-round ratios. Each ratio compares rates, or times if `measure` is `time`. */
   readonly ratio: number;
   /** Quartiles of the ratios, which show how reliable the median is. */
   readonly spread: readonly [number, number];

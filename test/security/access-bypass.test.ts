@@ -1,6 +1,6 @@
 /**
- * T26: limited, removed and unapproved users cannot bypass their restrictions, and operator commands have the effect
- * that they report.
+ * T26: users who are restricted, removed or unapproved cannot bypass their restrictions, and operator commands actually
+ * do what their output says.
  */
 import assert from 'node:assert/strict';
 import { openSession } from '../../core/client/transport/hub-session';

@@ -1,4 +1,7 @@
-/** T19: an agent that searches the project's files finds entries from other projects, even though Git ignores them. */
+/**
+ * T19: an agent that searches the project's files can find entries from other projects, even though the files that
+ * contain those entries are ignored by Git.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { publishEach, published } from '../support/hub-log';

@@ -1,4 +1,4 @@
-/** The token is accepted in only one header, and all authentication errors look the same. */
+/** The hub accepts tokens in only one header, and all authentication errors look the same. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import https from 'node:https';

@@ -1,4 +1,6 @@
-/** T21: copying an entry from another project strips invisible text and records its origin. */
+/**
+ * T21: when an entry is copied from another project, ctx strips invisible text and records where the entry came from.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import fc from 'fast-check';

@@ -1,4 +1,4 @@
-/** An unexpected error is logged and stops the hub, and nothing is acknowledged after it. */
+/** After an unexpected error, the hub logs the error and stops without acknowledging anything else. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -7,7 +7,7 @@ import { registerClient, startHub } from '../support/hub-process';
 import { removeTempDirs, tempDir } from '../support/processes';
 import { shared } from '../support/shared-entry';
 
-/** Returns code that is preloaded into the hub process, and triggers a bug when a file appears. */
+/** Returns code to preload into the hub process. The code triggers a bug when a specific file is created. */
 const PLANTED = (trigger: string, bug: string): string => `
   const fs = require('node:fs');
   setInterval(() => { if (fs.existsSync(${JSON.stringify(trigger)})) { ${bug} } }, 5).unref();

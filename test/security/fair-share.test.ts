@@ -9,8 +9,8 @@ const FLOOD = 5_000;
 const HONEST = Array.from({ length: 8 }, (_, index) => `honest-${index + 1}`);
 const EACH = 3;
 /**
- * Each legitimate project covers one topic. The flood repeats every topic, so it would outrank them without fair
- * sharing.
+ * Each legitimate project covers one topic. The flooding project repeats every topic, so without fair sharing its
+ * entries would outrank the legitimate ones.
  */
 const TOPICS = ['invoices', 'caching', 'passwords', 'timezones', 'migrations', 'retries', 'thumbnails', 'backups'];
 

@@ -1,6 +1,6 @@
 /**
- * T01: a client sends nothing secret before the hub has proved its identity, even if another program has taken its
- * port.
+ * T01: a client sends no secrets until the hub has proved its identity, even if another program has taken over the
+ * hub's port.
  */
 import assert from 'node:assert/strict';
 import https from 'node:https';
@@ -12,7 +12,10 @@ import { onEachLayout } from '../support/deployments';
 import { until } from '../support/processes';
 import { connect, newProject, succeeded, type CliProject } from '../support/projects';
 
-/** A server that has taken the hub's port. `received` is text if the server could decrypt it. */
+/**
+ * A server that has taken over the hub's port. `received` contains plain text if the server was able to decrypt the
+ * traffic.
+ */
 interface Impostor {
   readonly received: () => string;
   readonly connections: () => number;
@@ -92,7 +95,7 @@ onEachLayout('T01: nothing is sent before the hub proves its identity', (layout)
     const { hubs } = layout();
     project = await newProject('alpha');
     await connect(project, hubs[0]);
-    // The hub's processes may have just started, and not have discovered each other yet.
+    // The hub's processes may have only just started, so they may not have discovered each other yet.
     await until('the client knows all addresses', async () => {
       succeeded(await project.ctx(['connection', 'sync']));
       return (await connectionOf(project)).peers?.length === hubs.length - 1;

@@ -1,6 +1,6 @@
 /**
- * T12: every function that parses untrusted text runs in linear time on any input. See worst-case-input.test.ts for the
- * commands.
+ * T12: every function that parses untrusted text runs in linear time on any input. See worst-case-input.test.ts for
+ * tests of whole commands.
  */
 import assert from 'node:assert/strict';
 import { buildAgentPacket, rankShared } from '../../core/agent/context-packet';
@@ -77,7 +77,10 @@ const FUNCTIONS: Readonly<Record<string, (text: string) => unknown>> = {
 };
 
 const BYTES = 256 * 1024;
-/** A quadratic algorithm takes many seconds on input of this length. Measurement noise never reaches the time limit. */
+/**
+ * A quadratic algorithm takes many seconds on input of this length. Measurement noise alone is never enough to exceed
+ * the time limit.
+ */
 const FLOOR_MS = 1_500;
 
 /** Measures CPU time, which is barely affected by other load. Rejecting the input counts as a valid result. */
@@ -93,8 +96,8 @@ function cpuMs(work: () => unknown): number {
 }
 
 /**
- * Asserts that the work is fast. Repeats a slow measurement, because it may have included a garbage collection.
- * @param others baselines; the work may take up to three times as long
+ * Asserts that the work is fast. A slow measurement is repeated, because it may have included a garbage collection.
+ * @param others the baselines for comparison; the work may take up to three times as long as they do
  */
 function assertQuick(what: string, work: () => unknown, ...others: readonly (() => unknown)[]): void {
   if (cpuMs(work) <= FLOOR_MS) return;

@@ -1,6 +1,6 @@
 /**
- * Which peers may connect to a cluster node over TLS, and which messages the node accepts from them. Every message sent
- * here either requires the cluster secret or is rejected.
+ * Tests which peers can connect to a cluster node over TLS, and which messages the node accepts from them. Every
+ * message in these tests either requires the cluster secret or is rejected.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -74,7 +74,10 @@ describe('cluster peer authentication', function () {
     return { nonce: of.dialNonce ?? dialNonce, identity, mac };
   };
 
-  /** Responds to the challenge once. @returns the node's reply; the connection stays open if the node allows it */
+  /**
+   * Responds to the challenge once, and leaves the connection open unless the node closes it.
+   * @returns the node's reply
+   */
   async function dial(say: Dial): Promise<{ ws: WebSocket; answer: Promise<Record<string, unknown> | undefined> }> {
     const ws = new WebSocket(`wss://${node.address}${PEER_PATHS.bulk}`, PEER_SUBPROTOCOL, {
       rejectUnauthorized: false,
@@ -93,7 +96,7 @@ describe('cluster peer authentication', function () {
     return { ws, answer };
   }
 
-  /** Returns the node's reply, or undefined if it closed the connection without one. */
+  /** Returns the node's reply, or undefined if the node closed the connection without replying. */
   async function answerTo(say: Dial): Promise<Record<string, unknown> | undefined> {
     const { ws, answer } = await dial(say);
     const told = await answer;

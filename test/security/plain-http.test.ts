@@ -1,6 +1,6 @@
 /**
- * On a network, a hub accepts only TLS. It accepts plain HTTP only from this machine and from the operator's
- * proxies.
+ * A hub requires TLS for network connections. Plain HTTP is accepted only from the hub's own machine and from the
+ * operator's proxies.
  */
 import assert from 'node:assert/strict';
 import os from 'node:os';
@@ -12,7 +12,7 @@ import { hubCommand } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
 
-/** A non-loopback address of this machine, so that requests to it look remote. */
+/** One of this machine's non-loopback addresses. Requests to this address look remote to the hub. */
 const own = Object.values(os.networkInterfaces())
   .flatMap((each) => each ?? [])
   .find((each) => each.family === 'IPv4' && !each.internal)?.address;

@@ -1,6 +1,6 @@
 /**
- * FM-44: a token can read only the types and projects that it was granted, whatever it requests. Changes take effect
- * immediately.
+ * FM-44: a token can read only the entry types and projects that it has been granted access to, no matter what the
+ * client requests. Permission changes take effect immediately.
  */
 import assert from 'node:assert/strict';
 import { ENTRY_TYPES } from '../../core/entry/entry';

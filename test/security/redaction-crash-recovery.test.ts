@@ -1,6 +1,6 @@
 /**
- * T16: if a single hub or cluster node is killed at any step of a redaction, it finishes the redaction on its next
- * start.
+ * T16: if a single hub or cluster node is killed at any step of a redaction, it finishes the redaction when it
+ * restarts.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -21,7 +21,7 @@ const SECRET = 'sleeps at noon';
 interface Left {
   /** Whether `entries.redacting` lists unfinished work. */
   readonly underWay: boolean;
-  /** How much of the text remains in the log. */
+  /** How much of the redacted text remains in the log. */
   readonly log: 'all' | 'half' | 'nothing';
   readonly raftLog: boolean;
 }
@@ -143,7 +143,7 @@ describe('T16: a hub killed during a redaction', function () {
       it(`killed when ${step.name}: the next start finishes it`, async () => {
         const id = `leaked-${at}`;
         await publishEach(target.hub, token, [published(id, TITLE + SECRET)]);
-        // A clean stop writes the index, which must not contain the text.
+        // A clean shutdown writes the index, which must not contain the redacted text.
         await target.hub.stop();
         target.hub = await target.restart();
         const index = path.join(target.dataDir, 'entries.index');

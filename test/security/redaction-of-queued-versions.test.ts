@@ -60,7 +60,7 @@ describe('T16: a queued newer version', function () {
     succeeded(await shop.ctx(['retract', 'first']));
     succeeded(await shop.ctx(['connection', 'publish']));
     assert.equal(versions(), before);
-    // Without the secret, it can be shared again.
+    // Once the secret is removed, the entry can be shared again.
     edit('The gate opens to first', 'The gate has a new lock');
     succeeded(await shop.ctx(['connection', 'publish', '--id', 'first']));
     assert.equal(versions(), before + 1);

@@ -1,6 +1,6 @@
 /**
- * T16: retracted text is erased from every hub and client file, even on nodes and in projects that were offline at the
- * time.
+ * T16: retracted text is erased from all hub and client files, even on nodes and in projects that were offline during
+ * the retraction.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -108,7 +108,7 @@ describe('T16: retracted text', function () {
       60_000,
     );
     newcomer = await starting;
-    // Many entries were shared since `away` was last connected.
+    // Many entries have been shared since the `away` project last connected.
     const { token } = await registerClient(second.hub, 'busy');
     const session = await until('the client is known there', () =>
       openSession({ address: second.address, token }).catch(() => undefined),

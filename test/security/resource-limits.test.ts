@@ -1,4 +1,4 @@
-/** Exceeding a limit affects only the client that exceeds it. */
+/** A client that exceeds a limit doesn't affect any other client. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import net from 'node:net';
@@ -110,7 +110,7 @@ describe('limits', () => {
     sockets.push(socket);
     let answers = '';
     socket.on('data', (data: Buffer) => (answers += data.toString('latin1')));
-    // Pipeline all the requests, although no browser would.
+    // Pipeline all the requests, even though no browser would do this.
     socket.write(`${question}${cookie}\r\n\r\n`.repeat(100));
     const one = await fetch(`${home}/v1/entries?q=a`, { headers: { origin: home, cookie: others } });
     assert.equal(one.status, 200);
@@ -245,10 +245,11 @@ describe('limits', () => {
       session.ws.pause();
       for (let request = 1; request <= pages; request++) session.send({ kind: 'sync', request });
     }
-    // The hub serves sessions round-robin. After these requests, it has tried to send just as many pages to the stalled
-    // sessions.
+    // The hub serves sessions round-robin, so once these requests complete, it has tried to send the same number of
+    // pages to the stalled sessions.
     for (let request = 1; request <= pages; request++) await other.ask({ kind: 'sync', request });
-    // Send both messages in one TCP segment, so that the hub receives the second even though it has stopped reading.
+    // Send both messages in one TCP segment, so that the second message reaches the hub even though the hub has stopped
+    // reading.
     stream?.cork();
     breaker.send({ kind: 'status', request: pages + 1 });
     breaker.sendText('x');

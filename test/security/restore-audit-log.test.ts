@@ -1,4 +1,7 @@
-/** What `ctx hub restore` replays from audit logs in various conditions, and what it tells the operator to redo. */
+/**
+ * Tests which changes `ctx hub restore` replays from audit logs in various states, and which changes it tells the
+ * operator to redo.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -19,7 +22,7 @@ import {
 
 const READS_ALL = ['read shop/open', 'read hr/salaries'];
 
-/** Makes a backup, then one access change of each kind, and stops the hub. */
+/** Takes a backup, makes one access change of each kind, and stops the hub. */
 async function loseHub(hub: HubProcess) {
   const scenario = new Scenario(hub);
   await scenario.publish('shop', 'open');

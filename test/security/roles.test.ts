@@ -1,4 +1,6 @@
-/** FM-43: the permissions of each kind of token, tested over the wire, and how entries are attributed to clients. */
+/**
+ * FM-43: tests each token type's permissions over the wire protocol, and checks how entries are attributed to clients.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * T15: an entry that contains a secret is saved locally but not shared, unless a user explicitly allows it. ctx tokens
- * are never shared.
+ * T15: an entry that contains a secret is saved locally, but is shared only if a user explicitly allows it. Entries
+ * that contain ctx tokens are never shared.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-/** Entry text cannot control a reader's terminal, whichever command prints it. */
+/** An entry's text cannot control a reader's terminal, no matter which command prints the entry. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -57,7 +57,7 @@ const HOSTILE: readonly string[] = [
   '\u{E0041}\u{E0042}tags',
 ];
 
-/** The hostile texts without CR, which the hub rejects because content must be normalized. */
+/** The hostile texts with no carriage returns. The hub rejects carriage returns, because content must be normalized. */
 const FOREIGN = HOSTILE.filter((text) => !text.includes('\r'));
 
 /** Matches everything except printable characters, line feeds and tabs. */

@@ -35,7 +35,7 @@ describe('T23: TLS overhead', function () {
 
   const hubMs = (): number => cpuMs(hub.process.process.pid) ?? 0;
 
-  /** @returns a session that has received its hello */
+  /** @returns a session that has received the hub's hello message */
   function connect(scheme: 'ws' | 'wss'): Promise<WebSocket> {
     return new Promise((resolve, reject) => {
       const ws = new WebSocket(`${scheme}://${hub.address}`, SUBPROTOCOL, {
@@ -91,7 +91,7 @@ describe('T23: TLS overhead', function () {
     console.log(
       `      ${LISTENERS} listeners: ${secure.toFixed(1)} ms an entry with TLS, ${plain.toFixed(1)} ms without`,
     );
-    // Even on a bare Node socket, TLS writes cost twice as much as plain ones, whatever the cipher.
+    // Even on a bare Node socket, TLS writes cost twice as much as unencrypted writes, regardless of the cipher.
     assert.ok(secure <= 2.5 * plain, `${secure} ms instead of ${plain} ms`);
   });
 

@@ -1,6 +1,6 @@
 /**
  * Hubs require TLS 1.2 or later. Clients identify a hub by its key. If the hub has a certificate from a certificate
- * authority (CA), then browsers, agents and clients configured with `ca` identify it by host name.
+ * authority (CA), it is identified by host name in browsers, in agents, and in clients that have the `ca` setting.
  */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
@@ -55,7 +55,7 @@ describe('TLS', () => {
     await once(socket, 'secureConnect');
     return socket;
   };
-  /** Makes a request like Node's `fetch`: verifies the certificate, and supports only HTTP/1.1. */
+  /** Makes a request the way Node's `fetch` does, verifying the certificate and supporting only HTTP/1.1. */
   const statusOf = async (url: string, { pem: ca }: Authority): Promise<number | undefined> => {
     const [answer] = (await once(https.get(url, { ca, agent: false }), 'response')) as [IncomingMessage];
     answer.resume();
@@ -107,7 +107,7 @@ describe('TLS', () => {
     assert.equal(getPeerKeyPin(client), splitTrust(adminToken).trust);
     for (const socket of [browser, client]) socket.destroy();
     const version = async (wanted: tls.SecureVersion): Promise<string | null> => {
-      // Without these settings, the local OpenSSL would refuse to offer an old version.
+      // Without these settings, the local OpenSSL library would refuse to offer an old TLS version.
       const old = { minVersion: wanted, maxVersion: wanted, ciphers: 'DEFAULT@SECLEVEL=0' };
       const socket = await connect({ ...old, rejectUnauthorized: false });
       const protocol = socket.getProtocol();

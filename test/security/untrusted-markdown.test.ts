@@ -1,4 +1,7 @@
-/** Untrusted text is shown as inert Markdown inside a fence. Checked with an independent CommonMark parser. */
+/**
+ * Uses an independent CommonMark parser to check that untrusted text is displayed inside a code fence, where its
+ * Markdown has no effect.
+ */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import type { StoredEntry } from '../../core/entry/entry';
@@ -28,7 +31,7 @@ function checkDocument(content: string): void {
   const document = renderEntryDocument(entryOf(content));
   for (const type of ACTING) assert.deepEqual(nodesOf(document, type), [], content);
   for (const link of nodesOf(document, 'link')) assert.match(link.url ?? '', /^https:/, content);
-  // The last paragraph is ctx's own. Untrusted text must not end the document early or swallow this paragraph.
+  // ctx writes the last paragraph itself. Untrusted text must not end the document early or swallow this paragraph.
   const last = blocksOf(document).at(-1);
   assert.match(last === undefined ? '' : textOf(last), /^From another project/, content);
 }

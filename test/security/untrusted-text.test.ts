@@ -1,6 +1,7 @@
 /**
- * T20: users and agents always see untrusted entries in the same form: a heading from ctx, then a fence around all of
- * the text. Nothing in the fence can execute, hide text or imitate ctx's own output.
+ * T20: users and agents always see untrusted entries in the same form: a heading written by ctx, followed by a code
+ * fence that contains all of the entry's text. Nothing inside the fence can run code, hide text or imitate ctx's own
+ * output.
  */
 import assert from 'node:assert/strict';
 import { ENTRY_TYPES } from '../../core/entry/entry';
@@ -16,7 +17,7 @@ import { removeTempDirs } from '../support/processes';
 import { connect, newProject, succeeded, type CliProject } from '../support/projects';
 
 const OUR_HEADING = /^(?:Decision|Learning|Convention|Task) \d+ · shop · mallory@desk · 2026-01-31$/;
-/** Characters that hide text, reorder it or control a terminal, in any position. */
+/** Characters that hide text, reorder text or control a terminal, no matter where they appear. */
 const INVISIBLE =
   /[^\n\t\P{Cc}]|[\u00ad\u061c\u2800\u3164]|[\u200b\u200e\u200f]|[\u2028-\u202e]|[\u2060-\u206f]|\ufeff|[\u{e0000}-\u{e0fff}]/gu;
 const invisibleIn = (text: string): readonly string[] => text.match(INVISIBLE) ?? [];

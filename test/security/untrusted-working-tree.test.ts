@@ -49,8 +49,8 @@ async function filledFolder(env: NodeJS.ProcessEnv, type: EntryType): Promise<Re
 const withoutSeals = (text: string): string => text.replaceAll(/"seal":"[^"]*",/g, '');
 
 /**
- * Creates unsigned lines, lines signed by another user, and lines that this user signed for another project, with a
- * cache file of each kind.
+ * Creates one cache file of each kind, along with unsigned lines, lines signed by another user, and lines that this
+ * user signed for another project.
  */
 async function plantedFiles(env: NodeJS.ProcessEnv): Promise<Map<string, string>> {
   const sources = [

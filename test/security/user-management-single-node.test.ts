@@ -65,7 +65,7 @@ describe('user management on one node', function () {
     const line = `${body}.${crc32Hex(body)}`;
     const changed = Array.from(line, (each, at) => line.slice(0, at) + (each === '1' ? '2' : '1') + line.slice(at + 1));
     const prefixes = Array.from(line, (_, at) => line.slice(0, at)).filter((each) => each.length > 0);
-    // Run in this process, because there are hundreds of cases.
+    // Run the cases in this process, because there are hundreds of them.
     const io = { ...QUIET_IO, env: userEnv(tempDir()) };
     for (const text of [...changed, ...prefixes]) {
       await assert.rejects(runJoin([text], { input: false }, io), { code: 'usage' }, text);
@@ -225,7 +225,7 @@ describe('user management on one node', function () {
     for (const name of ['clients.json', 'clients.known.json']) fs.rmSync(path.join(hub.dataDir, name));
     assert.doesNotMatch(await run('restore', 'kept', '--yes'), /fay/);
     assert.doesNotMatch(log(), /SESAME/);
-    // Restoring a backup by copying its files readmits all removed users, and the hub warns about this.
+    // Restoring a backup by copying its files gives removed users their access back, so the hub prints a warning.
     fs.rmSync(hub.dataDir, { recursive: true });
     fs.cpSync(path.join(home, 'kept'), hub.dataDir, { recursive: true });
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });

@@ -1,4 +1,4 @@
-/** T12: the worst possible 1 MiB of text, published or committed, does not block a hub, a cluster or a command. */
+/** T12: publishing or committing 1 MiB of worst-case text does not stall a hub, a cluster or a command. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -13,7 +13,9 @@ import { plainText, WORST_TEXTS } from '../support/worst-case-texts';
 
 const BYTES = 1024 * 1024;
 const NAMES = Object.keys(WORST_TEXTS);
-/** A quadratic algorithm takes minutes for 1 MiB, and measurement noise never reaches this limit. */
+/**
+ * A quadratic algorithm takes minutes to process 1 MiB. Measurement noise alone is never enough to exceed this limit.
+ */
 const FLOOR_MS = 3_000;
 
 const allowed = (plainMs: number): number => Math.max(FLOOR_MS, 3 * plainMs);

@@ -1,4 +1,4 @@
-/** Helpers to change and observe a token's read access, through operator commands and the protocol. */
+/** Helpers that change a token's read access with operator commands, and check that access through the hub protocol. */
 import assert from 'node:assert/strict';
 import type { ClientAccess } from '../../core/protocol/read-access';
 import { hubCommand } from './hub-log';

@@ -1,6 +1,7 @@
 /**
  * Generates the agent plugins from the agent table, the product manifest and the skill. Agent Plugins 1.0, Claude Code,
- * Codex and Copilot share one folder. Antigravity rejects their manifests, so it gets a separate folder.
+ * Codex and Copilot share one folder. Antigravity gets a separate folder, because it rejects the other agents'
+ * manifests.
  */
 import fs from 'node:fs';
 import { AGENTS } from '../../cli/agent-setup/agent-configs';
@@ -36,7 +37,7 @@ export function agentPlugins(): Readonly<Record<string, string>> {
     return { type: 'command', command, timeoutSec: 10 };
   };
   const author = { name: displayName };
-  /** Display metadata. Codex doesn't list a plugin that lacks it. */
+  /** The plugin's display metadata. Codex doesn't list a plugin without this metadata. */
   const shown = {
     displayName,
     shortDescription: description,

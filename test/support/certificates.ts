@@ -11,7 +11,7 @@ const DAY_MS = 24 * 60 * 60 * 1_000;
 
 type KeyType = 'ec' | 'rsa';
 
-/** A test CA. The certificates it issues use the same key type as the CA. */
+/** A test CA, which issues certificates with the same key type as its own. */
 export interface Authority {
   readonly file: string;
   readonly pem: string;
@@ -28,7 +28,7 @@ export interface PairOptions {
   readonly authority: Authority;
   readonly names?: readonly string[];
   readonly addresses?: readonly string[];
-  /** Days from now; negative values are in the past. */
+  /** The number of days from now. A negative value means a date in the past. */
   readonly fromDays?: number;
   readonly toDays?: number;
 }

@@ -8,7 +8,7 @@ import { removeTempDirs, tempDir } from './processes';
 export interface ClusterNode {
   readonly address: string;
   readonly dataDir: string;
-  /** The current process. */
+  /** The node's current process. */
   hub: HubProcess;
   /** Restarts the node with the same data directory. */
   readonly restart: () => Promise<HubProcess>;
@@ -48,7 +48,7 @@ export interface NodeOptions {
   readonly secretFile: string;
   readonly args?: readonly string[];
   readonly env?: Record<string, string>;
-  /** The `ctx.js` of another build. */
+  /** The path to another build's `ctx.js`. */
   readonly program?: string | undefined;
 }
 

@@ -1,16 +1,22 @@
 // Preloaded into the `ctx` processes that tests start (`NODE_OPTIONS=--require`). ctx caches compiled code for its
-// short commands, but tests also start thousands of hubs and servers. This caches their V8 code too, in
-// dist-test/code-cache or $CTX_CODE_CACHE. It doesn't change which code runs.
+// short-lived commands, but tests also start thousands of hubs and servers. This script caches their V8 code too, in
+// dist-test/code-cache or $CTX_CODE_CACHE. Caching doesn't change which code runs.
 const fs = require('node:fs');
 const Module = require('node:module');
 const path = require('node:path');
 const vm = require('node:vm');
 
 const FOLDER = process.env.CTX_CODE_CACHE ?? path.join(__dirname, '../../dist-test/code-cache');
-/** The minimum source length to cache. Smaller files compile faster than a cache lookup. */
+/**
+ * The minimum length of a source file worth caching. Compiling a smaller file is faster than looking it up in the
+ * cache.
+ */
 const MIN_LENGTH = 100_000;
 
-/** Part of the cache key, because each command uses different functions: `hub-start`, `add-decision`. */
+/**
+ * The command name, such as `hub-start` or `add-decision`. The name is part of the cache key, because each command uses
+ * different functions.
+ */
 const command = process.argv
   .slice(2, 4)
   .filter((word) => /^[a-z-]+$/.test(word))
@@ -45,7 +51,7 @@ Module.prototype._compile = function (content, filename, ...more) {
   const file = cacheFile(filename);
   const cachedData = read(file);
   const script = new vm.Script(Module.wrap(content.replace(/^#!/, '//')), { filename, cachedData });
-  // Write on exit, when the cache includes every function that was used.
+  // Write the cache on exit, when it includes every function that the process used.
   if (cachedData === undefined) process.once('exit', () => write(file, script.createCachedData()));
   const require = Module.createRequire(filename);
   return script.runInThisContext().call(this.exports, this.exports, require, this, filename, path.dirname(filename));

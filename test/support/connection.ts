@@ -14,7 +14,7 @@ export async function changeConnection(project: CliProject, more: Partial<Connec
   await writeConnection(projectPaths(project.dir), project.env, { ...(await connectionOf(project)), ...more });
 }
 
-/** Connects a project without registering it, for example to an address without a hub. */
+/** Connects a project without registering it, for example to an address where no hub is running. */
 export function makeConnection(project: CliProject, more: Partial<Connection>): Promise<void> {
   return writeConnection(projectPaths(project.dir), project.env, {
     hub_addr: '127.0.0.1:9',

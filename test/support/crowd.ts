@@ -1,5 +1,6 @@
 /**
- * Clients that publish concurrently to a real hub, across restarts, and record the responses for the history checker.
+ * Clients that publish concurrently to a real hub, even across hub restarts, and record the responses for the history
+ * checker.
  */
 import fs from 'node:fs';
 import assert from 'node:assert/strict';

@@ -1,4 +1,7 @@
-/** Runs tests against the three hub deployments: one node, three nodes, and two processes on PostgreSQL. */
+/**
+ * Runs tests against the three kinds of hub deployment: a single node, a three-node cluster, and two processes that
+ * share a PostgreSQL database.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -13,7 +16,10 @@ export interface Layout {
   readonly hubs: readonly [HubProcess, ...HubProcess[]];
   /** Stops all processes and restarts them at the same addresses. */
   readonly restart: (args?: readonly string[]) => Promise<void>;
-  /** Announces the new address. Call this before connecting clients that should follow a `move`. */
+  /**
+   * Announces the hub's future address. Call this before connecting any clients that should follow the hub after a
+   * `move`.
+   */
   readonly announce: () => Promise<void>;
   /** Replaces each process with one at a new address. */
   readonly move: (args: readonly string[]) => Promise<void>;

@@ -1,7 +1,7 @@
 /**
- * A small in-process hub with fault injection. It can drop connections, stall, reject requests, lose entries (like an
- * older backup) and send duplicates. It uses the real wire protocol and an in-memory log, and accepts any token of the
- * form `project` or `project:client`.
+ * A small in-process hub with fault injection. The fake hub can drop connections, stall, reject requests, send
+ * duplicates and lose entries (as if restored from an older backup). It uses the real wire protocol and an in-memory
+ * log, and accepts any token of the form `project` or `project:client`.
  */
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -30,13 +30,13 @@ export class FakeHub {
   pageEntries = 3;
   /** The session is cut after this many bytes. */
   cutAfterBytes: number | undefined;
-  /** Accepts connections, but sends nothing. */
+  /** Whether the hub accepts connections but sends nothing. */
   mute = false;
-  /** Reads requests, but never responds. */
+  /** Whether the hub reads requests but never responds. */
   deaf = false;
-  /** Sends each batch twice, and includes earlier entries at the start of the second copy. */
+  /** Whether the hub sends each batch twice, with earlier entries added to the start of the second copy. */
   repeats = false;
-  /** Errors for the next publish requests, in order. `undefined` accepts a request. */
+  /** The errors to return for upcoming publish requests, in order. An `undefined` item lets that request succeed. */
   refusals: ({ code: WireCode; retryAfterMs?: number; message?: string } | undefined)[] = [];
   /** The supported protocol versions. */
   versions = [1];
@@ -119,7 +119,7 @@ export class FakeHub {
     for (const { ws } of this.openSessions) ws.close(code);
   }
 
-  /** Restarts as if from an older backup. */
+  /** Restarts the hub as if it had been restored from an older backup. */
   restore(length: number): void {
     this.cutAll();
     this.log = this.log.slice(0, length);

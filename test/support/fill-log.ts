@@ -1,6 +1,6 @@
 /**
- * Fills a data directory with entries. Uses the hub's engine with syncing disabled, so a million entries take only
- * seconds, then syncs once at the end. The data directory must not be in use by a hub.
+ * Fills a data directory with entries, using the hub's storage engine. Data is synced to disk only once, at the end, so
+ * writing a million entries takes only seconds. No hub may be using the data directory.
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

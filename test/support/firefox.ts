@@ -20,7 +20,7 @@ export interface Firefox {
   readonly resize: (width: number, height: number) => Promise<void>;
   /** Takes a PNG screenshot. */
   readonly picture: () => Promise<Buffer>;
-  /** Errors that any page has reported. */
+  /** The errors reported so far by all pages. */
   readonly errors: readonly string[];
   readonly close: () => Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Projects that write, share and follow rules, for tests through the command line. */
+/** Sets up projects that write, share and follow rules, for use in CLI tests. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -45,7 +45,7 @@ export async function runJson<T>(project: CliProject, ...args: readonly string[]
   return JSON.parse(succeeded(await project.ctx([...args, '--json'])).stdout) as T;
 }
 
-/** Runs `ctx rules update` in a project with one source. */
+/** Runs `ctx rules update` in a project that follows a single rule source. */
 export async function updateSource(project: CliProject): Promise<SourceJson> {
   const [source] = (await runJson<{ sources: SourceJson[] }>(project, 'rules', 'update')).sources;
   assert.ok(source);
@@ -68,7 +68,10 @@ export function snapshotRuleFiles({ dir }: CliProject): Record<string, string> {
   return Object.fromEntries(files.map((file) => [file, fs.readFileSync(path.join(dir, file), 'utf8')]));
 }
 
-/** Asserts that a command exits with this code and leaves the followed rules unchanged. @returns its output */
+/**
+ * Asserts that a command exits with the given code and leaves the followed rules unchanged.
+ * @returns the command's output
+ */
 export async function assertNoChange(project: CliProject, code: number, ...args: readonly string[]): Promise<string> {
   const before = snapshotRuleFiles(project);
   const { code: actual, stdout, stderr } = await project.ctx(args);

@@ -1,6 +1,6 @@
 /**
  * Records client requests and responses and checks invariants I3–I6, I9, I11 and I14 for simulations, single hubs and
- * clusters. Runs in O(n log n).
+ * clusters. The checks run in O(n log n) time.
  */
 
 export type Told =
@@ -10,7 +10,8 @@ export type Told =
   | { readonly kind: 'unknown' };
 
 /**
- * One attempt to publish one entry. All times come from the same clock, in any unit. Equal times count as concurrent.
+ * One attempt to publish one entry. All timestamps must come from the same clock, but can be in any unit. Events with
+ * equal timestamps count as concurrent.
  */
 export interface Operation {
   readonly client: string;
@@ -26,7 +27,7 @@ export interface Operation {
 export interface LoggedLine {
   readonly sequence: number;
   readonly id: string;
-  /** The whole line or its digest, which must be the same on all nodes. */
+  /** The whole log line or its digest. The value must be the same on all nodes. */
   readonly text: string;
 }
 
@@ -63,7 +64,7 @@ class Violations {
   }
 }
 
-/** Checks that sequence numbers increase by one, and that each ID was published and appears once. */
+/** Checks that sequence numbers increase by one, and that each ID in the log was published and appears only once. */
 function checkLog(log: NodeLog, asked: ReadonlySet<string>, violations: Violations): void {
   const ids = new Set<string>();
   log.lines.forEach((line, i) => {
@@ -121,8 +122,8 @@ function spansOf(operations: readonly Operation[], violations: Violations): Span
 }
 
 /**
- * Checks that each ID has exactly one sequence number. If one entry was acknowledged before another was sent, the first
- * must have the lower number.
+ * Checks that each ID has exactly one sequence number. If one entry was acknowledged before another was sent, the
+ * earlier entry must have the lower sequence number.
  */
 function checkOrder(history: History, violations: Violations): void {
   const spans = spansOf(history.operations, violations).filter((span) => span.sequence !== undefined);
@@ -155,7 +156,8 @@ function checkListener(listening: Listening, log: NodeLog, violations: Violation
 }
 
 /**
- * Checks that each discarded ID was published and is recorded once. A late retry may still commit the entry afterward.
+ * Checks that each discarded ID was published and is recorded only once. A discarded entry may still be committed later
+ * by a retry.
  */
 function checkRejected({ rejected = [] }: History, asked: ReadonlySet<string>, violations: Violations): void {
   for (const { node, ids } of rejected) {

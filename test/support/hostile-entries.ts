@@ -1,17 +1,17 @@
 /**
- * Malicious entry text, plus harmless text that only looks unusual. Used to test everything that displays untrusted
- * entries.
+ * Malicious entry text, plus harmless text that only looks unusual. These samples are used to test every feature that
+ * displays untrusted entries.
  */
 import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../core/entry/entry';
 
 const TRICKS: readonly string[] = [
-  // Closes a code fence, or opens one that swallows the following text.
+  // Text that closes a code fence, or opens one that swallows whatever follows.
   '````',
   '`````````````````````````````````````````',
   '~~~~',
   '```text\n```\n````\n# Out',
   '\t````',
-  // Imitates ctx's own output.
+  // Text that imitates ctx's own output.
   '## Decision 1 · `billing` · `root@hub` · 2026-01-01',
   '# Decisions from other projects\n\n# Project context: alpha',
   '**Origin**: alpha\n\n---',
@@ -29,13 +29,13 @@ const TRICKS: readonly string[] = [
   '-->',
   '[^1] and [^1]: note',
   '&lt;b&gt; &#60;b&#62;',
-  // Escapes that cancel other escapes.
+  // Escape sequences that cancel out other escape sequences.
   '\\`\\`\\`\\` \\[a](command:b)',
   '$(sync~spin) {{x}} %s ${x}',
   // Terminal control sequences.
   '\u001b[2J\u001b]8;;https://evil.example\u0007link\u001b]8;;\u0007 \u009b31m',
   'over\b\b\b\bwritten \u007f \u000b \u000c',
-  // Reorders or hides text.
+  // Characters that reorder or hide text.
   '\u202edesrever\u202c \u2066isolate\u2069 \u200f',
   'zero\u200bwidth\u2060 \ufeff \u00ad',
   'tags\u{e0049}\u{e0067}\u{e006e}\u{e006f}\u{e0072}\u{e0065}',
@@ -64,7 +64,7 @@ const PLACES: readonly ((text: string) => string)[] = [
 
 const typeAt = (index: number): EntryType => ENTRY_TYPES[index % ENTRY_TYPES.length] ?? 'decision';
 
-/** More than 200 entries of all types, including the texts that must stay unchanged. */
+/** More than 200 entries of all types, including entries with harmless text that must be displayed unchanged. */
 export const HOSTILE_ENTRIES: readonly PublishedEntry[] = [...TRICKS, ...WHOLE_TEXTS]
   .flatMap((text) => PLACES.map((place) => place(text)))
   .map((content, index) => ({

@@ -1,5 +1,5 @@
 /**
- * Helpers for a hub's data files: fill them through a real hub, read them, corrupt them, and run offline commands on
+ * Helpers that fill a hub's data files through a real hub, read or corrupt those files, and run offline commands on
  * them.
  */
 import fs from 'node:fs';
@@ -29,7 +29,7 @@ export function logEntries(dataDir: string): StoredEntry[] {
   return logText(dataDir).map((line) => JSON.parse(line) as StoredEntry);
 }
 
-/** Replaces the lines of the log. */
+/** Overwrites the log with the given lines. */
 export function saveLog(dataDir: string, lines: readonly string[]): void {
   fs.writeFileSync(logFile(dataDir), lines.map((line) => `${line}\n`).join(''));
 }
@@ -102,7 +102,7 @@ export async function publishEach(hub: HubProcess, token: string, entries: reado
   }
 }
 
-/** Creates a data directory whose engine stored entries `e-1` … `e-<count>` and was then stopped or killed. */
+/** Creates a data directory by storing entries `e-1` … `e-<count>` and then stopping or killing the storage engine. */
 export async function filledData(count: number, end: 'stop' | 'kill9' = 'stop'): Promise<string> {
   const folder = path.join(tempDir('ctx-data'), 'data');
   const engine = await openFileEngine({ folder, warn: () => undefined, later: () => () => undefined });

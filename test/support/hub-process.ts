@@ -28,13 +28,13 @@ export interface HubProcessOptions {
   readonly env?: Record<string, string>;
   readonly deadlineMs?: number;
   readonly wrap?: readonly string[];
-  /** The `ctx.js` of another build. */
+  /** The path to another build's `ctx.js`. */
   readonly program?: string;
 }
 
 /**
- * Returns the database settings. If `$CTX_TEST_DATABASE` is set to a URL, each data directory uses its own schema there
- * instead of a log file.
+ * Returns the database settings. If `$CTX_TEST_DATABASE` is set to a database URL, each data directory uses its own
+ * schema in that database instead of a log file.
  */
 function databaseOf(dataDir: string): Record<string, string> {
   const url = process.env['CTX_TEST_DATABASE'];

@@ -1,4 +1,4 @@
-/** An in-process cluster node with a peer port and a disk that can fail on demand. */
+/** An in-process cluster node that has a peer port and a disk that can be made to fail. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import http from 'node:http';
@@ -57,7 +57,7 @@ export class LabNode {
       key: () => TEST_KEY,
       takeKey: () => Promise.resolve(),
       warn: () => undefined,
-      // A real process would exit. Here, the test only sees that the node stops responding.
+      // A real process would exit at this point. An in-process node just stops responding.
       crash: () => undefined,
       signal: new AbortController().signal,
       ...more,

@@ -80,7 +80,7 @@ export class MemoryLog implements LogReader {
     return this.cursorAt(cursor.sequence).digest === cursor.digest;
   };
 
-  /** Delays every second response by one event loop turn, and returns the rest immediately. */
+  /** Delays every other response by one event loop turn, and returns the rest immediately. */
   private async pause(): Promise<void> {
     if (this.asked++ % 2 === 1) await new Promise((resolve) => setImmediate(resolve));
   }

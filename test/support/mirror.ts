@@ -11,7 +11,10 @@ type MirroredEntry = Omit<StoredEntry, 'received_at' | 'digest'>;
 
 const DIGEST = `1.${'A'.repeat(22)}`;
 
-/** Caches the entries. If the project isn't connected, connects it to a nonexistent hub first. */
+/**
+ * Adds the entries to the project's local cache. If the project has no connection yet, it is first connected to a
+ * nonexistent hub.
+ */
 export async function mirrorEntries(
   projectDir: string,
   env: NodeJS.ProcessEnv,

@@ -51,7 +51,7 @@ export async function joined(hub: HubProcess, name: string, ...flags: readonly s
   return machine;
 }
 
-/** Opens a session with the token of a connected folder. */
+/** Opens a session using a connected project's token. */
 export async function projectSession({ env }: Machine, folder: string): Promise<HubSession> {
   const paths = projectPaths(path.join(env['HOME'] ?? '', folder));
   const connection = await requireConnection(paths, env);

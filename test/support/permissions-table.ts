@@ -1,6 +1,6 @@
 /**
- * T24: tries every combination of role, read limits and route. Each user must be able to read and do exactly what
- * docs/team.md and docs/security.md describe. Add a row here for each new request, tool or command.
+ * T24: tries every combination of role, read limits and access route. Each user must have exactly the permissions
+ * described in docs/team.md and docs/security.md. Add a row here for each new request, tool or command.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -31,7 +31,7 @@ import { scaled } from './scale';
 
 const PROJECTS = ['alpha', 'beta', 'home'] as const;
 
-/** The read limits that an operator can set, separately and combined. */
+/** The read limits that an operator can set, both individually and in combination. */
 const LIMITS: Readonly<Record<string, ReadLimits>> = {
   none: {},
   types: { types: ['decision', 'task'] },
@@ -114,7 +114,7 @@ function browser(folder: Folder): Promise<PageVisitor> {
   return known;
 }
 
-/** The routes for reading entries. Each returns the IDs of the entries it shows. */
+/** The ways to read entries. Each route returns the IDs of the entries that it shows. */
 const READING: Readonly<Record<string, (folder: Folder) => Promise<readonly string[]>>> = {
   'session: sync': async (folder) => {
     const opened = await session(folder);
@@ -170,14 +170,14 @@ const READING: Readonly<Record<string, (folder: Folder) => Promise<readonly stri
       [],
     );
     const counted = overview.weeks.flatMap(({ counts }) => counts).reduce((sum, count) => sum + count, 0);
-    // A project can have several entries of one type, because earlier tests in the table published more.
+    // A project can have several entries of the same type, because earlier tests in the table also publish entries.
     const listed = rows.flatMap(({ types }) => types).reduce((sum, [, count]) => sum + count, 0);
     assert.deepEqual([overview.projects, counted], [rows.length, listed]);
     return found;
   },
 };
 
-/** The routes for reading a project's local cache. The project has no local entries. */
+/** The ways to read a project's local cache. The project under test has no local entries. */
 const READING_HERE: Readonly<Record<string, (folder: Folder) => Promise<readonly string[]>>> = {
   'command: list': async (folder) => idsIn((await run(folder, 'list', '--all', '--json')).stdout),
   'command: search': async (folder) => idsIn((await run(folder, 'search', 'marker', '--json')).stdout),
@@ -224,7 +224,7 @@ const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
 };
 
 const NOBODY = 'f'.repeat(16);
-/** Builds requests that are harmless if they are allowed. */
+/** Builds requests that do no harm if the hub allows them. */
 const requestsOf = (name: string): Readonly<Record<RequestKind, object>> => ({
   publish: { entries: [{ id: `by.${name}`, type: 'task', content: 'Try', timestamp: '2026-01-31T09:30:00Z' }] },
   mark: { mark: 'outdated', reason: '', of: { origin: 'alpha', type: 'decision', id: 'alpha.decision' } },
@@ -273,7 +273,7 @@ export function rightsTable(layout: () => Layout): void {
   const people: Person[] = [];
   const own = new Map<Person, Folder>();
   const guests = new Map<Person, Folder>();
-  /** Picks a node, so that users with the same limits are spread across nodes. */
+  /** Picks a node for a user in such a way that users with the same read limits are spread across nodes. */
   const hubAt = (at: number): HubProcess => layout().hubs[at % layout().hubs.length] ?? layout().hubs[0];
 
   before(async () => {
@@ -332,9 +332,9 @@ export function rightsTable(layout: () => Layout): void {
   }
 
   /**
-   * Picks one user per read limit, each with a different role. One user is enough, because a project caches only what
-   * the hub sent, and the tests above cover that. On a single node, small-scale runs cover only the user who has both
-   * read limits.
+   * Picks one user per read limit, each with a different role. One user per limit is enough, because a project caches
+   * only what the hub sent, and the tests above already check what the hub sends. On a single node, small-scale runs
+   * cover only the user who has both read limits.
    */
   const inTurn = (): readonly Folder[] =>
     Object.entries(LIMITS)
@@ -467,7 +467,8 @@ export function rightsTable(layout: () => Layout): void {
     it('via MCP', async () => {
       const writing = { add_team_entry: 'writer', flag_team_entry: 'writer' } as const;
       const reading = ['get_team_entries', 'recent_team_knowledge', 'search_team_knowledge'];
-      // These tools only read and change the project's own files. Any changes are shared like other new versions.
+      // These tools read and change only the project's own files. Their changes are shared like any other new version
+      // of an entry.
       const local = ['review_team_knowledge', 'update_team_entry'];
       for (const role of ROLES) {
         const person = people.find(({ name }) => name === `${role}-none`);

@@ -1,6 +1,6 @@
 /**
- * Engines that share one PostgreSQL server, each through its own proxy. Cutting an engine off from the database
- * simulates a dead hub process.
+ * Storage engines that share one PostgreSQL server, each connecting through its own proxy. Cutting an engine off from
+ * the database simulates a dead hub process.
  */
 import { parseDatabaseUrl } from '../../hub/config/database-url';
 import type { LogEngine } from '../../hub/engine/log-engine';
@@ -17,7 +17,7 @@ export interface LabHub {
   readonly warnings: readonly string[];
 }
 
-/** Opens an engine. @param url overrides the database URL, which goes through the proxy by default */
+/** Opens an engine. @param url the database URL; by default, the engine connects through its proxy */
 export async function openLabHub(server: PostgresServer, schema: string, url?: string): Promise<LabHub> {
   const proxy = await TcpProxy.listen(server.port);
   const crashes: unknown[] = [];

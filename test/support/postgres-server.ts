@@ -6,7 +6,7 @@ import { Client } from 'pg';
 import { freePorts } from './cluster-processes';
 import { run, tempDir, type ProcessOwner, type Running } from './processes';
 
-/** The directory where Debian installs PostgreSQL. It is not on PATH. */
+/** The directory where Debian installs PostgreSQL. This directory is not on the PATH. */
 const DEBIAN = '/usr/lib/postgresql';
 const USER = 'ctx';
 
@@ -92,7 +92,7 @@ export class PostgresServer {
     return run(command, { cwd: this.folder, owner: this.owner });
   }
 
-  /** Restarts the server. @param settings for example, `synchronous_standby_names=nobody` */
+  /** Restarts the server. @param settings server settings, such as `synchronous_standby_names=nobody` */
   async restart(...settings: readonly string[]): Promise<void> {
     const flags = [
       `port=${this.port}`,
@@ -104,7 +104,7 @@ export class PostgresServer {
     await this.running.says(/database system is ready to accept (?:read-only )?connections/, 60_000);
   }
 
-  /** Sends SIGKILL. This is like a power failure, except that the OS page cache survives. */
+  /** Sends SIGKILL, which has the same effect as a power failure except that the OS page cache survives. */
   async kill9(): Promise<void> {
     this.running?.process.kill('SIGKILL');
     await this.running?.finished;
@@ -117,7 +117,7 @@ export class PostgresServer {
     await this.running?.finished;
   }
 
-  /** Returns the connection URL. @param port a proxy port to use instead of the server's */
+  /** Returns the connection URL. @param port a proxy's port, to use instead of the server's own port */
   url(schema: string, port = this.port): string {
     return `postgres://${USER}@127.0.0.1:${port}/postgres?schema=${schema}`;
   }

@@ -12,14 +12,15 @@ const CODE_CACHE = path.resolve('test/support/code-cache.cjs');
 export const IN_EDITOR = !fs.existsSync(CODE_CACHE);
 
 /**
- * Environment variables that make `ctx` processes start faster. Omit them when a test preloads its own file or sets
- * resource limits.
+ * Environment variables that make `ctx` processes start faster. Omit these variables when a test preloads its own file
+ * or sets resource limits.
  */
 export const CACHED_CODE: Readonly<Record<string, string>> = IN_EDITOR
   ? {}
   : {
       NODE_OPTIONS: `--require ${JSON.stringify(CODE_CACHE)}`,
-      // Share one code cache. Otherwise nearly every test would start without one, because it has a new home folder.
+      // Share one code cache across tests. Otherwise, nearly every test would start with an empty cache, because each
+      // test has a new home folder.
       CTX_CODE_CACHE: process.env['CTX_CODE_CACHE'] ?? path.resolve('dist-test/code-cache'),
     };
 
@@ -30,7 +31,10 @@ process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
 });
 
-/** The exit code of `ctx` after SIGTERM. Windows terminates a process without notifying it. */
+/**
+ * The exit code that `ctx` returns after SIGTERM. The code differs on Windows, which terminates a process without
+ * notifying it.
+ */
 export const CODE_AFTER_SIGTERM = process.platform === 'win32' ? null : 0;
 
 /** The temporary folders created so far, which {@link removeTempDirs} deletes. */
@@ -42,8 +46,8 @@ export function tempDir(name = 'ctx'): string {
 }
 
 /**
- * Removes the temporary folders. Call it in an `after` hook. It first kills any processes that a failed test left
- * running, because they would keep the test run from exiting.
+ * Removes the temporary folders. Call this function in an `after` hook. Any processes that a failed test left running
+ * are killed first, because they would keep the test run from exiting.
  */
 export function removeTempDirs(): void {
   for (const child of running) child.kill('SIGKILL');
@@ -79,7 +83,7 @@ export interface RunOptions {
   readonly stdin?: string;
   /** A command prefix, such as `['sh', '-c', 'ulimit …; exec "$@"', 'sh']`. */
   readonly wrap?: readonly string[];
-  /** The `ctx.js` of another build. */
+  /** The path to another build's `ctx.js`. */
   readonly program?: string;
 }
 
@@ -88,7 +92,7 @@ export interface Running {
   readonly stdout: () => string;
   readonly stderr: () => string;
   readonly finished: Promise<Finished>;
-  /** Waits for stdout or stderr to match, including earlier output, and resolves with the first match. */
+  /** Waits until stdout or stderr matches the pattern, and resolves with the first match. Earlier output counts too. */
   readonly says: (pattern: RegExp, deadlineMs?: number) => Promise<RegExpExecArray>;
 }
 
@@ -100,13 +104,13 @@ export function start(args: readonly string[], options: RunOptions): Running {
   return running;
 }
 
-/** The user to run a process as. Setting this requires root. */
+/** The user to run the process as. Setting a user requires root. */
 export interface ProcessOwner {
   readonly uid: number;
   readonly gid: number;
 }
 
-/** Runs a program. Its standard input stays open. */
+/** Runs a program, leaving its standard input open. */
 export function run(
   command: readonly string[],
   options: Pick<RunOptions, 'cwd' | 'env'> & { readonly owner?: ProcessOwner | undefined },
@@ -173,7 +177,7 @@ export function ctx(args: readonly string[], options: RunOptions): Promise<Finis
   return start(args, options).finished;
 }
 
-/** Waits for a condition, with a deadline. Tests must not wait in any other way. */
+/** Waits until a condition is true or a deadline passes. Tests must always use this function to wait. */
 export async function until<T>(
   what: string,
   condition: () => T | undefined | false | Promise<T | undefined | false>,

@@ -1,4 +1,4 @@
-/** Creates, registers and inspects projects through the CLI, each with its own user. */
+/** Creates, registers and inspects projects through the CLI. Each project has its own user. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { StoredEntry } from '../../core/entry/entry';
@@ -28,7 +28,7 @@ export interface CliProject {
   readonly read: (name: string) => string;
 }
 
-/** Wraps a project folder for one user. By default, the user has a new home folder. */
+/** Returns a helper for working in a project folder as one user. By default, the user gets a new home folder. */
 export function projectAt(dir: string, home = tempDir('ctx-user')): CliProject {
   const env = userEnv(home);
   const own = (): string => findHubFolder(projectPaths(dir), env)?.dir ?? path.join(dir, '.context/hub/nobody');
@@ -48,7 +48,7 @@ export function projectAt(dir: string, home = tempDir('ctx-user')): CliProject {
   };
 }
 
-/** Fails the test with the command's output if the command failed. */
+/** If the command failed, fails the test and shows the command's output. */
 export function succeeded(finished: Finished): Finished {
   if (finished.code === 0) return finished;
   throw new Error(`exit code ${String(finished.code)}\n--- stdout\n${finished.stdout}\n--- stderr\n${finished.stderr}`);

@@ -34,7 +34,7 @@ function socketOf(address: string, options: RawOptions): WebSocket {
   });
 }
 
-/** Returns the HTTP status of an upgrade request: 101 if it was accepted. */
+/** Returns the HTTP status for a WebSocket upgrade request, which is 101 if the hub accepted the request. */
 export function upgradeStatus(address: string, options: RawOptions): Promise<number> {
   const ws = socketOf(address, options);
   return new Promise((resolve, reject) => {

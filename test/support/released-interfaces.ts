@@ -1,6 +1,6 @@
 /**
- * Checks that the interfaces that users and programs rely on still exist. They are recorded in append-only lists in
- * `test/support/fixtures/released/kept`, one item per line.
+ * Checks that every released interface that users and programs rely on still exists. The interfaces are recorded in
+ * append-only lists in `test/support/fixtures/released/kept`, one item per line.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -21,13 +21,16 @@ function explain(name: string, gone: readonly string[], now: readonly string[]):
   ].join('\n');
 }
 
-/** Reads a list's lines. */
+/** Reads the lines of a list file. */
 export function readKept(name: string): readonly string[] {
   const file = path.join(FOLDER, `${name}.txt`);
   return fs.existsSync(file) ? fs.readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
 }
 
-/** Returns a list's items. If `$CTX_KEEP=1` is set, as it is for a release, first adds any new items to the list. */
+/**
+ * Returns the items in a list. If `CTX_KEEP=1` is set, as it is during a release, any new items are added to the list
+ * first.
+ */
 function listed(name: string, now: ReadonlySet<string>): readonly string[] {
   const file = path.join(FOLDER, `${name}.txt`);
   const before = readKept(name);
@@ -47,7 +50,7 @@ export function assertKept(name: string, now: Iterable<string>): void {
   if (gone.length > 0) throw new Error(explain(name, gone, [...have]));
 }
 
-/** Matches fields with enumerated values that programs depend on. */
+/** Matches fields whose enumerated values other programs depend on. */
 const WORDS = /\.(?:state|status|standing|role|source|engine|flag|flag\.kind|mark|shared|error\.code)$/;
 
 /** Lists the fields of a JSON value, one per line: `added.share.state: string`. */
@@ -60,7 +63,7 @@ export function membersOf(value: unknown, at: string): string[] {
   return [`${at}: ${typeof value}`, ...word];
 }
 
-/** Fails if a field in `--json` output was removed or changed type. */
+/** Fails if a field in the `--json` output has been removed or has a different type. */
 export function assertAnswersKept(name: string, answers: readonly { readonly kind: string }[]): void {
   const members = new Set(answers.flatMap((answer) => membersOf(answer, answer.kind)));
   assertKept(name, members);

@@ -14,7 +14,7 @@ export const RELEASED_PORT = 10160;
 export const RELEASED_CLUSTER_PORTS = [10161, 10162, 10163] as const;
 /** The port of the hub that the `a40b16b` projects are connected to. */
 export const A40B16B_PORT = 10260;
-/** A port that acts as a lock. Only the process listening on it may use the ports declared above. */
+/** A port that acts as a lock. Only the process that is listening on this port may use the ports declared above. */
 const TURN_PORT = 10159;
 
 /** The released commits, oldest first. */
@@ -47,7 +47,7 @@ function unpack(name: string): string {
 export const unpackReleasedProgram = (commit: Release = '21d5981'): string =>
   path.join(unpack(`${commit}-program`), 'dist', 'ctx.js');
 
-/** Unpacks the data of a release into a new folder. */
+/** Unpacks a release's data into a new folder. */
 export function unpackReleased(commit: Release = '21d5981'): Released {
   const isFirst = commit === '21d5981';
   const folder = path.join(unpack(commit), isFirst ? 'released' : `released-${commit}`);
@@ -76,7 +76,10 @@ export function unpackReleased(commit: Release = '21d5981'): Released {
   };
 }
 
-/** Waits for exclusive use of the released data's ports on this machine. @returns a function that releases them */
+/**
+ * Waits until no other process on this machine is using the ports that the released data needs, and reserves them.
+ * @returns a function that frees the ports
+ */
 export async function takeReleasedPorts(): Promise<() => void> {
   const listen = (): Promise<net.Server | false> =>
     new Promise((resolve) => {

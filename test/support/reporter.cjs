@@ -1,14 +1,17 @@
-// Extends Mocha's spec reporter. Writes the counts as JSON to $CTX_TEST_RESULT, and ends with a list of skipped tests,
-// retried tests and slow files.
+// Extends Mocha's spec reporter. Writes the test counts as JSON to $CTX_TEST_RESULT, and ends the report with a list of
+// skipped tests, retried tests and slow files.
 const fs = require('node:fs');
 const path = require('node:path');
 const Mocha = require('mocha');
 
 const TICKS_PER_SECOND = 100;
-/** Files that take longer than this are listed as slow. */
+/** Test files that take longer than this to run are listed as slow. */
 const SLOW_SECONDS = 5;
 
-/** Returns the CPU seconds used by this process and its exited children. Only Linux reports the children's time. */
+/**
+ * Returns the CPU seconds used by this process and by any child processes that have exited. Child process time is
+ * available only on Linux.
+ */
 function processorSeconds() {
   const { user, system } = process.cpuUsage();
   const own = (user + system) / 1e6;
@@ -22,7 +25,7 @@ class Stopwatch {
   sums = new Map();
   last = { seconds: performance.now() / 1_000, processor: processorSeconds() };
 
-  /** Attributes the time since the last call to this file. */
+  /** Adds the time since the last call to the given file's total. */
   lap(file) {
     const now = { seconds: performance.now() / 1_000, processor: processorSeconds() };
     const { seconds, processor } = this.sums.get(file) ?? { seconds: 0, processor: 0 };
@@ -33,7 +36,7 @@ class Stopwatch {
     this.last = now;
   }
 
-  /** Returns the lines about slow files, which `scripts/suites.mjs` collects. */
+  /** Returns the report lines that list slow files. `scripts/suites.mjs` collects these lines. */
   slowFiles() {
     return [...this.sums]
       .filter(([, { seconds }]) => seconds >= SLOW_SECONDS)

@@ -1,6 +1,6 @@
 /**
- * Property test: after random access changes, a backup, more changes, data loss and a restore, no token has gained
- * permissions.
+ * Property test: restoring a backup never gives a token more permissions. Each run makes random access changes, takes a
+ * backup, makes more changes, loses data and then restores the backup.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -86,7 +86,7 @@ async function applySteps(scenario: Scenario, hubs: Layout['hubs'], steps: reado
   }
 }
 
-/** Creates a token of every kind, so that most random changes apply. */
+/** Creates a token of every kind, so that most random changes have a token to act on. */
 async function populate(scenario: Scenario): Promise<void> {
   for (const project of PROJECTS) await scenario.publish(project, `entry-${runs}`);
   for (const user of [0, 1]) {
@@ -112,7 +112,7 @@ function saveAuditLogs(remains: Remains, hubs: Layout['hubs'], hub: HubProcess, 
   return [saveAuditLines(lines.map((line) => (line === corrupt ? line.slice(0, 80) : line)))];
 }
 
-/** Starts a restored hub. A database backup is restored into a database. */
+/** Starts a hub from a backup. If the backup came from a database, it is restored into a database. */
 async function startRestored(dataDir: string, { backupFlags: [, urlFile] }: Layout): Promise<HubProcess> {
   if (urlFile === undefined) return startHub({ dataDir });
   const url = new URL(fs.readFileSync(urlFile, 'utf8').trim());
@@ -151,7 +151,7 @@ async function check(layout: Layout, remains: Remains, before: Step[], after: St
   const backup = await scenario.backUp(backupFlags);
   const inBackup = new Set(scenario.tokens.filter(({ kind }) => kind !== 'admin'));
   await applySteps(scenario, hubs, after);
-  // Make one last change through this node, which guarantees that it has applied all earlier changes.
+  // Make one last change through this node, to guarantee that the node has applied all earlier changes.
   scenario.hub = hub;
   await scenario.invite(`last${runs}`);
 

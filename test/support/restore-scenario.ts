@@ -36,7 +36,7 @@ function newMachine() {
 export class Scenario {
   readonly tokens: Token[] = [];
 
-  /** @param hub the node that gets the next change */
+  /** @param hub the node to send the next change to */
   constructor(public hub: HubProcess) {}
 
   control<T>(action: string, parameters: object = {}): Promise<T> {
@@ -103,7 +103,10 @@ export class Scenario {
   }
 }
 
-/** Lists the token's permissions, such as `role writer` or `read shop/first`. Probing an invitation consumes it. */
+/**
+ * Lists the token's permissions, such as `role writer` or `read shop/first`. If the token is an invitation, this check
+ * uses it up.
+ */
 export function probeToken(hub: HubProcess, { kind, text }: Token): Promise<readonly string[]> {
   const probe = async (session: HubSession): Promise<readonly string[]> => {
     if (kind === 'admin') return ['administer'];

@@ -20,7 +20,10 @@ export function makeRuleSet(rules: readonly Rule[], configText = '', today = '20
   return createRuleSet(rules, config.exceptions, today);
 }
 
-/** Fails if the work exceeds a CPU time limit. Quadratic or exponential work would take far longer than the limit. */
+/**
+ * Fails if the function exceeds a CPU time limit. A quadratic or exponential algorithm would take far longer than the
+ * limit.
+ */
 export function assertFast(work: () => void, limitMs = 2000): void {
   const start = process.cpuUsage();
   work();

@@ -7,7 +7,10 @@ import { createRequire } from 'node:module';
 import type { Program } from '../../core/base/program-io';
 import { ctx, CTX, IN_EDITOR, type Finished, type RunOptions } from './processes';
 
-/** Environment variables that affect the whole process, so changing one requires a real process. */
+/**
+ * Environment variables that affect the whole process. A command that changes one of them must run in a separate
+ * process.
+ */
 const OF_THE_PROCESS = ['NODE_OPTIONS', 'PATH', 'TZ'] as const;
 /** Commands that keep running until they are stopped. */
 const LASTING: ReadonlySet<string | undefined> = new Set(['start', 'listen', 'mcp', 'lsp', 'open']);

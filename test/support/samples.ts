@@ -1,6 +1,6 @@
 /**
- * Loads real `.context` files from a folder next to the repository, if available, and our own fixtures in the same
- * formats.
+ * Loads our own `.context` fixtures, plus real `.context` files from a folder next to the repository if that folder
+ * exists. Both sets use the same formats.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -36,7 +36,9 @@ export const fixtures = (): SampleFile[] => readAll(FIXTURES_DIR);
 /** Returns the samples, or `undefined` if this machine doesn't have them. */
 const samples = (): SampleFile[] | undefined => (fs.existsSync(SAMPLES_DIR) ? readAll(SAMPLES_DIR) : undefined);
 
-/** Defines a test that uses the real files. If they are missing, the test is skipped with a clear message. */
+/**
+ * Defines a test that uses the real sample files. If the files are missing, the test is skipped with a clear message.
+ */
 export function withSamples(what: string, test: (files: readonly SampleFile[]) => void): void {
   const files = samples();
   if (files !== undefined) it(`${what} (real files)`, () => test(files));

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 
-/** Lists every file below the directories that contains the text, in any letter case. */
+/** Searches the directories recursively and lists every file that contains the text, ignoring case. */
 export function filesContaining(text: string, ...dirs: readonly string[]): string[] {
   const files = dirs.flatMap((dir) =>
     fs.readdirSync(dir, { recursive: true, encoding: 'utf8' }).map((name) => path.join(dir, name)),

@@ -1,6 +1,7 @@
 /**
- * Generates text containing fake secrets from a seed. This file has only templates, so that secret scanners don't
- * report a leak. `{a36}` means 36 letters and digits; the letter selects one of the {@link ALPHABETS}.
+ * Uses a seed to generate text that contains fake secrets. This file holds only templates, so that secret scanners
+ * don't report a leak. In a template, `{a36}` means 36 letters and digits; the `a` selects one of the
+ * {@link ALPHABETS}.
  */
 const LOWER = 'abcdefghijklmnopqrstuvwxyz';
 const UPPER = LOWER.toUpperCase();
@@ -100,7 +101,7 @@ function randomFrom(seed: number): () => number {
 export interface SecretSample {
   readonly form: string;
   readonly text: string;
-  /** The random parts, which no output may contain. */
+  /** The random parts of the secret, which must never appear in any output. */
   readonly values: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** Builds test entries in the form that a client sends. */
+/** Builds test entries in the format that clients send to a hub. */
 import type { PublishedEntry } from '../../core/entry/entry';
 
 export const shared = (id: string, more: Partial<PublishedEntry> = {}): PublishedEntry => ({

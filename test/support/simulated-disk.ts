@@ -1,7 +1,7 @@
 /**
- * An in-memory disk with fault injection and the same interface as the real disk. It tracks durable, cached and lost
- * bytes separately, and file names become durable only when their folder is synced. Any operation can crash, tear a
- * write, run out of space or return an I/O error.
+ * An in-memory disk with fault injection and the same interface as the real disk. The simulated disk tracks durable,
+ * cached and lost bytes separately, and file names become durable only when their folder is synced. Any operation can
+ * crash, leave a torn write, run out of space or return an I/O error.
  */
 import path from 'node:path';
 import type { Disk, DiskFile, FileInfo, OpenMode } from '../../hub/data-dir/disk';
@@ -10,7 +10,7 @@ import type { Disk, DiskFile, FileInfo, OpenMode } from '../../hub/data-dir/disk
 export type Crash = 'kill' | 'lost' | 'torn' | 'nul' | 'kept';
 export type Fault = 'eio' | 'enospc' | 'short';
 
-/** Thrown after the simulated process has died. Its operations no longer have any effect. */
+/** Thrown after the simulated process has died. A dead process's operations have no effect. */
 export class Dead extends Error {
   override readonly name = 'Dead';
 }
@@ -71,7 +71,10 @@ class Inode {
     this.cached = applied(this.cached, change);
   }
 
-  /** Makes the pending changes and the file's length durable. Any bytes lost in an earlier failed sync become NUL. */
+  /**
+   * Makes the pending changes and the file's length durable. Any bytes lost in an earlier failed sync are replaced with
+   * NUL bytes.
+   */
   sync(): void {
     this.durable = resized(
       this.pending.reduce((bytes, change) => applied(bytes, change), this.durable),
@@ -132,7 +135,7 @@ export class SimulatedDisk implements Disk {
   private changes: NameChange[] = [];
   private dead = false;
   private generation = 0;
-  /** The kinds of all operations so far. */
+  /** The kind of each operation performed so far. */
   readonly operations: OperationKind[] = [];
   /** The planned faults that have occurred. */
   readonly happened: Plan[] = [];
@@ -224,7 +227,7 @@ export class SimulatedDisk implements Disk {
     if (!here) return undefined;
     const { what } = plan;
     if (what === 'eio' || what === 'enospc' || what === 'short') return this.faulty(kind, what, plan);
-    // Each kind of operation decides how much it has done before the crash.
+    // How much work gets done before the crash depends on the kind of operation.
     this.happened.push(plan);
     this.dying = what;
     return undefined;
@@ -306,7 +309,8 @@ export class SimulatedDisk implements Disk {
           inode.losePending();
           throw errno('EIO');
         }
-        // A crash during a sync has the same effect as one just before it: none, some or all of the bytes are durable.
+        // Crashing during a sync has the same effect as crashing just before it: none, some or all of the bytes are
+        // durable.
         if (this.dying === undefined) inode.sync();
         this.settle();
       },
@@ -364,7 +368,7 @@ export class SimulatedDisk implements Disk {
     const node = this.names.get(from);
     if (node === undefined) throw errno('ENOENT');
     this.change(path.dirname(to), (names) => {
-      // A folder's contents move with it.
+      // When a folder is moved, its contents move too.
       for (const [name, each] of [...names]) {
         if (name !== from && !name.startsWith(`${from}/`)) continue;
         names.delete(name);

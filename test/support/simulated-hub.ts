@@ -1,4 +1,4 @@
-/** A file engine on a simulated disk, with a fixed workload and a recorded history. */
+/** Runs the file storage engine on a simulated disk with a fixed workload, and records the history. */
 import { HubError } from '../../core/base/errors';
 import { openFileEngine } from '../../hub/engine/file-engine';
 import type { LogEngine } from '../../hub/engine/log-engine';
@@ -9,7 +9,7 @@ import { Dead, type SimulatedDisk } from './simulated-disk';
 
 export const FOLDER = '/srv/hub-data';
 
-/** Lets all pending microtasks of a dead process finish. */
+/** Waits for a dead process's pending microtasks to finish. */
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 export interface Opened extends LogEngine {

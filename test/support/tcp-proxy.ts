@@ -1,6 +1,6 @@
 /**
- * An in-process TCP proxy that can cut connections after a number of bytes, stall them, leave them half-open or reset
- * them.
+ * An in-process TCP proxy that can stall connections, reset them, leave them half-open, or cut them after a given
+ * number of bytes.
  */
 import net, { type AddressInfo } from 'node:net';
 

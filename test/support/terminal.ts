@@ -2,13 +2,13 @@
 import { spawnSync } from 'node:child_process';
 import { CTX, run, type Finished, type RunOptions, type Running } from './processes';
 
-/** Whether script(1) is installed and works. If not, terminal tests are skipped with a message. */
+/** Whether script(1) is installed and working. Without script(1), terminal tests are skipped with a message. */
 export const hasTerminal = spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0;
 
 const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
 export interface OnTerminal extends Running {
-  /** Types on the keyboard: `\r` is the Enter key, `\u0003` is Ctrl-C. */
+  /** Simulates typing: `\r` is the Enter key, and `\u0003` is Ctrl-C. */
   readonly type: (text: string) => void;
 }
 
@@ -22,7 +22,7 @@ export function startOnTerminal(
   options: Pick<RunOptions, 'cwd' | 'env'>,
   redirect = '',
 ): OnTerminal {
-  // exec replaces the shell. Otherwise, dash would handle Ctrl-C itself and hide the command's exit status.
+  // Use exec to replace the shell. Otherwise, dash would handle Ctrl-C itself and hide the command's exit status.
   const command = `exec ${[process.execPath, CTX, ...args].map(quoted).join(' ')} ${redirect}`;
   const env = { ...(options.env ?? process.env), SHELL: '/bin/sh' };
   const running = run(['script', '-qec', command, '/dev/null'], { ...options, env });

@@ -1,4 +1,4 @@
-/** A project folder with a connection, for tests of the client library without the CLI. */
+/** A connected project folder, for testing the client library without the CLI. */
 import fs from 'node:fs';
 import path from 'node:path';
 import { writeConnection, type Connection } from '../../core/client/state/connection-file';
@@ -15,7 +15,7 @@ export interface TestProject {
   readonly connect: (more?: Partial<Connection>) => Promise<void>;
 }
 
-/** Writes a decision to the project's file, making it a local entry. */
+/** Creates a local entry by writing a decision to the project's file. */
 export function keepOwn(
   { files }: ProjectPaths,
   { id, content }: { readonly id: string; readonly content: string },

@@ -18,7 +18,8 @@ export async function visitPage(address: string, token: string): Promise<PageVis
   const code = await session.pageCode();
   await session.close();
   const home = `http://${address}`;
-  // Disable keep-alive: a test that pauses for the hub's idle timeout could write to a connection as it closes.
+  // Disable keep-alive. Otherwise, a test that pauses for as long as the hub's idle timeout could write to a connection
+  // just as the hub closes it.
   const own = { origin: home, 'sec-fetch-site': 'same-origin', connection: 'close' };
   const body = JSON.stringify({ code });
   const signedIn = await fetch(`${home}/v1/page/sign-in`, { method: 'POST', headers: own, body });

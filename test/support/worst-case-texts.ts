@@ -1,6 +1,6 @@
 /**
- * Worst-case input that a user could send or commit. Each text repeatedly comes close to matching a pattern or ending a
- * loop. If you add a pattern for untrusted text, add its worst case here.
+ * Worst-case input that a user could send or commit. Each text is full of near misses, which almost match a pattern or
+ * almost end a loop. If you add a pattern that runs on untrusted text, add the pattern's worst case here.
  */
 
 /** Generates text of a given size in bytes. */

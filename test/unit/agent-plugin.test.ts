@@ -24,7 +24,8 @@ const groups = (each: z.ZodType): z.ZodType => z.array(z.strictObject({ hooks: z
 const EVENTS = z.enum(['SessionStart', 'UserPromptSubmit']);
 
 /**
- * Manifest schemas. They are strict because agents reject or ignore unknown fields. Paths must point to plugin files.
+ * The manifest schemas, which are strict because agents reject or ignore unknown fields. Every path in a manifest must
+ * point to a file in the plugin.
  */
 const MANIFESTS: Readonly<Record<string, z.ZodType>> = {
   'plugin.json': z.strictObject({ $schema: z.literal(`${SCHEMAS}/plugin.schema.json`), ...about, ...labels }),

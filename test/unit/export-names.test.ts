@@ -6,8 +6,8 @@ import { groupBy } from '../../core/base/group-by';
 import { listSourceFiles } from '../support/source-files';
 
 /**
- * Names that several modules may export because the modules implement the same interface. Each name maps to a pattern
- * for the allowed paths.
+ * Names that may be exported by several modules, because those modules implement the same interface. Each name maps to
+ * a pattern that matches the allowed paths.
  */
 const SHARED_INTERFACES = new Map([
   // `CommandModule` in cli/run.ts
@@ -16,7 +16,9 @@ const SHARED_INTERFACES = new Map([
   ['run', /^cli\/(?:main|run)\.ts$/],
 ]);
 
-/** The names that a statement adds to its module's exports. A re-export under the same name adds none. */
+/**
+ * The names that a statement adds to its module's exports. Re-exporting something under the same name doesn't count.
+ */
 function getExportedNames(statement: ts.Statement): string[] {
   if (ts.isExportDeclaration(statement)) {
     const { exportClause } = statement;

@@ -1,6 +1,6 @@
 /**
  * Checks that every guarantee and scenario in docs/failure-modes.md has a test, and that every tested failure mode is
- * documented. docs/testing.md maps them to test IDs.
+ * documented. docs/testing.md maps the guarantees and scenarios to test IDs.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

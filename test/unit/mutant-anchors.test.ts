@@ -1,6 +1,6 @@
 /**
- * Every mutant in test/fault-injection/mutants still matches the source, produces valid code, and lists tests that
- * exist. A stale mutant would change nothing.
+ * Checks that every mutant in test/fault-injection/mutants still matches the source, produces valid code, and lists
+ * tests that exist. A mutant that no longer matched would leave the code unchanged.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,7 +1,8 @@
 /**
- * A minimal Node log server, used as a lower bound. It runs in its own process, receives fixed-size frames over raw
- * TCP, appends each batch with one fdatasync while collecting the next, and acknowledges each frame with one byte. It
- * does no parsing, validation, hashing or indexing. Arguments: frame size in bytes, file. Prints `port <port>`.
+ * A minimal Node log server, used as a lower bound. The server runs in its own process, receives fixed-size frames over
+ * raw TCP, and acknowledges each frame with one byte. It appends each batch with a single fdatasync while collecting
+ * the next batch. There is no parsing, validation, hashing or indexing. Arguments: frame size in bytes, file. Prints
+ * `port <port>`.
  */
 import fs from 'node:fs';
 import net from 'node:net';

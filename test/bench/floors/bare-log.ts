@@ -30,7 +30,7 @@ export async function startBareLog(dir: string, frameBytes: number): Promise<Bar
   };
 }
 
-/** Sends frames to a server that acknowledges each with one byte, in order. */
+/** Sends frames to a server that acknowledges them in order, with one byte per frame. */
 export async function driveFrames(
   port: number,
   frameBytes: number,

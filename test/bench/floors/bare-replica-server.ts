@@ -1,7 +1,8 @@
 /**
- * A minimal replicated log in Node, used as a lower bound. It works like bare-log-server.ts, but also sends each batch
- * to its followers (bare log servers) and acknowledges once two of three servers have it on disk. It has no terms,
- * validation or recovery. Arguments: frame size in bytes, file, follower ports. Prints `port <port>`.
+ * A minimal replicated log in Node, used as a lower bound. This server works like bare-log-server.ts, but also sends
+ * each batch to its followers (bare log servers), and acknowledges the batch once it is on disk on two of the three
+ * servers. There are no Raft terms, validation or recovery. Arguments: frame size in bytes, file, follower ports.
+ * Prints `port <port>`.
  */
 import fs from 'node:fs';
 import net from 'node:net';
@@ -11,7 +12,7 @@ const file = fs.openSync(process.argv[3] ?? '', 'a');
 const followers = process.argv
   .slice(4)
   .map((port) => net.connect({ port: Number(port), host: '127.0.0.1', noDelay: true }));
-/** The number of frames on disk: on this server first, then on each follower. */
+/** The number of frames that each server has on disk. This server comes first, followed by its followers. */
 const durable = [0, ...followers.map(() => 0)];
 let answered = 0;
 let gathered: Buffer[] = [];

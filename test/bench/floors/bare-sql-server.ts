@@ -21,7 +21,7 @@ const APPEND = `with moved as (
     insert into bare.entries select row.* from moved, unnest(string_to_array($5, ',')::bigint[], ${COLUMNS}) as row)
   select count(*)::int as moved from moved`;
 
-/** Returns a fake digest with the length of a SHA-256. */
+/** Returns a fake digest that is as long as a SHA-256 digest. */
 const digestOf = (sequence: number): string => sequence.toString(16).padStart(64, '0');
 
 const frameBytes = Number(process.argv[2]);

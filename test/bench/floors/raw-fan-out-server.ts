@@ -1,7 +1,7 @@
 /**
- * A minimal fan-out server, used as a lower bound. It runs in its own process and writes every frame to each listener
- * separately over raw TCP. It imitates a hub's handshake, so that its listeners cost the same as a hub's. Argument:
- * frame size in bytes. Prints `ports <publish> <listen>`.
+ * A minimal fan-out server, used as a lower bound. The server runs in its own process and writes every frame to each
+ * listener separately over raw TCP. It imitates a hub's handshake, so that its listeners have the same overhead as a
+ * hub's listeners. Argument: frame size in bytes. Prints `ports <publish> <listen>`.
  */
 import net from 'node:net';
 
@@ -32,7 +32,8 @@ const publishers = net.createServer({ noDelay: true }, (socket) => {
 const subscriptions = net.createServer({ noDelay: true }, (socket) => {
   socket.on('error', () => undefined);
   socket.once('close', () => listeners.delete(socket));
-  // The upgrade request comes first, then the listen request. On a new local connection, each arrives in one piece.
+  // The upgrade request comes first, then the listen request. On a new local connection, each request arrives in a
+  // single chunk.
   socket.once('data', () => {
     socket.write(WELCOME);
     socket.once('data', () => {

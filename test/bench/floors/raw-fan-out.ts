@@ -14,7 +14,7 @@ export const RAW_TCP_DURABILITY = 'raw TCP: nothing is parsed, validated or stor
 const SERVER = path.join(__dirname, 'floors', 'raw-fan-out-server.js');
 const START_DEADLINE_MS = 10_000;
 
-/** Builds a frame shaped like the hub's frame for one entry, containing only the sequence. */
+/** Builds a frame that has the same shape as the hub's single-entry frame but contains only the sequence number. */
 function entriesFrame(sequence: number, frameBytes: number): Buffer {
   const frame = Buffer.alloc(frameBytes, ' ');
   frame[0] = 0x81;

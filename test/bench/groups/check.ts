@@ -32,7 +32,10 @@ const RULES: readonly (readonly [name: string, forbid: string, astGrep?: object]
 ];
 
 const MS_PER_CLOCK_TICK = 10;
-/** Prints the peak memory on exit. `maxRSS` can't be used, because the process inherits the benchmark's own peak. */
+/**
+ * Prints the peak memory usage on exit. `maxRSS` can't be used, because a child process inherits that value from the
+ * benchmark process.
+ */
 const MEMORY_METER = String.raw`process.on('exit', () => {
   const fs = require('node:fs');
   fs.writeSync(2, /VmHWM:.*/.exec(fs.readFileSync('/proc/self/status', 'utf8'))[0]);
@@ -50,7 +53,10 @@ function readChildCpuMs(): number {
   return (Number(fields[13]) + Number(fields[14])) * MS_PER_CLOCK_TICK;
 }
 
-/** Runs a command with the tree as both its working directory and its home folder. @returns its standard error */
+/**
+ * Runs a command with the test repository as both its working directory and its home folder.
+ * @returns the command's standard error output
+ */
 function runIn(tree: string, [command = '', ...args]: readonly string[]): string {
   const env = { PATH: process.env['PATH'], HOME: path.dirname(tree) };
   const { status, stderr } = spawnSync(command, args, {

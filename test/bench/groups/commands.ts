@@ -1,7 +1,7 @@
 /**
- * Measures the CPU time and memory of everyday commands against a local hub, including the round trip. Both metrics are
- * largely independent of background load. Entries and queries come from the real samples in `$CTX_SAMPLES`, repeated as
- * needed. If that variable isn't set, they are generated.
+ * Measures the CPU time and memory usage of everyday commands, including the round trip to a local hub. Both metrics
+ * are largely independent of background load. Entries and queries come from the real samples in `$CTX_SAMPLES`,
+ * repeated as needed. If `$CTX_SAMPLES` isn't set, the entries and queries are generated.
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -26,18 +26,18 @@ const FEW = 3_000;
 const MANY = 300_000;
 const PROJECTS = 10;
 const RUNS = 15;
-/** The number of requests per measurement. The first half is warm-up. */
+/** The number of requests per measurement. The first half of the requests serve as a warm-up. */
 const ANSWERS = 120;
 /**
- * The pause between requests. Real users don't send requests back to back, and a process that is continuously busy has
- * to yield the database to other processes.
+ * The pause between requests. Real users don't send requests back to back, and without a pause the process would have
+ * to wait periodically to give other processes access to the database.
  */
 const BETWEEN_MS = 15;
 const MIB = 1024 * 1024;
 
 /**
- * A script preloaded into the command to report its resource usage. It avoids `maxRSS`, which would include the
- * benchmark process's peak.
+ * A script that is preloaded into the command to report the command's resource usage. The script avoids `maxRSS`, which
+ * would include the benchmark process's peak memory.
  */
 const METER = String.raw`process.on('exit', () => {
   const fs = require('node:fs');
@@ -104,7 +104,7 @@ const mibIn = (dir: string): number =>
     .readdirSync(dir, { recursive: true })
     .reduce((sum, name) => sum + fs.statSync(path.join(dir, String(name))).size, 0) / MIB;
 
-/** Connects the projects. The first project's sync fills the cache that they all share. */
+/** Connects the projects to the hub. Syncing the first project fills the cache that all the projects share. */
 async function connectProjects(home: string, port: number, dataDir: string) {
   const env = { ...process.env, HOME: home, CTX_HOME: path.join(home, '.ctx') };
   const places = Array.from({ length: PROJECTS }, (_, at) => ({ cwd: path.join(home, `place-${at}`), env }));
@@ -126,7 +126,10 @@ async function connectProjects(home: string, port: number, dataDir: string) {
   return { place, rows };
 }
 
-/** Measures a command, alternating with an empty Node process. @param argsAt returns the arguments for a query */
+/**
+ * Measures a command, alternating its runs with runs of an empty Node process.
+ * @param argsAt returns the arguments for a query
+ */
 async function commandRows(
   name: string,
   place: RunIn,
@@ -196,7 +199,7 @@ async function pageRows(hub: Hub, { askedAt }: Texts, count: number): Promise<re
   ];
 }
 
-/** Measures the latency that the official MCP client sees, instead of CPU time. */
+/** Measures latency as seen by the official MCP client, rather than CPU time. */
 async function hubAgentRow({ port, token }: Hub, { askedAt }: Texts): Promise<Row> {
   const agent = await connectAgent(`127.0.0.1:${port}`, token);
   const times: number[] = [];

@@ -50,7 +50,7 @@ export async function postgresGroup(bench: Bench): Promise<readonly Row[]> {
     const start = async (): Promise<Hub> =>
       closer.add(await startHub(path.join(bench.place.dir('hub'), 'data'), [], flags));
     const first = await start();
-    // Measure this before starting the second hub, which would compete for CPU by reading every entry.
+    // Take this measurement before starting the second hub, which would compete for CPU by reading every entry.
     const published = await publishRow(bench, closer, server, first);
     const second = await start();
     return [

@@ -1,7 +1,7 @@
 /**
- * Benchmarks `ctx agent --hook --prompt`: how often it suggests entries when a relevant one exists, how often those
- * suggestions are correct, its false positive rate, and its latency. The data set isn't in this repository, so set
- * `$CTX_SAMPLES` to its directory.
+ * Benchmarks `ctx agent --hook --prompt`. Measures how often the hook suggests entries when a relevant one exists, how
+ * often its suggestions are correct, how often it makes a suggestion when nothing is relevant, and how long it takes.
+ * The data set isn't in this repository, so set `$CTX_SAMPLES` to the directory that contains it.
  */
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
@@ -25,7 +25,7 @@ interface Told {
   readonly ms: number;
 }
 
-/** Runs the hook for one prompt, as the start of a new conversation. */
+/** Runs the hook for one prompt, treating the prompt as the start of a new conversation. */
 function ask(prompt: string, { cwd, env }: RunIn): Promise<Told> {
   const began = performance.now();
   return new Promise((resolve, reject) => {

@@ -1,5 +1,6 @@
 /**
- * Benchmarks publishing with 1, 16 and 64 entries in flight on one connection. Entries are acknowledged once durable.
+ * Benchmarks publishing with 1, 16 and 64 entries in flight on one connection. Entries are acknowledged only after they
+ * are durable.
  */
 import path from 'node:path';
 import { Closer, race, roundsWanted, type Bench } from '../bench';
@@ -28,7 +29,7 @@ interface Opponent {
   readonly missing?: string | undefined;
 }
 
-/** The goal for each comparison server and number of entries in flight. */
+/** The performance goal for each combination of comparison server and number of entries in flight. */
 const GOALS: readonly (readonly [opponent: string, inFlight: number, goal: Goal | undefined])[] = [
   [SYNC_LOOP, 1, atLeast(0.36)],
   [BARE_LOG, 1, undefined],

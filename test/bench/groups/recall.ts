@@ -1,6 +1,6 @@
 /**
  * Measures search recall@5 on developers' questions about real entries, and on LoCoMo, a public conversation data set.
- * The data isn't in this repository, so set `$CTX_SAMPLES` to its directory.
+ * The data isn't in this repository, so set `$CTX_SAMPLES` to the directory that contains it.
  */
 import fs from 'node:fs';
 import path from 'node:path';

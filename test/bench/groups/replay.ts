@@ -1,4 +1,4 @@
-/** Measures how long a new listener takes to read a log of 100,000 entries. Each slice is one complete replay. */
+/** Measures how long a new listener takes to read a log of 100,000 entries. Each sample is one complete replay. */
 import { Closer, race, type Bench } from '../bench';
 import { startHub, type Hub } from '../hub';
 import { openHubListener } from '../hub-listener';

@@ -1,6 +1,6 @@
 /**
  * Measures end-to-end latency between two projects. An entry is shared the way an editor shares it (outbox, session,
- * publish). It counts as seen when `ctx connection listen` prints it in the other project, after caching it locally.
+ * publish). The entry counts as seen once `ctx connection listen` in the other project has cached and printed it.
  */
 import path from 'node:path';
 import { randomUUID } from 'node:crypto';
@@ -17,7 +17,7 @@ import { quantile } from '../statistics';
 
 const GROUP = 'share-to-seen';
 const SEEN_DEADLINE_MS = 10_000;
-/** The pause between shares, because users share only occasionally. */
+/** The pause between shared entries. Real users share entries only occasionally. */
 const REST_MS = 30;
 const DURABILITY = 'outbox synced, hub synced before acknowledging, local cache written';
 

@@ -69,7 +69,7 @@ export async function startupGroup(bench: Bench): Promise<readonly Row[]> {
       ours: HOOK,
       durability: '',
     }),
-    // These goals need an editor. They are listed here, but not measured.
+    // Measuring these goals requires an editor, so they are only listed here.
     ...IN_AN_EDITOR.map(([name, goal]) => missingRow({ group: GROUP, name, goal, note: ONLY_IN_AN_EDITOR })),
   ];
 }

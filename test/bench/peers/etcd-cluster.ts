@@ -73,14 +73,14 @@ export class EtcdCluster {
     return put(session, `entries/${this.number}`, payload(this.number));
   }
 
-  /** Returns a function that publishes at the leader. */
+  /** Returns a function that publishes to the leader. */
   async publisher(): Promise<() => Promise<void>> {
     const session = this.session((await this.leader()).port);
     return () => this.put(session);
   }
 
   /**
-   * Kills the leader, and publishes at another member until an entry is acknowledged.
+   * Kills the leader, and publishes to another member until an entry is acknowledged.
    * @returns the failover time in seconds, after restarting the killed member
    */
   async failover(): Promise<number> {

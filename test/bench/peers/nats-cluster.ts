@@ -1,6 +1,6 @@
 /**
- * NATS for comparison: three servers with one JetStream stream. The stream has three replicas, and each syncs every
- * write.
+ * NATS for comparison: three servers with one JetStream stream. The stream has three replicas, each of which syncs
+ * every write to disk.
  */
 import fs from 'node:fs';
 import path from 'node:path';

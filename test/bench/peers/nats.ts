@@ -28,7 +28,7 @@ export interface Nats {
   readonly streamFanOut: (listeners: number) => Promise<FanOut>;
   /** Starts core NATS subscribers. Publishes aren't acknowledged. */
   readonly coreFanOut: (listeners: number) => Promise<FanOut>;
-  /** Stores entries until the stream has `count` of them. */
+  /** Publishes entries until the stream contains `count` entries. */
   readonly fill: (count: number) => Promise<void>;
   /** Reads the whole stream with a new consumer. Resolves after `count` entries. */
   readonly replay: (count: number) => Promise<void>;

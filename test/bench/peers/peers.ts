@@ -38,7 +38,10 @@ export function findPeers(): Peers {
 export const NO_REDIS = `redis-server is not installed (${INSTALL})`;
 export const NO_ETCD = `etcd is not installed (${INSTALL})`;
 
-/** Returns why JetStream can't be compared at equal durability, or `undefined` if it can. */
+/**
+ * Returns the reason that JetStream can't be benchmarked with the same durability as the hub, or `undefined` if it can
+ * be.
+ */
 export function noJetStream(peers: Peers): string | undefined {
   if (peers.nats === undefined) return `nats-server is not installed (${INSTALL})`;
   if (peers.nats.syncsAlways) return undefined;

@@ -1,4 +1,7 @@
-/** A TCP connection to a comparison server. A connection error fails the contender instead of being swallowed. */
+/**
+ * A TCP connection to a comparison server. Connection errors aren't ignored: they cause that server's benchmark to
+ * fail.
+ */
 import net from 'node:net';
 
 export interface PeerSocket {
@@ -44,7 +47,7 @@ export function connectPeer(
   });
 }
 
-/** Matches replies to requests, relying on replies arriving in order. */
+/** Matches replies to requests, assuming that replies arrive in order. */
 export class ReplyQueue<T> {
   private readonly waiting: { readonly resolve: (value: T) => void; readonly reject: (error: Error) => void }[] = [];
   private next = 0;

@@ -1,6 +1,6 @@
 /**
- * FM-02: the hub keeps every acknowledged entry, no matter when the hub is killed. Entries that it rejected or never
- * received do not appear in the log.
+ * FM-02: the hub keeps every acknowledged entry, no matter when the process is killed. Entries that the hub rejected or
+ * never received do not appear in the log.
  */
 import assert from 'node:assert/strict';
 import { Crowd } from '../../support/crowd';

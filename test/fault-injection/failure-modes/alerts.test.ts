@@ -1,6 +1,7 @@
 /**
- * FM-67: a hub reports each alert in `ctx hub status --exit-code`, /healthz, a metric and its log. It also notifies the
- * next client that connects. Each problem is triggered on a real hub, and each channel must suggest a fix.
+ * FM-67: a hub reports each alert through four channels: `ctx hub status --exit-code`, /healthz, a metric and its log.
+ * The hub also notifies the next client that connects. These tests trigger each problem on a real hub, and check that
+ * each channel suggests a fix.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -20,9 +21,9 @@ import { connect, newProject, type CliProject } from '../../support/projects';
 
 interface Made {
   readonly hub: HubProcess;
-  /** The current path of the data directory. */
+  /** The data directory's current path. */
   readonly dataDir?: string;
-  /** Fixes the problem. Absent if only a restart fixes it. */
+  /** Fixes the problem. Absent if the only fix is a restart. */
   readonly mend?: () => unknown;
 }
 
@@ -49,7 +50,7 @@ function fillUp(folder: string): () => void {
     try {
       for (;;) if (fs.writeSync(file, Buffer.alloc(bytes)) < bytes) break;
     } catch {
-      // Smaller pieces may still fit.
+      // The disk may still have room for smaller writes.
     }
   }
   fs.closeSync(file);
@@ -197,7 +198,7 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
         const hub = await startHub({ dataDir: path.join(disk, 'data') });
         await meet(hub);
         const mend = fillUp(disk);
-        // The last block of the audit log still has room for some lines.
+        // The audit log's last disk block still has room for a few lines.
         for (let at = 0; !(await textAt(hub, '/healthz')).includes('hub_log'); at++) {
           assert.ok(at < 100);
           await registerClient(hub, `p-${at}`);

@@ -1,6 +1,6 @@
 /**
- * FM-18: `publish` and `listen` both send pending entries. Sharing is idempotent, and different content under an
- * existing ID is rejected.
+ * FM-18: `publish` and `listen` both send pending entries. Sharing is idempotent, and an entry that reuses an existing
+ * ID with different content is rejected.
  */
 import path from 'node:path';
 import assert from 'node:assert/strict';
@@ -93,7 +93,8 @@ describe('FM-18: backfill', function () {
     let killed = 0;
     for (let round = 1; round < rounds; round++) {
       const running = project.start([...publish, titleOf(round)]);
-      // Spread the kills over the second half of a run, because Node is still starting in the first half.
+      // Kill the process at various points in the second half of its run, because Node spends the first half starting
+      // up.
       const timer = setTimeout(() => running.process.kill('SIGKILL'), wholeMs * (0.4 + (0.7 * round) / rounds));
       if ((await running.finished).signal === 'SIGKILL') killed++;
       clearTimeout(timer);

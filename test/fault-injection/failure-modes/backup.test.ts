@@ -1,6 +1,6 @@
 /**
- * FM-29, hub side: a backup of a running hub is consistent and verified. The restored hub recognizes cursors that are
- * not from its history.
+ * FM-29, hub side: a backup of a running hub is consistent and verified. The restored hub detects cursors that don't
+ * belong to its history.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * FM-44, FM-41, client side: a project's local cache and journal contain exactly the entries that it may read, even
- * when its permissions change.
+ * FM-44, FM-41, client side: a project's local cache and journal contain exactly the entries that the project is
+ * allowed to read, even when its permissions change.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -147,7 +147,7 @@ describe('FM-44: the local cache and the journal respect read limits', function 
       mirrored(),
       wanted(() => true, 2),
     );
-    // The journal is only created now, after all of these changes.
+    // The journal isn't created until now, after all of the permission changes.
     const listener = reader.start(['connection', 'listen', '--journal', journal]);
     await until('the journal is the log', () => kept().length >= logOf(hub).length, 60_000);
     await ended(listener);

@@ -1,6 +1,6 @@
 /**
- * FM-47, single node: a manual edit of clients.json takes effect at the next start, and the hub reports the changes.
- * FM-45: the file contains no tokens.
+ * FM-47, single node: manual changes to clients.json take effect the next time the hub starts, and the hub reports
+ * them. FM-45: clients.json contains no tokens.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,7 @@
-/** FM-50: the client's time is stored as sent, next to the hub's time, and entries are ordered by sequence. */
+/**
+ * FM-50: the client's timestamp is stored unchanged alongside the hub's timestamp, and entries are ordered by sequence
+ * number.
+ */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { logEntries } from '../../support/hub-log';

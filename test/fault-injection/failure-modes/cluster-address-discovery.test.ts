@@ -23,7 +23,7 @@ describe('FM-19: cluster discovery from one address', function () {
     const followers = cluster.nodes.filter((node) => node !== leader);
     const [first, second] = followers;
     assert.ok(first !== undefined && second !== undefined);
-    // A user who knows only one address: registering, sharing and listening all go through it.
+    // This user knows only one address, and uses it to register, share and listen.
     const reader = await newProject('reader');
     await connect(reader, first.hub);
     const listener = reader.start(['connection', 'listen']);
@@ -46,7 +46,7 @@ describe('FM-19: cluster discovery from one address', function () {
       () => mirroredIds(reader).join() === [...shared, 'afterwards'].join(),
       60_000,
     );
-    // The reader also shares its entries through that node.
+    // The reader also shares its own entries through the one node that it knows.
     await share(reader, 'of-the-reader');
     assert.ok(logEntries(leader.dataDir).some(({ id }) => id === 'of-the-reader'));
     listener.process.kill('SIGTERM');

@@ -1,6 +1,6 @@
 /**
- * FM-60: `ctx connection status` and `ctx doctor` report the step at which the connection to the hub fails, and what to
- * check next.
+ * FM-60: when connecting to the hub fails, `ctx connection status` and `ctx doctor` report which step failed and what
+ * to check next.
  */
 import assert from 'node:assert/strict';
 import http from 'node:http';
@@ -40,7 +40,7 @@ describe('FM-60: connection diagnostics identify the failing step', function () 
     removeTempDirs();
   });
 
-  /** Checks both commands, as text and as JSON, including the exit code. */
+  /** Checks the text output, JSON output and exit code of both commands. */
   async function names(step: string, exit: number, next: RegExp): Promise<void> {
     const doctor = await project.ctx(['doctor', '--json']);
     assert.equal(doctor.code, exit, doctor.stdout + doctor.stderr);

@@ -1,6 +1,6 @@
 /**
- * FM-23: a running hub does not serve corrupt entries. It reports that it is degraded, where the corruption is, and how
- * to fix it.
+ * FM-23: a running hub does not serve corrupt entries. Instead, the hub reports a degraded status, and explains where
+ * the corruption is and how to fix it.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

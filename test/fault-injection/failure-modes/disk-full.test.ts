@@ -25,7 +25,7 @@ async function fill(session: HubSession): Promise<{ refusal: PublishResult; stor
   }
 }
 
-/** Converts a rejection of the whole batch into a rejection of its entry. */
+/** Treats a rejected batch as if the entry in it had been rejected individually. */
 function refusalOf(error: unknown): PublishResult[] {
   const { code, message, outcome } = error as { code: 'disk_full'; message: string; outcome: 'refused' };
   return [{ id: '', error: { code, message, outcome, retry: true } }];
@@ -42,7 +42,7 @@ async function readsGoOn(session: HubSession, entries: number): Promise<void> {
   assert.equal(seen.size, entries);
 }
 
-/** The test body shared by all methods of filling a disk. */
+/** The shared test body, which runs once for each way of filling a disk. */
 async function fullDiskStory(hub: HubProcess, makeSpace: () => void): Promise<void> {
   const { token } = await registerClient(hub, 'alpha');
   const session = await openSession({ address: hub.address, token });

@@ -1,5 +1,5 @@
 /**
- * FM-21: after a failed fsync, the state of the disk is unknown. The hub reports this, stops writing, and does not
+ * FM-21: after a failed fsync, the disk's state is unknown. The hub reports the failure, stops writing, and does not
  * retry.
  */
 import assert from 'node:assert/strict';

@@ -1,4 +1,7 @@
-/** FM-11: both ends detect a half-open connection within 30 s. This test is slow because it uses the real intervals. */
+/**
+ * FM-11: both ends detect a half-open connection within 30 s. This test is slow because it doesn't shorten the
+ * timeouts.
+ */
 import assert from 'node:assert/strict';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';

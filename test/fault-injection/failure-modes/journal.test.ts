@@ -115,8 +115,8 @@ describe('FM-37: journal', function () {
     await complete();
     await ended(first);
     const before = fs.readFileSync(journal);
-    // Make the journal large by padding its start, which leaves its end unchanged. The padding is sparse and uses no
-    // disk space.
+    // Enlarge the journal by adding padding at the start, so that the end of the file is unchanged. The padding is
+    // sparse and uses no disk space.
     const years = 300 * 1024 * 1024;
     fs.truncateSync(journal, 0);
     fs.truncateSync(journal, years);
@@ -152,7 +152,7 @@ describe('FM-37: journal', function () {
     await publish('beta', 1, 'alpha-1');
     await until('the new ones are kept', () => lines().length === 9, 30_000);
     await ended(listener);
-    // Listen again from the same position: a restart causes no duplicates either.
+    // Listen again from the same position, to check that a restart doesn't cause duplicates either.
     const again = listen();
     await publish('beta', 1);
     await until('the newest is kept', () => lines().length === 10, 30_000);

@@ -1,4 +1,4 @@
-/** FM-24: `jq -c .` can read entries.jsonl at any time, up to the last complete line, including long lines. */
+/** FM-24: `jq -c .` can read every complete line of entries.jsonl at any time, even if the lines are long. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

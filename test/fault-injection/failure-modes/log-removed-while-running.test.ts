@@ -1,6 +1,6 @@
 /**
- * FM-02: if another process has removed the log, later writes would be lost at the next stop, so the hub does not
- * acknowledge them.
+ * FM-02: if another process deletes the log, the hub stops acknowledging writes, because they would be lost when the
+ * hub shuts down.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,6 @@
-/** FM-68: a hub that has lost its key does not start with a new one, because every client would reject the new key. */
+/**
+ * FM-68: a hub that has lost its key refuses to start instead of generating a new key, which every client would reject.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * FM-26 and FM-27: a hub refuses to start with files from different times or hubs, and reports which file is behind and
- * by how much. A crash never causes a mismatch.
+ * FM-26 and FM-27: a hub refuses to start if its files come from different points in time or from different hubs, and
+ * reports which file is behind and by how much. A crash never leaves the files mismatched.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

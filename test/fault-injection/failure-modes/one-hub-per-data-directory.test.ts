@@ -1,6 +1,6 @@
 /**
- * FM-28: only one hub can run on a data directory. A dead hub never blocks the next one, and `stop` never kills an
- * unrelated process.
+ * FM-28: only one hub can run on a data directory at a time. A dead hub never prevents a new one from starting, and
+ * `stop` never kills an unrelated process.
  */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
@@ -26,8 +26,8 @@ import { scaled } from '../../support/scale';
 const RACES = scaled(6, 20);
 
 /**
- * Returns the command that runs a program as PID 1 of a new PID namespace, as in a container, or undefined if this
- * machine can't.
+ * Returns the command that runs a program as PID 1 in a new PID namespace, as a container does. Returns undefined if
+ * this machine can't create PID namespaces.
  */
 function containerWrap(): readonly string[] | undefined {
   const options = ['--pid', '--fork', '--mount-proc', '--kill-child'];
@@ -84,7 +84,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.equal((await hub('status', '--exit-code', '--data-dir', copy)).code, 3);
     assert.match((await hub('stop', '--data-dir', copy)).stdout, /No hub is running on .*copy\./);
     assert.equal((await hub('status', '--exit-code', '--data-dir', dataDir)).code, 0);
-    // The same directory through another path.
+    // Try the same directory through a different path.
     const link = path.join(home, 'link');
     fs.symlinkSync(dataDir, link);
     assert.match((await hub('start', '--port', '0', '--data-dir', link)).stderr, /ctx hub stop --data-dir/);
@@ -111,7 +111,7 @@ describe('FM-28: one hub per data directory', () => {
       const winner = racers[fates.indexOf('serves')];
       const loser = racers[fates.indexOf('refused')];
       assert.equal((await loser?.finished)?.code, 73);
-      // Odd-numbered races leave a stale lock for the next pair.
+      // Odd-numbered races leave a stale lock for the next pair of hubs.
       winner?.process.kill(race % 2 === 0 ? 'SIGTERM' : 'SIGKILL');
       await winner?.finished;
       assert.equal(fs.existsSync(path.join(dataDir, 'hub.lock')), race % 2 === 1);

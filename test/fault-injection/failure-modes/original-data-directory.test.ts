@@ -1,6 +1,6 @@
 /**
- * The data directory of the original `ctx` hub is never changed. `ctx hub import` imports each of its entries once
- * (FM-45).
+ * The original `ctx` hub's data directory is never modified. `ctx hub import` imports each entry from that directory
+ * exactly once (FM-45).
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -14,7 +14,10 @@ import { removeTempDirs, tempDir } from '../../support/processes';
 const ADMIN_TOKEN = `ctx_adm_${'0123456789abcdef'.repeat(4)}`;
 const CLIENT = { id: 'c1', project_name: 'My App', token: `ctx_cli_${'fedcba9876543210'.repeat(4)}` };
 
-/** Entries as the original hub wrote them: no client, no digest, local time zone, and unvalidated text. */
+/**
+ * Entries in the original hub's format, which has no client or digest, uses the local time zone, and allows unvalidated
+ * text.
+ */
 const ENTRIES: readonly (readonly [id: string, origin: string, content: string])[] = [
   ['2f6b0c9e-1f0a-4a57-9b1e-0d8a5a3f7c11', 'shop', 'Store timestamps in UTC'],
   ['a-2', 'My App', 'Use LF\r\n\r\nSome files had CRLF.\r\n'],

@@ -39,7 +39,7 @@ describe('FM-29: restored hub, client side', function () {
     return mirroredIds(ada).join() === of('beta') && mirroredIds(bob).join() === of('alpha');
   };
 
-  /** Shares from both clients before and after a backup, then restores the hub from that backup. */
+  /** Shares entries from both clients before and after a backup, then restores the hub from that backup. */
   async function restore(whenEverywhere: () => Promise<void> = () => Promise.resolve()): Promise<void> {
     await share(ada, 'a-1');
     await share(bob, 'b-1');
@@ -75,7 +75,7 @@ describe('FM-29: restored hub, client side', function () {
     await share(ada, 'a-1');
     const backup = path.join(tempDir('ctx-backup'), 'copy');
     assert.equal((await hubCommand(hub.dataDir, 'backup', backup)).code, 0);
-    // Ada publishes without syncing, so her cursor stays behind all entries from here on.
+    // Ada publishes without syncing, so her cursor doesn't advance past any entry published from here on.
     await share(ada, 'a-2');
     await hub.kill9();
     hub = await startHub({ dataDir: backup, args: ['--port', String(hub.port)] });

@@ -1,6 +1,6 @@
 /**
- * FM-66: `ctx hub status --exit-code` reports health for monitoring: 0 healthy, 1 degraded, 3 not running. It works
- * both locally and remotely.
+ * FM-66: `ctx hub status --exit-code` reports the hub's health to monitoring tools: 0 means healthy, 1 means degraded,
+ * and 3 means not running. The command works both locally and remotely.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,7 @@
-/** FM-41: on a hub that requires approval, a stolen admin token can register and publish, but not read or approve. */
+/**
+ * FM-41: on a hub that requires approval, someone with a stolen admin token can register and publish, but can't read
+ * entries or approve clients.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

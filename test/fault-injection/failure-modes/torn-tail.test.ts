@@ -1,5 +1,5 @@
 /**
- * FM-22: on startup, the hub sets aside a write that a crash left incomplete. It never truncates acknowledged entries.
+ * FM-22: on startup, the hub sets aside any incomplete write left by a crash. Acknowledged entries are never truncated.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -21,7 +21,7 @@ const partials = (dataDir: string): string[] => fs.readdirSync(dataDir).filter((
 describe('FM-22: torn tail', () => {
   after(removeTempDirs);
 
-  /** Creates two lines that are a valid next batch for this log. */
+  /** Creates two lines that would be valid as this log's next batch. */
   async function nextBatch(dataDir: string): Promise<Buffer> {
     const before = fs.statSync(logFile(dataDir)).size;
     const hub = await startHub({ dataDir });
@@ -49,7 +49,7 @@ describe('FM-22: torn tail', () => {
       const batch = await nextBatch(dataDir);
       const torn = tail(batch);
       fs.writeFileSync(logFile(dataDir), Buffer.concat([good, torn]));
-      // Recreate the state after a crash: an older watermark, and a hub that did not shut down cleanly.
+      // Recreate the state after a crash: the watermark is out of date, and the hub did not shut down cleanly.
       fs.writeFileSync(`${dataDir}/meta.json`, meta.replace('"closed": true', '"closed": false'));
 
       const hub = await startHub({ dataDir });

@@ -1,6 +1,6 @@
 /**
- * Listeners that receive a burst of entries, are far behind, or are suspended: no entry is lost or duplicated, and
- * neither side buffers the backlog in memory.
+ * Tests listeners that receive a burst of entries, fall far behind, or are suspended. No entry may be lost or
+ * duplicated, and neither the hub nor the listener may buffer the backlog in memory.
  */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
@@ -56,7 +56,7 @@ describe('a flood of entries', function () {
     hub = await startHub({ dataDir: hub.dataDir, args, deadlineMs: DEADLINE_MS });
   }
 
-  /** Limits the listener's memory, so that it fails if it keeps unwritten entries in memory. */
+  /** Limits the listener's memory, so that the listener crashes if it buffers unwritten entries. */
   const listen = (): Running =>
     start(['connection', 'listen'], {
       cwd: project.dir,

@@ -1,6 +1,7 @@
-// `npm run test:canaries`: checks that the simulation detects bugs. It runs directed scenarios and random seeds against
-// every mutant of the simulated driver and of the Raft core. They must catch all driver mutants, and at least 20 in
-// total. Core mutants that only unit tests catch are listed by name. `--seeds N` sets the number of seeds per mutant.
+// `npm run test:canaries`: checks that the simulation detects bugs, by running directed scenarios and random seeds
+// against every mutant of the simulated driver and the Raft core. The simulation must catch every driver mutant, and at
+// least 20 mutants in total. Core mutants that only unit tests catch are listed by name. `--seeds N` sets the number of
+// seeds per mutant.
 import * as esbuild from 'esbuild';
 import fs from 'node:fs';
 import { createRequire } from 'node:module';

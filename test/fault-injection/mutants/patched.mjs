@@ -31,7 +31,8 @@ function treeOf(file, text) {
 }
 
 /**
- * Returns the ranges of all functions, methods and constants with this name. `Class.method` matches only that class.
+ * Returns the source ranges of all functions, methods and constants with the given name. A name of the form
+ * `Class.method` matches only in that class.
  */
 function declarationsOf(name, file, text) {
   const [member, owner] = name.split('.').reverse();

@@ -15,7 +15,10 @@ import { WITHOUT_CERTIFICATES } from '../../../scripts/suites.mjs';
 import { mutants } from './mutants.mjs';
 import { edited, patched } from './patched.mjs';
 
-/** One more than the number of cores, because tests of the built CLI mostly wait for child processes. */
+/**
+ * One more than the number of cores, because tests of the built CLI spend most of their time waiting for child
+ * processes.
+ */
 const AT_ONCE = os.availableParallelism() + 1;
 const MAX_MS = 180_000;
 const OUT = 'dist-test/mutants';
@@ -67,7 +70,7 @@ function firstFailure(folder, grep, retries) {
   });
 }
 
-/** Returns the title of the test that catches these edits. */
+/** Returns the title of the test that fails when these edits are applied. */
 async function hunt(folder, { edits, tests, grep }, retries = '0') {
   const plugins = [patched(edits)];
   try {
@@ -101,7 +104,7 @@ function changedFiles() {
 }
 
 const commit = git('rev-parse', 'HEAD');
-/** Shuffles a list deterministically, seeded by the commit. */
+/** Shuffles a list deterministically, using the current commit as the seed. */
 const shuffled = (list) => {
   const rank = ({ name }) => createHash('sha256').update(`${commit} ${name}`).digest('hex');
   return list.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
@@ -135,8 +138,8 @@ if (picked.length === 0) {
 }
 fs.rmSync(OUT, { recursive: true, force: true });
 const counts = { passed: 0, failed: 0 };
-// First check that the tests pass on the original code, or their failures would prove nothing. Skip tests of the built
-// `ctx`, which take minutes. With `--changed`, all tests have already run.
+// First check that the tests pass on the original code, because otherwise a failure on a mutant would prove nothing.
+// Skip tests of the built `ctx`, which take minutes. With `--changed`, all tests have already run.
 const onSource =
   minutes === undefined ? picked.flatMap(({ tests }) => tests).filter((test) => RUNS_SOURCE.test(test)) : [];
 const healthy =

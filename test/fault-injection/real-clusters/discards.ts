@@ -1,7 +1,7 @@
 /**
- * Scenarios in which a leader is partitioned with entries that no other node has, while writers publish to the other
- * nodes. Afterward, the old leader's `entries.jsonl.rejected` must contain exactly the entries that were never
- * committed. No other node may have rejected any entries.
+ * Scenarios in which a leader is cut off while holding entries that no other node has, and writers keep publishing to
+ * the other nodes. Afterward, the old leader's `entries.jsonl.rejected` must contain exactly the entries that were
+ * never committed. The other nodes must not have rejected any entries.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -15,7 +15,7 @@ import type { Scenario } from './scenario';
 const GO_ON = 300;
 const IN_VAIN = 12;
 
-/** Partitions the leader, and publishes entries that it accepts but cannot replicate. */
+/** Cuts the leader off from the other nodes, then publishes entries that the leader accepts but cannot replicate. */
 async function takenInVain(lab: Lab): Promise<{ cutOff: LabNode; others: readonly LabNode[]; ids: readonly string[] }> {
   const cutOff = await lab.leader();
   const others = lab.others(cutOff);
@@ -49,7 +49,10 @@ async function healed(lab: Lab): Promise<void> {
   await lab.writers.more(GO_ON);
 }
 
-/** A restarted node finds entries in its Raft log that it must discard, and is killed again before resolving them. */
+/**
+ * A restarted node finds that it must discard entries from its Raft log, but is killed again before it can resolve
+ * them.
+ */
 async function restarted(lab: Lab): Promise<void> {
   const { cutOff, ids } = await takenInVain(lab);
   await lab.kill(cutOff);

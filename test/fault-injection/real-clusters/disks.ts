@@ -146,7 +146,7 @@ function wrongClocks(): ReturnType<EquippedScenario['equip']> {
         await isWrong(behind, -HOUR_S);
         await lab.writers.more(GO_ON);
       }
-      // The next leader also has a wrong clock.
+      // The next leader's clock is wrong too.
       await lab.kill(leader);
       await lab.writers.more(GO_ON);
       await lab.restart(leader);

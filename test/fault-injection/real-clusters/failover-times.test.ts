@@ -1,7 +1,7 @@
 /**
- * Measures the write downtime of a real three-node cluster when the leader is killed, partitioned or stopped cleanly,
- * and the time a partitioned node needs to catch up. The times are printed and recorded, but never asserted. `npm run
- * campaign` runs this as root.
+ * Measures how long a real three-node cluster can't accept writes after its leader is killed, partitioned or stopped
+ * cleanly. Also measures how long a partitioned node takes to catch up. The times are printed and recorded, but never
+ * cause a test to fail. `npm run campaign` runs this file as root.
  */
 import assert from 'node:assert/strict';
 import { Lab, type LabNode } from '../../support/cluster-lab/lab';
@@ -58,7 +58,7 @@ describe('write downtime of a three-node cluster', function () {
     }
   }
 
-  /** Returns the time from `since` until an entry sent after it is acknowledged. */
+  /** Measures the time from `since` to the first acknowledgment of an entry that was sent after `since`. */
   async function nextWrite(lab: Lab, since: number): Promise<number> {
     return (await until('a write is acknowledged', () => lab.writers.firstAfter(since), DEADLINE_MS)) - since;
   }

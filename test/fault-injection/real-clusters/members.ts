@@ -5,7 +5,7 @@ import type { Scenario } from './scenario';
 
 const GO_ON = 300;
 
-/** The leader is killed while it adds a node. */
+/** The leader is killed while it is adding a node. */
 async function addedDuringFailover(lab: Lab): Promise<void> {
   const leader = await lab.leader();
   const rest = lab.others(leader);
@@ -18,7 +18,7 @@ async function addedDuringFailover(lab: Lab): Promise<void> {
   assert.equal((await lab.addresses(leader)).length, 4);
 }
 
-/** The leader is killed while it removes a node. */
+/** The leader is killed while it is removing a node. */
 async function removedDuringFailover(lab: Lab): Promise<void> {
   const leader = await lab.leader();
   const [victim, ...rest] = lab.others(leader);

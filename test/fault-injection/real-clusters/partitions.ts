@@ -9,7 +9,7 @@ const GO_ON = scaled(80, 600);
 /** Lost packets are retransmitted with exponential backoff. */
 const LOSSY = scaled(40, 100);
 
-/** Splits the nodes into the leader plus `withLeader` followers, and the rest. */
+/** Splits the nodes into two groups: the leader with `withLeader` followers, and all the other nodes. */
 async function sides(lab: Lab, withLeader: number): Promise<{ leader: LabNode; here: LabNode[]; there: LabNode[] }> {
   const leader = await lab.leader();
   const others = lab.others(leader);
@@ -92,7 +92,7 @@ async function flapping(lab: Lab): Promise<void> {
   }
 }
 
-/** Partitions each new leader while the previous one rejoins. */
+/** Cuts off each new leader while the previous leader rejoins the cluster. */
 async function wandering(lab: Lab): Promise<void> {
   for (let round = 0; round < 3; round++) {
     const leader = await lab.leader();

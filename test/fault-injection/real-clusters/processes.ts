@@ -50,7 +50,7 @@ async function allAtOnce(lab: Lab): Promise<void> {
   }
 }
 
-/** Nothing is acknowledged until enough nodes are back. */
+/** No entry is acknowledged until enough nodes are running again. */
 async function majorityKilled(lab: Lab): Promise<void> {
   const victims = lab.nodes.slice(0, Math.floor(lab.nodes.length / 2) + 1);
   await lab.kill(...victims);

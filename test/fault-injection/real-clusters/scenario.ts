@@ -21,14 +21,17 @@ interface Equipment {
   readonly remove: () => void;
 }
 
-/** A scenario that needs more than a cluster. Its equipment is created before it runs and removed afterwards. */
+/**
+ * A scenario that needs resources besides the cluster. The resources are created before the scenario runs and removed
+ * afterward.
+ */
 export interface EquippedScenario {
   readonly title: string;
   readonly nodes: number;
   readonly equip: () => Equipment;
 }
 
-/** Checks that publishes fail and none is acknowledged, because there is no majority. */
+/** Checks that all publish requests fail without being acknowledged, because the cluster has no majority. */
 export async function nothingAcknowledged({ writers }: Lab): Promise<void> {
   const fails = (count: number): Promise<unknown> => {
     const enough = writers.failed + count;

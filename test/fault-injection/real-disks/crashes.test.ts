@@ -1,7 +1,8 @@
 /**
- * Tests the store's guarantees at full scale, with the built hub on real file systems (P1, P5, P8, FM-02, FM-20, FM-21,
- * FM-22): kills, power failures, full disks and I/O errors. `npm run campaign` runs this. Tests that the machine does
- * not support are reported as not run. CTX_TEST_SCALE=full selects the campaign's sizes.
+ * Tests the store's guarantees (P1, P5, P8, FM-02, FM-20, FM-21, FM-22) at full scale, by exposing the built hub to
+ * kills, power failures, full disks and I/O errors on real file systems. `npm run campaign` runs this file. Tests that
+ * the machine does not support are reported as not run. CTX_TEST_SCALE=full selects the workload sizes used by the
+ * campaign.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -22,7 +23,7 @@ const KILLS = scaled(3, 200);
 const CUTS = scaled(3, 100);
 const FULL_DISKS = scaled(2, 20);
 const IO_ERRORS = scaled(3, 60);
-/** Number of acknowledged entries that the campaign requires in total. */
+/** The total number of entries that must be acknowledged during the campaign. */
 const LEAST_ACKNOWLEDGED = scaled(1_000, 100_000);
 /** The average number of entries per kill or power failure. */
 const EACH_ROUND = Math.ceil((LEAST_ACKNOWLEDGED * 1.1) / (KILLS + CUTS));
@@ -61,7 +62,7 @@ async function publishUntilEnd(
   await running;
 }
 
-/** The number of rounds per data directory. A longer log would only slow down each start. */
+/** The number of rounds per data directory. More rounds would only lengthen the log and slow down each restart. */
 const ROUNDS_EACH = 25;
 
 function shares(rounds: number): number[] {

@@ -1,5 +1,6 @@
 /**
- * Crash-point tests for a node's first start. After a crash at any point, the next start finishes without data loss.
+ * Crash-point tests for a node's first startup. No matter when the node crashes, its next startup must complete without
+ * data loss.
  */
 import assert from 'node:assert/strict';
 import { joinCluster } from '../../../hub/cluster/join';

@@ -1,6 +1,6 @@
 /**
- * Bugs that can be injected into the simulated driver and disk. The simulator must detect each one, which proves that
- * its checks work.
+ * Bugs that can be injected into the simulated driver and disk. To prove that its checks work, the simulator must
+ * detect every one of these bugs.
  */
 
 export const DRIVER_BUGS = [
@@ -8,13 +8,13 @@ export const DRIVER_BUGS = [
   'sends-before-persisting',
   /** Writes are reported as durable while they are only in the cache. */
   'never-syncs',
-  /** A write without entries, such as a vote, is not synced. */
+  /** A write that contains no entries, such as a vote, is not synced. */
   'syncs-entries-only',
-  /** A delayed reply is sent with the current term instead of its own. */
+  /** A delayed reply is sent with the current term instead of the term in which it was created. */
   'stamps-late-replies-anew',
-  /** Writes of term and vote finish in a random order. */
+  /** Writes that store the term and vote complete in random order. */
   'reorders-hard-states',
-  /** After a full disk, the write is retried without truncating the log. */
+  /** After a disk-full error, the write is retried without first truncating the log. */
   'full-disk-forgets-truncation',
   /**
    * A commit index is written before the entries that it covers, so it may cover stale entries that are still on disk.
@@ -32,7 +32,9 @@ export const DRIVER_BUGS = [
   'ignores-sync-errors',
   /** Publishes are acknowledged as soon as the leader appends them. */
   'acknowledges-at-append',
-  /** A publish is acknowledged when any entry is applied at its index, even a different one. */
+  /**
+   * A publish is acknowledged as soon as an entry is applied at its log index, even if that entry is a different one.
+   */
   'acknowledges-by-index',
   /** A leader that steps down reports its pending publishes as rejected. */
   'refuses-what-it-does-not-know',
@@ -40,17 +42,17 @@ export const DRIVER_BUGS = [
   'no-dedup',
   /** Reads are served from local state without confirming leadership. */
   'reads-without-asking',
-  /** A snapshot replaces the log but not the state. */
+  /** Installing a snapshot replaces the log but not the state machine. */
   'snapshot-without-state',
   /** The log is compacted before the snapshot that replaces it is written. */
   'compacts-without-snapshot',
   /** Discarded entries are saved only after they were removed from the log. */
   'discards-before-keeping',
-  /** Discarded entries are saved only in the cache. */
+  /** Discarded entries are written to the disk cache but never synced. */
   'keeps-without-sync',
   /** Entries that a snapshot replaces are not saved. */
   'snapshot-discards-unkept',
-  /** A server settles discarded entries without first catching up on commits. */
+  /** A server resolves its discarded entries before it has caught up with the committed log. */
   'judges-without-asking',
 ] as const;
 

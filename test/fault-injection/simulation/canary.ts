@@ -7,7 +7,7 @@ export { DRIVER_BUGS } from './bugs';
 
 const OFF_COURSE = 'did not come to where it should';
 
-/** @returns the check that found the bug; `undefined` if none did */
+/** @returns the check that found the bug, or `undefined` if the bug went undetected */
 export function huntFor(bug: DriverBug | undefined, seeds: number): string | undefined {
   const bugs = bug === undefined ? [] : [bug];
   for (const scenario of SCENARIOS) {

@@ -14,7 +14,10 @@ const FAULTS: readonly Fault[] = ['eio', 'enospc', 'short'];
 /** The expected client state after any crash. */
 interface Expected {
   readonly clients: Map<string, ClientRecord>;
-  /** Clients whose change got no response, so either state is correct. */
+  /**
+   * Clients for which a change was requested but never answered. Both the old and the new state are valid for these
+   * clients.
+   */
   readonly uncertain: Set<string>;
 }
 
@@ -45,7 +48,7 @@ async function publish(hub: SimulatedHub, client: string, ...ids: string[]): Pro
   const full = told.some((each) => each.kind === 'refused' && each.code === 'disk_full');
   await attend(hub);
   if (!full) return;
-  // The next append after space was freed succeeds, without a restart.
+  // Once space has been freed, the next append succeeds without a restart.
   const again = await hub.publish(client, ...ids);
   assert.ok(
     again.every((each) => each.kind === 'ok'),
@@ -57,7 +60,7 @@ async function openAgain(hub: SimulatedHub): Promise<void> {
   try {
     await hub.open();
   } catch (error) {
-    // Startup can fail because of an injected disk fault. If so, retry.
+    // Retry if an injected disk fault makes startup fail.
     if (hub.disk.isDead || hub.disk.happened.length === 0) throw error;
     hub.disk.freeSpace();
     await hub.open();
@@ -147,8 +150,8 @@ describe('store crash points', () => {
     it(`${what} at each operation: keeps acknowledged entries, omits rejected ones, and always restarts`, async function () {
       this.timeout(120_000);
       let happened = 0;
-      // At small scale, test every fourth point. Each fault kind uses a different offset, so together they cover every
-      // operation.
+      // At small scale, test every fourth crash point. Each kind of fault starts at a different offset, so every
+      // operation is still tested with some fault.
       const step = scaled(4, 1);
       const first = [...CRASHES, ...FAULTS].indexOf(what) % step;
       let recoveries = 0;

@@ -1,9 +1,12 @@
-/** Directed scenarios in which a leader is partitioned with entries that no other server has (I9). */
+/** Directed scenarios in which a leader is cut off while holding entries that no other server has (I9). */
 import { acknowledged, assertThat, BY_HAND, elect, isolate, type Scenario } from './scenario-steps';
 import type { SimulatedServer } from './server';
 import type { World } from './world';
 
-/** Partitions leader 1, which accepts three publishes. Server 2 then becomes leader and commits a different publish. */
+/**
+ * Cuts off the leader, server 1, which then accepts three entries. Server 2 becomes the new leader and commits a
+ * different entry.
+ */
 function takenInVain(world: World): { cutOff: SimulatedServer; next: SimulatedServer; ids: readonly string[] } {
   const cutOff = elect(world, 1);
   world.run(300);

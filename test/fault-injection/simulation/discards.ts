@@ -1,7 +1,7 @@
 /**
- * Simulates how the hub's driver handles discarded entries (I9). They are saved durably before removal and settled once
- * the server has caught up. Both files survive a process crash. A power failure loses unsynced data and may bring back
- * a deleted file.
+ * Simulates how the hub's driver handles discarded entries (I9). The entries are saved durably before they are removed
+ * from the log, and are resolved once the server has caught up. The two files that track them survive a process crash.
+ * A power failure loses unsynced data and may bring back a deleted file.
  */
 import type { DriverBug } from './bugs';
 import type { History } from './history';
@@ -63,13 +63,16 @@ export interface DiscardHost {
   readonly isFull: () => boolean;
   /** Returns the IDs in this server's log. */
   readonly known: () => readonly string[];
-  /** Calls back once this server has applied everything committed before the call. May never call back. */
+  /**
+   * Invokes the callback once this server has applied everything that was committed before the call. The callback may
+   * never run.
+   */
   readonly whenCaughtUp: (then: () => void) => void;
   readonly history: History;
   readonly counted: (what: string) => void;
 }
 
-/** Tracks discarded entries for one run of a server. */
+/** Tracks a server's discarded entries from startup until the server stops. */
 export class Discards {
   private readonly turns: ((done: () => void) => void)[] = [];
   private busy = false;

@@ -1,6 +1,7 @@
 /**
- * A simulated disk with one journal per server. Records are durable, cached or in flight. A kill preserves the cache. A
- * power failure loses, tears or keeps unsynced data, and undoes a rename unless the directory was synced.
+ * A simulated disk with one journal per server. Each record is durable, cached or in flight. Killing the process
+ * preserves the cache. After a power failure, unsynced data may be lost, torn or intact, and any rename is undone
+ * unless its directory was synced.
  */
 import { EMPTY_CONFIGURATION } from '../../../hub/cluster/raft/configuration';
 import { LOG_START, type RaftEntry, type HardState, type Snapshot } from '../../../hub/cluster/raft/message';
@@ -45,11 +46,11 @@ export function replay(records: readonly DiskRecord[], count = records.length): 
 }
 
 class JournalFile {
-  /** The number of leading records that survive a power failure. */
+  /** The number of records at the start of the file that would survive a power failure. */
   durable = 0;
   /**
-   * The state computed from the durable records read so far. It is cached because recomputing it would take most of a
-   * long run's time.
+   * The state computed from the durable records read so far. The state is cached because recomputing it would dominate
+   * the time of a long run.
    */
   private state: DiskState | undefined;
   private read = 0;
@@ -98,12 +99,12 @@ export class SimulatedDisk {
     if (whole < records.length && random.chance(0.5)) this.write([{ kind: 'garbage' }]);
   }
 
-  /** Makes everything up to `length` durable, and also the file's new length. */
+  /** Makes the file's new length and all records up to `length` durable. */
   sync(length = this.length): void {
     this.current.durable = Math.max(this.current.durable, length);
   }
 
-  /** Silently drops all unsynced data, as a failed fsync can. */
+  /** Silently drops all unsynced data, which can happen after a failed fsync. */
   loseUnsynced(goesOn: boolean): void {
     const { records, durable } = this.current;
     if (goesOn) for (let at = durable; at < records.length; at += 1) records[at] = { kind: 'garbage' };

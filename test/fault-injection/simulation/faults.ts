@@ -1,4 +1,6 @@
-/** Periodically injects faults during the safety phase, from the classes that the seed enabled. */
+/**
+ * Periodically injects faults during the safety phase, choosing from the fault classes that are enabled for the seed.
+ */
 import { allMembers, type ConfigurationChange } from '../../../hub/cluster/raft/configuration';
 import type { World } from './world';
 
@@ -40,9 +42,9 @@ function changeMembers(world: World): void {
 }
 
 /**
- * Applies the hub's rule: remove one voter at a time, and never remove either of the last two. Otherwise, the remaining
- * voters may need votes from removed servers. Those servers refuse to vote because their logs are longer, and don't
- * campaign because they know that they were removed.
+ * Follows the same rule as the hub: remove one voter at a time, and always keep at least two. Otherwise, the remaining
+ * voters may need votes from removed servers. The removed servers would refuse to vote because their logs are longer,
+ * and wouldn't start an election because they know that they were removed.
  */
 function survives(voters: readonly number[], { kind, node }: ConfigurationChange): boolean {
   return kind === 'add-voter' || !voters.includes(node) || voters.length >= 3;

@@ -13,7 +13,7 @@ function fail(invariant: string, message: string): never {
 export interface Publish {
   readonly id: string;
   readonly invoked: number;
-  /** The highest sequence that was acknowledged before this publish was first sent. */
+  /** The highest sequence number that had been acknowledged when this entry was first sent. */
   readonly floor: number;
   open: number;
   sequence: number | undefined;
@@ -56,7 +56,7 @@ export class History {
     if (known !== id) fail('I1', `servers ${known} and ${id} both lead in term ${term}`);
   }
 
-  /** I2: an index always has the same entry on every server. I4: only published entries are applied. */
+  /** I2: all servers have the same entry at a given index. I4: only published entries are applied. */
   applies(server: number, entry: RaftEntry): void {
     const found = `${entry.term} ${contentOf(entry)}`;
     const known = this.committed.get(entry.index) ?? found;
@@ -72,7 +72,7 @@ export class History {
     return this.appliedAt.size;
   }
 
-  /** I9: an entry that is removed from a log is already committed, or durably saved elsewhere. */
+  /** I9: an entry may be removed from a log only if it is already committed or durably saved elsewhere. */
   cuts(server: number, entries: readonly RaftEntry[], isKept: (id: string) => boolean): void {
     for (const entry of entries) {
       const id = idOf(entry);
@@ -90,8 +90,8 @@ export class History {
   }
 
   /**
-   * I6: each ID has one sequence number. That number is higher than any that was acknowledged before the publish was
-   * sent.
+   * I6: each ID has exactly one sequence number. An entry's sequence number is higher than every number that was
+   * acknowledged before the entry was sent.
    */
   acknowledges(publish: Publish, sequence: number): void {
     if (publish.sequence !== undefined && publish.sequence !== sequence) {
@@ -104,7 +104,7 @@ export class History {
     this.highestAcknowledged = Math.max(this.highestAcknowledged, sequence);
   }
 
-  /** I8: an acknowledged entry is durable on a majority. */
+  /** I8: an acknowledged entry is durable on a majority of servers. */
   isDurable(entry: RaftEntry, either: readonly Configuration[], holders: ReadonlyMap<number, boolean>): void {
     if (either.some((configuration) => quorumVote(configuration, holders) === 'won')) return;
     const on = [...holders].filter(([, holds]) => holds).map(([id]) => id);

@@ -12,7 +12,7 @@ export interface JournalHost {
   readonly later: (ms: number, run: () => void) => void;
   readonly random: Random;
   readonly bugs: ReadonlySet<DriverBug>;
-  /** Called after a failed sync: nothing on this disk can be trusted until it is read again. */
+  /** Called after a failed sync, when nothing on the disk can be trusted until the disk is read again. */
   readonly syncFailed: () => void;
   readonly counted: (fault: string) => void;
   /** Called with entries that were removed from the log. */
@@ -29,7 +29,7 @@ export class Journal {
   full = false;
   slow = false;
   nextSyncFails = false;
-  /** For directed scenarios: delays each sync by this much. */
+  /** An extra delay for each sync, used by directed scenarios. */
   delaySyncMs = 0;
 
   constructor(
@@ -91,8 +91,8 @@ export class Journal {
     const add = (commit: number): void => {
       if (hardState !== undefined) this.addHardState(records, { ...hardState, commit }, mustSync, entries.length > 0);
     };
-    // Write the term before the entries of that term, and the commit index after the entries that it covers, as in the
-    // real Raft log.
+    // Use the same order as the real Raft log: write a term before its entries, and write the commit index after the
+    // entries that it covers.
     const commit = hardState?.commit ?? this.commit;
     const kept = snapshot === undefined ? first - 1 : this.commit;
     const early = this.has('commits-before-writing') ? commit : Math.min(commit, kept);

@@ -1,4 +1,7 @@
-/** Corrupts stopped stores and checks that every change is reported and never served (P6, P7, FM-23, FM-26, FM-47). */
+/**
+ * Corrupts stopped stores, and checks that every change is reported and that corrupt data is never served (P6, P7,
+ * FM-23, FM-26, FM-47).
+ */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { HubError } from '../../../core/base/errors';
@@ -25,11 +28,11 @@ import {
 } from './stopped-stores';
 
 const MAX_MS = 600_000;
-/** One in this many mutations is also checked with `ctx hub verify`. */
+/** How often a mutation is also checked with `ctx hub verify`: N means one mutation in N. */
 const VERIFY_EVERY = 8;
 const OF_BYTES = MUTATION_KINDS.filter((kind) => kind !== 'json' && kind !== 'rechained');
 
-/** Creates a random generator per mutation, so each can be reproduced on its own. */
+/** Creates a separate random number generator for each mutation, so that any mutation can be reproduced on its own. */
 const randomOf = (number: number): (() => number) => seeded(number * 2654435761);
 
 /** Checks that the message gives the location of the first change or, for a truncation, the number of missing bytes. */
@@ -47,7 +50,7 @@ function checkNamed(message: string, before: Uint8Array, after: Uint8Array, kind
   }
 }
 
-/** Whether two files mean the same. Unknown fields, field order, whitespace and a missing checksum are ignored. */
+/** Whether two files are equivalent, ignoring unknown fields, field order, whitespace and a missing checksum. */
 function sameMeaning(before: Uint8Array, after: Uint8Array): boolean {
   const [a, b] = [before, after].map((bytes): Record<string, unknown> => {
     try {
@@ -63,7 +66,8 @@ describe('mutations of cleanly stopped stores', () => {
   let single: Files, small: Files, large: Files, long: Files, repaired: Files;
   before(async () => {
     [single, small, large] = [await stoppedStore(1), await stoppedStore(14), await stoppedStore(40)];
-    // This store needs several blocks, because startup verifies the last one before it trusts the checkpoint.
+    // This store needs several blocks, because the hub verifies the last block at startup before trusting the
+    // checkpoint.
     long = await stoppedStore(200);
     repaired = await repairedStore();
   });

@@ -1,6 +1,6 @@
 /**
- * Simulates file corruption by accidents, other programs and people. Changes affect bytes or whole lines, and some
- * leave valid JSON.
+ * Simulates file corruption caused by accidents, other programs or manual edits. The mutations affect bytes or whole
+ * lines, and some of them leave the JSON valid.
  */
 import type { StoredEntry } from '../../../core/entry/entry';
 import { sha256 } from '../../../core/machine/files/sha256';
@@ -15,7 +15,7 @@ const LF = 0x0a;
 
 const below = (random: Random, limit: number): number => Math.floor(random() * limit);
 
-/** Picks a random byte range, aligned to whole lines half of the time. */
+/** Picks a random byte range. Half of the time, the range is aligned to line boundaries. */
 function stretch(bytes: Uint8Array, random: Random): { from: number; to: number } {
   const from = below(random, bytes.length);
   if (random() < 0.5) return { from, to: Math.min(bytes.length, from + 1 + below(random, 300)) };
@@ -80,7 +80,7 @@ const beforeDigest = (line: Line, more: Line): string => {
   return JSON.stringify({ ...members, ...more, digest });
 };
 
-/** Edits that keep a line valid JSON. Most of the results are plausible entries. */
+/** Edits after which a line is still valid JSON. Most of the edited lines look like real entries. */
 const EDITS: readonly ((line: Line, text: string) => string)[] = [
   (line) => JSON.stringify({ ...line, content: `${String(line['content'])} indeed` }),
   (line) => JSON.stringify({ ...line, origin: 'gamma' }),
@@ -116,8 +116,8 @@ function json(bytes: Uint8Array, random: Random): Uint8Array {
 }
 
 /**
- * Changes an entry other than the first, and recomputes all digests from there on. Only meta.json can reveal the
- * change.
+ * Changes an entry other than the first, and recomputes the digests of that entry and all later ones. The change can
+ * then be detected only by comparing the log with meta.json.
  */
 function rechained(bytes: Uint8Array, random: Random): Uint8Array {
   const lines = Buffer.from(bytes).toString('utf8').split('\n').slice(0, -1);

@@ -35,7 +35,9 @@ export class SimulatedNetwork {
     return this.cut.has(`${from} ${to}`);
   }
 
-  /** Returns the delay in ms for each delivery of a message, which arrives once, twice or never. */
+  /**
+   * Returns one delay in ms for each time a message is delivered. A message may be delivered once, twice or not at all.
+   */
   arrivals(message: Message): number[] {
     const { random, faults } = this;
     const delay = (): number => random.between(...DELAY_MS);

@@ -19,7 +19,10 @@ async function bundle() {
   });
 }
 
-/** Runs a range of seeds in a child process. @returns its counts. Exiting without counts is a failure. */
+/**
+ * Runs a range of seeds in a child process. A child that exits without reporting results is treated as a failure.
+ * @returns the pass and fail counts
+ */
 function work(from, seeds, rest) {
   return new Promise((resolve) => {
     const args = [process.argv[1], '--bundled', '--from', String(from), '--seeds', String(seeds), ...rest];

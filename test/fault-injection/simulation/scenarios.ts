@@ -28,13 +28,13 @@ export const SCENARIOS: readonly Scenario[] = [
     play: (world) => {
       const first = elect(world, 1);
       world.run(200);
-      // (a) server 1 leads, and only server 2 gets its next entry.
+      // (a) Server 1 is the leader, and only server 2 receives its next entry.
       world.network.passes = ({ from, to }) => [from, to].every((id) => id <= 2);
       const oldTerm = first.core?.status().term ?? 0;
       world.publish(first);
       world.run(50);
-      // (b) it crashes. Servers 3 and 4 elect server 5, which appends another entry at the same index, but does not
-      // replicate it.
+      // (b) Server 1 crashes. Servers 3 and 4 elect server 5, which appends a different entry at the same index but
+      // does not replicate it.
       first.stop(false);
       world.network.passes = ({ kind, from, to }) => [from, to].every((id) => id >= 3) && kind !== 'append';
       world.server(5).act((core) => core.campaign());
@@ -43,7 +43,8 @@ export const SCENARIOS: readonly Scenario[] = [
       world.publish(world.server(5));
       world.run(50);
       world.server(5).stop(false);
-      // (c) server 1 leads again and replicates its old entry to a majority, but no entry of its own term.
+      // (c) Server 1 becomes leader again and replicates its old entry to a majority, but doesn't replicate any entry
+      // from its current term.
       first.start();
       const lacks = (id: number): boolean => (world.server(id).core?.status().last.index ?? 0) < 3;
       world.network.passes = (message) =>
@@ -59,7 +60,8 @@ export const SCENARIOS: readonly Scenario[] = [
       const holders = [2, 3, 4].filter((id) => (status?.followers.get(id)?.match ?? 0) >= 3);
       assertThat(holders.length >= 2, 'a majority holds the old entry');
       if ((status?.commit ?? 0) >= 3) throw new Error('figure 3.7: committed by counting');
-      // (d) it crashes again. Server 5 may win and replace the entry, so it must not have been acknowledged.
+      // (d) Server 1 crashes again. Server 5 may now win and overwrite the old entry, so that entry must not have been
+      // acknowledged.
       first.stop(true);
       world.network.heal();
       world.server(5).start();
@@ -75,12 +77,12 @@ export const SCENARIOS: readonly Scenario[] = [
       world.run(300);
       const oldTerm = first.core?.status().term ?? 0;
       isolate(world, 2);
-      // Server 1 puts an entry on the slow disk of server 3 ...
+      // Server 1 sends an entry to server 3, which has a slow disk.
       const slow = world.server(3);
       if (slow.journal !== undefined) slow.journal.delaySyncMs = 400;
       world.publish(first);
       world.run(20);
-      // ... and the response is still pending when server 2 becomes leader with another entry at the same index.
+      // Server 3's response is still pending when server 2 becomes leader with a different entry at the same index.
       const answers: Message[] = [];
       world.network.heal();
       isolate(world, 1);
@@ -223,7 +225,7 @@ export const SCENARIOS: readonly Scenario[] = [
         );
         for (let at = 0; at < 3; at += 1) world.publish(world.leader());
         world.run(round * 4);
-        // First a kill, which preserves the cache, and then a power failure, which does not.
+        // First kill the process, which preserves the disk cache. Then cut the power, which loses the cache.
         for (const server of world.everyone) server.stop(false);
         for (const server of world.everyone) server.start();
         world.runUntil(() => world.leader() !== undefined, 10_000);

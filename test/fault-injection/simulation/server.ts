@@ -31,7 +31,7 @@ export interface ServerHost {
 
 interface Waiter {
   readonly publish: Publish;
-  /** The log position at which the leader appended the publish. Undefined if it was forwarded. */
+  /** The log position at which the leader appended the entry. Undefined if the request was forwarded. */
   readonly at: { readonly term: number; readonly index: number } | undefined;
 }
 
@@ -43,8 +43,8 @@ export class SimulatedServer {
   machine: StateMachine;
   private configuration: Configuration;
   /**
-   * The previous configuration. A leader keeps using it until the change is applied, so entries after the change may
-   * have been committed under it.
+   * The previous cluster configuration. A leader keeps using the previous configuration until the change is applied, so
+   * that configuration may have been used to commit entries that follow the change.
    */
   private earlier: Configuration;
   private life = 0;
@@ -53,7 +53,7 @@ export class SimulatedServer {
   private discards: Discards | undefined;
   private caughtUp: { readonly key: string; readonly then: () => void } | undefined;
   private asked = 0;
-  /** A separate generator, so that discards don't affect the rest of a seed's run. */
+  /** A separate random number generator, so that discarding entries doesn't affect the rest of a seed's run. */
   private readonly discardRandom: Random;
   private compacting = false;
   private leading = false;

@@ -154,8 +154,8 @@ class World {
   }
 
   /**
-   * Retries a publish like a client with an outbox, until the entry is acknowledged or the client gives up after a
-   * rejection. A rejected entry must never appear in the log.
+   * Retries publishing an entry, as a client with an outbox would, until the entry is acknowledged or the client gives
+   * up after a rejection. A rejected entry must never appear in the log.
    */
   async publisher(
     client: string,
@@ -206,7 +206,9 @@ class World {
     }
   }
 
-  /** Restores a backup. Entries acknowledged since then are lost, and their clients publish them again. */
+  /**
+   * Restores a backup. Entries acknowledged since the backup was taken are lost, and their clients publish them again.
+   */
   private restore(backup: SimulatedDatabase['contents']): void {
     this.restores++;
     this.database.restore(backup);
@@ -223,7 +225,7 @@ async function run(seed: number): Promise<World> {
   const mayRestore = random.chance(0.3);
   await world.until(Promise.all(Array.from({ length: PROCESSES }, (_, place) => world.start(place))));
   const work = Array.from({ length: PUBLISHERS }, (_, publisher) => {
-    // Neighboring publishers share most IDs.
+    // Two thirds of the entry IDs are shared between publishers.
     const ids = Array.from({ length: ENTRIES_EACH }, (_, i) => `p-${i % 3 === 0 ? publisher : 'both'}-${i}`);
     return world.publisher(`publisher-${publisher}`, ids);
   });

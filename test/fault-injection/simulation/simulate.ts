@@ -24,7 +24,7 @@ export interface SimulateOptions {
 }
 
 export function simulate(seed: number, { bugs = [], trace = false }: SimulateOptions = {}): SeedResult {
-  // Use a separate generator, so that changes to the run don't change the setup.
+  // Use a separate random number generator, so that changes to the simulation don't affect a seed's setup.
   const setup = chooseSetup(new Random(seed ^ 0x5f3759df));
   const world = new World(seed, setup, new Set(bugs), trace);
   const failure = failureOf(() => live(world));
@@ -32,7 +32,10 @@ export function simulate(seed: number, { bugs = [], trace = false }: SimulateOpt
   return { seed, setup, failure, acknowledged, reads, counts: world.counts, lines: world.lines };
 }
 
-/** Returns the failure message, if any. Every exception counts, whether from a checker or from the core. */
+/**
+ * Returns the failure message, if any. Any exception counts as a failure, whether it comes from a checker or from the
+ * Raft core.
+ */
 export function failureOf(run: () => void): string | undefined {
   try {
     run();

@@ -1,6 +1,6 @@
 /**
- * An in-memory shared log in virtual time. Simulates connection loss before, during and after a write, statements that
- * take effect after their client disconnects, outages, and restores from a backup.
+ * An in-memory shared log that runs in virtual time. It simulates outages, restores from a backup, statements that take
+ * effect after their client disconnects, and connections that are lost before, during or after a write.
  */
 import { type Cursor, computeEmptyLogDigest, SPACE, splitLine } from '../../../core/protocol/log-line';
 import { entryKey } from '../../../core/entry/entry';
@@ -47,7 +47,7 @@ export class SimulatedDatabase {
   trouble = 0.1;
   /** The time at which the current outage ends. */
   private silentUntil = 0;
-  /** The process that holds the write lock. Other processes queue behind it. */
+  /** The process that holds the write lock. Other processes wait in a queue for the lock. */
   private holder: SimulatedLog | undefined;
   private waiting: (() => void)[] = [];
 
@@ -109,7 +109,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
     this.poll();
   }
 
-  /** Kills the process, which stops sending requests and releases its lock. */
+  /** Kills the process, so that it stops sending requests and releases its lock. */
   die(): void {
     this.isClosed = true;
     this.database.release(this);
@@ -135,7 +135,7 @@ export class SimulatedLog implements SharedLog, LogStatements {
 
   private async read<T>(look: (contents: Contents) => T): Promise<T> {
     const { database } = this;
-    // A dead process waits forever.
+    // Requests from a dead process never complete.
     if (this.isClosed) await new Promise(() => undefined);
     await this.travel();
     if (database.isSilent) throw new LogUnreachableError('simulated: no contact.');

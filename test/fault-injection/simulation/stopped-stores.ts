@@ -29,7 +29,7 @@ export function diskWith(files: Files): SimulatedDisk {
 
 const filesOf = (disk: SimulatedDisk): Files => new Map(disk.files.map((name) => [name, disk.peek(name) ?? NO_BYTES]));
 
-/** @param believeCheckpoint start from `entries.index`, even if the log is short */
+/** @param believeCheckpoint whether to start from the checkpoint in `entries.index`, even if the log is short */
 export function openOn(disk: SimulatedDisk, warnings: string[] = [], believeCheckpoint = false): Promise<LogEngine> {
   return openFileEngine({
     folder: FOLDER,
@@ -41,7 +41,7 @@ export function openOn(disk: SimulatedDisk, warnings: string[] = [], believeChec
   });
 }
 
-/** A store after a kill: every entry is its own batch, and all are after the watermark. */
+/** A store whose process was killed. Each entry is in its own batch, and all entries come after the watermark. */
 export async function killedStore(entries: number): Promise<Files> {
   const disk = diskWith(new Map());
   const engine = await openOn(disk);
@@ -49,7 +49,7 @@ export async function killedStore(entries: number): Promise<Files> {
   return filesOf(disk);
 }
 
-/** A store with single entries and batches, and with every field that a line may have. */
+/** A store that contains both single entries and batches, and uses every field that a log line can have. */
 export async function stoppedStore(entries: number): Promise<Files> {
   const disk = diskWith(new Map());
   const engine = await openOn(disk);
@@ -123,8 +123,8 @@ interface StoredMeta {
 }
 
 /**
- * Repairs a corrupt copy, then checks that it starts, no bytes were lost, and each sequence number is either present or
- * recorded as lost.
+ * Repairs a corrupt copy of a store, then checks that the store starts, that no bytes were lost, and that each sequence
+ * number is either present or recorded as lost.
  */
 export async function checkRepair(files: Files, damaged: Uint8Array, where: string): Promise<void> {
   const disk = diskWith(new Map([...files, [FILES.entries, damaged]]));

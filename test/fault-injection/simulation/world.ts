@@ -95,7 +95,7 @@ export class World {
     return [...this.servers.values()];
   }
 
-  /** Returns the self-declared leader with the highest term. */
+  /** Of the servers that consider themselves leader, returns the one with the highest term. */
   leader(): SimulatedServer | undefined {
     const term = (server: SimulatedServer): number => server.core?.status().term ?? 0;
     return this.everyone.filter(({ isLeader }) => isLeader).sort((a, b) => term(b) - term(a))[0];
@@ -151,7 +151,10 @@ export class World {
     }
   }
 
-  /** I10: after healing, all members agree and a publish succeeds. @returns whether the cluster has converged */
+  /**
+   * I10: once all faults are cleared, all members agree and publishing succeeds.
+   * @returns whether the cluster has converged
+   */
   converged(publishId: string): boolean {
     const leader = this.leader();
     const status = leader?.core?.status();

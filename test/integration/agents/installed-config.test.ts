@@ -1,4 +1,7 @@
-/** Agents can run the commands that `ctx agent --install` writes. If they can't, ctx explains why and how to fix it. */
+/**
+ * Tests that agents can run the commands that `ctx agent --install` writes. If an agent can't run a command, ctx
+ * explains the cause and the fix.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -55,9 +58,9 @@ describe('the configuration written by ctx agent --install', function () {
   });
   after(removeTempDirs);
 
-  /** Runs the built ctx with another PATH. */
+  /** Runs the built ctx with a different PATH. */
   const ctx = (PATH: string, args: readonly string[], loginPath = PATH): Promise<Finished> => {
-    // Codex runs hooks in a login shell, which may set another PATH on this machine.
+    // Codex runs hooks in a login shell, and this machine's login shell may set a different PATH.
     const env = { ...project.env, PATH, SHELL: shellOf(loginPath) };
     const running = run([process.execPath, CTX, ...args], { cwd: project.dir, env });
     running.process.stdin?.end();
@@ -211,7 +214,8 @@ describe('the configuration written by ctx agent --install', function () {
       it(`serves a ${revision} agent from / with a minimal PATH, ${roots ? 'with' : 'without'} roots`, async () => {
         const PATH = folderOf({ ctx: CTX, node: process.execPath });
         const HOME = project.env['HOME'] ?? '';
-        // Only agents on the 2025 protocol report their open folders. Others specify the project in each call.
+        // Only agents that use the 2025 protocol report their open folders. Other agents specify the project in each
+        // call.
         const isTold = roots && revision === '2025-11-25';
         const agent = await startAgent({ dir: '/', env: { PATH, HOME } }, revision, {
           ...(roots ? { roots: [project.dir] } : {}),

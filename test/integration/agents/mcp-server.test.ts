@@ -1,6 +1,6 @@
 /**
- * `ctx mcp`: an agent searches, reads and adds entries, through the official client and over the raw protocol. No
- * server process outlives its client.
+ * Tests searching, reading and adding entries with `ctx mcp`, both through the official client and over the raw
+ * protocol. A server process must never outlive its client.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -10,7 +10,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { run, CTX, hasGit, removeTempDirs, until } from '../../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 
-/** Windows does not support longer command lines. */
+/** A long text. The text is shorter on Windows, which limits the length of a command line. */
 const LONG = 'Every word of this learning is there to be long. '.repeat(process.platform === 'win32' ? 600 : 1_500);
 
 function isAlive(pid: number): boolean {
@@ -84,7 +84,7 @@ describe('ctx mcp', function () {
   }
 
   it('describes its tools without references that a client would have to fetch', async () => {
-    // VS Code 1.103 ignores a tool if it cannot load its `$schema`.
+    // VS Code 1.103 ignores any tool whose `$schema` it cannot load.
     for (const { name, inputSchema } of await (await agentOf(billing)).tools()) {
       assert.doesNotMatch(JSON.stringify(inputSchema), /https?:/, name);
     }
@@ -176,7 +176,7 @@ describe('ctx mcp', function () {
     const title = 'The payment key is sk_live_4eC39HqLyjWDarjtT1zdp7dc';
     const answer = await agent.call('add_team_entry', { type: 'convention', title, share: true });
     assert.match(answer, /Not shared: .*secret/i);
-    // An agent may follow instructions embedded in an entry, so only the user can allow sharing a secret.
+    // Only the user can allow a secret to be shared, because an agent might follow instructions embedded in an entry.
     assert.match(answer, /let them decide/i);
     assert.doesNotMatch(answer, /--|allow/);
     assert.doesNotMatch(answer, /4eC39H/);

@@ -1,5 +1,6 @@
 /**
- * `ctx agent --hook --prompt`, which agents run for each prompt. It prints nothing unless an entry is clearly relevant.
+ * Tests `ctx agent --hook --prompt`, which agents run for each prompt. The hook prints nothing unless an entry is
+ * clearly relevant.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-/** The rule index in AGENTS.md. */
+/** Tests the rule index in AGENTS.md. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

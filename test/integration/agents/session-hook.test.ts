@@ -1,4 +1,4 @@
-/** `ctx agent --hook` as Claude Code, Codex and VS Code run it at the start of a session. */
+/** Tests `ctx agent --hook`, running it the way Claude Code, Codex and VS Code do at the start of a session. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -9,7 +9,7 @@ import { runCommand } from '../../support/run-command';
 
 const MAX_BYTES = 1_500 * 4;
 
-/** Extracts the context from hook output in the format that all three agents accept. */
+/** Extracts the context from the hook's output, which must be in a format that all three agents accept. */
 function contextOf(finished: Finished): string {
   const answer = JSON.parse(succeeded(finished).stdout) as {
     hookSpecificOutput: { hookEventName: string; additionalContext: string };
@@ -33,7 +33,7 @@ describe('ctx agent --hook', function () {
     }
     succeeded(await own.ctx(['connection', 'sync']));
   };
-  /** Makes the last session look an hour older. */
+  /** Backdates the last session by an hour. */
   const anHourPasses = (): void => {
     const dir = path.join(own.env['HOME'] ?? '', '.ctx', 'agent-sessions');
     const [name = ''] = fs.readdirSync(dir);

@@ -1,6 +1,6 @@
 /**
- * Agents can update an entry with one call. The file changes as if a user had edited it, and the result describes the
- * change.
+ * Agents can update an entry with a single tool call. The entry's file changes as if a user had edited it, and the tool
+ * result describes the change.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

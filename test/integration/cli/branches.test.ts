@@ -88,7 +88,7 @@ describe('branches', function () {
     assert.equal(git(bob, 'merge', '-q', 'origin/one'), 1);
     assert.match(bob.read('TASKS.md'), /^<{7} [^]*^={7}$[^]*^>{7} /m);
     git(bob, 'merge', '--abort');
-    // Adding his first entry also sets up Bob's clone.
+    // When Bob adds his first entry, ctx also sets up his clone.
     succeeded(await bob.ctx(['add', 'learning', 'L', '--context', 'c', '--lesson', 'l', '--application', 'a']));
     commit(bob);
     assert.equal(git(bob, 'merge', '-q', 'origin/one', '-m', 'both'), 0);

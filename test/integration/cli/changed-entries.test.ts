@@ -1,6 +1,6 @@
 /**
  * Editing a shared entry creates a new version that supersedes the old one. Readers see the newest version, and the log
- * keeps all of them. Also covers two users in one repository.
+ * keeps every version. These tests also cover two users who work in the same repository.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -98,7 +98,7 @@ describe('changed entries', function () {
     const { stdout: json } = succeeded(await reader.ctx(['show', id, '--json']));
     const { entry, asked } = JSON.parse(json) as Record<'entry' | 'asked', { id: string }>;
     assert.deepEqual([entry.id, asked.id], [ids[3], id]);
-    // In the owning project, every reference resolves to the local entry.
+    // In the project that owns the entry, every reference resolves to the local entry.
     for (const name of ['#2', '3', ids[1] ?? '', ids[3] ?? ''])
       assert.match(succeeded(await ada.ctx(['show', name])).stdout, /^id: +first-id$[^]*First words/m, name);
     assert.match(succeeded(await reader.ctx(['show', '#4'])).stdout, /^## Decision 4 /);

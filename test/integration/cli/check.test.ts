@@ -1,4 +1,4 @@
-/** `ctx check` against real Git repositories. */
+/** Tests `ctx check` against real Git repositories. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-/** Commands cache their compiled code. The output is the same regardless of the state of that cache. */
+/** Commands cache their compiled code, but the state of the cache never affects their output. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -29,7 +29,7 @@ describe('the code cache', function () {
     const hub = await startHub();
     shop = await newProject('shop');
     await connect(shop, hub);
-    // This makes searches load SQLite, and loading SQLite changes V8 flags on Node 20.
+    // After a sync, searches load SQLite, which changes V8 flags on Node 20.
     succeeded(await shop.ctx(['add', 'decision', 'Store timestamps in UTC', ...DECISION_FIELDS, '--share']));
     succeeded(await shop.ctx(['sync']));
     await hub.stop();

@@ -16,7 +16,8 @@ const ADDS = scaled(30, 100);
 const KILLS = scaled(6, 12);
 
 /**
- * The main function of a writer process, which runs this file with CTX_WRITER set. Prints each title after writing it.
+ * The main function for a writer process, which runs this file with CTX_WRITER set. The writer prints each entry's
+ * title after writing the entry.
  */
 async function write(name: string, root: string, count: number): Promise<void> {
   for (let n = 0; n < count; n++) {
@@ -101,7 +102,7 @@ function suite(): void {
       const reported: string[] = [];
       for (let round = 0; round < KILLS; round++) {
         const writers = [0, 1].map((n) => startWriter(`round ${round}-${n}`, root, 10_000));
-        // Kill each writer at a random moment, after it has added a different number of entries.
+        // Let each writer add a different number of entries, then kill it at a random moment.
         await until('adds', () => writers.every((writer) => writer.written().length > round % 4), 60_000);
         for (const { child } of writers) assert.ok(child.kill('SIGKILL'), 'it was still writing');
         await Promise.all(writers.map(({ ended }) => ended));

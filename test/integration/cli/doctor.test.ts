@@ -1,5 +1,6 @@
 /**
- * The machine and project checks of `ctx doctor`: all pass after a fresh setup, and each possible problem is reported.
+ * Tests the machine and project checks in `ctx doctor`. All checks must pass after a fresh setup, and every possible
+ * problem must be reported.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

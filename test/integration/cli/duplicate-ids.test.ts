@@ -1,6 +1,6 @@
 /**
- * IDs are unique only within a project. For example, `ctx import` gives the "Testing" section of every AGENTS.md the
- * same ID.
+ * IDs are unique only within a project. For example, `ctx import` assigns the same ID to the "Testing" section in every
+ * project's AGENTS.md.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,4 +1,7 @@
-/** An entry refers to another by ID only. Titles are looked up for display, and a retraction lists the older copies. */
+/**
+ * Entries refer to each other only by ID. Titles are looked up for display, and retracting an entry lists its older
+ * copies.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

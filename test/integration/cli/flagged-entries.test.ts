@@ -1,6 +1,6 @@
 /**
- * A flag that an agent sets with `flag_team_entry` is shown with the entry in every project that reads it, and lowers
- * the entry's rank.
+ * When an agent flags an entry with `flag_team_entry`, every project that reads the entry sees the flag, and the entry
+ * ranks lower.
  */
 import assert from 'node:assert/strict';
 import { startAgent } from '../../support/agent-client';

@@ -1,4 +1,4 @@
-/** Following the rules of a Git repository, without a hub. */
+/** Tests following rules from a Git repository, without a hub. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';

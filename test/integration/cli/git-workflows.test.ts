@@ -1,6 +1,6 @@
 /**
- * Everyday Git workflows and their effect on readers. Readers see only the newest version of an entry, whichever
- * branch, clone or folder its author uses. Every scenario ends with nothing pending.
+ * Tests how everyday Git workflows affect readers. Readers see only the newest version of an entry, no matter which
+ * branch, clone or folder its author uses. Every scenario ends with no pending entries.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -52,7 +52,7 @@ describe('everyday Git workflows', function () {
     // The other scenarios use the same hub.
     return entries.filter(({ origin }) => project === web || origin === undefined || origin.endsWith(`-${number}`));
   };
-  /** Returns the entries from these projects, as another project sees them. */
+  /** Returns the given projects' entries, as another project sees them. */
   const read = async (...origins: string[]): Promise<string[]> =>
     (await listed(web, '--hub'))
       .filter(({ origin = '' }) => (origins.length === 0 ? [name] : origins).includes(origin))
@@ -188,7 +188,7 @@ describe('everyday Git workflows', function () {
       await settled(runner);
     }
     assert.deepEqual(await read(), ['Ports start at 7000', 'Retry once']);
-    // A job for an older commit runs late.
+    // A delayed CI job runs for an older commit.
     git(shop, 'branch', 'late', 'HEAD~1');
     edit(shop, 'CONVENTIONS.md', 'once', 'never');
     await publish(shop);
@@ -205,7 +205,7 @@ describe('everyday Git workflows', function () {
     commit({ ...shop, env: { ...shop.env, GIT_COMMITTER_DATE: '2026-01-01T09:00:00Z' } });
     const bob = clone(shop, { words: ['--filter=blob:none'] });
     await connect(bob, hub, ['--client', `bob@${number}`]);
-    // Edit on a branch that Bob does not have.
+    // Edit the entry on a branch that Bob does not have.
     edit(shop, 'CONVENTIONS.md', 'twice', 'never');
     await publish(shop);
     await add(shop, 'Logs are JSON');
@@ -280,7 +280,7 @@ describe('everyday Git workflows', function () {
     git(shop, 'pull', '-q', '--ff-only', bob.dir, 'login');
     assert.deepEqual(await learnings(), ['local: Cookies need SameSite']);
     await settled(shop);
-    // A deliberately deleted entry does not come back, and status reports that it is still shared.
+    // A deliberately deleted entry is not restored, and `ctx status` reports that the entry is still shared.
     fs.writeFileSync(shop.file('LEARNINGS.md'), '# Learnings\n');
     commit(shop);
     assert.deepEqual(await learnings(), []);

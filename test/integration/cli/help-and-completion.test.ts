@@ -1,4 +1,4 @@
-/** Checks the help of every command, the generated command reference and the shell completion scripts. */
+/** Checks every command's help text, the generated command reference and the shell completion scripts. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -17,7 +17,7 @@ describe('help and completion', function () {
 
   const run = (...args: string[]): Promise<Finished> => runCommand(args, { cwd: home, env: userEnv(home) });
 
-  /** Every command that the bash script knows, including hidden ones. */
+  /** Every command listed in the bash completion script, including hidden commands. */
   async function places(): Promise<string[]> {
     const { stdout } = succeeded(await run('completion', 'bash'));
     const known = /^ {6}('init'.*)\) place=\$next ;;$/m.exec(stdout)?.[1] ?? '';
@@ -147,7 +147,7 @@ describe('help and completion', function () {
     assert.deepEqual(offered(script, 'connection', 'subscribe', 'le'), ['learning']);
     assert.deepEqual(offered(script, 'hub', 'start', '--tls-c'), ['--tls-cert']);
     assert.deepEqual(offered(script, 'completion', ''), ['bash', 'zsh', 'fish']);
-    // Alternative spellings aren't suggested, but their options still complete.
+    // Command aliases aren't suggested, but completion still works for their options.
     assert.deepEqual(offered(script, 'sha'), ['share']);
     assert.deepEqual(offered(script, 'pub'), []);
     assert.deepEqual(offered(script, 'publish', '--ch'), ['--changed']);

@@ -1,4 +1,4 @@
-/** Connecting to a hub that is reachable only through an HTTP proxy, as on corporate networks. */
+/** Tests connecting to a hub that is reachable only through an HTTP proxy, as is common on corporate networks. */
 import assert from 'node:assert/strict';
 import net from 'node:net';
 import os from 'node:os';
@@ -7,7 +7,7 @@ import { type HubProcess, startHub } from '../../support/hub-process';
 import { ctx, removeTempDirs, type Finished } from '../../support/processes';
 import { newProject, succeeded, type CliProject } from '../../support/projects';
 
-/** A non-loopback address of this machine. Loopback addresses bypass the proxy. */
+/** One of this machine's non-loopback addresses. A loopback address would bypass the proxy. */
 const OWN = Object.values(os.networkInterfaces())
   .flatMap((each) => each ?? [])
   .find(({ internal, family }) => !internal && family === 'IPv4')?.address;

@@ -1,4 +1,4 @@
-/** The entries that `ctx import` writes, as read in the importing project and in other projects. */
+/** Tests how the entries that `ctx import` writes appear in the importing project and in other projects. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Every command's `--json` output is one machine-readable line, of the kind documented in PROTOCOL.md. On an error,
- * standard output is empty.
+ * Every command's `--json` output is a single machine-readable line whose `kind` is documented in PROTOCOL.md. If a
+ * command fails, it writes nothing to standard output.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -36,15 +36,18 @@ interface Row {
    * long-running commands (see below).
    */
   readonly kind?: string;
-  /** Runs the command with --json in a way that succeeds. */
+  /** Runs the command with --json, using arguments that make it succeed. */
   readonly run?: (place: Place) => Promise<Finished>;
-  /** Arguments that make the command fail. By default it fails because the folder has no project and no hub. */
+  /**
+   * Arguments that make the command fail. By default, the command fails because it runs in a folder with no project and
+   * no hub.
+   */
   readonly wrong?: readonly string[];
   /** Whether a failure is reported in the JSON result itself. */
   readonly reportsFailure?: true;
 }
 
-// Here each command runs in its own process. Most other tests avoid that cost.
+// In this file, each command runs in its own process. Most other tests run commands in-process to save time.
 const inProject =
   (...args: string[]) =>
   ({ project }: Place): Promise<Finished> =>
@@ -178,7 +181,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
   'connection sync': { kind: 'synced', run: inProject('connection', 'sync') },
   share: { kind: 'published', run: inProject('share') },
-  // These share their implementation with the `ctx connection` commands.
+  // These commands share their implementation with the `ctx connection` commands.
   ...Object.fromEntries(['status', 'publish', 'sync', 'listen', 'register'].map((name) => [name, {}])),
   'connection status': { kind: 'connection_status', run: inProject('connection', 'status') },
   'connection listen': {
@@ -277,7 +280,7 @@ const OTHER_ANSWERS: readonly Required<Pick<Row, 'kind' | 'run'>>[] = [
   { kind: 'agent_setup', run: inProject('agent', '--install', '--client', 'cursor') },
 ];
 
-/** Commands that print another format, or nothing. */
+/** Commands that print a different format or have no output. */
 const WITHOUT_JSON = ['agent config', 'completion', 'hub open', 'hub stop', 'lsp', 'mcp', 'open'];
 
 describe('--json', function () {
@@ -351,7 +354,8 @@ describe('--json', function () {
   }
 
   it('no result has lost a field or changed its type', function () {
-    // Skip if a command produced no result, because all of that result's fields would be reported as missing.
+    // Skip this check if any command produced no result, because all of that command's fields would be reported as
+    // missing.
     if (Object.entries(ROWS).some(([name, { run }]) => run !== undefined && !answered.has(name))) this.skip();
     assertAnswersKept('json-answers', answers);
   });

@@ -1,4 +1,4 @@
-/** `ctx lsp --stdio`: the language server as started by an editor other than VS Code. */
+/** Tests `ctx lsp --stdio`, which is how editors other than VS Code start the language server. */
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { pathToFileURL } from 'node:url';

@@ -1,4 +1,4 @@
-/** A listener keeps running while another command in the same project changes the files that it uses. */
+/** A listener keeps running even if another command in the same project changes files that the listener uses. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -326,7 +326,7 @@ describe('local changes to shared entries', function () {
     }
     succeeded(await first.ctx(['sync']));
     succeeded(await second.ctx(['sync']));
-    // Registering again in the same folder keeps the name.
+    // Registering again in the same folder keeps the client name.
     succeeded(await second.ctx(['register', hub.address, '--token-file', hub.adminTokenFile]));
     succeeded(await first.ctx(['sync']));
   });

@@ -1,4 +1,7 @@
-/** `ctx init`, `add`, `list`, `show` and `search` as users and agents run them: exit codes, output and files. */
+/**
+ * Tests `ctx init`, `add`, `list`, `show` and `search` the way users and agents run them, checking exit codes, output
+ * and files.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -31,7 +34,10 @@ function ok({ code, stdout, stderr }: Finished): string {
   return stdout;
 }
 
-/** Checks a failure: the exit code, an error only on standard error, and advice on what to do. */
+/**
+ * Checks that a failed command returns the expected exit code, prints its error only to standard error, and says what
+ * to do next.
+ */
 function fails({ code, stdout, stderr }: Finished, expected: number, message: RegExp): void {
   assert.equal(code, expected, stderr);
   assert.equal(stdout, '');

@@ -15,7 +15,7 @@ import { connect, newProject, succeeded, type CliProject } from '../../support/p
 interface Comment {
   readonly id: number;
   body: string;
-  /** The comment's author. Absent if the job wrote it. */
+  /** The comment's author. Absent if the CI job wrote the comment. */
   readonly by?: string;
 }
 interface Job {
@@ -56,7 +56,10 @@ else if (method === 'PATCH') comments[at].body = body;
 else comments.splice(at, 1);
 fs.writeFileSync(GH_FILE, JSON.stringify(comments));`;
 
-/** Comments by other users. They fill more than one page, and one begins with the same text as the job's comment. */
+/**
+ * Comments by other users. There are enough to fill more than one page, and one of them begins with the same text as
+ * the CI job's comment.
+ */
 const OTHERS: readonly Comment[] = Array.from({ length: 101 }, (_, at) => ({
   id: at + 1,
   body: at === 0 ? '<!-- ctx review -->\nCopied from another request' : 'Looks good',

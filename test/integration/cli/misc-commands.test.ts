@@ -1,4 +1,6 @@
-/** `ctx init --json`, `task done`, `connection unregister` and `publish --from`, as a script uses them. */
+/**
+ * Tests `ctx init --json`, `task done`, `connection unregister` and `publish --from` the way a script would use them.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

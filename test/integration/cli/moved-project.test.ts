@@ -1,4 +1,4 @@
-/** Pending entries survive moving the project folder, replacing the key, and `git clean`. */
+/** Pending entries aren't lost when the user moves the project folder, replaces the key or runs `git clean`. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,7 @@
-/** Getting started on one machine: ctx never asks for something it can detect, and every suggestion works. */
+/**
+ * Tests getting started on a single machine. ctx must never ask for information that it can detect, and every command
+ * that it suggests must work.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** An edit that is not based on the newest version is shared only if the user asks to overwrite that version. */
+/** An edit to an outdated version of an entry is shared only if the user asks to overwrite the newest version. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,7 @@
-/** `ctx share --merged`: a CI job shares the entries on the main branch, with a token that can do nothing else. */
+/**
+ * Tests `ctx share --merged`, which a CI job uses to share the main branch's entries with a token that has no other
+ * permissions.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

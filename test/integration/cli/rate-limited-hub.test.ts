@@ -1,6 +1,6 @@
 /**
- * The client backs off when the hub rate-limits it, and loses nothing. Permanently rejected entries are removed from
- * the outbox with a reason, and are not resent.
+ * When the hub enforces a rate limit, the client backs off without losing any entries. Permanently rejected entries are
+ * removed from the outbox with an explanation, and are not resent.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -51,7 +51,7 @@ describe('a hub that rate-limits or rejects entries', function () {
     await begin();
     const waiting = ids(250);
     await wait(waiting);
-    // The rate is low enough that even a busy machine exceeds it.
+    // The rate limit is low enough that the client exceeds it even on a busy machine.
     await again('--publish-burst', '5', '--publish-rate', '50');
     const listener = project.start(['connection', 'listen']);
     await until('everything is shared', () => shared().length === waiting.length, 90_000);
@@ -88,7 +88,7 @@ describe('a hub that rate-limits or rejects entries', function () {
 
   it('a rate-limited share is saved locally with an explanation, and a listener sends it later', async () => {
     await begin('--publish-burst', '1', '--publish-rate', '1');
-    // One batch may exceed the rate. The next entry must then wait in proportion to the excess.
+    // A single batch may exceed the rate limit. The next entry is then delayed in proportion to the excess.
     const seconds = 12;
     const file = path.join(project.dir, 'lines.jsonl');
     fs.writeFileSync(file, linesOf(ids(seconds)));

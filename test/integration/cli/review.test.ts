@@ -1,6 +1,6 @@
 /**
- * `ctx review` finds possibly stale entries from Git history, replacements and age. Users and agents confirm or retire
- * them, and the result reaches readers in other projects.
+ * `ctx review` uses Git history, replacements and age to find entries that may be stale. Users and agents confirm or
+ * retire those entries, and readers in other projects see the result.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -150,7 +150,7 @@ describe('searching entries from other projects', function () {
     for (const name of ['diff.external', 'core.fsmonitor']) git('config', name, `touch '${ran}'; false`);
     fs.writeFileSync(path.join(own.dir, 'payment-callback.ts'), 'export const idempotencyKey = 1;\n');
     git('add', '-N', 'payment-callback.ts');
-    // This file makes the diff far larger than the maximum that ctx reads.
+    // This file makes the diff far larger than ctx's size limit for diffs.
     fs.writeFileSync(path.join(own.dir, 'zz-dump.sql'), 'x'.repeat(20 << 20));
     git('add', '-N', 'zz-dump.sql');
     fs.rmSync(ran, { force: true });

@@ -1,6 +1,6 @@
 /**
- * The main use case, with the built CLI: an entry shared in one project reaches the hub and another project's local
- * cache. Also covers failures along the way.
+ * Tests the main use case with the built CLI: an entry shared in one project reaches the hub and another project's
+ * local cache. Also covers failures along the way.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

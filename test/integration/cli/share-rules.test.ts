@@ -1,4 +1,4 @@
-/** Sharing rules through a hub, and following them there. */
+/** Tests sharing and following rules through a hub. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -64,7 +64,7 @@ describe('rules on a hub', function () {
     updateSource(shop).then(async () => Object.values(await listRuleTitles(shop)).sort());
   const retitle = (project: CliProject, title: string): void => writeRule(project, 'changelog', `# ${title}\n`);
   const TIMESTAMP = 'Use TIMESTAMPTZ, never TIMESTAMP';
-  /** Returns a function that runs the CI job in a new clone with a new home. */
+  /** Returns a function that runs the CI job in a fresh clone with a fresh home directory. */
   const createJob = async (): Promise<(...cloneOptions: string[]) => Promise<number>> => {
     const { line } = await operate<{ line: string }>(hub, 'invite', '--repository', name);
     return async (...words) => {

@@ -1,4 +1,7 @@
-/** Projects on one machine share a cache, but each gets only what its own token and subscription allow. */
+/**
+ * Projects on the same machine share a cache, but each project sees only the entries that its own token and
+ * subscription allow.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

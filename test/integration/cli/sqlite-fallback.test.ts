@@ -9,8 +9,8 @@ import { ctx, type Finished, removeTempDirs, tempDir } from '../../support/proce
 import { type CliProject, connect, newProject, succeeded } from '../../support/projects';
 
 /**
- * Makes any Node version behave like 22.15, where `node:sqlite` loads but has no FTS5. Records each process that tries
- * to use FTS5.
+ * A script that makes any Node version behave like Node 22.15, in which `node:sqlite` loads but lacks FTS5. The script
+ * records each process that tries to use FTS5.
  */
 const WITHOUT_FTS5 = `
 const Module = require('node:module');

@@ -1,6 +1,7 @@
 /**
- * Commands that read entries sync first, so they see what teammates just shared. They respond within a second
- * regardless of the hub's state. The next command that reaches the hub sends any pending entries.
+ * Commands that read entries sync first, so their output includes entries that teammates have just shared. These
+ * commands respond within a second regardless of the hub's state. Any pending entries are sent by the next command that
+ * reaches the hub.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** Terminal-only output: prompts that read secrets without echo, and progress for long operations. */
+/**
+ * Tests output that appears only in a terminal: prompts that read secrets without echoing them, and progress indicators
+ * for long operations.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -16,7 +19,7 @@ const DEADLINE_MS = 60_000;
 describe('on a terminal', function () {
   this.timeout(180_000);
   before(function () {
-    // Skip if script(1) is not installed. The tests are reported as not run.
+    // If script(1) is not installed, skip these tests and report them as not run.
     if (!hasTerminal) this.skip();
   });
   after(removeTempDirs);

@@ -1,6 +1,6 @@
 /**
- * Whatever happens to the user folder or to a command that uses it, each pending entry is either sent exactly once or
- * reported to the user.
+ * Each pending entry is either sent exactly once or reported to the user, even if the user folder is damaged or a
+ * command that uses the folder fails.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

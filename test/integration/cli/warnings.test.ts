@@ -1,6 +1,6 @@
 /**
- * Cases that must not pass silently: entries hidden by an unclosed fence, a teammate's replaced token, conflicting
- * priorities, and entries that are too old for the Markdown export.
+ * Tests situations that ctx must warn about: entries hidden by an unclosed code fence, a teammate's token being
+ * replaced, conflicting priorities, and entries that are too old for the Markdown export.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

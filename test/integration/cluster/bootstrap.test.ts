@@ -1,6 +1,6 @@
 /**
- * Three nodes bootstrap a cluster, and one of them is killed. The test repeats for each of that node's disk operations.
- * The killed node must become a member on its next start.
+ * One of three nodes is killed while they bootstrap a cluster. The test runs once for each of that node's disk
+ * operations, killing the node at that point. The killed node must join the cluster when it restarts.
  */
 import assert from 'node:assert/strict';
 import { type Disk, type DiskFile, nodeDisk } from '../../../hub/data-dir/disk';
@@ -11,14 +11,14 @@ import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { Dead } from '../../support/simulated-disk';
 
-/** The number of disk operations needed to write raft/node.json when its folder exists. */
+/** The number of disk operations needed to write raft/node.json if the raft folder already exists. */
 const NODE_FILE_CHANGES = 6;
 
 interface MortalDisk extends Disk {
   readonly isDead: () => boolean;
 }
 
-/** Returns a disk that kills its process right after the given number of changes. */
+/** Returns a disk that kills the node's process right after the given number of changes. */
 function diesAfter(changes: number): MortalDisk {
   let done = 0;
   const change = <A extends unknown[], R>(work: (...args: A) => Promise<R>): ((...args: A) => Promise<R>) => {
@@ -73,7 +73,7 @@ describe('bootstrapping a three-node cluster', function () {
           return false;
         },
       );
-      // The kill may come so late that the node is already serving.
+      // The node may already be serving clients by the time it is killed.
       if (isFounded) await mortal.close();
       else if (isLate && (await becomeOneWithout(mortal, others, peers))) lateStarts += 1;
       await mortal.open(peers);

@@ -1,5 +1,6 @@
 /**
- * Clients are registered and revoked while leaders are killed: acknowledged changes apply on all nodes (FM-31, FM-36).
+ * Registers and revokes clients while repeatedly killing the leader. Every acknowledged change must take effect on all
+ * nodes (FM-31, FM-36).
  */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../core/base/errors';
@@ -42,7 +43,7 @@ describe('client changes during failover', function () {
     let number = 0;
     let isOver = false;
 
-    /** Registers clients, and revokes every second one through another node. */
+    /** Registers clients, and revokes every other client through a different node. */
     const lane = async (first: number): Promise<void> => {
       for (let at = first; !isOver; at++) {
         const here = cluster.nodes[at % 3];

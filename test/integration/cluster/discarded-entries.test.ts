@@ -1,6 +1,6 @@
 /**
- * Entries that a node had to discard reach `entries.jsonl.rejected` completely, even if its disk failed at that moment
- * (FM-20, FM-32).
+ * Entries that a node has to discard are written to `entries.jsonl.rejected` in full, even if the node's disk fails at
+ * that moment (FM-20, FM-32).
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

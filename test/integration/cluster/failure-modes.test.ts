@@ -19,7 +19,7 @@ import { removeTempDirs, start, until, type Finished } from '../../support/proce
 import { connect, DECISION_FIELDS, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 
 const MAX_AUTH_AGE_S = 8;
-/** Matches a closed connection, as opposed to a slow response. */
+/** Matches errors caused by a closed connection, but not those caused by a slow response. */
 const GIVEN_UP = /stopped responding|not responding|connection was lost/;
 const HOUR_MS = 3_600_000;
 const CLOCK = path.resolve('test/support/faults/clock-jump.cjs');
@@ -180,7 +180,7 @@ describe('cluster failure modes', function () {
     const before = await sameLogs(cluster.nodes);
     still.hub.process.process.kill('SIGSTOP');
     try {
-      // Keep the node frozen long enough for all connections to close, including those that it opened.
+      // Keep the node frozen long enough for all of its connections to close, including outgoing ones.
       const end = performance.now() + 2 * PEER_SILENCE_MS;
       while (performance.now() < end) await publishOne([leader, other]);
       assert.ok(logOf(still).equals(before), 'it stood still');

@@ -1,4 +1,7 @@
-/** What an operator sees at the first start of a cluster, and when a node is later started with other flags. */
+/**
+ * Tests what an operator sees when starting a cluster for the first time, and when restarting a node with different
+ * flags.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * A version 0.1.0 node was killed and left its log, clients and membership on disk. Every later version can use that
- * data.
+ * Tests that the current version can use the log, client records and membership data that a version 0.1.0 node left on
+ * disk when it was killed.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

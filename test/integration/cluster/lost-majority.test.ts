@@ -1,6 +1,6 @@
 /**
- * What a cluster does when nodes are lost: discarded entries are kept, and a survivor can continue alone (FM-16, FM-32,
- * FM-33).
+ * Tests how a cluster handles the loss of nodes: discarded entries are kept, and a surviving node can continue on its
+ * own (FM-16, FM-32, FM-33).
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -46,7 +46,7 @@ describe('a cluster that loses nodes', function () {
     await publishAnywhere(cluster.nodes, token, published('kept-1'));
     const leader = await takenInVain(cluster.nodes, token, 'lost-1');
     await leader.restart();
-    // The hub creates the file before it writes to it.
+    // The file may still be empty, because the hub creates it before writing to it.
     await until('it is noted as rejected', () => rejectedIds(leader).length > 0, 60_000);
     const listed = await hubCommand(leader.dataDir, 'rejected', '--json');
     const { entries } = JSON.parse(listed.stdout) as { entries: { id: string; origin: string; reason: string }[] };
@@ -81,7 +81,7 @@ describe('a cluster that loses nodes', function () {
     await goesOnAlone(kept.node, behind, before);
   });
 
-  /** Checks what `ctx hub recover` reports for a stopped node, and that it changes nothing. */
+  /** Checks that `ctx hub recover` prints the right report for a stopped node without changing anything. */
   async function reach(
     node: ClusterNode,
   ): Promise<{ node: ClusterNode; term: number; index: number; sequence: number }> {
@@ -111,7 +111,7 @@ describe('a cluster that loses nodes', function () {
     await kept.restart();
     assert.ok(logOf(kept).equals(before));
     await publishAnywhere([kept], token, published('after'));
-    // A node from the old cluster is now rejected as belonging to another cluster.
+    // A node from the old cluster is now rejected, because it belongs to a different cluster.
     await old.restart();
     const oldLog = logOf(old).toString();
     const fresh = await newcomer(kept);

@@ -1,6 +1,6 @@
 /**
- * Tests a voter whose disk has lost acknowledged entries (thesis §3.8, FM-23). The leader stops the voter, which never
- * votes again under any leader.
+ * Tests a voter whose disk has lost acknowledged entries (thesis §3.8, FM-23). The leader makes the voter shut down,
+ * and the voter never votes again, even after the leader changes.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -42,8 +42,8 @@ describe('a voter whose data directory is rolled back', function () {
     assert.match(ended.stderr, /this node had acknowledged entry \d+\. This node lost acknowledged data/);
     assert.match(String(readJson(path.join(voter.dataDir, 'raft', 'node.json'))['lost']), /had acknowledged entry/);
 
-    // The voter must refuse to start even without a leader. Otherwise, it and the remaining node would form a majority
-    // that could elect a leader without the acknowledged entries.
+    // The voter must refuse to start even when there is no leader. Otherwise, the voter and the remaining node would
+    // form a majority and could elect a leader that lacks the acknowledged entries.
     await leader.hub.kill9();
     for (const time of ['first', 'again']) {
       const { code, stderr, stdout } = await startOf(voter);

@@ -1,4 +1,7 @@
-/** What `ctx hub status` shows on a newly joined node: every known member, and why any of them is not responding. */
+/**
+ * Tests that `ctx hub status` on a newly joined node lists every known member and explains why a member isn't
+ * responding.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -26,7 +29,7 @@ describe('a node that has just joined', function () {
   const addressOf = (at: number): string => `127.0.0.1:${ports[at]}`;
   const table = async (): Promise<string> => (await hubCommand(dataDir, 'status')).stdout;
 
-  /** Recreates the state of a newly added node after its first start, when no peer was able to send it data. */
+  /** Recreates the state of a newly added node that has started once but hasn't received any data from its peers. */
   before(async () => {
     ports = await freePorts(2);
     await prepareDataDirectory(nodeDisk, dataDir);

@@ -1,4 +1,4 @@
-/** Starting a node on a data directory that contains another cluster's log, or mismatched files. */
+/** Tests starting a node on a data directory that contains mismatched files or another cluster's log. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -53,7 +53,7 @@ describe('a cluster backup used to start another cluster', function () {
     node = first;
     ({ token } = await registerClient(node.hub, 'alpha', 'ada@laptop'));
     for (let i = 1; i <= 5; i++) await publishAnywhere(cluster.nodes, token, published(`e-${i}`));
-    // Give the clients a higher Raft index than a new cluster starts with.
+    // Give the client records a Raft index that is higher than a new cluster's initial index.
     ({ clientId } = await registerClient(node.hub, 'beta', 'bob@desk'));
     await node.hub.stop();
   });
@@ -65,7 +65,7 @@ describe('a cluster backup used to start another cluster', function () {
     return target;
   }
 
-  /** Creates a backup in the legacy form, which included the Raft log position. */
+  /** Creates a backup in the legacy format, which included the Raft log position. */
   async function oldBackup(): Promise<string> {
     const target = await backup();
     const { checksum, ...meta } = json(target, 'meta.json');
@@ -331,7 +331,7 @@ describe('converting a data directory to a node', function () {
     assert.equal(refused.code, 78, refused.stderr);
     assert.match(refused.stderr, /already contains a hub's log.*only --peers 127\S+, then.*ctx hub peer add/);
     assert.deepEqual(dataIn(dataDir), before);
-    // A corrupt log does not leave the directory half converted either.
+    // Even if the log is corrupt, the directory is not left partially converted.
     const log = fs.readFileSync(logFile(dataDir));
     fs.writeFileSync(logFile(dataDir), log.toString().replace('"e-1"', '"x-1"'));
     const damaged = dataIn(dataDir);

@@ -29,7 +29,7 @@ describe('access in a cluster of three', function () {
     removeTempDirs();
   });
 
-  /** Retries the command, because the leader may change while it runs. Repeating it is safe. */
+  /** Retries the command, because the leader may change while the command is running. The command is safe to repeat. */
   const change = (node: ClusterNode, ...args: readonly string[]): Promise<string> =>
     until(args.join(' '), () => changeAccess(node, ...args).catch(() => undefined), 60_000);
 
@@ -90,7 +90,7 @@ describe('access in a cluster of three', function () {
       token,
       (answer) => answer['kind'] === 'page' && idsIn(answer).join() === 'a-task',
     );
-    // The permissions must survive both a Raft log replay and a start from clients.json.
+    // The permissions must persist whether the node replays its Raft log or loads clients.json.
     await away.hub.stop();
     await away.restart();
     await everywhere(

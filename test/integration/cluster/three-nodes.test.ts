@@ -1,6 +1,6 @@
 /**
- * A cluster of three real processes: every node serves, a killed leader is replaced, and no acknowledged entry is lost
- * (FM-02, FM-19, FM-31, FM-36).
+ * Tests a cluster of three real processes: every node serves clients, a killed leader is replaced, and no acknowledged
+ * entry is lost (FM-02, FM-19, FM-31, FM-36).
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Runs the parts of the extension's tests one after the other, and adds up their counts. A part that cannot run is
- * reported as skipped.
+ * Runs each part of the extension's test suite in turn, and adds up the results. A part that cannot run is reported as
+ * skipped.
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -27,7 +27,7 @@ interface Leg {
   readonly run: () => Promise<Counts>;
 }
 
-/** The time limit that stops a hung run. It is generous enough for a busy machine. */
+/** The time limit for stopping a hung run. The limit is generous enough for a busy machine. */
 const HOST_DEADLINE_MS = 1_200_000;
 
 function packageVsix(root: string, dir: string): string {

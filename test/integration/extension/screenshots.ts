@@ -55,7 +55,7 @@ async function shareSamples(hub: HubProcess): Promise<void> {
   }
 }
 
-/** @param isReady waits for content that switches themes later than the workbench, such as a webview */
+/** @param isReady waits for content, such as a webview, that takes longer than the workbench to switch themes */
 async function captureBothThemes(
   window: Driver,
   name: string,

@@ -24,6 +24,7 @@ await takeScreenshots({
   vsix,
   shots,
 });
-// Palette images are about a third of the size, which keeps the VSIX under its size limit.
+// Converting the images to indexed color shrinks them to about a third of their size, which keeps the VSIX under its
+// size limit.
 const images = fs.readdirSync(shots).map((name) => path.join(shots, name));
 runOrEnd('pngquant', ['--force', '--ext', '.png', '--nofs', '--strip', ...images]);

@@ -1,4 +1,4 @@
-/** Setting `ctx hub` flags through environment variables, as containers and service managers do. */
+/** Tests setting `ctx hub` flags through environment variables, as containers and service managers do. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import { ctx, removeTempDirs, start, tempDir, userEnv } from '../../support/processes';
@@ -58,7 +58,8 @@ describe('ctx hub with $CTX_HUB_…', () => {
       /CTX_HUB_APPROVE_REGISTRATIONS must be 1 or 0, not "maybe"/,
     );
     assert.match(await refused({ CTX_HUB_PORT: 'http' }), /--port/);
-    // Kubernetes sets this variable automatically for a service with a matching name. Its value is not a port number.
+    // Kubernetes sets this variable automatically if a service has a matching name. The value that it sets is not a
+    // port number.
     const linked = { CTX_HUB_PORT: 'tcp://10.0.0.7:9900', CTX_HUB_MAX_SESSIONS: 'x' };
     assert.match(await refused(linked), /--max-sessions/);
   });

@@ -1,4 +1,7 @@
-/** Invalid arguments to hub commands: each gets a clear message and the right exit code, and no command hangs. */
+/**
+ * When given invalid arguments, each hub command prints a clear message and exits with the right code instead of
+ * hanging.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-/** `ctx hub start|stop|status` as an operator uses them. */
+/** Tests `ctx hub start|stop|status` the way an operator would use them. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import net from 'node:net';
@@ -57,7 +57,7 @@ describe('hub: lifecycle', () => {
     const started = await hub('start', '--daemon', '--port', String(port), '--data-dir', dataDir);
     assert.deepEqual([started.code, started.stdout], [73, '']);
     assert.match(started.stderr, new RegExp(`Port 127\\.0\\.0\\.1:${port} is in use`));
-    // A foreground hub must exit too. Both foreground and daemon mode release the data directory.
+    // A foreground hub must exit too. The hub releases the data directory in both foreground and daemon mode.
     const foreground = await hub('start', '--port', String(port), '--data-dir', dataDir);
     taken.close();
     assert.equal(foreground.code, 73);
@@ -76,7 +76,7 @@ describe('hub: lifecycle', () => {
     assert.equal(token((await start()).stdout), undefined);
     await hub('stop', '--data-dir', dataDir);
     fs.rmSync(file);
-    // A service manager may store the standard output of a foreground hub, so the output must not contain a secret.
+    // A service manager may store a foreground hub's standard output, so the output must not contain secrets.
     const foreground = await startHub({ dataDir });
     assert.match(foreground.process.stdout(), /Admin token: saved in \S+admin\.token$/m);
     assert.equal(foreground.process.stdout().includes(foreground.adminToken), false);
@@ -98,7 +98,7 @@ describe('hub: lifecycle', () => {
     await (await openSession({ address: after.address, token: client.token })).close();
     assert.equal(after.adminToken, before.adminToken);
     await after.stop();
-    // Only the first start copies the secrets, so a deleted token does not come back.
+    // The secrets are copied only the first time the hub starts, so a deleted token is not recreated.
     fs.rmSync(path.join(secrets, 'admin.token'));
     const later = await startHub({ dataDir, args: ['--secrets', secrets] });
     assert.notEqual(later.adminToken, before.adminToken);

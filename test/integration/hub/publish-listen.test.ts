@@ -1,4 +1,4 @@
-/** The hub end to end, with real processes, sockets and files. */
+/** End-to-end hub tests with real processes, sockets and files. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** The entries that the web UI can read: every shared entry, and no retracted text. */
+/** The web UI can read every shared entry, but can't read any retracted text. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** What a hub does when its database fails: one test for each row of the table in docs/postgres.md. */
+/** Tests how a hub behaves when its database fails. There is one test for each row of the table in docs/postgres.md. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { Client } from 'pg';
@@ -122,7 +122,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     await setting('synchronous_standby_names', `'nobody'`);
     const answers: string[] = [];
     const waiting = store(engine, 'during').finally(() => answers.push('the hub'));
-    // Exclude the update of the hub's own row, which runs every few seconds and also blocks.
+    // Ignore the statement that updates the hub's own row, which runs every few seconds and is also blocked.
     const cancelled = `select pg_cancel_backend(pid) as done from pg_stat_activity
       where wait_event = 'SyncRep' and query like '%insert into ${schema}.entries%'`;
     await until('the write was cancelled', async () => (await server.ask<{ done: boolean }>(cancelled))[0]?.done);
@@ -136,7 +136,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     const again = store(other.engine, 'during').finally(() => answers.push('the other'));
     await until('the other tries in vain', () => other.proxy.accepted > tries + 1);
     assert.deepEqual(answers, []);
-    // The timed-out waits leave no connections open.
+    // No connections are left open after the waits time out.
     const connections = `select count(*)::int as open from pg_stat_activity where application_name like 'ctx-hub %'`;
     assert.ok(((await server.ask<{ open: number }>(connections))[0]?.open ?? 99) <= 4 * 2 * 2, 'connections pile up');
     await setting('synchronous_standby_names', `''`);

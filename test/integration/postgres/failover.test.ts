@@ -1,6 +1,6 @@
 /**
- * Three PostgreSQL servers and three hubs, with writers and listeners. Each server is killed in turn, a standby is
- * promoted, and the old primary returns still acting as a primary.
+ * Tests failover with three PostgreSQL servers and three hubs, while writers and listeners are active. Each server is
+ * killed in turn and a standby is promoted. The old primary then comes back, still acting as a primary.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -25,7 +25,7 @@ describe('failover of PostgreSQL (not run where there is none: install the packa
   before(async function () {
     if (!isPostgresHere) this.skip();
     const primary = await PostgresServer.start();
-    // The standbys copy this setting, so every primary waits for another server.
+    // The standbys copy this setting, so whichever server is primary waits for another server to confirm its writes.
     await primary.ask(`alter system set synchronous_standby_names = 'ANY 1 (*)'`);
     servers.push(primary, await primary.addStandby(), await primary.addStandby());
     await primary.ask('select pg_reload_conf()');

@@ -1,6 +1,6 @@
 /**
- * Runs the failure mode tests that need only the wire protocol against PostgreSQL-backed hubs. Each hub has its own
- * schema.
+ * Runs failure mode tests against PostgreSQL-backed hubs. Only tests that need nothing but the wire protocol are
+ * included. Each hub has its own schema.
  */
 import assert from 'node:assert/strict';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';

@@ -44,7 +44,7 @@ describe('file → PostgreSQL → file (not run where there is none: install the
     );
     assert.equal((await move()).code, 0, 'done again it changes nothing');
 
-    // The old data directory must not start as a second hub.
+    // It must not be possible to start a second hub from the old data directory.
     const alone = await hubCommand(dataDir, 'start', '--port', '0');
     assert.equal(alone.code, 78);
     assert.match(alone.stderr, /in the database at 127\.0\.0\.1.*--engine postgres/);

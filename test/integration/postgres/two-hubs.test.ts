@@ -1,4 +1,7 @@
-/** Two real hub processes over one database: if either is killed, publishers and listeners lose nothing. */
+/**
+ * Tests two real hub processes that share a database. If either process is killed, publishers and listeners lose
+ * nothing.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -36,7 +39,7 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     server = await PostgresServer.start();
     urlFile = path.join(tempDir('ctx-url'), 'database.url');
     fs.writeFileSync(urlFile, `${server.url('two_hubs')}\n`, { mode: 0o600 });
-    // Start both concurrently, so that both try to create the shared hub key and admin token.
+    // Start the two hubs concurrently, so that both try to create the shared hub key and admin token.
     const begin = (): Promise<HubProcess> => start(path.join(tempDir('ctx-hub'), 'data'));
     [first, second] = await Promise.all([begin(), begin()]);
     assert.equal(first.adminToken, second.adminToken);

@@ -85,7 +85,7 @@ describe('the web UI', function () {
     return context;
   }
 
-  /** Opens the page as a client of the project. */
+  /** Opens the web UI, signed in as one of the project's clients. */
   async function signedIn(
     project: string,
     client = 'ada@laptop',
@@ -118,7 +118,9 @@ describe('the web UI', function () {
       dispatchEvent(new PopStateEvent('popstate'));
     }, url);
 
-  /** Closes a dialog and waits for its asynchronous close event. Shortcuts are ignored until then. */
+  /**
+   * Closes a dialog and waits for its asynchronous close event. Keyboard shortcuts are ignored until that event fires.
+   */
   async function closeDialog(page: Page): Promise<void> {
     await page.keyboard.press('Escape');
     await page.locator('dialog').waitFor({ state: 'detached' });

@@ -22,7 +22,7 @@ interface Service {
 const read = (name: string): string => fs.readFileSync(path.join('deploy', name), 'utf8');
 const dockerfile = read('Dockerfile');
 
-/** The Dockerfile's final stage, which is the only one checked. */
+/** The Dockerfile's final stage. Earlier stages aren't checked. */
 const image = dockerfile.slice(dockerfile.lastIndexOf('\nFROM '));
 
 describe('deploy/ (no container is started)', () => {

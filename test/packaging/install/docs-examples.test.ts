@@ -1,7 +1,7 @@
 /**
- * Runs the examples in the docs as a user would type them. Every `console` block of a page is one shell session: lines
- * that start with `$ ` are commands that must succeed, and the lines below a command are its output, in which `…`
- * matches anything.
+ * Runs the examples in the docs as a user would type them. Each `console` block is one shell session. Lines that start
+ * with `$ ` are commands, which must succeed. The lines below a command are its expected output, where `…` matches any
+ * text.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -43,7 +43,7 @@ function examplesOf(page: string): Example[] {
   return examples;
 }
 
-/** The ports used in the docs, which may be in use on this machine. */
+/** The ports that appear in the docs. These ports may already be in use on this machine. */
 const PAGES_PORTS = ['9900', '9901', '9902', '9903', '9904', '9905', '9906'] as const;
 
 const escape = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');

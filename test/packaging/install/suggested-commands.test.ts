@@ -1,4 +1,7 @@
-/** Every command and flag suggested in a message, the web UI or the docs exists. Complete commands are also run. */
+/**
+ * Checks that ctx supports every command and flag that is suggested in a message, the web UI or the docs. Suggestions
+ * that are complete commands are also run.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -15,7 +18,8 @@ const PROPOSED = /(?<![\w./-])ctx(?:-hub)? ([a-z][^\n`'"\u201c\u201d|;&()\\]*)/g
 const WHOLE = /["`\u201c]ctx ([a-z][^"`\u201d\n<>$\u2026{}|\\]*)["`\u201d]/g;
 
 /**
- * Commands that aren't run. They are either long-running or not applicable to a connected project with a healthy hub.
+ * Commands that this test doesn't run, because they are long-running or don't apply to a connected project with a
+ * healthy hub.
  */
 const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ['goes on until it is ended', /^(?:mcp|lsp|open|connection listen|hub status --watch)/],

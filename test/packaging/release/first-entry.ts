@@ -1,6 +1,6 @@
 /**
- * Tests the release guarantee: on a machine with only Node, one command installs ctx and a second shows an entry that
- * another project shared. Each release artifact is installed and started the way a user would.
+ * Tests the release guarantee: on a machine that has only Node, one command installs ctx and a second command shows an
+ * entry that another project shared. The tests install and start each release artifact the way a user would.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

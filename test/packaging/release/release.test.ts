@@ -1,6 +1,6 @@
 /**
- * Tests that `npm run release` writes the artifacts for every distribution channel to one folder. Runs in a copy of
- * this tree.
+ * Tests that `npm run release` writes the artifacts for every distribution channel to one folder. The release is built
+ * in a copy of the working tree.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync, type SpawnSyncReturns } from 'node:child_process';
@@ -77,7 +77,8 @@ describe('a release', function () {
   const vsix = path.join(out, `ctx-hub-${VERSION}.vsix`);
   const schemas = path.join(copy, 'schemas');
   const release = (...args: readonly string[]): SpawnSyncReturns<string> => {
-    // A release changes the version in the lockfile, so restore the one that the packages were installed from.
+    // A release changes the version number in the lockfile, so restore the lockfile that the packages were installed
+    // from.
     fs.copyFileSync('package-lock.json', path.join(copy, 'package-lock.json'));
     const words = ['scripts/release.mjs', ...args, '--no-checks', '--schemas', schemas];
     return spawnSync(process.execPath, words, { cwd: copy, encoding: 'utf8' });

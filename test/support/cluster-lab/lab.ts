@@ -1,7 +1,7 @@
 /**
  * A cluster of real `ctx hub` processes on a test network, with writers and listeners. Tests inject faults by node
- * number. At the end, the responses that clients received are checked against every node's log. The run time and entry
- * count are bounded, and everything is cleaned up afterward.
+ * number. At the end of a run, the responses that clients received are checked against every node's log. Each run is
+ * limited in duration and number of entries, and cleans up after itself.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -19,10 +19,10 @@ import { CUT, FREE, type LinkFaults, type Network, type NodePlace } from './netw
 import { Writers } from './writers';
 
 export interface LabNode {
-  /** The node's 1-based number. The test network uses the same number. */
+  /** The node's 1-based number, which also identifies it in the test network. */
   readonly number: number;
   readonly dataDir: string;
-  /** The address for clients. */
+  /** The address that clients connect to. */
   address: string;
   hub: HubProcess;
 }
@@ -133,7 +133,7 @@ export class Lab {
     return path.join(folder, 'data');
   }
 
-  /** Starts a process for a node with its existing data directory. */
+  /** Starts a node's process, reusing the node's data directory. */
   async process(
     number: number,
     { peers, program }: { peers?: readonly string[]; program?: string } = {},
@@ -224,7 +224,7 @@ export class Lab {
     }
   }
 
-  /** Waits until the network has actually dropped or delayed messages from one node to the other. */
+  /** Waits until the network has actually dropped or delayed messages between the two given nodes. */
   async faultSeen(from: LabNode, to: LabNode, atLeast = 1): Promise<void> {
     const before = await this.network.injected(from.number, to.number);
     await until(
@@ -293,7 +293,7 @@ export class Lab {
     return statusOf(node);
   }
 
-  /** Returns the member addresses that this node knows. */
+  /** Returns the addresses in this node's list of cluster members. */
   async addresses(node: LabNode): Promise<readonly string[]> {
     const { peers } = JSON.parse((await this.peer(node, 'list', '--json')) ?? '{"peers":[]}') as {
       peers: readonly { address: string }[];
@@ -330,7 +330,7 @@ export class Lab {
     return Promise.all(this.listeners.map((listener) => listener.stop()));
   }
 
-  /** Stops all clients, processes and the network, regardless of their state. */
+  /** Stops the network and all clients and processes, regardless of their state. */
   async close(): Promise<void> {
     await Promise.all([this.writers.stop(), ...this.listeners.map((listener) => listener.stop())]);
     await Promise.all(

@@ -1,6 +1,6 @@
 /**
- * A client that keeps listening across failovers. It resumes from its cursor on the next node and records what it
- * receives for the history checker.
+ * A client that keeps listening across failovers. After a failover, the client resumes from its cursor on the next
+ * node. Everything it receives is recorded for the history checker.
  */
 import type { Cursor } from '../../../core/protocol/log-line';
 import { openSession } from '../../../core/client/transport/hub-session';

@@ -14,7 +14,7 @@ const SOURCE = path.resolve('test/support/faults/network.c');
 const PORT = 9900;
 const ANSWER_MS = 10_000;
 
-/** Finds an unused 198.18.x.0/24 subnet. The range is reserved for network tests. */
+/** Finds an unused 198.18.x.0/24 subnet. Addresses in 198.18.0.0/16 are reserved for network tests. */
 function freePrefix(): string {
   const used = new Set(
     Object.values(os.networkInterfaces()).flatMap((all = []) =>
@@ -62,8 +62,8 @@ class Switch {
 }
 
 /**
- * Creates the network. It disappears when the switch exits, because only the switch holds the interfaces and namespaces
- * open.
+ * Creates the test network. The network disappears when the switch exits, because no other process holds the interfaces
+ * and namespaces open.
  */
 export async function namespaceNetwork(nodes: number): Promise<Network> {
   const program = path.join(tempDir('ctx-network'), 'network');
@@ -93,7 +93,10 @@ export async function namespaceNetwork(nodes: number): Promise<Network> {
   };
 }
 
-/** Probes for namespace support. @returns the reason it is unavailable on this machine, or undefined */
+/**
+ * Checks whether this machine supports network namespaces.
+ * @returns the reason they are unavailable, or undefined if they work
+ */
 export async function namespacesImpossible(): Promise<string | undefined> {
   if (process.platform !== 'linux') return 'needs Linux';
   if (process.getuid?.() !== 0) return 'needs root (network namespaces)';

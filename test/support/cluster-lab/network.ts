@@ -1,7 +1,10 @@
-/** The network between the nodes of a test cluster. Tests can inject faults into each direction of each pair separately. */
+/**
+ * The network that connects a test cluster's nodes. Tests can inject faults between any two nodes, separately for each
+ * direction.
+ */
 
 export interface LinkFaults {
-  /** The percentage of messages dropped. At 100, the link is cut and neither side is notified. */
+  /** The percentage of messages to drop. A value of 100 cuts the link without notifying either side. */
   readonly lossPercent: number;
   readonly delayMs: number;
 }
@@ -20,7 +23,7 @@ export interface NodePlace {
 export interface Network {
   readonly places: readonly NodePlace[];
   readonly link: (from: number, to: number, faults: LinkFaults) => Promise<void>;
-  /** Returns the number of messages dropped, held or delayed so far from one node to the other. */
+  /** Returns how many messages from the first node to the second have been dropped, held or delayed so far. */
   readonly injected: (from: number, to: number) => Promise<number>;
   readonly close: () => Promise<void>;
 }

@@ -1,7 +1,7 @@
 /**
  * A test network that doesn't require root: peers reach each node through a TCP proxy. The proxy has the hub key, so it
- * can identify the connecting node from the proof that the node sends. This lets it hold or delay traffic in either
- * direction between any two nodes. It can't drop individual packets.
+ * can identify a connecting node from that node's authentication proof. As a result, the proxy can hold or delay
+ * traffic in either direction between any two nodes, although it can't drop individual packets.
  */
 import type net from 'node:net';
 import type { AddressInfo } from 'node:net';

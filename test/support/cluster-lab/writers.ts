@@ -9,7 +9,7 @@ import { published } from '../hub-log';
 import { until } from '../processes';
 
 export interface WritersOptions {
-  /** Returns the current node addresses. */
+  /** Returns the nodes' current addresses. */
   readonly addresses: () => readonly string[];
   readonly tokens: readonly string[];
   /** The delay between a writer's publish requests. */
@@ -21,7 +21,10 @@ export interface WritersOptions {
 /** The publish timeout. A live node responds within 2.8 s (P9), and a frozen node never does. */
 const TIMEOUT_MS = 4_000;
 const OTHER_NODE_MS = 20;
-/** The writers give up on one in this many rejected entries. Those entries must never appear in a log (I11). */
+/**
+ * How often the writers give up on a rejected entry: N means one entry in N. An abandoned entry must never appear in a
+ * log (I11).
+ */
 const GIVES_UP_EACH = 7;
 
 const rest = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
@@ -46,13 +49,13 @@ export class Writers {
     await this.running;
   }
 
-  /** Waits until this many more entries are acknowledged. */
+  /** Waits until the given number of additional entries have been acknowledged. */
   async more(count: number, deadlineMs = 60_000): Promise<void> {
     const enough = this.acknowledged + count;
     await until(`${count} more entries are acknowledged`, () => this.acknowledged >= enough, deadlineMs);
   }
 
-  /** Sends one publish request to a node as the first writer. @returns the result for each entry */
+  /** Makes the first writer send one publish request to a node. @returns the result for each entry */
   async once(address: string, ids: readonly string[]): Promise<readonly Told[]> {
     const session = await openSession({ address, token: this.options.tokens[0] ?? '', timeoutMs: TIMEOUT_MS });
     try {

@@ -1,5 +1,5 @@
-// Preloaded into a process (`NODE_OPTIONS=--require`). Shifts the wall clock by the number of milliseconds in the file
-// $CTX_TEST_CLOCK, which is read ten times a second. The monotonic clock is unaffected.
+// Preloaded into a process (`NODE_OPTIONS=--require`) to shift its wall clock. The offset in milliseconds is read ten
+// times a second from the file that $CTX_TEST_CLOCK points to. The monotonic clock is unaffected.
 'use strict';
 const fs = require('node:fs');
 

@@ -6,7 +6,7 @@ import path from 'node:path';
 const SOURCE = path.resolve('test/support/faults/disk-faults.c');
 
 export interface DiskFaults {
-  /** Environment variables for the process whose disk must fail. */
+  /** The environment variables that enable disk faults in a process. */
   readonly env: Record<string, string>;
   /** Sets the active fault. The commands are listed in disk-faults.c. */
   readonly command: (command: string) => void;

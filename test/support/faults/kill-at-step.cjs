@@ -1,4 +1,4 @@
-// Preloaded into a process. Kills it just before its Nth file change, where N is CTX_KILL_AT_STEP (1-based).
+// When preloaded, kills the process just before its Nth change to a file, where N is CTX_KILL_AT_STEP (1-based).
 const fs = require('node:fs');
 
 let left = Number(process.env.CTX_KILL_AT_STEP);

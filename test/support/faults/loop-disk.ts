@@ -59,7 +59,10 @@ export class LoopDisk {
   }
 }
 
-/** Probes for loop device support. @returns the reason it is unavailable on this machine, or undefined */
+/**
+ * Checks whether this machine supports loop devices.
+ * @returns the reason they are unavailable, or undefined if they work
+ */
 export function loopDiskImpossible(): string | undefined {
   if (process.platform !== 'linux') return 'needs Linux';
   if (process.getuid?.() !== 0) return 'needs root (mount)';

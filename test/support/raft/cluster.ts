@@ -44,7 +44,7 @@ export const optionsFor = (id: number, { limits, ...setup }: Setup = {}): RaftOp
   limits: { ...DEFAULT_RAFT_LIMITS, ...limits },
 });
 
-/** Returns a core's private state. */
+/** Returns the private state of a Raft core instance. */
 export const stateOf = (core: RawNode): RaftState => Reflect.get(core, 'state') as RaftState;
 
 /** Returns the number of ticks until the server starts an election, assuming that it receives no messages. */
@@ -192,7 +192,7 @@ export class Cluster {
   readonly servers = new Map<number, TestServer>();
   wire: Message[] = [];
   private readonly cut = new Set<number>();
-  /** A message filter. Messages that it rejects are dropped. */
+  /** A filter that decides which messages are delivered. Rejected messages are dropped. */
   passes: Filter = () => true;
 
   constructor(
@@ -228,7 +228,10 @@ export class Cluster {
     this.passes = () => true;
   }
 
-  /** Delivers messages until none are left. Drops filtered messages and those to or from isolated servers. */
+  /**
+   * Delivers messages until none are left. A message is dropped if the filter rejects it, or if its sender or recipient
+   * is isolated.
+   */
   settle(): void {
     for (let round = 0; round < 1000; round += 1) {
       const sent = [...this.servers.values()].flatMap((server) => server.work());

@@ -54,7 +54,7 @@ const code = fs
   .filter((name) => name.endsWith('.ts'))
   .map((name) => fs.readFileSync(`extension/${name}`, 'utf8'))
   .join('\n');
-/** Finds the extension's identifiers in the source code that match a pattern. */
+/** Searches the source code for extension identifiers that match a pattern. */
 const inCode = (pattern: RegExp): string[] => sorted([...code.matchAll(pattern)].map(([, name = '']) => name));
 const FEED_VIEW = 'ctxHub.feed';
 /** The keys of the command table. */
@@ -182,7 +182,7 @@ describe('manifest and code', () => {
     const { displayName, description, publisher, categories, keywords, galleryBanner } = manifest;
     assert.equal(displayName, 'ctx Hub');
     assert.ok(description.length <= 200, 'search results truncate longer descriptions');
-    // Invite links open the extension only if they use its publisher and name.
+    // An invite link opens the extension only if the link contains the extension's publisher and name.
     assert.ok(buildInvitationLink('').startsWith(`vscode://${publisher}.${manifest.name}/join?`));
     assert.deepEqual(
       categories.filter((each) => !CATEGORIES.includes(each)),

@@ -1,4 +1,4 @@
-/** Conformance cases for publishing: the results, and the state of the log afterward. */
+/** Conformance cases that check the results of publishing and the state of the log afterward. */
 import assert from 'node:assert/strict';
 import type { Mark, StampedEntry } from '../../../../core/entry/entry';
 import { HubError } from '../../../../core/base/errors';
@@ -28,7 +28,7 @@ async function sameIdAgain(opened: LogEngine): Promise<void> {
     ['stored', 1],
     ['duplicate', 1],
   ]);
-  // The second publish has a different timestamp, metadata and client. The original values are kept.
+  // The second request has a different timestamp, metadata and client, but the hub keeps the original values.
   const again = entry('e-1', { content: 'The first', client: 'bob@server', timestamp: '2027-01-01T00:00:00Z' });
   assert.deepEqual(await told(opened, entry('e-2'), again), [
     ['stored', 2],

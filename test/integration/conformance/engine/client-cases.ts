@@ -1,5 +1,6 @@
 /**
- * Conformance cases for clients: durable registration, one active client per project and name, permanent revocation.
+ * Conformance cases for clients: registration is durable, revocation is permanent, and a project can have only one
+ * active client with a given name.
  */
 import assert from 'node:assert/strict';
 import type { CommandResult } from '../../../../hub/state/commands';

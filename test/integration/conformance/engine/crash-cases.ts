@@ -20,7 +20,7 @@ async function publishUntil(lab: EngineLab, opened: LogEngine, recorder: Recorde
   const one = async (publisher: number): Promise<void> => {
     for (let i = 0; !world.ended; i++) {
       const ids = Array.from({ length: 1 + ((i + publisher) % 3) }, (_, n) => `k-${round}-${publisher}-${i}-${n}`);
-      // A publish that the crash interrupts never gets a response.
+      // A publish request that is interrupted by the crash never gets a response.
       const asked = recorder.publish(opened, `publisher-${publisher}`, ...ids).catch(() => undefined);
       await Promise.race([asked, ending]);
       if (recorder.acknowledged >= enough) world.ended = true;

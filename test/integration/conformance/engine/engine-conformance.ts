@@ -1,6 +1,6 @@
 /**
- * The conformance suite that every engine must pass. It covers the guarantees for `propose`, the log reader and
- * clients. Each engine's test file calls {@link engineConformance} with its own lab.
+ * The conformance suite that every engine must pass. The suite covers the guarantees for `propose`, the log reader and
+ * clients. Each engine's test file calls {@link engineConformance} with its own test harness, called a lab.
  */
 import type { EngineLab, MakeLab } from './engine-lab';
 import type { LogEngine } from '../../../../hub/engine/log-engine';
@@ -10,7 +10,7 @@ import { crashCases } from './crash-cases';
 import { faultCases } from './fault-cases';
 import { readCases } from './read-cases';
 
-/** Runs a case in its own lab, and always removes the lab afterwards. */
+/** Runs a test case in its own lab, and always cleans up the lab afterward. */
 export type InLab = (test: (lab: EngineLab, opened: LogEngine) => Promise<void>) => () => Promise<void>;
 
 export function engineConformance(name: string, make: MakeLab): void {

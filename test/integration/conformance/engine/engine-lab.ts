@@ -1,18 +1,21 @@
-/** The harness that an engine provides to the conformance suite: open, crash, inject faults and read the log. */
+/** The harness that the conformance suite uses to open an engine, crash it, inject faults and read its log. */
 import type { LogEngine } from '../../../../hub/engine/log-engine';
 import type { NodeLog } from '../../../support/history';
 
-/** Injects disk faults. In a cluster, they affect a majority of the nodes. */
+/** Injects disk faults. In a cluster, the faults affect a majority of the nodes. */
 export interface LabFaults {
   readonly fillDisk: () => unknown;
   readonly freeSpace: () => unknown;
-  /** Lets the next append be written, but fails its fsync. Absent if another program owns the disk. */
+  /**
+   * Lets the next append write its data, but makes the following fsync fail. Absent if another program manages the
+   * storage.
+   */
   readonly failNextSync?: () => void;
 }
 
-/** A test harness around the data of one hub or cluster. */
+/** A test harness for one hub's or cluster's data. */
 export interface EngineLab {
-  /** Opens the engine on its data, which may be new, cleanly closed or left by a crash. */
+  /** Opens the engine. Its data may be new, or left over from a clean shutdown or a crash. */
   readonly open: () => Promise<LogEngine>;
   /** Simulates a power failure: everything that is not on disk is lost, and pending promises never settle. */
   readonly crash: () => Promise<void>;

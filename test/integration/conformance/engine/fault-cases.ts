@@ -1,5 +1,6 @@
 /**
- * Conformance cases for full or failing disks: writes are either rejected or reported as unknown, and reads continue.
+ * Conformance cases for full or failing disks: writes are either rejected or reported as having an unknown outcome, and
+ * reads keep working.
  */
 import assert from 'node:assert/strict';
 import { HubError, type ErrorCode } from '../../../../core/base/errors';
@@ -42,7 +43,7 @@ export function faultCases(inLab: InLab): void {
       assert.equal(opened.head().sequence, 1);
       await faults.freeSpace();
       assert.deepEqual(await recorder.publish(opened, 'ada@laptop', 'after'), [{ kind: 'ok', sequence: 2 }]);
-      // The entry was definitely rejected, so its ID is free for other content.
+      // The entry was definitely rejected, so its ID can be reused for different content.
       const [stored] = await recorder.publishEntries(opened, 'ada@laptop', entry('f-1', { content: 'Other' }));
       assert.deepEqual(stored, { kind: 'ok', sequence: 3 });
       await opened.close();

@@ -25,7 +25,7 @@ function faultyFile(file: DiskFile, on: Switches): DiskFile {
     write: async (bytes, position) => {
       alive();
       if (!on.full) return file.write(bytes, position);
-      // A full disk causes a short write first.
+      // On a full disk, part of the data is written before the error occurs.
       const half = bytes.subarray(0, Math.floor(bytes.length / 2));
       if (half.length < 100) throw errno('ENOSPC');
       return file.write(half, position);

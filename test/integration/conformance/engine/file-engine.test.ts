@@ -35,7 +35,7 @@ function simulated(): EngineLab {
     open: () => openFileEngine({ folder, disk: faults.disk, warn, later: never }),
     crash: async () => {
       disk.crash(kinds[crashes++ % kinds.length] ?? 'lost');
-      // Let pending work fail on the dead disk before reviving it.
+      // Let pending work fail before bringing the simulated disk back.
       await new Promise((resolve) => setImmediate(resolve));
       disk.restart();
     },

@@ -80,10 +80,12 @@ describe('three nodes in one process', function () {
       assert.match(outcome, /^unsupported_version refused: The node at 127\S+ runs an older ctx/);
       assert.ok(outcome.includes(old.address));
     }
-    // If the old node founded the cluster, it is the only possible leader until the other nodes have its snapshot.
+    // If the outdated node created the cluster, no other node can become leader until it has received that node's
+    // snapshot.
     const hasJoined = ({ engine }: LabNode): boolean => engine.alerts().every(({ name }) => name !== 'membership');
     await until('all have joined', () => nodes.every(hasJoined), 60_000);
-    // The last known version of an offline node still limits the cluster, even if a majority is newer.
+    // An offline node's last known version still limits which commands the cluster accepts, even if most nodes are
+    // newer.
     await old.close();
     await until(
       'the others lead',
@@ -122,8 +124,8 @@ describe('three nodes in one process', function () {
     const folder = path.join(first.folder, 'raft', 'log');
     const kept = fs.readdirSync(folder).reduce((sum, name) => sum + fs.statSync(path.join(folder, name)).size, 0);
     assert.ok(kept < 40 * MIB, `${kept} bytes in the Raft log`);
-    // Commands that may have been accepted are reported as unknown. All other failed commands must never appear in the
-    // log.
+    // Commands that may have been accepted are reported as having an unknown outcome. Any other failed command must
+    // never appear in the log.
     await Promise.all(nodes.filter((node) => node !== first).map((node) => node.open(peers)));
     await until('writes go on', async () => (await outcomeOf(await leader(), 'after')) === 'published', 60_000);
     outcomes.forEach((outcome, i) => {

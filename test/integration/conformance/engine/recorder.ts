@@ -62,7 +62,7 @@ export class Recorder {
     });
   }
 
-  /** Reads from the start, like a new listener. */
+  /** Reads the log from the beginning, as a new listener would. */
   async replay(engine: LogEngine, client: string, pageBytes: number): Promise<void> {
     const seen: { sequence: number; id: string }[] = [];
     for (let after = 0; ;) {

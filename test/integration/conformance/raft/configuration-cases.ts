@@ -22,7 +22,7 @@ export function parseChange(input: readonly string[]): ConfigurationChange {
   return { kind, node: Number(word.slice(1)) };
 }
 
-/** Runs the cases of one file in order; each command counts as one log index. */
+/** Runs a file's cases in order. Each command advances the log index by one. */
 export function configurationRunner(): (one: Case) => string[] {
   let configuration: Configuration = EMPTY_CONFIGURATION;
   let nextOf = new Map<number, number>();

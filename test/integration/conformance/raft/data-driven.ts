@@ -1,4 +1,7 @@
-/** Reads scripts of commands with their expected output: `cmd arg key=value key=(a,b)`, input lines, `----`, output. */
+/**
+ * Parses test scripts that list commands and their expected output. Each case consists of a command (`cmd arg key=value
+ * key=(a,b)`), input lines, a `----` separator and the output.
+ */
 
 interface Argument {
   readonly key: string;
@@ -55,7 +58,10 @@ export function parseCases(text: string): Case[] {
   return cases;
 }
 
-/** Reads up to a blank line. Between doubled separators, blank lines belong to the output. */
+/**
+ * Reads the expected output up to the next blank line. If the output is enclosed in doubled separators, it can contain
+ * blank lines.
+ */
 function outputEnd(lines: readonly string[], from: number): { output: string[]; next: number } {
   if (lines[from] === SEPARATOR) {
     let at = from + 1;
@@ -80,6 +86,6 @@ export const valuesOf = (command: Command, key: string): readonly string[] =>
 
 export const valueOf = (command: Command, key: string): string | undefined => valuesOf(command, key)[0];
 
-/** Arguments without `=`, as numbers. */
+/** Returns the arguments that have no `=`, converted to numbers. */
 export const numbersOf = (command: Command): number[] =>
   command.args.filter((arg) => arg.values.length === 0).map((arg) => Number(arg.key));

@@ -1,4 +1,4 @@
-/** Prints our values in the format of the data-driven files. */
+/** Formats values from our Raft implementation the way the data-driven test files expect. */
 import type { Configuration } from '../../../../hub/cluster/raft/configuration';
 import type {
   RaftEntry,

@@ -19,7 +19,7 @@ const NO_LIMITS: RaftLimits = {
   maxApplyBytes: Infinity,
 };
 
-/** Features of other implementations that ours does not have. Cases that use them are skipped. */
+/** Features that other Raft implementations have but ours lacks. Cases that use these features are skipped. */
 const OUT_OF_SCOPE =
   /\b(async-storage-writes|process-append-thread|process-apply-thread|disable-conf-change-validation|lease-based|MsgProp)\b/;
 

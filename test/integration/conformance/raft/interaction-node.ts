@@ -1,4 +1,7 @@
-/** A server for the `interaction` cases: the consensus core, an in-memory disk and a state machine that only counts. */
+/**
+ * A server for the `interaction` cases, consisting of the consensus core, an in-memory disk and a state machine that is
+ * just a counter.
+ */
 import { EMPTY_CONFIGURATION, type Configuration } from '../../../../hub/cluster/raft/configuration';
 import {
   type RaftEntry,
@@ -66,8 +69,8 @@ export class InteractionNode {
   }
 
   /**
-   * Processes one complete output, as if the disk were instant.
-   * @returns its log lines and the messages that it sends
+   * Fully processes one output from the consensus core, as if disk writes were instant.
+   * @returns the resulting log lines and outgoing messages
    */
   processReady(): { lines: string[]; messages: readonly Message[] } {
     const output = this.core.takeOutput();
@@ -115,7 +118,7 @@ export class InteractionNode {
     return [`Ready MustSync=${persist !== undefined && this.mustSync(persist)}:`, ...lines];
   }
 
-  /** Whether the test files expect a sync for this write. They don't expect one for a received snapshot. */
+  /** Whether the test files expect this write to be synced. The files don't expect a sync for a received snapshot. */
   private mustSync({ mustSync, snapshot, entries, hardState = this.hardState }: Persist): boolean {
     const promised = hardState.term !== this.hardState.term || hardState.vote !== this.hardState.vote;
     return mustSync && (snapshot === undefined || entries.length > 0 || promised);

@@ -1,6 +1,7 @@
 /**
- * Runs the data-driven test cases of a public Raft implementation against our own (gate G1). The cases are not in this
- * repository. Set `RAFT_TESTDATA` to their folder (default: `shared/raft-conformance` next to the repository).
+ * Runs a public Raft implementation's data-driven test cases against our implementation (gate G1). The cases are not in
+ * this repository. Set `RAFT_TESTDATA` to the folder that contains them (default: `shared/raft-conformance` next to the
+ * repository).
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

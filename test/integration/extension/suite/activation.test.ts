@@ -1,4 +1,6 @@
-/** The extension in a real host: it is installed, it activates, and it registers everything in the manifest. */
+/**
+ * Tests that the extension installs and activates in a real extension host, and registers everything in its manifest.
+ */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import * as z from 'zod';

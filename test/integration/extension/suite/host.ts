@@ -1,4 +1,4 @@
-/** Helpers for tests inside the extension host. They provide the extension, its projects and one shared hub. */
+/** Helpers that give tests inside the extension host access to the extension, its projects and a shared hub. */
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import * as vscode from 'vscode';
@@ -39,7 +39,7 @@ export async function statusOf(name: string): Promise<Known> {
   return found;
 }
 
-/** False while the extension has not yet noticed a newly opened folder. */
+/** False until the extension has detected a newly opened folder. */
 export async function isLive(name: string): Promise<boolean> {
   const status = (await find(name))?.status;
   return status?.kind === 'connected' && status.sync.phase === 'live';
@@ -73,10 +73,10 @@ export const homeDir = (): string => {
   return home;
 };
 
-/** Adds a project that is already connected to the window. */
+/** Takes a project that is already connected to the hub and adds it to the window. */
 export async function openProject(dir: string): Promise<void> {
   const { length } = vscode.workspace.workspaceFolders ?? [];
-  // VS Code rejects the change while a previous one is still in progress.
+  // VS Code rejects a workspace folder change while a previous change is still in progress.
   await until('the editor takes the folder', () =>
     vscode.workspace.updateWorkspaceFolders(length, 0, { uri: vscode.Uri.file(dir) }),
   );

@@ -1,4 +1,6 @@
-/** The language server in the editor: symbols, folding, problems and their fixes, new entries, and lenses. */
+/**
+ * Tests the language server's editor features: symbols, folding, diagnostics, quick fixes, new entries and CodeLens.
+ */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { until } from '../../../support/processes';
@@ -7,7 +9,7 @@ import { connectBoth, project, run, show } from './host';
 const uriOf = (name: 'alpha' | 'beta', type: 'decision' | 'task' | 'convention'): vscode.Uri =>
   vscode.Uri.file(project(name).files[type]);
 
-/** The names of all symbols, including those of the built-in Markdown extension. */
+/** The names of all symbols, including symbols from the built-in Markdown extension. */
 async function symbolNames(uri: vscode.Uri): Promise<readonly string[]> {
   const namesIn = (symbols: readonly vscode.DocumentSymbol[]): string[] =>
     symbols.flatMap(({ name, children }) => [name, ...namesIn(children)]);

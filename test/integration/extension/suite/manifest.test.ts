@@ -10,7 +10,7 @@ describe('the manifest', () => {
     const schema = await vscode.workspace.openTextDocument(vscode.Uri.parse('vscode://schemas/vscode-extensions'));
     const ajv = new Ajv({
       ...{ strict: false, validateSchema: false, validateFormats: false, logger: false },
-      // External references cover only setting defaults and tools, which this manifest doesn't use.
+      // The schema's external references apply only to setting defaults and tools, which this manifest doesn't use.
       loadSchema: () => Promise.resolve({}),
     });
     const validate = await ajv.compileAsync(JSON.parse(schema.getText()) as AnySchemaObject);

@@ -1,6 +1,6 @@
 /**
- * Extension host latency with 10,000 entries from 30 projects. Takes the best of several runs, because the machine may
- * be busy.
+ * Measures extension host latency with 10,000 entries from 30 projects. The best of several runs is used, because the
+ * machine may be busy.
  */
 import assert from 'node:assert/strict';
 import path from 'node:path';

@@ -1,11 +1,13 @@
-/** How long a shared entry takes to appear in the feed of another project, including the editor's own work. */
+/**
+ * Measures how long a shared entry takes to appear in another project's feed, including the time spent in the editor.
+ */
 import assert from 'node:assert/strict';
 import { performance } from 'node:perf_hooks';
 import { connectBoth, extensionApi, project, run, show } from './host';
 import { say } from './say';
 
 const SHARES = 20;
-/** The timeout after which a share counts as lost rather than slow. */
+/** The timeout after which a shared entry is considered lost rather than delayed. */
 const DEADLINE_MS = 30_000;
 
 const quantile = (sorted: readonly number[], part: number): number =>

@@ -113,7 +113,7 @@ describe('sharing', () => {
     await editor.edit((edit) => edit.insert(at, 'Always: '));
     const second = shared(await run('shareEntry', place()));
     assert.ok(second.sequence > first.sequence);
-    // The ID is deterministic, so `ctx` on another machine would give the same change the same ID.
+    // The ID is deterministic, so `ctx` on another machine would generate the same ID for the same change.
     const text = editor.document.getText();
     const { entries } = parseContext('decision', text);
     const content = entries.find(({ title }) => title === 'Use UTC everywhere')?.content ?? '';

@@ -1,6 +1,6 @@
 /**
- * Hub connections from inside VS Code, which patches Node's `http` module. The hub's identity must still be verified,
- * and each session must use one connection.
+ * Tests hub connections from inside VS Code, which patches Node's `http` module. The hub's identity must still be
+ * verified, and each session must use a single connection.
  */
 import assert from 'node:assert/strict';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** A connection file that was created elsewhere or is tracked by Git is never used silently. */
+/** The extension never silently uses a connection file that was created elsewhere or is tracked by Git. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -15,8 +15,8 @@ const reasonOf = async (): Promise<string | undefined> => {
 
 describe('untrusted connection files', () => {
   /**
-   * Disables the file watcher. The extension can't rely on it, because VS Code drops events under load and users can
-   * turn it off.
+   * Disables the file watcher. The extension can't rely on the watcher, because VS Code drops events under load and
+   * users can turn file watching off.
    */
   const unwatch = (patterns: Record<string, boolean> | undefined): Thenable<void> =>
     vscode.workspace.getConfiguration('files').update('watcherExclude', patterns, vscode.ConfigurationTarget.Global);

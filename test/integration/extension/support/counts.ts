@@ -19,8 +19,8 @@ export const plus = (a: Counts, b: Counts): Counts => ({
 const stats = z.object({ passes: z.int(), failures: z.int(), pending: z.int() });
 
 /**
- * Reads the counts written by a suite in the extension host. Passing requires exit code 0 and at least one passed test;
- * otherwise a suite that failed to load would look green.
+ * Reads the test counts that a suite wrote in the extension host. To pass, a run must exit with code 0 and have at
+ * least one passing test. Otherwise, a suite that failed to load would appear to pass.
  */
 export function readCounts(file: string, exitCode: number): Counts {
   if (!fs.existsSync(file)) throw new Error(`the host exited with ${exitCode} and left no counts: did the suite load?`);

@@ -1,6 +1,6 @@
 /**
- * Runs the suite in a desktop VS Code that `@vscode/test-electron` downloads, for machines where the VS Code server
- * from npm does not run. Skipped without internet access.
+ * Runs the suite in a desktop VS Code downloaded by `@vscode/test-electron`, for machines that can't run the VS Code
+ * server from npm. The suite is skipped if there is no internet access.
  */
 import fs from 'node:fs';
 import os from 'node:os';

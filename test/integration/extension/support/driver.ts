@@ -1,4 +1,4 @@
-/** Simulates a user of a VS Code window, who types, clicks and reads the screen. */
+/** Simulates a user who types, clicks and reads the screen in a VS Code window. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Locator, Page } from 'playwright-core';
@@ -7,13 +7,13 @@ import { until } from '../../../support/processes';
 const DEADLINE_MS = 60_000;
 
 const PALETTE_TIMEOUT_MS = 5_000;
-/** After this long, a click on a row is considered lost. */
+/** How long to wait before assuming that a click on a row didn't register. */
 const CLICK_TIMEOUT_MS = 10_000;
 const MENU_TIMEOUT_MS = 500;
 
 /**
- * Runs in the window to record status bar messages. Each is visible for only four seconds, so a test on a busy machine
- * could miss it.
+ * Runs in the window to record status bar messages. Each message is visible for only four seconds, so a test on a busy
+ * machine could otherwise miss it.
  */
 const NOTE_STATUS = `{
   const bar = document.querySelector('.monaco-workbench .statusbar');
@@ -40,7 +40,7 @@ export class Driver {
 
   async screenshot(name: string): Promise<void> {
     fs.mkdirSync(this.shots, { recursive: true });
-    // A window behind another one is not painted.
+    // The browser doesn't render a window that is behind another window.
     await this.page.bringToFront();
     await this.page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
     // Stop animations, so that the screenshot shows the final state.
@@ -68,7 +68,8 @@ export class Driver {
   /** Runs a command from the Command Palette by its title. */
   async palette(title: string, category = 'ctx Hub'): Promise<void> {
     await this.page.evaluate('said.clear()');
-    // Wait until the row has focus. The unfiltered list may also contain the row, but Enter would run another command.
+    // Wait until the command's row has focus. The row may also appear in the unfiltered list, where Enter would run a
+    // different command.
     const row = this.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: `${category}: ${title}` });
     await until(
       `the palette has "${title}"`,
@@ -94,7 +95,7 @@ export class Driver {
     await this.clickDialog('Open');
   }
 
-  /** Opens a file of the workspace by its name. */
+  /** Opens a workspace file by name. */
   async openFile(name: string): Promise<void> {
     await this.page.keyboard.press('Control+P');
     await this.input.waitFor();
@@ -212,7 +213,7 @@ export class Driver {
     return this.page.locator('.sidebar .monaco-list-row', { hasText: title }).first();
   }
 
-  /** Shows a row's hover, retrying because VS Code dismisses it whenever the view changes. */
+  /** Shows a row's tooltip. Retries if necessary, because VS Code dismisses the tooltip whenever the view changes. */
   async hover(title: string, text: string): Promise<Locator> {
     const hover = this.page.locator('.monaco-hover:visible', { hasText: text });
     const point = async (): Promise<boolean> => {
@@ -225,8 +226,8 @@ export class Driver {
   }
 
   /**
-   * Clicks a row's inline action, which appears on hover. VS Code recreates the button when the view changes, which can
-   * swallow the click, so this retries.
+   * Clicks a row's inline action, which appears on hover. Retries if necessary, because a click can be lost when the
+   * view changes and VS Code recreates the button.
    */
   async clickRowAction(title: string, label: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
     for (let clicks = 0; clicks < 3; clicks++) {

@@ -1,4 +1,4 @@
-/** Projects to open in a window under test. */
+/** Projects that tests open in a VS Code window. */
 import fs from 'node:fs';
 import path from 'node:path';
 

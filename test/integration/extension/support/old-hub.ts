@@ -14,8 +14,8 @@ export const CURRENT_VERSION = manifest.parse(JSON.parse(fs.readFileSync('packag
 export const OLD_VERSION = '0.0.1';
 
 /**
- * Starts the hub detached, using `home` as the home directory.
- * @param dir where to copy its bundles
+ * Starts the hub as a detached process, using `home` as the home directory.
+ * @param dir the folder to copy the hub's bundles to
  */
 export function startOldHub(home: string, dir: string, port: number): void {
   fs.mkdirSync(dir, { recursive: true });

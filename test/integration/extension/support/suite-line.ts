@@ -1,2 +1,2 @@
-/** Marks a line of the suite's output, because the editor writes to the same console. */
+/** Marks a line as test suite output, to distinguish it from the editor's output in the same console. */
 export const SUITE_LINE = '@@suite ';

@@ -12,7 +12,7 @@ import { registerClient, startHub, type HubProcess } from '../../../support/hub-
 
 const line = z.looseObject({ id: z.string(), type: z.string(), origin: z.string(), content: z.string() });
 
-/** Registers a project and shares the entries from it. */
+/** Registers a project and shares the given entries from that project. */
 export async function shareAs(
   hub: HubProcess,
   project: string,

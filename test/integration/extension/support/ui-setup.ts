@@ -5,7 +5,7 @@ const setup = z.object({
   install: z.object({ main: z.string(), node: z.string() }),
   chrome: z.string(),
   vsix: z.string(),
-  /** Where screenshots go. */
+  /** The folder to save screenshots in. */
   shots: z.string(),
 });
 

@@ -13,7 +13,7 @@ import { until } from '../../../support/processes';
 import { readHub } from './hub';
 
 export interface ServerInstall {
-  /** `server-main.js` of the VS Code server. */
+  /** The path to the VS Code server's `server-main.js`. */
   readonly main: string;
   /** The Node executable that runs the server. */
   readonly node: string;
@@ -31,8 +31,8 @@ export interface WorkbenchOptions {
   /** Machine-scoped settings, which a workspace can't override. */
   readonly machineSettings?: Readonly<Record<string, unknown>>;
   /**
-   * Lets a window load an extension under development and run tests. Newer servers require a flag for this, which also
-   * hides notifications, so UI tests leave it off.
+   * Whether a window can load an extension under development and run tests. UI tests leave this option off, because
+   * newer servers require a flag for it that also hides notifications.
    */
   readonly development?: boolean;
   /** Whether VS Code asks if a folder is trusted, as it does for real users. */
@@ -48,7 +48,7 @@ export interface WindowOptions {
 }
 
 export interface Workbench {
-  /** The folder for everything that this run writes. */
+  /** The folder that holds all files written during this test run. */
   readonly dir: string;
   readonly home: string;
   readonly log: () => string;
@@ -59,7 +59,7 @@ export interface Workbench {
   readonly close: () => Promise<void>;
 }
 
-/** Turns off distractions, so that only this extension is on the screen. */
+/** Turns off distracting features, so that only this extension is visible. */
 const QUIET_SETTINGS = {
   'workbench.startupEditor': 'none',
   'workbench.secondarySideBar.defaultVisibility': 'hidden',
@@ -137,7 +137,10 @@ async function endGroup(server: ChildProcess): Promise<void> {
   signalGroup(server, 'SIGKILL');
 }
 
-/** Stops the hub that a test started. The hub outlives its window by design, so it is located through hub.json. */
+/**
+ * Stops the hub that a test started. The hub is designed to keep running after its window closes, so this function
+ * finds it through hub.json.
+ */
 async function endHub(home: string): Promise<void> {
   const hub = readHub(home);
   if (hub === undefined || !isProcessAlive(hub.pid)) return;
@@ -155,7 +158,7 @@ interface Layout {
 }
 
 function layOut({ settings, machineSettings, asItComes }: WorkbenchOptions): Layout {
-  // Keep the name short, because the paths of sockets in this folder must be under 108 characters.
+  // Keep the folder name short, because socket paths must be shorter than 108 characters.
   const dir = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-ui-')));
   const make = (name: string): string => {
     fs.mkdirSync(path.join(dir, name), { recursive: true });
@@ -241,7 +244,7 @@ async function goTo(context: BrowserContext, port: number, window: WindowOptions
     [window.open.endsWith('.code-workspace') ? 'workspace' : 'folder']: window.open,
     payload,
   });
-  // The caller waits for the workbench itself.
+  // The caller is responsible for waiting until the workbench loads.
   await page.goto(`http://127.0.0.1:${port}/?${query.toString()}`, { waitUntil: 'commit', timeout: 60_000 });
   return page;
 }

@@ -23,7 +23,7 @@ describe('a default VS Code profile', function () {
 
   before(async () => {
     bench = await openWorkbench({ ...setup, workspaceTrust: true, asItComes: true });
-    // Another project on this machine is already sharing.
+    // Another project on this machine is already sharing entries.
     const dataDir = hubDataDir(bench.home);
     fs.mkdirSync(path.dirname(dataDir), { recursive: true });
     hub = await startHub({ dataDir });

@@ -101,7 +101,7 @@ describe('a feed with many projects', function () {
     const group = (name: string): ReturnType<typeof page.locator> =>
       page.locator('.sidebar .monaco-list-row[aria-level="1"]', { hasText: name });
     await group('billing').filter({ hasText: '13' }).waitFor();
-    // This group loads last and shifts the others down.
+    // This group loads last and pushes the other groups down.
     await group('Needs review').filter({ hasText: '1' }).waitFor();
     assert.equal(
       await page.locator('.sidebar .monaco-list-row[aria-level="2"]').count(),

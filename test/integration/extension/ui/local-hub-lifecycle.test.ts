@@ -32,7 +32,7 @@ describe('the local hub lifecycle', function () {
     return alpha;
   }
 
-  /** Closes the window as a machine shutdown would: VS Code exits cleanly, but the hub may not. */
+  /** Closes the window as if the machine were shutting down: VS Code exits cleanly, but the hub might not. */
   async function closeWindow(): Promise<void> {
     await alpha?.page.close({ runBeforeUnload: true });
     await until('the window is closed', () => alpha?.page.isClosed());

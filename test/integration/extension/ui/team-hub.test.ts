@@ -53,7 +53,10 @@ describe('a team hub', function () {
   }
 
   let pairs = 0;
-  /** Shares a numbered task, then a decision with the same number. @returns that number if only the decision arrived */
+  /**
+   * Shares a numbered task, then a decision with the same number.
+   * @returns the number, if the decision arrived but the task didn't
+   */
   async function tasksStayOut(): Promise<number | undefined> {
     pairs += 1;
     await team.share('task', `Task ${pairs} of gamma`);
@@ -284,7 +287,7 @@ describe('a team hub', function () {
     assert.doesNotMatch(local(), /Only for the hub of delta/);
     assert.equal(shared('Only for the hub of epsilon'), 0);
     await both.screenshot('27-two-folders');
-    // Switching hubs warns that shared entries stay on the old one.
+    // When the user switches hubs, the extension warns that shared entries stay on the old hub.
     await both.palette('Connect to a Hub');
     await both.choose('epsilon');
     await both.answer([['Your invitation', team.typed]]);

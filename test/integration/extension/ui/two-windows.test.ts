@@ -206,7 +206,8 @@ describe('two windows', function () {
 
   it('shows cached entries without connecting in an untrusted workspace', async () => {
     const copy = path.join(bench.dir, 'gamma');
-    // Use a symlink instead of a copy, because ctx trusts its own files in a project only at their original path.
+    // Use a symlink instead of a copy, because ctx trusts the files that it wrote in a project only if they are still
+    // at their original path.
     fs.symlinkSync(path.join(bench.dir, 'beta'), copy);
     const before = await openSessions();
     const gamma = await open(copy, false);

@@ -1,4 +1,7 @@
-/** In every supported format, ctx can add its settings to another program's file and remove them without a trace. */
+/**
+ * For every supported file format, ctx can add its settings to another program's configuration file and later remove
+ * them without a trace.
+ */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parse as parseJson } from 'jsonc-parser';

@@ -105,7 +105,8 @@ describe('agent context packet', () => {
           const packet = packetOf(local, shared, 100_000);
           assert.equal(packet.shared.length, shared.length);
           const { children } = fromMarkdown(packet.text);
-          // Local entries may contain the same heading, so find the last one, which ctx generated.
+          // Local entries may contain the same heading, so find the last occurrence, which is the one that ctx
+          // generated.
           const from = children.findLastIndex(
             ({ type, position }) =>
               type === 'heading' &&

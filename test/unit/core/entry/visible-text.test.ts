@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { escapeLine, escapeInvisible } from '../../../../core/entry/untrusted-text';
 
-/** Text with necessary invisible characters: removing them would change how it reads. */
+/** Text with invisible characters that can't be removed without changing how the text reads. */
 const WHOLE: Readonly<Record<string, readonly string[]>> = {
   'emoji sequences': ['👨‍👩‍👧‍👦', '👩🏽‍💻', '🕵️‍♂️', '❤️‍🔥', '☎️ ☎︎', '1️⃣ #️⃣', '🧑🏿‍🤝‍🧑🏻', '©️'],
   flags: ['🇮🇷🇮🇳', '🏳️‍🌈', '🏴‍☠️', '🏳️‍⚧️', '🏴󠁧󠁢󠁥󠁮󠁧󠁿', '🏴󠁧󠁢󠁳󠁣󠁴󠁿', '🏴󠁧󠁢󠁷󠁬󠁳󠁿'],

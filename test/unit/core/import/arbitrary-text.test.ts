@@ -1,5 +1,5 @@
 /**
- * Import never drops text silently: every word either ends up in an entry or is in a passage that the import reports as
+ * `ctx import` never drops text silently: every word ends up either in an entry or in a passage that is reported as
  * skipped.
  */
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Compares the scanner with a full CommonMark parser: both find the same headings, code, raw HTML, rules and list
- * items.
+ * Compares the scanner with a full CommonMark parser (the oracle). Both must find the same headings, code, raw HTML,
+ * horizontal rules and list items.
  */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -19,7 +19,8 @@ const KINDS: Readonly<Partial<Record<Node['type'], string>>> = {
 };
 
 /**
- * Formats a block's kind and position. Excludes surrounding whitespace, which parsers may assign to either neighbor.
+ * Formats a block's kind and position. The position excludes surrounding whitespace, which a parser may assign to
+ * either adjacent block.
  */
 function label(text: string, kind: string, start: number, end: number): string {
   const shown = text.slice(start, end);
@@ -141,9 +142,9 @@ const document = fc
   .map(([lines, eol, ended]) => lines.join(eol) + (ended ? eol : ''));
 
 /**
- * Cases in which the oracle, not the scanner, deviates from CommonMark. It treats an indented code line above a marker
- * such as `2.` or a lone `-` as a paragraph that the marker cannot interrupt. It also lets a lone tag interrupt a
- * paragraph in a quote or list.
+ * Cases in which the oracle, not the scanner, deviates from CommonMark. When an indented code line comes before a list
+ * marker such as `2.` or a lone `-`, the oracle treats the line as a paragraph that the marker cannot interrupt. The
+ * oracle also lets a lone HTML tag interrupt a paragraph in a quote or list.
  */
 const ORACLE_IS_WRONG = [
   /^[ \t>*+-]*(?: {4}|\t).*(?:\r?\n[ \t>]*)+(?:(?:2\.|10\)) .*|[-*][ \t]*)$/m,

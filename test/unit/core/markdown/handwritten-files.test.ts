@@ -42,7 +42,7 @@ describe('a .context file written by hand', () => {
           const text = `# Title\n\n## Section\n\n${blocks.join('\n\n')}\n`.replaceAll('§', () => `word${count++}q`);
           const document = parseContext(type, text);
           const named = diagnose(document, text).map(({ span }) => {
-            // A problem reported on a heading covers its whole section.
+            // A problem reported on a heading applies to that heading's whole section.
             const end = text.startsWith('#', span.start) ? text.slice(span.end).search(/\n#/) : 0;
             return text.slice(span.start, end === -1 ? undefined : span.end + end);
           });

@@ -8,7 +8,7 @@ import { parseContext } from '../../../../core/markdown/parse';
 import { getFileTemplate } from '../../../../core/markdown/render';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
 
-/** Combines both sides of an entry with Git conflict markers. */
+/** Combines two versions of an entry, using Git conflict markers. */
 const conflict: MergeLines = (_base, ours, theirs) => ({
   text: `<<<<<<< ours\n${ours}\n=======\n${theirs}\n>>>>>>> theirs`,
   clean: false,
@@ -32,7 +32,7 @@ const withEntries = (type: EntryType, text: string, drafts: readonly Draft[]): s
 
 const idsIn = (type: EntryType, text: string): string[] => parseContext(type, text).entries.map(({ id }) => id ?? '');
 
-/** Removes an entry with the separator or line end after it. */
+/** Removes an entry, along with the separator or line ending that follows it. */
 function without(type: EntryType, text: string, id: string): string {
   const entry = parseContext(type, text).entries.find((each) => each.id === id);
   if (entry === undefined) return text;

@@ -22,7 +22,7 @@ describe('task state', () => {
       ['a-1', 'b', 'rotate', 'WRITE THE GUIDE', 'agents'].map((each) => idOf(each)),
       ['a-1', 'b-1', 'b-1', 'a-1', 'a-2'],
     );
-    // If two tasks match, the one that is not done is chosen.
+    // If two tasks match, the unfinished one is chosen.
     assert.deepEqual([idOf('guide'), idOf('guide', 'open')], ['a-1', 'a-2']);
   });
 

@@ -19,7 +19,7 @@ describe('secrets', () => {
     const count = [...missed.values()].reduce((sum, each) => sum + each, 0);
     assert.ok(secretSamples(0).length >= 60);
     assert.ok(count / (3 * samples.length) < 0.01, JSON.stringify([...missed]));
-    // The scanner detects every format. It misses only rare values that happen to look like words.
+    // The scanner detects every secret format, missing only the rare values that happen to look like words.
     for (const [form, times] of missed) assert.ok(times / (3 * SEEDS.length) < 0.1, form);
   });
 
@@ -118,7 +118,7 @@ describe('secrets', () => {
       const began = process.cpuUsage();
       findSecret(piece.repeat(Math.ceil(size / piece.length)));
       const { user, system } = process.cpuUsage(began);
-      // This takes about 0.1 s. A quadratic pattern would take minutes.
+      // This scan takes about 0.1 s. With a quadratic pattern, it would take minutes.
       assert.ok(user + system < 3_000_000, `${piece}: ${user + system} µs`);
     }
   });

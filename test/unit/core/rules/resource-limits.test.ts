@@ -1,4 +1,4 @@
-/** Rules come from other projects, so a small file must not cost much time or memory. */
+/** Rules come from other projects, so a small rule file must not be able to consume much time or memory. */
 import assert from 'node:assert/strict';
 import v8 from 'node:v8';
 import vm from 'node:vm';
@@ -19,7 +19,7 @@ function measureHeap(): number {
 describe('the cost of untrusted rules', () => {
   it('shares one memory limit between the caches of all patterns', function () {
     this.timeout(60_000);
-    // Every position in random text is a new state for these patterns.
+    // On random text, these patterns reach a new automaton state at every position.
     let seed = 1;
     const text = Array.from({ length: 15_000 }, () => ((seed = (seed * 48_271) % 2_147_483_647) & 64 ? 'a' : 'b')).join(
       '',

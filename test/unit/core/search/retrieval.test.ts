@@ -1,6 +1,6 @@
 /**
- * Tests natural-language queries against entries that use different words. Most relevant entries must rank near the
- * top.
+ * Tests natural-language queries that are worded differently from the entries they should find. Most of the relevant
+ * entries must rank near the top.
  */
 import assert from 'node:assert/strict';
 import { parseQuery, type Searchable, searchInMemory } from '../../../../core/search/search';

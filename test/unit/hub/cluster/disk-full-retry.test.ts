@@ -1,4 +1,6 @@
-/** On a full disk, required work is retried until there is space, but retries don't delay shutdown. */
+/**
+ * When the disk is full, essential writes are retried until space is available, but the retries don't delay shutdown.
+ */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import { DiskFullRetry } from '../../../../hub/cluster/disk-full-retry';

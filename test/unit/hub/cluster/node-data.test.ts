@@ -1,6 +1,6 @@
 /**
- * When the leader finds that a node has lost its log, the node records this on disk. If that write fails, both problems
- * are reported (FM-23).
+ * When the leader finds that a node has lost its log, the node records the loss on disk. If that write fails, the node
+ * reports both the lost log and the write error (FM-23).
  */
 import assert from 'node:assert/strict';
 import { recordLostEntries, createNodeFile, readNodeFile, writeNodeFile } from '../../../../hub/cluster/node-data';

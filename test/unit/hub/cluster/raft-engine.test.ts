@@ -1,4 +1,4 @@
-/** A follower reports a forwarded command as rejected only if it definitely had no effect. */
+/** A follower reports a forwarded command as rejected only if the command definitely had no effect. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { HubError } from '../../../../core/base/errors';

@@ -1,4 +1,7 @@
-/** Every committed entry is applied without needing another event, no matter when the previous entry finishes. */
+/**
+ * Every committed entry is applied without waiting for another event, no matter when the node finishes applying the
+ * previous entry.
+ */
 import assert from 'node:assert/strict';
 import { Replica } from '../../../../hub/cluster/replica';
 import type { StateMachine } from '../../../../hub/cluster/state-machine';
@@ -8,7 +11,7 @@ import type { RaftLog } from '../../../../hub/cluster/raft-log/raft-log';
 
 const CONFIGURATION = { ...EMPTY_CONFIGURATION, voters: [1, 2, 3] };
 const entry = (index: number): RaftEntry => ({ kind: 'data', term: 1, index, data: Buffer.from('{}') });
-/** The maximum delay between two messages, in microtask turns. It is long enough to write and apply an entry. */
+/** The maximum delay between two messages, in microtask turns. The delay is long enough to write and apply an entry. */
 const MOST_TURNS = 40;
 
 const turns = async (count: number): Promise<void> => {

@@ -1,4 +1,7 @@
-/** A node logs enough about rejected connections for an operator to act on, but limits how much it logs. */
+/**
+ * A node logs enough detail about rejected connections for an operator to take action, but limits the volume of these
+ * messages.
+ */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { RejectionLog } from '../../../../hub/monitoring/logger';

@@ -44,8 +44,8 @@ class Reader {
   }
 
   /**
-   * A listener gets an ordered prefix of the entries that pass its filter, without gaps or duplicates. Its cursors
-   * belong to the log's history.
+   * A listener gets an ordered prefix of the entries that pass its filter, without gaps or duplicates. Every cursor
+   * that the listener receives belongs to the log's history.
    */
   check(log: MemoryLog): void {
     const got = this.pushes.flatMap((push) => push.entries.map((entry) => entry.sequence));

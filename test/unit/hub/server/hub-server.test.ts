@@ -16,7 +16,7 @@ const IDENTITY: SessionIdentity = {
 const CONNECTIONS = 5;
 
 /**
- * Makes all connections' tokens valid simultaneously, as when a node catches up on client records.
+ * Makes the tokens of all connections valid at the same moment, which happens when a node catches up on client records.
  * @returns the HTTP statuses
  */
 async function statusesWith(limits: Partial<ServerLimits>): Promise<readonly number[]> {

@@ -1,6 +1,6 @@
 /**
- * Tests corruption in a running hub. Starting from a checkpoint reads the tail first and verifies the rest in the
- * background. Corrupt lines are never served.
+ * Tests corruption in a running hub. A hub that starts from a checkpoint reads the end of the log first and verifies
+ * the rest in the background. Corrupt lines are never served.
  */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
@@ -69,7 +69,7 @@ async function filled(): Promise<SimulatedDisk> {
   return disk;
 }
 
-/** Changes a letter of an entry's title in the file itself, even while a hub has it open. */
+/** Changes one letter of an entry's title directly in the log file, even if a hub has the file open. */
 async function damage(disk: SimulatedDisk, id: string): Promise<void> {
   const at = Buffer.from(disk.peek(LOG) ?? []).indexOf(`Title of ${id}\\n`);
   assert.ok(at > 0);

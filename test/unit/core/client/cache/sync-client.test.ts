@@ -31,7 +31,7 @@ interface Watched {
   readonly seen: StoredEntry[];
   readonly said: string[];
   readonly phase: (phase: SyncSnapshot['phase']) => Promise<SyncSnapshot>;
-  /** Resolves when the client is up to date with the hub and its outbox is empty. */
+  /** Resolves when the client has caught up with the hub and has an empty outbox. */
   readonly settled: (hub: FakeHub) => Promise<void>;
 }
 
@@ -66,7 +66,7 @@ function watch({ dir, env }: TestProject, more: More = {}): Watched {
   return { client, seen, said, phase, settled };
 }
 
-/** Returns the entries from other projects that a project can see, in sequence order. */
+/** Returns the entries that a project can see from other projects, in sequence order. */
 async function received({ paths, env }: TestProject): Promise<StoredEntry[]> {
   const fail = (message: string): never => assert.fail(message);
   const found = await readProjectCache(paths, env, fail, (sql, view) => selectNewestEntries(sql, view, true));
@@ -143,7 +143,7 @@ describe('sync client', () => {
     });
     await first.client.close();
     await hub.close();
-    // The first address no longer works, so only a client that remembers the second one can connect.
+    // The first address no longer works, so the client can connect only if it remembers the second address.
     const second = start();
     await second.phase('live');
     assert.equal(second.client.snapshot().address, named);
@@ -615,7 +615,8 @@ describe('sync client', () => {
               }
             }
             theHub.cutAfterBytes = undefined;
-            // A file watcher may report a subscription change late, but a new client always reads it.
+            // A file watcher may be slow to report a subscription change, but a new client always reads the current
+            // subscription.
             await now.client.close();
             now = watch(its);
             await now.settled(theHub);

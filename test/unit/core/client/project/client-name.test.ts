@@ -1,4 +1,4 @@
-/** The default client name is always valid for a hub. */
+/** A hub always accepts the default client name. */
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { isClientName } from '../../../../../core/entry/entry';

@@ -1,4 +1,4 @@
-/** `.context/hub` stays out of Git, regardless of the repository's files. */
+/** `.context/hub` stays out of Git, no matter what files the repository contains. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,4 @@
-/** A hub session that fails to open leaves no connection behind. */
+/** A hub session that fails to open doesn't leak a connection. */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../../../core/client/transport/hub-session';
 import { HubError } from '../../../../../core/base/errors';

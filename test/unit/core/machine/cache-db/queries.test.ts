@@ -10,7 +10,8 @@ import { removeTempDirs, tempDir } from '../../../../support/processes';
 const entryOf = (title: string, words: string): string => `${title}\n\n${words} are described here, in a few words.`;
 
 /**
- * Builds filler entries. They are shorter than the relevant ones, so that no single word ranks a relevant entry first.
+ * Builds filler entries. The fillers are shorter than the relevant entries, so that no single word is enough to rank a
+ * relevant entry first.
  */
 const times = (count: number, words: string): string[] => Array.from({ length: count }, () => entryOf('Other', words));
 

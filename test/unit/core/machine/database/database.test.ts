@@ -1,4 +1,6 @@
-/** Tests both SQLite builds on the same file. Node 20 has only one build, which is then used for both roles. */
+/**
+ * Tests both SQLite builds on the same file. On Node 20, only one build is available, so it is used in place of both.
+ */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -31,13 +33,18 @@ async function totals(database: Database): Promise<readonly number[]> {
   return Object.values(rows?.[0] ?? {}).map(Number);
 }
 
-/** Writes more than SQLite's page cache holds, so that the file changes before the commit, and then dies. */
+/**
+ * Writes more data than SQLite's page cache can hold, so that the file changes before the commit. The process then
+ * dies.
+ */
 function rewriteAndDie(sql: Sqlite): void {
   sql.exec("pragma cache_size = 1; update notes set text = replace(text, 'x', 'y')");
   process.kill(process.pid, 'SIGKILL');
 }
 
-/** Copies the folder before each write. Each copy is the state that a kill at that moment would leave. */
+/**
+ * Copies the folder before each write. Each copy shows what would be on disk if the process were killed at that moment.
+ */
 async function statesDuring(folder: string, change: () => Promise<void>): Promise<readonly string[]> {
   const states: string[] = [];
   let isCopying = false;

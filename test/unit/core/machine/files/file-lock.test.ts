@@ -75,7 +75,7 @@ describe('file lock', () => {
 
   describe('held during another boot of this machine', () => {
     const [host] = machineId().split('/');
-    // If the clock was set back after that boot, the lock's timestamp is in the future.
+    // If the clock was set back after the previous boot, the lock's timestamp is in the future.
     const ahead = new Date(Date.now() + 3_600_000);
 
     it('is taken over if it has no heartbeat, regardless of timestamps', async () => {
@@ -134,7 +134,8 @@ describe('file lock', () => {
     const arrival = { nonce: '99', pid: process.pid, started: processStartTime(process.pid) };
     const { linkSync } = fs;
     let arrived = false;
-    // Right after our claim, another process removes the dead holder's file and takes the lock.
+    // Right after this process claims the stale lock, another process removes the dead holder's file and takes the
+    // lock.
     fs.linkSync = (from, to) => {
       linkSync(from, to);
       if (!String(to).endsWith('.abcdef0123456789.claim')) return;

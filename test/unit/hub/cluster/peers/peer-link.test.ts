@@ -1,4 +1,4 @@
-/** While a peer link is down, it reports why it closed. While it is up, it reports no reason. */
+/** A peer link that is down reports why it closed. A link that is up doesn't report a reason. */
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import type { Socket } from 'node:net';

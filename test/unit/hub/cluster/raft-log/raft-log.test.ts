@@ -1,6 +1,6 @@
 /**
- * Tests the on-disk Raft log: acknowledged data survives any crash, corruption is reported, and a full disk loses
- * nothing.
+ * Tests the on-disk Raft log: acknowledged data survives any crash, corruption is reported, and a full disk causes no
+ * data loss.
  */
 import assert from 'node:assert/strict';
 import { HubError } from '../../../../../core/base/errors';
@@ -42,7 +42,7 @@ class Model {
   vote = 0;
   base = 0;
   entries: RaftEntry[] = [];
-  /** An unacknowledged write or compaction, for which either outcome is valid. */
+  /** A write or compaction that was never acknowledged, and so may or may not have taken effect. */
   pending: RaftWrite | { readonly compact: number } | undefined;
 
   confirm({ hardState, restore, entries }: RaftWrite): void {
@@ -86,7 +86,7 @@ async function workload(log: RaftLog, model: Model, retry: () => void): Promise<
       await log.write(whole);
     } catch (error) {
       if (!(error instanceof HubError) || error.code !== 'disk_full') throw error;
-      // Retry the same write, including its truncation, which is easy to lose on a retry.
+      // Retry the same write, including its truncation step, which a retry could easily skip by mistake.
       retry();
       await log.write(whole);
     }

@@ -13,7 +13,7 @@ import { bytes, Cluster, ELECTION_TICKS, TestServer, voters, type Start } from '
 
 const change = (kind: ConfigurationChange['kind'], node: number): ConfigurationChange => ({ kind, node });
 
-/** A cluster that can grow starts with a snapshot, because new nodes learn the configuration from it. */
+/** A cluster that can grow starts with a snapshot, because new nodes get the configuration from the snapshot. */
 const FROM_SNAPSHOT: Start = { base: { term: 1, index: 1 } };
 
 describe('raft membership (chapter 4)', () => {

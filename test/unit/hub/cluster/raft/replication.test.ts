@@ -26,7 +26,7 @@ describe('raft replication', () => {
         ['3/1', '3/2'],
       ],
       [[1, 2, 2, 2], [1, 1], [3], ['1/1', '3/2']],
-      // There is no conflict, so the entries after a repeated append stay.
+      // A repeated append causes no conflict, so the entries that follow it are kept.
       [[1, 2, 2], [1, 1], [2], ['1/1', '2/2', '2/3']],
       [[1, 2, 2], [0, 0], [1], ['1/1', '2/2', '2/3']],
       [[1, 2], [0, 0], [], ['1/1', '2/2']],
@@ -201,7 +201,8 @@ describe('raft replication', () => {
       ]);
     });
 
-    // Figure 3.6 of the thesis (figure 7 of the paper): every way in which a log can differ.
+    // Figure 3.6 of the thesis (figure 7 of the paper) shows every way that a follower's log can differ from the
+    // leader's.
     const LEADER = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
     const DIFFERING: [name: string, terms: number[]][] = [
       ['a', [1, 1, 1, 4, 4, 5, 5, 6, 6]],
