@@ -73,8 +73,8 @@ const STORY =
   /^\*\*(?:context|status|background|problem|issue|source|copied from|consolidated from|date|replaces|questions|history|links?|related|references?|see also|not confirmed)(?:\*\*[ \t]*:|:[ \t]*\*\*)[\s\S]*?(?=^\*\*[^*\n]+(?:\*\*:|:\*\*)|$(?![\s\S]))/gim;
 
 /**
- * Returns the pattern's matches, skipping sentences that describe a removal. A word inside a file name, such as
- * `merge.ts`, doesn't count as describing a removal.
+ * Returns the pattern's matches, skipping sentences that describe a removal. Words that suggest a removal are ignored
+ * inside file names, such as "merge" in `merge.ts`.
  */
 function named(content: string, pattern: RegExp): readonly string[] {
   const sentences = content.replaceAll(STORY, '').split(/\n|(?<=[.;!?])\s/);

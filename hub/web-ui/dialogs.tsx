@@ -89,8 +89,8 @@ function Redact({ entry: { sequence, origin, id } }: { readonly entry: EntryDeta
           </p>
         )}
         <p>
-          Copies may remain in <code>.context</code> files, Git history, journals, backups, AI agent notes, and on
-          clients that never reconnect.
+          Copies may remain in <code>.context</code> files, Git history, journals, backups and AI agent notes, as well
+          as on clients that never reconnect.
         </p>
       </>
     );
