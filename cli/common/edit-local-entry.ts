@@ -105,7 +105,7 @@ const correctText = (
 async function shareChange({ paths, project }: LocalEntryLocation, before: ProjectEntry, id: string, io: ProgramIo) {
   const newest = (await readVersions(ensureHubFolder(paths, io.env))).get(before.id)?.at(-1);
   const written = (await readLocalEntries(paths, project)).find((each) => each.id === id);
-  // A retracted entry is shared again only if the user explicitly runs `ctx share --id`.
+  // A retracted entry is shared again only if the user explicitly runs `ctx share --id <id>`.
   if (newest === undefined || newest.redacted === true || written === undefined) return undefined;
   const replaced = id === before.id ? {} : { supersedes: newest.id };
   const entry = { ...toPublishedEntry(written, new Date()), ...replaced, meta: { tool: 'ctx' } };
