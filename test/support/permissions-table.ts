@@ -289,8 +289,10 @@ export function rightsTable(layout: () => Layout): void {
       );
       await opened.close();
     }
-    await Promise.all(
-      Object.entries(LIMITS).flatMap(([limit, limits]) =>
+    // Add a few users at a time. The hub applies access changes one by one, so on a busy machine a long queue of them
+    // can exceed the request timeout.
+    for (const [limit, limits] of Object.entries(LIMITS))
+      await Promise.all(
         ROLES.map(async (role, at) => {
           const name = `${role}-${limit}`;
           const person: Person = { name, role, limits, hub: hubAt(at), ...(await joined(hubAt(at), name, role)) };
@@ -299,8 +301,7 @@ export function rightsTable(layout: () => Layout): void {
           if (limit !== 'none') await requestLocalHub(hub.dataDir, 'client_grant', { client_id: name, ...limits });
           guests.set(person, await connected(person, 'beta'));
         }),
-      ),
-    );
+      );
     await Promise.all(
       layout().hubs.map(({ dataDir }) =>
         until('every node knows the limits', async () => {
