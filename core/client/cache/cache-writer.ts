@@ -6,7 +6,6 @@
 import { accessKey } from '../../protocol/read-access';
 import type { Cursor } from '../../protocol/log-line';
 import { ENTRY_TYPES, type EntryType, type StoredEntry } from '../../entry/entry';
-import { HubError } from '../../base/errors';
 import { DAY_MS, pluralize } from '../../base/units';
 import { SerialQueue } from '../../base/serial-queue';
 import { type IncomingRules, type SequencedMark, classifyIncoming } from '../../sync/validate-incoming';
@@ -25,6 +24,7 @@ import { freezeCache, releaseCache, unfreezeCache } from './cache-lifecycle';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { HubSession, FeedFilter } from '../transport/hub-session';
+import { readSyncPages } from '../transport/sync-pages';
 import type { Journal } from './journal';
 import type { Outbox } from '../publish/outbox';
 import { assertNotTracked } from '../project/git';
@@ -191,14 +191,9 @@ export class CacheWriter {
     const to = this.reading?.cursor;
     for (const origin of this.reading?.lacks ?? []) {
       if (origin === project || to === undefined) continue;
-      for (let cursor: Cursor | undefined, more = true; more;) {
-        const page = await session.syncPage({ ...this.filter, origins: [origin], to, cursor });
-        if (page.more && page.cursor.sequence <= sequenceOf(cursor)) {
-          throw new HubError('internal', 'The hub keeps returning the same page of entries.');
-        }
+      for await (const page of readSyncPages(session, { ...this.filter, origins: [origin], to })) {
         const { others } = classifyIncoming(page.entries, { ...this.rules, origins: [origin] });
-        ({ cursor, more } = page);
-        await this.received.entries.fill(others, more ? undefined : origin);
+        await this.received.entries.fill(others, page.more ? undefined : origin);
         this.options.onEntries(others);
       }
       this.copySoon(ENTRY_TYPES);

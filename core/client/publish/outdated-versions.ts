@@ -15,6 +15,7 @@ import { findVersionConflicts, type HubVersion, type VersionConflict } from '../
 import { isBackfilling } from './backfill-marker';
 import { readProjectName } from '../state/connection-file';
 import type { HubSession } from '../transport/hub-session';
+import { readSyncPages } from '../transport/sync-pages';
 import type { Outbox } from './outbox';
 import { type Ledger, readLedger } from './share-ledger';
 import { formatOverwriteAdvice } from './entry-versions';
@@ -128,11 +129,7 @@ export class OutdatedVersions {
     const { project, env } = this.outbox.folder;
     const origin = await readProjectName(project, env, () => undefined);
     const filter = { origins: [origin], versions_and: this.ids.size > MAX_SYNC_IDS ? undefined : [...this.ids] };
-    for (let more = true; more;) {
-      const { cursor } = this;
-      const page = await this.session.syncPage({ ...filter, ...(cursor ? { cursor } : { since }) });
-      if (page.more && page.cursor.sequence <= (cursor?.sequence ?? 0))
-        throw new HubError('internal', 'The hub keeps returning the same page of entries.');
+    for await (const page of readSyncPages(this.session, { ...filter, since, cursor: this.cursor })) {
       for (const entry of page.entries) {
         const { type, mark } = entry;
         if (mark?.origin === origin && (mark.kind === 'redacted' || mark.kind === 'hidden'))
@@ -140,7 +137,6 @@ export class OutdatedVersions {
         if (entry.origin === origin && isEntryType(type)) this.onHub.set(entry.id, { ...entry, type });
       }
       this.cursor = page.cursor;
-      more = page.more;
     }
   }
 }

@@ -3,12 +3,12 @@ import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';
 import { isRuleEntryId } from '../../entry/rule-id';
-import type { Cursor } from '../../protocol/log-line';
 import { canRead, toReadFilter } from '../../protocol/read-access';
 import { isReviewedVersion, type ProjectRuleLog } from '../../rules/hub-rules';
 import { applyMarks } from '../../sync/entry-flags';
 import { classifyIncoming, type SequencedMark } from '../../sync/validate-incoming';
 import type { HubSession } from '../transport/hub-session';
+import { readSyncPages } from '../transport/sync-pages';
 
 /**
  * Checks that the token may read the project. The hub silently omits entries that a token can't read, so without this
@@ -42,19 +42,13 @@ export async function readRuleLogs(session: HubSession, project?: string): Promi
   const versions: StoredEntry[] = [];
   const marks: SequencedMark[] = [];
   const withToken = new Set<string>();
-  let cursor: Cursor | undefined;
-  for (let more = true; more;) {
-    const page = await session.syncPage({ ...filter, cursor });
-    if (page.more && page.cursor.sequence <= (cursor?.sequence ?? 0)) {
-      throw new HubError('internal', 'The hub keeps sending the same page.');
-    }
+  for await (const page of readSyncPages(session, filter)) {
     const batch = classifyIncoming(page.entries, { origin: '', types: ENTRY_TYPES, origins: filter.origins });
     for (const entry of batch.others) {
       if (isReviewedVersion(entry)) withToken.add(entry.origin);
       if (entry.type === 'convention' && [entry.id, entry.supersedes ?? ''].some(isRuleEntryId)) versions.push(entry);
     }
     for (const mark of batch.marks) if (mark.type === 'convention') marks.push(mark);
-    ({ cursor, more } = page);
   }
   const versionsByProject = groupBy(versions, ({ origin }) => origin);
   const marksByProject = groupBy(marks, ({ origin }) => origin);
