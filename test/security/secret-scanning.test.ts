@@ -173,10 +173,14 @@ describe('T15: secret scanning', () => {
     await session.close();
   });
 
-  it('no output, log or audit record contains a secret', () => {
+  it('no output, log or audit record contains a secret', async () => {
+    const [rejected, allowed] = secretSamples(6).map(({ text }) => text);
+    assert.equal((await run(['add', 'task', `Use ${rejected}`, '--share', '--json'])).code, SECRET_FOUND);
+    succeeded(await run(['add', 'task', `Replace ${allowed}`, '--share', '--allow-secret']));
     const places = [...said, audit(), hub.process.stdout(), hub.process.stderr()].join('\n');
-    assert.ok(places.includes('secret_found'));
-    for (const seed of [2, 3, 4, 15]) {
+    assert.ok(places.includes('secret_found') && places.includes('secret_allowed'));
+    // The other seeds cover whatever the other tests have sent to this hub.
+    for (const seed of [2, 3, 4, 5, 6, 15]) {
       for (const { values } of secretSamples(seed)) for (const value of values) assert.ok(!places.includes(value));
     }
   });

@@ -17,15 +17,15 @@ import { type HubProcess, registerClient, startHub } from '../../support/hub-pro
 import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { scaled } from '../../support/scale';
+import { story } from '../../support/story';
 import { type PageVisitor, visitPage } from '../../support/web-ui-client';
 
 const REPOSITORIES = scaled(2, 40);
 const PARALLEL_JOBS = 5;
 const SETUP = ['ci', 'setup', '--connect', '--host', 'github', '--from', 'acme/ctx-hub@v1'];
 
-describe(`rolling out to ${REPOSITORIES} repositories`, function () {
+story(`rolling out to ${REPOSITORIES} repositories`, function () {
   this.timeout(60_000 + REPOSITORIES * 30_000);
-  this.retries(0);
   let host: FakeHost;
   let hub: HubProcess;
   let platform: HostedProject;

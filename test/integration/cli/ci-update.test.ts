@@ -16,13 +16,12 @@ import type { JobResult } from '../../support/code-host/job-machine';
 import { startHub } from '../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { connect, succeeded } from '../../support/projects';
+import { story } from '../../support/story';
 
 const BRANCH = 'ctx/update-rules';
 
 describe('the update job', function () {
   this.timeout(240_000);
-  // Each test continues from the state that the previous one left.
-  this.retries(0);
   let host: FakeHost;
   let platform: HostedProject;
   let shop: HostedProject;
@@ -113,7 +112,7 @@ describe('the update job', function () {
   });
   after(removeTempDirs);
 
-  describe('on GitHub', () => {
+  story('on GitHub', () => {
     const updateWith = (options: Partial<GitHubRun>) =>
       runGitHubJob(host, shop.repository, { job: 'update', event: 'schedule', secrets, ...options });
 
@@ -182,7 +181,7 @@ describe('the update job', function () {
     });
   });
 
-  describe('on GitLab', () => {
+  story('on GitLab', () => {
     const runJob = (project: HostedProject, job: string, variables: Record<string, string>) =>
       runGitLabJob(host, project.repository, job, { source: 'schedule', branch: 'main', secrets: variables });
 

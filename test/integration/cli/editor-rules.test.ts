@@ -21,6 +21,7 @@ import { commit } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { CTX, hasGit, removeTempDirs, tempDir, until } from '../../support/processes';
 import { type CliProject, connect, logOf, newProject, succeeded } from '../../support/projects';
+import { story } from '../../support/story';
 
 const operationsFor = ({ env }: CliProject): RuleOperations => new RuleOperations(env, new AbortController().signal);
 
@@ -28,7 +29,7 @@ describe('rules in the editor', function () {
   this.timeout(120_000);
   after(removeTempDirs);
 
-  describe('following a hub project', () => {
+  story('following a hub project', () => {
     let hub: HubProcess;
     let platform: CliProject;
     let shop: CliProject;

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { format } from 'node:util';
 import Mocha from 'mocha';
+import { mochaGlobalSetup } from '../../../support/story-selection.cjs';
 import { SUITE_LINE } from '../support/suite-line';
 
 /** The first test to connect also starts the hub while VS Code is still loading, which is slow on a busy machine. */
@@ -14,6 +15,7 @@ export async function run(): Promise<void> {
     for (const line of format(...args).split('\n')) console.log(SUITE_LINE + line);
   };
   const mocha = new Mocha({ ui: 'bdd', color: false, timeout: TEST_TIMEOUT_MS, reporter: 'spec' });
+  mocha.globalSetup(mochaGlobalSetup);
   const grep = process.env['CTX_TEST_GREP'];
   if (grep !== undefined && grep !== '') mocha.grep(new RegExp(grep));
   const files = fs.readdirSync(__dirname).filter((name) => name.endsWith('.test.js'));
