@@ -3,6 +3,7 @@
 import * as esbuild from 'esbuild';
 import fs from 'node:fs';
 import path from 'node:path';
+import { lastModified, listTests, PRODUCT_SOURCES } from './scripts/sources.mjs';
 
 const { version, repository } = JSON.parse(fs.readFileSync('package.json', 'utf8'));
 
@@ -126,10 +127,21 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
   return [page, ...builds.map(({ metafile }) => metafile)].flatMap(({ inputs }) => Object.keys(inputs));
 }
 
+/** The last file that a build writes. Its modification time is set to the time when the build started. */
+const NOTICES = 'dist/ThirdPartyNotices.txt';
+
 export async function buildProducts() {
+  const startedAt = new Date();
   const inputs = await bundleProducts('dist');
-  fs.writeFileSync('dist/ThirdPartyNotices.txt', thirdPartyNotices(inputs));
   fs.chmodSync('dist/ctx.js', 0o755);
+  fs.writeFileSync(NOTICES, thirdPartyNotices(inputs));
+  fs.utimesSync(NOTICES, startedAt, startedAt);
+}
+
+/** Builds the products, unless dist/ is newer than all of their sources. */
+export async function updateProducts() {
+  const builtAt = fs.statSync(NOTICES, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  if (builtAt <= lastModified(PRODUCT_SOURCES)) await buildProducts();
 }
 
 /** Bundles each test file into `outdir`, mirroring the folders in test/. Packages stay external. */
@@ -151,19 +163,11 @@ export function bundleTests(files, outdir, plugins = []) {
 
 /** Builds every *.test.ts in test/. */
 export async function buildTests() {
-  const files =
-    fs.globSync?.('test/**/*.test.ts') ??
-    fs
-      .readdirSync('test', { recursive: true })
-      .filter((f) => f.endsWith('.test.ts'))
-      .map((f) => path.join('test', f));
   // The extension host and the extension test runner load these files.
-  const suites = ['test/integration/extension/suite/index.ts', 'test/integration/extension/legs.ts'].filter((file) =>
-    fs.existsSync(file),
-  );
+  const suites = ['test/integration/extension/suite/index.ts', 'test/integration/extension/legs.ts'];
   // Delete the old output, or tests that were moved or deleted would still run.
   fs.rmSync('dist-test', { recursive: true, force: true });
-  await bundleTests([...files, ...suites], 'dist-test');
+  await bundleTests([...listTests('test'), ...suites], 'dist-test');
 }
 
 /** Builds the benchmarks and the processes they start into dist-test/bench/. */
@@ -185,7 +189,7 @@ export async function buildBench() {
 }
 
 if (process.argv[1] && path.resolve(process.argv[1]) === import.meta.filename) {
-  await buildProducts();
+  await (process.argv.includes('--if-changed') ? updateProducts() : buildProducts());
   if (process.argv.includes('--tests')) await buildTests();
   if (process.argv.includes('--bench')) await buildBench();
 }

@@ -3,6 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 
 export const root = path.resolve(import.meta.dirname ?? path.dirname(new URL(import.meta.url).pathname), '..');
 
@@ -109,3 +110,6 @@ export const ensureTools = () => ensureAll();
 export function build(...flags) {
   runOrEnd(process.execPath, ['esbuild.mjs', ...flags]);
 }
+
+/** Loads esbuild.mjs, which can't be imported until the dependencies are installed. */
+export const loadBundler = () => import(pathToFileURL(path.join(root, 'esbuild.mjs')).href);

@@ -1,7 +1,8 @@
 // `npm test`: runs the main suites in a few minutes. This script works in a fresh clone and doesn't require root. To
-// run specific suites from plan.mjs, use `npm test -- --only unit,cli`.
+// run specific suites from plan.mjs, use `npm test -- --only unit,cli`. To run specific files, see test-files.mjs.
 import { build, checkNode, ensureTestPackages } from './prepare.mjs';
 import { CI, TEST, isNamed } from './plan.mjs';
+import { testFiles } from './test-files.mjs';
 import { close, runSuites } from './suites.mjs';
 
 function chosen() {
@@ -18,7 +19,11 @@ function chosen() {
 }
 
 checkNode();
-const picked = chosen();
-await ensureTestPackages();
-build('--tests');
-close(await runSuites(picked));
+const args = process.argv.slice(2);
+if (args.length > 0 && args[0] !== '--only') await testFiles(args);
+else {
+  const picked = chosen();
+  await ensureTestPackages();
+  build('--tests');
+  close(await runSuites(picked));
+}
