@@ -20,6 +20,7 @@ import type { PeerIdentity } from './peers/handshake';
 import { RaftEngine } from './raft-engine';
 import { LostEntriesError, NO_NODE } from './raft/message';
 import { RejectedEntries } from './discarded-entries';
+import { RemovalCheck } from './removal-check';
 import { Replica } from './replica';
 import { StateMachine } from './state-machine';
 
@@ -91,7 +92,9 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, data: NodeData)
   const engine = new RaftEngine(replica, machine, directory);
   const admin = new ClusterAdmin(replica, machine, directory);
   const incoming = new IncomingEntryCheck(machine, warn);
-  return { options, store, state, log, closing, directory, machine, rejected, replica, engine, admin, incoming };
+  const removal = new RemovalCheck(directory, machine, crash);
+  const services = { engine, admin, incoming, removal };
+  return { options, store, state, log, closing, directory, machine, rejected, replica, ...services };
 }
 
 function connectEvents({ options, directory, machine, replica, engine, admin }: NodeParts): void {
@@ -167,10 +170,11 @@ function logEngineOf(parts: NodeParts, peerServer: PeerServer): LogEngine {
 }
 
 async function closeNode(parts: NodeParts, peerServer: PeerServer): Promise<void> {
-  const { store, closing, directory, rejected, replica, engine, admin } = parts;
+  const { store, closing, directory, rejected, replica, engine, admin, removal } = parts;
   await engine.drain();
   closing.abort();
   admin.close();
+  removal.close();
   try {
     await replica.close();
   } finally {
@@ -193,9 +197,9 @@ function tokensUntrustedBecause({ options, replica }: NodeParts): HubError | und
 }
 
 function getAlerts(parts: NodeParts): readonly AlertCause[] {
-  const { store, directory, machine, rejected, replica, incoming } = parts;
+  const { store, directory, machine, rejected, replica, incoming, removal } = parts;
   const { node } = directory.identity;
-  const { members, configuration, index } = machine.now;
+  const { configuration, index } = machine.now;
   const { writeError } = replica;
   const found = [...store.alerts];
   const add = (name: AlertCause['name'], what: string, next?: string): void => void found.push({ name, what, next });
@@ -212,7 +216,7 @@ function getAlerts(parts: NodeParts): readonly AlertCause[] {
   const untrusted = tokensUntrustedBecause(parts);
   if (untrusted !== undefined) found.push(toAlertCause('no_leader', untrusted));
   if (index === 0) add('membership', "This node has just joined and is waiting for the cluster's data.");
-  else if (!members.some(({ id }) => id === node)) {
+  else if (removal.isRemoved) {
     const next = 'Stop it, or empty its data directory and add it again.';
     add('membership', 'This node was removed from the cluster.', next);
   } else if (!configuration.voters.includes(node)) add('membership', 'This node is catching up and cannot vote yet.');
