@@ -38,3 +38,6 @@ export function validateGitRef(ref: string): void {
   if (/^[\p{L}\p{N}_][\p{L}\p{N}_./+@-]{0,250}$/u.test(ref) && !ref.includes('..')) return;
   throw new HubError('config', `"${toSingleLine(ref)}" is not a valid branch, tag or commit.`);
 }
+
+/** Whether a ref could be an abbreviated commit ID. It could also be the name of a branch or tag. */
+export const isShortCommitId = (ref: string): boolean => /^[0-9a-f]{4,39}$/i.test(ref);

@@ -1,9 +1,11 @@
 /** Fetches the rules that are committed in a Git repository. */
+import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { parseRulesConfig } from '../../rules/config';
 import { decodeTextFile } from '../../rules/decode';
+import { getFollowedFile } from '../../rules/followed-file';
 import { MAX_RULE_FOLDER_ENTRIES, MAX_RULES } from '../../rules/limits';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
 import { getRuleNameFromPath } from '../../rules/rule-file';
@@ -48,6 +50,8 @@ async function listFolder({ commit, run }: SourceRepository, folder: string) {
   const toPath = (record: string): string => record.slice(record.indexOf('\t') + 1);
   return {
     files: records.map(toPath).filter((file) => file !== folder),
+    isFile: records.some((record) => record.startsWith('100') && toPath(record) === folder),
+    blobs: new Map(records.map((record) => [toPath(record), / blob (\w+)\t/.exec(record)?.[1]])),
     links: records.filter((record) => !record.startsWith('100')).map(toPath),
   };
 }
@@ -102,44 +106,62 @@ async function readAuthors(
  * Throws an error for a source with no rules. An empty result is never accepted, because a moved folder looks the same
  * as a folder whose rules were all deleted.
  */
-async function failWithoutRules(repository: SourceRepository, folders: readonly string[]): Promise<never> {
+async function failWithoutRules(
+  repository: SourceRepository,
+  folders: readonly string[],
+  isFollowed: boolean,
+): Promise<never> {
   const found: string[] = [];
   for (const folder of [RULES_DIR, ...COMMON_FOLDERS].filter((candidate) => !folders.includes(candidate))) {
     if ((await listFolder(repository, folder)).files.some((file) => getRuleNameFromPath(file))) found.push(folder);
   }
   const advice =
     found[0] === undefined
-      ? 'Commit them there, select another folder with --folder, or unfollow the source.'
+      ? `Commit them there, or select another folder with --folder.${isFollowed ? ' You can also unfollow the source.' : ''}`
       : `To follow the rules in ${found.join(' or ')}, use "ctx rules follow" with --folder ${found[0]}.`;
   throw new HubError('bad_data', `It has no committed rules in ${toSingleLine(folders.join(', '))}.`, { advice });
 }
 
-async function readRules(repository: SourceRepository, source: SourceSettings): Promise<FetchedSource> {
+function createNotFolderError(file: string): HubError {
+  const name = getRuleNameFromPath(path.posix.basename(file));
+  const options = toSingleLine(`--folder ${path.posix.dirname(file)} --only ${name ?? ''}`);
+  const advice =
+    name === undefined ? 'Select a folder of Markdown files.' : `To follow only that file, use ${options}.`;
+  return new HubError('bad_data', `${toSingleLine(file)} is a file, not a folder.`, { advice });
+}
+
+async function readRules(
+  repository: SourceRepository,
+  source: SourceSettings,
+  isFollowed: boolean,
+): Promise<FetchedSource> {
   const folders = source.folder === undefined ? await listRuleFolders(repository) : [source.folder];
-  const paths = new Set<string>();
+  const blobIds = new Map<string, string | undefined>();
   const notices: string[] = [];
   for (const folder of folders) {
-    const { files, links } = await listFolder(repository, folder);
+    const { files, isFile, blobs, links } = await listFolder(repository, folder);
+    if (isFile) throw createNotFolderError(folder);
     if (files.length > MAX_RULE_FOLDER_ENTRIES) {
       throw new HubError('too_large', `${toSingleLine(folder)} has more than ${MAX_RULE_FOLDER_ENTRIES} files.`);
     }
     // The folder was probably moved or replaced by a link, so don't treat its rules as deleted. Only `.context/rules`
     // is allowed to be missing.
     if (files.length === 0 && (folder !== RULES_DIR || links.length > 0)) {
-      return failWithoutRules(repository, [folder]);
+      return failWithoutRules(repository, [folder], isFollowed);
     }
-    for (const file of files) paths.add(file);
+    for (const file of files) blobIds.set(file, blobs.get(file));
     for (const link of links.filter((file) => getRuleNameFromPath(file) === undefined)) {
       notices.push(`Skipped ${toSingleLine(link)}: linked folders and submodules can't be followed.`);
     }
   }
-  const all = [...paths].flatMap((file) => locateRule(folders, file));
-  if (all.length === 0) return failWithoutRules(repository, folders);
+  const all = [...blobIds.keys()].flatMap((file) => locateRule(folders, file));
+  if (all.length === 0) return failWithoutRules(repository, folders, isFollowed);
   const selected = all.filter(({ name }) => source.only.length === 0 || source.only.includes(name));
   if (selected.length > MAX_RULES) {
     throw new HubError('too_large', `It has more than ${MAX_RULES} rule files. Select some with --folder or --only.`);
   }
 
+  await repository.download(selected.flatMap(({ file }) => blobIds.get(file) ?? []));
   const contents = await readFiles(
     repository,
     selected.map(({ file }) => file),
@@ -175,9 +197,7 @@ async function readRules(repository: SourceRepository, source: SourceSettings): 
   };
 }
 
-export const fetchGitSource = (
-  address: string,
-  source: SourceSettings,
-  context: FetchContext,
-): Promise<FetchedSource> =>
-  withSourceRepository(address, source.ref, context, (repository) => readRules(repository, source));
+export function fetchGitSource(address: string, source: SourceSettings, context: FetchContext): Promise<FetchedSource> {
+  const isFollowed = fs.existsSync(path.join(context.paths.root, getFollowedFile(source.name)));
+  return withSourceRepository(address, source.ref, context, (repository) => readRules(repository, source, isFollowed));
+}

@@ -162,7 +162,10 @@ export async function writeUpdates(root: string, updates: readonly PreparedUpdat
   assertWithinLimits(root, changed);
   const folder = resolveFollowedFolder(root);
   await fsp.mkdir(folder, { recursive: true }).catch(rethrowFileError('create', folder));
-  for (const { source, text } of changed) await writeFileAtomic(path.join(root, getFollowedFile(source.name)), text);
+  for (const { source, text } of changed) {
+    const file = path.join(root, getFollowedFile(source.name));
+    await writeFileAtomic(file, text, { expected: { stats: fs.lstatSync(file, { throwIfNoEntry: false }) } });
+  }
 }
 
 /**

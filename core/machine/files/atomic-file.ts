@@ -76,6 +76,15 @@ async function writeTemporary(
   }
 }
 
+/** Lists the temporary files of other writes to a file. A process that was killed leaves its temporary file behind. */
+async function listOtherTemporaries(file: string): Promise<string[]> {
+  const [dir, prefix] = [path.dirname(file), `.${path.basename(file)}.`];
+  const names = await fsp.readdir(dir).catch(() => []);
+  return names
+    .filter((name) => name.startsWith(prefix) && /^[0-9a-f]{12}\.tmp$/.test(name.slice(prefix.length)))
+    .map((name) => path.join(dir, name));
+}
+
 /** Replaces a file atomically. On success, the new content is safely on disk. On failure, the old content is intact. */
 export async function writeFileAtomic(
   file: string,
@@ -88,6 +97,9 @@ export async function writeFileAtomic(
   try {
     const before = await existingFile(file);
     if (options.lockHeld === true) await fsp.rm(temporary, { force: true });
+    // Any other write that expects the old content can't succeed after this one, so its file is safe to remove.
+    const leftovers =
+      options.expected === undefined || options.lockHeld === true ? [] : await listOtherTemporaries(file);
     try {
       await writeTemporary(temporary, data, before, options);
       await replaceFile(temporary, file, () => checkExpected(file, options));
@@ -95,6 +107,7 @@ export async function writeFileAtomic(
       if (getErrno(error) !== 'EEXIST') await fsp.rm(temporary, { force: true }).catch(() => undefined);
       throw error;
     }
+    for (const leftover of leftovers) await fsp.rm(leftover, { force: true }).catch(() => undefined);
     await syncDirectory(dir);
   } catch (error) {
     throw toFileError(error, 'write', file);

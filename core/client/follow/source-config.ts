@@ -1,0 +1,60 @@
+/**
+ * Carries the project's Git settings over to the temporary repository that fetches a source. That repository is in
+ * another folder, so `includeIf` wouldn't select the user's SSH key, credentials or proxy there.
+ */
+import { onHubError } from '../../base/errors';
+import type { FetchContext } from './hub-source';
+import { runSourceGit } from './source-git';
+
+interface GitSetting {
+  readonly key: string;
+  readonly value: string;
+}
+
+const CONNECTION_KEY = /^(?:core\.(?:sshcommand|askpass)$|(?:ssh|http|credential|url)\.)/;
+/** The settings that are taken from a repository's own configuration. None of them names a program or a secret. */
+const REPOSITORY_KEY = /^(?:url\..*\.insteadof|credential\.(?:.*\.)?(?:username|usehttppath))$/;
+/** Git adds to these lists, unless an empty value clears them first. */
+const LIST_KEY = /\.(?:helper|extraheader)$/;
+
+/** Lists the connection settings in a folder. Settings from the environment apply everywhere, so they are omitted. */
+async function listSettings(cwd: string, context: FetchContext): Promise<(GitSetting & { isTrusted: boolean })[]> {
+  // Git before 2.26 can't list scopes. The fetch can still work with the user's general settings.
+  const output = await runSourceGit({ cwd, args: ['config', '--list', '--show-scope', '--null'] }, context).catch(
+    onHubError(() => ''),
+  );
+  return [...output.toString().matchAll(/([^\0]*)\0([^\0\n]*)(?:\n([^\0]*))?\0/g)].flatMap(
+    ([, scope = '', key = '', value = 'true']) =>
+      scope === 'command' || !CONNECTION_KEY.test(key)
+        ? []
+        : [{ key, value, isTrusted: !['local', 'worktree'].includes(scope) || REPOSITORY_KEY.test(key) }],
+  );
+}
+
+/** @returns the settings to add to the temporary repository, and the project's settings that ctx doesn't use */
+export async function readConnectionSettings(
+  temporary: string,
+  context: FetchContext,
+): Promise<{ readonly settings: readonly GitSetting[]; readonly ignored: readonly string[] }> {
+  const [project, general] = await Promise.all([
+    listSettings(context.paths.root, context),
+    listSettings(temporary, context),
+  ]);
+  const trusted = project.filter(({ isTrusted }) => isTrusted);
+  const ignored = [...new Set(project.filter(({ isTrusted }) => !isTrusted).map(({ key }) => key))];
+  if (JSON.stringify(trusted) === JSON.stringify(general)) return { settings: [], ignored };
+  const resets = general.filter(({ key }) => LIST_KEY.test(key)).map(({ key }) => ({ key, value: '' }));
+  return { settings: [...resets, ...trusted], ignored };
+}
+
+/** Formats settings as the text of a Git configuration file. */
+export function formatGitConfig(settings: readonly GitSetting[]): string {
+  const quote = (text: string): string => `"${text.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+  return settings
+    .map(({ key, value }) => {
+      const [first, last] = [key.indexOf('.'), key.lastIndexOf('.')];
+      const subsection = first === last ? '' : ` ${quote(key.slice(first + 1, last))}`;
+      return `[${key.slice(0, first)}${subsection}]\n\t${key.slice(last + 1)} = ${quote(value)}\n`;
+    })
+    .join('');
+}
