@@ -1,0 +1,371 @@
+/** How each language writes comments and strings. To add a language, add a row to `LANGUAGES`. */
+import {
+  balanced,
+  blockComment,
+  bracedCode,
+  close,
+  enter,
+  ESCAPE,
+  hereDocument,
+  ignore,
+  LINE_END,
+  lineComment,
+  type Mode,
+  parenthesizedCode,
+  string,
+  tagged,
+  type SyntaxToken,
+  VARIABLE,
+} from './tokens';
+
+export interface Language {
+  readonly name: string;
+  /** Extensions with their dot, and whole file names, in lowercase and separated by spaces. */
+  readonly files: string;
+  readonly tokens: readonly SyntaxToken[];
+  /** The tokens at the top level of a file that only embeds code, such as an HTML page. */
+  readonly outerTokens?: readonly SyntaxToken[];
+}
+
+const SLASH_COMMENT = lineComment(/\/\//);
+const STAR_COMMENT = blockComment(/\/\*/, /\*\//);
+const HASH_COMMENT = lineComment(/#/);
+const WORD_HASH_COMMENT = lineComment(/#(?<![^\s;&|(]#)/);
+const MARKUP_COMMENT = blockComment(/<!--/, /-->/);
+const C_COMMENTS = [SLASH_COMMENT, STAR_COMMENT];
+const NESTED_COMMENTS: SyntaxToken[] = [
+  SLASH_COMMENT,
+  { pattern: /\/\*/, enter: [balanced({ kind: 'comment', tokens: [] }, /\/\*/, /\*\//)] },
+];
+
+const DOUBLE_QUOTED = string(/"/, /"/, ESCAPE, LINE_END);
+const SINGLE_QUOTED = string(/'/, /'/, ESCAPE, LINE_END);
+const QUOTED = [DOUBLE_QUOTED, SINGLE_QUOTED];
+/** Matched whole, because a lone quote starts a lifetime in Rust and separates digits in C++. */
+const CHARACTER: SyntaxToken = {
+  pattern: /(?:\bb)?'(?:[^'\\\n]|\\[^\n][\w{}]{0,10}|[\ud800-\udbff].)'/,
+  kind: 'string',
+};
+const BACKTICK_NAME = enter(/`/, 'code', close(/`/), LINE_END);
+const DOLLAR_BRACES = bracedCode(/\$\{/);
+const TEMPLATE = [DOLLAR_BRACES, VARIABLE];
+const HERE_DOCUMENT_END = /^[ \t]*[\w-]+(?=\r?$)/;
+
+/** A slash starts a regular expression where a value can start, and is a division anywhere else. */
+const regexLiteral = (start: RegExp, ...inside: SyntaxToken[]): SyntaxToken =>
+  string(
+    start,
+    /\/[a-z]*/,
+    ESCAPE,
+    ...inside,
+    enter(/\[/, 'string', ESCAPE, ...inside, close(/\]/), LINE_END),
+    LINE_END,
+  );
+
+const TYPESCRIPT = [
+  ...C_COMMENTS,
+  lineComment(/(?<![^])#!/),
+  ...QUOTED,
+  string(/`/, /`/, ESCAPE, DOLLAR_BRACES),
+  regexLiteral(/\/(?<=(?:^|[(,=:[&|?{;]|=>|(?<![\w)\]])!|\b(?:return|case|typeof|of|await))[ \t]*\/)/),
+];
+
+/** JSX text is neither a comment nor a string, whatever quotes and slashes it contains. */
+function createJsxElement(): SyntaxToken {
+  const childTokens = [bracedCode(/\{/), close(/<\/[\w\s.:$-]*>/)];
+  const attributes: SyntaxToken[] = [
+    { pattern: /\/>/, leave: 2 },
+    close(/>/),
+    { pattern: /</, enter: [balanced({ kind: 'code', tokens: [ignore(/=>/), ...QUOTED] }, /</, />/)] },
+    bracedCode(/\{/),
+    string(/"/, /"/),
+    string(/'/, /'/),
+    ...C_COMMENTS,
+  ];
+  const modes: Mode[] = [
+    { kind: 'code', tokens: childTokens },
+    { kind: 'code', tokens: attributes },
+  ];
+  childTokens.push({ pattern: /</, enter: modes });
+  // The last lookahead excludes type parameters: `<T,>`, `<T extends U>` and `<T>(`.
+  const start = /<(?<=(?:^|[(,=:[&|?{]|=>|\breturn)[ \t]*<)(?=[A-Za-z_>])(?!\w+(?:,| extends | = |>\())/;
+  return { pattern: start, enter: modes };
+}
+
+const JAVASCRIPT = [...TYPESCRIPT, createJsxElement()];
+
+/** In a format specification such as `{count:#x}`, a hash doesn't start a comment. */
+const FORMAT_FIELD = [ignore(/\{\{/), bracedCode(/\{/, ignore(/#/))];
+const PYTHON_FORMAT = [ignore(/\\N\{|\\[^{]/), ...FORMAT_FIELD];
+
+const PYTHON = [
+  HASH_COMMENT,
+  ...['"""', "'''", '"', "'"].flatMap((quote) => {
+    const [end, limit] = [new RegExp(quote), quote.length === 1 ? [LINE_END] : []];
+    return [
+      string(new RegExp(`\\b(?:[rR]?[fFtT]|[fFtT][rR])${quote}`), end, ...PYTHON_FORMAT, ...limit),
+      string(new RegExp(`(?:\\b[rRbBuU]{1,2})?${quote}`), end, ESCAPE, ...limit),
+    ];
+  }),
+];
+
+const C = [
+  ...C_COMMENTS,
+  tagged('string', /\b(?:u8|[uUL])?R"[^\s()\\"]{0,16}\(/, /\)[^\s()\\"]{0,16}"/, /(?<=["\)])[^()"]{0,16}(?=[("])/),
+  string(/(?:\b(?:u8|[uUL]))?"/, /"/, ESCAPE, LINE_END),
+  CHARACTER,
+];
+
+const CSHARP = [
+  ...C_COMMENTS,
+  tagged('string', /\$"{3,9}/, /"{3,9}/, /"+/, bracedCode(/\{/)),
+  tagged('string', /\$\$"{3,9}/, /"{3,9}/, /"+/, bracedCode(/\{(?=\{(?!\{))/)),
+  tagged('string', /"{3,9}/, /"{3,9}/, /"+/),
+  string(/\$@"|@\$"/, /"/, ignore(/""/), ...FORMAT_FIELD),
+  string(/@"/, /"/, ignore(/""/)),
+  string(/\$"/, /"/, ESCAPE, ...FORMAT_FIELD, LINE_END),
+  DOUBLE_QUOTED,
+  CHARACTER,
+];
+
+/** Quotes just before the closing delimiter belong to the string. */
+const TRIPLE_QUOTE_END = /"""(?!")/;
+
+const KOTLIN = [
+  ...NESTED_COMMENTS,
+  string(/"""/, TRIPLE_QUOTE_END, ...TEMPLATE),
+  string(/"/, /"/, ESCAPE, ...TEMPLATE, LINE_END),
+  CHARACTER,
+  BACKTICK_NAME,
+];
+
+const SCALA = [
+  ...NESTED_COMMENTS,
+  string(/(?<=\w)"""/, TRIPLE_QUOTE_END, ignore(/\$\$/), ...TEMPLATE),
+  string(/(?<=\w)"/, /"/, ESCAPE, ignore(/\$[$"]/), ...TEMPLATE, LINE_END),
+  string(/"""/, TRIPLE_QUOTE_END),
+  DOUBLE_QUOTED,
+  CHARACTER,
+  BACKTICK_NAME,
+];
+
+const SWIFT = [
+  ...NESTED_COMMENTS,
+  tagged('string', /#{1,9}"/, /"#{1,9}/, /#+/, parenthesizedCode(/\\#{1,9}\(/)),
+  string(/"""/, /"""/, parenthesizedCode(/\\\(/), ESCAPE),
+  string(/"/, /"/, parenthesizedCode(/\\\(/), ESCAPE, LINE_END),
+];
+
+const DART = [
+  ...NESTED_COMMENTS,
+  ...['"""', "'''", '"', "'"].flatMap((quote) => {
+    const [end, limit] = [new RegExp(quote), quote.length === 1 ? [LINE_END] : []];
+    return [string(new RegExp(`\\br${quote}`), end, ...limit), string(end, end, ESCAPE, ...TEMPLATE, ...limit)];
+  }),
+];
+
+const GROOVY = [
+  ...C_COMMENTS,
+  string(/"""/, /"""/, ESCAPE, ...TEMPLATE),
+  string(/'''/, /'''/, ESCAPE),
+  string(/"/, /"/, ESCAPE, ...TEMPLATE, LINE_END),
+  SINGLE_QUOTED,
+];
+
+const RUST = [
+  ...NESTED_COMMENTS,
+  tagged('string', /\b[bc]?r#{1,255}"/, /"#{1,255}/, /#+/),
+  string(/\b[bc]?r"/, /"/),
+  string(/(?:\b[bc])?"/, /"/, ESCAPE),
+  CHARACTER,
+];
+
+const RUBY_CODE = bracedCode(/#\{/);
+
+/** `%w[…]` and its relatives. The lowercase forms, except `%r` and `%x`, don't interpolate. */
+const RUBY_PERCENT_LITERALS = ['()', '[]', '{}', '<>', '||', '!!', '//'].flatMap(([open = '', end = '']) => {
+  const create = (prefix: string, tokens: SyntaxToken[]): SyntaxToken => {
+    const [pattern, closer] = [new RegExp(`%(?<![\\w)\\]]%)${prefix}\\${open}`), new RegExp(`\\${end}`)];
+    if (open === end) return string(pattern, closer, ...tokens);
+    return { pattern, enter: [balanced({ kind: 'string', tokens }, new RegExp(`\\${open}`), closer)] };
+  };
+  return [create('[qwi]', [ESCAPE]), create('[QWIrx]?', [ESCAPE, RUBY_CODE])];
+});
+
+const RUBY = [
+  HASH_COMMENT,
+  blockComment(/^=begin\b/, /^=end\b/),
+  ignore(/\$['"`/]|\?(?<!\S\?)['"#](?![\w'"])|\bdef [`/%]|:[/%`]/),
+  string(/"/, /"/, ESCAPE, RUBY_CODE),
+  string(/`/, /`/, ESCAPE, RUBY_CODE),
+  string(/'/, /'/, ESCAPE),
+  hereDocument(/<<[~-]?'\w{1,99}'/, /^[ \t]*\w+(?=\r?$)/),
+  hereDocument(/<<(?:[~-]?"\w{1,99}"|[~-]\w{1,99}|[A-Z]\w{0,99})/, /^[ \t]*\w+(?=\r?$)/, ignore(/\\./), RUBY_CODE),
+  // After a space and before another character, a slash starts a method's argument, as in `match /x/`.
+  regexLiteral(/\/(?:(?<=(?:^|[(,=[&|?{;~!]|=>)[ \t]*\/)|(?<= \/)(?![\s=]))/, RUBY_CODE),
+  ...RUBY_PERCENT_LITERALS,
+];
+
+const PHP_TEMPLATE: SyntaxToken[] = [bracedCode(/\{(?=\$)/), { pattern: /\$[A-Za-z_]\w*(?:->\w+)?/, kind: 'code' }];
+
+const PHP = [
+  // Text outside the PHP tags is output, not code.
+  enter(/\?>|(?<![^])<(?!\?)/, 'code', close(/<\?/)),
+  enter(/\/\/|#(?!\[)/, 'comment', close(/(?=\?>)/), LINE_END),
+  STAR_COMMENT,
+  string(/"/, /"/, ESCAPE, ...PHP_TEMPLATE),
+  string(/'/, /'/, ESCAPE),
+  hereDocument(/<<< ?'\w{1,99}'/, /^[ \t]*\w+/),
+  hereDocument(/<<< ?"?\w{1,99}"?/, /^[ \t]*\w+/, ignore(/\\./), ...PHP_TEMPLATE),
+];
+
+const LUA = [
+  tagged('comment', /--\[={0,99}\[/, /\]={0,99}(?=\])/, /=+/),
+  lineComment(/--/),
+  tagged('string', /\[={0,99}\[/, /\]={0,99}(?=\])/, /=+/),
+  ...QUOTED,
+];
+
+/** A hash inside `${name#prefix}` doesn't start a comment. */
+const SHELL_EXPANSIONS: SyntaxToken[] = [
+  parenthesizedCode(/\$\(/),
+  bracedCode(/\$\{/, ignore(/#/)),
+  { pattern: /\$(?:[A-Za-z_]\w*|[\d$])/, kind: 'code' },
+  { pattern: /`/, enter: [{ kind: 'code', tokens: [close(/`/)], isExpression: true }] },
+];
+
+const SHELL = [
+  ESCAPE,
+  WORD_HASH_COMMENT,
+  ignore(/<<</),
+  enter(/\(\(/, 'code', close(/\)\)/), LINE_END),
+  string(/\$'/, /'/, ESCAPE),
+  string(/'/, /'/),
+  string(/"/, /"/, ESCAPE, ...SHELL_EXPANSIONS),
+  bracedCode(/\$\{/, ignore(/#/)),
+  hereDocument(/<<-? ?(?:'\w[\w-]{0,99}'|"\w[\w-]{0,99}"|\\\w{1,99})/, HERE_DOCUMENT_END),
+  hereDocument(/<<-? ?[A-Za-z_][\w-]{0,99}/, HERE_DOCUMENT_END, ignore(/\\./), ...SHELL_EXPANSIONS),
+];
+
+/** Function bodies between `$$` are read as code. */
+const SQL = [
+  lineComment(/--/),
+  STAR_COMMENT,
+  string(/\b[Ee]'/, /'/, ESCAPE, ignore(/''/)),
+  string(/'/, /'/),
+  enter(/"/, 'code', close(/"/), LINE_END),
+  BACKTICK_NAME,
+];
+
+const HCL_TEMPLATE = [ignore(/\$\$\{|%%\{/), bracedCode(/[$%]\{/)];
+
+const HCL = [
+  ...C_COMMENTS,
+  HASH_COMMENT,
+  string(/"/, /"/, ESCAPE, ...HCL_TEMPLATE, LINE_END),
+  hereDocument(/<<-?\w[\w-]{0,99}/, HERE_DOCUMENT_END, ...HCL_TEMPLATE),
+];
+
+const YAML_COMMENT = lineComment(/#(?<!\S#)/);
+const yamlStrings = (after: string): SyntaxToken[] => [
+  string(new RegExp(`"(?<=${after}")`), /"/, ESCAPE),
+  string(new RegExp(`'(?<=${after}')`), /'/, ignore(/''/)),
+];
+/** A quote or bracket is special only at the start of a value, which can have an anchor or a tag. */
+const YAML_VALUE_START = String.raw`(?:^[ ?-]*|:[ \t]+)(?:[&!][\w!.-]* +)?`;
+const YAML_FLOW = balanced(
+  { kind: 'code', tokens: [YAML_COMMENT, ...yamlStrings(String.raw`(?:^|[[{,:]|![\w!]+) *`)] },
+  /[[{]/,
+  /[\]}]/,
+);
+
+/** A block scalar often holds a script, so it counts as code. It ends where the indentation returns to its key's. */
+const YAML_BLOCK: SyntaxToken = {
+  ...enter(/[|>](?<=(?:[:-]|[&!][\w!.-]+) +[|>])[\d+-]{0,2}(?=[ \t]*(?:#|$))/, 'code', {
+    ...close(/\n *(?=\S)/),
+    closes: (text, indentation) => text.length - 1 <= indentation.length,
+  }),
+  getTag: ({ input, index }) => {
+    const line = input.slice(input.lastIndexOf('\n', index) + 1, index);
+    return (line.includes(':') ? /^[ -]*/ : /^ */).exec(line)?.[0] ?? '';
+  },
+};
+
+const YAML: SyntaxToken[] = [
+  YAML_COMMENT,
+  ...yamlStrings(YAML_VALUE_START),
+  { pattern: new RegExp(`[[{](?<=${YAML_VALUE_START}[[{])`), enter: [YAML_FLOW] },
+  YAML_BLOCK,
+];
+
+const TOML = [
+  HASH_COMMENT,
+  string(/"""/, TRIPLE_QUOTE_END, ESCAPE),
+  string(/'''/, /'''(?!')/),
+  DOUBLE_QUOTED,
+  string(/'/, /'/, LINE_END),
+];
+
+const CSS = [STAR_COMMENT, ESCAPE, ...QUOTED, enter(/url\((?! *['"])/, 'code', close(/\)/), LINE_END)];
+
+const HTML: SyntaxToken[] = [
+  MARKUP_COMMENT,
+  {
+    pattern: /<script\b/,
+    enter: [
+      { kind: 'code', tokens: [close(/<\/script>/)], isExpression: true },
+      { kind: 'code', tokens: [close(/>/)] },
+    ],
+  },
+  enter(/<style\b/, 'code', close(/<\/style>/), ...CSS),
+];
+
+/** Code is to prose what a string is to code: quoted text that the file's own conventions don't apply to. */
+const MARKDOWN: SyntaxToken[] = [
+  MARKUP_COMMENT,
+  ignore(/\\./),
+  {
+    ...enter(/^[ \t>]*(?:[-*+] |\d{1,9}\. )?(?:`{3,99}(?![^`\n]*`)|~{3,99})/, 'string', {
+      ...close(/^[ \t>]*(?:`{3,99}|~{3,99})(?=[ \t]*$)/),
+      closes: (text, fence) => text.includes(fence),
+    }),
+    getTag: ([text]) => /[`~]+/.exec(text)?.[0] ?? '',
+  },
+  tagged('string', /`{1,9}/, /`{1,9}/, /`+/, close(/(?=\n[ \t]*$)/)),
+];
+
+export const LANGUAGES: readonly Language[] = [
+  { name: 'C', files: '.c .h', tokens: C },
+  { name: 'C#', files: '.cs .csx', tokens: CSHARP },
+  { name: 'C++', files: '.cc .cpp .cxx .hh .hpp .hxx .cu .cuh', tokens: C },
+  { name: 'CSS', files: '.css', tokens: CSS },
+  { name: 'Dart', files: '.dart', tokens: DART },
+  { name: 'Dockerfile', files: 'dockerfile containerfile .dockerfile', tokens: [lineComment(/^[ \t]*#/), ...QUOTED] },
+  { name: 'Go', files: '.go', tokens: [...C_COMMENTS, DOUBLE_QUOTED, string(/`/, /`/), CHARACTER] },
+  { name: 'Groovy', files: '.groovy .gradle jenkinsfile', tokens: GROOVY },
+  { name: 'HCL', files: '.hcl .tf .tfvars', tokens: HCL },
+  { name: 'HTML', files: '.html .htm .vue .svelte', tokens: TYPESCRIPT, outerTokens: HTML },
+  { name: 'Java', files: '.java', tokens: [...C_COMMENTS, string(/"""/, /"""/, ESCAPE), DOUBLE_QUOTED, CHARACTER] },
+  { name: 'JavaScript', files: '.js .jsx .mjs .cjs', tokens: JAVASCRIPT },
+  { name: 'JSON', files: '.json .jsonc .json5', tokens: [...C_COMMENTS, ...QUOTED] },
+  { name: 'Kotlin', files: '.kt .kts', tokens: KOTLIN },
+  { name: 'Lua', files: '.lua', tokens: LUA },
+  { name: 'Makefile', files: 'makefile gnumakefile .mk', tokens: [WORD_HASH_COMMENT, ...QUOTED] },
+  { name: 'Markdown', files: '.md .mdx .mdc .markdown', tokens: MARKDOWN },
+  { name: 'Objective-C', files: '.m .mm', tokens: C },
+  { name: 'PHP', files: '.php', tokens: PHP },
+  { name: 'Protocol Buffers', files: '.proto', tokens: [...C_COMMENTS, ...QUOTED] },
+  { name: 'Python', files: '.py .pyi .bzl', tokens: PYTHON },
+  { name: 'Ruby', files: '.rb .rake .gemspec gemfile rakefile', tokens: RUBY },
+  { name: 'Rust', files: '.rs', tokens: RUST },
+  { name: 'Scala', files: '.scala .sbt', tokens: SCALA },
+  { name: 'SCSS', files: '.scss .less', tokens: [SLASH_COMMENT, ...CSS] },
+  { name: 'Shell', files: '.sh .bash .zsh', tokens: SHELL },
+  { name: 'SQL', files: '.sql', tokens: SQL },
+  { name: 'Swift', files: '.swift', tokens: SWIFT },
+  { name: 'TOML', files: '.toml', tokens: TOML },
+  { name: 'TSX', files: '.tsx', tokens: JAVASCRIPT },
+  { name: 'TypeScript', files: '.ts .mts .cts', tokens: TYPESCRIPT },
+  { name: 'XML', files: '.xml .svg .csproj', tokens: [MARKUP_COMMENT] },
+  { name: 'YAML', files: '.yml .yaml', tokens: YAML },
+];

@@ -1,0 +1,98 @@
+/**
+ * The building blocks of the language table. The lexer keeps a stack of modes, and a token can enter or leave a mode.
+ * Patterns match delimiters only, never a whole literal, so an unclosed literal can't make the lexer backtrack.
+ */
+
+export type SyntaxKind = 'code' | 'comment' | 'string';
+
+export interface Mode {
+  readonly kind: SyntaxKind;
+  /** The earliest match wins, then the first token in the list. */
+  readonly tokens: readonly SyntaxToken[];
+  /** Whether the language's own tokens apply too, as they do inside an interpolation. */
+  readonly isExpression?: true;
+}
+
+export interface SyntaxToken {
+  /** Has no capturing groups and no flags. `^` and `$` match at each line. */
+  readonly pattern: RegExp;
+  /** Defaults to the kind of the mode that the token enters, or else of the current mode. */
+  readonly kind?: SyntaxKind;
+  /** The modes to push, innermost last. */
+  readonly enter?: readonly Mode[];
+  /** The number of modes to pop. */
+  readonly leave?: number;
+  /** Returns what the closing delimiter has to repeat, such as the name of a here document. */
+  readonly getTag?: (match: RegExpExecArray) => string;
+  /** Whether this match closes a literal that was opened with `tag`. */
+  readonly closes?: (text: string, tag: string) => boolean;
+}
+
+/** Consumes text that would otherwise look like a delimiter. */
+export const ignore = (pattern: RegExp): SyntaxToken => ({ pattern });
+
+export const close = (pattern: RegExp): SyntaxToken => ({ pattern, leave: 1 });
+
+export const ESCAPE = ignore(/\\[^]/);
+
+/** Ends a single-line literal that was never closed, so that one stray quote affects only its own line. */
+export const LINE_END = close(/(?=\n)|(?![^])/);
+
+/** Matches a variable that is interpolated without brackets, such as `$name`. */
+export const VARIABLE: SyntaxToken = { pattern: /\$[A-Za-z_]\w*/, kind: 'code' };
+
+export const enter = (pattern: RegExp, kind: SyntaxKind, ...tokens: SyntaxToken[]): SyntaxToken => ({
+  pattern,
+  enter: [{ kind, tokens }],
+});
+
+export const lineComment = (start: RegExp): SyntaxToken => enter(start, 'comment', LINE_END);
+
+export const blockComment = (start: RegExp, end: RegExp): SyntaxToken => enter(start, 'comment', close(end));
+
+/** A string literal. The `inside` tokens take precedence over `end`. */
+export const string = (start: RegExp, end: RegExp, ...inside: SyntaxToken[]): SyntaxToken =>
+  enter(start, 'string', ...inside, close(end));
+
+/** Creates a mode that ends at `end`, not counting the ones that close a nested `open`. */
+export function balanced(mode: Mode, open: RegExp, end: RegExp): Mode {
+  const tokens = [...mode.tokens, close(end)];
+  const nested = { ...mode, tokens };
+  tokens.push({ pattern: open, enter: [nested] });
+  return nested;
+}
+
+const EXPRESSION: Mode = { kind: 'code', tokens: [], isExpression: true };
+
+/** Code inside a string that runs up to the matching `}`. */
+export const bracedCode = (start: RegExp, ...inside: SyntaxToken[]): SyntaxToken => ({
+  pattern: start,
+  enter: [balanced({ ...EXPRESSION, tokens: inside }, /\{/, /\}/)],
+});
+
+/** Code inside a string that runs up to the matching `)`. */
+export const parenthesizedCode = (start: RegExp): SyntaxToken => ({
+  pattern: start,
+  enter: [balanced(EXPRESSION, /\(/, /\)/)],
+});
+
+/** A literal whose closing delimiter repeats a part of the opening one, such as Rust's `r##"…"##`. */
+export function tagged(
+  kind: SyntaxKind,
+  start: RegExp,
+  end: RegExp,
+  tag: RegExp,
+  ...inside: SyntaxToken[]
+): SyntaxToken {
+  const readTag = (text: string): string => tag.exec(text)?.[0] ?? '';
+  const closer: SyntaxToken = { ...close(end), closes: (text, opening) => readTag(text) === opening };
+  return { ...enter(start, kind, closer, ...inside), getTag: ([text]) => readTag(text) };
+}
+
+/** A here document. Its text starts on the next line, and the rest of the opening line is still code. */
+export function hereDocument(start: RegExp, end: RegExp, ...inside: SyntaxToken[]): SyntaxToken {
+  const token = tagged('string', start, end, /\w[\w-]*/, ...inside);
+  // Of two here documents on one line, the second is read as code.
+  const restOfLine: Mode = { ...EXPRESSION, tokens: [LINE_END, ignore(/<</)] };
+  return { ...token, enter: [...(token.enter ?? []), restOfLine] };
+}
