@@ -14,8 +14,8 @@ type Violation = ProjectCheck['violations'][number];
 const TIMESTAMP_TOLERANCE_MS = 2_000;
 
 /** Identifies a violation even after its line has moved or was indented. */
-const toFingerprint = ({ file, rule, kind, pattern, lineText }: Violation): string =>
-  sha256Hex([file, rule.id, kind === 'forbid' ? lineText.trim() : pattern].join('\n')).slice(0, 12);
+const toFingerprint = ({ file, rule, detail, pattern, lineText }: Violation): string =>
+  sha256Hex([file, rule.id, detail === undefined ? lineText.trim() : pattern].join('\n')).slice(0, 12);
 
 export async function recordBaseline(root: string): Promise<Pick<AgentTurn, 'head' | 'known'>> {
   const rules = loadProjectRules(root);

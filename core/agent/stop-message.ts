@@ -17,9 +17,9 @@ const MAX_PER_RULE = 10;
 const MAX_REASON_LENGTH = 300;
 const MAX_EXCERPT_LENGTH = 120;
 
-function formatViolation({ file, line, column, kind, pattern, lineText }: FileViolation): string {
+function formatViolation({ file, line, column, detail, lineText }: FileViolation): string {
   const path = toSingleLine(file, 200);
-  if (kind === 'require') return `  ${path}: nothing in this file matches ${toSingleLine(pattern, MAX_EXCERPT_LENGTH)}`;
+  if (detail !== undefined) return `  ${path}: ${toSingleLine(detail, MAX_REASON_LENGTH)}`;
   const start = lineText.length > MAX_EXCERPT_LENGTH ? Math.max(0, column - MAX_EXCERPT_LENGTH / 3) : 0;
   const excerpt = lineText.slice(start, start + 2 * MAX_EXCERPT_LENGTH).toWellFormed();
   return `  ${path}:${line}: ${toSingleLine(excerpt.trim(), MAX_EXCERPT_LENGTH)}`;

@@ -1,14 +1,15 @@
 /** Finds rule violations in a file's text. The CLI, agent hooks and the language server all use this module. */
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './agent-block';
-import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
+import { lazy } from '../base/lazy';
 import { toSingleLine } from '../entry/untrusted-text';
+import type { Check, FileCheck, LineMatch, ScannedFile, WholeFileFinding } from './check-kind';
 import { normalizeNewlines } from './decode';
 import { findIgnoreComments, IGNORE_MARKER, type IgnoreComment } from './ignore-comments';
-import { MAX_VIOLATIONS } from './limits';
-import { hasPatterns, refersToRule, type Rule, type RuleProblem } from './model';
+import { getFileChecks, hasPatterns, refersToRule, type Rule, type RuleProblem } from './model';
 import { type FileFindings, findAddedFindings } from './new-lines';
-import { createPatternFilter, type Pattern, type PatternFilter } from './patterns';
+import { createIncrementalSearch, createPatternSearch, listLinePatterns, type PatternSearch } from './pattern-search';
+import { createPatternFilter } from './patterns';
 import { getRulesForPath, type RuleSet } from './rule-set';
 
 export interface CheckedText {
@@ -29,17 +30,21 @@ interface FindingBase {
   readonly endColumn: number;
   readonly lineText: string;
   readonly isNew: boolean;
+  /** What is wrong, if the finding concerns the whole file. Such a finding is reported at the start of the file. */
+  readonly detail?: string | undefined;
 }
 
 export interface RuleViolation extends FindingBase {
-  /** A `require` violation applies to the whole file and is reported at the start of the file. */
-  readonly kind: 'forbid' | 'require';
   readonly rule: Rule;
+  readonly check: Check;
+  /** The check's kind and pattern. */
+  readonly kind: string;
   readonly pattern: string;
+  /** The check's message, or else the rule's title. */
+  readonly message: string;
 }
 
 export interface RuleIgnore extends FindingBase {
-  readonly kind: 'ignore';
   /** The rule's ID or name, as written in the comment. */
   readonly reference: string;
   readonly reason: string;
@@ -52,8 +57,10 @@ export interface TextCheck {
   readonly ignores: readonly RuleIgnore[];
 }
 
-type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean };
+type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean; readonly amount?: number };
 type Scan = FileFindings<Finding>;
+
+const isIgnore = (finding: RuleViolation | RuleIgnore): finding is RuleIgnore => 'reference' in finding;
 
 /**
  * Returns the one-based line range of the ctx block in `AGENTS.md`. The block quotes rules, so checking it would
@@ -64,35 +71,40 @@ function findGeneratedLines(path: string, lines: readonly string[]): readonly [f
   return first === -1 ? [0, 0] : [first + 1, lines.indexOf(AGENT_BLOCK_END, first) + 1];
 }
 
-/** Finds forbidden text. Each line is reported at most once per rule, for the first pattern that matches. */
-function* findForbidden(
-  rule: Rule,
-  candidates: ReadonlySet<Pattern>,
-  getLines: () => readonly string[],
-): Generator<Finding> {
-  const patterns = rule.forbid.filter((pattern) => candidates.has(pattern));
-  if (patterns.length === 0) return;
-  for (const [index, lineText] of getLines().entries()) {
-    for (const { find, source: pattern } of patterns) {
-      const match = find(lineText);
-      if (match === undefined) continue;
-      const position = { line: index + 1, column: match.start + 1, endColumn: match.end + 1 };
-      yield { kind: 'forbid', rule, pattern, ...position, lineText, isNew: true };
-      break;
-    }
-  }
+/** Creates a violation that concerns a whole file. */
+export const createFileViolation = (rule: Rule, check: Check, detail: string | undefined): RuleViolation => ({
+  rule,
+  check,
+  kind: check.kind,
+  pattern: check.pattern,
+  message: check.message ?? rule.title,
+  detail,
+  line: 1,
+  column: 1,
+  endColumn: 1,
+  lineText: '',
+  isNew: true,
+});
+
+function toFinding(rule: Rule, check: FileCheck, found: LineMatch | WholeFileFinding, file: ScannedFile): Finding {
+  if ('detail' in found) return { ...createFileViolation(rule, check, found.detail), ...found };
+  const { line, start, end } = found;
+  const position = { line, column: start + 1, endColumn: end + 1, lineText: file.getLines()[line - 1] ?? '' };
+  return { ...createFileViolation(rule, check, undefined), ...position };
 }
 
-function findMissing(rule: Rule, isPresent: (pattern: Pattern) => boolean): Finding[] {
-  const position = { line: 1, column: 1, endColumn: 1, lineText: '', isNew: true };
-  return rule.require
-    .filter((pattern) => !isPresent(pattern))
-    .map(({ source }) => ({
-      kind: 'require',
-      rule,
-      pattern: source,
-      ...position,
-    }));
+/** Runs a rule's checks. Each line is reported at most once, for the first check that it violates. */
+function findRuleViolations(rule: Rule, file: ScannedFile): Finding[] {
+  const reported = new Set<number>();
+  return getFileChecks(rule).flatMap((check) =>
+    check.findViolations(file).flatMap((found) => {
+      if ('line' in found) {
+        if (reported.has(found.line)) return [];
+        reported.add(found.line);
+      }
+      return [toFinding(rule, check, found, file)];
+    }),
+  );
 }
 
 /** Marks the violations that are suppressed by ignore comments, and adds a finding for each comment. */
@@ -102,9 +114,9 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   const byLine = groupBy(effective, ({ line }) => line);
   const used = new Set<IgnoreComment>();
   const marked = violations.map((finding): Finding => {
-    if (finding.kind === 'ignore') return finding;
-    const { kind, line, rule } = finding;
-    const nearby = kind === 'require' ? effective : [line, line - 1].flatMap((number) => byLine.get(number) ?? []);
+    if (isIgnore(finding)) return finding;
+    const { detail, line, rule } = finding;
+    const nearby = detail !== undefined ? effective : [line, line - 1].flatMap((number) => byLine.get(number) ?? []);
     const matching = nearby.filter((comment) => refersToRule(comment.rule, rule));
     for (const comment of matching) used.add(comment);
     return { ...finding, isIgnored: matching.length > 0 };
@@ -114,7 +126,6 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
     const state = reason === '' ? 'no-reason' : used.has(comment) ? 'used' : 'unused';
     const position = { line, column: start + 1, endColumn: end + 1, lineText: lines[line - 1] ?? '' };
     return {
-      kind: 'ignore',
       reference,
       reason,
       state,
@@ -125,83 +136,18 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   return [...marked, ...ignores];
 }
 
-/** Finds the forbidden text in a file. `text` has normalized line endings. */
-type ForbiddenSearch = (text: string, getLines: () => readonly string[]) => Finding[];
-
-function addWithinLimit(findings: Finding[], finding: Finding): void {
-  if (findings.push(finding) <= MAX_VIOLATIONS || finding.kind === 'ignore') return;
-  const advice = `Exclude it from ${finding.rule.id}, or narrow the patterns.`;
-  throw new HubError('too_large', `The file has more than ${MAX_VIOLATIONS} matches. ${advice}`);
-}
-
-function createSearch(rules: readonly Rule[], filterPatterns: PatternFilter): ForbiddenSearch {
-  const patterns = rules.flatMap(({ forbid }) => forbid);
-  return (text, getLines) => {
-    const candidates = new Set(filterPatterns(text, patterns));
-    const findings: Finding[] = [];
-    for (const rule of rules) {
-      for (const finding of findForbidden(rule, candidates, getLines)) addWithinLimit(findings, finding);
-    }
-    return findings;
-  };
-}
-
-/** Limits a search to the lines that weren't in the last text. This works because `forbid` matches single lines. */
-function withLineCache(search: ForbiddenSearch): ForbiddenSearch {
-  let cache = new Map<string, readonly Finding[]>();
-  return (_text, getLines) => {
-    const unseen = [...new Set(getLines().filter((line) => !cache.has(line)))];
-    const found = groupBy(
-      search(unseen.join('\n'), () => unseen),
-      ({ lineText }) => lineText,
-    );
-    // Build a new cache, because a line is a slice of its text and would keep that whole version in memory.
-    const next = new Map<string, readonly Finding[]>();
-    const findings: Finding[] = [];
-    for (const [index, lineText] of getLines().entries()) {
-      const matches = cache.get(lineText) ?? found.get(lineText) ?? [];
-      const inLine = matches.map((finding) => ({ ...finding, line: index + 1, lineText }));
-      next.set(lineText, inLine);
-      for (const finding of inLine) addWithinLimit(findings, finding);
-    }
-    cache = next;
-    return findings;
-  };
-}
-
-/** Returns a function that tests whether a text contains a `require` pattern. */
-type RequiredSearch = (text: string) => (pattern: Pattern) => boolean;
-
-/** Looks for many `require` patterns in one pass. They can span lines, so every edit needs a scan of the whole text. */
-function createCombinedSearch(rules: readonly Rule[]): RequiredSearch {
-  const patterns = rules.flatMap(({ require }) => require);
-  const filterPatterns = createPatternFilter(patterns);
-  return (text) => {
-    const candidates = new Set(filterPatterns(text, patterns));
-    // The filter passes patterns with text anchors without testing them.
-    return (pattern) => (pattern.hasTextAnchors ? pattern.test(text) : candidates.has(pattern));
-  };
-}
-
-function scanText(
-  rules: readonly Rule[],
-  path: string,
-  rawText: string,
-  search: ForbiddenSearch,
-  searchRequired: RequiredSearch = (text) => (pattern) => pattern.test(text),
-): Scan {
+function scanText(rules: readonly Rule[], path: string, rawText: string, search: PatternSearch): Scan {
   const text = normalizeNewlines(rawText);
-  let lines: string[] | undefined;
   // Split lazily, because most files have no match and never need to be split into lines.
-  const getLines = (): string[] => (lines ??= text === '' ? [] : text.replace(/\n$/, '').split('\n'));
-  const isPresent = searchRequired(text);
-  let findings = [...rules.flatMap((rule) => findMissing(rule, isPresent)), ...search(text, getLines)];
+  const getLines = lazy(() => (text === '' ? [] : text.replace(/\n$/, '').split('\n')));
+  const file: ScannedFile = { path, text, getLines, ...search(text, getLines) };
+  let findings = rules.flatMap((rule) => findRuleViolations(rule, file));
   if (IGNORE_MARKER.test(text)) findings = applyIgnores(findings, getLines());
   if (findings.length === 0) return { lines: [], findings };
   const [first, last] = findGeneratedLines(path, getLines());
   return {
     lines: getLines(),
-    findings: findings.filter(({ kind, line }) => kind === 'require' || line < first || line > last),
+    findings: findings.filter(({ detail, line }) => detail !== undefined || line < first || line > last),
   };
 }
 
@@ -215,18 +161,27 @@ function createFindingKeys(): (finding: Finding) => string {
   const ids = new Map<string, number>();
   const getId = (text: string): number => ids.get(text) ?? ids.set(text, ids.size).size - 1;
   return (finding) => {
-    if (finding.kind === 'ignore') return `${finding.state} ${finding.reference} ${getId(finding.reason)}`;
-    const text = finding.kind === 'forbid' ? finding.lineText.trim() : finding.pattern;
+    if (isIgnore(finding)) return `${finding.state} ${finding.reference} ${getId(finding.reason)}`;
+    const text = finding.detail === undefined ? finding.lineText.trim() : finding.pattern;
     // Removing an ignore comment changes the key, so the previously suppressed violation counts as new.
     return `${finding.kind} ${finding.rule.id} ${finding.isIgnored === true} ${getId(text)}`;
   };
+}
+
+/** Finds the violations that the previous version also had, but with a smaller amount. */
+function findGrown(current: Scan, previous: Scan, getKey: (finding: Finding) => string): Finding[] {
+  const selectMeasured = ({ findings }: Scan): Finding[] => findings.filter(({ amount }) => amount !== undefined);
+  const amounts = new Map(selectMeasured(previous).map((finding) => [getKey(finding), finding.amount]));
+  return selectMeasured(current).filter((finding) => (finding.amount ?? 0) > (amounts.get(getKey(finding)) ?? 0));
 }
 
 /** @param scanPrevious only called if the current version has findings */
 function compareScans(rules: readonly Rule[], current: Scan, scanPrevious: () => readonly Scan[]): TextCheck {
   const previous = current.findings.length === 0 ? [] : scanPrevious();
   const getFindingKey = createFindingKeys();
-  const added = previous.map((scan) => new Set(findAddedFindings(current, scan, getFindingKey)));
+  const added = previous.map(
+    (scan) => new Set([...findAddedFindings(current, scan, getFindingKey), ...findGrown(current, scan, getFindingKey)]),
+  );
   const findings = current.findings
     .filter(({ isIgnored }) => isIgnored !== true)
     .map((finding) => ({ ...finding, isNew: added.every((findings) => findings.has(finding)) }))
@@ -235,8 +190,8 @@ function compareScans(rules: readonly Rule[], current: Scan, scanPrevious: () =>
   const isProse = ({ state, reference }: RuleIgnore): boolean =>
     state === 'no-reason' && !rules.some((rule) => refersToRule(reference, rule));
   return {
-    violations: findings.flatMap((finding) => (finding.kind === 'ignore' ? [] : [finding])),
-    ignores: findings.flatMap((finding) => (finding.kind === 'ignore' && !isProse(finding) ? [finding] : [])),
+    violations: findings.flatMap((finding) => (isIgnore(finding) ? [] : [finding])),
+    ignores: findings.flatMap((finding) => (isIgnore(finding) && !isProse(finding) ? [finding] : [])),
   };
 }
 
@@ -246,7 +201,7 @@ function compareScans(rules: readonly Rule[], current: Scan, scanPrevious: () =>
  */
 export function checkText(set: RuleSet, file: CheckedText, applicable = getRulesForPath(set, file.path)): TextCheck {
   const rules = applicable.filter(hasPatterns);
-  const search = createSearch(rules, set.filterPatterns);
+  const search = createPatternSearch(rules.flatMap(getFileChecks), set.filterPatterns);
   const scan = (text: string): Scan => scanText(rules, file.path, text, search);
   return compareScans(rules, scan(file.text), () => (file.previous ?? []).map(scan));
 }
@@ -255,13 +210,12 @@ export type IncrementalCheck = (text: string, previous: readonly string[]) => Te
 
 /**
  * Returns a function that checks a file while it is being edited. The results are the same as with {@link checkText},
- * but `forbid` patterns run only on changed lines, and each previous version is scanned only once.
+ * but line patterns run only on changed lines, and each previous version is scanned only once.
  */
 export function createIncrementalCheck(set: RuleSet, path: string, applicable: readonly Rule[]): IncrementalCheck {
   const rules = applicable.filter(hasPatterns);
-  const search = withLineCache(createSearch(rules, set.filterPatterns));
-  const searchRequired = createCombinedSearch(rules);
-  const scan = (text: string): Scan => scanText(rules, path, text, search, searchRequired);
+  const search = createIncrementalSearch(rules.flatMap(getFileChecks), set.filterPatterns);
+  const scan = (text: string): Scan => scanText(rules, path, text, search);
   let previousScans = new Map<string, Scan>();
   return (text, previous) =>
     compareScans(rules, scan(text), () => {
@@ -280,9 +234,10 @@ export function describeIgnoreProblem({ state, reference }: Pick<RuleIgnore, 'st
 
 /** Reports each example for which the rule's patterns give the wrong result. */
 export function checkRuleExamples(rule: Rule): RuleProblem[] {
-  const search = createSearch([rule], createPatternFilter(rule.forbid));
+  const checks = getFileChecks(rule);
+  const search = createPatternSearch(checks, createPatternFilter(listLinePatterns(checks)));
   const breaksRule = (text: string): boolean =>
-    scanText([rule], '', text, search).findings.some(({ kind }) => kind !== 'ignore');
+    scanText([rule], '', text, search).findings.some((finding) => !isIgnore(finding));
   const { pass, fail, line } = rule.examples;
   return [
     ...pass.filter(breaksRule).map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),

@@ -9,6 +9,23 @@ export function describeRuleScope({ scope, globs }: Rule): string {
   return scope === 'always' ? 'Every change' : 'On demand (no globs)';
 }
 
+/** Returns a rule's text and settings for JSON output. `forbid` and `require` are older than `checks`. */
+export function toRuleDetailsJson({ title, body, scope, globs, checks, severity, examples }: Rule): object {
+  const listPatterns = (name: string): string[] =>
+    checks.flatMap(({ kind, pattern }) => (kind === name ? [pattern] : []));
+  return {
+    title,
+    body,
+    scope,
+    globs,
+    forbid: listPatterns('forbid'),
+    require: listPatterns('require'),
+    checks: checks.map(({ kind, value, description }) => ({ kind, value, description })),
+    severity,
+    examples: { pass: examples.pass, fail: examples.fail },
+  };
+}
+
 export function describeRuleException({ paths, until, reason }: RuleException): string {
   const where = paths.length === 0 ? '' : ` for ${paths.join(', ')}`;
   return `Off${where}${until === undefined ? '' : ` until ${until}`}: ${toSingleLine(reason)}`;

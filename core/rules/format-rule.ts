@@ -1,5 +1,7 @@
 /** Formats a rule in ctx's own file format. `parseRuleFile` parses the result back into the same rule. */
+import { groupBy } from '../base/group-by';
 import { escapeLine } from '../entry/untrusted-text';
+import type { CheckDefinition, SettingValue } from './check-kind';
 import type { Rule, RuleExamples, RuleScope, RuleSeverity } from './model';
 
 /** A rule as plain data. */
@@ -8,23 +10,19 @@ export interface RuleDefinition {
   readonly body: string;
   readonly scope: RuleScope;
   readonly globs: readonly string[];
-  readonly forbid: readonly string[];
-  readonly require: readonly string[];
+  readonly checks: readonly CheckDefinition[];
   readonly severity: RuleSeverity;
   readonly examples: RuleExamples;
 }
 
 export function toRuleDefinition(rule: Rule): RuleDefinition {
   const { title, body, scope, globs, severity, examples } = rule;
-  const forbid = rule.forbid.map(({ source }) => source);
-  const require = rule.require.map(({ source }) => source);
   return {
     title,
     body,
     scope,
     globs,
-    forbid,
-    require,
+    checks: rule.checks.map(({ kind, value }) => ({ kind, value })),
     severity,
     examples: { pass: examples.pass, fail: examples.fail },
   };
@@ -41,23 +39,45 @@ const quote = (text: string): string =>
     ? `'${text.replaceAll("'", "''")}'`
     : JSON.stringify(text).replaceAll(/[^ -~]/g, escapeCodeUnit);
 
-const formatList = (items: readonly string[]): string => `[${items.map(quote).join(', ')}]`;
+const isList = (value: SettingValue): value is readonly SettingValue[] => Array.isArray(value);
 
-function formatPatterns(key: string, patterns: readonly string[]): string[] {
-  if (patterns.length <= 1) return patterns.map((pattern) => `${key}: ${quote(pattern)}`);
-  return [`${key}:`, ...patterns.map((pattern) => `  - ${quote(pattern)}`)];
+/** Formats a value on one line. */
+function formatValue(value: SettingValue): string {
+  if (typeof value === 'string') return quote(value);
+  if (isList(value)) return `[${value.map(formatValue).join(', ')}]`;
+  const fields = Object.entries(value).map(([key, field]) => `${quote(key)}: ${formatValue(field)}`);
+  return `{ ${fields.join(', ')} }`;
+}
+
+/**
+ * Formats the checks of one kind. A mapping gets a line for each field, because ctx 0.2.0 rejects that form but would
+ * mistake a mapping on one line for a pattern.
+ */
+function formatChecks(kind: string, checks: readonly CheckDefinition[]): string[] {
+  const items = checks.map(({ value }) =>
+    typeof value === 'string' || isList(value)
+      ? [formatValue(value)]
+      : Object.entries(value).map(([key, field]) => `${key}: ${formatValue(field)}`),
+  );
+  const [first = []] = items;
+  if (items.length > 1) {
+    return [
+      `${kind}:`,
+      ...items.flatMap((lines) => lines.map((line, index) => (index === 0 ? '  - ' : '    ') + line)),
+    ];
+  }
+  return first.length === 1 ? [`${kind}: ${first.join()}`] : [`${kind}:`, ...first.map((line) => `  ${line}`)];
 }
 
 /** Returns the lines of the front matter. */
 export function formatRuleSettings(rule: RuleDefinition): string[] {
   const examples = (['pass', 'fail'] as const)
     .filter((kind) => rule.examples[kind].length > 0)
-    .map((kind) => `  ${kind}: ${formatList(rule.examples[kind])}`);
+    .map((kind) => `  ${kind}: ${formatValue(rule.examples[kind])}`);
   return [
     ...(rule.scope === 'on-demand' ? ['alwaysApply: false'] : []),
-    ...(rule.globs.length > 0 ? [`globs: ${formatList(rule.globs)}`] : []),
-    ...formatPatterns('forbid', rule.forbid),
-    ...formatPatterns('require', rule.require),
+    ...(rule.globs.length > 0 ? [`globs: ${formatValue(rule.globs)}`] : []),
+    ...[...groupBy(rule.checks, ({ kind }) => kind)].flatMap(([kind, checks]) => formatChecks(kind, checks)),
     ...(rule.severity === 'error' ? ['severity: error'] : []),
     ...(examples.length > 0 ? ['examples:', ...examples] : []),
   ];

@@ -6,6 +6,7 @@ import { parseDocument } from 'yaml';
 import { HubError } from '../base/errors';
 import { expandIndentTabs } from './decode';
 import { splitGlobList } from './globs';
+import { MAX_RULE_PATTERNS } from './limits';
 
 export interface RuleSetting {
   /** The setting's name, as written. */
@@ -122,6 +123,8 @@ export function readSettingPatterns(setting: RuleSetting): string[] {
   else if (lines.length === 1 && !/^\[\s*(?:'[^']*'|"[^"]*")\s*(?:,|\]?$)/.test(lines.join())) {
     patterns = lines.map(readUnquotedPattern);
   } else throw new HubError('bad_data', 'Expected a pattern or a list of patterns, each in single quotes.');
+  if (patterns.length > MAX_RULE_PATTERNS)
+    throw new HubError('bad_data', `The limit is ${MAX_RULE_PATTERNS} patterns.`);
   // In double quotes, YAML turns `\b` into a backspace, but the author means a word boundary.
   return patterns.map((pattern) => pattern.replaceAll('\b', '\\b').replace(/\n$/, ''));
 }

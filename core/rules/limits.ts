@@ -11,7 +11,7 @@ export const MAX_FRONT_MATTER_LENGTH = 16 * 1024;
 export const MAX_RULE_NAME_LENGTH = 100;
 export const MAX_RULE_TITLE_LENGTH = 200;
 
-/** The maximum number of patterns per rule. The limit applies separately to `forbid` and `require`. */
+/** The maximum number of patterns per rule. The limit applies separately to each setting. */
 export const MAX_RULE_PATTERNS = 20;
 export const MAX_PATTERN_LENGTH = 1000;
 /**

@@ -1,7 +1,7 @@
 /** The rule model, shared by the parsers, the checker and all other code that uses rules. */
+import type { Check, FileCheck } from './check-kind';
 import type { PathMatcher } from './globs';
 import { MAX_RULE_NAME_LENGTH } from './limits';
-import type { Pattern } from './patterns';
 
 /** Paths relative to the project root. */
 export const RULES_DIR = '.context/rules';
@@ -33,8 +33,7 @@ export interface Rule {
   readonly globs: readonly string[];
   /** Whether the rule's scope includes a path. Ignores the project's exceptions. */
   readonly matchesPath: PathMatcher;
-  readonly forbid: readonly Pattern[];
-  readonly require: readonly Pattern[];
+  readonly checks: readonly Check[];
   readonly severity: RuleSeverity;
   readonly examples: RuleExamples & { readonly line: number };
   /** Where the rule is defined, relative to the project. */
@@ -53,7 +52,13 @@ export interface RuleProblem {
   readonly message: string;
 }
 
-export const hasPatterns = (rule: Rule): boolean => rule.forbid.length > 0 || rule.require.length > 0;
+export const hasChecks = (rule: Rule): boolean => rule.checks.length > 0;
+
+/** Returns the checks that look at a file's text. */
+export const getFileChecks = (rule: Rule): FileCheck[] => rule.checks.filter((check) => check.subject === 'file');
+
+/** Whether the rule has a check that looks at a file's text. */
+export const hasPatterns = (rule: Rule): boolean => rule.checks.some(({ subject }) => subject === 'file');
 
 /**
  * Converts text to a name made of lowercase letters, digits and single `.`, `_` or `-` separators. The result may be

@@ -1,4 +1,4 @@
-/** Compiles `forbid` and `require` patterns, which use RE2 syntax and are matched in linear time. */
+/** Compiles the patterns of checks, which use RE2 syntax and are matched in linear time. */
 import { RE2JS, RE2JSException, RE2Set } from 're2js';
 import { HubError } from '../base/errors';
 import { lazy } from '../base/lazy';
@@ -18,6 +18,9 @@ export interface Pattern extends Regex {
    */
   readonly isSimple: boolean;
 }
+
+/** Whether a pattern is matched against one line at a time, or against a whole text. */
+export type PatternScope = 'line' | 'text';
 
 /** Matches one token: quoted text, an escape, a character class, a counted repetition, or any other character. */
 const TOKEN =
@@ -88,7 +91,7 @@ function explainSyntaxError(error: RE2JSException, source: string): string {
  * Compiles a pattern.
  * @throws HubError `bad_data` if the pattern is invalid, too large, or unsuitable for its setting
  */
-export function compilePattern(source: string, setting: 'forbid' | 'require'): Pattern {
+export function compilePattern(source: string, setting: string, scope: PatternScope = 'line'): Pattern {
   const invalid = (reason: string): HubError =>
     new HubError('bad_data', `Invalid ${setting} pattern "${toSingleLine(source, 60)}": ${reason}.`);
   if (source.length > MAX_PATTERN_LENGTH) throw invalid(`it is longer than ${MAX_PATTERN_LENGTH} characters`);
@@ -99,8 +102,8 @@ export function compilePattern(source: string, setting: 'forbid' | 'require'): P
   }
   const size = expandedSize + estimateClassCost(source, tokens);
   if (size > MAX_PATTERN_SIZE) throw invalid('it has too many large Unicode classes or ranges');
-  if (setting === 'forbid' && (tokens.includes('\\n') || tokens.includes('\n'))) {
-    throw invalid("forbid matches one line at a time, so it can't contain a line break");
+  if (scope === 'line' && (tokens.includes('\\n') || tokens.includes('\n'))) {
+    throw invalid(`${setting} matches one line at a time, so it can't contain a line break`);
   }
   let regex: Regex;
   try {

@@ -1,10 +1,11 @@
 /** Parses rule files in the ctx, Cursor, GitHub Copilot and Claude Code formats. */
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
+import type { CheckCompiler } from './check-kind';
+import { CHECK_KINDS } from './check-kinds';
 import { normalizeNewlines } from './decode';
 import {
   readSettingGlobs,
-  readSettingPatterns,
   readSettingText,
   readSettingYaml,
   type RuleSetting,
@@ -16,11 +17,10 @@ import {
   MAX_PATTERN_SIZE,
   MAX_RULE_FILE_BYTES,
   MAX_RULE_NAME_LENGTH,
-  MAX_RULE_PATTERNS,
   MAX_RULE_TITLE_LENGTH,
 } from './limits';
 import {
-  hasPatterns,
+  hasChecks,
   isRuleName,
   type Rule,
   type RuleExamples,
@@ -56,7 +56,8 @@ export interface ParsedRuleFile {
 
 const RULE_EXTENSION = /(?:\.instructions)?\.(?:mdc|md|markdown)$/i;
 const GLOB_KEYS = ['globs', 'glob', 'applyto', 'paths'];
-const KNOWN_KEYS = ['globs', 'applyTo', 'paths', 'alwaysApply', 'forbid', 'require', 'severity', 'examples'];
+const CHECK_KEYS = CHECK_KINDS.map(({ name }) => name);
+const KNOWN_KEYS = ['globs', 'applyTo', 'paths', 'alwaysApply', ...CHECK_KEYS, 'severity', 'examples'];
 const MATCH_ALL_GLOBS = ['*', '**', '**/*', '**/**'];
 const EXAMPLES_FORMAT = "Expected { pass: ['…'], fail: ['…'] }.";
 
@@ -109,12 +110,6 @@ function readExamples(setting: RuleSetting): RuleExamples {
     }
   }
   return examples;
-}
-
-function readPatternSources(setting: RuleSetting): string[] {
-  const sources = readSettingPatterns(setting);
-  if (sources.length > MAX_RULE_PATTERNS) throw new HubError('bad_data', `The limit is ${MAX_RULE_PATTERNS} patterns.`);
-  return sources;
 }
 
 /**
@@ -209,26 +204,30 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const globSettings = findAll(...GLOB_KEYS);
   const written = globSettings.flatMap((setting) => attempt(setting, () => readSettingGlobs(setting)) ?? []);
   const { scope, globs } = resolveScope(location, [...new Set(written)], read('alwaysapply', readBoolean));
-  const compileScope = (): Rule['matchesPath'] => {
-    compiledSize += measureGlobs(globs);
-    return compileGlobs(globs);
+  const compiler: CheckCompiler = {
+    compilePattern: (...args) => {
+      let pattern: Pattern | undefined;
+      try {
+        pattern = compilePattern(...args);
+        return pattern;
+      } finally {
+        // Rejecting a pattern can take as long as compiling a pattern of the maximum size.
+        compiledSize += pattern?.size ?? MAX_PATTERN_SIZE;
+      }
+    },
+    compileGlobs: (list) => {
+      const size = measureGlobs(list);
+      compiledSize += size;
+      return { matches: compileGlobs(list), size };
+    },
   };
-  const compileAndCount = (source: string, key: 'forbid' | 'require'): Pattern => {
-    let pattern: Pattern | undefined;
-    try {
-      pattern = compilePattern(source, key);
-      return pattern;
-    } finally {
-      // Rejecting a pattern can take as long as compiling a pattern of the maximum size.
-      compiledSize += pattern?.size ?? MAX_PATTERN_SIZE;
-    }
-  };
-  const matchesPath = scope === 'on-demand' ? () => false : attempt(globSettings[0], compileScope);
-  const [forbid = [], require = []] = (['forbid', 'require'] as const).map((key) =>
-    read(key, (setting) => readPatternSources(setting).map((source) => compileAndCount(source, key))),
+  const matchesPath =
+    scope === 'on-demand' ? () => false : attempt(globSettings[0], () => compiler.compileGlobs(globs).matches);
+  const checks = CHECK_KINDS.flatMap(
+    (kind) => read(normalizeKey(kind.name), (setting) => kind.read(setting, compiler)) ?? [],
   );
-  // Other tools give `severity` and `examples` different meanings, so read these keys only if the rule has patterns.
-  const isChecked = findAll('forbid', 'require').length > 0;
+  // Other tools give `severity` and `examples` different meanings, so read these keys only if the rule has checks.
+  const isChecked = findAll(...CHECK_KEYS.map(normalizeKey)).length > 0;
   const severity = (isChecked ? read('severity', readSeverity) : undefined) ?? 'warning';
   const examples = (isChecked ? read('examples', readExamples) : undefined) ?? { pass: [], fail: [] };
   const content = lines.slice(bodyStart).join('\n').trim();
@@ -249,15 +248,14 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     scope,
     globs,
     matchesPath,
-    forbid,
-    require,
+    checks,
     severity,
     examples: { ...examples, line: firstLine + (findAll('examples')[0]?.line ?? 1) - 1 },
     file,
     line: firstLine,
   };
-  if (scope === 'on-demand' && hasPatterns(rule)) {
-    report(1, 'The patterns never run, because the rule has no globs. Add globs or "alwaysApply: true".', 'warning');
+  if (scope === 'on-demand' && hasChecks(rule)) {
+    report(1, 'The checks never run, because the rule has no globs. Add globs or "alwaysApply: true".', 'warning');
   }
   return { rule, problems, compiledSize };
 }

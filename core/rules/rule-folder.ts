@@ -2,7 +2,7 @@
 import { HubError } from '../base/errors';
 import { decodeTextFile, findConflictMarkerLine } from './decode';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from './limits';
-import { hasPatterns, type Rule, type RuleProblem } from './model';
+import { hasChecks, type Rule, type RuleProblem } from './model';
 import { getRuleNameFromPath, parseRuleFile, type RuleLocation } from './rule-file';
 
 export interface RuleFolderFile extends Pick<RuleLocation, 'hasFolderScope'> {
@@ -82,7 +82,7 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
     if (rule === undefined) {
       if (found.length === 0) skipped.push({ file, reason: 'no text' });
     } else if (first === undefined) rules.set(name, rule);
-    else if (hasPatterns(rule)) {
+    else if (hasChecks(rule)) {
       problems.push({
         file,
         line: 1,

@@ -2,7 +2,8 @@
 import type { RuleException } from './config';
 import { measureGlobs } from './globs';
 import { MAX_RULES } from './limits';
-import { refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './model';
+import { getFileChecks, refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './model';
+import { listLinePatterns } from './pattern-search';
 import { createPatternFilter, type PatternFilter } from './patterns';
 
 export interface RuleSet {
@@ -23,7 +24,7 @@ export interface RuleSet {
 /** Returns the combined size of all patterns and globs, which counts toward `MAX_TOTAL_RULE_SIZE`. */
 export const measureRules = (rules: readonly Rule[]): number =>
   rules
-    .flatMap(({ globs, forbid, require }) => [measureGlobs(globs), ...[...forbid, ...require].map(({ size }) => size)])
+    .flatMap(({ globs, checks }) => [measureGlobs(globs), ...checks.map(({ size }) => size)])
     .reduce((sum, size) => sum + size, 0);
 
 /** @param today the local date as `YYYY-MM-DD` */
@@ -57,7 +58,7 @@ export function createRuleSet(
       warn(`The exception for "${exception.rule}" expired on ${exception.until}. Remove or extend it.`);
     } else for (const { id } of targets) exceptions.set(id, [...(exceptions.get(id) ?? []), exception]);
   }
-  const filterPatterns = createPatternFilter(rules.flatMap(({ forbid }) => forbid));
+  const filterPatterns = createPatternFilter(listLinePatterns(rules.flatMap(getFileChecks)));
   return { rules, shadowed, exceptions, filterPatterns, problems };
 }
 

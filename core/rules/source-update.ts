@@ -4,7 +4,7 @@ import type { Flag } from '../entry/entry';
 import { toSingleLine } from '../entry/untrusted-text';
 import type { RuleSource } from './config';
 import { describeSourceSettings, formatPinnedRule, type PinnedRule, type PinnedSource } from './followed-file';
-import { hasPatterns, type Rule } from './model';
+import { hasChecks, type Rule } from './model';
 
 export type SourceSettings = Omit<RuleSource, 'line'>;
 
@@ -56,14 +56,13 @@ export const createSourceSizeError = (): HubError =>
 export const isWithdrawn = (reason: RuleRemoval['reason'] | undefined): boolean =>
   reason === 'retracted' || reason === 'hidden';
 
-const listPatterns = ({ forbid, require }: Rule): string =>
-  JSON.stringify([forbid, require].map((patterns) => patterns.map(({ source }) => source)));
+const listPatterns = ({ checks }: Rule): string => JSON.stringify(checks.map(({ kind, pattern }) => [kind, pattern]));
 
 /** Whether one rule is a renamed, and possibly edited, version of the other. */
 export const isRenameOf = (before: Rule, after: Rule): boolean =>
   before.title === after.title ||
   (before.body !== '' && before.body === after.body) ||
-  (hasPatterns(before) && listPatterns(before) === listPatterns(after));
+  (hasChecks(before) && listPatterns(before) === listPatterns(after));
 
 function listChanges(
   previous: readonly PinnedRule[],

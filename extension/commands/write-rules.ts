@@ -65,8 +65,7 @@ async function completeDraft(command: string, draft: RuleDraft, pattern: string)
     ...draft,
     scope: globs.length === 0 ? 'always' : 'globs',
     globs,
-    forbid: forbid.trim() === '' ? [] : [forbid],
-    require: [],
+    checks: forbid.trim() === '' ? [] : [{ kind: 'forbid', value: forbid }],
     severity: 'warning',
     examples: { pass: [], fail: [] },
   };

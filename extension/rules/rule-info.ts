@@ -11,10 +11,10 @@ export interface RuleDetails {
   readonly excerpt: string;
   /** The rule's globs, or a description of when it applies. */
   readonly scope: string;
-  /** Undefined if the rule has no pattern, and therefore isn't checked. */
+  /** Undefined if the rule has no checks. */
   readonly severity: RuleSeverity | undefined;
-  readonly forbid: readonly string[];
-  readonly require: readonly string[];
+  /** A one-line description of each check. Untrusted. */
+  readonly checks: readonly string[];
   /** Why the rule is turned off, if it is. */
   readonly off: string | undefined;
   /** The absolute path of the file that defines the rule. */

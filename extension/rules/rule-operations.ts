@@ -31,7 +31,7 @@ import type { RulesConfig } from '../../core/rules/config';
 import { describeRuleException, describeRuleScope } from '../../core/rules/describe';
 import { describeSourceSettings, getFollowedFile } from '../../core/rules/followed-file';
 import type { RuleDefinition } from '../../core/rules/format-rule';
-import { hasPatterns, type Rule, RULES_DIR } from '../../core/rules/model';
+import { hasChecks, type Rule, RULES_DIR } from '../../core/rules/model';
 import { formatRuleEntry } from '../../core/rules/rule-entry';
 import { findRuleException, type RuleSet } from '../../core/rules/rule-set';
 import type { SourceSettings } from '../../core/rules/source-update';
@@ -48,9 +48,8 @@ function toRuleDetails(root: string, rule: Rule, off: string | undefined): RuleD
     ...{ id, name, source, title, line, root, off },
     excerpt: body.length > MAX_EXCERPT_LENGTH ? `${body.slice(0, MAX_EXCERPT_LENGTH).toWellFormed()}…` : body,
     scope: describeRuleScope(rule),
-    severity: hasPatterns(rule) ? rule.severity : undefined,
-    forbid: rule.forbid.map((pattern) => pattern.source),
-    require: rule.require.map((pattern) => pattern.source),
+    severity: hasChecks(rule) ? rule.severity : undefined,
+    checks: rule.checks.map(({ description }) => description),
     path: path.join(root, rule.file),
     entry:
       source === undefined

@@ -37,8 +37,7 @@ function buildTooltip(rule: RuleDetails, notes: readonly string[]): vscode.Markd
   if (rule.excerpt !== '') tooltip.appendMarkdown(`${wrapInFence(escapeInvisible(rule.excerpt))}\n\n`);
   tooltip.appendMarkdown('---\n\n');
   addLine(`${rule.id} · ${rule.severity ?? 'no check'} · ${rule.scope}`);
-  for (const pattern of rule.forbid) addLine(`Forbids: ${pattern}`);
-  for (const pattern of rule.require) addLine(`Requires: ${pattern}`);
+  for (const description of rule.checks) addLine(description);
   return tooltip;
 }
 

@@ -65,7 +65,10 @@ function toDefinition(title: string, options: AddRuleOptions): RuleDefinition {
   const { body = '', forbid = [], require = [], severity = 'warning', pass = [], fail = [] } = options;
   const globs = (options.globs ?? []).flatMap(splitGlobList);
   const scope = globs.length === 0 ? 'always' : 'globs';
-  return { title: title.trim(), body: body.trim(), scope, globs, forbid, require, severity, examples: { pass, fail } };
+  const checks = Object.entries({ forbid, require }).flatMap(([kind, values]) =>
+    values.map((value) => ({ kind, value })),
+  );
+  return { title: title.trim(), body: body.trim(), scope, globs, checks, severity, examples: { pass, fail } };
 }
 
 /** Finds existing violations of the new rule. The rule is already saved, so a failed search only produces a warning. */
@@ -97,10 +100,10 @@ function formatMatches({ violations, checkedFiles }: ProjectCheck, rebase: (file
   const files = new Set(violations.map(({ file }) => file)).size;
   const shown = violations
     .slice(0, MAX_SHOWN_MATCHES)
-    .map(({ file, line, kind, lineText }) =>
-      kind === 'forbid'
+    .map(({ file, line, detail, lineText }) =>
+      detail === undefined
         ? `  ${rebase(file)}:${line}  ${toSingleLine(lineText, 60)}`
-        : `  ${rebase(file)}  (required text is missing)`,
+        : `  ${rebase(file)}  ${toSingleLine(detail)}`,
     );
   return [
     `${pluralize(violations.length, 'violation')} today, in ${files} of ${pluralize(checkedFiles, 'file')}:`,

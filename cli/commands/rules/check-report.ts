@@ -35,8 +35,8 @@ const WIDE_CHARACTER = /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uF
 
 export function listCheckDiagnostics({ problems, violations, ignores }: CheckReport): Diagnostic[] {
   const fromViolations = violations.map((violation): Diagnostic => {
-    const { file, line, rule } = violation;
-    return { file, line, level: rule.severity, message: rule.title, violation };
+    const { file, line, rule, message } = violation;
+    return { file, line, level: rule.severity, message, violation };
   });
   const fromIgnores = ignores.map(({ file, line, state, reference, reason }): Diagnostic => {
     const name = toSingleLine(reference);
@@ -112,11 +112,11 @@ function formatDiagnostic(
   const paint = (name: keyof typeof COLORS, text: string): string =>
     color ? `\u001B[${COLORS[name]}m${text}\u001B[0m` : text;
   const safe = (text: string): string => defuseLogCommands(escapeLine(text));
-  const location = `${rebase(file)}:${line}${violation?.kind === 'forbid' ? `:${violation.column}` : ''}`;
+  const location = `${rebase(file)}:${line}${violation && violation.detail === undefined ? `:${violation.column}` : ''}`;
   const heading = `${safe(location)}  ${paint(level, level)}  ${safe(message)}`;
   if (violation === undefined) return `${heading}\n`;
   const lines = [`${heading}  ${paint('dim', violation.rule.id)}`];
-  if (violation.kind === 'require') lines.push(`    ${safe(`Nothing in this file matches: ${violation.pattern}`)}`);
+  if (violation.detail !== undefined) lines.push(`    ${safe(violation.detail)}`);
   else {
     const [text, carets] = formatExcerpt(violation);
     lines.push(`    ${text}`, `    ${paint(level, carets)}`);
@@ -144,12 +144,12 @@ export function formatCheckAnnotations(report: CheckReport, rebase: CheckReportS
     const properties = {
       file: rebase(file),
       line,
-      ...(violation?.kind === 'forbid' && { col: violation.column, endColumn: violation.endColumn }),
+      ...(violation && violation.detail === undefined && { col: violation.column, endColumn: violation.endColumn }),
       title: violation?.rule.id ?? 'ctx check',
     };
     const details = [
       message,
-      violation?.kind === 'require' ? `Nothing in this file matches: ${violation.pattern}` : '',
+      violation?.detail ?? '',
       toSingleLine(violation?.rule.body ?? '', MAX_ANNOTATION_BODY_LENGTH),
     ];
     const list = Object.entries(properties).map(([name, value]) => `${name}=${escapeProperty(String(value))}`);
@@ -163,13 +163,14 @@ export function toCheckJson(report: CheckReport): object {
   return {
     ...countCheckFindings(report),
     checkedFiles: report.checkedFiles,
-    violations: report.violations.map(({ file, line, column, endColumn, rule, kind, pattern, lineText }) => ({
+    violations: report.violations.map(({ file, line, column, endColumn, rule, kind, pattern, message, lineText }) => ({
       file,
       line,
       column,
       endColumn,
       rule: rule.id,
       title: rule.title,
+      message,
       severity: rule.severity,
       check: kind,
       pattern,

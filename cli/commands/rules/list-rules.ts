@@ -8,9 +8,8 @@ import type { ProjectRules } from '../../../core/client/rules/load-rules';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
 import type { RuleException } from '../../../core/rules/config';
-import { describeRuleException, describeRuleScope } from '../../../core/rules/describe';
-import { toRuleDefinition } from '../../../core/rules/format-rule';
-import { hasPatterns, refersToRule, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
+import { describeRuleException, describeRuleScope, toRuleDetailsJson } from '../../../core/rules/describe';
+import { hasChecks, refersToRule, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
 import { findRuleException, type RuleSet } from '../../../core/rules/rule-set';
 import { containsRuleIndex } from '../../agent-setup/instruction-targets';
 import { defuseLogCommands } from '../../common/log-commands';
@@ -67,7 +66,7 @@ function addNamedRules(
   return [...named, ...listed];
 }
 
-const describeCheck = (rule: Rule): string => (hasPatterns(rule) ? rule.severity : 'no check');
+const describeCheck = (rule: Rule): string => (hasChecks(rule) ? rule.severity : 'no check');
 
 /** Formats one line per rule, grouped by scope. */
 function formatOverview(listed: readonly ListedRule[], { set, skipped }: ProjectRules): string[][] {
@@ -94,8 +93,7 @@ function formatDetails({ rule, off }: ListedRule): string[] {
   const body = rule.body === '' ? [] : ['', ...sanitizeBlock(rule.body).replaceAll('\t', '    ').split('\n')];
   const details = [
     `${describeRuleScope(rule)} · ${describeCheck(rule)} · ${rule.file}`,
-    ...rule.forbid.map(({ source }) => `Forbids: ${source}`),
-    ...rule.require.map(({ source }) => `Requires: ${source}`),
+    ...rule.checks.map(({ description }) => description),
     ...body,
   ];
   return [`${rule.id}: ${rule.title}`, ...details.map((line) => `  ${line}`.trimEnd())];
@@ -134,7 +132,7 @@ function toRuleJson({ rule, off }: ListedRule, set: RuleSet): object {
     paths,
     until,
   }));
-  return { id, name, source, ...toRuleDefinition(rule), file, line, off: off !== undefined, exceptions };
+  return { id, name, source, ...toRuleDetailsJson(rule), file, line, off: off !== undefined, exceptions };
 }
 
 export async function listRules(args: readonly string[], options: JsonFlag, context: CommandContext): Promise<void> {

@@ -7,7 +7,7 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { MAIN_INSTRUCTION_FILE } from '../../rules/agent-block';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
 import { MAX_CHECKED_FILE_BYTES, MAX_VIOLATIONS } from '../../rules/limits';
-import { hasPatterns, type Rule, type RuleProblem } from '../../rules/model';
+import { hasChecks, hasPatterns, type Rule, type RuleProblem } from '../../rules/model';
 import { getRulesForPath } from '../../rules/rule-set';
 import { findRepositoryRoot } from '../project/project-directory';
 import { decodeCheckedContent, isGeneratedFile, isLfsPointer, resolveInstructionFile } from './checked-files';
@@ -135,7 +135,7 @@ function selectNewFindings<T extends RuleViolation | RuleIgnore>(findings: reado
     .map((finding) => ({
       ...finding,
       file,
-      lineText: (lines[finding.line] ??= Buffer.from(finding.lineText).toString()),
+      lineText: finding.lineText && (lines[finding.line] ??= Buffer.from(finding.lineText).toString()),
     }));
 }
 
@@ -159,8 +159,7 @@ export async function checkProject(
     .flatMap((file, index, all) => {
       options.onProgress?.(index, 4 * all.length);
       const rules = getRulesForPath(set, file.path);
-      for (const rule of rules)
-        if (!hasPatterns(rule) && !uncheckedRules.has(rule)) uncheckedRules.set(rule, file.path);
+      for (const rule of rules) if (!hasChecks(rule) && !uncheckedRules.has(rule)) uncheckedRules.set(rule, file.path);
       return rules.some(hasPatterns) ? [{ ...file, rules }] : [];
     });
 

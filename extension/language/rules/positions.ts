@@ -27,8 +27,8 @@ export function createFindingLocator(document: TextDocument): (finding: RuleViol
     for (let end = text.indexOf('\n'); end !== -1; end = text.indexOf('\n', end + 1)) starts.push(end + 1);
     return starts;
   });
-  return ({ kind, line, column, endColumn }) => {
-    if (kind === 'require') return getLineRange(document, 0);
+  return ({ detail, line, column, endColumn }) => {
+    if (detail !== undefined) return getLineRange(document, 0);
     const start = (getLineStarts()[line - 1] ?? 0) - 1;
     return { start: document.positionAt(start + column), end: document.positionAt(start + endColumn) };
   };

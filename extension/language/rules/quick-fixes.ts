@@ -89,7 +89,7 @@ export function getViolationFixes(
   const offered = new Set<string>();
   return mergeViolations(results).flatMap((found) => {
     const { violation, findings } = found;
-    const { rule, kind } = violation;
+    const { rule, detail } = violation;
     const { line } = locate(violation).start;
     if (line < range.start.line || line > range.end.line || offered.has(rule.id)) return [];
     const fixed = diagnostics.filter((item) => item.code === rule.id && item.range.start.line === line);
@@ -97,7 +97,7 @@ export function getViolationFixes(
     offered.add(rule.id);
     const { root } = findings.project;
     const fixes = [
-      createIgnoreFix(found, kind === 'require' ? undefined : line, context) ??
+      createIgnoreFix(found, detail === undefined ? line : undefined, context) ??
         createTurnOffFix(found, [toExactGlob(findings.file)], context),
       createTurnOffFix(found, [], context),
       runs(`Open Rule ${rule.id}`, RULE_COMMANDS.open, { root, file: rule.file, line: rule.line }),

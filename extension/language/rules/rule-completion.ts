@@ -1,6 +1,7 @@
 /** Completion in a rule file: a template for an empty file, and the settings and their values in the front matter. */
 import { type CompletionItem, CompletionItemKind, InsertTextFormat, type Position, Range } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { CHECK_KINDS } from '../../../core/rules/check-kinds';
 
 type Suggestion = readonly [label: string, snippet: string, documentation: string];
 
@@ -12,8 +13,7 @@ const TEMPLATE: Suggestion = [
 
 const SETTINGS: readonly Suggestion[] = [
   ['globs', "globs: ['${1:**/*.sql}']", 'The files that the rule applies to. Start a glob with ! to exclude files.'],
-  ['forbid', "forbid: '${1:pattern}'", 'An RE2 pattern that no line may match. Start it with (?i) to ignore case.'],
-  ['require', "require: '${1:pattern}'", 'An RE2 pattern that each file must contain.'],
+  ...CHECK_KINDS.map(({ name, snippet, summary }): Suggestion => [name, `${name}: ${snippet}`, summary]),
   ['severity', 'severity: ${1:error}', 'Either warning (the default) or error, which fails "ctx check".'],
   ['examples', "examples:\n  pass: ['${1:good}']\n  fail: ['${2:bad}']", 'Snippets that test the patterns.'],
   ['alwaysApply', 'alwaysApply: ${1:true}', 'Applies the rule to every file, even if it has globs.'],

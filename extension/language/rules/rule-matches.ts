@@ -26,8 +26,8 @@ export interface RuleMatches {
 }
 
 /** Returns text that changes whenever a rule's matches could, so that editing the title doesn't repeat the search. */
-export const getRuleMatchKey = ({ file, scope, globs, forbid, require }: Rule): string =>
-  JSON.stringify([file, scope, globs, ...[forbid, require].map((list) => list.map(({ source }) => source))]);
+export const getRuleMatchKey = ({ file, scope, globs, checks }: Rule): string =>
+  JSON.stringify([file, scope, globs, checks.map(({ kind, value }) => [kind, value])]);
 
 function searchFile({ root, realRoot }: WatchedProject, set: RuleSet, file: string, limit: number) {
   const text = decodeCheckedContent(readWorkingTreeFile(realRoot, file, MAX_CHECKED_FILE_BYTES));
@@ -77,7 +77,7 @@ export async function findRuleMatches(
 export function formatMatchCount(rule: Rule, { count, isComplete }: RuleMatches): string {
   if (!hasPatterns(rule)) return `Applies to ${pluralize(count, 'file')}`;
   const atLeast = isComplete ? '' : 'at least ';
-  const isOnlyRequired = rule.forbid.length === 0 && rule.require.length === 1;
+  const isOnlyRequired = rule.checks.map(({ kind }) => kind).join() === 'require';
   return isOnlyRequired
     ? `Missing in ${atLeast}${pluralize(count, 'file')}`
     : `Matches ${atLeast}${pluralize(count, 'place')}`;

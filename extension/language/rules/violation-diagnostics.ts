@@ -58,7 +58,6 @@ function summarizeReason({ body, title }: Rule): string {
 function describeRule(rule: Rule, root: string) {
   const { uri } = toFileLocation(root, rule.file);
   return {
-    title: toPlainTitle(rule.title, MAX_TITLE_LENGTH),
     reason: summarizeReason(rule),
     origin: rule.source === undefined ? 'Project rule.' : `Rule from ${rule.source}.`,
     href: `${uri}#L${rule.line}`,
@@ -73,18 +72,22 @@ export function getViolationDiagnostics(document: TextDocument, results: readonl
   const locate = createFindingLocator(document);
   const descriptions = new Map<Rule, ReturnType<typeof describeRule>>();
   const toDiagnostic = ({ violation, findings }: ProjectViolation): Diagnostic => {
-    const { rule, kind, pattern, isNew } = violation;
+    const { rule, message, detail = '', isNew } = violation;
     const description = descriptions.get(rule) ?? describeRule(rule, findings.project.root);
     descriptions.set(rule, description);
-    const { title, reason, origin, href } = description;
-    const missing = kind === 'require' ? `Missing required text: ${toSingleLine(pattern)}` : '';
+    const { reason, origin, href } = description;
     return {
       range: locate(violation),
       severity: isNew ? DIAGNOSTIC_SEVERITIES[rule.severity] : DiagnosticSeverity.Hint,
       code: rule.id,
       codeDescription: { href },
       source: DIAGNOSTIC_SOURCE,
-      message: [title, missing, reason, isNew ? origin : `${origin} This violation isn't new.`]
+      message: [
+        toPlainTitle(message, MAX_TITLE_LENGTH),
+        toSingleLine(detail),
+        reason,
+        isNew ? origin : `${origin} This violation isn't new.`,
+      ]
         .filter((line) => line !== '')
         .join('\n'),
     };

@@ -189,10 +189,13 @@ describe('rules in the editor', function () {
       );
       try {
         const text = { title: 'Use UTC', body: '', scope: 'always', severity: 'warning' } as const;
-        const definition = { ...text, globs: [], forbid: [], require: [], examples: { pass: [], fail: [] } };
+        const definition = { ...text, globs: [], checks: [], examples: { pass: [], fail: [] } };
         assert.equal(await service.call('create', shop.dir, definition), shop.file('rules/use-utc-2.md'));
         assert.equal(readProjectFile(shop, '.context/rules/use-utc.md'), TIMESTAMP_RULE);
-        await assert.rejects(service.call('create', shop.dir, { ...definition, forbid: ['('] }), { code: 'bad_data' });
+        await assert.rejects(
+          service.call('create', shop.dir, { ...definition, checks: [{ kind: 'forbid', value: '(' }] }),
+          { code: 'bad_data' },
+        );
         const rules = await service.call('matchFile', shop.dir, 'legacy/a.sql');
         assert.deepEqual(
           rules.map(({ id, severity, off }) => [id, severity, off]),

@@ -80,11 +80,11 @@ const definition = fc.record({
 
 const rules = (maxLength: number): fc.Arbitrary<Rule[]> =>
   fc.array(definition, { maxLength, size: 'max' }).map((definitions) =>
-    definitions.flatMap(({ pass, ...fields }, index) => {
+    definitions.flatMap(({ pass, forbid, ...fields }, index) => {
       const source = formatRuleFile({
         ...fields,
         scope: 'globs',
-        require: [],
+        checks: forbid.map((value) => ({ kind: 'forbid', value })),
         severity: 'error',
         examples: { pass, fail: [] },
       });

@@ -51,8 +51,7 @@ describe('rule files', () => {
           body: 'Clocks change.',
           scope: 'globs',
           globs: ['**/*.sql', '!db/legacy/**'],
-          forbid: [String.raw`(?i)\bTIMESTAMP\b`],
-          require: [],
+          checks: [{ kind: 'forbid', value: String.raw`(?i)\bTIMESTAMP\b` }],
           severity: 'error',
           examples: { pass: ['at TIMESTAMPTZ'], fail: ['at timestamp'] },
         },
@@ -77,7 +76,9 @@ describe('rule files', () => {
 
   it('keeps unquoted patterns as written', () => {
     for (const pattern of ['[A-Z]+Error', '1.10', 'TODO: x', '\\d{3}', '!important', '@ts-ignore']) {
-      assert.deepEqual(toRuleDefinition(makeRule('a', `forbid: ${pattern}`)).forbid, [pattern]);
+      assert.deepEqual(toRuleDefinition(makeRule('a', `forbid: ${pattern}`)).checks, [
+        { kind: 'forbid', value: pattern },
+      ]);
     }
   });
 
@@ -232,8 +233,10 @@ describe('rule files', () => {
         const rule = {
           ...toRuleDefinition(makeRule('a', 'globs: "*.{a,b}, it\'s/**"')),
           body: '---\nglobs: x\n---',
-          forbid: ['y', ...forbid],
-          require,
+          checks: [
+            ...['y', ...forbid].map((value) => ({ kind: 'forbid', value })),
+            ...require.map((value) => ({ kind: 'require', value })),
+          ],
           examples: { pass, fail: [] },
         };
         const parsed = parse(formatRuleFile(rule));

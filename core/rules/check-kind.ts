@@ -1,0 +1,83 @@
+/** The interface that every kind of check implements. The kinds are listed in `check-kinds.ts`. */
+import type { ChangeCheck } from './change-check';
+import type { CommitCheck } from './commit-check';
+import type { RuleSetting } from './front-matter';
+import type { PathMatcher } from './globs';
+import type { Pattern, PatternScope } from './patterns';
+
+/** A setting's value as plain data. Every scalar is a string. */
+export type SettingValue = string | readonly SettingValue[] | { readonly [key: string]: SettingValue };
+
+/** A check as plain data, from which rule files, pinned files and hub entries are written. */
+export interface CheckDefinition {
+  /** The name of the setting, such as `forbid`. */
+  readonly kind: string;
+  /** The value in its standard form. Several checks of one kind are written as a list of their values. */
+  readonly value: SettingValue;
+}
+
+export interface CheckBase extends CheckDefinition {
+  /** One line in plain words, such as "Forbids: TIMESTAMP". Untrusted. */
+  readonly description: string;
+  /** The pattern, glob or limit as text. It identifies the check in JSON output. */
+  readonly pattern: string;
+  /** The text to report instead of the rule's title. */
+  readonly message?: string | undefined;
+  /** The size of the check's patterns and globs, which counts toward `MAX_TOTAL_RULE_SIZE`. */
+  readonly size: number;
+}
+
+/** A match in a line. The line number is one-based, and the offsets are zero-based UTF-16 code units in that line. */
+export interface LineMatch {
+  readonly line: number;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** One version of a file, with normalized line endings. */
+export interface ScannedFile {
+  readonly path: string;
+  readonly text: string;
+  readonly getLines: () => readonly string[];
+  /** Finds the first match in each line. The pattern must be one of the check's `linePatterns`. */
+  readonly findLineMatches: (pattern: Pattern) => readonly LineMatch[];
+  /** Searches the whole text. The pattern must be one of the check's `textPatterns`. */
+  readonly contains: (pattern: Pattern) => boolean;
+}
+
+/** A violation that concerns the whole file. An ignore comment anywhere in the file allows it. */
+export interface WholeFileFinding {
+  /** What is wrong, such as "Nothing in this file matches: ^USER". */
+  readonly detail: string;
+  /** If set, a violation that the file already had counts as new when this number grows. */
+  readonly amount?: number;
+}
+
+/** A check of one file's text. `check.ts` applies ignore comments, and decides which violations are new. */
+export interface FileCheck extends CheckBase {
+  readonly subject: 'file';
+  /** The patterns to search for. They are declared in advance, so that one pass can serve many rules. */
+  readonly linePatterns?: readonly Pattern[];
+  readonly textPatterns?: readonly Pattern[];
+  readonly findViolations: (file: ScannedFile) => readonly (LineMatch | WholeFileFinding)[];
+}
+
+export type Check = FileCheck | ChangeCheck | CommitCheck;
+
+/** Compiles untrusted input and counts the work toward the project's limits. Both throw a `bad_data` HubError. */
+export interface CheckCompiler {
+  /** @param setting the name to show in errors */
+  readonly compilePattern: (source: string, setting: string, scope: PatternScope) => Pattern;
+  readonly compileGlobs: (globs: readonly string[]) => { readonly matches: PathMatcher; readonly size: number };
+}
+
+export interface CheckKind {
+  /** The name of the setting. */
+  readonly name: string;
+  /** One sentence that explains the setting in the editor. */
+  readonly summary: string;
+  /** The value that completion inserts, in the editor's snippet syntax. */
+  readonly snippet: string;
+  /** Validates the setting. @throws HubError `bad_data`, which is reported with the setting's file and line */
+  readonly read: (setting: RuleSetting, compiler: CheckCompiler) => readonly Check[];
+}

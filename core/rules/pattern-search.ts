@@ -1,0 +1,80 @@
+/** Searches a text for the patterns of many checks at once. */
+import { HubError } from '../base/errors';
+import { lazy } from '../base/lazy';
+import type { FileCheck, LineMatch, ScannedFile } from './check-kind';
+import { MAX_VIOLATIONS } from './limits';
+import { createPatternFilter, type Pattern, type PatternFilter } from './patterns';
+
+/** Prepares the searches in a text that has normalized line endings. */
+export type PatternSearch = (
+  text: string,
+  getLines: () => readonly string[],
+) => Pick<ScannedFile, 'findLineMatches' | 'contains'>;
+
+/** The first match in each line, by pattern. */
+type LineMatches = ReadonlyMap<Pattern, readonly LineMatch[]>;
+
+/** Collects matches, and gives up before they use too much memory. */
+function createMatchCollector(): { matches: LineMatches; add: (pattern: Pattern, match: LineMatch) => void } {
+  const matches = new Map<Pattern, LineMatch[]>();
+  let count = 0;
+  const add = (pattern: Pattern, match: LineMatch): void => {
+    if (++count > MAX_VIOLATIONS) {
+      const advice = 'Exclude it from the rules, or narrow their patterns.';
+      throw new HubError('too_large', `The file has more than ${MAX_VIOLATIONS} matches. ${advice}`);
+    }
+    if (matches.get(pattern)?.push(match) === undefined) matches.set(pattern, [match]);
+  };
+  return { matches, add };
+}
+
+function searchLines(candidates: readonly Pattern[], getLines: () => readonly string[]): LineMatches {
+  const { matches, add } = createMatchCollector();
+  for (const pattern of candidates) {
+    for (const [index, lineText] of getLines().entries()) {
+      const match = pattern.find(lineText);
+      if (match !== undefined) add(pattern, { line: index + 1, start: match.start, end: match.end });
+    }
+  }
+  return matches;
+}
+
+export const listLinePatterns = (checks: readonly FileCheck[]): Pattern[] =>
+  checks.flatMap(({ linePatterns = [] }) => linePatterns);
+
+export function createPatternSearch(checks: readonly FileCheck[], filterPatterns: PatternFilter): PatternSearch {
+  const patterns = listLinePatterns(checks);
+  return (text, getLines) => {
+    const matches = searchLines(filterPatterns(text, patterns), getLines);
+    return { findLineMatches: (pattern) => matches.get(pattern) ?? [], contains: (pattern) => pattern.test(text) };
+  };
+}
+
+/** Creates a search for a text that is being edited. Line patterns run only on lines that weren't in the last text. */
+export function createIncrementalSearch(checks: readonly FileCheck[], filterPatterns: PatternFilter): PatternSearch {
+  const linePatterns = listLinePatterns(checks);
+  const textPatterns = checks.flatMap((check) => check.textPatterns ?? []);
+  const filterTextPatterns = createPatternFilter(textPatterns);
+  let cache = new Map<string, (readonly [Pattern, LineMatch])[]>();
+  return (text, getLines) => {
+    const unseen = [...new Set(getLines().filter((line) => !cache.has(line)))];
+    const found = searchLines(filterPatterns(unseen.join('\n'), linePatterns), () => unseen);
+    for (const line of unseen) cache.set(line, []);
+    for (const [pattern, matches] of found) {
+      for (const match of matches) cache.get(unseen[match.line - 1] ?? '')?.push([pattern, match]);
+    }
+    // Build a new cache, because a line is a slice of its text and would keep that whole version in memory.
+    cache = new Map(getLines().map((line) => [line, cache.get(line) ?? []]));
+    const { matches, add } = createMatchCollector();
+    for (const [index, lineText] of getLines().entries()) {
+      for (const [pattern, match] of cache.get(lineText) ?? []) add(pattern, { ...match, line: index + 1 });
+    }
+    // Text patterns can span lines, so every edit needs a scan of the whole text.
+    const getCandidates = lazy(() => new Set(filterTextPatterns(text, textPatterns)));
+    return {
+      findLineMatches: (pattern) => matches.get(pattern) ?? [],
+      // The filter passes patterns with text anchors without testing them.
+      contains: (pattern) => (pattern.hasTextAnchors ? pattern.test(text) : getCandidates().has(pattern)),
+    };
+  };
+}
