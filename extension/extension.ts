@@ -35,7 +35,8 @@ function setConditions({ all }: WorkspaceProjects): void {
   const set = (key: `ctxHub.${string}`, test: (project: Project) => boolean): void => setContext(key, all.some(test));
   set('ctxHub.hasContext', ({ status }) => status.kind !== 'noContext');
   set('ctxHub.connected', ({ connection }) => connection !== undefined);
-  set('ctxHub.pending', ({ shares }) => shares.pending > 0);
+  set('ctxHub.usesLocalHub', ({ connection }) => connection?.isLocal === true);
+  setContext('ctxHub.allConnected', all.length > 0 && all.every(({ connection }) => connection !== undefined));
 }
 
 /** Connects to the local hub when another window or a terminal starts it, and restarts the hub after a crash. */

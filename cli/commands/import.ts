@@ -4,7 +4,13 @@ import type { Command } from 'commander';
 import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import { type ImportHistory, readImportHistory } from '../../core/client/project/import-history';
 import { toPublishedEntry } from '../../core/client/project/local-entries';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
+import {
+  chooseProjectRoot,
+  findProject,
+  projectPaths,
+  type ProjectPaths,
+} from '../../core/client/project/project-directory';
+import { userHome } from '../../core/machine/files/platform';
 import { shareEntries, type ShareOutcome } from '../../core/client/publish/share';
 import { readProjectName } from '../../core/client/state/connection-file';
 import { VersionHistory } from '../../core/client/changes/version-base';
@@ -222,8 +228,11 @@ async function findFiles(
 }
 
 async function importFrom(named: readonly string[], flags: Flags, { io, exit }: CommandContext): Promise<void> {
-  const paths = requireCurrentProject({ io });
   const dryRun = flags.dryRun === true;
+  // A dry run writes nothing, so it also works before `ctx init`.
+  const paths = dryRun
+    ? (findProject(io.cwd, userHome(io.env)) ?? projectPaths(chooseProjectRoot(io.cwd)))
+    : requireCurrentProject({ io });
   if (dryRun && flags.share === true) throw new HubError('usage', '--dry-run cannot be combined with --share.');
   const options = { now: formatLocalDate(new Date()), dryRun, signal: io.signal };
   const history = await readImportHistory(paths);

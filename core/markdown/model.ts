@@ -83,8 +83,6 @@ export interface Draft {
   readonly body?: string | undefined;
   readonly section?: string | undefined;
   readonly priority?: string | undefined;
-  /** Whether to leave out a missing `**Decision**` field. By default, that field repeats the title. */
-  readonly omitsDecision?: boolean;
 }
 
 /** A text edit that replaces `span` with `text`. */

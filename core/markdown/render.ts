@@ -14,14 +14,14 @@ import { hasHeadingEntries } from './parse';
  */
 const STANDS_ALONE = /^(?:[-*+>|]|#{3,6}[ \t]|\d{1,9}[.)]|`{3}|~{3}|<|[^\n|]*\|[^\n]*\n[ \t]*:?-[-:| \t]*(?:\n|$))/;
 
-function renderHeadingEntry({ type, title, date, id, body, fields: given, omitsDecision = false }: Draft): string {
+function renderHeadingEntry({ type, title, date, id, body, fields: given }: Draft): string {
   const order = getTypeInfo(type).fields;
   const fields: Readonly<Record<string, string>> = type === 'decision' ? { status: 'Accepted', ...given } : given;
   const others = Object.keys(fields).filter((name) => !order.includes(name));
   const paragraphs = [...order, ...others].flatMap((name) => {
     const value = fields[name];
     // The decision field defaults to the title, which stays inline even if it looks like a list.
-    if (value === undefined) return name === 'decision' && !omitsDecision ? [`**Decision**: ${title}`] : [];
+    if (value === undefined) return name === 'decision' ? [`**Decision**: ${title}`] : [];
     return [`**${capitalize(name)}**:${STANDS_ALONE.test(value) ? '\n' : ' '}${value}`];
   });
   // Escape a trailing `#`, which Markdown would treat as the heading's closing sequence.

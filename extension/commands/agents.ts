@@ -5,7 +5,7 @@ import type { Project } from '../project/project';
 import { queueNotification } from '../common/notification-queue';
 import { showInfo, createAction, type MessageAction, setContext, showSuccess } from '../common/vscode-helpers';
 import { getErrorMessage } from '../../core/base/errors';
-import type { App } from './app';
+import { type App, ensureContextFolder } from './app';
 import { findBuiltInAgent } from './editor-forks';
 import { findImportable } from './import-entries';
 import { completeWalkthroughStep } from './walkthrough';
@@ -42,6 +42,7 @@ const namesOf = (files: readonly string[]): string =>
   files.map((file) => vscode.workspace.asRelativePath(file, false)).join(', ');
 
 export async function setUpAgents(app: App, project: Project): Promise<void> {
+  await ensureContextFolder(project);
   const { changed, next } = await install(app, project);
   markAgentsSetUp(app);
   if (next !== null) {
@@ -83,7 +84,7 @@ export async function showFirstRunOffers(app: App, project: Project): Promise<vo
     const offers: Offer[] = [];
     const count = (await findImportable(app, project)).length;
     if (count > 0) {
-      const found = pluralize(count, 'decision or rule', 'decisions and rules');
+      const found = pluralize(count, 'decision or guideline', 'decisions and guidelines');
       const message = `${project.name} has ${found} that you can import and share.`;
       offers.push({ message, ...createAction('Import…', 'ctxHub.importEntries', project.id) });
     }

@@ -56,20 +56,28 @@ export async function requireTrust(): Promise<boolean> {
   return isTrusted;
 }
 
+/** Returns a trusted project, which may not have a `.context` folder yet. */
+export const chooseTrustedProject = async (app: App): Promise<Project | undefined> =>
+  (await requireTrust()) ? chooseProject(app) : undefined;
+
+/** Creates a project's `.context` folder if needed. Call this after the last prompt, so that canceling leaves no files. */
+export async function ensureContextFolder(project: Project): Promise<void> {
+  if (project.status.kind !== 'noContext') return;
+  await createContextFiles(project.paths);
+  void showIgnoredWarning(project.paths, Object.values(project.paths.files));
+  await project.refresh();
+}
+
 /** Returns a trusted project, creating its `.context` folder if needed. */
 export async function requireTrustedProject(app: App): Promise<Project | undefined> {
-  const project = (await requireTrust()) ? await chooseProject(app) : undefined;
-  if (project?.status.kind === 'noContext') {
-    await createContextFiles(project.paths);
-    void showIgnoredWarning(project.paths, Object.values(project.paths.files));
-    await project.refresh();
-  }
+  const project = await chooseTrustedProject(app);
+  if (project !== undefined) await ensureContextFolder(project);
   return project;
 }
 
 /** Returns a trusted, connected project. If the project isn't connected, offers to connect it. */
 export async function requireConnected(app: App): Promise<Project | undefined> {
-  const project = (await requireTrust()) ? await chooseProject(app) : undefined;
+  const project = await chooseTrustedProject(app);
   if (project === undefined || project.connection !== undefined) return project;
   void showInfo(`${project.name} is not connected to a hub.`, ...CONNECT_ACTIONS);
   return undefined;

@@ -6,7 +6,7 @@ import type { Project } from '../project/project';
 import { type CommandHandler, showInfo } from '../common/vscode-helpers';
 import { parseFieldArguments } from '../common/field-prompts';
 import { setUpAgents } from './agents';
-import { type App, requireConnected, requireTrustedProject } from './app';
+import { type App, chooseTrustedProject, requireConnected, requireTrustedProject } from './app';
 import { connectToRemoteHub, connectToLocalHub, followInvitation } from './connect';
 import * as feed from './feed-commands';
 import * as follow from './follow-rules';
@@ -30,12 +30,12 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     };
   const inProject = (run: InProject): CommandHandler => withProject(requireTrustedProject, run);
   const connected = (run: InProject): CommandHandler => withProject(requireConnected, run);
-  /** Like `inProject`, but a notification can pass the ID of the project that it is about. */
+  /** A notification can pass the ID of the project that it is about. The command creates `.context` if it needs to. */
   const inNamedProject =
     (run: InProject): CommandHandler =>
     (id) => {
       const project = typeof id === 'string' && vscode.workspace.isTrusted ? app.projects.byId(id) : undefined;
-      return project === undefined ? inProject(run)() : run(app, project);
+      return project === undefined ? withProject(chooseTrustedProject, run)() : run(app, project);
     };
   const entryOf =
     (type: EntryType): CommandHandler =>

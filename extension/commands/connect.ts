@@ -20,7 +20,7 @@ import type { Project } from '../project/project';
 import { showConfirmation, showInfo, getSetting, showSuccess } from '../common/vscode-helpers';
 import { queueNotification } from '../common/notification-queue';
 import { toMessageText } from '../common/safe-text';
-import { type App, requireTrustedProject, requireTrust } from './app';
+import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
 import { completeWalkthroughStep } from './walkthrough';
 
 const { env } = process;
@@ -29,6 +29,7 @@ type Register = (name?: string) => Promise<RegistrationResult>;
 
 /** @param customName overrides the default project name */
 async function connect(app: App, project: Project, registerAs: Register, customName?: string): Promise<void> {
+  await ensureContextFolder(project);
   const { connection, taken } = await registerAs(customName);
   const { hub_addr: address, project: name, hub_id: hubId } = connection;
   const previous = project.connection;
@@ -83,7 +84,7 @@ async function joinHub(text: string): Promise<JoinedHub | undefined> {
 
 export async function followInvitation(app: App, invitation: string): Promise<void> {
   const hub = (await requireTrust()) ? await joinHub(invitation) : undefined;
-  const project = hub === undefined || app.projects.all.length === 0 ? undefined : await requireTrustedProject(app);
+  const project = hub === undefined || app.projects.all.length === 0 ? undefined : await chooseTrustedProject(app);
   if (hub !== undefined && project !== undefined) await connectJoined(app, project, hub);
 }
 

@@ -22,7 +22,7 @@ import { toFeedEntry } from '../feed/feed-model';
 import type { EntryNode } from '../feed/feed-view';
 import { copyLocally } from '../share/local-entry';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
-import { type App, requireTrustedProject, requireTrust } from './app';
+import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
 
 export type SelectedRow = EntryNode;
 
@@ -60,8 +60,13 @@ export const copyEntry = (app: App, row: SelectedRow): Promise<unknown> =>
 
 export const copyIntoProject = (app: App, row: SelectedRow): Promise<unknown> =>
   withText(app, row, async (entry) => {
-    const project = await requireTrustedProject(app);
-    const file = project && (await copyLocally(project, entry, confirmCopy));
+    const project = await chooseTrustedProject(app);
+    if (project === undefined) return;
+    const file = await copyLocally(project, entry, async (text, destination) => {
+      const isConfirmed = await confirmCopy(text, destination);
+      if (isConfirmed) await ensureContextFolder(project);
+      return isConfirmed;
+    });
     if (file !== undefined) showSuccess(`Copied into ${vscode.workspace.asRelativePath(file)}`);
   });
 
@@ -198,7 +203,9 @@ export async function filterFeed({ view, feed }: App): Promise<void> {
   if (picked !== undefined) feed.arrange(picked.reduce((to, { add }) => ({ ...to, ...add?.(to) }), unfiltered));
 }
 
-export function hideProject({ view, feed }: App, group: unknown): void {
-  if (typeof group !== 'object' || group === null || !('name' in group) || typeof group.name !== 'string') return;
-  feed.arrange({ hidden: [...view.arrangement.hidden, group.name] });
+/** @param node a project's group, or the row of one of its entries */
+export function hideProject({ view, feed }: App, node: unknown): void {
+  const { name, entry } = (node ?? {}) as { readonly name?: string; readonly entry?: EntryName };
+  const project = entry?.origin ?? name;
+  if (project !== undefined) feed.arrange({ hidden: [...view.arrangement.hidden, project] });
 }

@@ -87,7 +87,7 @@ export async function publishPending({ log }: App, project: Project): Promise<vo
   const reason = isLocalHubStopped(project.status) ? 'The local hub is stopped.' : error;
   if (remaining === 0) showSuccess(`Shared ${pluralize(before, 'entry', 'entries')}`);
   else
-    await showWarning(`${pluralize(remaining, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, {
+    void showWarning(`${pluralize(remaining, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, {
       title: 'Show Log',
       run: () => log.show(),
     });

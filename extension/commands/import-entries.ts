@@ -1,12 +1,16 @@
-/** The command that imports existing ADRs and agent rules by running `ctx import`. */
+/** The command that imports existing ADRs and agent guidelines by running `ctx import`. */
 import * as vscode from 'vscode';
+import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
+import { loadLocalEntries } from '../../core/client/query/load-entries';
+import type { EntryType } from '../../core/entry/entry';
 import type { StaleSource } from '../../core/import/stale-source';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { createConnectActions } from '../share/sharing';
-import { showInfo, showSuccess } from '../common/vscode-helpers';
-import type { App } from './app';
+import { showLocalEntry } from '../feed/entry-document-provider';
+import { setContext, showInfo, showSuccess } from '../common/vscode-helpers';
+import { type App, ensureContextFolder } from './app';
 import { showShareChecklist } from './share-checklist';
 
 /** The import timeout, which is long enough to import thousands of decision records. */
@@ -16,7 +20,7 @@ interface Imported {
   readonly entries: readonly {
     readonly id: string;
     readonly source: string;
-    readonly type: string;
+    readonly type: EntryType;
     readonly added: boolean;
     readonly updated: boolean;
   }[];
@@ -33,7 +37,18 @@ const freshIn = ({ entries }: Imported): Imported['entries'] =>
 
 /** The entries that an import would add or update. */
 export const findImportable = async (app: App, project: Project): Promise<Imported['entries']> =>
-  freshIn(await importWith(app, project));
+  freshIn(await importWith(app, project, '--dry-run'));
+
+/** For example, "2 decisions, 5 conventions". */
+const formatCounts = (entries: Imported['entries']): string =>
+  [...groupBy(entries, ({ type }) => type)].map(([type, { length }]) => pluralize(length, type)).join(', ');
+
+async function showFirstImported({ paths, origin }: Project, result: Imported): Promise<void> {
+  const [first] = freshIn(result);
+  if (first === undefined) return;
+  const entry = (await loadLocalEntries(paths, first.type, origin, () => undefined)).find(({ id }) => id === first.id);
+  if (entry !== undefined) await showLocalEntry(entry);
+}
 
 /** Builds one quick pick item per folder, with counts of new entries and any import warnings. */
 function rowsOf(found: Imported): readonly (vscode.QuickPickItem & { readonly files: readonly string[] })[] {
@@ -42,19 +57,17 @@ function rowsOf(found: Imported): readonly (vscode.QuickPickItem & { readonly fi
   return [...new Set(fresh.map(({ source }) => folderOf(source)))].map((folder) => {
     const inFolder = fresh.filter(({ source }) => folderOf(source) === folder);
     const files = [...new Set(inFolder.map(({ source }) => source))];
-    const types = [...new Set(inFolder.map(({ type }) => type))];
-    const counts = types.map((type) => pluralize(inFolder.filter((entry) => entry.type === type).length, type));
     const unsure = found.notes.filter((note) => note.unsure && files.includes(note.source));
     const detail = unsure.map(({ source, text }) => `${source}: ${text}`).join(' · ');
     const label = files.length === 1 ? (files[0] ?? folder) : folder;
-    return { label, description: counts.join(', '), files, picked: true, ...(detail === '' ? {} : { detail }) };
+    return { label, description: formatCounts(inFolder), files, picked: true, ...(detail === '' ? {} : { detail }) };
   });
 }
 
 /** Shows a quick pick of everything that `ctx import` found, imports the selected items and offers to share them. */
 export async function runImport(app: App, project: Project): Promise<void> {
   const { name } = project;
-  const rows = rowsOf(await importWith(app, project));
+  const rows = rowsOf(await importWith(app, project, '--dry-run'));
   if (rows.length === 0) return showInfo(`Nothing new to import in ${name}.`);
   const picked = await vscode.window.showQuickPick(rows, {
     canPickMany: true,
@@ -63,7 +76,11 @@ export async function runImport(app: App, project: Project): Promise<void> {
   });
   if (picked === undefined || picked.length === 0) return;
   const args = picked.length === rows.length ? ['--yes'] : picked.flatMap(({ files }) => files);
-  await offerImported(app, project, await importWith(app, project, ...args));
+  await ensureContextFolder(project);
+  const result = await importWith(app, project, ...args);
+  setContext('ctxHub.hasImported', true);
+  await showFirstImported(project, result);
+  await offerImported(app, project, result);
 }
 
 /** Reports the entries that an import has added or updated, and offers to share them. */
@@ -72,7 +89,7 @@ export async function offerImported(app: App, project: Project, result: Imported
   const ids = new Set(freshIn(result).map(({ id }) => id));
   void showIgnoredWarning(project.paths, Object.values(project.paths.files));
   await project.refreshShares();
-  const imported = `Imported ${pluralize(ids.size, 'entry', 'entries')} into ${name}`;
+  const imported = `Imported ${formatCounts(freshIn(result)) || 'nothing'} into ${name}`;
   const offerToShare = async (): Promise<void> => {
     if (project.connection === undefined) return;
     const title = `${imported}. Select the ones to share`;

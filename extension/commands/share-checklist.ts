@@ -17,6 +17,7 @@ import {
   type UnsharedEntry,
 } from '../share/unshared-entries';
 import { type App, requireConnected } from './app';
+import { publishPending } from './hub-commands';
 
 interface Choice {
   readonly project: Project;
@@ -33,7 +34,7 @@ interface Checklist {
   /** Selects the entries to list, by their ID and state. */
   readonly includes: (entry: Pick<UnsharedEntry, 'id' | 'state'>) => boolean;
   /** The status bar message if there is nothing to list. */
-  readonly ifEmpty: string;
+  readonly ifEmpty: string | undefined;
   /** Whether the user has already chosen the entries, and only needs to confirm them. */
   readonly isChosen?: boolean;
 }
@@ -103,7 +104,7 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
     void showWarning(
       `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. Merge or rebase first, or share an entry from its file to overwrite that version.`,
     );
-  } else if (choices.length === 0) showSuccess(ifEmpty);
+  } else if (choices.length === 0 && ifEmpty !== undefined) showSuccess(ifEmpty);
   if (choices.length === 0) return;
   for (const [project, picked] of groupBy(await pickEntries(choices, checklist), (choice) => choice.project)) {
     const entries = picked.map(({ entry }) => entry);
@@ -126,12 +127,19 @@ async function sharePicked(app: App, project: Project, picked: readonly Unshared
   });
 }
 
-/** Offers everything that isn't shared yet, from all connected projects in the window. */
+/** Offers everything that isn't shared yet, from all connected projects in the window, and retries pending entries. */
 export async function shareUnshared(app: App): Promise<void> {
   const listConnected = (): Project[] => app.projects.all.filter(({ connection }) => connection !== undefined);
   if (listConnected().length === 0 && (await requireConnected(app)) === undefined) return;
-  const checklist = { title: 'Share Entries', includes: () => true, ifEmpty: 'Nothing to share' };
-  await showShareChecklist(app, listConnected(), checklist);
+  const sending = listConnected()
+    .filter(({ shares }) => shares.pending > 0)
+    .map((project) => publishPending(app, project));
+  const ifEmpty = sending.length === 0 ? 'Nothing to share' : undefined;
+  // Don't wait for an unreachable hub before showing the checklist.
+  await Promise.all([
+    ...sending,
+    showShareChecklist(app, listConnected(), { title: 'Share Entries', includes: () => true, ifEmpty }),
+  ]);
 }
 
 /** Offers only edited entries. Edits are never sent automatically, because they may be private. */

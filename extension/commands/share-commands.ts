@@ -28,7 +28,7 @@ import { listUnfilledFields } from '../share/unshared-entries';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
 import { toQuickPickText } from '../common/safe-text';
-import { type App, requireTrust, requireTrustedProject } from './app';
+import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 
 type Values = Readonly<Record<string, string>>;
@@ -38,7 +38,7 @@ type Values = Readonly<Record<string, string>>;
  * a template.
  */
 export async function createEntry(app: App, type: EntryType, values: Values): Promise<unknown> {
-  const project = await requireTrustedProject(app);
+  const project = await chooseTrustedProject(app);
   if (project === undefined) return undefined;
   const isComplete = FIELD_STEPS[type].every(([name]) => (values[name] ?? '') !== '');
   if (!isComplete && hasHeadingEntries(type)) return writeInFile(project, type, values);
@@ -46,6 +46,7 @@ export async function createEntry(app: App, type: EntryType, values: Values): Pr
   const saveDraft = (text?: string): void => void workspaceState.update(`title.${type}`, text);
   const title = isComplete ? values['title'] : await askTitle(type, workspaceState.get(`title.${type}`, ''), saveDraft);
   if (title === undefined) return undefined;
+  await ensureContextFolder(project);
   const entry = await addLocally(project, type, { ...values, title });
   saveDraft();
   // Skip the prompts when a keybinding or another extension provides every value.
@@ -85,6 +86,7 @@ async function writeInFile(project: Project, type: EntryType, values: Values, co
   const empty = createEmptyDraft({ type, id: uuid(), date: formatLocalDate(new Date()) }, values);
   const draft = cleanDraft(code === undefined ? empty : addCodeSelection(empty, code));
   checkDraftStructure(draft, (field) => field);
+  await ensureContextFolder(project);
   const file = await prepareFileForDraft(project.paths, { ...draft, title: values['title'] ?? '' });
   void showIgnoredWarning(project.paths, [file]);
   const document = await vscode.workspace.openTextDocument(file);
@@ -142,7 +144,7 @@ export async function shareSelection(app: App, argument: unknown): Promise<void>
   const editor = vscode.window.activeTextEditor;
   const parts = editor === undefined ? [] : readSelectedParts(editor);
   if (editor === undefined || parts.length === 0) return showInfo('Select the text to share first.');
-  const project = await requireTrustedProject(app);
+  const project = await chooseTrustedProject(app);
   const type = project && (ENTRY_TYPES.find((known) => known === argument) ?? (await pickEntryType()));
   if (project === undefined || type === undefined) return;
   const { languageId, uri } = editor.document;

@@ -5,7 +5,7 @@ import { getErrorMessage } from '../../core/base/errors';
 import { importHistoryPath, readImportHistory } from '../../core/client/project/import-history';
 import { formatStaleSource, type StaleSource } from '../../core/import/stale-source';
 import { queueNotification } from '../common/notification-queue';
-import { showInfo, showSuccess, showWarning, watchFolder } from '../common/vscode-helpers';
+import { setContext, showInfo, showSuccess, showWarning, watchFolder } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import type { App } from './app';
 import { importWith, offerImported } from './import-entries';
@@ -16,6 +16,7 @@ const DIAGNOSTIC_CODE = 'stale-import';
 
 /** Imports the changed files again, and offers to share the entries that were added or updated. */
 export async function updateImports(app: App, project: Project): Promise<void> {
+  if (project.status.kind === 'noContext') return showInfo(`Nothing has been imported into ${project.name} yet.`);
   const result = await importWith(app, project, '--changed');
   const manual = result.changes.filter(({ removed, conflicts }) => removed + conflicts > 0);
   if (manual.length > 0)
@@ -38,6 +39,7 @@ class ProjectWatcher implements vscode.Disposable {
   constructor(
     private readonly app: App,
     private readonly project: Project,
+    private readonly onHistory: (hasImported: boolean) => void,
   ) {
     const { paths } = project;
     // The history changes with each import. The entries change when the user deletes one that is gone from its source.
@@ -72,6 +74,7 @@ class ProjectWatcher implements vscode.Disposable {
   private async check(): Promise<void> {
     const { paths } = this.project;
     const history = await readImportHistory(paths);
+    this.onHistory(history.size > 0);
     for (const { source } of history.values()) {
       // Watch the whole folder for new decision records, except for the root, where other files change all the time.
       const folder = path.posix.dirname(source);
@@ -108,6 +111,14 @@ class ProjectWatcher implements vscode.Disposable {
 /** Keeps a watcher for each project of a trusted workspace. The check runs Git, so it needs trust. */
 export function watchImports(app: App): vscode.Disposable {
   const watchers = new Map<Project, ProjectWatcher>();
+  const imported = new WeakMap<Project, boolean>();
+  const noteHistory = (project: Project) => (hasImported: boolean) => {
+    imported.set(project, hasImported);
+    setContext(
+      'ctxHub.hasImported',
+      app.projects.all.some((open) => imported.get(open) === true),
+    );
+  };
   const update = (): void => {
     const wanted = vscode.workspace.isTrusted ? app.projects.all : [];
     for (const [project, watcher] of watchers) {
@@ -115,7 +126,9 @@ export function watchImports(app: App): vscode.Disposable {
       watcher.dispose();
       watchers.delete(project);
     }
-    for (const project of wanted) if (!watchers.has(project)) watchers.set(project, new ProjectWatcher(app, project));
+    for (const project of wanted) {
+      if (!watchers.has(project)) watchers.set(project, new ProjectWatcher(app, project, noteHistory(project)));
+    }
   };
   const provideCodeActions: vscode.CodeActionProvider['provideCodeActions'] = ({ uri }, _, { diagnostics }) => {
     if (!diagnostics.some(({ code }) => code === DIAGNOSTIC_CODE)) return [];

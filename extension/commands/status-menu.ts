@@ -1,18 +1,24 @@
-/** The status bar menu, which lists the commands that are currently available. */
+/** The menu behind the status bar item and More Commands. It includes the commands that the palette leaves out. */
 import * as vscode from 'vscode';
+import { readImportHistory } from '../../core/client/project/import-history';
+import { isFiltering } from '../feed/feed-groups';
 import { describePhase } from '../project/connection-status';
 import { toMessageText } from '../common/safe-text';
 import type { App } from './app';
 
 /** A menu item. An item without a command is a group heading. */
-type MenuItem = readonly [label: string, command?: string, isShown?: boolean, description?: string];
+type MenuItem = readonly [label: string, command?: string | undefined, isShown?: boolean, description?: string];
 
-export async function showMenu({ projects, hub }: App): Promise<void> {
+export async function showMenu({ projects, hub, rules, view }: App): Promise<void> {
   const project = projects.current;
   const running = await hub.find();
   const { connection } = project ?? {};
   const isConnected = connection !== undefined;
   const pending = project?.shares.pending ?? 0;
+  const followsRules = rules.workspace.all.some(({ snapshot }) => snapshot.sources.length > 0);
+  const hasImported = project !== undefined && (await readImportHistory(project.paths)).size > 0;
+  const hasFeed = !view.model.isEmpty;
+  const isByDate = view.arrangement.by === 'day';
   const menu: readonly MenuItem[] = [
     ['$(search) Search Shared Entries…', 'ctxHub.searchEntries'],
     ['Share'],
@@ -20,19 +26,26 @@ export async function showMenu({ projects, hub }: App): Promise<void> {
     ['$(lightbulb) New Learning', 'ctxHub.newLearning'],
     ['$(book) Share Convention…', 'ctxHub.shareConvention'],
     ['$(checklist) Share Task…', 'ctxHub.shareTask'],
-    ['$(cloud-upload) Share Entries…', 'ctxHub.shareUnshared', isConnected],
-    ['$(file-add) Import Decisions and Rules…', 'ctxHub.importEntries'],
+    ['$(cloud-upload) Share Entries…', 'ctxHub.shareUnshared', isConnected, pending > 0 ? `${pending} pending` : ''],
+    ['$(file-add) Import Decisions and Guidelines…', 'ctxHub.importEntries'],
+    ['$(sync) Update Imported Entries', 'ctxHub.updateImports', hasImported],
     ['Rules'],
     ['$(add) New Rule…', 'ctxHub.newRule'],
     ['$(rss) Follow Rules…', 'ctxHub.followRules'],
+    ['$(refresh) Check for Rule Updates', 'ctxHub.checkRuleUpdates', followsRules],
+    ['$(close) Unfollow Rules…', 'ctxHub.unfollowRules', followsRules],
+    ['Feed', undefined, hasFeed],
+    ['$(list-filter) Filter Feed…', 'ctxHub.filterFeed', hasFeed],
+    ['$(clear-all) Show All Entries', 'ctxHub.showAllEntries', hasFeed && isFiltering(view.arrangement)],
+    ['$(list-tree) Group Feed by Project', 'ctxHub.groupByProject', hasFeed && isByDate],
+    ['$(calendar) Group Feed by Date', 'ctxHub.groupByDay', hasFeed && !isByDate],
+    ['$(check-all) Mark All as Read', 'ctxHub.markAllRead', hasFeed],
     ['Hub'],
     ['$(broadcast) Start Sharing on This Machine', 'ctxHub.startSharing', !isConnected],
     ['$(plug) Connect to a Hub…', 'ctxHub.connect'],
     ['$(globe) Open Web UI', 'ctxHub.openHubPage', isConnected],
     ['$(filter) Choose Subscriptions…', 'ctxHub.chooseSubscriptions', isConnected],
-    ['$(hubot) Set Up AI Agents', 'ctxHub.setUpAgents', isConnected],
-    ['$(cloud-upload) Send Pending Entries', 'ctxHub.publishPending', pending > 0, String(pending)],
-    ['$(git-compare) Share Edited Entries…', 'ctxHub.publishChanged', isConnected],
+    ['$(hubot) Set Up AI Agents', 'ctxHub.setUpAgents'],
     ['$(play) Start Local Hub', 'ctxHub.startLocalHub', running === undefined && connection?.isLocal === true],
     ['$(debug-stop) Stop Local Hub', 'ctxHub.stopLocalHub', running !== undefined, running?.address ?? ''],
     ['Help'],

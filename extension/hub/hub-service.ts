@@ -66,6 +66,7 @@ export class HubService {
     const progress = { location: vscode.ProgressLocation.Window, title: 'Starting the local hub' };
     const hub = await vscode.window.withProgress(progress, () => ensureLocalHub(this.options()));
     this.log.info(`the local hub is running on ${hub.address} (pid ${hub.pid}, version ${hub.version})`);
+    setContext('ctxHub.localHubRuns', true);
     void this.warnAboutPlatform();
     return hub;
   }
@@ -85,13 +86,13 @@ export class HubService {
   async stop(): Promise<void> {
     await this.want(false);
     await stopLocalHub(this.options());
+    setContext('ctxHub.localHubRuns', false);
   }
 
   /** Starts the hub (after a reboot, for example) unless the user has explicitly stopped it. */
   async startOnDemand(): Promise<LocalHubInfo | undefined> {
     if (this.isWanted) return this.start();
     this.log.info('the local hub is not running, and automatic start is off');
-    setContext('ctxHub.localHubLeft', true);
     return undefined;
   }
 
@@ -102,12 +103,12 @@ export class HubService {
   }
 
   private async reviveOnce(): Promise<boolean> {
-    if (!this.isWanted || !(await hasCrashed(this.dataDir))) return false;
+    if (!(await hasCrashed(this.dataDir))) return false;
+    // A crash leaves `hub.json` behind, so the file watcher doesn't report it.
+    setContext('ctxHub.localHubRuns', false);
+    if (!this.isWanted) return false;
     const recent = this.revivals.filter((time) => time > Date.now() - RESTART_WINDOW_MS);
-    if (recent.length === MAX_RESTARTS) {
-      setContext('ctxHub.localHubLeft', true);
-      return false;
-    }
+    if (recent.length === MAX_RESTARTS) return false;
     this.revivals = [...recent, Date.now()];
     this.log.warn('the local hub crashed; restarting it');
     try {
@@ -134,7 +135,6 @@ export class HubService {
 
   private async want(wanted: boolean): Promise<void> {
     await this.context.globalState.update(WANTED, wanted);
-    setContext('ctxHub.localHubLeft', !wanted);
   }
 
   /** Offers to restart the hub after an extension update, because the hub is still running the old version. */

@@ -17,7 +17,7 @@ export function createEmptyDraft(
     FIELD_STEPS[base.type].map(([name]) => [name, values[name] ?? `${OPEN}${name}${CLOSE}`]),
   );
   const { title = '', ...fields } = text;
-  return { ...base, title, fields, omitsDecision: true };
+  return { ...base, title, fields };
 }
 
 const escaped = (text: string): string => text.replaceAll(/[$}\\]/g, String.raw`\$&`);
@@ -25,7 +25,7 @@ const escaped = (text: string): string => text.replaceAll(/[$}\\]/g, String.raw`
 /**
  * Returns a field's prompt in brackets. The brackets mark the text as a placeholder, so it can't be shared by mistake.
  */
-function promptOf(type: ContextEntry['type'], name: string): string {
+export function formatFieldPrompt(type: ContextEntry['type'], name: string): string {
   const [, prompt = name] = FIELD_STEPS[type].find(([field]) => field === name) ?? [];
   return `[${prompt}]`;
 }
@@ -37,13 +37,13 @@ export function toSnippet(type: ContextEntry['type'], rendered: string): string 
     // Reuse the same tab stop for a repeated field, so the user types the value only once.
     if (stops.includes(name)) return `$${stops.indexOf(name) + 1}`;
     stops.push(name);
-    return `\${${stops.length}:${escaped(promptOf(type, name))}}`;
+    return `\${${stops.length}:${escaped(formatFieldPrompt(type, name))}}`;
   });
 }
 
 /** Converts a rendered draft to plain text, for editors that don't support snippets. */
 export const toPlainTemplate = (type: ContextEntry['type'], rendered: string): string =>
-  rendered.replaceAll(STOP, (_, name: string) => promptOf(type, name));
+  rendered.replaceAll(STOP, (_, name: string) => formatFieldPrompt(type, name));
 
 /** Lists required fields that are missing or still contain a placeholder. */
 export function findIncompleteFields(entry: ContextEntry): readonly string[] {

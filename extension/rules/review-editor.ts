@@ -1,9 +1,11 @@
 /** Shows text in a read-only tab for the user to confirm, before it is written or shared. */
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
+import { toMessageText } from '../common/safe-text';
 import { showInfo } from '../common/vscode-helpers';
 
 const SCHEME = 'ctx-hub-review';
+const MAX_QUESTION_LENGTH = 500;
 
 /** The manifest has a button in the editor's title bar for each of these. */
 const BUTTONS = { follow: 'Follow', update: 'Accept Update', share: 'Share', create: 'Create Rule' } as const;
@@ -16,6 +18,10 @@ interface ReviewRequest {
   readonly before?: string | undefined;
   readonly after: string;
 }
+
+/** The question is part of the tab, because an extension can't close a notification once it has been answered. */
+const formatPrompt = ({ kind, question }: ReviewRequest): string =>
+  `> ${toMessageText(question, MAX_QUESTION_LENGTH)}\n> Select **${BUTTONS[kind]}** at the top right, or close this tab to cancel.\n\n`;
 
 function getReviewUri({ input }: vscode.Tab): vscode.Uri | undefined {
   if (input instanceof vscode.TabInputTextDiff) return input.modified;
@@ -35,7 +41,8 @@ export class ReviewEditor implements vscode.Disposable {
   private readonly provider = vscode.workspace.registerTextDocumentContentProvider(SCHEME, {
     provideTextDocumentContent: ({ path, query }) => {
       const request = this.open.get(path)?.request;
-      return (query === 'before' ? request?.before : request?.after) ?? 'This review has ended.';
+      if (request === undefined) return 'This review has ended.';
+      return formatPrompt(request) + (query === 'before' ? (request.before ?? '') : request.after);
     },
   });
 
@@ -55,16 +62,7 @@ export class ReviewEditor implements vscode.Disposable {
       const options = { preview: false, selection: new vscode.Range(0, 0, 0, 0) };
       if (before === undefined) await vscode.window.showTextDocument(uri, options);
       else await vscode.commands.executeCommand('vscode.diff', uri.with({ query: 'before' }), uri, title, options);
-      const prompt = { isShowing: true };
-      const run = (): void => {
-        prompt.isShowing = false;
-        this.confirm(uri);
-      };
-      void showInfo(question, { title: BUTTONS[kind], run });
-      const isConfirmed = await answer;
-      // An extension can't close its own notification, and the question has been answered.
-      if (prompt.isShowing) await vscode.commands.executeCommand('notifications.hideToasts');
-      return isConfirmed;
+      return await answer;
     } finally {
       closing.dispose();
       this.open.delete(uri.path);

@@ -9,7 +9,7 @@ import { ActiveFile } from './active-file';
 import { ReviewEditor } from './review-editor';
 import { RulesView } from './rules-view';
 import { RuleServiceClient } from './service-client';
-import { provideShareLens } from './share-lens';
+import { provideShareLens, trackActiveRuleFile } from './share-lens';
 import { ThisFileView } from './this-file-view';
 import { UpdateNotices } from './update-notices';
 import { WorkspaceRules } from './workspace-rules';
@@ -47,6 +47,7 @@ export function createRulesFeature(
     overview,
     new UpdateNotices(workspace, workspaceState),
     provideShareLens(workspace),
+    trackActiveRuleFile(workspace),
   );
   const findUnshared: RulesFeature['findUnshared'] = ({ id, folder, origin }) =>
     hasRuleFiles(id) ? service.call('findUnshared', id, origin) : findUnsharedEntries(folder, origin);

@@ -1,7 +1,17 @@
-/** The CodeLens that shares a rule file, like the one above each entry. */
+/** Offers to share a rule file: in a CodeLens, like the one above each entry, and in the Command Palette. */
 import * as vscode from 'vscode';
+import { setContext } from '../common/vscode-helpers';
 import { lensTitle } from '../language/share-states';
 import type { WorkspaceRules } from './workspace-rules';
+
+/** Keeps Share Rule out of the Command Palette unless the active editor shows one of the project's rules. */
+export function trackActiveRuleFile(workspace: WorkspaceRules): vscode.Disposable {
+  const update = (): void => {
+    const file = vscode.window.activeTextEditor?.document.uri.fsPath;
+    setContext('ctxHub.inRuleFile', file !== undefined && workspace.findLocalRule(file) !== undefined);
+  };
+  return vscode.Disposable.from(workspace.onDidChange(update), vscode.window.onDidChangeActiveTextEditor(update));
+}
 
 export function provideShareLens(workspace: WorkspaceRules): vscode.Disposable {
   return vscode.languages.registerCodeLensProvider(

@@ -38,7 +38,6 @@ const formatText = (rule: Rule | undefined): string[] =>
 export function describeRuleUpdate(update: SourceUpdate, isNewSource: boolean): Omit<PendingUpdate, 'id'> {
   const { source, changes, flags } = update;
   const summary = summarize(update, isNewSource);
-  const instructions = `Select **${isNewSource ? 'Follow' : 'Accept Update'}** at the top right, or close this tab to change nothing.`;
   const notes = [
     ...(changes.length === 0 ? ['No rule changes. Accepting regenerates the pinned file.'] : []),
     ...(isUnreviewedUpdate(update) ? [UNREVIEWED_NOTE] : []),
@@ -47,7 +46,7 @@ export function describeRuleUpdate(update: SourceUpdate, isNewSource: boolean): 
   ].map((note) => `> ${note}`);
   const formatSide = (select: (change: RuleChange) => Rule | undefined): string => {
     const sections = changes.flatMap((change) => [formatHeading(change, isNewSource), ...formatText(select(change))]);
-    return `${[`# ${summary}`, instructions, ...notes, ...sections].join('\n\n')}\n`;
+    return `${[`# ${summary}`, ...notes, ...sections].join('\n\n')}\n`;
   };
   return {
     source: source.name,

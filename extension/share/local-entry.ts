@@ -51,7 +51,7 @@ export async function addLocally(
   type: EntryType,
   { title = '', section, priority, ...fields }: Readonly<Record<string, string>>,
 ): Promise<PublishedEntry> {
-  const base = { type, id: uuid(), date: formatLocalDate(new Date()), omitsDecision: true };
+  const base = { type, id: uuid(), date: formatLocalDate(new Date()) };
   const draft = cleanDraft({ ...base, title, fields, section, priority: priority === '' ? undefined : priority });
   checkDraft(draft, (field) => field);
   await write(project, draft);

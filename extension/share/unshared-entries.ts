@@ -10,6 +10,7 @@ import { isRuleEntryId } from '../../core/entry/rule-id';
 import { parseContent } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
+import { formatFieldPrompt } from '../language/snippets';
 
 interface EntryLocation {
   readonly file: string;
@@ -36,7 +37,13 @@ interface UnsharedChanges {
 export function listUnfilledFields({ type, content }: Pick<PublishedEntry, 'type' | 'content'>): readonly string[] {
   const { title, fields } = parseContent(type, content);
   const required = fields['source'] === undefined ? getTypeInfo(type).required : [];
-  return [...(isPlaceholder(title) ? ['title'] : []), ...required.filter((name) => isPlaceholder(fields[name] ?? ''))];
+  // The template's Decision field mirrors the title while it's typed, so it keeps the prompt if the title is typed later.
+  const hasPrompt = fields['decision'] === formatFieldPrompt(type, 'title') && !isPlaceholder(title);
+  return [
+    ...(isPlaceholder(title) ? ['title'] : []),
+    ...(hasPrompt ? ['decision'] : []),
+    ...required.filter((name) => isPlaceholder(fields[name] ?? '')),
+  ];
 }
 
 /**

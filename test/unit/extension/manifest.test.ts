@@ -56,6 +56,7 @@ const code = fs
   .join('\n');
 /** Searches the source code for extension identifiers that match a pattern. */
 const inCode = (pattern: RegExp): string[] => sorted([...code.matchAll(pattern)].map(([, name = '']) => name));
+const MAX_PALETTE_COMMANDS = 20;
 const FEED_VIEW = 'ctxHub.feed';
 const VIEWS = [FEED_VIEW, 'ctxHub.thisFile', 'ctxHub.rules'];
 const STATUS_ITEMS = inCode(/createStatusBarItem\(\s*'(.+?)'/g);
@@ -107,6 +108,29 @@ describe('manifest and code', () => {
       ofRows.filter((name) => !names.includes(name)),
       [],
     );
+  });
+
+  it(`the Command Palette never shows more than ${MAX_PALETTE_COMMANDS} commands in a connected project`, () => {
+    const conditions = new Map(contributes.menus['commandPalette']?.map(({ command, when }) => [command, when]));
+    const listed = known.filter((name) => conditions.get(name) !== 'false' && name !== 'ctxHub.startSharing');
+    // The `when` clauses show at most one command of each group.
+    const alternatives = [
+      ['ctxHub.startLocalHub', 'ctxHub.stopLocalHub'],
+      ['ctxHub.shareEntry', 'ctxHub.shareRule', 'ctxHub.shareSelection'],
+    ];
+    for (const name of [...alternatives.flat(), 'ctxHub.startSharing']) assert.ok(conditions.has(name), name);
+    const count = listed.length - alternatives.flat().length + alternatives.length;
+    assert.ok(count <= MAX_PALETTE_COMMANDS, `${count} commands`);
+  });
+
+  it('commands that the palette hides are in a menu, unless another command does their job', () => {
+    const merged = ['ctxHub.publishPending', 'ctxHub.publishChanged'];
+    const { commandPalette = [], ...menus } = contributes.menus;
+    const offered = new Set(Object.values(menus).flatMap((items) => items.map(({ command }) => command)));
+    const hidden = commandPalette.flatMap(({ command = '', when }) => (when === 'false' ? [command] : []));
+    // One mention is the command's handler. Another is a button, a row or an item of More Commands.
+    const unreachable = hidden.filter((name) => !offered.has(name) && code.split(`'${name}'`).length <= 2);
+    assert.deepEqual(sorted(unreachable), sorted(merged));
   });
 
   it('contribute and implement the same views', () => {
@@ -205,6 +229,7 @@ describe('manifest and code', () => {
       categories.filter((each) => !CATEGORIES.includes(each)),
       [],
     );
+    assert.ok(categories.includes('Linters'));
     assert.ok(keywords.length > 0 && keywords.length <= 30, 'the Marketplace allows at most 30');
     assert.match(galleryBanner.color, /^#[\da-f]{6}$/);
   });

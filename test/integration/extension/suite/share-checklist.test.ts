@@ -78,7 +78,7 @@ describe('capturing and sharing entries', () => {
       const content = parseContext(type, document.getText()).entries[0]?.content ?? '';
       assert.ok(content.endsWith(`\`pay.go\`, lines 2–4\n\n\`\`\`\`go\n${CODE}\n\`\`\`\``), content);
       assert.match(content, /^\[What .*\?\]\n[^]*\*\*About\*\*: `pay.go`/);
-      assert.doesNotMatch(content, /\*\*Decision\*\*/);
+      assert.equal(content.includes('**Decision**: [What was decided?]'), type === 'decision');
       await vscode.commands.executeCommand('workbench.action.files.revert');
     }
     assert.deepEqual(sharedTitles(), []);

@@ -116,6 +116,15 @@ export class Driver {
     await this.page.keyboard.press('Enter');
   }
 
+  /** Runs a command that the palette offers only under More Commands. */
+  async moreCommand(title: string): Promise<void> {
+    await this.palette('More Commands');
+    await this.page.locator('.quick-input-widget:visible .quick-input-title', { hasText: /^ctx Hub$/ }).waitFor();
+    await this.page.keyboard.insertText(title);
+    await this.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: title }).waitFor();
+    await this.page.keyboard.press('Enter');
+  }
+
   /** Opens a link as if the user had clicked it in another application. */
   async openLink(link: string): Promise<void> {
     await this.palette('Open URL', 'Developer');

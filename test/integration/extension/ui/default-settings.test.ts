@@ -79,7 +79,7 @@ describe('a default VS Code profile', function () {
     await trustIt(window).click();
     await window.connected();
     await window.row('first').waitFor();
-    await window.toasts('second has 1 decision or rule').filter({ hasText: 'Set Up AI Agents' }).waitFor();
+    await window.toasts('second has 1 decision or guideline').filter({ hasText: 'Set Up AI Agents' }).waitFor();
     assert.equal(await window.toasts('Source: ctx Hub').count(), 1);
     await page.locator('.sidebar .action-label[aria-label^="New Decision"]').first().click();
     await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();

@@ -213,20 +213,20 @@ describe('a feed with many projects', function () {
     const groups = page.locator('.sidebar .monaco-list-row[aria-level="1"]');
     await shop.contextMenu(groups.filter({ hasText: 'warehouse' }), 'Hide This Project');
     await groups.filter({ hasText: 'warehouse' }).waitFor({ state: 'detached' });
-    await shop.palette('Filter Feed');
+    await shop.moreCommand('Filter Feed');
     await page.locator('.quick-input-list .monaco-list-row', { hasText: 'warehouse' }).waitFor();
     await shop.screenshot('45-filter');
     await shop.toggle('Learnings', 'billing');
     await groups.filter({ hasText: 'web' }).waitFor({ state: 'detached' });
     assert.equal(await groups.count(), 1);
     await page.locator('.sidebar', { hasText: 'Filter: learnings, billing.' }).waitFor();
-    await shop.palette('Show All Entries');
+    await shop.moreCommand('Show All Entries');
     await groups.filter({ hasText: 'warehouse' }).waitFor();
-    await shop.palette('Group Feed by Day');
+    await shop.moreCommand('Group Feed by Date');
     await groups.filter({ hasText: 'Today' }).waitFor();
     await shop.row('Answer the auditors').filter({ hasText: 'shop (you)' }).waitFor();
     await shop.screenshot('46-feed-days');
-    await shop.palette('Group Feed by Project');
+    await shop.moreCommand('Group Feed by Project');
     await groups.filter({ hasText: 'billing' }).waitFor();
   });
 

@@ -173,27 +173,27 @@ describe('a team hub', function () {
   });
 
   it('receives only subscribed types, and backfills after resubscribing', async () => {
-    await alpha.palette('Choose Subscriptions');
+    await alpha.moreCommand('Choose Subscriptions');
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Tasks' }).waitFor();
     await alpha.screenshot('22-subscriptions');
     await alpha.toggle('Tasks');
     // Entries that were sent before the subscription changed may still arrive.
     const last = await until('tasks stay out', async () => tasksStayOut(), 60_000);
     await alpha.screenshot('22-without-tasks');
-    await alpha.palette('Choose Subscriptions');
+    await alpha.moreCommand('Choose Subscriptions');
     await alpha.toggle('Tasks');
     await alpha.row(`Task ${last} of gamma`).waitFor();
   });
 
   it('reports having no subscriptions, and still shares entries', async () => {
-    await alpha.palette('Choose Subscriptions');
+    await alpha.moreCommand('Choose Subscriptions');
     await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
     await alpha.page.locator('.sidebar', { hasText: 'No subscriptions' }).waitFor();
     await alpha.palette('Share Task');
     await alpha.answer([['What needs to be done?', 'Subscribe to something']]);
     await until('it is shared', () => shared('Subscribe to something') === 1, 30_000);
     await alpha.screenshot('23-nothing-subscribed');
-    await alpha.palette('Choose Subscriptions');
+    await alpha.moreCommand('Choose Subscriptions');
     await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
     await alpha.row('Decision 1 of gamma').waitFor();
   });
@@ -246,7 +246,7 @@ describe('a team hub', function () {
     await until('it is shared', () => shared('Not asked again') === 1, 30_000);
   });
 
-  it('Send Pending Entries reports an outage, then sends each entry once', async () => {
+  it('Share Entries reports an outage, then sends each entry once', async () => {
     await team.stop();
     await beta.palette('Share Convention');
     await beta.answer([['What is the convention?', 'Pending entries are sent once']]);
@@ -254,11 +254,11 @@ describe('a team hub', function () {
     await beta.status(/1 pending/);
     await beta.screenshot('26-outage');
     await beta.clearToasts();
-    await beta.palette('Send Pending Entries');
+    await beta.palette('Share Entries');
     await beta.toasts('1 entry is still pending').waitFor();
     await beta.clearToasts();
     await team.startAgain();
-    await beta.palette('Send Pending Entries');
+    await beta.palette('Share Entries');
     await beta.connected();
     await until('it is shared', () => shared('Pending entries are sent once') === 1, 30_000);
     assert.equal(shared('Pending entries are sent once'), 1);

@@ -113,7 +113,7 @@ describe('two windows', function () {
     await alpha.status(/Shared as #1/);
     await alpha.row('Prefer boring technology').waitFor();
     assert.notEqual(await alpha.page.evaluate('globalThis.spokeOfFilter'), true);
-    assert.doesNotMatch(textOf('alpha', 'DECISIONS.md'), /^\*\*Decision\*\*: Prefer boring technology$/m);
+    assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Decision\*\*: Prefer boring technology$/m);
     await beta.status(/1 new/);
     await beta.openFeed();
     await beta.row('Prefer boring technology').waitFor();
@@ -189,12 +189,12 @@ describe('two windows', function () {
       '# 1. Use UTC\n\nDate: 4 May 2020\n\n## Decision\n\nWe do.\n',
     );
     fs.writeFileSync(path.join(dir, '.clinerules'), '- Ask before you delete\n');
-    await alpha.palette('Import Decisions and Rules');
+    await alpha.palette('Import Decisions and Guidelines');
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'docs/adr/0001-utc.md' }).waitFor();
     await alpha.screenshot('11-import');
     await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: '.clinerules' }).click();
     await alpha.page.locator('.quick-input-widget:visible .monaco-button', { hasText: 'OK' }).click();
-    await alpha.page.locator('.quick-input-widget:visible', { hasText: 'Imported 1 entry into alpha' }).waitFor();
+    await alpha.page.locator('.quick-input-widget:visible', { hasText: 'Imported 1 decision into alpha' }).waitFor();
     await alpha.screenshotThemes('11-checklist');
     await alpha.page.keyboard.press('Escape');
     await alpha.row('Not shared yet').waitFor();
@@ -227,6 +227,9 @@ describe('two windows', function () {
     );
     await alpha.lens('Share').click();
     await alpha.page.locator('.view-line', { hasText: 'rule: use-timestamptz' }).waitFor();
+    await alpha.page.locator('.view-line', { hasText: 'Everyone on the hub' }).waitFor();
+    assert.equal(await alpha.toasts('Everyone on the hub').count(), 0, 'the question is asked once');
+    await alpha.screenshotThemes('12-share-rule');
     await alpha.clickEditorAction('Share');
     await alpha.status(/Shared as #\d+: Use TIMESTAMPTZ/);
   });
@@ -294,7 +297,7 @@ describe('two windows', function () {
     await gamma.row('Look at the hub').waitFor();
     await gamma.openFile('orders.sql');
     await gamma.viewRow('This File', 'Use TIMESTAMPTZ').waitFor();
-    await gamma.palette('Start Local Hub');
+    await gamma.palette('Start Sharing on This Machine');
     await gamma.trustPage.waitFor();
     await gamma.screenshot('10-untrusted');
     assert.equal(await openSessions(), before, 'no session was opened');
@@ -310,7 +313,7 @@ describe('two windows', function () {
   });
 
   it('unfollows a source', async () => {
-    await beta.palette('Unfollow Rules');
+    await beta.moreCommand('Unfollow Rules');
     await beta.clickDialog('Unfollow');
     await beta.status(/Stopped following alpha/);
     assert.doesNotMatch(textOf('beta', '../AGENTS.md'), /followed/);
