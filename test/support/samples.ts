@@ -1,7 +1,4 @@
-/**
- * Loads our own `.context` fixtures, plus real `.context` files from a folder next to the repository if that folder
- * exists. Both sets use the same formats.
- */
+/** Loads the `.context` files in test/support/fixtures. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { EntryType } from '../../core/entry/entry';
@@ -11,10 +8,6 @@ export interface SampleFile {
   readonly type: EntryType;
   readonly text: string;
 }
-
-/** The samples folder: `$CTX_SAMPLES`, or `../shared/samples/real-context` by default. */
-const SAMPLES_DIR = process.env['CTX_SAMPLES'] ?? path.resolve('..', 'shared', 'samples', 'real-context');
-const FIXTURES_DIR = path.resolve('test/support/fixtures/context');
 
 function typeOf(name: string): EntryType {
   const lower = name.toLowerCase();
@@ -31,16 +24,15 @@ function readAll(dir: string): SampleFile[] {
     .map((name) => ({ name, type: typeOf(name), text: fs.readFileSync(path.join(dir, name), 'utf8') }));
 }
 
-export const fixtures = (): SampleFile[] => readAll(FIXTURES_DIR);
-
-/** Returns the samples, or `undefined` if this machine doesn't have them. */
-const samples = (): SampleFile[] | undefined => (fs.existsSync(SAMPLES_DIR) ? readAll(SAMPLES_DIR) : undefined);
+export const fixtures = (): SampleFile[] => readAll('test/support/fixtures/context');
 
 /**
- * Defines a test that uses the real sample files. If the files are missing, the test is skipped with a clear message.
+ * Returns files with the clutter that months of use leave behind: indexes, templates in comments, headings in code
+ * blocks, nested lists and wrapped lines. One task list is repeated until it has over 100 KB.
  */
-export function withSamples(what: string, test: (files: readonly SampleFile[]) => void): void {
-  const files = samples();
-  if (files !== undefined) it(`${what} (real files)`, () => test(files));
-  else it.skip(`${what} — SKIPPED: NO REAL FILES AT ${SAMPLES_DIR}, set CTX_SAMPLES`, () => undefined);
+export function longLivedFixtures(): SampleFile[] {
+  const files = readAll('test/support/fixtures/long-lived-context');
+  const tasks = files.find(({ type }) => type === 'task')?.text ?? '';
+  const text = `${tasks}\n`.repeat(Math.ceil(100_000 / tasks.length));
+  return [...files, { name: 'TASKS.md, repeated', type: 'task', text }];
 }

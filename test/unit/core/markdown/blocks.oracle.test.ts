@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { scanBlocks } from '../../../../core/markdown/blocks';
-import { withSamples } from '../../../support/samples';
+import { longLivedFixtures } from '../../../support/samples';
 
 type Node = ReturnType<typeof fromMarkdown>['children'][number];
 
@@ -152,7 +152,8 @@ const ORACLE_IS_WRONG = [
 ];
 
 describe('blocks against a CommonMark parser', () => {
-  withSamples('the same blocks in every file', (files) => {
+  it('finds the same blocks in long-lived files', () => {
+    const files = longLivedFixtures();
     for (const { name, text } of files) assert.deepEqual(actual(text), expected(text), name);
   });
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { diagnose } from '../../../../core/markdown/diagnose';
 import { parseContext } from '../../../../core/markdown/parse';
 import type { EntryType } from '../../../../core/entry/entry';
-import { fixtures, withSamples } from '../../../support/samples';
+import { fixtures, longLivedFixtures } from '../../../support/samples';
 
 /** Lists the problems in order, as `code: text at its position`. */
 function problems(type: EntryType, text: string): string[] {
@@ -131,7 +131,8 @@ describe('diagnose', () => {
     ]);
   });
 
-  withSamples('finds no unclosed block and no malformed heading', (files) => {
+  it('finds no unclosed block and no malformed heading in long-lived files', () => {
+    const files = longLivedFixtures();
     for (const { name, type, text } of files) {
       const codes = new Set(diagnose(parseContext(type, text), text).map(({ code }) => code));
       for (const code of ['unclosed-comment', 'unclosed-fence', 'malformed-heading'] as const) {

@@ -6,7 +6,7 @@ import type { Draft } from '../../../../core/markdown/model';
 import { parseContext } from '../../../../core/markdown/parse';
 import { getFileTemplate } from '../../../../core/markdown/render';
 import { ENTRY_TYPES, type EntryType } from '../../../../core/entry/entry';
-import { fixtures, withSamples, type SampleFile } from '../../../support/samples';
+import { fixtures, longLivedFixtures, type SampleFile } from '../../../support/samples';
 
 const FIELDS: Readonly<Record<EntryType, Record<string, string>>> = {
   decision: { context: 'Why now', rationale: 'Because', consequence: '- one\n- two' },
@@ -89,7 +89,8 @@ function checkAll(files: readonly SampleFile[]): void {
 describe('insertEntry', () => {
   it('changes nothing but the insertion point, in every fixture and variant', () => checkAll(fixtures()));
 
-  withSamples('changes only the place of insertion, in every variant', (files) => {
+  it('changes nothing but the insertion point in long-lived files', () => {
+    const files = longLivedFixtures();
     // Testing all sections of a long file would take minutes and find nothing new.
     checkAll(files.filter(({ text }) => text.length < 100_000));
     for (const { name, type, text } of files.filter(({ text: long }) => long.length >= 100_000)) {

@@ -3,7 +3,7 @@ import { fromMarkdown } from 'mdast-util-from-markdown';
 import { parseContext } from '../../../../core/markdown/parse';
 import type { ContextDocument } from '../../../../core/markdown/model';
 import type { EntryType } from '../../../../core/entry/entry';
-import { fixtures, withSamples, type SampleFile } from '../../../support/samples';
+import { fixtures, longLivedFixtures, type SampleFile } from '../../../support/samples';
 
 function fixture(name: string): { text: string; document: ContextDocument } {
   const file = fixtures().find((each) => each.name === name);
@@ -201,7 +201,8 @@ describe('parseContext', () => {
       .filter((item) => /^[-*+] +\[[ xX-]\]/.test(text.slice(item.position?.start.offset ?? 0))).length;
   }
 
-  withSamples('finds the right entries', (files) => {
+  it('finds the right entries in long-lived files', () => {
+    const files = longLivedFixtures();
     for (const file of files) {
       const { entries } = parseContext(file.type, file.text);
       assert.equal(entries.length, expectedCount(file), file.name);
