@@ -10,6 +10,7 @@ import { type HubProcess, registerClient } from '../support/hub-process';
 import { type Finished, removeTempDirs, start as startProgram, tempDir, until, userEnv } from '../support/processes';
 import { newProject, succeeded } from '../support/projects';
 import { unpackReleasedProgram } from '../support/released';
+import { story } from '../support/story';
 
 interface Node {
   readonly address: string;
@@ -20,9 +21,7 @@ interface Node {
 
 const ARGS = ['--approve-registrations', '--max-auth-age', '3s'];
 
-describe('a cluster with nodes of release 21d5981', function () {
-  this.timeout(120_000);
-  this.bail(true);
+story('a cluster with nodes of release 21d5981', () => {
   const started: HubProcess[] = [];
   let oldProgram: string;
   let folder: string;

@@ -9,8 +9,7 @@ import { RELEASES, unpackReleasedProgram } from '../support/released';
 import { runCommand } from '../support/run-command';
 
 for (const release of RELEASES)
-  describe(`release ${release} and this version in the same projects`, function () {
-    this.timeout(120_000);
+  describe(`release ${release} and this version in the same projects`, () => {
     after(removeTempDirs);
 
     it('loses and duplicates nothing when the two versions alternate', async () => {

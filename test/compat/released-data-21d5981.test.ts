@@ -19,6 +19,7 @@ import {
   unpackReleasedProgram,
   type Released,
 } from '../support/released';
+import { story } from '../support/story';
 
 /** The expiration time of the invitation in the released data. */
 const ROB_EXPIRES = '2027-03-23T23:48:19.049Z';
@@ -64,9 +65,7 @@ async function messagesOf(hub: HubProcess, recorded: string): Promise<readonly s
 const answer = (text: string): Answer => JSON.parse(text) as Answer;
 const sha256 = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
 
-describe('data of release 21d5981', function () {
-  this.timeout(120_000);
-  this.retries(0);
+story('data of release 21d5981', () => {
   let released: Released;
   let givePortsBack: (() => void) | undefined;
 

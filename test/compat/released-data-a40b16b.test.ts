@@ -13,6 +13,7 @@ import { ctx, removeTempDirs } from '../support/processes';
 import { DECISION_FIELDS, logOf, succeeded } from '../support/projects';
 import { A40B16B_PORT, takeReleasedPorts, unpackReleased, type Released } from '../support/released';
 import { runCommand } from '../support/run-command';
+import { story } from '../support/story';
 
 interface ListedEntry {
   readonly id: string;
@@ -40,9 +41,7 @@ interface Output {
 
 const PROJECTS = { shop: 'ada', billing: 'olga', web: 'bob', platform: 'ci' };
 
-describe('data of release a40b16b', function () {
-  this.timeout(120_000);
-  this.retries(0);
+story('data of release a40b16b', () => {
   let released: Released;
   let releasePorts: (() => void) | undefined;
 

@@ -75,8 +75,7 @@ async function acceptsHiddenFlag(line: string, home: string): Promise<boolean> {
   return stderr.includes("'--no-such-flag'");
 }
 
-describe('released interfaces', function () {
-  this.timeout(120_000);
+describe('released interfaces', () => {
   after(removeTempDirs);
 
   it('every command has the same arguments, flags and exit codes', async () => {

@@ -1,16 +1,20 @@
-/** Released versions know nothing about rules. They must carry them, and must not retire them. */
+/**
+ * Releases before 0.2.0 know nothing about rules. They must carry them, and must not retire them. Version 0.2.0 must
+ * exchange rules with the current version.
+ */
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
 import { clone, commit, edit } from '../support/git';
 import { startHub } from '../support/hub-process';
 import { operate } from '../support/people';
-import { ctx, hasGit, removeTempDirs } from '../support/processes';
+import { CTX, ctx, type Finished, hasGit, removeTempDirs } from '../support/processes';
 import { type CliProject, connect, logOf, succeeded } from '../support/projects';
-import { RELEASES, unpackReleasedProgram } from '../support/released';
+import { RELEASES_BEFORE_RULES, unpackReleasedProgram } from '../support/released';
 import { assertNoChange, newRepository, readProjectFile, TIMESTAMP_RULE, writeRule } from '../support/followed-rules';
 
-for (const release of RELEASES)
-  describe(`rules and release ${release}`, function () {
-    this.timeout(120_000);
+for (const release of RELEASES_BEFORE_RULES)
+  describe(`rules and release ${release}`, () => {
     after(removeTempDirs);
 
     it('pass through its hub, and survive its commands in the same repositories', async function () {
@@ -51,3 +55,42 @@ for (const release of RELEASES)
       }
     });
   });
+
+describe('rules and release 160c66d', () => {
+  after(removeTempDirs);
+
+  for (const sharer of ['released', 'current'] as const)
+    it(`are shared by the ${sharer} version, and followed, checked and updated by the other`, async function () {
+      if (!hasGit) this.skip();
+      const program = unpackReleasedProgram('160c66d');
+      const hub = await startHub(sharer === 'current' ? { program } : {});
+      const [platform, shop] = [await newRepository('platform'), await newRepository('shop')];
+      const releasedProject = sharer === 'released' ? platform : shop;
+      const run = (project: CliProject, ...args: readonly string[]): Promise<Finished> =>
+        project === releasedProject ? ctx(args, { cwd: project.dir, env: project.env, program }) : project.ctx(args);
+      for (const project of [platform, shop]) await connect(project, hub);
+      writeRule(platform, 'timestamptz', TIMESTAMP_RULE);
+      succeeded(await run(platform, 'share', '--rules'));
+      succeeded(await run(shop, 'rules', 'follow', 'platform'));
+      succeeded(await run(shop, 'check', '--strict'));
+
+      edit(platform, 'rules/timestamptz.md', 'an hour', 'two hours');
+      succeeded(await run(platform, 'share', '--changed'));
+      assert.equal((await run(shop, 'rules', 'update', '--check')).code, 1);
+      succeeded(await run(shop, 'rules', 'update'));
+      assert.match(readProjectFile(shop, '.context/followed/platform.md'), /two hours/);
+
+      // Teammates upgrade at different times, so both versions must accept the files that either one wrote.
+      fs.writeFileSync(path.join(shop.dir, 'orders.sql'), 'ALTER TABLE orders ADD paid_at TIMESTAMP;\n');
+      for (const build of [program, CTX]) {
+        const { stdout } = await ctx(['check', '--json'], { cwd: shop.dir, env: shop.env, program: build });
+        const { violations } = JSON.parse(stdout) as { violations: { file: string }[] };
+        assert.deepEqual(
+          violations.map(({ file }) => file),
+          ['orders.sql'],
+          build,
+        );
+      }
+      await hub.stop();
+    });
+});

@@ -14,11 +14,12 @@ export const RELEASED_PORT = 10160;
 export const RELEASED_CLUSTER_PORTS = [10161, 10162, 10163] as const;
 /** The port of the hub that the `a40b16b` projects are connected to. */
 export const A40B16B_PORT = 10260;
-/** A port that acts as a lock. Only the process that is listening on this port may use the ports declared above. */
+/** A port that acts as a lock. Only the process that is listening on this port may use the released data's ports. */
 const TURN_PORT = 10159;
 
 /** The released commits, oldest first. */
-export const RELEASES = ['21d5981', 'a40b16b'] as const;
+export const RELEASES = ['21d5981', 'a40b16b', '160c66d'] as const;
+export const RELEASES_BEFORE_RULES = ['21d5981', 'a40b16b'] as const;
 export type Release = (typeof RELEASES)[number];
 
 export interface Released {
@@ -36,16 +37,29 @@ export interface Released {
   readonly startHub: (dataDir: string, port: number, options?: HubProcessOptions) => Promise<HubProcess>;
 }
 
-function unpack(name: string): string {
-  const folder = tempDir('ctx-released');
+function unpack(name: string, folder = tempDir('ctx-released')): string {
   const archive = fs.readFileSync(path.resolve(`test/support/fixtures/released/${name}.tar.gz`));
   execFileSync('tar', ['-xz', '--no-same-owner'], { cwd: folder, input: archive });
   return folder;
 }
 
-/** Unpacks a released build. @returns the path to its `ctx.js` */
-export const unpackReleasedProgram = (commit: Release = '21d5981'): string =>
-  path.join(unpack(`${commit}-program`), 'dist', 'ctx.js');
+/**
+ * Unpacks a released build. All tests share one copy, so that its compiled code is cached: don't modify it.
+ * @returns the path to its `ctx.js`
+ */
+export function unpackReleasedProgram(commit: Release = '21d5981'): string {
+  const folder = path.resolve('dist-test', `released-${commit}`);
+  if (!fs.existsSync(folder)) {
+    const partial = unpack(`${commit}-program`, fs.mkdtempSync(`${folder}-`));
+    try {
+      fs.renameSync(partial, folder);
+    } catch (error) {
+      // Another test process may have unpacked it at the same time.
+      if (!fs.existsSync(folder)) throw error;
+    }
+  }
+  return path.join(folder, 'dist', 'ctx.js');
+}
 
 /** Unpacks a release's data into a new folder. */
 export function unpackReleased(commit: Release = '21d5981'): Released {
@@ -53,7 +67,7 @@ export function unpackReleased(commit: Release = '21d5981'): Released {
   const folder = path.join(unpack(commit), isFirst ? 'released' : `released-${commit}`);
   const own = (name: string): string => path.join(folder, name);
   const home = own('home-none');
-  fs.mkdirSync(home);
+  fs.mkdirSync(home, { recursive: true });
   const optionsOf: Released['optionsOf'] = (user, project) => ({
     cwd: own(project),
     // The first archive contains each user's `.ctx` folder. Later archives contain the whole home directory.

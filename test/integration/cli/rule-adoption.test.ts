@@ -8,7 +8,7 @@ import { type HubProcess, startHub } from '../../support/hub-process';
 import { operate } from '../../support/people';
 import { ctx, hasGit, removeTempDirs } from '../../support/processes';
 import { type CliProject, connect, logOf, succeeded } from '../../support/projects';
-import { RELEASES, unpackReleasedProgram } from '../../support/released';
+import { RELEASES_BEFORE_RULES, unpackReleasedProgram } from '../../support/released';
 
 describe('rule adoption', function () {
   this.timeout(120_000);
@@ -179,7 +179,7 @@ describe('rule adoption', function () {
   it('reads sensibly in released versions, survives their commands, and leaves their cache on upgrade', async () => {
     await run(shop, 'rules', 'off', 'changelog', 'No customers');
     commit(shop);
-    for (const release of RELEASES) {
+    for (const release of RELEASES_BEFORE_RULES) {
       const program = unpackReleasedProgram(release);
       const released = async ({ dir, env }: CliProject, ...args: readonly string[]): Promise<string> =>
         succeeded(await ctx(args, { cwd: dir, env, program })).stdout;
