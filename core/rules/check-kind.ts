@@ -1,31 +1,10 @@
 /** The interface that every kind of check implements. The kinds are listed in `check-kinds.ts`. */
 import type { ChangeCheck } from './change-check';
+import type { CheckBase } from './check-base';
 import type { CommitCheck } from './commit-check';
 import type { RuleSetting } from './front-matter';
 import type { PathMatcher } from './globs';
 import type { Pattern, PatternScope } from './patterns';
-
-/** A setting's value as plain data. Every scalar is a string. */
-export type SettingValue = string | readonly SettingValue[] | { readonly [key: string]: SettingValue };
-
-/** A check as plain data, from which rule files, pinned files and hub entries are written. */
-export interface CheckDefinition {
-  /** The name of the setting, such as `forbid`. */
-  readonly kind: string;
-  /** The value in its standard form. Several checks of one kind are written as a list of their values. */
-  readonly value: SettingValue;
-}
-
-export interface CheckBase extends CheckDefinition {
-  /** One line in plain words, such as "Forbids: TIMESTAMP". Untrusted. */
-  readonly description: string;
-  /** The pattern, glob or limit as text. It identifies the check in JSON output. */
-  readonly pattern: string;
-  /** The text to report instead of the rule's title. */
-  readonly message?: string | undefined;
-  /** The size of the check's patterns and globs, which counts toward `MAX_TOTAL_RULE_SIZE`. */
-  readonly size: number;
-}
 
 /** A match in a line. The line number is one-based, and the offsets are zero-based UTF-16 code units in that line. */
 export interface LineMatch {

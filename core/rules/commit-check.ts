@@ -1,5 +1,5 @@
 /** The interface for checks that look at a commit. */
-import type { CheckBase } from './check-kind';
+import type { CheckBase } from './check-base';
 
 export interface CheckedCommit {
   readonly message: string;

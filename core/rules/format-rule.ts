@@ -1,7 +1,7 @@
 /** Formats a rule in ctx's own file format. `parseRuleFile` parses the result back into the same rule. */
 import { groupBy } from '../base/group-by';
 import { escapeLine } from '../entry/untrusted-text';
-import type { CheckDefinition, SettingValue } from './check-kind';
+import type { CheckDefinition, SettingValue } from './check-base';
 import type { Rule, RuleExamples, RuleScope, RuleSeverity } from './model';
 
 /** A rule as plain data. */
