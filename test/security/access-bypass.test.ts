@@ -17,8 +17,7 @@ const idsOf = async (machine: Machine, folder: string): Promise<readonly string[
   return entries.map(({ id }) => id);
 };
 
-describe('T26: access restrictions cannot be bypassed', function () {
-  this.timeout(180_000);
+describe('T26: access restrictions cannot be bypassed', () => {
   let hub: HubProcess;
   let founder: Machine;
 

@@ -9,8 +9,7 @@ import { registerClient, startHub, type HubProcess } from '../support/hub-proces
 import { removeTempDirs } from '../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded } from '../support/projects';
 
-describe('T19: agents can find shared entries with file search', function () {
-  this.timeout(60_000);
+describe('T19: agents can find shared entries with file search', () => {
   let hub: HubProcess;
 
   before(async () => {

@@ -16,8 +16,7 @@ const token = (text: string): Token => {
   return parsed;
 };
 
-describe('authentication', function () {
-  this.timeout(120_000); // The hub delays its responses to invalid tokens.
+describe('authentication', () => {
   let hub: HubProcess;
   let client: RegisteredClient;
 

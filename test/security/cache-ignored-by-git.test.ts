@@ -13,8 +13,7 @@ import { connect, newProject, succeeded, type CliProject } from '../support/proj
 
 const FOREIGN = 'Written by another project';
 
-describe('T18: shared entries stay out of Git', function () {
-  this.timeout(60_000);
+describe('T18: shared entries stay out of Git', () => {
   let hub: HubProcess;
   let token: string;
   let project: CliProject;

@@ -14,8 +14,7 @@ const EACH = 3;
  */
 const TOPICS = ['invoices', 'caching', 'passwords', 'timezones', 'migrations', 'retries', 'thumbnails', 'backups'];
 
-describe('T13: a flood from one project', function () {
-  this.timeout(120_000);
+describe('T13: a flood from one project', () => {
   let hub: HubProcess;
   let reader: CliProject;
 

@@ -9,8 +9,7 @@ import path from 'node:path';
 import { isWindows } from '../../core/machine/files/platform';
 import { ctx, hasGit, removeTempDirs, tempDir, userEnv } from '../support/processes';
 
-describe('T25: programs configured by a repository do not run', function () {
-  this.timeout(60_000);
+describe('T25: programs configured by a repository do not run', () => {
   const root = tempDir('ctx-repository');
   const env = userEnv(tempDir('ctx-home'));
   const ran = path.join(tempDir('ctx-ran'), 'programs');

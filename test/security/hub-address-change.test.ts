@@ -40,8 +40,7 @@ onEachLayout('T07: a hub that moves', (layout) => {
   });
 });
 
-describe('T07: a hub that moves to an unannounced address', function () {
-  this.timeout(60_000);
+describe('T07: a hub that moves to an unannounced address', () => {
   after(removeTempDirs);
 
   it('one "ctx join ADDRESS" per machine is enough, even for a running listener', async () => {

@@ -267,8 +267,7 @@ describe('malformed messages', () => {
     await isWell();
   });
 
-  it('arbitrary text gets a response or closes its session, without a crash or hang', async function () {
-    this.timeout(120_000);
+  it('arbitrary text gets a response or closes its session, without a crash or hang', async () => {
     const piece = fc.oneof(
       fc.constantFrom('{', '}', '[', ']', ',', ':', '"', '\\', '\\u', 'd800', '1e999', '-', '__proto__', 'null'),
       fc.constantFrom('"kind":"publish"', '"kind":"listen"', '"request":1', '"entries":[', '"cursor":{', '"types":['),

@@ -34,8 +34,7 @@ interface Status {
 /** Builds the connecting side's response to the challenge. */
 type Dial = (acceptNonce: string, trust: Trust) => object;
 
-describe('cluster peer authentication', function () {
-  this.timeout(120_000);
+describe('cluster peer authentication', () => {
   let cluster: TestCluster;
   let node: ClusterNode;
   let secret = '';

@@ -12,8 +12,7 @@ import { registerClient, startHub, type HubProcess } from '../support/hub-proces
 import { removeTempDirs, type Finished } from '../support/processes';
 import { connect, newProject, type CliProject } from '../support/projects';
 
-describe('planted files', function () {
-  this.timeout(60_000);
+describe('planted files', () => {
   let hub: HubProcess;
   let project: CliProject;
   let outside: string;

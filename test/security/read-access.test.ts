@@ -13,8 +13,7 @@ import { shared } from '../support/shared-entry';
 
 const PROJECTS = ['alpha', 'beta', 'gamma'] as const;
 
-describe('read limits', function () {
-  this.timeout(120_000);
+describe('read limits', () => {
   let hub: HubProcess;
   let reader: RegisteredClient;
   const writers = new Map<string, string>();

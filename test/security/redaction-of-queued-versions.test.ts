@@ -19,8 +19,7 @@ import {
   type CliProject,
 } from '../support/projects';
 
-describe('T16: a queued newer version', function () {
-  this.timeout(60_000);
+describe('T16: a queued newer version', () => {
   let hub: HubProcess;
   let shop: CliProject;
   const restart = async (): Promise<void> => {

@@ -137,8 +137,7 @@ describe('limits', () => {
     assert.equal(await upgradeStatus(hub.address, { token }), 503);
   });
 
-  it('closes 400 half-open connections within 6 s, and serves other clients in the meantime', async function () {
-    this.timeout(60_000);
+  it('closes 400 half-open connections within 6 s, and serves other clients in the meantime', async () => {
     hub = await startHub();
     const { token } = await registerClient(hub, 'alpha');
     for (let i = 0; i < 400; i++) {
@@ -184,8 +183,7 @@ describe('limits', () => {
     await Promise.all([session.close(), calm.close()]);
   });
 
-  it('50 stalled listeners use no extra memory, stay connected, and resume without a gap', async function () {
-    this.timeout(180_000);
+  it('50 stalled listeners use no extra memory, stay connected, and resume without a gap', async () => {
     hub = await startHub({ args: ['--no-rate-limit', '--max-sessions-per-token', '100'] });
     const { token } = await registerClient(hub, 'alpha');
     const publisher = await openSession({ address: hub.address, token, timeoutMs: 60_000 });
@@ -223,8 +221,7 @@ describe('limits', () => {
     await publisher.close();
   });
 
-  it('a client that never reads blocks neither other clients nor shutdown, even if it violates the protocol', async function () {
-    this.timeout(90_000);
+  it('a client that never reads blocks neither other clients nor shutdown, even if it violates the protocol', async () => {
     hub = await startHub({ args: ['--no-rate-limit'] });
     const { token } = await registerClient(hub, 'alpha');
     const publisher = await openSession({ address: hub.address, token });
@@ -263,8 +260,7 @@ describe('limits', () => {
     assert.ok(performance.now() - began < 20_000, 'the hub waited for a client that reads nothing');
   });
 
-  it('a listener that starts during a burst of publishes receives every entry once', async function () {
-    this.timeout(120_000);
+  it('a listener that starts during a burst of publishes receives every entry once', async () => {
     hub = await startHub({ args: ['--no-rate-limit', '--max-sessions-per-token', '400'] });
     const { token } = await registerClient(hub, 'alpha');
     const publisher = await openSession({ address: hub.address, token, timeoutMs: 60_000 });

@@ -71,8 +71,7 @@ const codesOf = ({ redo }: Restored): readonly string[] => [...new Set(redo.map(
 const readTable = ({ dataDir }: Restored): string => fs.readFileSync(path.join(dataDir, 'clients.json'), 'utf8');
 const TO_REDO = ['admin_token', 'audit_log_ends', 'client_token', 'machine_token', 'mark', 'repository_token'];
 
-describe('a restore with an audit log', function () {
-  this.timeout(120_000);
+describe('a restore with an audit log', () => {
   let lost: LostHub;
   let complete: Restored;
   const restore = (lines: readonly string[]): Promise<Restored> => restoreBackup(lost.backup, [saveAuditLines(lines)]);

@@ -9,8 +9,7 @@ import { type CliProject, connect, DECISION_FIELDS, newProject, projectAt, succe
 import { unpackReleasedProgram } from '../support/released';
 import { filesContaining } from '../support/scan-files';
 
-describe('copies of retracted text', function () {
-  this.timeout(180_000);
+describe('copies of retracted text', () => {
   let hub: HubProcess;
   let firstRelease: string;
   let secondRelease: string;

@@ -19,8 +19,7 @@ import { type CliProject, connect, newProject } from '../support/projects';
 import { shared } from '../support/shared-entry';
 import { type PageVisitor, visitPage } from '../support/web-ui-client';
 
-describe('access to the adoption report', function () {
-  this.timeout(60_000);
+describe('access to the adoption report', () => {
   let hub: HubProcess;
   let everything: PageVisitor;
   let limited: PageVisitor;

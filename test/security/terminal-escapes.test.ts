@@ -63,8 +63,7 @@ const FOREIGN = HOSTILE.filter((text) => !text.includes('\r'));
 /** Matches everything except printable characters, line feeds and tabs. */
 const STEERS = /[^\n\t\P{C}]|[\u2028\u2029]/u;
 
-describe('terminal output', function () {
-  this.timeout(120_000);
+describe('terminal output', () => {
   const dir = path.join(tempDir(), 'p');
   const env = userEnv(tempDir('home'));
   const run = (...args: string[]): ReturnType<typeof ctx> => ctx(args, { cwd: dir, env });

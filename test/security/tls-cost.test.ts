@@ -19,8 +19,7 @@ const LISTENERS = scaled(250, 1_000);
 const ENTRIES = 10;
 const ARGS = ['--behind-proxy', '127.0.0.1', '--max-sessions', '3000', '--max-sessions-per-token', '3000'];
 
-describe('T23: TLS overhead', function () {
-  this.timeout(120_000);
+describe('T23: TLS overhead', () => {
   let hub: HubProcess;
   let token: string;
 

@@ -41,8 +41,7 @@ function checkForm(markdown: string): number {
   return at.length;
 }
 
-describe('T20: untrusted text is fenced', function () {
-  this.timeout(120_000);
+describe('T20: untrusted text is fenced', () => {
   let hub: HubProcess;
   let reader: CliProject;
 

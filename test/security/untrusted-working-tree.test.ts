@@ -63,8 +63,7 @@ async function plantedFiles(env: NodeJS.ProcessEnv): Promise<Map<string, string>
   return files;
 }
 
-describe('T17: the working tree is not trusted', function () {
-  this.timeout(120_000);
+describe('T17: the working tree is not trusted', () => {
   let hub: HubProcess;
   let project: CliProject;
 

@@ -42,8 +42,7 @@ function post({ port }: HubProcess, path: string, cookie = ''): Post {
   return { request, answer };
 }
 
-describe('user management on one node', function () {
-  this.timeout(60_000);
+describe('user management on one node', () => {
   let hub: HubProcess;
 
   before(async () => {

@@ -144,8 +144,7 @@ const LAYOUTS = {
 /** Defines a suite whose tests share one deployment. */
 export function onLayout(title: string, name: keyof typeof LAYOUTS, cases: (hub: () => Layout) => void): void {
   const begin = LAYOUTS[name];
-  describe(`${title}: ${name}`, function () {
-    this.timeout(180_000);
+  describe(`${title}: ${name}`, () => {
     let started: Layout | undefined;
     before(async function () {
       if (begin === twoOverPostgres && !isPostgresHere) this.skip();

@@ -11,8 +11,7 @@ import { connect, logOf, mirroredIds, newProject, succeeded, type CliProject } f
 import { shared } from '../../support/shared-entry';
 import { TcpProxy } from '../../support/tcp-proxy';
 
-describe('FM-12: address failover', function () {
-  this.timeout(120_000);
+describe('FM-12: address failover', () => {
   let hub: HubProcess;
   let ways: TcpProxy[];
   let project: CliProject;

@@ -14,8 +14,7 @@ const TALKS: readonly (readonly string[])[] = [
   ['doctor'],
 ];
 
-describe('FM-12: addresses advertised after a project has connected', function () {
-  this.timeout(60_000);
+describe('FM-12: addresses advertised after a project has connected', () => {
   let earlier: HubProcess;
   let hub: HubProcess;
   const projects: CliProject[] = [];

@@ -318,8 +318,7 @@ async function isToldEverywhere(name: AlertName, made: Made, project: CliProject
   assert.ok(client.stdout.includes(trouble.next), `the next client is not told: ${client.stdout}`);
 }
 
-describe('FM-67: a hub reports alerts on every channel', function () {
-  this.timeout(120_000);
+describe('FM-67: a hub reports alerts on every channel', () => {
   afterEach(async () => {
     for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
     removeTempDirs();

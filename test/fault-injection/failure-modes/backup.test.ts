@@ -24,8 +24,7 @@ import { removeTempDirs, tempDir } from '../../support/processes';
 describe('FM-29: backup', () => {
   after(removeTempDirs);
 
-  it('backs up a hub under load as a valid, startable prefix of its log, with its clients', async function () {
-    this.timeout(60_000);
+  it('backs up a hub under load as a valid, startable prefix of its log, with its clients', async () => {
     const hub = await startHub({ args: ['--no-rate-limit'] });
     const { token } = await registerClient(hub, 'alpha');
     const session = await openSession({ address: hub.address, token });

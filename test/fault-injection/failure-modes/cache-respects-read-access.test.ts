@@ -22,8 +22,9 @@ import {
 } from '../../support/projects';
 import { filesContaining } from '../../support/scan-files';
 import { shared } from '../../support/shared-entry';
+import { story } from '../../support/story';
 
-describe('FM-44: the local cache and the journal respect read limits', function () {
+story('FM-44: the local cache and the journal respect read limits', function () {
   this.timeout(240_000);
   let hub: HubProcess;
   let reader: CliProject;

@@ -11,8 +11,7 @@ import { removeTempDirs, until } from '../../support/processes';
 import { connect, newProject, type CliProject } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 
-describe('FM-51: clock skew warnings', function () {
-  this.timeout(60_000);
+describe('FM-51: clock skew warnings', () => {
   let hub: HubProcess;
   let reader: CliProject;
 

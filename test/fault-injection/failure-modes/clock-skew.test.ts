@@ -18,8 +18,7 @@ const TIMES = [
   '1970-01-01T00:00:00-23:59',
 ];
 
-describe('FM-50: clock skew', function () {
-  this.timeout(60_000);
+describe('FM-50: clock skew', () => {
   let hub: HubProcess;
   let reader: CliProject;
 

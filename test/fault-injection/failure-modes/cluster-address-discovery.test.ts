@@ -9,8 +9,7 @@ import { logEntries } from '../../support/hub-log';
 import { until } from '../../support/processes';
 import { connect, DECISION_FIELDS, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('FM-19: cluster discovery from one address', function () {
-  this.timeout(180_000);
+describe('FM-19: cluster discovery from one address', () => {
   const cluster = sharedCluster(3);
 
   async function share(project: CliProject, id: string): Promise<void> {

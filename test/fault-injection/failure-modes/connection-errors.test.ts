@@ -23,8 +23,7 @@ interface Status {
   readonly hub: { reached: boolean; step: string | null; code: string; reason: string };
 }
 
-describe('FM-60: connection diagnostics identify the failing step', function () {
-  this.timeout(120_000);
+describe('FM-60: connection diagnostics identify the failing step', () => {
   let hub: HubProcess;
   let project: CliProject;
 

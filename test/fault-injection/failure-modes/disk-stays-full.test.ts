@@ -20,8 +20,7 @@ function fillUp(folder: string): void {
   fs.closeSync(file);
 }
 
-describe('FM-20: a disk that stays full (root only)', function () {
-  this.timeout(60_000);
+describe('FM-20: a disk that stays full (root only)', () => {
   after(removeTempDirs);
 
   it('revokes clients immediately and serves existing entries, even after a stop or a crash', async function () {

@@ -9,8 +9,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir } from '../../support/processes';
 import { connect, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('FM-63: entries missing after a restore', function () {
-  this.timeout(120_000);
+describe('FM-63: entries missing after a restore', () => {
   let hub: HubProcess;
   after(async () => {
     await hub.kill9();

@@ -9,8 +9,7 @@ import { hubCommand, logEntries, logFile, openHub, published, refusedStart } fro
 import { startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
 
-describe('FM-62: failed start after a crash', function () {
-  this.timeout(60_000);
+describe('FM-62: failed start after a crash', () => {
   after(removeTempDirs);
 
   it('following the error message is enough to get the hub running again', async () => {

@@ -8,8 +8,7 @@ import { removeTempDirs, until } from '../../support/processes';
 import { connect, newProject, succeeded, type CliProject } from '../../support/projects';
 import { TcpProxy } from '../../support/tcp-proxy';
 
-describe('FM-11: both ends detect a half-open connection', function () {
-  this.timeout(90_000);
+describe('FM-11: both ends detect a half-open connection', () => {
   let hub: HubProcess;
   let proxy: TcpProxy;
   let reader: CliProject;

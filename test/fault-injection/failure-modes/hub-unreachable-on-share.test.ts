@@ -12,8 +12,7 @@ import { TcpProxy } from '../../support/tcp-proxy';
 /** The deadline, plus the time to start a process on a busy machine. */
 const LIMIT_MS = 5_000 + 4_000;
 
-describe('FM-17 hub unreachable during a share', function () {
-  this.timeout(120_000);
+describe('FM-17 hub unreachable during a share', () => {
   let hub: HubProcess;
   let proxy: TcpProxy;
   let project: CliProject;

@@ -9,8 +9,7 @@ import { shared } from '../../support/shared-entry';
 
 const LOCAL_FILES = ['DECISIONS.md', 'LEARNINGS.md', 'CONVENTIONS.md', 'TASKS.md'];
 
-describe('FM-01: local files are the source of truth', function () {
-  this.timeout(120_000);
+describe('FM-01: local files are the source of truth', () => {
   let hub: FakeHub;
   let project: CliProject;
 

@@ -27,8 +27,7 @@ function readBy(text: Buffer): number {
 describe('FM-24: other tools can read the log at any time', () => {
   after(removeTempDirs);
 
-  it(`${hasJq ? 'jq' : 'JSON.parse (jq is not installed)'} over the file while ${PUBLISHERS} publishers write`, async function () {
-    this.timeout(120_000);
+  it(`${hasJq ? 'jq' : 'JSON.parse (jq is not installed)'} over the file while ${PUBLISHERS} publishers write`, async () => {
     const hub = await startHub({ args: ['--no-rate-limit', '--max-sessions-per-token', '50'] });
     const { token } = await registerClient(hub, 'alpha');
     let done = false;
@@ -60,8 +59,7 @@ describe('FM-24: other tools can read the log at any time', () => {
     assert.equal(readBy(fs.readFileSync(logFile(hub.dataDir))), counter);
   });
 
-  it('preserves lines over 1 MiB across a restart, including those that grow sixfold when escaped', async function () {
-    this.timeout(60_000);
+  it('preserves lines over 1 MiB across a restart, including those that grow sixfold when escaped', async () => {
     const hub = await startHub();
     const { token } = await registerClient(hub, 'alpha');
     const plain = published('plain', 'x'.repeat(1024 * 1024));

@@ -162,8 +162,7 @@ describe('FM-26: mismatched files', () => {
     }
   });
 
-  it('reports no mismatch after a kill -9 at any point', async function () {
-    this.timeout(120_000);
+  it('reports no mismatch after a kill -9 at any point', async () => {
     const dataDir = path.join(tempDir('ctx-kill'), 'data');
     for (let round = 0; round < 6; round++) {
       const hub = await startHub({ dataDir });

@@ -9,8 +9,7 @@ import { removeTempDirs, until } from '../../support/processes';
 import { mirroredIds, newProject, type CliProject } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 
-describe('FM-64 no duplicates', function () {
-  this.timeout(60_000);
+describe('FM-64 no duplicates', () => {
   let hub: FakeHub;
   let project: CliProject;
 

@@ -9,8 +9,7 @@ import { FakeHub } from '../../support/fake-hub';
 import { CODE_AFTER_SIGTERM, removeTempDirs, until } from '../../support/processes';
 import { DECISION_FIELDS, newProject, type CliProject } from '../../support/projects';
 
-describe('FM-14: no leader, client side', function () {
-  this.timeout(60_000);
+describe('FM-14: no leader, client side', () => {
   let hub: FakeHub;
   let project: CliProject;
 

@@ -95,8 +95,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.equal((await third.stop()).code, 0);
   });
 
-  it(`exactly one of two racing hubs starts in each of ${RACES} races, even with a stale lock`, async function () {
-    this.timeout(180_000);
+  it(`exactly one of two racing hubs starts in each of ${RACES} races, even with a stale lock`, async () => {
     for (let race = 0; race < RACES; race++) {
       const racers: Running[] = [0, 1].map(() => start(startArgs(), { cwd: home, env: userEnv(home) }));
       const fates = await Promise.all(
@@ -142,8 +141,7 @@ describe('FM-28: one hub per data directory', () => {
     assert.ok(isProcessAlive(pid));
   });
 
-  it('after a reboot, an old lock delays the start only until it proves inactive', async function () {
-    this.timeout(90_000);
+  it('after a reboot, an old lock delays the start only until it proves inactive', async () => {
     const first = await startHub({ dataDir });
     await first.kill9();
     const lock = path.join(dataDir, 'hub.lock');

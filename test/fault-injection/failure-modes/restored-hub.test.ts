@@ -9,8 +9,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, DECISION_FIELDS, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('FM-29: restored hub, client side', function () {
-  this.timeout(120_000);
+describe('FM-29: restored hub, client side', () => {
   let hub: HubProcess;
   let ada: CliProject;
   let bob: CliProject;

@@ -9,8 +9,7 @@ import { filledData, hubCommand, logFile, openHub } from '../../support/hub-log'
 import { registerClient, startHub } from '../../support/hub-process';
 import { ctx, removeTempDirs, tempDir, userEnv, type Finished } from '../../support/processes';
 
-describe('FM-66: status exit codes', function () {
-  this.timeout(60_000);
+describe('FM-66: status exit codes', () => {
   let home: string;
   beforeEach(() => {
     home = tempDir('ctx-status');

@@ -14,8 +14,7 @@ import { shared } from '../../support/shared-entry';
 
 const APPROVE = ['--approve-registrations'];
 
-describe('FM-41: a stolen admin token', function () {
-  this.timeout(120_000);
+describe('FM-41: a stolen admin token', () => {
   let hub: HubProcess;
   let honest: RegisteredClient;
   let thief: RegisteredClient;

@@ -147,8 +147,7 @@ describe('store crash points', () => {
   after(() => noteFigures('crash-points', { disk_operations: operations, recoveries: allRecoveries }));
 
   for (const what of [...CRASHES, ...FAULTS]) {
-    it(`${what} at each operation: keeps acknowledged entries, omits rejected ones, and always restarts`, async function () {
-      this.timeout(120_000);
+    it(`${what} at each operation: keeps acknowledged entries, omits rejected ones, and always restarts`, async () => {
       let happened = 0;
       // At small scale, test every eighth crash point. Each kind of fault starts at a different offset, so every
       // operation is still tested with some fault.

@@ -17,8 +17,7 @@ interface Answer {
   readonly left_out: { local: number; shared: number };
 }
 
-describe('ctx agent', function () {
-  this.timeout(120_000);
+describe('ctx agent', () => {
   let hub: HubProcess;
   let own: CliProject;
   let other: CliProject;

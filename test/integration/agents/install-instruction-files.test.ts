@@ -12,8 +12,7 @@ const ADD_RULE = ['add', 'rule', 'cents', 'Prices are whole cents'];
 const WHOLE_BLOCK = /search_team_knowledge[^]*Prices are whole cents/;
 const OLD_BLOCK = '<!-- ctx:agent begin -->\nOlder words\n<!-- ctx:agent end -->';
 
-describe('an instruction file that ctx must not edit', function () {
-  this.timeout(60_000);
+describe('an instruction file that ctx must not edit', () => {
   let shop: CliProject;
   beforeEach(async () => {
     shop = await newProject('shop');

@@ -90,8 +90,7 @@ function snapshot(dir: string): Record<string, string> {
   return Object.fromEntries(files.sort().map((name) => [name, fs.readFileSync(path.join(dir, name), 'latin1')]));
 }
 
-describe('ctx agent --install', function () {
-  this.timeout(60_000);
+describe('ctx agent --install', () => {
   after(removeTempDirs);
 
   let project: CliProject;

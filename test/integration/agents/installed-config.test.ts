@@ -47,8 +47,7 @@ function hooksIn(dir: string): readonly string[] {
   return commands;
 }
 
-describe('the configuration written by ctx agent --install', function () {
-  this.timeout(60_000);
+describe('the configuration written by ctx agent --install', () => {
   let project: CliProject;
   let withNode: string;
 

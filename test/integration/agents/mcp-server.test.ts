@@ -22,8 +22,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-describe('ctx mcp', function () {
-  this.timeout(60_000);
+describe('ctx mcp', () => {
   let hub: HubProcess;
   let billing: CliProject;
   const agents: AgentClient[] = [];

@@ -33,8 +33,7 @@ async function createReader(entries: readonly Shared[]): Promise<CliProject> {
   return project;
 }
 
-describe('what agents are told', function () {
-  this.timeout(120_000);
+describe('what agents are told', () => {
   after(removeTempDirs);
 
   describe("about another project's conventions", () => {

@@ -13,8 +13,7 @@ import { newProject, succeeded, type CliProject } from '../../support/projects';
 const MAX_BYTES = 450;
 const QUESTION = 'Which format do we use for timestamps in the API?';
 
-describe('ctx agent --hook --prompt', function () {
-  this.timeout(60_000);
+describe('ctx agent --hook --prompt', () => {
   let shop: CliProject;
 
   before(async () => {

@@ -12,8 +12,7 @@ import {
   writeRule,
 } from '../../support/followed-rules';
 
-describe('the rule index', function () {
-  this.timeout(60_000);
+describe('the rule index', () => {
   let shop: CliProject;
   const regenerate = async (): Promise<string> => {
     succeeded(await shop.ctx(['rules', 'update', '--offline']));

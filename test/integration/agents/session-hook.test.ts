@@ -7,6 +7,7 @@ import { CTX, removeTempDirs, run, tempDir, type Finished } from '../../support/
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 import { writeFiles } from '../../support/rule-project';
 import { runCommand } from '../../support/run-command';
+import { story } from '../../support/story';
 
 const MAX_BYTES = 1_500 * 4;
 
@@ -20,8 +21,7 @@ function contextOf(finished: Finished): string {
   return answer.hookSpecificOutput.additionalContext;
 }
 
-describe('ctx agent --hook', function () {
-  this.timeout(120_000);
+story('ctx agent --hook', () => {
   let hub: HubProcess;
   let own: CliProject;
   let other: CliProject;

@@ -55,8 +55,7 @@ function createSession(files: Readonly<Record<string, string>> = RULE, hasGit = 
   };
 }
 
-describe('ctx agent --hook --stop', function () {
-  this.timeout(60_000);
+describe('ctx agent --hook --stop', () => {
   after(removeTempDirs);
 
   it("sends a violation back in each agent's format, with the rule and its reason", async () => {

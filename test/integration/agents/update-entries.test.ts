@@ -16,8 +16,7 @@ const CONVENTIONS =
 
 const RENEW = 'Renew the certificate by hand, on the old host';
 
-describe('an agent', function () {
-  this.timeout(60_000);
+describe('an agent', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let agent: AgentClient;

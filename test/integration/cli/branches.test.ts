@@ -10,8 +10,7 @@ import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliPro
 
 const PERSON = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'init.defaultBranch=main'];
 
-describe('branches', function () {
-  this.timeout(60_000);
+describe('branches', () => {
   let shop: CliProject;
 
   /** Runs Git as the project's user. @returns the exit code */

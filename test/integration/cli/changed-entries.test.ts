@@ -18,8 +18,7 @@ interface Listed {
   readonly superseded_by?: string;
 }
 
-describe('changed entries', function () {
-  this.timeout(120_000);
+describe('changed entries', () => {
   let hub: HubProcess;
   let ada: CliProject;
   let reader: CliProject;

@@ -25,8 +25,7 @@ function createRepository(files: Record<string, string>, remote?: string): CliPr
 
 const readFile = ({ dir }: CliProject, file: string): string => fs.readFileSync(path.join(dir, file), 'utf8');
 
-describe('ctx ci setup', function () {
-  this.timeout(120_000);
+describe('ctx ci setup', () => {
   before(function () {
     if (!hasGit) this.skip();
   });

@@ -6,8 +6,7 @@ import { startHub } from '../../support/hub-process';
 import { CTX, ctx, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('the code cache', function () {
-  this.timeout(120_000);
+describe('the code cache', () => {
   let shop: CliProject;
   let folder: string;
 

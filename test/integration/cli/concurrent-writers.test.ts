@@ -73,8 +73,7 @@ function suite(): void {
   describe('concurrent writers to one file', () => {
     after(removeTempDirs);
 
-    it(`${WRITERS} processes add ${ADDS} entries each, alongside the CLI`, async function () {
-      this.timeout(180_000);
+    it(`${WRITERS} processes add ${ADDS} entries each, alongside the CLI`, async () => {
       const root = start();
       const writers = Array.from({ length: WRITERS }, (_, n) => startWriter(`writer ${n}`, root, ADDS));
       const env = userEnv(tempDir('home'));
@@ -96,8 +95,7 @@ function suite(): void {
       assert.deepEqual(fs.readdirSync(projectPaths(root).contextDir).sort(), ['.gitattributes', 'LEARNINGS.md', 'hub']);
     });
 
-    it(`killing ${KILLS} writers leaves the file intact, loses no confirmed entry, and leaves no blocking lock`, async function () {
-      this.timeout(180_000);
+    it(`killing ${KILLS} writers leaves the file intact, loses no confirmed entry, and leaves no blocking lock`, async () => {
       const root = start();
       const reported: string[] = [];
       for (let round = 0; round < KILLS; round++) {

@@ -31,8 +31,7 @@ async function finds(project: CliProject, first: string, code: number, next: Reg
   assert.match(found.answer.next ?? '', next);
 }
 
-describe('ctx doctor', function () {
-  this.timeout(60_000);
+describe('ctx doctor', () => {
   after(removeTempDirs);
 
   it('passes on a fresh install, both outside a project and after ctx init in a repository', async () => {

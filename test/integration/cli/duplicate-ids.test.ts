@@ -18,8 +18,7 @@ interface Listed {
   readonly flag?: { readonly kind: string };
 }
 
-describe('an ID used by several projects', function () {
-  this.timeout(120_000);
+describe('an ID used by several projects', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let web: CliProject;

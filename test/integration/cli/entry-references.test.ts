@@ -16,8 +16,7 @@ import { ctx, removeTempDirs, until } from '../../support/processes';
 import { type CliProject, connect, logOf, newProject, succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
 
-describe('references between entries', function () {
-  this.timeout(120_000);
+describe('references between entries', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let web: CliProject;

@@ -6,8 +6,7 @@ import { removeTempDirs, tempDir, userEnv } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded } from '../../support/projects';
 import { runCommand } from '../../support/run-command';
 
-describe("a new user's first commands", function () {
-  this.timeout(60_000);
+describe("a new user's first commands", () => {
   let hub: HubProcess;
 
   before(async () => {

@@ -7,6 +7,7 @@ import { registerClient, startHub, type HubProcess } from '../../support/hub-pro
 import { removeTempDirs } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
 import { runCommand } from '../../support/run-command';
+import { story } from '../../support/story';
 import { type PageVisitor, visitPage } from '../../support/web-ui-client';
 
 interface Listed {
@@ -15,8 +16,7 @@ interface Listed {
   readonly flag?: { readonly kind: string };
 }
 
-describe('the life of flags and replacements', function () {
-  this.timeout(120_000);
+story('the life of flags and replacements', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let web: CliProject;

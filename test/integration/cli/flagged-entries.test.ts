@@ -11,8 +11,7 @@ import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from
 const QUERY = 'store timestamps';
 const SAID = /\S+@\S+ marked this outdated: There is a \\u\{202e\}new API$/m;
 
-describe('a flagged entry', function () {
-  this.timeout(60_000);
+describe('a flagged entry', () => {
   let hub: HubProcess;
   let reader: CliProject;
   const found = async (): Promise<readonly { readonly id: string; readonly flag?: { readonly kind: string } }[]> => {

@@ -25,8 +25,7 @@ import {
 } from '../../support/followed-rules';
 import { runCommand } from '../../support/run-command';
 
-describe('following a Git repository', function () {
-  this.timeout(60_000);
+describe('following a Git repository', () => {
   let source: CliProject;
   let shop: CliProject;
   const follow = async (...options: readonly string[]): Promise<SourceJson> =>

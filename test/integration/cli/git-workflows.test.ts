@@ -22,8 +22,7 @@ interface Listed {
 
 const LEARNING = ['--context', 'It broke', '--lesson', 'Look first', '--application', 'Look'];
 
-describe('everyday Git workflows', function () {
-  this.timeout(120_000);
+describe('everyday Git workflows', () => {
   let hub: HubProcess;
   let web: CliProject;
   let shop: CliProject;

@@ -7,8 +7,7 @@ import { CTX, removeTempDirs, tempDir, userEnv, type Finished } from '../../supp
 import { newProject, succeeded } from '../../support/projects';
 import { runCommand } from '../../support/run-command';
 
-describe('help and completion', function () {
-  this.timeout(120_000);
+describe('help and completion', () => {
   let home: string;
   before(() => {
     home = tempDir('ctx-help');

@@ -13,8 +13,7 @@ const OWN = Object.values(os.networkInterfaces())
   .find(({ internal, family }) => !internal && family === 'IPv4')?.address;
 const LOGIN = `Basic ${Buffer.from('ada:se cret').toString('base64')}`;
 
-describe('a hub behind an HTTP proxy', function () {
-  this.timeout(60_000);
+describe('a hub behind an HTTP proxy', () => {
   let hub: HubProcess;
   let proxy: net.Server;
   let project: CliProject;

@@ -167,8 +167,7 @@ describe('ctx import', () => {
     assert.equal((await project.ctx(['import'])).code, 0);
   });
 
-  it('imports tens of thousands of sections in one write, and reimports them just as fast', async function () {
-    this.timeout(120_000);
+  it('imports tens of thousands of sections in one write, and reimports them just as fast', async () => {
     const count = 20_000;
     const sections = Array.from(
       { length: count },

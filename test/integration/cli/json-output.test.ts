@@ -19,6 +19,7 @@ import {
 } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
 import { runCommand } from '../../support/run-command';
+import { story } from '../../support/story';
 
 const LEARNING_FIELDS = ['--context', 'It happened', '--lesson', 'It is so', '--application', 'Do it so'] as const;
 
@@ -304,8 +305,7 @@ const WITHOUT_JSON = [
   'open',
 ];
 
-describe('--json', function () {
-  this.timeout(180_000);
+story('--json', () => {
   let place: Place;
   const answers: { readonly kind: string }[] = [];
   const answered = new Set<string>();

@@ -36,8 +36,7 @@ async function resolveLens(editor: LspEditor, uri: string): Promise<CodeLens['co
   return lens && (await editor.connection.sendRequest<CodeLens>('codeLens/resolve', lens)).command;
 }
 
-describe('rules in the language server', function () {
-  this.timeout(120_000);
+describe('rules in the language server', () => {
   after(removeTempDirs);
 
   describe('in any editor', () => {

@@ -25,8 +25,7 @@ import { newProject, succeeded, type CliProject } from '../../support/projects';
 
 const DEADLINE_MS = 30_000;
 
-describe('ctx lsp', function () {
-  this.timeout(120_000);
+describe('ctx lsp', () => {
   after(removeTempDirs);
 
   function startServer({ dir, env }: CliProject): { readonly server: Running; readonly editor: ProtocolConnection } {

@@ -6,8 +6,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { CODE_AFTER_SIGTERM, removeTempDirs, until, type Running } from '../../support/processes';
 import { connect, DECISION_FIELDS, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('listen, while the connection changes', function () {
-  this.timeout(60_000);
+describe('listen, while the connection changes', () => {
   let hub: HubProcess;
   let alpha: CliProject;
   let beta: CliProject;

@@ -8,8 +8,7 @@ import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, logOf, newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
 import { secretSamples } from '../../support/secret-samples';
 
-describe('local changes to shared entries', function () {
-  this.timeout(120_000);
+describe('local changes to shared entries', () => {
   let hub: HubProcess;
   let shop: CliProject;
 

@@ -59,8 +59,7 @@ const listed = (stdout: string): readonly Listed[] => {
   return answer.entries;
 };
 
-describe('ctx on local files', function () {
-  this.timeout(120_000);
+describe('ctx on local files', () => {
   let place: Place;
   before(async () => {
     place = await project();
@@ -311,8 +310,7 @@ describe('ctx on local files', function () {
     assert.equal(ok(await run(['-V'])), ok(await run(['--version'])));
   });
 
-  it('searches a file with more entries than the maximum number of function arguments', async function () {
-    this.timeout(60_000);
+  it('searches a file with more entries than the maximum number of function arguments', async () => {
     const { dir, run } = await project();
     fs.writeFileSync(path.join(dir, '.context', 'TASKS.md'), `${'- [ ] one\n'.repeat(150_000)}- [ ] needle\n`);
     assert.match(ok(await run(['search', 'needle'])), /needle/);

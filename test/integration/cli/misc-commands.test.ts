@@ -9,8 +9,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { ctx, removeTempDirs, tempDir, userEnv, withSlashes } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, projectAt, succeeded } from '../../support/projects';
 
-describe('miscellaneous commands', function () {
-  this.timeout(60_000);
+describe('miscellaneous commands', () => {
   let hub: HubProcess;
   before(async () => {
     hub = await startHub();

@@ -10,8 +10,7 @@ import { ctx, CTX, removeTempDirs, tempDir, until } from '../../support/processe
 import { type CliProject, connect, DECISION_FIELDS, newProject, projectAt, succeeded } from '../../support/projects';
 import { parseAccessString } from '../../../core/protocol/invitation';
 
-describe('output that could mislead', function () {
-  this.timeout(120_000);
+describe('output that could mislead', () => {
   let hub: HubProcess;
   let billing: CliProject;
   let shop: CliProject;

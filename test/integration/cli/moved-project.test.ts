@@ -21,8 +21,7 @@ import {
 } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 
-describe('a connected project', function () {
-  this.timeout(60_000);
+describe('a connected project', () => {
   let hub: HubProcess;
   let project: CliProject;
 

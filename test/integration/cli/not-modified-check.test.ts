@@ -18,8 +18,7 @@ import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject
 import { shared } from '../../support/shared-entry';
 import { TcpProxy } from '../../support/tcp-proxy';
 
-describe('after a search that found nothing new', function () {
-  this.timeout(120_000);
+describe('after a search that found nothing new', () => {
   let hub: HubProcess;
   let own: CliProject;
   let other: CliProject;

@@ -8,9 +8,9 @@ import path from 'node:path';
 import { freePorts } from '../../support/cluster-processes';
 import { ctx, removeTempDirs, tempDir, userEnv, type Finished } from '../../support/processes';
 import { succeeded } from '../../support/projects';
+import { story } from '../../support/story';
 
-describe('onboarding', function () {
-  this.timeout(60_000);
+story('onboarding', () => {
   const home = tempDir('ctx-first');
   const env = userEnv(home);
   let port: number;

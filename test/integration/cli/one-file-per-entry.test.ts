@@ -8,6 +8,7 @@ import { type HubProcess, startHub } from '../../support/hub-process';
 import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { type CliProject, connect, DECISION_FIELDS, logOf, newProject, succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
+import { story } from '../../support/story';
 
 const LEARNING_FIELDS = ['--context', 'It broke', '--lesson', 'Test it first', '--application', 'Add a test'];
 
@@ -60,8 +61,7 @@ async function mergeOnHost(project: CliProject, branches: number): Promise<numbe
   return conflicts;
 }
 
-describe('one file per entry', function () {
-  this.timeout(120_000);
+describe('one file per entry', () => {
   before(function () {
     if (!hasGit) this.skip();
   });
@@ -155,7 +155,7 @@ describe('one file per entry', function () {
     assert.deepEqual(fs.readdirSync(outside), []);
   });
 
-  describe('with a hub', () => {
+  story('with a hub', () => {
     let hub: HubProcess;
     let shop: CliProject;
     let web: CliProject;

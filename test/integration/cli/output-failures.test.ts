@@ -11,8 +11,7 @@ import { newProject } from '../../support/projects';
 
 const FULL = '/dev/full';
 
-describe('unwritable standard output', function () {
-  this.timeout(60_000);
+describe('unwritable standard output', () => {
   before(function () {
     // A device that is always full.
     if (!fs.existsSync(FULL)) this.skip();

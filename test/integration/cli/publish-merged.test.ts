@@ -15,9 +15,9 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { ctx, type Finished, hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, logOf, newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
 import { runCommand } from '../../support/run-command';
+import { story } from '../../support/story';
 
-describe('ctx publish --merged', function () {
-  this.timeout(120_000);
+story('ctx publish --merged', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let web: CliProject;

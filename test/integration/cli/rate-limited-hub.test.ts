@@ -9,8 +9,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { CODE_AFTER_SIGTERM, removeTempDirs, until } from '../../support/processes';
 import { connect, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('a hub that rate-limits or rejects entries', function () {
-  this.timeout(180_000);
+describe('a hub that rate-limits or rejects entries', () => {
   let hub: HubProcess;
   let project: CliProject;
 

@@ -11,6 +11,7 @@ import { clone, git } from '../../support/git';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
+import { story } from '../../support/story';
 
 interface Listed {
   readonly id: string;
@@ -64,8 +65,7 @@ const CONVENTIONS = `# Conventions
 - Names are in English
 `;
 
-describe('ctx review', function () {
-  this.timeout(120_000);
+story('ctx review', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let web: CliProject;

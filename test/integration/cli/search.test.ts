@@ -27,8 +27,7 @@ const SHARED: readonly (readonly [type: string, content: string])[] = [
   ['convention', 'Dates in names are written YYYY-MM-DD'],
 ];
 
-describe('searching entries from other projects', function () {
-  this.timeout(120_000);
+describe('searching entries from other projects', () => {
   let hub: HubProcess;
   let own: CliProject;
 

@@ -20,9 +20,9 @@ import {
   type CliProject,
 } from '../../support/projects';
 import { scaled } from '../../support/scale';
+import { story } from '../../support/story';
 
-describe('sharing and receiving', function () {
-  this.timeout(60_000);
+story('sharing and receiving', () => {
   let hub: HubProcess;
   let alpha: CliProject;
   let beta: CliProject;
@@ -201,8 +201,7 @@ describe('sharing and receiving', function () {
   });
 });
 
-describe('invalid input has a distinct exit code and suggests a fix', function () {
-  this.timeout(60_000);
+describe('invalid input has a distinct exit code and suggests a fix', () => {
   let hub: HubProcess;
   let project: CliProject;
 

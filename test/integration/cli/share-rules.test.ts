@@ -53,8 +53,7 @@ onEachLayout('shared rules', (layout) => {
   });
 });
 
-describe('rules on a hub', function () {
-  this.timeout(60_000);
+describe('rules on a hub', () => {
   let hub: HubProcess;
   let count = 0;
   let name: string;

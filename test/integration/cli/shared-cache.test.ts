@@ -12,8 +12,7 @@ import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { type CliProject, connect, mirroredIds, newProject, projectAt, succeeded } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 
-describe('the cache that projects share', function () {
-  this.timeout(120_000);
+describe('the cache that projects share', () => {
   let hub: HubProcess;
   let home: string;
 

@@ -13,8 +13,7 @@ interface Listed {
   readonly standing: string;
 }
 
-describe('an entry shared from another machine in the same project', function () {
-  this.timeout(60_000);
+describe('an entry shared from another machine in the same project', () => {
   let hub: HubProcess;
   let ada: CliProject;
   let bob: CliProject;

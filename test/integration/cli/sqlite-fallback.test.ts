@@ -29,8 +29,7 @@ const load = Module._load;
 Module._load = (name, ...rest) => (name === 'node:sqlite' ? { DatabaseSync } : load(name, ...rest));
 `;
 
-describe('SQLite without FTS5', function () {
-  this.timeout(60_000);
+describe('SQLite without FTS5', () => {
   let preload: string;
   let hub: HubProcess;
   let token: string;

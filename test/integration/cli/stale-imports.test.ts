@@ -52,8 +52,7 @@ async function reformat(project: CliProject): Promise<void> {
   }
 }
 
-describe('imported files that change', function () {
-  this.timeout(120_000);
+describe('imported files that change', () => {
   let hub: HubProcess;
 
   before(async function () {

@@ -22,8 +22,7 @@ import {
 } from '../../support/projects';
 import { TcpProxy } from '../../support/tcp-proxy';
 
-describe('syncing before a read', function () {
-  this.timeout(120_000);
+describe('syncing before a read', () => {
   let hub: HubProcess;
   let proxy: TcpProxy;
   let own: CliProject;
@@ -104,7 +103,7 @@ describe('syncing before a read', function () {
     const ask = followHub(asking.dir, { env: asking.env, stderr: () => undefined });
     const longerThanThisTest = 300_000;
     for (const { isCurrent } of await Promise.all([1, 2, 3].map(() => ask(longerThanThisTest)))) assert.ok(isCurrent);
-  }).timeout(30_000);
+  });
 
   it('works in any folder of a joined machine, even without .context or a connection', async () => {
     const title = 'Backups need a second place';

@@ -9,8 +9,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('warnings', function () {
-  this.timeout(120_000);
+describe('warnings', () => {
   let hub: HubProcess;
   before(async () => {
     hub = await startHub();

@@ -14,8 +14,7 @@ import { until } from '../../support/processes';
 const KILLS = 2;
 const EACH_ROUND = 10;
 
-describe('client changes during failover', function () {
-  this.timeout(180_000);
+describe('client changes during failover', () => {
   const cluster = sharedCluster(3);
 
   /** Runs `work` with the node's admin token. @returns undefined if the node is down or the outcome is unknown */

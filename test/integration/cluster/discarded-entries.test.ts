@@ -20,8 +20,7 @@ import { published } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 
-describe('discarded entries on a failing disk', function () {
-  this.timeout(180_000);
+describe('discarded entries on a failing disk', () => {
   let cluster: TestCluster | undefined;
   let token = '';
   const faults = new Map<string, DiskFaults>();

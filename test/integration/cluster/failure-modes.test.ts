@@ -34,8 +34,7 @@ interface Row {
   readonly why?: string;
 }
 
-describe('cluster failure modes', function () {
-  this.timeout(180_000);
+describe('cluster failure modes', () => {
   let cluster: TestCluster;
   let token = '';
   let count = 0;

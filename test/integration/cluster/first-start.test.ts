@@ -7,9 +7,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { freePorts, secretFileIn } from '../../support/cluster-processes';
 import { ctx, removeTempDirs, start, tempDir, until, userEnv, type Running } from '../../support/processes';
+import { story } from '../../support/story';
 
-describe('the first start of a cluster', function () {
-  this.timeout(120_000);
+story('the first start of a cluster', () => {
   const folder = tempDir('ctx-first');
   const secretFile = secretFileIn(folder);
   const options = { cwd: folder, env: userEnv(folder) };

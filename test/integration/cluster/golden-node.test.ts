@@ -23,8 +23,7 @@ function copyOfGolden(dataDir: string): void {
   fs.chmodSync(dataDir, 0o700);
 }
 
-describe('the golden node', function () {
-  this.timeout(60_000);
+describe('the golden node', () => {
   after(removeTempDirs);
 
   it('starts, preserves every byte, client and member, and keeps working', async () => {

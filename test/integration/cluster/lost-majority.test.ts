@@ -25,8 +25,7 @@ import { hubCommand, published } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 
-describe('a cluster that loses nodes', function () {
-  this.timeout(180_000);
+describe('a cluster that loses nodes', () => {
   let cluster: TestCluster;
   let token = '';
 

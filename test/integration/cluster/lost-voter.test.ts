@@ -11,8 +11,7 @@ import { endedStart, published, readJson } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
 import { until, type Finished } from '../../support/processes';
 
-describe('a voter whose data directory is rolled back', function () {
-  this.timeout(180_000);
+describe('a voter whose data directory is rolled back', () => {
   const cluster = sharedCluster(3);
 
   const startOf = (node: ClusterNode, until?: RegExp): Promise<Finished> => {

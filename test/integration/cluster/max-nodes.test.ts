@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { freePorts } from '../../support/cluster-processes';
 import { LabNode, type OpenedRaftEngine } from '../../support/lab-node';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
+import { story } from '../../support/story';
 
 const FOUNDERS = 5;
 const MOST = 7;
 
-describe('the maximum cluster size', function () {
-  this.timeout(120_000);
+story('the maximum cluster size', () => {
   const callOff = new AbortController();
   const nodes: LabNode[] = [];
   const founders: OpenedRaftEngine[] = [];

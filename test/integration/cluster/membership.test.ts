@@ -9,6 +9,7 @@ import { hubCommand, published, publishEach } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir, until, type Finished } from '../../support/processes';
 import { connect, newProject, succeeded, type CliProject } from '../../support/projects';
+import { story } from '../../support/story';
 
 interface Row {
   readonly node: number;
@@ -25,8 +26,7 @@ interface Node {
   hub: HubProcess;
 }
 
-describe('a hub that grows into a cluster', function () {
-  this.timeout(180_000);
+story('a hub that grows into a cluster', () => {
   const folder = tempDir('ctx-grow');
   const secretFile = secretFileIn(folder);
   const nodes: Node[] = [];

@@ -18,8 +18,7 @@ import { removeTempDirs, tempDir, until } from '../../support/processes';
 
 const CLUSTER = '7f6d1c1e-3c0a-4f0e-9a54-0d0c2b9b7a11';
 
-describe('a node that has just joined', function () {
-  this.timeout(120_000);
+describe('a node that has just joined', () => {
   const folder = tempDir('ctx-joined');
   const secretFile = secretFileIn(folder);
   const dataDir = path.join(folder, 'data');

@@ -39,8 +39,7 @@ function dataIn(dataDir: string): Record<string, string> {
   );
 }
 
-describe('a cluster backup used to start another cluster', function () {
-  this.timeout(180_000);
+describe('a cluster backup used to start another cluster', () => {
   let cluster: TestCluster;
   let node: ClusterNode;
   let token = '';
@@ -134,8 +133,7 @@ describe('a cluster backup used to start another cluster', function () {
 });
 
 /** A node that has lost acknowledged data refuses to start, and leaves its directory unchanged. */
-describe('a node with missing data', function () {
-  this.timeout(180_000);
+describe('a node with missing data', () => {
   const WAY_OUT = /ctx hub peer remove.*empty its data directory.*ctx hub peer add/;
   let cluster: TestCluster;
   let node: ClusterNode;
@@ -307,8 +305,7 @@ describe('a node with missing data', function () {
   });
 });
 
-describe('converting a data directory to a node', function () {
-  this.timeout(180_000);
+describe('converting a data directory to a node', () => {
   after(removeTempDirs);
 
   it("rejects bootstrapping a single hub's log with peers before writing anything, and the hub keeps working", async () => {

@@ -10,9 +10,9 @@ import { registerClient } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 import { rawSession, type Message } from '../../support/raw-session';
 import { shared } from '../../support/shared-entry';
+import { story } from '../../support/story';
 
-describe('access in a cluster of three', function () {
-  this.timeout(180_000);
+story('access in a cluster of three', () => {
   let cluster: TestCluster;
   let leader: ClusterNode;
   let followers: readonly [ClusterNode, ClusterNode];

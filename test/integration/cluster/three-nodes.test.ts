@@ -12,6 +12,7 @@ import { publishAnywhere, sameLogs, statusOf, whoLeads } from '../../support/clu
 import { hubCommand, logEntries, published } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
+import { story } from '../../support/story';
 
 const textIn = (folder: string): string =>
   fs
@@ -19,8 +20,7 @@ const textIn = (folder: string): string =>
     .map((name) => fs.readFileSync(path.join(folder, name), 'latin1'))
     .join('');
 
-describe('a cluster of three', function () {
-  this.timeout(120_000);
+story('a cluster of three', () => {
   let cluster: TestCluster;
   let token: string;
   const sessions: HubSession[] = [];

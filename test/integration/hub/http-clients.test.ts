@@ -14,8 +14,7 @@ const WEBKIT = 'Mozilla/5.0 (Macintosh; Intel Mac OS X 10_15_7) AppleWebKit/605.
 const SAFARI = `${WEBKIT} Version/18.5 Safari/605.1.15`;
 const CHROME = `${WEBKIT} Chrome/140.0.0.0 Safari/537.36`;
 
-describe('HTTP clients', function () {
-  this.timeout(60_000);
+describe('HTTP clients', () => {
   let hub: HubProcess;
   let token: string;
   before(async () => {

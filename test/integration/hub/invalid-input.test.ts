@@ -11,8 +11,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 import { connect, newProject, type CliProject } from '../../support/projects';
 
-describe('invalid input to hub commands', function () {
-  this.timeout(60_000);
+describe('invalid input to hub commands', () => {
   let hub: HubProcess;
   let project: CliProject;
   let pipe = '';

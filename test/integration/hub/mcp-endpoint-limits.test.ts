@@ -6,8 +6,7 @@ import { type HubProcess, startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 
-describe("an agent's read limits", function () {
-  this.timeout(60_000);
+describe("an agent's read limits", () => {
   const access = { types: ['decision'], origins: ['shop'] };
   const ROW = /^helper .*types: decision; origins: shop/m;
   let hub: HubProcess;

@@ -14,8 +14,7 @@ interface Invited {
   readonly line: string;
 }
 
-describe('/mcp on a hub', function () {
-  this.timeout(120_000);
+describe('/mcp on a hub', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let invited: Invited;

@@ -12,8 +12,7 @@ import { connect, newProject, succeeded } from '../../support/projects';
 
 const TOKEN = 'read-the-figures-and-nothing-else-0123456789';
 
-describe('routine operator commands', function () {
-  this.timeout(60_000);
+describe('routine operator commands', () => {
   let hub: HubProcess;
 
   before(async () => {

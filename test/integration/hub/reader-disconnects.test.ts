@@ -13,8 +13,7 @@ import { type PageVisitor, visitPage } from '../../support/web-ui-client';
 import { removeTempDirs } from '../../support/processes';
 import { shared } from '../../support/shared-entry';
 
-describe('a reader that disconnects or sends invalid requests', function () {
-  this.timeout(60_000);
+describe('a reader that disconnects or sends invalid requests', () => {
   let hub: HubProcess;
   let token: string;
   let page: PageVisitor;

@@ -19,8 +19,7 @@ const COUNT = 1_500;
 const DAY_MS = 24 * 60 * 60 * 1_000;
 const dayOf = (daysAgo: number): string => new Date(Date.now() - daysAgo * DAY_MS).toISOString();
 
-describe('entries in the web UI', function () {
-  this.timeout(120_000);
+describe('entries in the web UI', () => {
   let hub: HubProcess;
   let visitor: PageVisitor;
 

@@ -5,8 +5,7 @@ import { type LabHub, linesIn, openLabHub } from '../../support/postgres-lab';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs } from '../../support/processes';
 
-describe('the PostgreSQL engine (not run where there is no PostgreSQL: install the package postgresql)', function () {
-  this.timeout(120_000);
+describe('the PostgreSQL engine (not run where there is no PostgreSQL: install the package postgresql)', () => {
   let server: PostgresServer;
   let labs = 0;
 

@@ -11,8 +11,7 @@ import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs, until } from '../../support/processes';
 import { TcpProxy } from '../../support/tcp-proxy';
 
-describe('when PostgreSQL fails (not run where there is none: install the package postgresql)', function () {
-  this.timeout(120_000);
+describe('when PostgreSQL fails (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;
   let schema: string;
   const hubs: LabHub[] = [];

@@ -17,8 +17,7 @@ import { noteFigures } from '../../support/reliability';
 
 const SCHEMA = 'failover';
 
-describe('failover of PostgreSQL (not run where there is none: install the package postgresql)', function () {
-  this.timeout(120_000);
+describe('failover of PostgreSQL (not run where there is none: install the package postgresql)', () => {
   const servers: PostgresServer[] = [];
   const hubs: HubProcess[] = [];
 

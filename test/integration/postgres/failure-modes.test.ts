@@ -12,8 +12,7 @@ const TESTS = [
   'security/read-access',
 ];
 
-describe('failure modes over PostgreSQL (not run where there is none: install the package postgresql)', function () {
-  this.timeout(180_000);
+describe('failure modes over PostgreSQL (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;
 
   before(async function () {

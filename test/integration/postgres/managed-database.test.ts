@@ -13,8 +13,7 @@ import { registerClient, startHub, type HubProcess } from '../../support/hub-pro
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs, tempDir } from '../../support/processes';
 
-describe('managed PostgreSQL (not run where there is none: install the package postgresql)', function () {
-  this.timeout(120_000);
+describe('managed PostgreSQL (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;
   let ours: Authority;
   let other: Authority;

@@ -12,8 +12,7 @@ import { removeTempDirs, tempDir } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
 
-describe('hubs of mixed versions over PostgreSQL (not run where there is none: install the package postgresql)', function () {
-  this.timeout(120_000);
+describe('hubs of mixed versions over PostgreSQL (not run where there is none: install the package postgresql)', () => {
   const started: HubProcess[] = [];
   let server: PostgresServer;
   let oldProgram: string;

@@ -11,9 +11,9 @@ import { startHub } from '../../support/hub-process';
 import { joined, operate } from '../../support/people';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { type Finished, removeTempDirs, tempDir } from '../../support/processes';
+import { story } from '../../support/story';
 
-describe('file → PostgreSQL → file (not run where there is none: install the package postgresql)', function () {
-  this.timeout(120_000);
+story('file → PostgreSQL → file (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;
   let urlFile: string;
 

@@ -6,8 +6,7 @@ import { removeTempDirs } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { unpackReleased } from '../../support/released';
 
-describe('the database of release 21d5981 (not run where there is none: install the package postgresql)', function () {
-  this.timeout(120_000);
+describe('the database of release 21d5981 (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;
 
   before(async function () {

@@ -17,8 +17,7 @@ import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { scaled } from '../../support/scale';
 import { ctx, type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
 
-describe('two hubs over one PostgreSQL (not run where there is none: install the package postgresql)', function () {
-  this.timeout(120_000);
+describe('two hubs over one PostgreSQL (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;
   let urlFile: string;
   let first: HubProcess;

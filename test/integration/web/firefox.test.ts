@@ -6,8 +6,7 @@ import { type HubProcess, registerClient, startHub } from '../../support/hub-pro
 import { removeTempDirs } from '../../support/processes';
 import { shared } from '../../support/shared-entry';
 
-describe('the web UI in Firefox', function () {
-  this.timeout(120_000);
+describe('the web UI in Firefox', () => {
   let hub: HubProcess | undefined;
   let firefox: Firefox | undefined;
 

@@ -9,8 +9,7 @@ import { type HubProcess, startHub } from '../../support/hub-process';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { ctx, until, userEnv } from '../../support/processes';
 
-describe('the Hub screen with multiple nodes', function () {
-  this.timeout(180_000);
+describe('the Hub screen with multiple nodes', () => {
   const cluster = sharedCluster(3);
   let browser: Browser | undefined;
 

@@ -21,8 +21,7 @@ import { removeTempDirs } from '../../support/processes';
 const AXE = fs.readFileSync(createRequire(path.resolve('package.json')).resolve('axe-core/axe.min.js'), 'utf8');
 const HOSTILE_REASON = `<img src=x onerror=alert(1)> [link](https://example.org) ${'w'.repeat(300)}`;
 
-describe('the Rules page', function () {
-  this.timeout(180_000);
+describe('the Rules page', () => {
   let hub: HubProcess;
   let browser: Browser;
   let page: Page;

@@ -37,9 +37,7 @@ const DECISION = `Store timestamps in UTC
 
 **Consequence**: Local time is for display only`;
 
-describe('the web UI', function () {
-  this.timeout(180_000);
-
+describe('the web UI', () => {
   let hub: HubProcess;
   let browser: Browser;
   let home: string;
@@ -323,8 +321,7 @@ describe('the web UI', function () {
     assert.equal(there.status, 404);
   });
 
-  it('renders hostile content as plain text', async function () {
-    this.timeout(180_000);
+  it('renders hostile content as plain text', async () => {
     const { page } = await signedIn('shop');
     const allowed = new Set(
       (
@@ -694,8 +691,7 @@ describe('the web UI', function () {
     assert.ok((await rows.count()) > first + 10);
   });
 
-  it('is accessible, and fits on small screens, in light and dark', async function () {
-    this.timeout(180_000);
+  it('is accessible, and fits on small screens, in light and dark', async () => {
     const page = await operator();
     const problems: string[] = [];
     const entry = (

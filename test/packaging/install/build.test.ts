@@ -12,8 +12,7 @@ interface Build {
 
 const CODE_LIKE_TEXT = 'import fs from "node:fs"; import("node:os"); export { a as b }; größer 漢字';
 
-describe('the built CLI', function () {
-  this.timeout(120_000);
+describe('the built CLI', () => {
   let project: CliProject;
   let dist: string;
   let cache: string;

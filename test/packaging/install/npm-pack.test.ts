@@ -18,8 +18,7 @@ const npm = (args: readonly string[], cwd: string, env: NodeJS.ProcessEnv = proc
     shell: process.platform === 'win32',
   });
 
-describe('the npm package', function () {
-  this.timeout(120_000);
+describe('the npm package', () => {
   const place = tempDir('ctx-pack');
   const env = userEnv(path.join(place, 'home'));
   const prefix = path.join(place, 'prefix');

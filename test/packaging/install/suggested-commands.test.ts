@@ -87,8 +87,7 @@ describe('suggested commands', () => {
     assert.deepEqual(wrong, []);
   });
 
-  it('work in a connected project and on its hub', async function () {
-    this.timeout(120_000);
+  it('work in a connected project and on its hub', async () => {
     const hub = await startHub();
     const project = await newProject('shop');
     await connect(project, hub);

@@ -13,8 +13,7 @@ const MIB = 1024 * 1024;
 /** Enough 1 MiB entries to overflow the queue. */
 const ENTRIES = MAX_QUEUED_BYTES / MIB + 15;
 
-describe('three nodes in one process', function () {
-  this.timeout(120_000);
+describe('three nodes in one process', () => {
   let nodes: readonly LabNode[];
   let peers: readonly string[];
 

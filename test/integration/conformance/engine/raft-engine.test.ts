@@ -68,9 +68,7 @@ async function lab(count: number): Promise<EngineLab> {
   };
 }
 
-describe('the Raft engine', function () {
-  // Elections take time on a busy machine.
-  this.timeout(180_000);
+describe('the Raft engine', () => {
   engineConformance('raft, one node', () => lab(1));
   if (fullScale) engineConformance('raft, three nodes', () => lab(3));
 });

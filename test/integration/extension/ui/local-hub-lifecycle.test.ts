@@ -6,6 +6,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { isProcessAlive } from '../../../../core/machine/files/platform';
 import { ctx, until, userEnv } from '../../../support/processes';
+import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
 import { makeProject } from '../support/fixture';
 import { freePort, hubDataDir, killHub, readHub } from '../support/hub';
@@ -16,10 +17,8 @@ import { openWorkbench, type Workbench } from '../support/workbench';
 const STEP_DEADLINE_MS = 300_000;
 const START_DEADLINE_MS = 60_000;
 
-describe('the local hub lifecycle', function () {
+story('the local hub lifecycle', function () {
   this.timeout(STEP_DEADLINE_MS);
-  // Each step depends on the previous one.
-  this.bail(true);
 
   let bench: Workbench;
   let alpha: Driver | undefined;

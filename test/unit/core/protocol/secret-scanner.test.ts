@@ -91,8 +91,7 @@ describe('secrets', () => {
     assert.ok(found > 30, `the oracle sees only ${found}`);
   });
 
-  it('are scanned for in linear time, even in 1 MiB of worst-case text', function () {
-    this.timeout(60_000);
+  it('are scanned for in linear time, even in 1 MiB of worst-case text', () => {
     const size = 1 << 20;
     const worst = [
       'ctx_cli_',

@@ -17,8 +17,7 @@ function measureHeap(): number {
 }
 
 describe('the cost of untrusted rules', () => {
-  it('shares one memory limit between the caches of all patterns', function () {
-    this.timeout(60_000);
+  it('shares one memory limit between the caches of all patterns', () => {
     // On random text, these patterns reach a new automaton state at every position.
     let seed = 1;
     const text = Array.from({ length: 15_000 }, () => ((seed = (seed * 48_271) % 2_147_483_647) & 64 ? 'a' : 'b')).join(

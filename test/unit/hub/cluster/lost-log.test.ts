@@ -14,8 +14,7 @@ import { removeTempDirs, tempDir, until } from '../../../support/processes';
 
 const BATCHES = 8;
 
-describe('a truncated Raft log', function () {
-  this.timeout(120_000);
+describe('a truncated Raft log', () => {
   let nodes: readonly LabNode[];
   let peers: readonly string[];
   let count = 0;

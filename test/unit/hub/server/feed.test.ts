@@ -120,8 +120,7 @@ async function act(each: Step, feed: Feed, log: MemoryLog, readers: Reader[]): P
 }
 
 describe('feed', () => {
-  it('gives every listener an ordered prefix without gaps or duplicates, for any order of events', async function () {
-    this.timeout(120_000);
+  it('gives every listener an ordered prefix without gaps or duplicates, for any order of events', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(step, { maxLength: 80 }),

@@ -14,8 +14,7 @@ import { registerClient, startHub, type HubProcess } from '../../../../support/h
 import { removeTempDirs, tempDir } from '../../../../support/processes';
 import { splitTrust, withTrust } from '../../../../../core/protocol/token';
 
-describe('registration', function () {
-  this.timeout(60_000);
+describe('registration', () => {
   let hub: HubProcess;
   let other: HubProcess;
   let paths: ProjectPaths;

@@ -15,8 +15,7 @@ const entryOf = (title: string, words: string): string => `${title}\n\n${words} 
  */
 const times = (count: number, words: string): string[] => Array.from({ length: count }, () => entryOf('Other', words));
 
-describe('candidates among many entries', function () {
-  this.timeout(120_000);
+describe('candidates among many entries', () => {
   let received: EntryCache;
 
   before(async () => {

@@ -182,8 +182,7 @@ if (asked === 'add') {
       }
     });
 
-    it('loses and duplicates nothing when sixteen processes of both builds write concurrently', async function () {
-      this.timeout(120_000);
+    it('loses and duplicates nothing when sixteen processes of both builds write concurrently', async () => {
       const at = path.join(tempDir(), 'notes.db');
       const often = scaled(4, 30);
       const all = Array.from({ length: 16 }, (_, index) => adding(at, BUILDS[index % 2] ?? 'node', often));
@@ -194,8 +193,7 @@ if (asked === 'add') {
       assert.deepEqual(await totals(notesIn(at)), [16 * often, 16 * often]);
     });
 
-    it('keeps a transaction atomic when the process is killed at any time', async function () {
-      this.timeout(120_000);
+    it('keeps a transaction atomic when the process is killed at any time', async () => {
       const at = path.join(tempDir(), 'notes.db');
       let said = 0;
       for (let kills = 0; kills < scaled(6, 60); kills++) {

@@ -180,8 +180,7 @@ describe('the Raft log on disk', () => {
     });
   });
 
-  it('loses no acknowledged data on a crash, power loss, I/O error or full disk at any disk operation', async function () {
-    this.timeout(120_000);
+  it('loses no acknowledged data on a crash, power loss, I/O error or full disk at any disk operation', async () => {
     const probe = newDisk();
     await workload((await open(probe)).log, new Model(), neverFull);
     const operations = probe.operations.length;
