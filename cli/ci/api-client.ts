@@ -1,17 +1,19 @@
-/** A JSON client for the APIs of GitHub and GitLab, with paging and retries. */
+/** A JSON client for the APIs of GitHub, Gitea and GitLab, with paging and retries. */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
 import { type ErrorCode, getErrorMessage, HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
+import { pluralize } from '../../core/base/units';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 
 const TIMEOUT_MS = 30_000;
 const MAX_ATTEMPTS = 4;
 const RETRY_DELAY_MS = 500;
-/** Both hosts ask clients to wait a minute if a rate limit response has no `Retry-After` header. */
+/** GitHub and GitLab ask clients to wait a minute if a rate limit response doesn't say how long to wait. */
 const RATE_LIMIT_DELAY_MS = 60_000;
 const MAX_DELAY_MS = 120_000;
 const PAGE_SIZE = 100;
+const MAX_UNLINKED_PAGES = 200;
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
@@ -28,6 +30,8 @@ export interface ApiOptions {
   readonly signal: AbortSignal;
   /** What to do if the token is rejected. */
   readonly permissionAdvice: string;
+  /** The query parameter that sets the page size. Defaults to `per_page`. */
+  readonly pageSizeParameter?: string;
 }
 
 const isRateLimited = ({ status, headers }: ApiResponse): boolean =>
@@ -35,12 +39,23 @@ const isRateLimited = ({ status, headers }: ApiResponse): boolean =>
 
 const isServerFailure = ({ status }: ApiResponse): boolean => status === 0 || status >= 500;
 
+/** Returns how long the server asks us to wait. Uses the server's clock, because the runner's may differ. */
+function getRateLimitDelay({ headers }: ApiResponse): number {
+  const now = Date.parse(headers.get('date') ?? '') || Date.now();
+  const retryAfter = headers.get('retry-after') ?? '';
+  // GitHub sends the reset time with every response, but it applies only once the quota is used up.
+  const isUsedUp = headers.get('x-ratelimit-remaining') === '0';
+  const reset = headers.get(isUsedUp ? 'x-ratelimit-reset' : 'ratelimit-reset') ?? '';
+  const delays = [
+    /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - now,
+    Number.parseInt(reset, 10) * 1000 - now,
+  ].filter((milliseconds) => !Number.isNaN(milliseconds));
+  return delays.length === 0 ? RATE_LIMIT_DELAY_MS : Math.max(0, ...delays);
+}
+
 /** @returns undefined if the request must not be repeated */
 function getRetryDelay(method: Method, response: ApiResponse, attempt: number): number | undefined {
-  if (isRateLimited(response)) {
-    const seconds = Number(response.headers.get('retry-after') ?? Number.NaN);
-    return Number.isNaN(seconds) ? RATE_LIMIT_DELAY_MS : seconds * 1000;
-  }
+  if (isRateLimited(response)) return getRateLimitDelay(response);
   // A failed POST may have taken effect, so repeating it could post a second comment.
   return isServerFailure(response) && method !== 'POST' ? RETRY_DELAY_MS * 2 ** (attempt - 1) : undefined;
 }
@@ -48,7 +63,7 @@ function getRetryDelay(method: Method, response: ApiResponse, attempt: number): 
 function getErrorCode(response: ApiResponse): ErrorCode {
   if (isRateLimited(response)) return 'rate_limited';
   if (isServerFailure(response)) return 'unreachable';
-  // Both hosts respond with 404 to a token that can't see the repository.
+  // The hosts respond with 404 to a token that can't see the repository.
   return [401, 403, 404].includes(response.status) ? 'forbidden' : 'invalid';
 }
 
@@ -65,16 +80,29 @@ export class ApiClient {
     await this.send(method, path, body);
   }
 
-  /** Yields the items of every page. Builds each URL itself, so that the token never goes to another address. */
+  /** Yields the items of every page. */
   async *list<T>(path: string, schema: z.ZodType<T>): AsyncGenerator<T, void> {
     for (let page = 1; ; page++) {
-      const response = await this.send(
-        'GET',
-        `${path}${path.includes('?') ? '&' : '?'}per_page=${PAGE_SIZE}&page=${page}`,
-      );
+      const response = await this.getPage(path, page);
       yield* this.parse(path, z.array(schema), response);
       if (response.headers.get('link')?.includes('rel="next"') !== true) return;
     }
+  }
+
+  /** Like {@link list}, for an endpoint that doesn't link to its next page. */
+  async *listUntilEmpty<T>(path: string, schema: z.ZodType<T>): AsyncGenerator<T, void> {
+    for (let page = 1; page <= MAX_UNLINKED_PAGES; page++) {
+      const items = this.parse(path, z.array(schema).nullable(), await this.getPage(path, page)) ?? [];
+      if (items.length === 0) return;
+      yield* items;
+    }
+    throw new HubError('bad_data', `${path} has more than ${MAX_UNLINKED_PAGES} pages.`);
+  }
+
+  /** Builds the URL instead of following the server's link, so that the token never goes to another address. */
+  private getPage(path: string, page: number): Promise<ApiResponse> {
+    const { pageSizeParameter = 'per_page' } = this.options;
+    return this.send('GET', `${path}${path.includes('?') ? '&' : '?'}${pageSizeParameter}=${PAGE_SIZE}&page=${page}`);
   }
 
   private parse<T>(path: string, schema: z.ZodType<T>, { text }: ApiResponse): T {
@@ -85,7 +113,7 @@ export class ApiClient {
 
   private async send(method: Method, path: string, body?: object): Promise<ApiResponse> {
     const { baseUrl, signal, permissionAdvice } = this.options;
-    const url = path.startsWith('/') ? baseUrl + path : path;
+    const url = path === '' || path.startsWith('/') ? baseUrl + path : path;
     for (let attempt = 1; ; attempt++) {
       const response = await this.sendOnce(method, url, body);
       if (response.status >= 200 && response.status < 300) return response;
@@ -94,6 +122,10 @@ export class ApiClient {
         const code = getErrorCode(response);
         const status = response.status === 0 ? '' : ` with status ${response.status}`;
         const message = `${method} ${url} failed${status}: ${toSingleLine(response.text, 300)}`;
+        if (code === 'rate_limited') {
+          const minutes = Math.max(1, Math.ceil(getRateLimitDelay(response) / 60_000));
+          throw new HubError(code, message, { advice: `Run the job again in ${pluralize(minutes, 'minute')}.` });
+        }
         throw new HubError(code, message, code === 'forbidden' ? { advice: permissionAdvice } : {});
       }
       await delay(wait, undefined, { signal });

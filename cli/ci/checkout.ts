@@ -1,6 +1,8 @@
 /** Runs Git in a CI job's checkout. Tokens reach Git through its environment, never through arguments or files. */
 import { execFile } from 'node:child_process';
-import { HubError } from '../../core/base/errors';
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findGit, RUNS_NOTHING } from '../../core/client/project/git';
 import { toSingleLine } from '../../core/entry/untrusted-text';
@@ -10,6 +12,8 @@ import { buildGitEnvironment } from '../../core/client/project/git-environment';
 
 const TIMEOUT_MS = 15 * 60_000;
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
+/** The depths at which to look for a merge base, before fetching the full history. */
+const MERGE_BASE_DEPTHS = [20, 200, 2000];
 
 type GitSetting = readonly [key: string, value: string];
 
@@ -24,15 +28,13 @@ export function addGitSettings(env: Env, settings: readonly GitSetting[]): Env {
 }
 
 /** Returns the settings that send a token to the host's server, and to no other server. */
-export function getGitAuthSettings({ name, serverUrl }: CodeHost, token: string): GitSetting[] {
+export function getGitAuthSettings({ gitUser, serverUrl }: CodeHost, token: string): GitSetting[] {
   if (token === '') return [];
-  // GitLab requires this user name for a job token, and accepts it for an access token.
-  const user = name === 'GitHub' ? 'x-access-token' : 'gitlab-ci-token';
   const key = `http.${serverUrl}/.extraheader`;
   // The empty value removes the header that the checkout step may have saved. Two headers would be rejected.
   return [
     [key, ''],
-    [key, `Authorization: Basic ${Buffer.from(`${user}:${token}`).toString('base64')}`],
+    [key, `Authorization: Basic ${Buffer.from(`${gitUser}:${token}`).toString('base64')}`],
   ];
 }
 
@@ -70,14 +72,42 @@ export class Checkout {
     return this.git(args, addGitSettings(this.io.env, getGitAuthSettings(this.host, token)));
   }
 
+  /** Lists the commits whose parents a shallow clone doesn't have. */
+  private async listShallowCommits(): Promise<string[]> {
+    const file = path.resolve(this.root, await this.git(['rev-parse', '--git-path', 'shallow']));
+    return fs.existsSync(file) ? (fs.readFileSync(file, 'utf8').match(/\w+/g) ?? []) : [];
+  }
+
+  /** @returns the local name of the branch */
+  private async fetch(branch: string, options: readonly string[], commits: readonly string[] = []): Promise<string> {
+    const ref = `refs/remotes/origin/${branch}`;
+    const args = ['fetch', '--quiet', '--no-tags', '--no-recurse-submodules', ...options];
+    await this.runRemote(this.host.fetchToken, [...args, this.host.gitUrl, `+refs/heads/${branch}:${ref}`, ...commits]);
+    return ref;
+  }
+
   /** Fetches a branch. With `full` history, also completes a shallow clone. @returns the local name of the branch */
   async fetchBranch(branch: string, history: 'full' | 'tip'): Promise<string> {
-    const isShallow = (await this.git(['rev-parse', '--is-shallow-repository'])) === 'true';
-    const depth = isShallow ? [history === 'full' ? '--unshallow' : '--depth=1'] : [];
-    const ref = `refs/remotes/origin/${branch}`;
-    const options = ['--quiet', '--no-tags', '--no-recurse-submodules', ...depth];
-    await this.runRemote(this.host.fetchToken, ['fetch', ...options, this.host.gitUrl, `+refs/heads/${branch}:${ref}`]);
-    return ref;
+    const isShallow = (await this.listShallowCommits()).length > 0;
+    return this.fetch(branch, isShallow ? [history === 'full' ? '--unshallow' : '--depth=1'] : []);
+  }
+
+  /**
+   * Fetches a branch, and enough history that it and `HEAD` are both complete back to their merge base.
+   * @returns the local name of the branch
+   */
+  async fetchToMergeBase(branch: string): Promise<string> {
+    const isShallow = (await this.listShallowCommits()).length > 0;
+    const head = await this.git(['rev-parse', 'HEAD']);
+    for (const depth of isShallow ? MERGE_BASE_DEPTHS : []) {
+      // This fails if an earlier step made the commit, or if the server doesn't accept requests for a commit ID.
+      const ref = await this.fetch(branch, [`--depth=${depth}`], [head]).catch(onHubError(() => undefined));
+      if (ref === undefined) break;
+      // Finding a merge base isn't enough: a side of a merge that is cut off could hide commits, or a newer merge base.
+      const unshared = new Set((await this.git(['rev-list', `${ref}...HEAD`, '--'])).split('\n'));
+      if (!(await this.listShallowCommits()).some((commit) => unshared.has(commit))) return ref;
+    }
+    return this.fetchBranch(branch, 'full');
   }
 
   /** Returns each branch's commit on the server, or undefined if the branch doesn't exist. */

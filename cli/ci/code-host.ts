@@ -1,4 +1,4 @@
-/** What the CI jobs need from GitHub or GitLab. A GitLab merge request is called a pull request here. */
+/** What the CI jobs need from GitHub, Gitea or GitLab. A GitLab merge request is called a pull request here. */
 
 interface HostComment {
   readonly id: number;
@@ -14,22 +14,27 @@ export interface PullRequest extends PullRequestText {
   readonly number: number;
   readonly url: string;
   readonly state: 'open' | 'closed' | 'merged';
-  readonly baseBranch: string;
   readonly headCommit: string;
   readonly hasAutoMerge: boolean;
 }
 
-/** The pull request that a job checks. */
-interface PullRequestTarget extends Pick<PullRequest, 'number' | 'baseBranch'> {
+/** The change that a job checks. */
+export interface CheckTarget {
+  /** The pull request's number. A merge queue checks several pull requests together, so it has none. */
+  readonly number?: number;
+  readonly baseBranch: string;
   /** The commit that the checkout must contain, if the workflow could have checked out another one. */
   readonly requiredCommit?: string;
 }
 
 export interface CodeHost {
-  readonly name: 'GitHub' | 'GitLab';
+  /** For messages only. A difference in behavior gets its own property. */
+  readonly name: string;
   readonly serverUrl: string;
   /** The repository's Git URL. For a pull request from a fork, this is the target repository. */
   readonly gitUrl: string;
+  /** The user name that Git sends with a token. */
+  readonly gitUser: string;
   /** The token for the API and for pushing, or '' if the job has none. */
   readonly token: string;
   /** The token for fetching. */
@@ -37,7 +42,20 @@ export interface CodeHost {
   /** The branch that the job runs on, or undefined for a pull request or a tag. */
   readonly branch: string | undefined;
   readonly getDefaultBranch: () => Promise<string>;
-  readonly findTarget: () => Promise<PullRequestTarget | undefined>;
+  readonly findTarget: () => Promise<CheckTarget | undefined>;
+
+  /** Whether the host shows `::error` log commands next to the code. */
+  readonly hasAnnotations: boolean;
+  /** The file for the job's Markdown summary, if the host has one. */
+  readonly summaryFile: string | undefined;
+  /** Formats a line of safe text as a warning in the job's log. */
+  readonly formatWarning: (line: string) => string;
+  /** Returns the environment variable that holds the repository token, given the name of its secret. */
+  readonly getShareVariable: (secret: string) => string;
+  /** Explains how to give the job a secret. */
+  readonly formatSecretAdvice: (name: string) => string;
+  /** Explains which permission a push requires. */
+  readonly pushAdvice: string;
 
   /** Finds the comment that this token's user wrote and that starts with `marker`. */
   readonly findOwnComment: (number: number, marker: string) => Promise<HostComment | undefined>;
@@ -45,8 +63,11 @@ export interface CodeHost {
   readonly updateComment: (number: number, id: number, body: string) => Promise<unknown>;
   readonly deleteComment: (number: number, id: number) => Promise<unknown>;
 
-  /** Lists the newest pull requests from one of this repository's branches, newest first. Excludes forks. */
-  readonly listPullRequests: (branch: string) => Promise<readonly PullRequest[]>;
+  /**
+   * Finds the open pull request from `branch` to `base`, or else the newest closed one. Excludes forks. The caller may
+   * change the result, so implementations check its branches and repository, and don't rely on the server's filter.
+   */
+  readonly findPullRequest: (branch: string, base: string) => Promise<PullRequest | undefined>;
   readonly createPullRequest: (branch: string, base: string, text: PullRequestText) => Promise<PullRequest>;
   readonly updatePullRequest: (number: number, text: PullRequestText) => Promise<unknown>;
   readonly closePullRequest: (number: number, body: string) => Promise<unknown>;
@@ -57,3 +78,7 @@ export interface CodeHost {
   readonly enableAutoMerge: (number: number, commit: string) => Promise<boolean>;
   readonly disableAutoMerge: (number: number) => Promise<unknown>;
 }
+
+/** Returns the open pull request, or else the first one. */
+export const pickPullRequest = (newestFirst: readonly PullRequest[]): PullRequest | undefined =>
+  newestFirst.find(({ state }) => state === 'open') ?? newestFirst[0];

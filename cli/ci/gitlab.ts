@@ -5,7 +5,7 @@ import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { ApiClient } from './api-client';
 import { readCiVariable, requireCiVariable } from './ci-variables';
-import type { CodeHost, PullRequest } from './code-host';
+import { type CodeHost, pickPullRequest, type PullRequest } from './code-host';
 
 const PIPELINE_POLL_MS = 1000;
 const MAX_PIPELINE_POLLS = 60;
@@ -23,6 +23,7 @@ const mergeRequestSchema = z.object({
   state: z.enum(['opened', 'locked', 'closed', 'merged']),
   source_project_id: z.number().nullable(),
   target_project_id: z.number(),
+  source_branch: z.string(),
   target_branch: z.string(),
   sha: z.string().nullable(),
   merge_when_pipeline_succeeds: z.boolean().optional(),
@@ -30,13 +31,14 @@ const mergeRequestSchema = z.object({
   head_pipeline: z.object({ sha: z.string(), ref: z.string() }).nullish(),
 });
 
-const toPullRequest = (request: z.infer<typeof mergeRequestSchema>): PullRequest => ({
+type MergeRequest = z.infer<typeof mergeRequestSchema>;
+
+const toPullRequest = (request: MergeRequest): PullRequest => ({
   number: request.iid,
   url: request.web_url,
   title: request.title,
   body: request.description ?? '',
   state: request.state === 'opened' || request.state === 'locked' ? 'open' : request.state,
-  baseBranch: request.target_branch,
   headCommit: request.sha ?? '',
   hasAutoMerge: request.merge_when_pipeline_succeeds === true,
 });
@@ -54,10 +56,12 @@ export function createGitLabHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
   const branch = readCiVariable(env, 'CI_COMMIT_BRANCH');
   const notes = (number: number): string => `/merge_requests/${number}/notes`;
 
-  const listPullRequests = async (source: string): Promise<PullRequest[]> => {
+  const listMergeRequests = async (source: string): Promise<MergeRequest[]> => {
     const query = `source_branch=${encodeURIComponent(source)}&state=all&order_by=created_at&sort=desc&per_page=100`;
     const requests = await api.request('GET', `/merge_requests?${query}`, z.array(mergeRequestSchema));
-    return requests.filter((request) => request.source_project_id === request.target_project_id).map(toPullRequest);
+    return requests.filter(
+      (request) => request.source_branch === source && request.source_project_id === request.target_project_id,
+    );
   };
 
   /** Without a pipeline, GitLab would either reject auto-merge or merge without waiting for the tests. */
@@ -77,6 +81,8 @@ export function createGitLabHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
     name: 'GitLab',
     serverUrl: requireCiVariable(env, 'CI_SERVER_URL'),
     gitUrl: `${requireCiVariable(env, 'CI_MERGE_REQUEST_PROJECT_URL', 'CI_PROJECT_URL')}.git`,
+    // GitLab requires this user name for a job token, and accepts it for an access token.
+    gitUser: 'gitlab-ci-token',
     token,
     fetchToken: readCiVariable(env, 'CI_JOB_TOKEN') ?? token,
     branch,
@@ -86,8 +92,18 @@ export function createGitLabHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
       if (iid !== undefined)
         return { number: Number(iid), baseBranch: requireCiVariable(env, 'CI_MERGE_REQUEST_TARGET_BRANCH_NAME') };
       // A branch pipeline isn't told which branch its merge request targets.
-      return branch === undefined ? undefined : (await listPullRequests(branch)).find(({ state }) => state === 'open');
+      const requests = branch === undefined ? [] : await listMergeRequests(branch);
+      const open = requests.find((request) => toPullRequest(request).state === 'open');
+      return open && { number: open.iid, baseBranch: open.target_branch };
     },
+
+    hasAnnotations: false,
+    summaryFile: undefined,
+    formatWarning: (line) => `ctx: warning: ${line}`,
+    getShareVariable: (secret) => secret,
+    formatSecretAdvice: (name) =>
+      `Save it as the CI/CD variable ${name}. A protected variable is available only on protected branches.`,
+    pushAdvice: 'Pushing requires the Developer role.',
 
     async findOwnComment(number, marker) {
       const { id } = await api.request('GET', `${apiUrl}/user`, idSchema);
@@ -100,7 +116,10 @@ export function createGitLabHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
     updateComment: (number, id, body) => api.call('PUT', `${notes(number)}/${id}`, { body }),
     deleteComment: (number, id) => api.call('DELETE', `${notes(number)}/${id}`),
 
-    listPullRequests,
+    async findPullRequest(source, target) {
+      const requests = await listMergeRequests(source);
+      return pickPullRequest(requests.filter((request) => request.target_branch === target).map(toPullRequest));
+    },
     async createPullRequest(source, target, { title, body }) {
       const fields = {
         source_branch: source,

@@ -10,17 +10,19 @@ export const isSameHostText = (a: string, b: string): boolean =>
  * Creates, updates or deletes the comment.
  * @param marker an HTML comment that identifies the comment
  * @param markdown '' deletes the comment
+ * @returns whether anything changed
  */
 export async function syncStickyComment(
   host: CodeHost,
   number: number,
   marker: string,
   markdown: string,
-): Promise<void> {
+): Promise<boolean> {
   const existing = await host.findOwnComment(number, marker);
   const body = `${marker}\n\n${defuseForHost(markdown)}`;
-  if (markdown === '') {
-    if (existing !== undefined) await host.deleteComment(number, existing.id);
-  } else if (existing === undefined) await host.createComment(number, body);
-  else if (!isSameHostText(existing.body, body)) await host.updateComment(number, existing.id, body);
+  if (existing === undefined ? markdown === '' : isSameHostText(existing.body, body)) return false;
+  if (existing === undefined) await host.createComment(number, body);
+  else if (markdown === '') await host.deleteComment(number, existing.id);
+  else await host.updateComment(number, existing.id, body);
+  return true;
 }

@@ -38,6 +38,9 @@ export interface ProposedUpdate {
 
 export const formatUpdateMarker = (fingerprint: string): string => `<!-- ctx update ${fingerprint} -->`;
 
+/** Whether ctx wrote a pull request's description. */
+export const hasUpdateMarker = (body: string): boolean => /<!-- ctx update [\da-f]+ -->/.test(body);
+
 export const formatUpdateTitle = (suffix: string): string =>
   suffix === '' ? 'Update followed rules' : `Update followed rules (${suffix.slice(1)})`;
 

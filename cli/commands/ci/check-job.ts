@@ -3,7 +3,6 @@ import fs from 'node:fs';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
 import { formatHostList, quoteForHost } from '../../../core/ci/host-markdown';
-import { readCiVariable } from '../../ci/ci-variables';
 import { syncStickyComment } from '../../ci/sticky-comment';
 import type { CommandContext } from '../command-context';
 import {
@@ -49,6 +48,10 @@ async function findRelatedEntries(job: CiJob, base: string): Promise<string> {
 }
 
 async function postComment({ host, suffix, warn }: CiJob, number: number, markdown: string): Promise<void> {
+  if (host.token === '') {
+    warn(`Couldn't comment, because the job has no token. ${host.formatSecretAdvice(TOKEN_VARIABLE)}`);
+    return;
+  }
   await syncStickyComment(host, number, `<!-- ctx review${suffix} -->`, markdown).catch(
     onHubError(({ message }) => warn(`Couldn't update the comment. ${message}`)),
   );
@@ -62,7 +65,7 @@ async function checkPullRequest(options: CheckJobOptions, job: CiJob): Promise<v
       return undefined;
     }),
   );
-  const base = await checkout.fetchBranch(target?.baseBranch ?? (await host.getDefaultBranch()), 'full');
+  const base = await checkout.fetchToMergeBase(target?.baseBranch ?? (await host.getDefaultBranch()));
   // On pull_request_target, the default checkout is the base branch, where the check would always pass.
   if (target?.requiredCommit !== undefined && !(await checkout.isAncestor(target.requiredCommit, 'HEAD'))) {
     const advice = 'Run this job on the pull_request event.';
@@ -70,22 +73,24 @@ async function checkPullRequest(options: CheckJobOptions, job: CiJob): Promise<v
   }
 
   // Sync first, so that the check can warn about retracted rules.
-  const related = target === undefined ? '' : await findRelatedEntries(job, base);
+  const related = target?.number === undefined ? '' : await findRelatedEntries(job, base);
   const report = await buildCheckReport(paths.root, { base, paths: [] }, io);
   job.exit.code = getCheckExitCode(report, options);
   const rebase = createPathRebaser(paths.root, checkout.root);
-  if (host.name === 'GitHub') job.printEscaped(formatCheckAnnotations(report, rebase));
-  else job.printEscaped(formatCheckText(report, { rebase, color: false }));
+  // GitHub keeps only ten annotations per level, and its log omits their files and lines. So the text always follows.
+  if (host.hasAnnotations)
+    job.printEscaped(
+      formatCheckAnnotations(report, rebase)
+        .match(/^::.*\n/gm)
+        ?.join('') ?? '',
+    );
+  job.printEscaped(formatCheckText(report, { rebase, color: false }));
   if (related !== '') io.stdout(`\n${related}\n`);
 
   const markdown = [formatFindings(report, rebase), related].filter((part) => part !== '').join('\n\n');
   // The job summary needs no permissions, so it also works for pull requests from forks.
-  const summary = readCiVariable(io.env, 'GITHUB_STEP_SUMMARY');
-  if (summary !== undefined && markdown !== '') fs.appendFileSync(summary, `${markdown}\n`);
-  if (target === undefined || !options.comment) return;
-  if (host.name === 'GitLab' && host.token === '') {
-    job.warn(`Couldn't comment, because ${TOKEN_VARIABLE} isn't set. A protected variable isn't available here.`);
-  } else await postComment(job, target.number, markdown);
+  if (host.summaryFile !== undefined && markdown !== '') fs.appendFileSync(host.summaryFile, `${markdown}\n`);
+  if (target?.number !== undefined && options.comment) await postComment(job, target.number, markdown);
 }
 
 export const runCheckJob = (options: CheckJobOptions, context: CommandContext): Promise<void> =>

@@ -15,14 +15,13 @@ import { parseAccessString } from '../../../core/protocol/invitation';
 import { Checkout } from '../../ci/checkout';
 import { readCiVariable } from '../../ci/ci-variables';
 import type { CodeHost } from '../../ci/code-host';
-import { createGitHubHost } from '../../ci/github';
-import { createGitLabHost } from '../../ci/gitlab';
+import { detectCodeHost } from '../../ci/detect-host';
 import { defuseLogCommands } from '../../common/log-commands';
 import { sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 
 const SECRET_VARIABLE =
-  /^(?:(?:GITHUB|GITLAB|CI_JOB|CTX_COMMENT|CTX_UPDATE|CTX_SOURCE)_TOKEN|CTX_JOIN|CTX_SHARE(?:_\w+)?)$/;
+  /^(?:(?:GITHUB|GITEA|FORGEJO|GITLAB|CI_JOB|CTX_COMMENT|CTX_UPDATE|CTX_SOURCE)_TOKEN|CTX_JOIN|CTX_SHARE(?:_\w+)?)$/;
 /** A shorter value can't be a token, and masking it would garble the log. */
 const MIN_SECRET_LENGTH = 8;
 
@@ -39,20 +38,13 @@ export interface CiJob extends CommandContext {
   readonly warn: (message: string) => void;
 }
 
-function detectHost(io: ProgramIo, gitLabTokenVariable: string): CodeHost {
-  if (io.env['GITHUB_ACTIONS'] === 'true') return createGitHubHost(io);
-  if (io.env['GITLAB_CI'] === 'true') return createGitLabHost(io, gitLabTokenVariable);
-  const advice = 'To add it to this repository, run "ctx ci setup".';
-  throw new HubError('config', 'This command runs only in GitHub Actions or GitLab CI/CD.', { advice });
-}
-
 /** Runs a job, and reports its errors. Everything that the job stores about a hub is deleted afterward. */
 export async function runCiJob(
   context: CommandContext,
   gitLabTokenVariable: string,
   work: (job: CiJob) => Promise<void>,
 ): Promise<void> {
-  const host = detectHost(context.io, gitLabTokenVariable);
+  const host = detectCodeHost(context.io, gitLabTokenVariable);
   const paths = requireCurrentProject(context);
   const repository = findRepositoryRoot(paths.root);
   if (repository === undefined) throw new HubError('config', 'This job requires a Git checkout of the repository.');
@@ -73,12 +65,7 @@ export async function runCiJob(
     stdout: (text) => context.io.stdout(toLog(text)),
     stderr: (text) => context.io.stderr(toLog(text)),
   };
-  const warn = (message: string): void => {
-    const line = toLog(sanitizeLine(message));
-    context.io.stderr(
-      host.name === 'GitHub' ? `::warning::${line.replaceAll('%', '%25')}\n` : `ctx: warning: ${line}\n`,
-    );
-  };
+  const warn = (message: string): void => context.io.stderr(`${host.formatWarning(toLog(sanitizeLine(message)))}\n`);
   try {
     await work({
       ...context,
@@ -115,11 +102,7 @@ export async function joinHubForJob({ io }: CiJob, variable: string): Promise<bo
 }
 
 export function createMissingSecretError({ host }: CiJob, variable: string, purpose: string): HubError {
-  const advice =
-    host.name === 'GitHub'
-      ? `Save it as the secret ${variable}, and pass it to the action.`
-      : `Save it as the CI/CD variable ${variable}. A protected variable is available only on protected branches.`;
-  return new HubError('config', `This job needs ${purpose}.`, { advice });
+  return new HubError('config', `This job needs ${purpose}.`, { advice: host.formatSecretAdvice(variable) });
 }
 
 /** Stops a job that would otherwise treat an unmerged branch as reviewed. @returns the default branch */

@@ -13,8 +13,7 @@ async function shareMerged(job: CiJob): Promise<void> {
   }
   await checkout.git(['symbolic-ref', 'refs/remotes/origin/HEAD', ref]);
   const secret = getShareSecretName(suffix);
-  // On GitHub, the workflow picks the secret, and the action passes it under a fixed name.
-  const isJoined = await joinHubForJob(job, host.name === 'GitHub' ? 'CTX_SHARE' : secret);
+  const isJoined = await joinHubForJob(job, host.getShareVariable(secret));
   if (!isJoined) throw createMissingSecretError(job, secret, 'a repository token');
   job.exit.code = await job.run(['share', '--merged'], job.io);
 }

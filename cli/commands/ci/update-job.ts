@@ -103,11 +103,12 @@ async function proposeUpdate(options: UpdateJobOptions, job: CiJob): Promise<voi
   const commit = files.length === 0 ? undefined : await commitUpdate(checkout, changed, title, update.fingerprint);
   const { state, pullRequest } = await syncUpdatePullRequest(job, {
     branch,
+    baseBranch,
     tip: branchTip === undefined ? undefined : await fetchUpdateBranch(checkout, branch),
     proposal:
       commit === undefined
         ? undefined
-        : { ...update, title, commit, baseBranch, baseCommit: await checkout.git(['rev-parse', 'HEAD']) },
+        : { ...update, title, commit, baseCommit: await checkout.git(['rev-parse', 'HEAD']) },
     autoMerge: options.autoMerge === true,
   });
   const lines = [...formatRuleChanges(update), `${MESSAGES[state]} ${sanitizeLine(pullRequest?.url ?? '')}`.trimEnd()];

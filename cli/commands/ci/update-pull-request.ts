@@ -3,6 +3,7 @@ import { HubError, onHubError } from '../../../core/base/errors';
 import {
   formatUpdateDescription,
   formatUpdateMarker,
+  hasUpdateMarker,
   listReviewReasons,
   type ProposedUpdate,
 } from '../../../core/ci/update-description';
@@ -14,12 +15,12 @@ import type { CiJob } from './job';
 interface Proposal extends ProposedUpdate {
   readonly title: string;
   readonly commit: string;
-  readonly baseBranch: string;
   readonly baseCommit: string;
 }
 
 interface UpdateRequest {
   readonly branch: string;
+  readonly baseBranch: string;
   /** Undefined if the branch doesn't exist. */
   readonly tip: UpdateBranchTip | undefined;
   /** Undefined if the default branch is up to date. */
@@ -33,13 +34,17 @@ export interface UpdateOutcome {
 }
 
 const EDITED_MARKER = '<!-- ctx update paused -->';
+const DETAILS_MARKER = '<!-- ctx update details -->';
+const WITHDRAWN = 'This rule update is no longer needed.';
 
 /** Leaves other people's commits alone, and tells those people if their pull request is out of date. */
 async function reportEditedBranch(job: CiJob, { branch, tip, proposal, autoMerge }: UpdateRequest, open: PullRequest) {
   if (autoMerge && open.hasAutoMerge) await job.host.disableAutoMerge(open.number);
   const onBranch = proposal && (await fingerprintUpdate(job.checkout, proposal.folder, proposal.files, tip?.commit));
-  if (proposal !== undefined && onBranch === proposal.fingerprint)
-    return syncStickyComment(job.host, open.number, EDITED_MARKER, '');
+  if (proposal !== undefined && onBranch === proposal.fingerprint) {
+    await syncStickyComment(job.host, open.number, EDITED_MARKER, '');
+    return;
+  }
   const message =
     proposal === undefined
       ? "This update is no longer needed. ctx didn't close it, because someone else added commits."
@@ -51,8 +56,18 @@ async function reportEditedBranch(job: CiJob, { branch, tip, proposal, autoMerge
 
 async function withdraw({ host, checkout }: CiJob, { branch, tip }: UpdateRequest, open: PullRequest | undefined) {
   // Replacing the description removes its marker, so the same update isn't mistaken for a declined one later.
-  if (open !== undefined) await host.closePullRequest(open.number, 'This rule update is no longer needed.');
+  if (open !== undefined) await host.closePullRequest(open.number, hasUpdateMarker(open.body) ? WITHDRAWN : open.body);
   if (tip?.fingerprint !== undefined) await checkout.pushBranch(branch, '', tip.commit);
+}
+
+/** @returns whether the description changed */
+async function describeUpdate({ host }: CiJob, open: PullRequest, body: string): Promise<boolean> {
+  if (isSameHostText(open.body, body)) return false;
+  // Someone opened this pull request by hand, or rewrote its description.
+  if (!hasUpdateMarker(open.body)) return syncStickyComment(host, open.number, DETAILS_MARKER, body);
+  // Keep the title, which someone may have changed to match the repository's conventions.
+  await host.updatePullRequest(open.number, { title: open.title, body });
+  return true;
 }
 
 /** @returns whether the pull request was merged immediately */
@@ -67,7 +82,7 @@ async function tryAutoMerge({ host, warn }: CiJob, { number }: PullRequest, comm
 
 async function publish(
   job: CiJob,
-  { branch, tip, autoMerge }: UpdateRequest,
+  { branch, baseBranch, tip, autoMerge }: UpdateRequest,
   proposal: Proposal,
   open: PullRequest | undefined,
 ): Promise<UpdateOutcome> {
@@ -81,18 +96,14 @@ async function publish(
   if (!isPushed) {
     await checkout.pushBranch(branch, proposal.commit, tip?.commit ?? '').catch(
       onHubError((cause) => {
-        const permission = host.name === 'GitHub' ? 'the permission "contents: write"' : 'the Developer role';
-        throw new HubError(cause.code, cause.message, { cause, advice: `Pushing requires ${permission}.` });
+        throw new HubError(cause.code, cause.message, { cause, advice: host.pushAdvice });
       }),
     );
   }
 
   const body = formatUpdateDescription(proposal);
-  const pullRequest =
-    open ?? (await host.createPullRequest(branch, proposal.baseBranch, { title: proposal.title, body }));
-  const isDescribed = open === undefined || isSameHostText(open.body, body);
-  // Keep the title, which someone may have changed to match the repository's conventions.
-  if (!isDescribed) await host.updatePullRequest(open.number, { title: open.title, body });
+  const pullRequest = open ?? (await host.createPullRequest(branch, baseBranch, { title: proposal.title, body }));
+  const isDescribed = open === undefined || !(await describeUpdate(job, open, body));
 
   const needsAutoMerge = mayMerge && !(isPushed && pullRequest.hasAutoMerge);
   if (needsAutoMerge && (await tryAutoMerge(job, pullRequest, isPushed ? tip.commit : proposal.commit)))
@@ -101,10 +112,9 @@ async function publish(
 }
 
 export async function syncUpdatePullRequest(job: CiJob, request: UpdateRequest): Promise<UpdateOutcome> {
-  const { branch, tip, proposal } = request;
-  const pullRequests = await job.host.listPullRequests(branch);
-  const open = pullRequests.find(({ state }) => state === 'open');
-  const latest = open ?? pullRequests[0];
+  const { branch, baseBranch, tip, proposal } = request;
+  const latest = await job.host.findPullRequest(branch, baseBranch);
+  const open = latest?.state === 'open' ? latest : undefined;
   const isMerged = latest?.state === 'merged' && latest.headCommit === tip?.commit;
   const isEdited = tip !== undefined && tip.fingerprint === undefined && !isMerged;
 

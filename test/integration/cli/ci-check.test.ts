@@ -164,7 +164,7 @@ describe('the check job', function () {
         source: 'merge_request_event',
         secrets: {},
       });
-      assertJob(result, 1, /CTX_COMMENT_TOKEN isn't set\. A protected variable/);
+      assertJob(result, 1, /Couldn't comment, .* CTX_COMMENT_TOKEN\. A protected variable/);
       assert.match(result.log, /^db\/fix\.sql:1:4 [^]*^1 error\./m);
     });
   });

@@ -27,7 +27,11 @@ export const toGitHubPull = (repository: FakeRepository, pull: FakePull): object
   merged_at: pull.state === 'merged' ? '2030-01-01T00:00:00Z' : null,
   auto_merge: pull.hasAutoMerge ? { merge_method: 'squash' } : null,
   base: { ref: pull.base },
-  head: { ref: pull.branch, sha: repository.readHead(pull) },
+  head: {
+    ref: pull.branch,
+    sha: repository.readHead(pull),
+    repo: { full_name: pull.isFork ? 'ada/fork' : repository.name },
+  },
 });
 
 function handleGraphQl({ token, body }: ApiRequest, host: FakeHost): ApiReply {

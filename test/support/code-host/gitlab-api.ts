@@ -26,6 +26,7 @@ const toMergeRequest = (repository: FakeRepository, pull: FakePull): object => (
   state: pull.state === 'open' ? 'opened' : pull.state,
   source_project_id: pull.isFork ? 2 : 1,
   target_project_id: 1,
+  source_branch: pull.branch,
   target_branch: pull.base,
   sha: repository.readHead(pull),
   merge_when_pipeline_succeeds: pull.hasAutoMerge,

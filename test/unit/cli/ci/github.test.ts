@@ -11,7 +11,8 @@ describe('auto-merge on GitHub', () => {
   for (const [message, isMerged] of [
     ['Pull request is in clean status', true],
     ['Protected branch rules not configured for this branch', true],
-    ['Pull request is in unstable status', false],
+    ['Pull request is in unstable status', true],
+    ['Auto merge is not allowed for this repository', false],
   ] as const) {
     it(`${isMerged ? 'merges' : "doesn't merge"} immediately after the error "${message}"`, async () => {
       const reply = { default_branch: 'main', node_id: 'PR_1', errors: [{ message }] };
@@ -27,7 +28,7 @@ describe('auto-merge on GitHub', () => {
       const github = createGitHubHost({ env, signal: new AbortController().signal });
       const merging = github.enableAutoMerge(1, 'abc').finally(() => host.stop());
       if (isMerged) assert.equal(await merging, true);
-      else await assert.rejects(merging, /unstable status/);
+      else await assert.rejects(merging, /not allowed/);
       assert.equal(host.writes.includes('PUT /repos/acme/shop/pulls/1/merge'), isMerged);
     });
   }

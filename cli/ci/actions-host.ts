@@ -1,0 +1,99 @@
+/** What GitHub and Gitea have in common: the runner's conventions, and most of the REST API. */
+import * as z from 'zod';
+import type { ActionsRun } from './actions-runner';
+import type { ApiClient } from './api-client';
+import type { CodeHost, PullRequest } from './code-host';
+
+const commentSchema = z.object({
+  id: z.number(),
+  body: z.string().default(''),
+  user: z.object({ login: z.string() }).nullable(),
+});
+
+export const restPullSchema = z.object({
+  number: z.number(),
+  html_url: z.string(),
+  title: z.string(),
+  body: z.string().nullable(),
+  state: z.enum(['open', 'closed']),
+  merged_at: z.string().nullable(),
+  auto_merge: z.object({}).nullish(),
+  base: z.object({ ref: z.string() }),
+  head: z.object({
+    ref: z.string(),
+    label: z.string().optional(),
+    sha: z.string(),
+    // Null if the pull request is from a fork that was deleted.
+    repo: z.object({ full_name: z.string() }).nullable(),
+  }),
+});
+
+export type RestPull = z.infer<typeof restPullSchema>;
+
+export const fromRestPull = (pull: RestPull): PullRequest => ({
+  number: pull.number,
+  url: pull.html_url,
+  title: pull.title,
+  body: pull.body ?? '',
+  state: pull.merged_at === null ? pull.state : 'merged',
+  headCommit: pull.head.sha,
+  hasAutoMerge: (pull.auto_merge ?? undefined) !== undefined,
+});
+
+/** Whether a pull request merges one of the job's repository's own branches into `base`. */
+export function isPullBetween(pull: RestPull, { repository }: ActionsRun, branch: string, base: string): boolean {
+  const { ref, label, repo } = pull.head;
+  // Once a branch is deleted, Gitea reports its name only in the label.
+  const source = ref === `refs/pull/${pull.number}/head` ? label : ref;
+  return source === branch && pull.base.ref === base && repo?.full_name.toLowerCase() === repository.toLowerCase();
+}
+
+export const readRestLogin = async (api: ApiClient, { apiUrl }: ActionsRun): Promise<string> =>
+  (await api.request('GET', `${apiUrl}/user`, z.object({ login: z.string() }))).login;
+
+type HostSpecific = 'name' | 'hasAnnotations' | 'findPullRequest' | 'enableAutoMerge' | 'disableAutoMerge';
+
+/** @param readLogin returns the name of the token's user */
+export function createActionsHost(
+  run: ActionsRun,
+  api: ApiClient,
+  readLogin: () => Promise<string>,
+): Omit<CodeHost, HostSpecific> {
+  const { serverUrl, repository, token, branch, summaryFile } = run;
+  return {
+    serverUrl,
+    gitUrl: `${serverUrl}/${repository}.git`,
+    gitUser: 'x-access-token',
+    token,
+    fetchToken: token,
+    branch,
+    getDefaultBranch: async () =>
+      run.defaultBranch ?? (await api.request('GET', '', z.object({ default_branch: z.string() }))).default_branch,
+    findTarget: () => Promise.resolve(run.target),
+
+    summaryFile,
+    formatWarning: (line) => `::warning::${line.replaceAll('%', '%25')}`,
+    // The workflow picks the secret, and the action passes it under a fixed name.
+    getShareVariable: () => 'CTX_SHARE',
+    formatSecretAdvice: (name) => `Save it as the secret ${name}, and pass it to the action.`,
+    pushAdvice: 'Pushing requires a token with write access, or the permission "contents: write".',
+
+    async findOwnComment(number, marker) {
+      let login: string | undefined;
+      for await (const comment of api.list(`/issues/${number}/comments`, commentSchema)) {
+        if (!comment.body.startsWith(marker)) continue;
+        login ??= await readLogin();
+        if (comment.user?.login === login || comment.user?.login === `${login}[bot]`) return comment;
+      }
+      return undefined;
+    },
+    createComment: (number, body) => api.call('POST', `/issues/${number}/comments`, { body }),
+    updateComment: (_number, id, body) => api.call('PATCH', `/issues/comments/${id}`, { body }),
+    deleteComment: (_number, id) => api.call('DELETE', `/issues/comments/${id}`),
+
+    createPullRequest: async (head, base, text) =>
+      fromRestPull(await api.request('POST', '/pulls', restPullSchema, { head, base, ...text })),
+    updatePullRequest: (number, text) => api.call('PATCH', `/pulls/${number}`, text),
+    closePullRequest: (number, body) => api.call('PATCH', `/pulls/${number}`, { body, state: 'closed' }),
+  };
+}

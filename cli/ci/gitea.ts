@@ -1,0 +1,98 @@
+/** Gitea, as seen from a job in Gitea Actions. Forgejo has the same API. */
+import { setTimeout as delay } from 'node:timers/promises';
+import * as z from 'zod';
+import { HubError, onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import {
+  createActionsHost,
+  fromRestPull,
+  isPullBetween,
+  readRestLogin,
+  type RestPull,
+  restPullSchema,
+} from './actions-host';
+import { readActionsRun } from './actions-runner';
+import { ApiClient } from './api-client';
+import type { CodeHost } from './code-host';
+
+/** Gitea can't filter pull requests by source branch, so the search of the closed ones needs a limit. */
+const MAX_CLOSED_PULLS = 1000;
+const MERGE_POLL_MS = 500;
+const MAX_MERGE_POLLS = 120;
+/** Gitea's response to a merge while it is still testing the branch for conflicts. */
+const STILL_CHECKING = /try again later/i;
+const SCHEDULED = 'pull_scheduled_merge';
+const CANCELED = 'pull_cancel_scheduled_merge';
+
+const PERMISSION_ADVICE =
+  'Give the token write access to the repository and its issues. Pull requests from forks get a read-only token.';
+
+export function createGiteaHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal'>): CodeHost {
+  const run = readActionsRun(env);
+  const api = new ApiClient({
+    baseUrl: `${run.apiUrl}/repos/${run.repository}`,
+    token: run.token,
+    signal,
+    permissionAdvice: PERMISSION_ADVICE,
+    pageSizeParameter: 'limit',
+  });
+
+  /** Searches from the newest pull request to the oldest. */
+  const findPull = async (
+    state: string,
+    branch: string,
+    base: string,
+    limit: number,
+  ): Promise<RestPull | undefined> => {
+    let count = 0;
+    for await (const pull of api.list(`/pulls?state=${state}`, restPullSchema.nullable())) {
+      if (pull !== null && isPullBetween(pull, run, branch, base)) return pull;
+      if (++count === limit) break;
+    }
+    return undefined;
+  };
+
+  /** Only a pull request's timeline shows whether a merge is scheduled. */
+  const isMergeScheduled = async (number: number): Promise<boolean> => {
+    let isScheduled = false;
+    for await (const { type } of api.listUntilEmpty(`/issues/${number}/timeline`, z.object({ type: z.string() }))) {
+      if (type === SCHEDULED || type === CANCELED) isScheduled = type === SCHEDULED;
+    }
+    return isScheduled;
+  };
+
+  const disableAutoMerge = (number: number): Promise<void> => api.call('DELETE', `/pulls/${number}/merge`);
+
+  return {
+    ...createActionsHost(run, api, () => readRestLogin(api, run)),
+    name: 'Gitea',
+    hasAnnotations: false,
+
+    async findPullRequest(branch, base) {
+      const open = await findPull('open', branch, base, Infinity);
+      if (open !== undefined) return { ...fromRestPull(open), hasAutoMerge: await isMergeScheduled(open.number) };
+      const closed = await findPull('closed', branch, base, MAX_CLOSED_PULLS);
+      return closed && fromRestPull(closed);
+    },
+
+    async enableAutoMerge(number, commit) {
+      const repository = await api.request('GET', '', z.object({ default_merge_style: z.string().default('merge') }));
+      const fields = { Do: repository.default_merge_style, head_commit_id: commit, merge_when_checks_succeed: true };
+      // Gitea rejects a request to schedule a merge that is already scheduled.
+      if (await isMergeScheduled(number)) await disableAutoMerge(number);
+      for (let poll = 0; poll < MAX_MERGE_POLLS; poll++) {
+        const isAccepted = await api.call('POST', `/pulls/${number}/merge`, fields).then(
+          () => true,
+          onHubError((error) => {
+            if (STILL_CHECKING.test(error.fact)) return false;
+            throw error;
+          }),
+        );
+        if (isAccepted) return (await api.request('GET', `/pulls/${number}`, restPullSchema)).merged_at !== null;
+        await delay(MERGE_POLL_MS, undefined, { signal });
+      }
+      throw new HubError('timeout', 'Gitea is still checking the pull request for conflicts.');
+    },
+    disableAutoMerge,
+  };
+}
