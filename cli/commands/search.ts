@@ -1,5 +1,6 @@
 /** `ctx search`: searches local and received entries. The query never leaves this machine. */
 import type { Command } from 'commander';
+import { normalizeProjectName } from '../../core/client/project/project-name';
 import { requireReadableProject } from '../../core/client/query/reader-project';
 import { searchEntries } from '../../core/client/query/entry-search';
 import { formatLocalDate } from '../../core/markdown/draft';
@@ -48,7 +49,8 @@ function formatMatch(line: string, content: string): string {
 
 async function search(text: string, options: SearchOptions, context: CommandContext): Promise<void> {
   const { io } = context;
-  const { type, since, project: wanted, limit: limitText } = options;
+  const { type, since, limit: limitText } = options;
+  const wanted = options.project && normalizeProjectName(options.project);
   if (text.trim() === '') throw new HubError('usage', 'Search for at least one word.');
   const limit =
     limitText === undefined ? (options.allWords === true ? Infinity : DEFAULT_LIMIT) : parseLimit(limitText);

@@ -23,5 +23,12 @@ export const isPersonName = isProjectName;
  */
 export const repositoryClientName = (project: string): string => `repository@@${project}`;
 
+/** Whether a client holds its project's repository token. */
+export const isRepositoryClient = ({ client, project }: Readonly<Record<'client' | 'project', string>>): boolean =>
+  client === repositoryClientName(project);
+
+/** Returns the project if inviting this name requests a repository token. Older clients send a single `@`. */
+export const parseRepositoryInvitee = (name: string): string | undefined => /^repository@@?([^@]+)$/.exec(name)?.[1];
+
 /** Returns the user part of a client name: `ada` for `ada@laptop`. */
 export const getPersonName = (client: string): string => /^([^@]+)@(?!@)/.exec(client)?.[1] ?? client;

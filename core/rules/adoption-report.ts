@@ -40,13 +40,15 @@ export interface AdoptionInput {
 }
 
 /**
- * Selects the version that counts for each project and source: the newest one, except that a working copy never
- * replaces what a repository token has published.
+ * Selects the version that counts for each project and source: the newest one. Once a project's repository token has
+ * reported, only its versions count, because a working copy could report the same source under another key.
  * @param versions oldest first
  */
 export function selectAdoptionVersions<V extends AdoptionVersion>(versions: readonly V[]): V[] {
-  const chains = groupBy(versions, (version) => `${version.origin}/${getAdoptionKey(version) ?? ''}`);
-  return [...chains.values()].flatMap((chain) => chain.findLast(isReviewedVersion) ?? chain.slice(-1));
+  const reviewedProjects = new Set(versions.filter(isReviewedVersion).map(({ origin }) => origin));
+  const counted = versions.filter((version) => isReviewedVersion(version) || !reviewedProjects.has(version.origin));
+  const chains = groupBy(counted, (version) => `${version.origin}/${getAdoptionKey(version) ?? ''}`);
+  return [...chains.values()].flatMap((chain) => chain.slice(-1));
 }
 
 interface SourceRule {

@@ -1,6 +1,7 @@
 /** `ctx hub client …`: lists, revokes and approves clients, and sets their read limits. Tokens are never printed. */
 import type { Command } from 'commander';
 import * as z from 'zod';
+import { normalizeProjectName } from '../../core/client/project/project-name';
 import { formatReadLimits } from '../../core/protocol/read-access';
 import { accessSchema } from '../../core/protocol/schemas';
 import { ENTRY_TYPES, isEntryType, isProjectName } from '../../core/entry/entry';
@@ -77,7 +78,11 @@ function listed(text: string | undefined, isOne: (each: string) => boolean, what
 function grant(run: CommandRun<CommandFlags<'types' | 'origins', 'all'>>, client_id: string): Promise<void> {
   const { flags } = run;
   const types = listed(flags.types, isEntryType, `--types must be a list of ${ENTRY_TYPES.join(', ')}`);
-  const origins = listed(flags.origins, isProjectName, '--origins must be a list of project names');
+  const origins = listed(
+    flags.origins?.split(',').map(normalizeProjectName).join(),
+    isProjectName,
+    '--origins must be a list of project names',
+  );
   if (types === undefined && origins === undefined && flags.all !== true) {
     throw new HubError('usage', 'Specify what the client can read with --types, --origins or --all.');
   }

@@ -2,13 +2,15 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { formatReadLimits } from '../../core/protocol/read-access';
+import { normalizeProjectName } from '../../core/client/project/project-name';
+import { isProjectName } from '../../core/entry/entry';
 import { formatJsonOutput } from '../../core/command-line/program';
 import { HubError } from '../../core/base/errors';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import { formatAccessString, parseInvitation } from '../../core/protocol/invitation';
 import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import { readSmallFileBytes } from '../../core/machine/files/regular-file';
-import { isRole, repositoryClientName, type Role, ROLES } from '../../core/protocol/roles';
+import { isRole, parseRepositoryInvitee, repositoryClientName, type Role, ROLES } from '../../core/protocol/roles';
 import { pluralize, formatUtcTime } from '../../core/base/units';
 import type { Request } from '../../core/protocol/requests';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
@@ -39,7 +41,15 @@ type Invited = Extract<HubResponse, { kind: 'invited' }>;
 type Machine = Extract<Request, { kind: 'join' }>['machine'];
 
 function asked(run: CommandRun<InviteFlags>, name: string, role = run.flags.role, machine?: Machine): Promise<Invited> {
-  const { expires, address } = run.flags;
+  const { expires, address, repository } = run.flags;
+  const project = repository === undefined ? parseRepositoryInvitee(name) : undefined;
+  // The hub would replace the project's repository token.
+  if (project !== undefined) {
+    throw new HubError(
+      'usage',
+      `${name} is not a user name. For a CI token, run: ctx hub invite --repository ${project}`,
+    );
+  }
   const valid_ms = expires === undefined ? undefined : parseDuration(expires, '--expires');
   const addresses = address?.split(',').map((each) => each.trim());
   const wanted = { name, machine, role: role === undefined ? undefined : roleOf(role), valid_ms, addresses };
@@ -105,7 +115,14 @@ async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<
   if (only_here) run.io.stderr(ONLY_HERE);
 }
 
-async function inviteRepository(run: CommandRun<InviteFlags>, project: string): Promise<void> {
+async function inviteRepository(run: CommandRun<InviteFlags>, repository: string): Promise<void> {
+  const project = normalizeProjectName(repository);
+  if (!isProjectName(project)) {
+    throw new HubError(
+      'usage',
+      `"${repository}" is not a valid project name. Use the repository's name without its owner, such as shop.`,
+    );
+  }
   const named = run.flags.address?.split(',').map((each) => parseHubAddress(each.trim()).text);
   const { line: own, name: client, only_here } = await asked(run, repositoryClientName(project));
   // For a repository token, the hub always returns its own addresses, so apply --address here.
@@ -195,7 +212,8 @@ async function changeRole(run: CommandRun<HubFlags>, name: string, role: string)
 
 async function remove(run: CommandRun<HubFlags<never, 'invited' | 'hide'>>, who: string): Promise<void> {
   const { io, flags } = run;
-  const [, name = who, machine] = /^([^@]*)@(.*)$/s.exec(who) ?? [];
+  const target = who.replace(/(?<=^repository@@).+/s, normalizeProjectName);
+  const [, name = who, machine] = /^([^@]*)@(.*)$/s.exec(target) ?? [];
   const body = { kind: 'person_remove', name, machine, invited: flags.invited === true ? true : undefined } as const;
   const { removed, invited } = await requestHub(run, body, 'removed');
   const text = `Removed ${removed.join(', ')}. Their tokens are revoked and their connections are closed.\n`;
@@ -233,7 +251,7 @@ operator.
 Examples:
 ${examples}`;
 const HELP = {
-  invite: help('  $ ctx hub invite ada\n  $ ctx hub invite --from team.csv\n'),
+  invite: help('  $ ctx hub invite ada\n  $ ctx hub invite --from team.csv\n  $ ctx hub invite --repository shop\n'),
   people: help('  $ ctx hub people\n  $ ctx hub people --unused 90d\n'),
   role: help('  $ ctx hub role ada reader\n'),
   remove: help('  $ ctx hub remove ada\n  $ ctx hub remove ada@laptop\n'),

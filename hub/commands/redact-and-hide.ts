@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { entryKey, isTimestamp } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
+import { normalizeProjectName } from '../../core/client/project/project-name';
 import { describeQuotingEntries } from '../../core/client/retract/find-quoting-entries';
 import { REMAINING_COPIES_NOTICE } from '../../core/client/retract/flag-and-retract';
 import { DAY_MS, pluralize } from '../../core/base/units';
@@ -28,7 +29,11 @@ const ENTRY_NUMBER = /^#?[1-9]\d*$/;
 
 function choiceFrom(entry: string | undefined, { project, person, since }: MarkFlags): MarkRequest['of'] {
   if (entry === undefined) {
-    const of = { origin: project, person, since: since === undefined ? undefined : timeFrom(since) };
+    const of = {
+      origin: project && normalizeProjectName(project),
+      person,
+      since: since === undefined ? undefined : timeFrom(since),
+    };
     if (project !== undefined || person !== undefined) return of;
     throw new HubError('usage', 'Specify the entries with a number, PROJECT/ID, --project <name> or --person <name>.');
   }

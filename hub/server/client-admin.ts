@@ -1,14 +1,18 @@
 /** Registers, approves and revokes clients on behalf of sessions and local control. Every change is audited. */
 import { type ClientAccess, formatReadLimits } from '../../core/protocol/read-access';
 import { isClientName, isProjectName } from '../../core/entry/entry';
-import { HubError } from '../../core/base/errors';
-import { getPersonName } from '../../core/protocol/roles';
+import { HubError, onHubError } from '../../core/base/errors';
+import { getPersonName, repositoryClientName } from '../../core/protocol/roles';
 import { executeCommand } from '../engine/log-engine';
 import { withGranted } from '../state/client-table';
 import { type AccessChange, PER_CLIENT_APPROVAL_VERSION } from '../state/commands';
 import type { ClientRecord } from '../state/records';
 import { type MachineIdentity, mintToken } from './authenticator';
 import type { HubContext } from './hub-context';
+import { checkNotRepositoryName } from './repository-tokens';
+
+/** An operator's daily limit of new projects, which is high enough to roll out a whole organization. */
+const MAX_NEW_PROJECTS_PER_OPERATOR = 1_000;
 
 interface Registration {
   readonly project: string;
@@ -27,14 +31,24 @@ function checkNames(project: string, client: string): void {
 export class ClientAdmin {
   constructor(private readonly context: HubContext) {}
 
-  /** Registers a client. @param access the read access granted by an operator on the hub's machine */
-  register(registration: Registration, client: string, access?: ClientAccess) {
-    const info = { ...registration, client, ...(access && { access }) };
+  /** Registers a client for the holder of the admin token. */
+  register(registration: Registration, client: string) {
+    checkNotRepositoryName(registration.project, client);
+    const info = { ...registration, client };
     // When approval is required, always use a new ID. Otherwise, a second registration could replace the token that the
     // operator is reviewing.
-    return this.context.needsApproval && access === undefined
+    return this.context.needsApproval
       ? this.enter({ ...info, access: { pending: true } }, 'admin')
       : this.enter(info, 'admin', () => true);
+  }
+
+  /** Creates a project's repository token, and revokes its previous one. The caller must have checked permissions. */
+  registerRepository(project: string, by: string) {
+    return this.enter(
+      { project, client: repositoryClientName(project), access: { origins: [project] } },
+      by,
+      () => true,
+    );
   }
 
   /**
@@ -92,7 +106,7 @@ export class ClientAdmin {
     const id = known?.id ?? minted.id;
     const of = repository === undefined ? {} : { repository };
     const record = { id, ...facts, ...of, token_digest: minted.digest, created_at: new Date().toISOString() };
-    await executeCommand(engine, { kind: 'register', record }, 'registered');
+    await this.store(record);
     const isReader = person !== undefined && clients.person(person)?.role === 'reader';
     const others = isReader ? [] : clients.peopleOf(project).filter((name) => name !== (person ?? client));
     // Find clients that use the same project name for a different repository.
@@ -103,6 +117,21 @@ export class ClientAdmin {
     const also = others.length === 0 ? {} : { also: others.join(', ') };
     audit.note('register', { by, client_id: id, project, client, ...also });
     return { token: minted.text(id), clientId: id, others, strangers };
+  }
+
+  /**
+   * Proposes a registration. An operator's higher limit is requested only once it is needed, because nodes that run an
+   * older version don't support it.
+   */
+  private async store(record: ClientRecord): Promise<void> {
+    const { engine } = this.context;
+    const command = { kind: 'register', record } as const;
+    await executeCommand(engine, command, 'registered').catch(
+      onHubError((error) => {
+        if (engine.clients.person(record.person ?? '')?.role !== 'operator') throw error;
+        return executeCommand(engine, { ...command, maxNewProjects: MAX_NEW_PROJECTS_PER_OPERATOR }, 'registered');
+      }, 'rate_limited'),
+    );
   }
 
   /**

@@ -10,7 +10,7 @@ import {
   deriveInvitationToken,
 } from '../../core/protocol/invitation';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { isPersonName, getPersonName, repositoryClientName } from '../../core/protocol/roles';
+import { isPersonName, getPersonName, parseRepositoryInvitee, repositoryClientName } from '../../core/protocol/roles';
 import { DAY_MS } from '../../core/base/units';
 import type { Request } from '../../core/protocol/requests';
 import { SerialQueue } from '../../core/base/serial-queue';
@@ -28,6 +28,7 @@ import { type Identity, getAuditName } from './authenticator';
 import type { ClientAdmin } from './client-admin';
 import { EntryMarker } from './entry-marker';
 import type { HubContext } from './hub-context';
+import { checkRepositoryTokenIssuer, checkRevocation, reliesOnAdminToken } from './repository-tokens';
 
 export const ADMIN_REQUEST_KINDS = [
   ...(['join', 'person_invite', 'person_list', 'person_role', 'person_remove'] as const),
@@ -126,6 +127,13 @@ export class PeopleAdmin {
         return { kind: 'clients', clients: all, agents: engine.clients.table.people.flatMap(agentsOf) };
       }
       case 'client_revoke':
+        // The client may just have been created on another node.
+        if (reliesOnAdminToken(identity, engine.clients)) await engine.caughtUp();
+        checkRevocation(
+          identity,
+          engine.clients.list().filter(({ id }) => id === request.client_id),
+          engine.clients,
+        );
         await clients.revoke(request.client_id, getAuditName(identity));
         return { kind: 'revoked', client_id: request.client_id };
       case 'join':
@@ -164,14 +172,21 @@ export class PeopleAdmin {
   }
 
   private async invite(request: Wanted<'person_invite'>, by: Identity, from: string): Promise<OrderAnswer> {
-    const { name, role, valid_ms = DEFAULT_VALID_MS } = request;
-    const [, project] = /^repository@@?([^@]+)$/.exec(name) ?? [];
-    if (project !== undefined) return this.inviteRepository(project, by);
+    const { name, valid_ms = DEFAULT_VALID_MS } = request;
     const { engine, audit, reach } = this.parts;
+    // Validate the whole request before changing anything, so that a failed invitation has no effect.
+    const requested = [...new Set((request.addresses ?? []).map((address) => parseHubAddress(address).text))];
+    // The checks for remote callers depend on roles and limits, which another node may just have changed.
+    if (by.kind !== 'control') await engine.caughtUp();
+    const project = parseRepositoryInvitee(name);
+    if (project !== undefined) return this.inviteRepository(project, request, by);
     checkName(name);
     if (valid_ms > MAX_VALID_MS) throw new HubError('invalid', 'An invitation can be valid for at most 90 days.');
     const known = engine.clients.person(name);
-    if ((role ?? known?.role) === 'operator' && by.person !== name) requireHubHost(by, 'invite operators');
+    // The command states the role that is checked here, so it fails if the user is promoted in the meantime.
+    const role = request.role ?? (by.kind === 'control' ? undefined : (known?.role ?? 'writer'));
+    const isSelf = by.person === name && !reliesOnAdminToken(by, engine.clients);
+    if (role === 'operator' && !isSelf) requireHubHost(by, 'invite operators');
     // Holding the admin token must not be enough to gain a user's read access.
     if (this.parts.needsApproval && by.kind === 'admin' && !('page' in by)) {
       requireHubHost(by, 'invite users with the admin token, because this hub requires approval for registrations');
@@ -201,8 +216,7 @@ export class PeopleAdmin {
     audit.note('invite', { by: getAuditName(by), person: name, role: person.role, expires_at });
     const joined = request.machine && (await this.join({ ...request.machine, is_agent: true }, id, from));
     const { addresses, trust, certificate } = reach();
-    const requested = (request.addresses ?? []).map((each) => parseHubAddress(each).text);
-    const all = requested.length === 0 ? addresses : [...new Set(requested)];
+    const all = requested.length === 0 ? addresses : requested;
     return {
       kind: 'invited',
       name,
@@ -220,12 +234,23 @@ export class PeopleAdmin {
    * Creates a token for CI jobs. The token can share entries on behalf of one project and can read only that project's
    * entries.
    */
-  private async inviteRepository(project: string, by: Identity): Promise<OrderAnswer> {
-    requireHubHost(by, 'create a repository token');
+  private async inviteRepository(
+    project: string,
+    request: Wanted<'person_invite'>,
+    by: Identity,
+  ): Promise<OrderAnswer> {
+    checkRepositoryTokenIssuer(by, project, by.person === undefined ? {} : this.readsOf(by.person));
+    // Such a request was meant for a user or an agent. Its sender would discard the token that replaces the CI job's.
+    if ((request.role ?? request.valid_ms ?? request.machine) !== undefined) {
+      throw new HubError(
+        'invalid',
+        `${request.name} is not a user name. For a CI token, run: ctx hub invite --repository ${project}`,
+      );
+    }
     const { clients, reach } = this.parts;
     const name = repositoryClientName(project);
-    const { token } = await clients.register({ project }, name, { origins: [project] });
     const { addresses, trust } = reach();
+    const { token } = await clients.registerRepository(project, getAuditName(by));
     const line = formatAccessString(addresses, token, trust);
     const only_here = isLoopbackOnly(addresses);
     return { kind: 'invited', name, role: 'writer', line, expires_at: '', only_here, adopted: [] };
@@ -274,18 +299,20 @@ export class PeopleAdmin {
   private async remove({ name, machine, invited }: Wanted<'person_remove'>, by: Identity): Promise<OrderAnswer> {
     const guests = findInvitees(this.parts.engine.clients.table, { name, machine });
     const leaving = [{ name, machine }, ...(invited === true ? guests : [])];
-    await Promise.all(leaving.map((each) => this.removeOne(each, getAuditName(by))));
+    await Promise.all(leaving.map((each) => this.removeOne(each, by)));
     return { kind: 'removed', removed: leaving.map(textOf), invited: invited === true ? [] : guests.map(textOf) };
   }
 
-  private async removeOne(leaver: RemovalTarget, by: string): Promise<void> {
+  private async removeOne(leaver: RemovalTarget, identity: Identity): Promise<void> {
     const { engine, audit, clients } = this.parts;
+    const by = getAuditName(identity);
     const { name, machine } = leaver;
     const person = engine.clients.person(name);
     const isKnown = machine === undefined || person?.machines.some((each) => each.name === machine) === true;
     // Clients registered with the admin token have no machine, and may have no user.
     const left = (): readonly ClientRecord[] =>
       engine.clients.list().filter((each) => isActive(each) && isClientOf(each.client, textOf(leaver)));
+    checkRevocation(identity, left(), engine.clients);
     if ((person !== undefined && isKnown) || left().length === 0) {
       await executeCommand(engine, { kind: 'remove', name, at: now(), machine }, 'person');
     }

@@ -16,7 +16,7 @@ export class RateLimiter {
 
   /** Deducts a request's cost, measured in entries, from the caller's bucket. @throws HubError `rate_limited` */
   spend({ id, person }: SessionIdentity, entries: number, nowMs: number): void {
-    const retryAfterMs = entries === 0 ? 0 : this.take(person ?? id, entries, nowMs);
+    const retryAfterMs = entries === 0 ? 0 : this.take(person ?? `token ${id}`, entries, nowMs);
     if (retryAfterMs === 0) return;
     const message = `${person ?? 'This token'} has exceeded the rate limit. Try again in ${retryAfterMs} ms.`;
     throw new HubError('rate_limited', message, { retryAfterMs });

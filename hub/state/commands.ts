@@ -47,8 +47,11 @@ const minVersion = z.int().min(1).optional();
 export const commandSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('publish'), entries: z.array(accepted) }),
   z.object({ kind: z.literal('mark'), mark: stampedMarkSchema }),
-  /** Replaces any active record with the same project and client name, regardless of ID. Read limits are preserved. */
-  z.object({ kind: z.literal('register'), record: recordSchema }),
+  /**
+   * Replaces any active record with the same project and client name, regardless of ID. Read limits are preserved.
+   * `maxNewProjects` overrides the user's daily limit. It is part of the command so that older logs replay unchanged.
+   */
+  z.object({ kind: z.literal('register'), record: recordSchema, maxNewProjects: z.int().min(1).optional() }),
   z.object({ kind: z.literal('revoke'), clientId: z.string(), at: time }),
   /** `clientId` is a client ID or a user name. A change to one client applies to all of that user's clients. */
   z.object({ kind: z.literal('grant'), clientId: z.string(), access: accessChange, minVersion }),
@@ -79,9 +82,9 @@ export type Command =
 
 /**
  * The newest command version that this build supports. Version 2 adds the `unflagged` mark; agent, repository and guest
- * tokens; and grants that leave a user's other clients pending.
+ * tokens; and grants that leave a user's other clients pending. Version 3 adds `maxNewProjects`.
  */
-export const COMMAND_VERSION = 2;
+export const COMMAND_VERSION = 3;
 
 /** Version 1 accepts agent, repository and guest tokens, but ignores their restrictions. */
 export const RESTRICTED_TOKEN_VERSION = 2;
@@ -104,7 +107,7 @@ export function getCommandVersion(command: Command): number {
     case 'mark':
       return command.mark.mark.kind === 'unflagged' ? 2 : 1;
     case 'register':
-      return clientSince(command.record);
+      return command.maxNewProjects === undefined ? clientSince(command.record) : 3;
     case 'join':
       return machineSince(command.machine);
     case 'grant':

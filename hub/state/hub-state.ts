@@ -68,8 +68,8 @@ class Draft {
       case 'mark':
         return this.mark(command.mark);
       case 'register': {
-        const { record } = command;
-        const registered = validateRegistration(clients, record) ?? withRegistered(clients, record);
+        const { record, maxNewProjects } = command;
+        const registered = validateRegistration(clients, record, maxNewProjects) ?? withRegistered(clients, record);
         return this.change(registered, () => ({ kind: 'registered', record }));
       }
       case 'revoke': {

@@ -225,7 +225,11 @@ function newProjects({ records }: ClientTable, person: string, at: string): numb
 }
 
 /** Checks a registration. No token can register under another user's name. @returns an error if it must be rejected */
-export function validateRegistration(table: ClientTable, record: ClientRecord): HubError | undefined {
+export function validateRegistration(
+  table: ClientTable,
+  record: ClientRecord,
+  maxNewProjects = MAX_NEW_PROJECTS,
+): HubError | undefined {
   const named = getPersonName(record.client);
   const person = table.people.find(({ name }) => name === (record.person ?? named));
   if (record.person === undefined) {
@@ -242,10 +246,10 @@ export function validateRegistration(table: ClientTable, record: ClientRecord): 
     return refused(`${record.client} can no longer register projects. Ask for a new invitation.`);
   }
   const isKnown = table.records.some(({ project }) => project === record.project);
-  if (isKnown || newProjects(table, record.person, record.created_at) < MAX_NEW_PROJECTS) return undefined;
+  if (isKnown || newProjects(table, record.person, record.created_at) < maxNewProjects) return undefined;
   return new HubError(
     'rate_limited',
-    `${record.person} has reached the limit of ${MAX_NEW_PROJECTS} new projects per day. Try again tomorrow.`,
+    `${record.person} has reached the limit of ${maxNewProjects} new projects per day. Try again tomorrow, or ask an operator to connect the project first.`,
     { retryAfterMs: DAY_MS },
   );
 }

@@ -10,6 +10,7 @@ import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { findJoinedHub } from '../../../core/client/state/joined-hubs';
 import { findMainWorktreeRoot, projectPaths } from '../../../core/client/project/project-directory';
+import { normalizeProjectName } from '../../../core/client/project/project-name';
 import {
   readPreviousConnection,
   registerWithAdminToken as registerProject,
@@ -118,7 +119,7 @@ async function register(address: string | undefined, stdin: string | undefined, 
   // A linked worktree uses the same hub as its main worktree.
   const known = before ?? (await readPreviousConnection(projectPaths(findMainWorktreeRoot(paths.root)), env));
   const names = await getDefaultNames(paths, env);
-  const project = flags.project ?? before?.project ?? names.project;
+  const project = normalizeProjectName(flags.project ?? before?.project ?? names.project);
   const client = flags.client ?? before?.client ?? names.client;
   checkNames(project, client);
   const wanted = { project, subscription: parseSubscriptionFlags(flags), signal };

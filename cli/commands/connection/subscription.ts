@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import type { Subscription } from '../../../core/protocol/read-access';
 import { replaceConnection } from '../../../core/client/cache/cache-lifecycle';
+import { normalizeProjectName } from '../../../core/client/project/project-name';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ENTRY_TYPES, isProjectName } from '../../../core/entry/entry';
 import { HubError } from '../../../core/base/errors';
@@ -24,7 +25,7 @@ const MAX_DAYS = 36_500;
 
 /** Parses `--from` and `--days`. The value `all` removes a filter. */
 export function parseSubscriptionFlags({ from, days }: SubscriptionFlags): Subscription {
-  const origins = from?.split(',').map((each) => each.trim()) ?? [];
+  const origins = from?.split(',').map((name) => normalizeProjectName(name.trim())) ?? [];
   const invalid = origins.find((origin) => !isProjectName(origin));
   if (invalid !== undefined || origins.length > MAX_SUBSCRIBED_PROJECTS) {
     const problem =

@@ -1,6 +1,7 @@
 /** Implements `ctx rules adoption`. */
 import { HubError } from '../../../core/base/errors';
 import { withReaderSession } from '../../../core/client/follow/hub-source';
+import { normalizeProjectName } from '../../../core/client/project/project-name';
 import { requireReadableProject } from '../../../core/client/query/reader-project';
 import { readAdoptionInput } from '../../../core/client/rules/read-adoption';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
@@ -50,7 +51,7 @@ export async function showAdoption(
   const { io } = context;
   const paths = await requireReadableProject(io.cwd, io.env);
   const input = await withReaderSession({ paths, env: io.env, signal: io.signal }, readAdoptionInput);
-  const project = options.project?.toLowerCase();
+  const project = options.project && normalizeProjectName(options.project);
   if (project !== undefined && !input.projects.has(project)) {
     throw new HubError('bad_data', `The hub has no project "${toSingleLine(project)}" that you can read.`);
   }

@@ -17,6 +17,7 @@ import { openProjectSession } from '../transport/address-failover';
 import { withSession } from '../transport/hub-session';
 import { planAdoption } from './adoption-changes';
 import type { LocalChanges } from './local-changes';
+import { isWithdrawnRuleText } from './retracted-rule-text';
 import { findRuleChanges } from './rule-changes';
 import { readRuleHistory } from './rule-history';
 import { createRuleVersion, readRuleVersions } from './rule-versions';
@@ -34,8 +35,8 @@ export interface MergedRules {
 export async function planMergedRules(folder: HubFolder, signal: AbortSignal): Promise<MergedRules> {
   const { project: paths, env } = folder;
   const connection = await requireConnection(paths, env);
-  const opening = openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
-  const log = await withSession(opening, (session) => readRuleLog(session, connection.project));
+  const connect = () => openProjectSession({ paths, env }, connection, REQUEST_TIMEOUT_MS, signal);
+  const log = await withSession(connect(), (session) => readRuleLog(session, connection.project));
   const versions = await readRuleVersions(folder);
   const { root, folders, local, chains, errors } = versions;
   const onHub = groupRuleVersions(log.versions);
@@ -70,7 +71,12 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     if (newest?.content === content && (!isRepository || isReviewedVersion(newest))) continue;
     const chain = chains.get(ruleId) ?? [];
     const isWithdrawn = chain.length > 0 && chain.every(({ redacted }) => redacted === true);
-    const next = isWithdrawn ? undefined : createRuleVersion(ruleId, content, chain);
+    // A retracted draft must not keep the job from publishing the different text that was merged.
+    const isBlocked =
+      isWithdrawn &&
+      (!isRepository ||
+        (await withSession(connect(), (session) => isWithdrawnRuleText(session, log, { ruleId, content, chain }))));
+    const next = isBlocked ? undefined : createRuleVersion(ruleId, content, chain);
     const named = { type: 'convention', id: ruleId, title: rule?.title ?? ruleId } as const;
     if (next === undefined) takenBack.push(named);
     else if (!mayOverride(ruleId, newest)) behind.push(named);

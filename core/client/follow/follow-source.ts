@@ -8,6 +8,7 @@ import { classifyGitAddress } from '../../rules/git-address';
 import { resolveHubRules } from '../../rules/hub-rules';
 import { RULES_CONFIG_FILE, toRuleName } from '../../rules/model';
 import type { SourceSettings } from '../../rules/source-update';
+import { normalizeProjectName } from '../project/project-name';
 import { readRuleLogs } from '../rules/rule-log';
 import { type FetchContext, withReaderSession } from './hub-source';
 import {
@@ -83,7 +84,7 @@ export function parseSourceArgument(
   if ([argument, ref, folder, ...only].some((value) => value?.replaceAll(',', '').trim() === '')) {
     throw new HubError('usage', "The source, --ref, --folder and --only can't be empty.");
   }
-  const project = isGit ? undefined : argument.toLowerCase();
+  const project = isGit ? undefined : normalizeProjectName(argument);
   const add = { name: options.name ?? toRuleName(name.replace(/\.git$/, '')), git, project, ref, folder, only };
   const [source] = parseRulesConfig(editRulesConfig('', { list: 'sources', remove: [], add })).config.sources;
   if (source === undefined) throw new Error('the edit has added a source');

@@ -94,10 +94,11 @@ export class EventReplay {
   private register(id: string, line: AuditLine): void {
     const { by, project = '', client, at } = line;
     const known = this.table.records.find((record) => record.id === id);
+    const isRepository = client === repositoryClientName(String(project));
     const record = recordSchema.safeParse({
       // The event doesn't record whether the user may read this project.
-      ...(known ?? (by === 'admin' ? {} : { person: by, is_guest: true })),
-      ...(client === repositoryClientName(String(project)) ? { access: { origins: [project] } } : {}),
+      ...(known ?? (by === 'admin' || isRepository ? {} : { person: by, is_guest: true })),
+      ...(isRepository ? { access: { origins: [project] } } : {}),
       ...{ id, project, client, token_digest: DISABLED_DIGEST, created_at: at },
     }).data;
     if (record !== undefined) this.table = withRegistered(this.table, record);
