@@ -16,7 +16,7 @@ const INSTRUCTION_FILE =
 
 /** The files that hold the block if another tool generates the instruction files. */
 const GENERATOR_SOURCE =
-  /(?:^|\/)(?:\.ruler\/|\.rulesync\/rules\/|\.apm\/instructions\/|\.context\/agent-instructions\.md$)/;
+  /(?:^|\/)(?:(?:\.ruler|\.rulesync\/rules|\.apm\/instructions)\/.*|\.context\/agent-instructions)\.md$/;
 
 /** Whether ctx may write its block to the file. */
 export const isInstructionFile = (path: string): boolean => INSTRUCTION_FILE.test(path) || GENERATOR_SOURCE.test(path);

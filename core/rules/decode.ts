@@ -1,4 +1,4 @@
-/** Decodes rule files and the files being checked. */
+/** Decodes rule files and ctx's other text files. See `source-text.ts` for the files being checked. */
 
 /** The number of bytes at the start of a file to search for a NUL byte. Git detects binary files the same way. */
 export const BINARY_PROBE_BYTES = 8000;
@@ -8,7 +8,7 @@ function detectEncoding(bytes: Uint8Array): string {
   return bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : 'utf-8';
 }
 
-export const isBinaryContent = (bytes: Uint8Array): boolean =>
+const isBinaryContent = (bytes: Uint8Array): boolean =>
   detectEncoding(bytes) === 'utf-8' && bytes.subarray(0, BINARY_PROBE_BYTES).includes(0);
 
 /**
@@ -19,8 +19,8 @@ export function decodeTextFile(bytes: Uint8Array): string | undefined {
   return isBinaryContent(bytes) ? undefined : new TextDecoder(detectEncoding(bytes)).decode(bytes);
 }
 
-/** Removes a byte order mark and converts CRLF to LF. Line numbers stay the same. */
-export const normalizeNewlines = (text: string): string => text.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
+/** Removes a byte order mark and converts CRLF and CR to LF. Line numbers are the ones that an editor shows. */
+export const normalizeNewlines = (text: string): string => text.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
 
 /** Replaces tabs in indentation with spaces. YAML forbids tabs there, but editors insert them. */
 export const expandIndentTabs = (text: string): string =>

@@ -1,6 +1,9 @@
 /** Runs Git commands whose output must be read in full, no matter how large it is. */
 import { spawn } from 'node:child_process';
-import { getErrorMessage, HubError } from '../../base/errors';
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { getErrorMessage, HubError, onHubError } from '../../base/errors';
 import { FETCHES_NOTHING, findGit, RUNS_NOTHING } from './git';
 import { buildGitEnvironment } from './git-environment';
 
@@ -14,7 +17,7 @@ const MAX_STDERR_LENGTH = 4096;
 export async function* streamGit(
   repository: string,
   args: readonly string[],
-  options: { readonly env?: NodeJS.ProcessEnv; readonly input?: string } = {},
+  options: { readonly env?: NodeJS.ProcessEnv; readonly input?: string | undefined } = {},
 ): AsyncGenerator<Buffer, void> {
   const git = findGit();
   if (git === undefined) throw new HubError('config', 'Git is required to find changed files. Install Git.');
@@ -36,5 +39,40 @@ export async function* streamGit(
     if (reason !== undefined) throw new HubError('config', `Git failed: ${reason}`);
   } finally {
     child.kill();
+  }
+}
+
+export async function readGit(...args: Parameters<typeof streamGit>): Promise<string> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of streamGit(...args)) chunks.push(chunk);
+  return Buffer.concat(chunks).toString();
+}
+
+/** Splits the output of a command that was run with `-z`. */
+export const splitNul = (output: string): string[] => output.split('\0').slice(0, -1);
+
+/**
+ * Runs a Git command that answers a yes-or-no question, and treats failure as "no". A broken repository is still
+ * detected, because the next Git command fails too.
+ */
+export const tryGit = (repository: string, args: readonly string[]): Promise<string | undefined> =>
+  readGit(repository, args).then(
+    (output) => output.trim(),
+    onHubError(() => undefined),
+  );
+
+type GitReader = (repository: string, args: readonly string[], input?: string) => Promise<string>;
+
+/** Calls `work` with a function that runs Git on a temporary index, and with the path of that index. */
+export async function withTemporaryIndex<T>(work: (git: GitReader, file: string) => Promise<T>): Promise<T> {
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-check-'));
+  const env = { GIT_INDEX_FILE: path.join(folder, 'index') };
+  // Disable the split index, because Git would otherwise write part of the temporary index to the repository.
+  const git: GitReader = (repository, args, input) =>
+    readGit(repository, ['-c', 'core.splitIndex=false', ...args], { env, input });
+  try {
+    return await work(git, env.GIT_INDEX_FILE);
+  } finally {
+    fs.rmSync(folder, { recursive: true, force: true });
   }
 }

@@ -3,75 +3,67 @@
  * affected by settings such as `diff.noprefix`, `diff.external` and `color.ui`.
  */
 import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
-import { HubError, onHubError } from '../../base/errors';
+import { HubError } from '../../base/errors';
 import { withoutFilters } from '../project/git';
-import { streamGit } from '../project/git-stream';
+import { readGit, splitNul, streamGit, tryGit, withTemporaryIndex } from '../project/git-stream';
 import { findRepositoryRoot } from '../project/project-directory';
 import { toRelativePath } from '../../machine/files/relative-path';
+import { type ChangeSelection, explainPartialClone, resolveBaselines } from './git-baselines';
+
+export type ChangeStatus = 'added' | 'edited' | 'deleted' | 'renamed';
+
+export interface PreviousFile {
+  readonly path: string;
+  /** Undefined for a symbolic link. */
+  readonly blob: string | undefined;
+}
 
 export interface ChangedFile {
   /** The file's path relative to the repository root, with forward slashes. */
   readonly path: string;
-  /** The ID of the file's blob in Git's index. If undefined, the content is read from the working tree. */
+  /** A renamed file may also have been edited. */
+  readonly status: ChangeStatus;
+  /** False for a deleted file, and for a path that Git knows to be a symbolic link. */
+  readonly hasContent: boolean;
+  /** The ID of the file's blob in Git. If undefined, the content is read from the working tree. */
   readonly blob?: string | undefined;
-  /** The file's blobs from before the change. A new file has none, and a file that is being merged has two. */
-  readonly previousBlobs: readonly string[];
+  /** The file before the change. A new file has no previous version, and a file that is being merged has two. */
+  readonly previous: readonly PreviousFile[];
 }
 
-export interface ChangeSelection {
-  /** Compare with the commit at which HEAD branched off this ref. Defaults to HEAD. */
-  readonly base?: string | undefined;
-  readonly staged?: boolean | undefined;
-  /** Compare with these commits instead of HEAD. Content counts as new only if none of them has it. */
-  readonly baselines?: readonly string[] | undefined;
+export interface GitChanges {
+  /** The commits that the files were compared with. Empty before the first commit. */
+  readonly baselines: readonly string[];
+  readonly files: readonly ChangedFile[];
 }
 
-interface DiffRecord {
-  readonly status: string;
-  readonly path: string;
-  readonly oldBlob: string | undefined;
-  readonly newBlob: string | undefined;
-  readonly isRegularFile: boolean;
+interface DiffRecord extends ChangedFile {
+  readonly isUnmerged: boolean;
 }
 
+const STATUSES: Readonly<Record<string, ChangeStatus>> = { A: 'added', D: 'deleted', R: 'renamed' };
 /** If the number of added and deleted files exceeds this limit, Git detects a move only if the file is unchanged. */
 const RENAME_LIMIT = 5000;
 const RAW_DIFF = ['diff', '--raw', '-z', '--no-abbrev', '--no-ext-diff', '--no-textconv', '--no-color'];
 const DIFF_OPTIONS = ['--find-renames', `-l${RENAME_LIMIT}`, '--ignore-submodules'];
 
-async function readGit(...args: Parameters<typeof streamGit>): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of streamGit(...args)) chunks.push(chunk);
-  return Buffer.concat(chunks).toString();
-}
-
-const splitNul = (output: string): string[] => output.split('\0').slice(0, -1);
-
-/**
- * Runs a Git command that answers a yes-or-no question, and treats failure as "no". A broken repository is still
- * detected, because the next Git command fails too.
- */
-export const tryGit = (repository: string, args: readonly string[]): Promise<string | undefined> =>
-  readGit(repository, args).then(
-    (output) => output.trim(),
-    onHubError(() => undefined),
-  );
-
 function parseRawDiff(output: string): DiffRecord[] {
   const fields = splitNul(output);
   const records: DiffRecord[] = [];
   for (let index = 0; index < fields.length; index++) {
-    const [oldMode = '', newMode = '', oldBlob, newBlob, status = ''] = (fields[index] ?? '').slice(1).split(' ');
-    index += /^[RC]/.test(status) ? 2 : 1;
+    const [oldMode = '', newMode = '', oldBlob, newBlob, letters = ''] = (fields[index] ?? '').slice(1).split(' ');
+    const status = STATUSES[letters.charAt(0)] ?? 'edited';
+    const oldPath = fields[index + 1] ?? '';
+    index += status === 'renamed' ? 2 : 1;
     records.push({
-      status: status.charAt(0),
       path: fields[index] ?? '',
-      oldBlob: oldMode.startsWith('100') ? oldBlob : undefined,
+      status,
+      hasContent: newMode.startsWith('100'),
       // Git prints an all-zero blob ID if the file in the working tree differs from the index.
-      newBlob: /^0+$/.test(newBlob ?? '') ? undefined : newBlob,
-      isRegularFile: newMode.startsWith('100'),
+      blob: /^0+$/.test(newBlob ?? '') ? undefined : newBlob,
+      previous: status === 'added' ? [] : [{ path: oldPath, blob: oldMode.startsWith('100') ? oldBlob : undefined }],
+      isUnmerged: letters === 'U',
     });
   }
   return records;
@@ -94,16 +86,6 @@ export async function isFolderIgnored(repository: string, folder: string): Promi
   return folder !== '' && (await tryGit(repository, ['check-ignore', '--quiet', '--', `./${folder}`])) !== undefined;
 }
 
-/** Returns the name of each file's clean/smudge filter, or undefined if the file has none. Doesn't run the filters. */
-export async function readFilterNames(repository: string, files: readonly string[]): Promise<(string | undefined)[]> {
-  if (files.length === 0) return [];
-  const input = files.map((file) => `${file}\0`).join('');
-  // For each file, Git prints the path, the attribute name and the attribute value.
-  return splitNul(await readGit(repository, ['check-attr', '-z', '--stdin', 'filter'], { input }))
-    .filter((_, index) => index % 3 === 2)
-    .map((value) => (['unspecified', 'unset', 'set', ''].includes(value) ? undefined : value));
-}
-
 /** Whether a path that is missing from the working tree is staged, or was deleted since `base`. */
 export async function isKnownToGit(projectRoot: string, file: string, base: string): Promise<boolean> {
   const repository = findRepositoryRoot(projectRoot);
@@ -115,93 +97,52 @@ export async function isKnownToGit(projectRoot: string, file: string, base: stri
   return found !== undefined;
 }
 
-/** Returns the commits to compare with: none before the first commit, and both parents during a merge. */
-async function resolveBaselines(repository: string, { base, baselines }: ChangeSelection): Promise<string[]> {
-  const resolve = (ref: string) => tryGit(repository, ['rev-parse', '--quiet', '--verify', `${ref}^{commit}`]);
-  if (base === '' || base?.startsWith('-') === true)
-    throw new HubError('usage', `"${base}" is not a commit or branch.`);
-  const [head, mergeHead, target] = await Promise.all([resolve('HEAD'), resolve('MERGE_HEAD'), base && resolve(base)]);
-  const heads = [...(baselines ?? [head]), mergeHead].filter((commit) => commit !== undefined);
-  if (base === undefined) return heads;
-  const mergeBase = head && target && (await tryGit(repository, ['merge-base', target, ...heads]));
-  if (mergeBase !== undefined) return [mergeBase];
-  const isShallow = (await readGit(repository, ['rev-parse', '--is-shallow-repository'])).trim() === 'true';
-  if (head === undefined) throw new HubError('config', 'This branch has no commits yet. Run the check without --base.');
-  const problem =
-    target === undefined
-      ? `Can't find the commit or branch "${base}".`
-      : `"${base}" and HEAD have no commit in common.`;
-  const advice = isShallow
-    ? 'This is a shallow clone: run "git fetch --unshallow", or set "fetch-depth: 0" in GitHub Actions.'
-    : 'Check the name, or run "git fetch".';
-  throw new HubError('config', problem, { advice });
-}
-
 /**
  * Finds unstaged moves. Git doesn't detect that a file was moved until the new path is in the index, so this adds the
  * untracked paths to a temporary copy of the index and runs the diff again.
  * @param placeholder any blob ID. Git reads the working tree instead of this blob, because the index entries have no
  * timestamps.
  */
-async function findUnstagedMoves(
+async function diffWithUntracked(
   repository: string,
   diff: readonly string[],
   untracked: readonly string[],
   placeholder: string,
-) {
+): Promise<DiffRecord[]> {
   const index = path.resolve(repository, (await readGit(repository, ['rev-parse', '--git-path', 'index'])).trim());
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-check-'));
-  try {
-    const env = { GIT_INDEX_FILE: path.join(folder, 'index') };
-    if (fs.existsSync(index)) fs.copyFileSync(index, env.GIT_INDEX_FILE);
-    const input = untracked.map((file) => `100644 ${placeholder}\t${file}\0`).join('');
-    // Disable the split index, because Git would otherwise write part of the temporary index to the repository.
-    const settings = ['-c', 'core.splitIndex=false', ...diff.slice(0, diff.indexOf('diff'))];
-    await readGit(repository, [...settings, 'update-index', '-z', '--index-info'], { env, input });
-    const records = parseRawDiff(await readGit(repository, ['-c', 'core.splitIndex=false', ...diff], { env }));
-    return new Map(records.filter(({ status }) => status === 'R').map((record) => [record.path, record.oldBlob]));
-  } finally {
-    fs.rmSync(folder, { recursive: true, force: true });
-  }
+  return withTemporaryIndex(async (git, file) => {
+    if (fs.existsSync(index)) fs.copyFileSync(index, file);
+    const input = untracked.map((name) => `100644 ${placeholder}\t${name}\0`).join('');
+    await git(repository, [...diff.slice(0, diff.indexOf('diff')), 'update-index', '-z', '--index-info'], input);
+    return parseRawDiff(await git(repository, diff));
+  });
 }
 
-/** Diffs the whole repository, so that a file moved into the project from another folder doesn't count as new. */
-async function diffAgainst(
+/** Adds the untracked files to a diff of the working tree. */
+async function addUntracked(
   repository: string,
-  commit: string,
-  settings: readonly string[],
-  untracked: readonly string[] | undefined,
-) {
-  const isStaged = untracked === undefined;
-  const diff = [...settings, ...RAW_DIFF, ...DIFF_OPTIONS, ...(isStaged ? ['--cached'] : []), commit, '--'];
-  const records = parseRawDiff(await readGit(repository, diff));
-  const unmerged = records.find(({ status }) => status === 'U');
-  if (isStaged && unmerged !== undefined) {
-    throw new HubError('config', `${unmerged.path} has a merge conflict. Resolve and stage it, then check again.`);
-  }
-  const deleted = new Map(
-    records.flatMap(({ status, path: file, oldBlob }) =>
-      status === 'D' && oldBlob !== undefined ? [[file, oldBlob]] : [],
-    ),
-  );
-  const [placeholder] = deleted.values();
-  const moves =
-    isStaged || untracked.length === 0 || placeholder === undefined
-      ? undefined
-      : await findUnstagedMoves(repository, diff, untracked, placeholder);
-  const toChange = (file: string, previous: string | undefined, blob?: string): [string, ChangedFile] => [
-    file,
-    { path: file, blob, previousBlobs: previous === undefined ? [] : [previous] },
-  ];
+  diff: readonly string[],
+  records: readonly ChangedFile[],
+  untracked: readonly string[],
+): Promise<ChangedFile[]> {
+  const deleted = records.filter(({ status }) => status === 'deleted');
+  const placeholder = deleted.map(({ previous }) => previous[0]?.blob).find((blob) => blob !== undefined);
+  const isMovePossible = untracked.length > 0 && placeholder !== undefined;
+  const withUntracked = isMovePossible ? await diffWithUntracked(repository, diff, untracked, placeholder) : [];
+  const moves = withUntracked.filter(({ status }) => status === 'renamed');
+  // After `git rm --cached`, a path is both deleted and untracked.
+  const origins = new Map([...moves, ...deleted].map(({ path: file, previous }) => [file, previous]));
+  const added = untracked.map((file): ChangedFile => {
+    const previous = origins.get(file) ?? [];
+    const status = previous[0] === undefined ? 'added' : previous[0].path === file ? 'edited' : 'renamed';
+    return { path: file, status, hasContent: true, previous };
+  });
+  const stillPresent = new Set(added.map(({ previous }) => previous[0]?.path));
   // In a sparse checkout, a changed file may be missing from the working tree.
-  const readsIndex = (file: string): boolean => isStaged || !fs.existsSync(path.join(repository, file));
-  return new Map([
-    ...records
-      .filter(({ isRegularFile }) => isRegularFile)
-      .map((record) => toChange(record.path, record.oldBlob, readsIndex(record.path) ? record.newBlob : undefined)),
-    // After `git rm --cached`, a path is both deleted and untracked.
-    ...(untracked ?? []).map((file) => toChange(file, deleted.get(file) ?? moves?.get(file))),
-  ]);
+  const preferWorkingTree = (file: ChangedFile): ChangedFile =>
+    fs.existsSync(path.join(repository, file.path)) ? { ...file, blob: undefined } : file;
+  const tracked = records.filter(({ status, path: file }) => status !== 'deleted' || !stillPresent.has(file));
+  return [...tracked.map(preferWorkingTree), ...added];
 }
 
 /**
@@ -214,32 +155,45 @@ export async function findCommittedBlobs(repository: string, file: string): Prom
   return Promise.all((await resolveBaselines(repository, {})).map(findBlob));
 }
 
-/** Lists new and changed files. The result may include files outside `folder`. @throws HubError if Git fails */
+/** Keeps the files that differ from every baseline. During a merge, the other files come from one of the branches. */
+function intersectDiffs([first = [], ...others]: readonly (readonly ChangedFile[])[]): ChangedFile[] {
+  const byPath = (files: readonly ChangedFile[]) => new Map(files.map((file) => [file.path, file]));
+  const otherDiffs = others.map(byPath);
+  return [...byPath(first).values()].flatMap((file) => {
+    const versions = otherDiffs.flatMap((diff) => diff.get(file.path) ?? []);
+    if (versions.length < otherDiffs.length) return [];
+    return [{ ...file, previous: [file, ...versions].flatMap(({ previous }) => previous) }];
+  });
+}
+
+/**
+ * Lists the changed files. Diffs the whole repository, so that a file that was moved from another folder is recognized.
+ * @param folder where to look for untracked files
+ * @throws HubError if Git fails
+ */
 export async function listChangedFiles(
   repository: string,
   folder: string,
   selection: ChangeSelection,
-): Promise<ChangedFile[]> {
+): Promise<GitChanges> {
+  const target = selection.commit ?? (selection.staged === true ? '--cached' : undefined);
   const [baselines, settings, untracked] = await Promise.all([
     resolveBaselines(repository, selection),
-    withoutFilters(repository),
-    selection.staged === true ? undefined : listRepositoryFiles(repository, folder, 'untracked'),
+    selection.commit === undefined ? withoutFilters(repository) : [],
+    target === undefined ? listRepositoryFiles(repository, folder, 'untracked') : [],
   ]);
-  if (baselines.length === 0) {
-    const emptyTree = await readGit(repository, ['hash-object', '-t', 'tree', '--stdin']);
-    baselines.push(emptyTree.trim());
-  }
-  const [first, ...others] = await Promise.all(
-    baselines.map((commit) => diffAgainst(repository, commit, settings, untracked)),
-  );
-  return [...(first?.values() ?? [])]
-    .filter((file) => others.every((other) => other.has(file.path)))
-    .map((file) => ({
-      ...file,
-      previousBlobs: [file, ...others.map((other) => other.get(file.path))].flatMap(
-        (version) => version?.previousBlobs ?? [],
-      ),
-    }));
+  const diffAgainst = async (baseline: string): Promise<ChangedFile[]> => {
+    const diff = [...settings, ...RAW_DIFF, ...DIFF_OPTIONS, baseline, ...(target === undefined ? [] : [target]), '--'];
+    const records = parseRawDiff(await readGit(repository, diff));
+    if (target === undefined) return addUntracked(repository, diff, records, untracked);
+    const unmerged = records.find(({ isUnmerged }) => isUnmerged);
+    if (unmerged === undefined) return records;
+    throw new HubError('config', `${unmerged.path} has a merge conflict. Resolve and stage it, then check again.`);
+  };
+  const readEmptyTree = async () => (await readGit(repository, ['hash-object', '-t', 'tree', '--stdin'])).trim();
+  const trees = baselines.length > 0 ? baselines : [await readEmptyTree()];
+  const diffs = await Promise.all(trees.map(diffAgainst)).catch(explainPartialClone(repository, baselines));
+  return { baselines, files: intersectDiffs(diffs) };
 }
 
 export interface FileContent {

@@ -1,7 +1,8 @@
 /** Loads the rules that are in effect in a project. This reads only the working tree, so it works offline. */
 import { formatLocalDate } from '../../markdown/draft';
 import type { RulesConfig } from '../../rules/config';
-import { FOLLOWED_RULES_DIR, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
+import { getFollowedFile } from '../../rules/followed-file';
+import { type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
 import { getRuleNameFromPath } from '../../rules/rule-file';
 import type { SkippedRuleFile } from '../../rules/rule-folder';
 import { createRuleSet, type RuleSet } from '../../rules/rule-set';
@@ -33,14 +34,17 @@ export function loadProjectRules(root: string): ProjectRules {
   problems.push(...set.problems);
   // Check the rule index only if all of the rules could be read.
   if (problems.every(({ severity }) => severity !== 'error')) problems.push(...findIndexProblems(root, config, set));
-  const ruleFiles = new Set(files.map(({ file }) => file).filter((file) => getRuleNameFromPath(file) !== undefined));
+  const ruleFiles = new Set([
+    RULES_CONFIG_FILE,
+    ...files.map(({ file }) => file).filter((file) => getRuleNameFromPath(file) !== undefined),
+    ...config.sources.map(({ name }) => getFollowedFile(name)),
+  ]);
   return {
     config,
     set,
     localRules: local.rules,
     problems,
     skipped: local.skipped,
-    isRuleFile: (file) =>
-      ruleFiles.has(file) || file === RULES_CONFIG_FILE || file.startsWith(`${FOLLOWED_RULES_DIR}/`),
+    isRuleFile: (file) => ruleFiles.has(file),
   };
 }

@@ -1,6 +1,6 @@
 /** Separates the commits that were just made in this working tree from those that were pulled or checked out. */
 import { findRepositoryRoot } from '../project/project-directory';
-import { tryGit } from './git-changes';
+import { tryGit } from '../project/git-stream';
 
 const MAX_REFLOG_ENTRIES = 500;
 /** Matches the reflog messages of operations that create a commit. Git doesn't translate these messages. */

@@ -4,10 +4,13 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { NO_FOLLOW, NO_WAIT } from '../../machine/files/platform';
-import { BINARY_PROBE_BYTES, isBinaryContent } from '../../rules/decode';
+import { BINARY_PROBE_BYTES } from '../../rules/decode';
+import { looksBinary } from '../../rules/source-text';
 import type { FileContent } from './git-changes';
 
 const SKIPPED_FOLDERS = ['.git', '.hg', '.jj', '.svn', 'node_modules'];
+/** The cache of other projects' entries. In a repository, its own `.gitignore` hides it. */
+const CACHE_FOLDER = /(?:^|\/)\.context\/hub\//;
 /**
  * Error codes that mean there is no regular file at a path. The path may be a link or a socket, or the file may have
  * been deleted or left out of a sparse checkout.
@@ -16,6 +19,7 @@ const NO_FILE_ERRORS = ['ENOENT', 'ENOTDIR', 'ELOOP', 'EMLINK', 'ENXIO', 'EISDIR
 
 /** Whether {@link listFilesWithoutGit} omits a project-relative path. */
 export const isInSkippedFolder = (file: string): boolean =>
+  CACHE_FOLDER.test(file) ||
   path.posix
     .dirname(file)
     .split('/')
@@ -28,7 +32,7 @@ export function listFilesWithoutGit(root: string, folder = ''): string[] {
   const absolute = path.join(root, folder);
   return withFileErrors('read', absolute, () => fs.readdirSync(absolute, { withFileTypes: true })).flatMap((entry) => {
     const file = path.posix.join(folder, entry.name);
-    if (entry.isDirectory()) return SKIPPED_FOLDERS.includes(entry.name) ? [] : listFilesWithoutGit(root, file);
+    if (entry.isDirectory()) return isInSkippedFolder(`${file}/.`) ? [] : listFilesWithoutGit(root, file);
     return entry.isFile() ? [file] : [];
   });
 }
@@ -36,8 +40,14 @@ export function listFilesWithoutGit(root: string, folder = ''): string[] {
 /**
  * Reads a file. For binary files and files over the size limit, reads only the beginning. Returns undefined if the path
  * isn't a regular file.
+ * @param isText whether Git's attributes say that the file is text, whatever it looks like
  */
-export function readWorkingTreeFile(root: string, file: string, maxBytes: number): FileContent | undefined {
+export function readWorkingTreeFile(
+  root: string,
+  file: string,
+  maxBytes: number,
+  isText = false,
+): FileContent | undefined {
   let fd: number | undefined;
   try {
     fd = fs.openSync(path.join(root, file), fs.constants.O_RDONLY | NO_FOLLOW | NO_WAIT);
@@ -45,7 +55,7 @@ export function readWorkingTreeFile(root: string, file: string, maxBytes: number
     if (!stats.isFile()) return undefined;
     const buffer = Buffer.allocUnsafe(Math.min(stats.size, BINARY_PROBE_BYTES));
     const start = buffer.subarray(0, fs.readSync(fd, buffer, 0, buffer.length, 0));
-    const needsRest = stats.size > start.length && stats.size <= maxBytes && !isBinaryContent(start);
+    const needsRest = stats.size > start.length && stats.size <= maxBytes && (isText || !looksBinary(start));
     return { bytes: needsRest ? fs.readFileSync(fd) : start, size: stats.size };
   } catch (error) {
     if (!NO_FILE_ERRORS.includes(getErrno(error) ?? '')) throw toFileError(error, 'read', file);

@@ -5,7 +5,6 @@ import type { SerialQueue } from '../../../core/base/serial-queue';
 import {
   decodeCheckedContent,
   isGeneratedFile,
-  isLfsPointer,
   resolveExistingPart,
   resolveInstructionFile,
 } from '../../../core/client/rules/checked-files';
@@ -15,8 +14,10 @@ import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
 import { createIncrementalCheck, type IncrementalCheck, type TextCheck } from '../../../core/rules/check';
 import { BINARY_PROBE_BYTES } from '../../../core/rules/decode';
 import { MAX_CHECKED_FILE_BYTES } from '../../../core/rules/limits';
+import { isLfsPointer } from '../../../core/rules/lfs';
 import { hasPatterns } from '../../../core/rules/model';
 import { getRulesForPath } from '../../../core/rules/rule-set';
+import { looksBinary } from '../../../core/rules/source-text';
 import { findEnclosingProjects } from './document-projects';
 import { locateRuleFile } from './rule-document';
 import type { WatchedProject, WatchedProjects } from './watched-projects';
@@ -92,10 +93,10 @@ export class OpenFile {
     const targets = this.getTargets();
     const baselines = await Promise.all(targets.map((target) => this.getBaseline(target)));
     const text = targets.length === 0 ? '' : this.document.getText();
-    if (text.slice(0, BINARY_PROBE_BYTES).includes('\0') || isLfsPointer(text)) return [];
+    if (looksBinary(Buffer.from(text.slice(0, BINARY_PROBE_BYTES))) || isLfsPointer(text)) return [];
     return targets.flatMap((target, index) => {
       const previous = baselines[index];
-      return previous === undefined ? [] : [runCheck(target, text, previous)];
+      return previous === undefined || isGeneratedFile(target.file, text) ? [] : [runCheck(target, text, previous)];
     });
   }
 
@@ -123,7 +124,7 @@ export class OpenFile {
     const { set, isRuleFile } = project.rules;
     // `ctx check` doesn't follow symbolic links, so a linked file is checked under its real path.
     const file = toRelativePath(project.realRoot, resolveExistingPart(this.path));
-    if (/^(?:\.\.\/|[a-z]:\/)/i.test(file) || isRuleFile(file) || isGeneratedFile(file)) return undefined;
+    if (/^(?:\.\.\/|[a-z]:\/)/i.test(file) || isRuleFile(file)) return undefined;
     // A new rule file isn't on disk until it is saved.
     if (locateRuleFile(project, this.path) !== undefined) return undefined;
     const rules = getRulesForPath(set, file);

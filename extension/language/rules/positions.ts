@@ -3,7 +3,6 @@ import { pathToFileURL } from 'node:url';
 import path from 'node:path';
 import { type Location, Range } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { lazy } from '../../../core/base/lazy';
 import type { RuleIgnore, RuleViolation } from '../../../core/rules/check';
 
 /** Returns a zero-based line's text, without its line break. */
@@ -16,21 +15,13 @@ export function getLineRange(document: TextDocument, line: number): Range {
   return Range.create(line, Math.max(0, text.search(/\S/)), line, text.length);
 }
 
-/**
- * Returns a function that gives a finding's range. It goes through offsets, because a check skips the byte order mark
- * and, unlike an editor, doesn't end a line at a lone carriage return.
- */
+/** Returns a function that gives a finding's range. A check's columns don't count the byte order mark. */
 export function createFindingLocator(document: TextDocument): (finding: RuleViolation | RuleIgnore) => Range {
-  const getLineStarts = lazy(() => {
-    const text = document.getText();
-    const starts = [text.startsWith('\uFEFF') ? 1 : 0];
-    for (let end = text.indexOf('\n'); end !== -1; end = text.indexOf('\n', end + 1)) starts.push(end + 1);
-    return starts;
-  });
+  const markLength = document.getText().startsWith('\uFEFF') ? 1 : 0;
   return ({ detail, line, column, endColumn }) => {
     if (detail !== undefined) return getLineRange(document, 0);
-    const start = (getLineStarts()[line - 1] ?? 0) - 1;
-    return { start: document.positionAt(start + column), end: document.positionAt(start + endColumn) };
+    const shift = (line === 1 ? markLength : 0) - 1;
+    return Range.create(line - 1, column + shift, line - 1, endColumn + shift);
   };
 }
 

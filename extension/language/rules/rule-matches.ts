@@ -31,7 +31,8 @@ export const getRuleMatchKey = ({ file, scope, globs, checks }: Rule): string =>
 
 function searchFile({ root, realRoot }: WatchedProject, set: RuleSet, file: string, limit: number) {
   const text = decodeCheckedContent(readWorkingTreeFile(realRoot, file, MAX_CHECKED_FILE_BYTES));
-  const violations = text === undefined ? [] : checkText(set, { path: file, text }).violations;
+  const violations =
+    text === undefined || isGeneratedFile(file, text) ? [] : checkText(set, { path: file, text }).violations;
   const { uri } = toFileLocation(root, file);
   const locate = createFindingLocator(TextDocument.create(uri, '', 0, text ?? ''));
   const locations = violations.slice(0, limit).map((violation) => ({ uri, range: locate(violation) }));
@@ -57,7 +58,7 @@ export async function findRuleMatches(
       if (token.isCancellationRequested) return undefined;
       sliceEnd = performance.now() + TIME_SLICE_MS;
     }
-    if (file === rule.file || project.rules.isRuleFile(file) || isGeneratedFile(file)) continue;
+    if (file === rule.file || project.rules.isRuleFile(file)) continue;
     if (!rule.matchesPath(file.normalize('NFC'))) continue;
     const limit = MAX_LISTED_MATCHES - locations.length;
     try {

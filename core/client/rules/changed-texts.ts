@@ -1,0 +1,140 @@
+/** Reads the text of changed files and of their previous versions, or finds the reason why that isn't possible. */
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { sha256Hex } from '../../machine/files/sha256';
+import { hasBinaryExtension, isLfsPointer, readLfsHash } from '../../rules/lfs';
+import { MAX_CHECKED_FILE_BYTES } from '../../rules/limits';
+import type { RuleSeverity } from '../../rules/model';
+import { looksBinary } from '../../rules/source-text';
+import { decodeCheckedContent, isGeneratedFile } from './checked-files';
+import { type AttributesByPath, type FileAttributes, readAttributes, readCommittedAttributes } from './git-attributes';
+import { type ChangedFile, type FileContent, readGitBlobs } from './git-changes';
+import type { ProjectChanges } from './project-changes';
+import { readWorkingTreeFile } from './working-tree';
+
+export interface TextVersion {
+  /** Relative to the project. */
+  readonly path: string;
+  readonly text: string;
+  /** Whether the file has Git's `linguist-generated` attribute. */
+  readonly isMarkedGenerated: boolean;
+}
+
+export type ChangedText =
+  | {
+      readonly kind: 'text';
+      readonly current: TextVersion;
+      readonly previous: readonly TextVersion[];
+      /** True if the previous version is in Git LFS, so that there is no way to tell which lines are new. */
+      readonly isPreviousUnknown: boolean;
+    }
+  | { readonly kind: 'unreadable'; readonly severity: RuleSeverity; readonly reason: string }
+  /** A binary file, a symbolic link, a file that ctx generated, or a file whose content hasn't changed. */
+  | { readonly kind: 'nothing' };
+
+interface StoredVersion {
+  readonly path: string;
+  readonly content: FileContent | undefined;
+  readonly attributes: FileAttributes;
+}
+
+const NOTHING: ChangedText = { kind: 'nothing' };
+const warn = (reason: string): ChangedText => ({ kind: 'unreadable', severity: 'warning', reason });
+
+function decodeVersion({ path: file, content, attributes }: StoredVersion, encoding?: string): TextVersion | undefined {
+  const text = decodeCheckedContent(content, encoding);
+  if (text === undefined) return undefined;
+  return { path: file, text, isMarkedGenerated: attributes['linguist-generated'] !== undefined };
+}
+
+function describeLfsPointer(root: string, file: string): ChangedText {
+  const copy = readWorkingTreeFile(root, file, 0);
+  if (hasBinaryExtension(file) || (copy !== undefined && looksBinary(copy.bytes))) return NOTHING;
+  return warn('Its content is in Git LFS. Check a downloaded copy with --all, or exclude it from the rules.');
+}
+
+/** @param blob the content, unless it is to be read from the working tree @throws HubError if the file is unreadable */
+function decodeChange(root: string, blob: StoredVersion, stored: readonly StoredVersion[]): ChangedText {
+  const { path: file, attributes } = blob;
+  const { filter } = attributes;
+  const isInGit = blob.content !== undefined;
+  const encoding = isInGit ? undefined : attributes['working-tree-encoding'];
+  const content = blob.content ?? readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES, encoding !== undefined);
+  // Git stores the filter's output, such as encrypted text, and we never run a filter to convert it back.
+  if (filter !== undefined && filter !== 'lfs' && (isInGit || stored.length > 0)) {
+    return warn(`Git stores this file through the "${filter}" filter. Check it with --all.`);
+  }
+  if (content === undefined) return NOTHING;
+  const current = decodeVersion({ ...blob, content }, encoding);
+  if (current === undefined) {
+    const wasText = ({ content: old }: StoredVersion): boolean =>
+      old !== undefined && old.size > 0 && !looksBinary(old.bytes) && !isLfsPointer(old.bytes.toString('latin1'));
+    const isSuspicious = !hasBinaryExtension(file) && stored.some(wasText);
+    return isSuspicious ? warn('The file was text before this change, and now looks binary.') : NOTHING;
+  }
+  if (isGeneratedFile(file, current.text)) return NOTHING;
+  if (filter === 'lfs' && isLfsPointer(current.text)) return describeLfsPointer(root, file);
+  const previous = stored.flatMap((version) => decodeVersion(version) ?? []);
+  const hashes = filter === 'lfs' ? previous.flatMap(({ text }) => readLfsHash(text) ?? []) : [];
+  if (hashes.length > 0 && (hasBinaryExtension(file) || hashes.includes(sha256Hex(content.bytes)))) return NOTHING;
+  return { kind: 'text', current, previous, isPreviousUnknown: hashes.length > 0 };
+}
+
+/** Returns functions that look up the attributes of a project-relative path, after and before the change. */
+async function readChangeAttributes(changes: ProjectChanges, files: readonly ChangedFile[]) {
+  const { repository, folder, previousFolder, baselines, hasChangedAttributes } = changes;
+  const join = (parent: string, file: string): string => (parent === '' ? file : path.posix.join(parent, file));
+  const paths = files.map((file) => join(folder, file.path));
+  const previousPaths = files.flatMap(({ previous }) => previous.map((file) => join(previousFolder, file.path)));
+  const after: AttributesByPath =
+    repository === undefined ? new Map() : await readAttributes(repository, [...new Set([...paths, ...previousPaths])]);
+  const [baseline] = baselines;
+  const before =
+    repository !== undefined && baseline !== undefined && hasChangedAttributes && previousPaths.length > 0
+      ? await readCommittedAttributes(repository, baseline, previousPaths)
+      : after;
+  return {
+    getCurrent: (file: string): FileAttributes => after.get(join(folder, file)) ?? {},
+    getPrevious: (file: string): FileAttributes => before.get(join(previousFolder, file)) ?? {},
+  };
+}
+
+/**
+ * Reads the files in order, keeping only one of them in memory at a time.
+ * @throws HubError if Git fails
+ */
+export async function* readChangedTexts<File extends ChangedFile>(
+  changes: ProjectChanges,
+  files: readonly File[],
+): AsyncGenerator<readonly [File, ChangedText], void> {
+  const { root, repository } = changes;
+  const attributes = await readChangeAttributes(changes, files);
+  const blobIds = files.flatMap((file) => [file, ...file.previous].flatMap(({ blob }) => blob ?? []));
+  // The Git process isn't started until the first blob is needed.
+  const blobs = readGitBlobs(repository ?? root, blobIds, MAX_CHECKED_FILE_BYTES);
+  const readNextBlob = async (): Promise<FileContent> => {
+    const next = await blobs.next();
+    if (next.done === true) throw new HubError('io_failed', 'Git stopped before it had sent all files.');
+    return next.value;
+  };
+  try {
+    for (const file of files) {
+      const content = file.blob === undefined ? undefined : await readNextBlob();
+      const previous: StoredVersion[] = [];
+      for (const { path: name, blob } of file.previous) {
+        if (blob === undefined) continue;
+        previous.push({ path: name, content: await readNextBlob(), attributes: attributes.getPrevious(name) });
+      }
+      let text: ChangedText;
+      try {
+        text = decodeChange(root, { path: file.path, content, attributes: attributes.getCurrent(file.path) }, previous);
+      } catch (error) {
+        if (!(error instanceof HubError)) throw error;
+        text = { kind: 'unreadable', severity: error.code === 'config' ? 'warning' : 'error', reason: error.message };
+      }
+      yield [file, text];
+    }
+  } finally {
+    await blobs.return();
+  }
+}

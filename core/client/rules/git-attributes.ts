@@ -1,0 +1,45 @@
+/** Reads the Git attributes that affect how a file is checked. */
+import { readGit, splitNul, withTemporaryIndex } from '../project/git-stream';
+
+export interface FileAttributes {
+  /** The name of the clean/smudge filter. ctx never runs it. */
+  readonly filter?: string;
+  /** The encoding of the working tree copy. Git stores such a file as UTF-8. */
+  readonly 'working-tree-encoding'?: string;
+  readonly 'linguist-generated'?: string;
+}
+
+/** Files without attributes are left out. */
+export type AttributesByPath = ReadonlyMap<string, FileAttributes>;
+
+const CHECK_ATTRIBUTES = ['check-attr', '-z', '--stdin', 'filter', 'working-tree-encoding', 'linguist-generated'];
+
+const toInput = (files: readonly string[]): string => files.map((file) => `${file}\0`).join('');
+
+function parseAttributes(output: string): AttributesByPath {
+  const attributes = new Map<string, FileAttributes>();
+  const fields = splitNul(output);
+  for (let index = 0; index < fields.length; index += 3) {
+    const [file = '', name = '', value = ''] = fields.slice(index, index + 3);
+    const isAbsent = ['unspecified', 'unset', '', name === 'linguist-generated' ? 'false' : 'set'].includes(value);
+    if (!isAbsent) attributes.set(file, { ...attributes.get(file), [name]: value });
+  }
+  return attributes;
+}
+
+/** Reads the attributes that the working tree gives to repository-relative paths. */
+export async function readAttributes(repository: string, files: readonly string[]): Promise<AttributesByPath> {
+  if (files.length === 0) return new Map();
+  return parseAttributes(await readGit(repository, CHECK_ATTRIBUTES, { input: toInput(files) }));
+}
+
+/** Reads the attributes as of a commit. `git check-attr --source` would do the same, but needs Git 2.40. */
+export const readCommittedAttributes = (
+  repository: string,
+  commit: string,
+  files: readonly string[],
+): Promise<AttributesByPath> =>
+  withTemporaryIndex(async (git) => {
+    await git(repository, ['read-tree', commit]);
+    return parseAttributes(await git(repository, [...CHECK_ATTRIBUTES, '--cached'], toInput(files)));
+  });

@@ -1,0 +1,97 @@
+/** Finds the commits that a change is compared with, and explains what is missing from an incomplete clone. */
+import { HubError } from '../../base/errors';
+import { readGit, tryGit } from '../project/git-stream';
+
+export interface ChangeSelection {
+  /** Compare with the commit at which HEAD branched off this ref. Defaults to HEAD. */
+  readonly base?: string | undefined;
+  readonly staged?: boolean | undefined;
+  /** Compare with these commits instead of HEAD. Content counts as new only if none of them has it. */
+  readonly baselines?: readonly string[] | undefined;
+  /** Read the files from this commit ID instead of the working tree. `baselines` defaults to the commit's parents. */
+  readonly commit?: string | undefined;
+}
+
+const SHORT_ID_LENGTH = 12;
+/** A name that is safe to show in a command for the user to copy. */
+const PLAIN_REF = /^\w[\w./-]*$/;
+
+const resolveCommit = (repository: string, ref: string): Promise<string | undefined> =>
+  tryGit(repository, ['rev-parse', '--quiet', '--verify', `${ref}^{commit}`]);
+
+const readLines = async (repository: string, args: readonly string[]): Promise<string[]> =>
+  (await tryGit(repository, args))?.split('\n').filter((line) => line !== '') ?? [];
+
+/** Explains why Git doesn't know a name, unless fetching more history is all that's needed. */
+async function adviseOnMissingBase(repository: string, base: string, isShallow: boolean): Promise<string | undefined> {
+  if (!PLAIN_REF.test(base)) return undefined;
+  if (/^[\da-f]{4,}$/i.test(base)) {
+    const matches = await readLines(repository, ['rev-parse', `--disambiguate=${base}`]);
+    return matches.length > 1 ? 'This short ID is ambiguous. Use more of its digits.' : undefined;
+  }
+  const remotes = await readLines(repository, ['remote']);
+  const named = remotes.find((name) => base.startsWith(`${name}/`));
+  const remote = named ?? (remotes.includes('origin') ? 'origin' : remotes[0]);
+  if (remote === undefined || !PLAIN_REF.test(remote)) return undefined;
+  const branch = named === undefined ? base : base.slice(remote.length + 1);
+  const useRemote = named === undefined ? ` Then use --base ${remote}/${branch}.` : '';
+  if ((await resolveCommit(repository, `refs/remotes/${remote}/${branch}`)) !== undefined) {
+    return `There is no local branch with that name. Use --base ${remote}/${branch}.`;
+  }
+  const refspecs = await readLines(repository, ['config', '--get-all', `remote.${remote}.fetch`]);
+  const isSingleBranch = !refspecs.some((refspec) => refspec.includes('*'));
+  if (!isSingleBranch && !isShallow) return undefined;
+  // A CI system may fetch one commit by its ID, whatever the refspecs say.
+  const kind = isSingleBranch ? 'single-branch' : 'shallow';
+  const fetch = `git fetch ${isShallow ? '--unshallow ' : ''}${remote} ${branch}:refs/remotes/${remote}/${branch}`;
+  return `This is a ${kind} clone: run "${fetch}", or set "fetch-depth: 0" in GitHub Actions.${useRemote}`;
+}
+
+async function createBaseError(repository: string, base: string, isKnown: boolean): Promise<HubError> {
+  const isShallow = (await readGit(repository, ['rev-parse', '--is-shallow-repository'])).trim() === 'true';
+  const fallback = isShallow
+    ? 'This is a shallow clone: run "git fetch --unshallow", or set "fetch-depth: 0" in GitHub Actions.'
+    : 'Check the name, or run "git fetch".';
+  if (isKnown) return new HubError('config', `"${base}" and HEAD have no commit in common.`, { advice: fallback });
+  const advice = (await adviseOnMissingBase(repository, base, isShallow)) ?? fallback;
+  return new HubError('config', `Can't find the commit or branch "${base}".`, { advice });
+}
+
+/** Returns the commits to compare with: none before the first commit, and both parents during a merge. */
+export async function resolveBaselines(repository: string, selection: ChangeSelection): Promise<readonly string[]> {
+  const { base, baselines, commit } = selection;
+  if (commit !== undefined) return baselines ?? readLines(repository, ['rev-parse', `${commit}^@`]);
+  if (base === '' || base?.startsWith('-') === true)
+    throw new HubError('usage', `"${base}" is not a commit or branch.`);
+  const resolve = (ref: string): Promise<string | undefined> => resolveCommit(repository, ref);
+  const [head, mergeHead, target] = await Promise.all([resolve('HEAD'), resolve('MERGE_HEAD'), base && resolve(base)]);
+  const heads = [...(baselines ?? [head]), mergeHead].filter((id) => id !== undefined);
+  if (base === undefined) return heads;
+  const mergeBase = head && target && (await tryGit(repository, ['merge-base', target, ...heads]));
+  if (mergeBase !== undefined) return [mergeBase];
+  const error = await createBaseError(repository, base, target !== undefined);
+  throw head === undefined
+    ? new HubError('config', 'This branch has no commits yet. Run the check without --base.')
+    : error;
+}
+
+export async function isPartialClone(repository: string): Promise<boolean> {
+  const pattern = String.raw`^(remote\..*\.promisor|extensions\.partialclone)$`;
+  return (await tryGit(repository, ['config', '--get-regexp', pattern])) !== undefined;
+}
+
+/**
+ * Returns an error handler for commands that read old versions of files. Git would download those on demand in a
+ * partial clone, but ctx doesn't let it, because a download can run programs that the repository configures.
+ */
+export function explainPartialClone(repository: string, baselines: readonly string[]) {
+  return async (error: unknown): Promise<never> => {
+    const isMissingObject = error instanceof HubError && /promisor|transport|lazy|the object/.test(error.message);
+    if (!isMissingObject || !(await isPartialClone(repository))) throw error;
+    const commands = baselines.map((commit) => `"git diff --shortstat ${commit.slice(0, SHORT_ID_LENGTH)}"`);
+    throw new HubError('config', "This is a partial clone, and Git hasn't downloaded the files to compare with.", {
+      advice: `To download them, run ${commands.join(' and ')}. Or clone without --filter.`,
+      cause: error,
+    });
+  };
+}

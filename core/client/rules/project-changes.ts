@@ -1,0 +1,160 @@
+/** Selects the files that a check looks at, and converts their paths from the repository's view to a project's. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { withFileErrors } from '../../machine/files/file-errors';
+import { toRelativePath } from '../../machine/files/relative-path';
+import type { RuleProblem } from '../../rules/model';
+import { CONTEXT_DIR, findRepositoryRoot } from '../project/project-directory';
+import type { ChangeSelection } from './git-baselines';
+import {
+  type ChangedFile,
+  type GitChanges,
+  isFolderIgnored,
+  listChangedFiles,
+  listRepositoryFiles,
+} from './git-changes';
+import { listFilesWithoutGit } from './working-tree';
+
+export interface SelectionOptions extends ChangeSelection {
+  /** Check whole files instead of changes. Every file then counts as added. */
+  readonly all?: boolean | undefined;
+}
+
+/** The selected files, with paths relative to `top`. Several projects in a repository can share one selection. */
+export interface FileSelection extends GitChanges {
+  /** The repository's root, or the folder that was listed if Git doesn't track it. */
+  readonly top: string;
+  readonly repository: string | undefined;
+  readonly isWholeFiles: boolean;
+}
+
+/** One project's part of a selection. */
+export interface ProjectChanges extends Omit<FileSelection, 'top'> {
+  /** The project's real path. */
+  readonly root: string;
+  /** The project's folder in the repository, and where it was before the change. Empty for the root folder. */
+  readonly folder: string;
+  readonly previousFolder: string;
+  readonly hasChangedAttributes: boolean;
+  /**
+   * Paths are relative to the project. The previous path of a file that came from another folder starts with `../`. A
+   * file that left the project counts as deleted.
+   */
+  readonly files: readonly ChangedFile[];
+}
+
+/**
+ * Lists the selected files in a folder. The result may include changed files outside the folder.
+ * @param root the folder's real path
+ * @throws HubError if Git can't determine what changed
+ */
+export async function listSelection(root: string, options: SelectionOptions): Promise<FileSelection> {
+  const repository = findRepositoryRoot(root);
+  const folder = toRelativePath(repository ?? root, root);
+  const selectWholeFiles = (paths: readonly string[]) => ({
+    isWholeFiles: true,
+    baselines: [],
+    files: paths.map((file): ChangedFile => ({ path: file, status: 'added', hasContent: true, previous: [] })),
+  });
+  if (repository === undefined || (await isFolderIgnored(repository, folder))) {
+    if (options.base === undefined && options.staged !== true && options.commit === undefined)
+      return { top: root, repository: undefined, ...selectWholeFiles(listFilesWithoutGit(root)) };
+    throw new HubError('config', "Git doesn't track this project, so --base and --staged have nothing to compare.");
+  }
+  const files =
+    options.all === true
+      ? selectWholeFiles(await listRepositoryFiles(repository, folder, 'all'))
+      : { isWholeFiles: false, ...(await listChangedFiles(repository, folder, options)) };
+  return { top: repository, repository, ...files };
+}
+
+/** Returns a function that makes a path relative to a folder. macOS may spell the folder's name in decomposed form. */
+function createRelativizer(folder: string): (file: string) => string {
+  if (folder === '') return (file) => file;
+  const prefix = `${folder.normalize('NFC')}/`;
+  const depth = folder.split('/').length;
+  return (file) =>
+    file.normalize('NFC').startsWith(prefix) ? file.split('/').slice(depth).join('/') : `${'../'.repeat(depth)}${file}`;
+}
+
+const isOutside = (file: string): boolean => file.startsWith('../');
+
+/** Finds where a project was before the change. It has moved if every changed rule file came from one other project. */
+function findPreviousFolder(folder: string, files: readonly ChangedFile[]): string {
+  const rules = path.posix.join(folder, CONTEXT_DIR, 'rules');
+  const origins = files
+    .filter(({ path: file, status }) => file.startsWith(rules) && status !== 'added')
+    .map(({ previous }) => /^(?:(.*)\/)?\.context\/rules/.exec(previous[0]?.path ?? ''))
+    .map((match) => (match === null ? folder : (match[1] ?? '')));
+  return new Set(origins).size === 1 ? (origins[0] ?? folder) : folder;
+}
+
+/** @param root the project's real path */
+export function toProjectChanges(root: string, { top, files, ...selection }: FileSelection): ProjectChanges {
+  const folder = toRelativePath(top, root);
+  const origin = findPreviousFolder(folder, files);
+  const hasMoved = origin !== folder && !fs.existsSync(path.join(top, origin, CONTEXT_DIR));
+  const previousFolder = hasMoved ? origin : folder;
+  const [toCurrent, toPrevious] = [createRelativizer(folder), createRelativizer(previousFolder)];
+  const inProject = files.flatMap((change): ChangedFile[] => {
+    const file = toCurrent(change.path);
+    const previous = change.previous.map((version) => ({ ...version, path: toPrevious(version.path) }));
+    if (!isOutside(file)) return [{ ...change, path: file, previous }];
+    const [before] = previous;
+    return before === undefined || isOutside(before.path)
+      ? []
+      : [{ path: before.path, status: 'deleted', hasContent: false, previous }];
+  });
+  const isAttributesFile = ({ path: file }: { path: string }): boolean => file.endsWith('.gitattributes');
+  const hasChangedAttributes = files.some((file) => isAttributesFile(file) || file.previous.some(isAttributesFile));
+  return { ...selection, root, folder, previousFolder, hasChangedAttributes, files: inProject };
+}
+
+/** Returns a function that tests whether a file matches one of the given paths or is inside one of them. */
+export function createPathFilter(paths: readonly string[]): (file: string) => boolean {
+  const selected = new Set(paths.map((file) => file.normalize('NFC')));
+  if (selected.size === 0 || selected.has('')) return () => true;
+  const isSelected = (file: string): boolean =>
+    file !== '.' && (selected.has(file) || isSelected(path.posix.dirname(file)));
+  return (file) => isSelected(file.normalize('NFC'));
+}
+
+/** Lists the files in the given project folders, excluding files that Git ignores. */
+export async function listProjectFiles(root: string, folders: readonly string[]): Promise<string[]> {
+  const realRoot = fs.realpathSync.native(root);
+  const { files } = toProjectChanges(realRoot, await listSelection(realRoot, { all: true }));
+  return files.map((file) => file.path).filter(createPathFilter(folders));
+}
+
+function collectParentFolders(files: Iterable<string>): Set<string> {
+  const folders = new Set<string>();
+  for (const file of files) {
+    for (let folder = path.posix.dirname(file); !folders.has(folder); folder = path.posix.dirname(folder))
+      folders.add(folder);
+  }
+  return folders;
+}
+
+/** Reports requested paths that can't be checked because they are ignored or belong to another repository. */
+export async function findUnreachablePaths(root: string, paths: readonly string[]): Promise<RuleProblem[]> {
+  const existing = [...new Set(paths)].filter((file) => {
+    const absolute = path.join(root, file);
+    // There is nothing to check in a deleted file or a symbolic link.
+    const isReal = fs.existsSync(absolute) && fs.realpathSync.native(absolute) === absolute;
+    return isReal && file !== '' && file.split('/')[0] !== '..';
+  });
+  if (existing.length === 0) return [];
+  const listed = await listProjectFiles(root, existing);
+  const files = new Set(listed.map((file) => file.normalize('NFC')));
+  const folders = collectParentFolders(files);
+  const isReachable = (file: string): boolean => {
+    const [absolute, name] = [path.join(root, file), file.normalize('NFC')];
+    if (!fs.statSync(absolute).isDirectory()) return files.has(name);
+    // Git lists a submodule as if it were a file.
+    if (files.has(name)) return false;
+    return folders.has(name) || withFileErrors('read', absolute, () => fs.readdirSync(absolute)).length === 0;
+  };
+  const message = 'Not checked. The path is ignored, or belongs to a submodule or another repository.';
+  return existing.filter((file) => !isReachable(file)).map((file) => ({ file, line: 1, severity: 'error', message }));
+}

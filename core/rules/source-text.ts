@@ -1,0 +1,119 @@
+/**
+ * Decodes the files being checked. Git calls every file with a NUL byte binary. That isn't good enough for a check,
+ * because most compilers and interpreters accept such a file.
+ */
+import { HubError } from '../base/errors';
+import { toSingleLine } from '../entry/untrusted-text';
+import { BINARY_PROBE_BYTES } from './decode';
+
+type WideEncoding = 'utf-16le' | 'utf-16be' | 'utf-32le' | 'utf-32be';
+
+/** UTF-32 comes first, because its little-endian mark starts with that of UTF-16. */
+const WIDE_ENCODINGS: readonly { name: WideEncoding; mark: string }[] = [
+  { name: 'utf-32le', mark: '\xFF\xFE\0\0' },
+  { name: 'utf-32be', mark: '\0\0\xFE\xFF' },
+  { name: 'utf-16le', mark: '\xFF\xFE' },
+  { name: 'utf-16be', mark: '\xFE\xFF' },
+];
+
+/** Binary formats that start with a line of text, or that can consist mostly of text. */
+const BINARY_SIGNATURE =
+  /^(?:%PDF-|!<arch>\n|P[4-7]\s|SQLite format 3|\x89PNG|GIF8[79]a|\xFF\xD8\xFF|RIFF|PK\x03\x04|\x1F\x8B|\x7FELF|\0asm|[^]{257}ustar)/;
+const TEXT_FIRST_LINE = /^(?:\xEF\xBB\xBF)?[\t -~]{4,}\r?\n/;
+const CONTROL_CHARACTERS = /[\x01-\x08\x0E-\x1A\x1C-\x1F]/g;
+/** One in ten random bytes is a control character. */
+const MAX_CONTROL_SHARE = 0.02;
+const STRAY_NUL_RUNS = 3;
+
+/** The names that iconv knows, and so Git, but `TextDecoder` doesn't. */
+const ENCODING_ALIASES: Readonly<Record<string, string>> = {
+  'latin-1': 'latin1',
+  cp932: 'shift_jis',
+  cp936: 'gbk',
+  cp949: 'euc-kr',
+  cp950: 'big5',
+  eucjp: 'euc-jp',
+};
+
+const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+/** Returns the start of a file with one character for each byte. */
+const readSample = (bytes: Uint8Array): string => asBuffer(bytes).toString('latin1', 0, BINARY_PROBE_BYTES);
+const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
+
+function decodeWide(bytes: Uint8Array, encoding: WideEncoding): string {
+  if (encoding.startsWith('utf-16')) return new TextDecoder(encoding).decode(bytes);
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  let text = '';
+  for (let offset = 0; offset + 4 <= bytes.length; offset += 4) {
+    const codePoint = view.getUint32(offset, encoding === 'utf-32le');
+    text += codePoint > 0x10ffff ? '\uFFFD' : String.fromCodePoint(codePoint);
+  }
+  return text.replace(/^\uFEFF/, '');
+}
+
+/** Recognizes UTF-16 and UTF-32. Without a byte order mark, at least a quarter of the text must be ASCII. */
+function detectWideEncoding(bytes: Uint8Array): WideEncoding | undefined {
+  const sample = readSample(bytes);
+  const marked = WIDE_ENCODINGS.find(({ mark }) => sample.startsWith(mark));
+  // Wide text has a NUL byte in every space and line break. Without one, the mark was put in front of ordinary text.
+  if (!sample.includes('\0')) return /[ \n]|^..[!-~]+$/.test(sample) ? undefined : marked?.name;
+  if (marked !== undefined) return marked.name;
+  const candidates = WIDE_ENCODINGS.map(({ name }) => {
+    const text = decodeWide(bytes.subarray(0, BINARY_PROBE_BYTES), name);
+    const unusual = countMatches(text, /[^\P{C}\t\n\r]|\uFFFD/gu);
+    const ascii = countMatches(text, /[\t\n\r -~]/g);
+    // Each stray NUL byte in ordinary text can account for one ASCII character.
+    const isText = ascii >= Math.min(text.length, STRAY_NUL_RUNS + 1) && unusual <= 1 + text.length * MAX_CONTROL_SHARE;
+    return { name, asciiShare: isText ? ascii / text.length : 0 };
+  });
+  return candidates.filter(({ asciiShare }) => asciiShare >= 0.25).sort((a, b) => b.asciiShare - a.asciiShare)[0]?.name;
+}
+
+/** Whether a file is binary, as opposed to text with stray NUL bytes or in a wide encoding. Reads only its start. */
+export function looksBinary(bytes: Uint8Array): boolean {
+  if (!asBuffer(bytes).subarray(0, BINARY_PROBE_BYTES).includes(0)) return false;
+  const sample = readSample(bytes);
+  if (BINARY_SIGNATURE.test(sample)) return true;
+  if (TEXT_FIRST_LINE.test(sample) || detectWideEncoding(bytes) !== undefined) return false;
+  const textLength = sample.replaceAll('\0', '').length;
+  const unusual = countMatches(sample, CONTROL_CHARACTERS) + Math.max(0, countMatches(sample, /\0+/g) - STRAY_NUL_RUNS);
+  return unusual >= textLength * MAX_CONTROL_SHARE;
+}
+
+/** Reads what isn't valid UTF-8 as Windows-1252, so that converting an old file to UTF-8 leaves its text the same. */
+function decodeUtf8OrLegacy(bytes: Uint8Array): string {
+  const text = new TextDecoder().decode(bytes);
+  if (!text.includes('\uFFFD')) return text;
+  const legacy = new TextDecoder('windows-1252');
+  return asBuffer(bytes)
+    .toString('latin1')
+    .replace(/^(?:\xFF\xFE|\xFE\xFF)/, '')
+    .replaceAll(/[\x80-\xFF]+/g, (characters) => {
+      const run = Buffer.from(characters, 'latin1');
+      const utf8 = run.toString();
+      return run.equals(Buffer.from(utf8)) ? utf8 : legacy.decode(run);
+    });
+}
+
+/**
+ * Decodes content for which {@link looksBinary} is false.
+ * @param declared the encoding that `working-tree-encoding` declares.
+ * @throws HubError `config` if the declared encoding isn't supported
+ */
+export function decodeSourceText(bytes: Uint8Array, declared = 'utf-8'): string {
+  const name = declared.toLowerCase();
+  if (/^(?:utf|ucs)-?(?:8|16|32|2|4)/.test(name)) {
+    // An attribute can be wrong, so it counts only if the file has the NUL bytes that wide text has.
+    const stated = WIDE_ENCODINGS.find((encoding) => name.startsWith(encoding.name) && bytes.includes(0))?.name;
+    const wide = stated ?? detectWideEncoding(bytes);
+    return wide === undefined ? decodeUtf8OrLegacy(bytes) : decodeWide(bytes, wide);
+  }
+  try {
+    return new TextDecoder(ENCODING_ALIASES[name] ?? name).decode(bytes);
+  } catch {
+    throw new HubError(
+      'config',
+      `ctx can't read the encoding "${toSingleLine(declared, 40)}". Check it with --staged.`,
+    );
+  }
+}
