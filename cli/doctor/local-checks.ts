@@ -8,7 +8,9 @@ import { KEY_BYTES, userKeyPath } from '../../core/client/state/signed-file';
 import { Outbox } from '../../core/client/publish/outbox';
 import { findLocalChanges } from '../../core/client/changes/local-changes';
 import { listContextFiles, readContextFiles } from '../../core/client/project/context-file';
-import { suggestOneFilePerEntry } from '../../core/client/project/entry-files';
+import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
+import { describeUnreadEntryFiles, suggestOneFilePerEntry } from '../../core/client/project/entry-files';
+import { readLocalEntries } from '../../core/client/project/local-entries';
 import { findTrackedFile } from '../../core/client/project/git';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { lineNumberAt } from '../../core/markdown/blocks';
@@ -135,6 +137,10 @@ export async function checkContextFiles(paths: ProjectPaths): Promise<CheckResul
         problems.push(`\n${sanitizeLine(`${name}:${lineNumberAt(text, span.start)}: ${message}`)}`);
     }
   }
+  // `diagnose` has already reported the duplicates within one file. The project name doesn't affect which IDs are equal.
+  const copies = findDuplicateIds(await readLocalEntries(paths, '')).filter((group) => new Set(group.map(({ file }) => file)).size > 1);
+  for (const message of [...copies.map(describeDuplicateId), ...describeUnreadEntryFiles(paths)])
+    problems.push(`\n${sanitizeLine(message)}`);
   const what = pluralize(entries, 'entry', 'entries');
   if (problems.length === 0) return okResult(what);
   return warningResult(
@@ -192,6 +198,9 @@ export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Prom
   if (waiting > 0)
     return warningResult(`${pluralize(waiting, 'entry is', 'entries are')} queued`, 'Send queued entries: ctx share');
   const project = await readProjectName(paths, env, () => undefined);
-  const { length: unshared } = (await findLocalChanges(folder, project, new Date())).unshared;
+  const changes = await findLocalChanges(folder, project, new Date());
+  const [conflict] = changes.conflicts;
+  if (conflict !== undefined) return warningResult(sanitizeLine(conflict), 'See all unshared changes: ctx status');
+  const unshared = changes.unshared.length;
   return okResult(unshared === 0 ? 'empty' : `empty; ${pluralize(unshared, 'entry was', 'entries were')} never shared`);
 }

@@ -14,6 +14,7 @@ import { drainOutbox } from '../../../core/client/publish/outbox-sender';
 import { type NamedEntry, findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
 import { addRuleChanges, usesRules } from '../../../core/client/changes/project-changes';
 import { isRuleEntryId } from '../../../core/entry/rule-id';
+import { describeUnreadEntryFiles } from '../../../core/client/project/entry-files';
 import { toPublishedEntry, readLocalEntries, setLocalMetadata } from '../../../core/client/project/local-entries';
 import { reviewProject } from '../../../core/client/query/review';
 import { addToOutbox, shareEntries } from '../../../core/client/publish/share';
@@ -238,7 +239,7 @@ async function publishMerged(flags: Flags, place: Place): Promise<number> {
     ? await (await import('../../../core/client/changes/merged-rules')).planMergedRules(folder, place.io.signal)
     : undefined;
   reportLeft(rules?.skipped ?? {}, place.io);
-  for (const notice of rules?.notices ?? []) createNoticePrinter(place.io)(notice);
+  for (const notice of [...describeUnreadEntryFiles(place.paths), ...(rules?.notices ?? [])]) createNoticePrinter(place.io)(notice);
   // Fail the job on conflicts, because people rarely read the log of a passing job.
   const code = [...left.conflicts, ...(rules?.skipped.conflicts ?? [])].length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
   const added = unshared.filter(({ isOwnGuideline }) => isOwnGuideline !== true);

@@ -11,6 +11,7 @@ import type { HubFolder } from '../state/hub-folder';
 import { type BranchHistory, isBehindDefaultBranch, type TextHistory } from '../publish/branch-history';
 import { readImportHistory } from '../project/import-history';
 import { toPublishedEntry, type LocalEntry, readLocalEntries } from '../project/local-entries';
+import { findMovedEntries, type MissingEntry } from './moved-entries';
 import { isCommittedAfter, VersionHistory } from './version-base';
 import {
   toVersionedEntry,
@@ -58,7 +59,7 @@ export interface LocalChanges {
    * be compared with it.
    */
   readonly takenBack: readonly NamedEntry[];
-  /** One message for each file that can't be shared. */
+  /** One message for each merge conflict, duplicate ID or moved entry that keeps something from being shared. */
   readonly conflicts: readonly string[];
 }
 
@@ -93,7 +94,7 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
   const found = await readLocalEntries(folder.project, project);
   const local = found.filter(({ blocker }) => blocker === undefined);
   const present = new Set(found.map(({ id }) => versions.get(id)));
-  // Skip files with merge conflicts, because deleted entries can't be detected in them.
+  // Deleted entries can't be detected reliably while a file has a merge conflict or a duplicate ID.
   const unclear = new Set(found.filter(({ blocker }) => blocker !== undefined).map(({ entry }) => entry.type));
   // Rules and adoption entries come from other files. See `rule-changes.ts` and `adoption-changes.ts`.
   const entryChains = [...new Set(versions.values())].filter(
@@ -139,6 +140,7 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
 
   const unshared = new Set(local.filter(({ id }) => !versions.has(id)));
   const removed: NamedEntry[] = [];
+  const missing: (MissingEntry & { readonly id: string })[] = [];
   for (const chain of gone) {
     const newest = chain.at(-1);
     if (newest === undefined) continue;
@@ -163,6 +165,8 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
         !wasRetracted(chain, sha256Hex(before.content)) &&
         ((await history.baseOf({ id, type, content: before.content }, chain)) !== 'older' ||
           (await mayOverride(newest, newest)));
+      if (before !== undefined && getEntryStatus({ type, content: before.content }) !== 'past')
+        missing.push({ type, title, id, ids: chain.flatMap((version) => [version.id, version.supersedes ?? version.id]) });
       removed.push({
         type,
         title,
@@ -185,6 +189,9 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
     const isOwnGuideline = type === 'convention' && imported.has(each.id);
     return { type, title, id: each.id, isOwnGuideline, merged: isOver ? undefined : toPublishedEntry(each, now) };
   });
-  const conflicts = [...new Set(found.flatMap(({ blocker }) => blocker?.message ?? []))];
-  return { changed, contested, removed, behind, unshared: named, takenBack, conflicts };
+  const moved = await findMovedEntries(folder.project, project, missing);
+  const movedIds = new Set([...moved.keys()].map(({ id }) => id));
+  const deleted = removed.filter(({ id }) => !movedIds.has(id));
+  const conflicts = [...new Set(found.flatMap(({ blocker }) => blocker?.message ?? [])), ...moved.values()];
+  return { changed, contested, removed: deleted, behind, unshared: named, takenBack, conflicts };
 }

@@ -18,6 +18,7 @@ import {
   listStashCommits,
   readBranchHistory,
 } from '../publish/branch-history';
+import { readLocalEntries } from '../project/local-entries';
 import { readProjectName } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { findProjectCache } from '../cache/project-cache';
@@ -225,7 +226,12 @@ export async function resolveCurrentVersion(
 ): Promise<PublishedEntry> {
   checkPublishedEntry(entry);
   const versions = await readVersions(folder);
-  if (replace) return toVersionedEntry(entry, versions, true);
   const project = await readProjectName(folder.project, folder.env, () => undefined);
+  if (versions.has(entry.id)) {
+    // The text may be that of a copy, which must not replace the original.
+    const { blocker } = (await readLocalEntries(folder.project, project)).find(({ id }) => id === entry.id) ?? {};
+    if (blocker !== undefined) throw blocker;
+  }
+  if (replace) return toVersionedEntry(entry, versions, true);
   return new VersionHistory(folder, project).nextVersion(entry, versions, before);
 }

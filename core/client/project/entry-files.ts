@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { sanitizeName, type EntryType } from '../../entry/entry';
+import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../entry/entry';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { Draft } from '../../markdown/model';
@@ -63,11 +63,11 @@ function readFolder(folder: string): readonly fs.Dirent[] {
   }
 }
 
-function listMarkdownFiles(folder: string): string[] {
+function listFiles(folder: string, isListed: (name: string) => boolean): string[] {
   return readFolder(folder).flatMap((item) => {
     const file = path.join(folder, item.name);
-    if (item.isDirectory()) return item.name.startsWith('.') ? [] : listMarkdownFiles(file);
-    return isEntryFileName(item.name) ? [file] : [];
+    if (item.isDirectory()) return item.name.startsWith('.') ? [] : listFiles(file, isListed);
+    return isListed(item.name) ? [file] : [];
   });
 }
 
@@ -78,7 +78,20 @@ function listMarkdownFiles(folder: string): string[] {
 export function listEntryFiles(paths: ProjectPaths, type: EntryType): readonly string[] {
   const folder = paths.entryFolders[type];
   withFileErrors('read', folder, () => [paths.entriesDir, folder].forEach(refuseLinkedFolder));
-  return listMarkdownFiles(folder).sort();
+  return listFiles(folder, isEntryFileName).sort();
+}
+
+const isTextFileName = (name: string): boolean => isEntryFileName(name) || /^[^.].*\.(markdown|mdx|txt)$/i.test(name);
+
+/** Returns a warning for each file in `.context/entries` that looks like an entry file but isn't read. */
+export function describeUnreadEntryFiles(paths: ProjectPaths): readonly string[] {
+  // Compare real paths, because the file system may ignore the case of a folder's name.
+  const resolve = (file: string): string => (fs.existsSync(file) ? fs.realpathSync.native(file) : file);
+  const read = new Set(ENTRY_TYPES.flatMap((type) => listEntryFiles(paths, type)).map(resolve));
+  const folders = ENTRY_TYPES.map((type) => path.basename(paths.entryFolders[type])).join(', ');
+  return listFiles(paths.entriesDir, isTextFileName)
+    .filter((file) => !read.has(resolve(file)))
+    .map((file) => `${file} is not read. An entry file must end in .md and be in one of these folders: ${folders}.`);
 }
 
 /** Keeps paths well below the Windows limit of 260 characters. */

@@ -44,7 +44,7 @@ interface Answer {
 }
 
 /** Runs Git, with limits on its time and output. @returns `undefined` if Git isn't installed */
-async function runGit(
+export async function runGit(
   cwd: string,
   words: readonly string[],
   more: { readonly env?: NodeJS.ProcessEnv; readonly input?: string | undefined } = {},

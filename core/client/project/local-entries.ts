@@ -9,6 +9,7 @@ import { getEntryHeading, getSharedContent } from '../../markdown/parse';
 import { ENTRY_TYPES, type EntryType, type PublishedEntry } from '../../entry/entry';
 import { sha256 } from '../../machine/files/sha256';
 import { type ContextFile, readContextFiles, updateContextFiles } from './context-file';
+import { describeDuplicateId, findDuplicateIds } from './duplicate-ids';
 import type { ProjectPaths } from './project-directory';
 import { toEntryTimestamp } from '../../entry/entry-time';
 
@@ -17,7 +18,7 @@ export interface LocalEntry {
   /** The ID stored in the file or, if there is none, an ID derived from the project, type and heading. */
   readonly id: string;
   readonly file: string;
-  /** The error that currently prevents sharing any entry in this file. */
+  /** The error that currently prevents sharing this entry: a merge conflict in its file, or a duplicate ID. */
   readonly blocker?: HubError | undefined;
 }
 
@@ -43,10 +44,24 @@ export async function readLocalEntries(paths: ProjectPaths, project: string): Pr
       for (const entry of document.entries) found.push({ entry, id: getLocalId(entry, project), file, blocker });
     }
   }
-  return found;
+  return withDuplicatesBlocked(found);
 }
 
-/** @throws HubError `bad_data` if the entry's file has a merge conflict */
+/** Blocks entries that have the same ID but different text, because the hub would take one as an edit of the other. */
+function withDuplicatesBlocked(entries: readonly LocalEntry[]): LocalEntry[] {
+  const errors = new Map<string, HubError>();
+  // Both sides of a merge conflict usually have the same ID.
+  for (const group of findDuplicateIds(entries.filter(({ blocker }) => blocker === undefined))) {
+    if (new Set(group.map(({ entry }) => `${entry.type} ${getSharedContent(entry)}`)).size === 1) continue;
+    errors.set(group[0]?.id ?? '', new HubError('bad_data', describeDuplicateId(group)));
+  }
+  return entries.map((local) => {
+    const blocker = local.blocker ?? errors.get(local.id);
+    return blocker === local.blocker ? local : { ...local, blocker };
+  });
+}
+
+/** @throws HubError `bad_data` if the entry has a {@link LocalEntry.blocker} */
 export function toPublishedEntry({ entry, id, blocker }: LocalEntry, now: Date): PublishedEntry {
   if (blocker !== undefined) throw blocker;
   return { id, type: entry.type, content: getSharedContent(entry), timestamp: toEntryTimestamp(entry, now) };

@@ -1,0 +1,66 @@
+/** Tells moved entries from deleted ones. Only a deleted entry may be retired for its readers. */
+import fsp from 'node:fs/promises';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import type { EntryType } from '../../entry/entry';
+import { getEntryStatus } from '../../entry/status';
+import { rethrowFileError } from '../../machine/files/file-errors';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { isDerivedId } from '../../markdown/model';
+import { hasHeadingEntries, parseContext } from '../../markdown/parse';
+import { runGit } from '../project/git';
+import { getLocalId } from '../project/local-entries';
+import type { ProjectPaths } from '../project/project-directory';
+
+/** A shared entry that is no longer in any file that ctx reads as that type. */
+export interface MissingEntry {
+  readonly type: EntryType;
+  readonly title: string;
+  /** The IDs of all of its versions. */
+  readonly ids: readonly string[];
+}
+
+/** ctx writes these folders itself, and may quote an entry in them. */
+const EXCLUDED = ['hub', 'followed', 'rules'].map((folder) => `:(top,exclude,glob)**/.context/${folder}/**`);
+
+/** Lists the repository's files that contain any of the texts, except for ignored and binary files. */
+async function findFilesContaining(root: string, texts: readonly string[]): Promise<readonly string[]> {
+  const words = ['grep', '--no-color', '--no-full-name', '--untracked', '-lzIF', '-f', '-', '--', ':/', ...EXCLUDED];
+  const result = await runGit(root, ['-c', 'submodule.recurse=false', ...words], { input: texts.join('\n') });
+  // Exit code 1 means that nothing matched.
+  if (result === undefined || (result.error !== null && result.error.code !== 1)) {
+    throw new HubError('config', `Could not search for moved entries with Git. ${result?.stderr.trim() ?? ''}`);
+  }
+  return result.stdout.split('\0').flatMap((file) => (file === '' ? [] : path.resolve(root, file)));
+}
+
+/** Searches the working tree for the entries. @returns a message for each entry that still exists elsewhere */
+export async function findMovedEntries<E extends MissingEntry>(
+  paths: ProjectPaths,
+  project: string,
+  missing: readonly E[],
+): Promise<ReadonlyMap<E, string>> {
+  const moved = new Map<E, string>();
+  if (missing.length === 0) return moved;
+  const byId = new Map(missing.flatMap((entry) => entry.ids.map((id) => [id, entry] as const)));
+  const types = new Set(missing.map(({ type }) => type));
+  // An entry without an ID comment can be found only by its title.
+  const titles = missing.filter(({ ids, title }) => title !== '' && ids.some(isDerivedId)).map(({ title }) => title);
+  for (const file of await findFilesContaining(paths.root, [...byId.keys(), ...titles])) {
+    const text = await fsp.readFile(file, 'utf8').catch(rethrowFileError('read', file));
+    const isInContext = file.startsWith(paths.contextDir + path.sep);
+    for (const entry of [...types].flatMap((type) => parseContext(type, text).entries)) {
+      const original = byId.get(getLocalId(entry, project));
+      if (original?.type !== entry.type || getEntryStatus(entry) === 'past') continue;
+      // Any document may have a list item with the same words.
+      if (entry.id === undefined && !isInContext && !hasHeadingEntries(entry.type)) continue;
+      moved.set(
+        original,
+        `The ${entry.type} "${original.title}" was moved to ${toRelativePath(paths.root, file)}, where ctx doesn't read it. ` +
+          `Readers still see it. Move it to a .md file in ${toRelativePath(paths.root, paths.entryFolders[entry.type])}/, ` +
+          'or delete it to retire it.',
+      );
+    }
+  }
+  return moved;
+}

@@ -1,0 +1,26 @@
+/** Finds entries that have the same ID, which happens when an entry or its file is copied as a template. */
+import { groupBy } from '../../base/group-by';
+import { isDerivedId } from '../../markdown/model';
+
+interface Occurrence {
+  readonly id: string;
+  readonly file: string;
+}
+
+/** @returns the entries for each ID that occurs more than once */
+export function findDuplicateIds<E extends Occurrence>(entries: readonly E[]): readonly (readonly E[])[] {
+  return [...groupBy(entries, ({ id }) => id).values()].filter((group) => group.length > 1);
+}
+
+const MAX_NAMED_FILES = 3;
+
+/** @param group entries that have the same ID */
+export function describeDuplicateId(group: readonly Occurrence[]): string {
+  const id = group[0]?.id ?? '';
+  const files = [...new Set(group.map(({ file }) => file))];
+  const where = files.slice(0, MAX_NAMED_FILES).join(' and ') + (files.length > MAX_NAMED_FILES ? ' and more' : '');
+  const [cause, advice] = isDerivedId(id)
+    ? [`the same heading or ID (${id})`, 'Give the copy its own title, and remove its ID comment if it has one.']
+    : [`the same ID (${id})`, 'Remove the ID comment from the copy.'];
+  return `${group.length} entries in ${where} have ${cause}, so sharing one would replace the other. ${advice}`;
+}
