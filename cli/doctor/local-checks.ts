@@ -138,7 +138,9 @@ export async function checkContextFiles(paths: ProjectPaths): Promise<CheckResul
     }
   }
   // `diagnose` has already reported the duplicates within one file. The project name doesn't affect which IDs are equal.
-  const copies = findDuplicateIds(await readLocalEntries(paths, '')).filter((group) => new Set(group.map(({ file }) => file)).size > 1);
+  const copies = findDuplicateIds(await readLocalEntries(paths, '')).filter(
+    (group) => new Set(group.map(({ file }) => file)).size > 1,
+  );
   for (const message of [...copies.map(describeDuplicateId), ...describeUnreadEntryFiles(paths)])
     problems.push(`\n${sanitizeLine(message)}`);
   const what = pluralize(entries, 'entry', 'entries');

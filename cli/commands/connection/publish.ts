@@ -239,7 +239,8 @@ async function publishMerged(flags: Flags, place: Place): Promise<number> {
     ? await (await import('../../../core/client/changes/merged-rules')).planMergedRules(folder, place.io.signal)
     : undefined;
   reportLeft(rules?.skipped ?? {}, place.io);
-  for (const notice of [...describeUnreadEntryFiles(place.paths), ...(rules?.notices ?? [])]) createNoticePrinter(place.io)(notice);
+  for (const notice of [...describeUnreadEntryFiles(place.paths), ...(rules?.notices ?? [])])
+    createNoticePrinter(place.io)(notice);
   // Fail the job on conflicts, because people rarely read the log of a passing job.
   const code = [...left.conflicts, ...(rules?.skipped.conflicts ?? [])].length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
   const added = unshared.filter(({ isOwnGuideline }) => isOwnGuideline !== true);

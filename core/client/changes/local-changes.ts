@@ -166,7 +166,12 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
         ((await history.baseOf({ id, type, content: before.content }, chain)) !== 'older' ||
           (await mayOverride(newest, newest)));
       if (before !== undefined && getEntryStatus({ type, content: before.content }) !== 'past')
-        missing.push({ type, title, id, ids: chain.flatMap((version) => [version.id, version.supersedes ?? version.id]) });
+        missing.push({
+          type,
+          title,
+          id,
+          ids: chain.flatMap((version) => [version.id, version.supersedes ?? version.id]),
+        });
       removed.push({
         type,
         title,

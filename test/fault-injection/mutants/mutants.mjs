@@ -669,6 +669,16 @@ export const mutants = [
     grep,
     edits: [edit],
   })),
+  ...[
+    ['a copy replaces the original', 'by a copy', 'readLocalEntries', 'withDuplicatesBlocked(found)', 'found'],
+    ['the editor shares a copy', 'by a copy', 'resolveCurrentVersion', 'blocker !== undefined', 'false'],
+    ['a moved entry is retired', 'when moved, with an', 'findLocalChanges', '!movedIds.has(id)', 'true'],
+  ].map(([name, grep, ...edit]) => ({
+    name: `entry files: ${name}`,
+    tests: ['test/integration/cli/copied-and-moved-entries.test.ts'],
+    grep,
+    edits: [edit],
+  })),
   {
     name: 'issues a repository token that an old node does not restrict',
     tests: ['test/compat/mixed-cluster.test.ts'],

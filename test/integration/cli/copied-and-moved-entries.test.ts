@@ -76,7 +76,10 @@ describe('a shared entry file', () => {
     write(project, '.context/entries/decisions/mail.md', text.replace(/<!--.*-->/, ''));
     succeeded(await merge());
     const added = readVersions().slice(shared.length);
-    assert.deepEqual(added.map(({ supersedes }) => supersedes), [undefined]);
+    assert.deepEqual(
+      added.map(({ supersedes }) => supersedes),
+      [undefined],
+    );
   });
 
   for (const hasId of [true, false]) {
