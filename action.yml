@@ -9,13 +9,13 @@ inputs:
     description: The project's folder, relative to the workspace
     default: .
   token:
-    description: The GitHub token for fetching, commenting and opening pull requests
+    description: The host's token for fetching, commenting and opening pull requests
     default: ${{ github.token }}
   hub-token:
     description: A repository token for share, or a read-only token for check and update
     default: ''
   source-token:
-    description: For update, a GitHub token that can read private rule sources
+    description: For update, a host token that can read private rule sources
     default: ''
   strict:
     description: For check, whether warnings also fail the job
@@ -29,8 +29,8 @@ inputs:
 runs:
   using: composite
   steps:
-    # The runner has already downloaded this repository at the requested version. This step gets no tokens.
-    - name: Build ctx
+    # A release contains the built CLI. Any other version is built from source. This step gets no tokens.
+    - name: Build ctx if necessary
       shell: bash
       run: test -f "$GITHUB_ACTION_PATH/dist/ctx.js" || node "$GITHUB_ACTION_PATH/scripts/bundle.mjs"
     - name: Run ctx

@@ -146,5 +146,7 @@ const sums = files.map((name) => {
 fs.writeFileSync(path.join(out, 'SHA256SUMS'), sums.join(''));
 console.log(`${out}:\n${[...files, 'SHA256SUMS'].map((name) => `  ${name}`).join('\n')}`);
 if (!values['no-checks']) {
-  console.log(`\nNext: git commit -am "Version ${version}" && git tag v${version} && git push origin HEAD v${version}`);
+  console.log(
+    `\nNext: git commit -am "Version ${version}" && node scripts/tag-release.mjs && git push origin HEAD v${version}`,
+  );
 }

@@ -15,7 +15,7 @@ spec:
       description: The stage of the share and update jobs
       default: test
     image:
-      description: An image with Node.js, npm and Git
+      description: An image with Node.js and Git
       default: node:24
     share:
       description: Whether to share entries on merge, which requires a hub
@@ -54,6 +54,7 @@ spec:
       git -C "$ctx_dir" -c credential.helper= -c "credential.$CI_SERVER_URL.helper=$helper" \
         fetch --quiet --depth=1 -- "$CTX_REPOSITORY" "$CTX_REF"
       git -C "$ctx_dir" checkout --quiet FETCH_HEAD
+      # A release contains the built CLI. Any other version is built from source, which requires npm.
       test -f "$ctx_dir/dist/ctx.js" || node "$ctx_dir/scripts/bundle.mjs"
       cd "$CTX_DIRECTORY"
 
@@ -76,6 +77,8 @@ $[[ inputs.name ]]-check:
 $[[ inputs.name ]]-share:
   extends: .$[[ inputs.name ]]-job
   stage: $[[ inputs.stage ]]
+  # An unreachable hub or an expired token must not stop the project's later stages, such as a deployment.
+  allow_failure: true
   resource_group: $[[ inputs.name ]]-share
   rules:
     - if: '"$[[ inputs.share ]]" == "true" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH'
@@ -85,6 +88,7 @@ $[[ inputs.name ]]-share:
 $[[ inputs.name ]]-update:
   extends: .$[[ inputs.name ]]-job
   stage: $[[ inputs.stage ]]
+  allow_failure: true
   resource_group: $[[ inputs.name ]]-update
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $CI_PIPELINE_SOURCE =~ /^(schedule|web|api)$/

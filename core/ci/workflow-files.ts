@@ -1,5 +1,5 @@
 /** Generates the CI configuration that `ctx ci setup` writes. */
-import { isMap, isNode, isScalar, isSeq, parseAllDocuments } from 'yaml';
+import { isMap, isNode, isScalar, isSeq, parseAllDocuments, parseDocument, stringify } from 'yaml';
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
 
@@ -8,8 +8,8 @@ export interface CtxOrigin {
   /** The repository's path on its host, such as `acme/ctx-hub`. */
   readonly path: string;
   readonly ref: string;
-  /** Whether the repository is on github.com. Otherwise, it's on the same host as the project. */
-  readonly isOnGitHub: boolean;
+  /** The server's URL, such as `https://github.com`. Undefined if it's the project's own host. */
+  readonly server: string | undefined;
 }
 
 export interface WorkflowOptions {
@@ -26,17 +26,21 @@ export interface WorkflowOptions {
   readonly autoMerge: boolean;
   /** The minute of the weekly update. It varies, so that an organization's jobs don't all start together. */
   readonly minute: number;
+  /** The labels that a runner must have. If undefined, the jobs keep the runners that they have in the current file. */
+  readonly runnerLabels: readonly string[] | undefined;
 }
 
+const GITHUB = 'https://github.com';
+
 export function parseCtxOrigin(text: string, defaultRef: string): CtxOrigin {
-  const [, github, path, ref = defaultRef] =
-    /^(https:\/\/github\.com\/)?(\w[\w.-]*(?:\/\w[\w.-]*)+)\/?(?:@(\w[\w./-]*))?$/.exec(text.trim()) ?? [];
-  if (path !== undefined) return { path: path.replace(/\.git$/, ''), ref, isOnGitHub: github !== undefined };
-  const advice = 'Use <owner>/<name>@<version>, or https://github.com/<owner>/<name>@<version>.';
+  const [, server, path, ref = defaultRef] =
+    /^(?:(https?:\/\/[\w.-]+(?::\d+)?)\/)?(\w[\w.-]*(?:\/\w[\w.-]*)+)\/?(?:@(\w[\w./-]*))?$/.exec(text.trim()) ?? [];
+  if (path !== undefined) return { path: path.replace(/\.git$/, ''), ref, server };
+  const advice = 'Use <owner>/<name>@<version>, or https://<host>/<owner>/<name>@<version>.';
   throw new HubError('usage', `"${toSingleLine(text)}" is not a repository.`, { advice });
 }
 
-/** Formats a YAML string. Both hosts expand `$` inside strings, so text that contains one is rejected. */
+/** Formats a YAML string. The hosts expand `$` inside strings, so text that contains one is rejected. */
 function toScalar(text: string): string {
   if (!/[$\p{Cc}]/u.test(text)) return `'${text.replaceAll("'", "''")}'`;
   throw new HubError('usage', `The name "${toSingleLine(text)}" can't be used in a CI configuration.`);
@@ -44,19 +48,48 @@ function toScalar(text: string): string {
 
 const toFile = (lines: readonly string[]): string => `${lines.join('\n')}\n`;
 
-export function formatGitHubWorkflow(options: WorkflowOptions): string {
-  const { origin, folder, name, defaultBranch, shares, shareSecret, autoMerge, minute } = options;
+function requireGitHubOrOwnHost({ server, path, ref }: CtxOrigin): void {
+  if (server === undefined || server === GITHUB) return;
+  const advice = `For a copy on your own host, use --from ${path}@${ref}.`;
+  throw new HubError('usage', `Only Gitea can load the jobs from ${server}.`, { advice });
+}
+
+const toFlowYaml = (value: unknown): string =>
+  stringify(value, { collectionStyle: 'flow', flowCollectionPadding: false, lineWidth: 0 }).trim();
+
+/** Returns a setting of the current file as one line of YAML, or undefined if the file doesn't have it. */
+function readSetting(current: string, keys: readonly string[]): string | undefined {
+  const document = parseDocument(current);
+  const node = document.errors.length === 0 ? document.getIn(keys, true) : undefined;
+  return isNode(node) ? toFlowYaml(node.toJS(document)) : undefined;
+}
+
+/** @param current the workflow file that this one replaces, or '' if there is none */
+export function formatActionsWorkflow(host: 'github' | 'gitea', options: WorkflowOptions, current: string): string {
+  const { origin, folder, name, defaultBranch, shares, shareSecret, autoMerge, minute, runnerLabels } = options;
+  if (host === 'github') requireGitHubOrOwnHost(origin);
+  const server = host === 'gitea' && origin.server !== undefined ? `${origin.server}/` : '';
+  // A required check that doesn't run in the merge queue would block every merge.
+  const checkEvents = host === 'github' ? ['pull_request', 'merge_group'] : ['pull_request'];
+  const isEvent = (events: readonly string[]): string =>
+    events.map((event) => `github.event_name == '${event}'`).join(' || ');
+  const getRunner = (job: string): string =>
+    runnerLabels === undefined
+      ? (readSetting(current, ['jobs', job, 'runs-on']) ??
+        readSetting(current, ['jobs', 'check', 'runs-on']) ??
+        'ubuntu-latest')
+      : toFlowYaml(runnerLabels.length === 1 ? runnerLabels[0] : runnerLabels);
   const secret = (key: string): string => `\${{ secrets.${key} }}`;
   const formatJob = (job: string, condition: string, permissions: string, inputs: readonly string[]): string[] => [
     `  ${job}:`,
     `    if: ${condition}`,
-    '    runs-on: ubuntu-latest',
+    `    runs-on: ${getRunner(job)}`,
     `    permissions: { ${permissions} }`,
     `    concurrency: ${name}-${job}-\${{ github.ref }}`,
     '    steps:',
     '      - uses: actions/checkout@v6',
     '        with: { persist-credentials: false }',
-    `      - uses: ${origin.path}@${origin.ref}`,
+    `      - uses: ${server}${origin.path}@${origin.ref}`,
     '        with:',
     ...[`job: ${job}`, ...(folder === '' ? [] : [`directory: ${toScalar(folder)}`]), ...inputs].map(
       (input) => `          ${input}`,
@@ -66,29 +99,24 @@ export function formatGitHubWorkflow(options: WorkflowOptions): string {
   return toFile([
     `name: ${name}`,
     'on:',
-    '  pull_request:',
+    ...checkEvents.map((event) => `  ${event}:`),
     ...(shares ? [`  push: { branches: [${toScalar(defaultBranch)}] }`] : []),
     `  schedule: [{ cron: '${minute} 5 * * 1' }]`,
     '  workflow_dispatch:',
     'jobs:',
-    ...formatJob('check', "github.event_name == 'pull_request'", 'contents: read, pull-requests: write', [readToken]),
+    ...formatJob('check', isEvent(checkEvents), 'contents: read, pull-requests: write', [readToken]),
     // The scheduled run also shares, because a merge by the workflow's own token doesn't trigger a push event.
     ...(shares
-      ? formatJob('share', "github.event_name != 'pull_request'", 'contents: read', [
+      ? formatJob('share', isEvent(['push', 'schedule', 'workflow_dispatch']), 'contents: read', [
           `hub-token: ${secret(shareSecret)}`,
         ])
       : []),
-    ...formatJob(
-      'update',
-      "github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'",
-      'contents: write, pull-requests: write',
-      [
-        `token: ${secret('CTX_UPDATE_TOKEN || github.token')}`,
-        readToken,
-        `source-token: ${secret('CTX_SOURCE_TOKEN')}`,
-        ...(autoMerge ? ['auto-merge: true'] : []),
-      ],
-    ),
+    ...formatJob('update', isEvent(['schedule', 'workflow_dispatch']), 'contents: write, pull-requests: write', [
+      `token: ${secret('CTX_UPDATE_TOKEN || github.token')}`,
+      readToken,
+      `source-token: ${secret('CTX_SOURCE_TOKEN')}`,
+      ...(autoMerge ? ['auto-merge: true'] : []),
+    ]),
   ]);
 }
 
@@ -100,17 +128,22 @@ function parsePipeline(text: string) {
   return isMap(document?.contents) ? document.contents : undefined;
 }
 
-/** @param pipeline the project's current `.gitlab-ci.yml`, or '' if there is none */
-export function formatGitLabInclude(options: WorkflowOptions, pipeline: string): string {
-  const { origin, folder, name, shares, autoMerge } = options;
-  const { path, ref, isOnGitHub } = origin;
+/**
+ * @param pipeline the project's current `.gitlab-ci.yml`, or '' if there is none
+ * @param current the file that this one replaces, or '' if there is none
+ */
+export function formatGitLabInclude(options: WorkflowOptions, pipeline: string, current: string): string {
+  const { origin, folder, name, shares, autoMerge, runnerLabels } = options;
+  requireGitHubOrOwnHost(origin);
+  const { path, ref, server } = origin;
+  const tags = runnerLabels === undefined ? readSetting(current, [`.${name}-job`, 'tags']) : toFlowYaml(runnerLabels);
   const stageList = parsePipeline(pipeline)?.get('stages', true);
   const stages = (isSeq(stageList) ? stageList.items : []).flatMap((item) =>
     isScalar(item) && typeof item.value === 'string' && !item.value.startsWith('.') ? [item.value] : [],
   );
   const stage = stages.includes('test') ? undefined : stages[0];
   const inputs = [
-    `repository: ${isOnGitHub ? 'https://github.com' : '$CI_SERVER_URL'}/${path}.git`,
+    `repository: ${server ?? '$CI_SERVER_URL'}/${path}.git`,
     `ref: ${toScalar(ref)}`,
     ...(folder === '' ? [] : [`name: ${name}`, `directory: ${toScalar(folder)}`]),
     ...(stage === undefined ? [] : [`stage: ${toScalar(stage)}`]),
@@ -119,11 +152,12 @@ export function formatGitLabInclude(options: WorkflowOptions, pipeline: string):
   ];
   return toFile([
     'include:',
-    ...(isOnGitHub
+    ...(server === GITHUB
       ? [`  - remote: https://raw.githubusercontent.com/${path}/${ref}/templates/ctx.yml`]
       : [`  - project: ${path}`, `    ref: ${toScalar(ref)}`, '    file: /templates/ctx.yml']),
     '    inputs:',
     ...inputs.map((input) => `      ${input}`),
+    ...(tags === undefined ? [] : [`.${name}-job:`, `  tags: ${tags}`]),
   ]);
 }
 

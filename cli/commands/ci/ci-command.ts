@@ -7,8 +7,8 @@ import type { CiSetupOptions } from './setup';
 import type { UpdateJobOptions } from './update-job';
 
 const HELP = `
-Run "ctx ci setup" in a repository. The GitHub Action and the GitLab template
-run the other commands for you.`;
+Run "ctx ci setup" in a repository. The action for GitHub and Gitea, and the
+template for GitLab, run the other commands for you.`;
 
 const SETUP_HELP = `
 Creates .context/, follows the sources, updates the index in AGENTS.md and
@@ -18,7 +18,8 @@ the files, then commit them.
 Examples:
   $ ctx ci setup --connect --follow platform
   $ ctx ci setup --follow https://example.org/standards.git --host gitlab
-  $ ctx ci setup services/api --from acme/ctx-hub@v0.2.0`;
+  $ ctx ci setup --host gitea --runs-on self-hosted
+  $ ctx ci setup services/api --from acme/ctx-hub@v0.3.0`;
 
 const CHECK_HELP = `
 Checks the pull request against the project's rules, and keeps one comment up
@@ -44,20 +45,19 @@ Example:
 
 const AUTO_MERGE = 'Merge updates automatically if their source is reviewed';
 
+const collect = (value: string, all: readonly string[] = []): string[] => [...all, value];
+
 export function addTo(program: Command, context: CommandContext): void {
-  const ci = addCommand(program, 'ci', 'Set up and run jobs on GitHub or GitLab', HELP);
+  const ci = addCommand(program, 'ci', 'Set up and run jobs on GitHub, Gitea or GitLab', HELP);
 
   addCommand(ci, 'setup', 'Set up a repository and its CI jobs', SETUP_HELP)
     .argument('[folder]', 'Project directory (default: the current project, or the repository root)')
-    .option(
-      '--follow <source>',
-      "Follow a project's or Git repository's rules (repeatable)",
-      (value, all?: string[]) => [...(all ?? []), value],
-    )
+    .option('--follow <source>', "Follow a project's or Git repository's rules (repeatable)", collect)
     .option('--connect', 'Connect to your hub, and add the job that shares on merge')
     .option('--one-file-per-entry', 'Write each new entry to its own file')
-    .addOption(new Option('--host <host>', 'Where CI runs (default: detected)').choices(['github', 'gitlab']))
+    .addOption(new Option('--host <host>', 'Where CI runs (default: detected)').choices(['github', 'gitea', 'gitlab']))
     .option('--from <repository>', 'Where jobs install ctx from, as <owner>/<name>@<version>')
+    .option('--runs-on <labels>', 'Runner labels or GitLab tags, separated by commas', collect)
     .option('--auto-merge', AUTO_MERGE)
     .option('--force', 'Replace an existing ctx workflow file')
     .option('--json', 'Print the result as JSON')

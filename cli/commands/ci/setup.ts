@@ -7,7 +7,7 @@ import { getProjectSuffix, getShareSecretName } from '../../../core/ci/project-s
 import {
   addGitLabInclude,
   type CtxOrigin,
-  formatGitHubWorkflow,
+  formatActionsWorkflow,
   formatGitLabInclude,
   parseCtxOrigin,
   type WorkflowOptions,
@@ -27,7 +27,7 @@ import type { CommandContext } from '../command-context';
 /** The `repository.url` in package.json, or '' if this build has none. */
 declare const CTX_REPOSITORY: string;
 
-type HostKind = 'github' | 'gitlab';
+type HostKind = 'github' | 'gitea' | 'gitlab';
 
 export interface CiSetupOptions extends JsonFlag {
   readonly follow?: readonly string[];
@@ -35,6 +35,7 @@ export interface CiSetupOptions extends JsonFlag {
   readonly oneFilePerEntry?: boolean;
   readonly host?: HostKind;
   readonly from?: string;
+  readonly runsOn?: readonly string[];
   readonly autoMerge?: boolean;
   readonly force?: boolean;
 }
@@ -46,6 +47,8 @@ interface PlannedFile {
 }
 
 const GITLAB_PIPELINE = '.gitlab-ci.yml';
+/** Gitea and Forgejo read only the first of these folders that exists, so adding one could turn off other workflows. */
+const GITEA_WORKFLOW_FOLDERS = ['.forgejo/workflows', '.gitea/workflows', '.github/workflows'];
 
 const tryGit = (repository: string, args: readonly string[]): Promise<string | undefined> =>
   queryGit(repository, args).then(
@@ -57,9 +60,12 @@ async function detectHostKind(repository: string): Promise<HostKind> {
   const remote = (await tryGit(repository, ['remote', 'get-url', 'origin'])) ?? '';
   const server = /^(?:\w+:\/\/)?(?:[^@/]*@)?([^/:]*)/.exec(remote)?.[1]?.toLowerCase() ?? '';
   if (server.includes('github')) return 'github';
-  if (server.includes('gitlab') || fs.existsSync(path.join(repository, GITLAB_PIPELINE))) return 'gitlab';
-  if (fs.existsSync(path.join(repository, '.github'))) return 'github';
-  throw new HubError('usage', "Can't tell where this repository is hosted. Add --host github or --host gitlab.");
+  if (server.includes('gitlab')) return 'gitlab';
+  const has = (name: string): boolean => fs.existsSync(path.join(repository, name));
+  if (/gitea|forgejo|^codeberg\.org$/.test(server) || has('.gitea') || has('.forgejo')) return 'gitea';
+  if (has(GITLAB_PIPELINE)) return 'gitlab';
+  if (has('.github')) return 'github';
+  throw new HubError('usage', "Can't tell where this repository is hosted. Add --host github, gitea or gitlab.");
 }
 
 /** Falls back to a common name, because the current branch is often one made for this setup. */
@@ -94,13 +100,27 @@ function readRepositoryFile(repository: string, file: string): string {
   throw new HubError('bad_data', `${file} is not UTF-8 text. Save it as UTF-8 and try again.`);
 }
 
+function parseRunnerLabels(values: readonly string[]): string[] {
+  const labels = values.flatMap((value) => value.split(',')).map((label) => label.trim());
+  if (labels.every((label) => /^\w[\w .:/+-]*$/.test(label))) return labels;
+  throw new HubError('usage', '--runs-on takes runner labels, such as: --runs-on self-hosted,linux');
+}
+
+function getWorkflowFolder(repository: string, host: HostKind): string {
+  if (host !== 'gitea') return host === 'github' ? '.github/workflows' : '.gitlab';
+  return GITEA_WORKFLOW_FOLDERS.find((folder) => fs.existsSync(path.join(repository, folder))) ?? '.gitea/workflows';
+}
+
 /** Lists the files that need to change. @throws HubError `cannot_create` instead of replacing someone's edits */
 function planFiles(repository: string, host: HostKind, workflow: WorkflowOptions, force: boolean): PlannedFile[] {
   const read = (file: string): string => readRepositoryFile(repository, file);
-  const file = host === 'github' ? `.github/workflows/${workflow.name}.yml` : `.gitlab/${workflow.name}.yml`;
+  const file = `${getWorkflowFolder(repository, host)}/${workflow.name}.yml`;
   const pipeline = host === 'gitlab' ? read(GITLAB_PIPELINE) : '';
-  const text = host === 'github' ? formatGitHubWorkflow(workflow) : formatGitLabInclude(workflow, pipeline);
   const existing = read(file).replaceAll('\r\n', '\n');
+  const text =
+    host === 'gitlab'
+      ? formatGitLabInclude(workflow, pipeline, existing)
+      : formatActionsWorkflow(host, workflow, existing);
   if (existing !== '' && existing !== text && !force) {
     throw new HubError('cannot_create', `${file} already exists with other settings. To replace it, add --force.`);
   }
@@ -111,23 +131,30 @@ function planFiles(repository: string, host: HostKind, workflow: WorkflowOptions
   ];
 }
 
-function listNextSteps(host: HostKind, root: string, { shares, shareSecret }: WorkflowOptions): string[] {
+function listNextSteps(host: HostKind, root: string, { origin, shares, shareSecret }: WorkflowOptions): string[] {
   const { sources } = requireValidConfig(root);
   const secrets = [
     ...(shares ? [`${shareSecret}: a repository token from your hub`] : []),
     ...(sources.some(({ git }) => git === undefined) ? ['CTX_JOIN: a read-only token from your hub'] : []),
     ...(sources.some(({ git }) => git !== undefined) ? ['CTX_SOURCE_TOKEN: only for a private Git source'] : []),
-    ...(host === 'github'
-      ? ['CTX_UPDATE_TOKEN: optional, so that update pull requests trigger your workflows']
+    ...(host !== 'gitlab'
+      ? ['CTX_UPDATE_TOKEN: optional, so that your workflows start on update pull requests']
       : [
           'CTX_COMMENT_TOKEN: an access token for comments',
           'CTX_UPDATE_TOKEN: an access token for update merge requests',
         ]),
   ];
   return [
-    `Next, commit the changes and set these ${host === 'github' ? 'secrets' : 'CI/CD variables'}:`,
+    `Next, commit the changes and set these ${host === 'gitlab' ? 'CI/CD variables' : 'secrets'}:`,
     ...secrets.map((secret) => `  ${secret}`),
     ...(host === 'gitlab' ? ['To get rule updates, add a pipeline schedule for the default branch.'] : []),
+    ...(shares ? ['The runners must be able to reach your hub. To choose them, add --runs-on <labels>.'] : []),
+    ...(host === 'gitea' && origin.server === undefined
+      ? [
+          `Warning: Gitea loads ${origin.path} from github.com, unless its DEFAULT_ACTIONS_URL is "self".`,
+          `To name your own server, use --from https://<host>/${origin.path}@${origin.ref}.`,
+        ]
+      : []),
   ];
 }
 
@@ -155,6 +182,7 @@ export async function setUpCi(
     shareSecret: getShareSecretName(suffix),
     autoMerge: options.autoMerge === true,
     minute: Number.parseInt(sha256Hex(path.basename(root)).slice(0, 6), 16) % 60,
+    runnerLabels: options.runsOn && parseRunnerLabels(options.runsOn),
   };
   // Plan first, so that a mistake in the options leaves the repository unchanged.
   const planned = planFiles(repository, host, workflow, options.force === true);

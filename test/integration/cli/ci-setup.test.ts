@@ -25,6 +25,10 @@ function createRepository(files: Record<string, string>, remote?: string): CliPr
 
 const readFile = ({ dir }: CliProject, file: string): string => fs.readFileSync(path.join(dir, file), 'utf8');
 
+const WORKFLOW = '.github/workflows/ctx.yml';
+const readWorkflow = (project: CliProject) =>
+  parse(readFile(project, WORKFLOW)) as { on: object; jobs: Record<string, { if: string; 'runs-on': unknown }> };
+
 describe('ctx ci setup', () => {
   before(function () {
     if (!hasGit) this.skip();
@@ -51,7 +55,7 @@ describe('ctx ci setup', () => {
 
   it("writes no workflow if the host is unknown or a source can't be followed", async () => {
     const shop = createRepository({}, 'https://git.example/acme/github-tools.git');
-    assert.match((await shop.ctx(SETUP)).stderr, /Add --host github or --host gitlab/);
+    assert.match((await shop.ctx(SETUP)).stderr, /Add --host github, gitea or gitlab/);
     assert.deepEqual(fs.readdirSync(shop.dir), ['.git']);
     const failed = await shop.ctx([...SETUP, '--host', 'github', '--follow', './missing']);
     assert.equal(failed.code, 69);
@@ -83,6 +87,53 @@ describe('ctx ci setup', () => {
     succeeded(await shop.ctx(SETUP));
     assert.match(readFile(shop, '.gitlab/ctx.yml'), /stage: 'verify'/);
   });
+
+  it('runs only the check in a merge queue', async () => {
+    const shop = createRepository({});
+    succeeded(await shop.ctx([...SETUP, '--host', 'github']));
+    const { on, jobs } = readWorkflow(shop);
+    assert.ok('merge_group' in on);
+    const inQueue = Object.entries(jobs).filter(([, job]) => /== 'merge_group'|!=/.test(job.if));
+    assert.deepEqual(
+      inQueue.map(([name]) => name),
+      ['check'],
+    );
+  });
+
+  it('chooses the runners, and keeps them when it replaces the workflow', async () => {
+    const shop = createRepository({}, 'git@github.example:acme/shop.git');
+    const listRunners = (): unknown[] => Object.values(readWorkflow(shop).jobs).map((job) => job['runs-on']);
+    succeeded(await shop.ctx([...SETUP, '--runs-on', 'self-hosted, linux', '--runs-on', '2024']));
+    const labels = ['self-hosted', 'linux', '2024'];
+    assert.deepEqual(listRunners(), [labels, labels]);
+    assert.match(succeeded(await shop.ctx(SETUP)).stdout, /up to date/);
+
+    const edited = readFile(shop, WORKFLOW).replace(/runs-on: .*/, 'runs-on:\n      group: ${{ vars.RUNNERS }}');
+    writeFiles(shop, { [WORKFLOW]: edited });
+    succeeded(await shop.ctx([...SETUP, '--force', '--auto-merge']));
+    assert.deepEqual(listRunners(), [{ group: '${{ vars.RUNNERS }}' }, labels]);
+    for (const label of ['', 'a,', 'a\nb: c', '${{ x }}'])
+      assert.equal((await shop.ctx([...SETUP, '--force', '--runs-on', label])).code, 64, label);
+
+    succeeded(await shop.ctx([...SETUP, '--host', 'gitlab', '--runs-on', 'intranet']));
+    succeeded(await shop.ctx([...SETUP, '--host', 'gitlab', '--force', '--auto-merge']));
+    assert.match(readFile(shop, '.gitlab/ctx.yml'), /^\.ctx-job:\n {2}tags: \[intranet\]$/m);
+  });
+
+  for (const [existing, folder] of [
+    ['README.md', '.gitea'],
+    ['.github/workflows/test.yml', '.github'],
+    ['.forgejo/workflows/test.yml', '.forgejo'],
+  ] as const) {
+    it(`on Gitea, writes to ${folder} in a repository with ${existing}, so that no workflow is hidden`, async () => {
+      const shop = createRepository({ [existing]: '\n' }, 'git@gitea.example:acme/shop.git');
+      assert.match(succeeded(await shop.ctx(SETUP)).stderr, /Gitea loads acme\/ctx-hub from github\.com/);
+      const from = 'https://gitea.example:3000/acme/ctx-hub@v1';
+      assert.doesNotMatch(succeeded(await shop.ctx([...SETUP, '--from', from, '--force'])).stderr, /github\.com/);
+      assert.ok(readFile(shop, `${folder}/workflows/ctx.yml`).includes(`- uses: ${from}\n`));
+      assert.match((await shop.ctx([...SETUP, '--from', from, '--host', 'github'])).stderr, /Only Gitea can load/);
+    });
+  }
 
   it("doesn't corrupt a .gitlab-ci.yml that isn't UTF-8", async () => {
     const shop = createRepository({});

@@ -124,5 +124,5 @@ export async function runGitLabJob(
     CI_PROJECT_URL: `${host.serverUrl}/${repository.name}`,
     CI_JOB_TOKEN: host.createToken({ user: 'job', repositories, canPush: false, canPost: false, isJobToken: true }),
   });
-  return machine.finish(job.allow_failure === true ? 0 : code, options.secrets ?? {});
+  return machine.finish(code, options.secrets ?? {});
 }

@@ -37,8 +37,12 @@ describe('CI configuration files', () => {
   });
 
   it('accepts a repository as a path or a GitHub URL, and rejects anything that could break the file', () => {
-    assert.deepEqual(parseCtxOrigin('a/b/c@release/1', 'v2'), { path: 'a/b/c', ref: 'release/1', isOnGitHub: false });
-    assert.deepEqual(parseCtxOrigin('https://github.com/a/b.git', 'v2'), { path: 'a/b', ref: 'v2', isOnGitHub: true });
+    assert.deepEqual(parseCtxOrigin('a/b/c@release/1', 'v2'), { path: 'a/b/c', ref: 'release/1', server: undefined });
+    assert.deepEqual(parseCtxOrigin('https://github.com/a/b.git', 'v2'), {
+      path: 'a/b',
+      ref: 'v2',
+      server: 'https://github.com',
+    });
     for (const text of ['a', 'a/b@', 'a/b@v1\nrun: x', 'a/b #c'])
       assert.throws(() => parseCtxOrigin(text, 'v2'), /is not a repository/);
   });
