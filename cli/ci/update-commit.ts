@@ -3,11 +3,11 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { sha256Hex } from '../../core/machine/files/sha256';
+import { UPDATE_AUTHOR } from '../../core/rules/commit-check';
 import { formatPinnedRule, parseFollowedFile } from '../../core/rules/followed-file';
 import { FOLLOWED_RULES_DIR } from '../../core/rules/model';
 import type { Checkout } from './checkout';
 
-const AUTHOR = { name: 'ctx', email: 'ctx@noreply.invalid' };
 const TRAILER = 'Ctx-Update';
 
 export interface UpdateBranchTip {
@@ -58,10 +58,10 @@ export async function commitUpdate(
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-index-'));
   const env = {
     GIT_INDEX_FILE: path.join(folder, 'index'),
-    GIT_AUTHOR_NAME: AUTHOR.name,
-    GIT_AUTHOR_EMAIL: AUTHOR.email,
-    GIT_COMMITTER_NAME: AUTHOR.name,
-    GIT_COMMITTER_EMAIL: AUTHOR.email,
+    GIT_AUTHOR_NAME: UPDATE_AUTHOR.name,
+    GIT_AUTHOR_EMAIL: UPDATE_AUTHOR.email,
+    GIT_COMMITTER_NAME: UPDATE_AUTHOR.name,
+    GIT_COMMITTER_EMAIL: UPDATE_AUTHOR.email,
   };
   try {
     await checkout.git(['read-tree', 'HEAD'], env);
@@ -84,6 +84,8 @@ export async function fetchUpdateBranch(checkout: Checkout, branch: string): Pro
   const lines = text.split('\n');
   const readField = (prefix: string): string | undefined =>
     lines.find((line) => line.startsWith(prefix))?.slice(prefix.length);
-  const isOurs = ['author ', 'committer '].every((role) => readField(role)?.includes(`<${AUTHOR.email}>`) === true);
+  const isOurs = ['author ', 'committer '].every(
+    (role) => readField(role)?.includes(`<${UPDATE_AUTHOR.email}>`) === true,
+  );
   return { commit, parent: readField('parent '), fingerprint: isOurs ? readField(`${TRAILER}: `) : undefined };
 }

@@ -8,13 +8,23 @@ export interface PathChange {
 }
 
 export interface CheckedChange {
-  /** The changed files that the rule applies to. */
+  /** The changed files to report on: those that the rule applies to, and that no `ctx-ignore` excuses. */
   readonly files: readonly PathChange[];
-  /** Everything that the branch changes, in any path. It can excuse a change, but never causes a violation. */
-  readonly branch: readonly PathChange[];
+  /** The whole change, by path. */
+  readonly change: ReadonlyMap<string, PathChange['type']>;
+  /** The net effect of the branch, including this change. It can excuse a change, but never causes a violation. */
+  readonly branch: ReadonlyMap<string, PathChange['type']>;
+}
+
+export interface ChangeFinding {
+  /** The changes that cause the violation. It is reported at the first one. */
+  readonly changes: readonly [PathChange, ...PathChange[]];
+  readonly detail: string;
 }
 
 export interface ChangeCheck extends CheckBase {
   readonly subject: 'change';
-  readonly findViolations: (change: CheckedChange) => readonly { readonly file: string; readonly detail: string }[];
+  /** Whether a later commit can meet the check, so that unfinished work gets only a notice. */
+  readonly canBeMetLater?: boolean;
+  readonly findViolations: (change: CheckedChange) => readonly ChangeFinding[];
 }

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
 import { formatHostList, quoteForHost } from '../../../core/ci/host-markdown';
+import { describeCommit } from '../../../core/rules/evaluate-change';
 import { syncStickyComment } from '../../ci/sticky-comment';
 import type { CommandContext } from '../command-context';
 import {
@@ -11,6 +12,8 @@ import {
   formatCheckAnnotations,
   formatCheckText,
   listCheckDiagnostics,
+  listCommitDiagnostics,
+  needsCommitIgnore,
 } from '../rules/check-report';
 import { createPathRebaser } from '../rules/project-paths';
 import { buildCheckReport, getCheckExitCode } from '../rules/run-check';
@@ -22,21 +25,34 @@ export interface CheckJobOptions {
 }
 
 const TOKEN_VARIABLE = 'CTX_COMMENT_TOKEN';
+const COMMIT_IGNORE_ADVICE =
+  'To make an exception, add `ctx-ignore <rule>: <reason>` to the message of the commit that needs it.';
 const LEVELS = ['error', 'warning', 'notice'] as const;
 const LABELS = { error: '**Error**', warning: 'Warning', notice: 'Note' };
 
 function formatFindings(report: CheckReport, rebase: (file: string) => string): string {
-  const diagnostics = listCheckDiagnostics(report);
+  const diagnostics = [
+    ...listCheckDiagnostics(report).map((item) => ({
+      ...item,
+      location: quoteForHost(`${rebase(item.file)}:${item.line}`),
+    })),
+    ...listCommitDiagnostics(report).map((item) => ({
+      ...item,
+      location: `commit ${quoteForHost(describeCommit(item.commit))}`,
+    })),
+  ];
   if (diagnostics.length === 0) return '';
   const { errors, warnings } = countCheckFindings(report);
   // Errors come first, so that a long list of warnings can't push them out of the comment.
   const items = LEVELS.flatMap((level) => diagnostics.filter((diagnostic) => diagnostic.level === level)).map(
-    ({ file, line, level, message, violation }) => {
+    ({ location, level, message, violation }) => {
       const rule = violation === undefined ? '' : ` (${quoteForHost(violation.rule.id)})`;
-      return `${LABELS[level]} in ${quoteForHost(`${rebase(file)}:${line}`)}: ${quoteForHost(message)}${rule}`;
+      const detail = violation?.detail === undefined ? '' : `: ${quoteForHost(violation.detail)}`;
+      return `${LABELS[level]} in ${location}: ${quoteForHost(message)}${rule}${detail}`;
     },
   );
-  return `**Rule check: ${pluralize(errors, 'error')}, ${pluralize(warnings, 'warning')}**\n\n${formatHostList(items)}`;
+  const advice = needsCommitIgnore(report) ? `\n\n${COMMIT_IGNORE_ADVICE}` : '';
+  return `**Rule check: ${pluralize(errors, 'error')}, ${pluralize(warnings, 'warning')}**\n\n${formatHostList(items)}${advice}`;
 }
 
 /** Returns the entries that relate to the change. They are only suggestions, so a failure here never fails the job. */

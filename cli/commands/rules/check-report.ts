@@ -1,20 +1,27 @@
 /** Formats the result of `ctx check` as text, JSON or GitHub Actions annotations. All of its input is untrusted. */
 import { pluralize } from '../../../core/base/units';
-import type { ProjectCheck } from '../../../core/client/rules/check-project';
+import type { RepositoryCheck } from '../../../core/client/rules/check-repository';
 import { escapeInvisible, escapeLine, toSingleLine } from '../../../core/entry/untrusted-text';
-import { describeIgnoreProblem, type RuleViolation } from '../../../core/rules/check';
-import type { RuleProblem, RuleSeverity } from '../../../core/rules/model';
+import { describeIgnoreProblem, type RuleIgnore, type RuleViolation } from '../../../core/rules/check';
+import {
+  type BranchCommit,
+  compareLocations,
+  describeCommit,
+  type FileViolation,
+  getCommitSubject,
+} from '../../../core/rules/evaluate-change';
+import type { Rule, RuleProblem, RuleSeverity } from '../../../core/rules/model';
 import { defuseLogCommands } from '../../common/log-commands';
 
 /** The result of a check, including problems of every kind. */
-export interface CheckReport extends ProjectCheck {
-  readonly ruleCount: number;
-}
+export type CheckReport = RepositoryCheck;
 
 export interface CheckReportStyle {
   /** Converts a project-relative path to the path that is printed. */
   readonly rebase: (file: string) => string;
   readonly color: boolean;
+  /** Whether the check may be running in a pre-commit hook. */
+  readonly isStaged?: boolean;
 }
 
 type Level = RuleSeverity | 'notice';
@@ -28,34 +35,71 @@ interface Diagnostic {
   readonly violation?: RuleViolation;
 }
 
+/** A finding in a commit message, which has no file. */
+interface CommitDiagnostic {
+  readonly commit: BranchCommit;
+  readonly level: Level;
+  readonly message: string;
+  readonly violation?: { readonly rule: Rule; readonly detail: string };
+}
+
 const MAX_EXCERPT_LENGTH = 120;
 const MAX_ANNOTATION_BODY_LENGTH = 1000;
+const COMMIT_IGNORE_ADVICE = 'To make an exception, add the line "ctx-ignore <rule>: <reason>" to the commit message.';
+const PRE_COMMIT_ADVICE = `A pre-commit hook can't see the message, so skip the hook with "git commit --no-verify".`;
 const COLORS = { error: 31, warning: 33, notice: 36, dim: 2 };
 const WIDE_CHARACTER = /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFF00-\uFF60\p{Emoji_Presentation}]/gu;
 
-export function listCheckDiagnostics({ problems, violations, ignores }: CheckReport): Diagnostic[] {
+function describeIgnore({
+  state,
+  reference,
+  reason,
+}: Pick<RuleIgnore, 'state' | 'reference' | 'reason'>): Pick<Diagnostic, 'level' | 'message'> {
+  if (state !== 'used') return { level: 'warning', message: describeIgnoreProblem({ state, reference }) };
+  return { level: 'notice', message: `Ignores ${toSingleLine(reference)}: ${toSingleLine(reason)}` };
+}
+
+export function listCheckDiagnostics({ problems, violations, notices, ignores }: CheckReport): Diagnostic[] {
   const fromViolations = violations.map((violation): Diagnostic => {
     const { file, line, rule, message } = violation;
     return { file, line, level: rule.severity, message, violation };
   });
-  const fromIgnores = ignores.map(({ file, line, state, reference, reason }): Diagnostic => {
-    const name = toSingleLine(reference);
-    if (state === 'used') return { file, line, level: 'notice', message: `Ignores ${name}: ${toSingleLine(reason)}` };
-    return { file, line, level: 'warning', message: describeIgnoreProblem({ state, reference }) };
+  const fromNotices = notices.map(({ reason, ...violation }): Diagnostic => {
+    const { file, line, message, detail = '' } = violation;
+    return { file, line, level: 'notice', message, violation: { ...violation, detail: `${detail} (${reason})` } };
   });
-  const inFiles = [...fromViolations, ...fromIgnores];
-  inFiles.sort((a, b) => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1));
+  const fromIgnores = ignores.map((ignore): Diagnostic => ({
+    file: ignore.file,
+    line: ignore.line,
+    ...describeIgnore(ignore),
+  }));
+  const inFiles = [...fromViolations, ...fromNotices, ...fromIgnores].sort(compareLocations);
   return [...problems.map(({ severity, ...problem }) => ({ ...problem, level: severity })), ...inFiles];
 }
 
-export function countCheckFindings({ problems, violations, ignores }: CheckReport): {
-  errors: number;
-  warnings: number;
-} {
-  const severities = [...problems.map(({ severity }) => severity), ...violations.map(({ rule }) => rule.severity)];
+export const listCommitDiagnostics = ({ commitViolations, commitIgnores }: CheckReport): CommitDiagnostic[] => [
+  ...commitViolations.map(({ commit, rule, detail }) => ({
+    commit,
+    level: rule.severity,
+    message: rule.title,
+    violation: { rule, detail },
+  })),
+  ...commitIgnores.map((ignore) => ({ commit: ignore.commit, ...describeIgnore(ignore) })),
+];
+
+export function countCheckFindings(report: CheckReport): { errors: number; warnings: number } {
+  const severities = [
+    ...report.problems.map(({ severity }) => severity),
+    ...[...report.violations, ...report.commitViolations].map(({ rule }) => rule.severity),
+  ];
   const errors = severities.filter((severity) => severity === 'error').length;
-  return { errors, warnings: severities.length - errors + ignores.filter(({ state }) => state !== 'used').length };
+  const badIgnores = [...report.ignores, ...report.commitIgnores].filter(({ state }) => state !== 'used');
+  return { errors, warnings: severities.length - errors + badIgnores.length };
 }
+
+/** Whether a violation has no line for an ignore comment, so that the exception goes in a commit message. */
+export const needsCommitIgnore = ({ violations, commitViolations }: CheckReport): boolean =>
+  commitViolations.length > 0 || violations.some(({ check }) => check.subject === 'change');
 
 /** Returns the width of escaped text in terminal columns. */
 const measureWidth = (text: string): number => text.replaceAll(/\p{M}/gu, '').replaceAll(WIDE_CHARACTER, '  ').length;
@@ -82,18 +126,22 @@ const quotePath = (file: string): string =>
 
 function formatSummary(report: CheckReport, rebase: CheckReportStyle['rebase']): string {
   const { errors, warnings } = countCheckFindings(report);
-  const { ruleCount, selectedFiles, checkedFiles, isWholeFiles, uncheckedRules } = report;
+  const { hasRules, selectedFiles, checkedFiles, checkedCommits, isWholeFiles, uncheckedRules } = report;
+  const checked = [
+    ...(checkedFiles > 0 ? [pluralize(checkedFiles, 'changed file')] : []),
+    ...(checkedCommits.length > 0 ? [pluralize(checkedCommits.length, 'commit')] : []),
+  ];
   const counts = [
     ...(errors > 0 ? [pluralize(errors, 'error')] : []),
     ...(warnings > 0 ? [pluralize(warnings, 'warning')] : []),
   ];
   let result: string;
   if (counts.length > 0) result = `${counts.join(', ')}.`;
-  else if (ruleCount === 0) result = 'This project has no rules. Add one with "ctx add rule".';
-  else if (checkedFiles === 0 && selectedFiles > 0)
+  else if (!hasRules) result = 'This project has no rules. Add one with "ctx add rule".';
+  else if (checked.length === 0 && selectedFiles > 0)
     result = `No checks apply to the ${pluralize(selectedFiles, 'selected file')}.`;
   else if (isWholeFiles) result = `No violations in ${pluralize(checkedFiles, 'file')}.`;
-  else if (checkedFiles > 0) result = `No new violations in ${pluralize(checkedFiles, 'changed file')}.`;
+  else if (checked.length > 0) result = `No new violations in ${checked.join(' and ')}.`;
   else result = 'No changes to check. Use --base to check commits, or --all to check whole files.';
   if (uncheckedRules.size === 0) return result;
   const files = [...new Set(uncheckedRules.values())];
@@ -105,19 +153,22 @@ function formatSummary(report: CheckReport, rebase: CheckReportStyle['rebase']):
   );
 }
 
-function formatDiagnostic(
-  { file, line, level, message, violation }: Diagnostic,
-  { rebase, color }: CheckReportStyle,
-): string {
+function formatLocation(diagnostic: Diagnostic | CommitDiagnostic, rebase: CheckReportStyle['rebase']): string {
+  if ('commit' in diagnostic) return `commit ${describeCommit(diagnostic.commit)}`;
+  const { file, line, violation } = diagnostic;
+  return `${rebase(file)}:${line}${violation && violation.detail === undefined ? `:${violation.column}` : ''}`;
+}
+
+function formatDiagnostic(diagnostic: Diagnostic | CommitDiagnostic, { rebase, color }: CheckReportStyle): string {
+  const { level, message, violation } = diagnostic;
   const paint = (name: keyof typeof COLORS, text: string): string =>
     color ? `\u001B[${COLORS[name]}m${text}\u001B[0m` : text;
   const safe = (text: string): string => defuseLogCommands(escapeLine(text));
-  const location = `${rebase(file)}:${line}${violation && violation.detail === undefined ? `:${violation.column}` : ''}`;
-  const heading = `${safe(location)}  ${paint(level, level)}  ${safe(message)}`;
+  const heading = `${safe(formatLocation(diagnostic, rebase))}  ${paint(level, level)}  ${safe(message)}`;
   if (violation === undefined) return `${heading}\n`;
   const lines = [`${heading}  ${paint('dim', violation.rule.id)}`];
   if (violation.detail !== undefined) lines.push(`    ${safe(violation.detail)}`);
-  else {
+  else if ('lineText' in violation) {
     const [text, carets] = formatExcerpt(violation);
     lines.push(`    ${text}`, `    ${paint(level, carets)}`);
   }
@@ -129,8 +180,12 @@ export const formatRuleProblem = ({ severity, ...problem }: RuleProblem, rebase:
   formatDiagnostic({ ...problem, level: severity }, { rebase, color: false });
 
 export function formatCheckText(report: CheckReport, style: CheckReportStyle): string {
-  const diagnostics = listCheckDiagnostics(report).map((diagnostic) => formatDiagnostic(diagnostic, style));
-  return `${diagnostics.join('')}${formatSummary(report, style.rebase)}\n`;
+  const diagnostics = [...listCheckDiagnostics(report), ...listCommitDiagnostics(report)].map((diagnostic) =>
+    formatDiagnostic(diagnostic, style),
+  );
+  const hookAdvice = style.isStaged === true ? `${PRE_COMMIT_ADVICE}\n` : '';
+  const advice = needsCommitIgnore(report) ? `${COMMIT_IGNORE_ADVICE}\n${hookAdvice}` : '';
+  return `${diagnostics.join('')}${advice}${formatSummary(report, style.rebase)}\n`;
 }
 
 /** Formats a report as annotations. See "Workflow commands for GitHub Actions" in GitHub's documentation. */
@@ -140,15 +195,16 @@ export function formatCheckAnnotations(report: CheckReport, rebase: CheckReportS
       .replaceAll(/[%\n]/g, encodeURIComponent)
       .replaceAll(/#(?=#(?:vso|teamcity)?\[)/gi, '\\u{23}');
   const escapeProperty = (text: string): string => escapeData(text).replaceAll(/[:,]/g, encodeURIComponent);
-  const annotations = listCheckDiagnostics(report).map(({ file, line, level, message, violation }) => {
-    const properties = {
-      file: rebase(file),
-      line,
-      ...(violation && violation.detail === undefined && { col: violation.column, endColumn: violation.endColumn }),
-      title: violation?.rule.id ?? 'ctx check',
-    };
+  const locate = ({ file, line, violation }: Diagnostic): object => ({
+    file: rebase(file),
+    line,
+    ...(violation && violation.detail === undefined && { col: violation.column, endColumn: violation.endColumn }),
+  });
+  const annotations = [...listCheckDiagnostics(report), ...listCommitDiagnostics(report)].map((diagnostic) => {
+    const { level, message, violation } = diagnostic;
+    const properties = { ...('file' in diagnostic && locate(diagnostic)), title: violation?.rule.id ?? 'ctx check' };
     const details = [
-      message,
+      'commit' in diagnostic ? `${message} (commit ${describeCommit(diagnostic.commit)})` : message,
       violation?.detail ?? '',
       toSingleLine(violation?.rule.body ?? '', MAX_ANNOTATION_BODY_LENGTH),
     ];
@@ -158,23 +214,46 @@ export function formatCheckAnnotations(report: CheckReport, rebase: CheckReportS
   return `${annotations.join('')}${formatSummary(report, rebase)}\n`;
 }
 
+function toViolationJson(violation: FileViolation): object {
+  const { file, line, column, endColumn, rule, kind, pattern, message, detail, lineText } = violation;
+  return {
+    file,
+    line,
+    column,
+    endColumn,
+    rule: rule.id,
+    title: rule.title,
+    message,
+    severity: rule.severity,
+    check: kind,
+    pattern,
+    match: lineText.slice(column - 1, Math.min(endColumn - 1, column - 1 + MAX_EXCERPT_LENGTH)),
+    ...(detail !== undefined && { detail }),
+  };
+}
+
 /** Returns the fields for `ctx check --json`. Paths are relative to the project. */
 export function toCheckJson(report: CheckReport): object {
   return {
     ...countCheckFindings(report),
     checkedFiles: report.checkedFiles,
-    violations: report.violations.map(({ file, line, column, endColumn, rule, kind, pattern, message, lineText }) => ({
-      file,
-      line,
-      column,
-      endColumn,
+    violations: report.violations.map(toViolationJson),
+    notices: report.notices.map((notice) => ({ ...toViolationJson(notice), reason: notice.reason })),
+    commitViolations: report.commitViolations.map(({ commit, rule, check, detail }) => ({
+      commit: commit.id,
+      subject: getCommitSubject(commit),
       rule: rule.id,
       title: rule.title,
-      message,
       severity: rule.severity,
-      check: kind,
-      pattern,
-      match: lineText.slice(column - 1, Math.min(endColumn - 1, column - 1 + MAX_EXCERPT_LENGTH)),
+      check: check.kind,
+      pattern: check.pattern,
+      detail,
+    })),
+    commitIgnores: report.commitIgnores.map(({ commit, reference, reason, state }) => ({
+      commit: commit.id,
+      rule: reference,
+      reason,
+      state,
     })),
     ignores: report.ignores.map(({ file, line, reference, reason, state }) => ({
       file,

@@ -2,9 +2,12 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../../core/base/group-by';
+import type { ProgramIo } from '../../../core/base/program-io';
 import { pluralize } from '../../../core/base/units';
-import { listProjectFiles } from '../../../core/client/rules/check-project';
 import type { ProjectRules } from '../../../core/client/rules/load-rules';
+import { isInsideFolder, listNestedProjects, requireRuleRoot } from '../../../core/client/rules/rule-projects';
+import { userHome } from '../../../core/machine/files/platform';
+import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
 import type { RuleException } from '../../../core/rules/config';
@@ -14,38 +17,34 @@ import { findRuleException, type RuleSet } from '../../../core/rules/rule-set';
 import { containsRuleIndex } from '../../agent-setup/instruction-targets';
 import { defuseLogCommands } from '../../common/log-commands';
 import { formatJsonOutput, type JsonFlag, sanitizeBlock, sanitizeLine } from '../../common/output';
-import { type CommandContext, requireCurrentProject } from '../command-context';
+import type { CommandContext } from '../command-context';
 import { formatRuleProblem } from './check-report';
-import { createPathRebaser, toProjectPath } from './project-paths';
+import { createPathRebaser, expandFolders, findOtherProjects, toWorkspacePath } from './project-paths';
 import { loadRulesWithWarnings } from '../../../core/client/follow/load-with-warnings';
 
 interface ListedRule {
   readonly rule: Rule;
   /** The exception that turns the rule off for all requested paths or for the whole project, if any. */
   readonly off: RuleException | undefined;
+  readonly exceptions: readonly RuleException[];
+  /** The folder of the project that has the rule, unless that is the current project. */
+  readonly project?: string;
 }
 
 const AGENT_RULE_FOLDERS = ['.cursor/rules', '.github/instructions', '.claude/rules'];
 const MAX_ID_COLUMN_WIDTH = 32;
 
-/**
- * Expands each folder into its existing files plus a placeholder for a new file. A trailing slash marks a folder that
- * doesn't exist yet.
- */
-async function expandFolders(root: string, paths: readonly string[], args: readonly string[]): Promise<string[]> {
-  const isFolder = (file: string, index: number): boolean =>
-    args[index]?.endsWith('/') === true || fs.existsSync(path.join(root, file, path.sep));
-  const folders = paths.filter(isFolder);
-  const existing = folders.length === 0 ? [] : await listProjectFiles(root, folders);
-  return [...paths.map((file) => (folders.includes(file) ? path.posix.join(file, '*') : file)), ...existing];
-}
-
 function selectRules(set: RuleSet, files: readonly string[] | undefined): ListedRule[] {
-  if (files === undefined) return set.rules.map((rule) => ({ rule, off: findRuleException(set, rule) }));
+  const list = (rule: Rule, off?: RuleException): ListedRule => ({
+    rule,
+    off,
+    exceptions: set.exceptions.get(rule.id) ?? [],
+  });
+  if (files === undefined) return set.rules.map((rule) => list(rule, findRuleException(set, rule)));
   return set.rules.flatMap((rule) => {
     const matching = files.filter((file) => rule.matchesPath(file.normalize('NFC')));
     const exceptions = matching.map((file) => findRuleException(set, rule, file));
-    return matching.length === 0 ? [] : [{ rule, off: exceptions.includes(undefined) ? undefined : exceptions[0] }];
+    return matching.length === 0 ? [] : [list(rule, exceptions.includes(undefined) ? undefined : exceptions[0])];
   });
 }
 
@@ -75,9 +74,9 @@ function formatOverview(listed: readonly ListedRule[], { set, skipped }: Project
   const sorted = listed.toSorted((a, b) => order.indexOf(a.rule.scope) - order.indexOf(b.rule.scope));
   const groups = [...groupBy(sorted, ({ rule }) => describeRuleScope(rule))].map(([scope, group]) => [
     scope,
-    ...group.flatMap(({ rule, off }) => [
+    ...group.flatMap(({ rule, off, exceptions }) => [
       `  ${rule.id.padEnd(width)}  ${(off === undefined ? describeCheck(rule) : 'off').padEnd(8)}  ${toSingleLine(rule.title, 80)}`,
-      ...(set.exceptions.get(rule.id) ?? []).map((exception) => `    ${describeRuleException(exception)}`),
+      ...exceptions.map((exception) => `    ${describeRuleException(exception)}`),
     ]),
   ]);
   const unused = [
@@ -125,46 +124,75 @@ function suggestIndex(root: string, { set, problems }: ProjectRules): string[][]
   return [[`To list these rules for agents in ${MAIN_INSTRUCTION_FILE}, run "ctx rules update --offline".`]];
 }
 
-function toRuleJson({ rule, off }: ListedRule, set: RuleSet): object {
+function toRuleJson({ rule, off, project, ...item }: ListedRule): object {
   const { id, name, source = null, file, line } = rule;
-  const exceptions = (set.exceptions.get(id) ?? []).map(({ reason, paths, until = null }) => ({
+  const exceptions = item.exceptions.map(({ reason, paths, until = null }) => ({
     reason,
     paths,
     until,
   }));
-  return { id, name, source, ...toRuleDetailsJson(rule), file, line, off: off !== undefined, exceptions };
+  return { id, name, source, ...toRuleDetailsJson(rule), file, line, off: off !== undefined, exceptions, project };
+}
+
+/** Lists the rules of the other projects that apply to the files, or to `root` if no files are given. */
+async function listOtherRules(root: string, files: readonly string[] | undefined, { env }: ProgramIo) {
+  const projects = findOtherProjects(root, files, userHome(env));
+  return Promise.all(
+    projects.map(async (project) => {
+      const rules = await loadRulesWithWarnings(project.root, env);
+      const rebase = createPathRebaser(project.root, root);
+      const listed = selectRules(rules.set, project.files).map((item) => ({
+        ...item,
+        rule: { ...item.rule, file: rebase(item.rule.file) },
+        project: toRelativePath(root, project.root),
+      }));
+      return { listed, problems: rules.problems.map((problem) => ({ ...problem, file: rebase(problem.file) })) };
+    }),
+  );
+}
+
+/** Names the other projects, whose rules a list of this project's rules doesn't show. */
+async function describeOtherProjects(root: string, outer: readonly ListedRule[], cwd: string): Promise<string[][]> {
+  const enclosing = new Set(outer.map(({ project = '' }) => path.join(root, project)));
+  const format = (heading: string, roots: readonly string[]): string[][] =>
+    roots.length === 0 ? [] : [[heading, ...roots.map((project) => `  ${toRelativePath(cwd, project) || '.'}`)]];
+  return [
+    ...format('The rules of these enclosing projects also apply:', [...enclosing]),
+    ...format('These nested projects have their own rules:', await listNestedProjects(root)),
+  ];
 }
 
 export async function listRules(args: readonly string[], options: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
-  const { root } = requireCurrentProject(context);
-  const paths = args.map((argument) => toProjectPath(root, io.cwd, argument));
+  const home = userHome(io.env);
+  const root = await requireRuleRoot(io.cwd, home);
+  const paths = args.map((argument) => toWorkspacePath(root, io.cwd, argument, home));
   const rules = await loadRulesWithWarnings(root, io.env);
-  const { set, problems, skipped } = rules;
-  const files = paths.length === 0 ? undefined : await expandFolders(root, paths, args);
-  const listed = addNamedRules(set, selectRules(set, files), args, io.cwd);
+  const { set, skipped } = rules;
+  const files = paths.length === 0 ? undefined : await expandFolders(root, paths, args, home);
+  const own = addNamedRules(set, selectRules(set, files?.filter(isInsideFolder)), args, io.cwd);
+  const others = await listOtherRules(root, files, io);
+  const otherRules = others.flatMap((other) => other.listed);
+  const listed = files === undefined ? own : [...own, ...otherRules];
+  const problems = [...rules.problems, ...(files === undefined ? [] : others.flatMap((other) => other.problems))];
   // The list is incomplete if a rule couldn't be read.
   if (problems.some(({ severity }) => severity === 'error')) context.exit.code = 1;
   if (options.json === true) {
     const shadowed = set.shadowed.map(({ rule, by }) => ({ id: rule.id, by: by.id }));
-    io.stdout(
-      formatJsonOutput('rules', {
-        paths,
-        rules: listed.map((item) => toRuleJson(item, set)),
-        shadowed,
-        skipped,
-        problems,
-      }),
-    );
+    io.stdout(formatJsonOutput('rules', { paths, rules: listed.map(toRuleJson), shadowed, skipped, problems }));
     return;
   }
   for (const problem of problems) io.stderr(formatRuleProblem(problem, createPathRebaser(root, io.cwd)));
   const sections = paths.length === 0 ? formatOverview(listed, rules) : listed.map(formatDetails);
-  if (set.rules.length === 0) sections.push(['This project has no rules. Add one with "ctx add rule".']);
+  const isEmpty = set.rules.length === 0 && (files === undefined || others.length === 0);
+  if (isEmpty) sections.push(['This project has no rules. Add one with "ctx add rule".']);
   else if (listed.length === 0) sections.push([`No rules apply to ${args.join(', ')}.`]);
   else if (paths.length === 0)
     sections.push([`${pluralize(listed.length, 'rule')}. To read the rules for a file, run "ctx rules <path>".`]);
-  if (paths.length === 0) sections.push(...suggestIndex(root, rules), ...suggestFolders(root, rules));
+  if (paths.length === 0) {
+    const projects = await describeOtherProjects(root, otherRules, io.cwd);
+    sections.push(...projects, ...suggestIndex(root, rules), ...suggestFolders(root, rules));
+  }
   io.stdout(
     sections.map((lines) => lines.map((line) => `${defuseLogCommands(sanitizeLine(line))}\n`).join('')).join('\n'),
   );

@@ -1,7 +1,16 @@
 /** Converts between the paths that the user sees and the project-relative paths that rules use. */
+import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import { resolveExistingPart } from '../../../core/client/rules/checked-files';
+import { hasRuleFiles } from '../../../core/client/rules/has-rule-files';
+import { listProjectFiles } from '../../../core/client/rules/project-changes';
+import {
+  findProjectsOfFiles,
+  findWorkspaceRoot,
+  isInsideFolder,
+  listEnclosingProjects,
+} from '../../../core/client/rules/rule-projects';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
 
 /**
@@ -10,12 +19,59 @@ import { toRelativePath } from '../../../core/machine/files/relative-path';
  */
 export function toProjectPath(root: string, cwd: string, argument: string): string {
   const absolute = path.resolve(cwd, argument);
-  const isInside = (relative: string): boolean => relative.split('/')[0] !== '..' && !path.isAbsolute(relative);
   const direct = toRelativePath(root, absolute);
   // An absolute path may reach the project through a symbolic link, such as /tmp on macOS.
-  const relative = isInside(direct) ? direct : toRelativePath(resolveExistingPart(root), resolveExistingPart(absolute));
-  if (isInside(relative)) return relative;
+  const relative = isInsideFolder(direct)
+    ? direct
+    : toRelativePath(resolveExistingPart(root), resolveExistingPart(absolute));
+  if (isInsideFolder(relative)) return relative;
   throw new HubError('usage', `${argument} is outside the project directory (${root}).`);
+}
+
+/**
+ * Like {@link toProjectPath}, but also accepts a path elsewhere in the monorepo. Such a path starts with `../`.
+ * @throws HubError `usage` if the path is outside the repository
+ */
+export function toWorkspacePath(root: string, cwd: string, argument: string, home: string): string {
+  const top = findWorkspaceRoot(root, home) ?? root;
+  return toRelativePath(root, path.join(top, toProjectPath(top, cwd, argument)));
+}
+
+/**
+ * Expands each folder into its existing files plus a placeholder for a new file. A trailing slash in `args` marks a
+ * folder that doesn't exist yet.
+ */
+export async function expandFolders(
+  root: string,
+  paths: readonly string[],
+  args: readonly string[],
+  home: string,
+): Promise<string[]> {
+  const isFolder = (file: string, index: number): boolean =>
+    args[index]?.endsWith('/') === true || fs.existsSync(path.join(root, file, path.sep));
+  const folders = paths.filter(isFolder);
+  const top = folders.every(isInsideFolder) ? root : (findWorkspaceRoot(root, home) ?? root);
+  const existing = folders.length === 0 ? [] : await listProjectFiles(top, folders.map(createPathRebaser(root, top)));
+  return [
+    ...paths.map((file) => (folders.includes(file) ? path.posix.join(file, '*') : file)),
+    ...existing.map(createPathRebaser(top, root)),
+  ];
+}
+
+/**
+ * Finds the projects with rules, other than `root`, that contain any of the files. Each one gets its own files,
+ * relative to itself. Without files, finds the projects around `root`.
+ */
+export function findOtherProjects(
+  root: string,
+  files: readonly string[] | undefined,
+  home: string,
+): { readonly root: string; readonly files: readonly string[] | undefined }[] {
+  const top = findWorkspaceRoot(root, home) ?? root;
+  const nested = findProjectsOfFiles(top, (files ?? []).map(createPathRebaser(root, top)));
+  return [...new Set([...listEnclosingProjects(root, home).filter(hasRuleFiles), ...nested])]
+    .filter((project) => project !== root)
+    .map((project) => ({ root: project, files: files?.map(createPathRebaser(root, project)).filter(isInsideFolder) }));
 }
 
 /** Returns a function that makes a project path relative to a folder. */

@@ -4,13 +4,14 @@ import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { findRepositoryRoot } from '../../../core/client/project/project-directory';
-import { checkProject } from '../../../core/client/rules/check-project';
+import { checkRepository } from '../../../core/client/rules/check-repository';
 import { isKnownToGit } from '../../../core/client/rules/git-changes';
+import { requireRuleRoot } from '../../../core/client/rules/rule-projects';
+import { userHome } from '../../../core/machine/files/platform';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
-import { checkRuleExamples } from '../../../core/rules/check';
 import { formatJsonOutput } from '../../common/output';
-import { type CommandContext, requireCurrentProject } from '../command-context';
+import type { CommandContext } from '../command-context';
 import {
   type CheckReport,
   countCheckFindings,
@@ -18,7 +19,7 @@ import {
   formatCheckText,
   toCheckJson,
 } from './check-report';
-import { createPathRebaser, toProjectPath } from './project-paths';
+import { createPathRebaser, toWorkspacePath } from './project-paths';
 import { loadRulesWithWarnings } from '../../../core/client/follow/load-with-warnings';
 
 export interface RunCheckOptions {
@@ -34,11 +35,16 @@ export interface RunCheckOptions {
  * Resolves path arguments and rejects any that don't exist. Otherwise, a misspelled path would select no files and the
  * check would pass.
  */
-async function resolvePaths(root: string, cwd: string, args: readonly string[], base = 'HEAD'): Promise<string[]> {
+async function resolvePaths(
+  root: string,
+  { cwd, env }: ProgramIo,
+  args: readonly string[],
+  base = 'HEAD',
+): Promise<string[]> {
   const realRoot = fs.realpathSync.native(root);
   const paths: string[] = [];
   for (const argument of args) {
-    const file = toProjectPath(root, cwd, argument);
+    const file = toWorkspacePath(root, cwd, argument, userHome(env));
     const absolute = path.join(root, file);
     // Git reports real paths, with symbolic links resolved and the same capitalization as on disk.
     if (fs.existsSync(absolute)) paths.push(file, toRelativePath(realRoot, fs.realpathSync.native(absolute)));
@@ -48,13 +54,18 @@ async function resolvePaths(root: string, cwd: string, args: readonly string[], 
   return paths;
 }
 
-function formatReport(report: CheckReport, root: string, { json, format }: RunCheckOptions, io: ProgramIo): string {
+function formatReport(
+  report: CheckReport,
+  root: string,
+  { json, format, staged }: RunCheckOptions,
+  io: ProgramIo,
+): string {
   if (json === true || format === 'json') return formatJsonOutput('check', toCheckJson(report));
   // GitHub resolves annotation paths relative to the repository root.
   if (format === 'github')
     return formatCheckAnnotations(report, createPathRebaser(root, findRepositoryRoot(root) ?? root));
   const color = io.stdoutIsTty && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';
-  return formatCheckText(report, { rebase: createPathRebaser(root, io.cwd), color });
+  return formatCheckText(report, { rebase: createPathRebaser(root, io.cwd), color, isStaged: staged === true });
 }
 
 export async function buildCheckReport(
@@ -62,11 +73,13 @@ export async function buildCheckReport(
   selection: RunCheckOptions & { readonly paths: readonly string[] },
   io: ProgramIo,
 ): Promise<CheckReport> {
-  const rules = await loadRulesWithWarnings(root, io.env);
   const progress = showProgress(io, 'Checking files');
-  const result = await checkProject(root, rules, { ...selection, onProgress: progress.update }).finally(progress.end);
-  const problems = [...rules.problems, ...rules.localRules.flatMap(checkRuleExamples), ...result.problems];
-  return { ...result, problems, ruleCount: rules.set.rules.length };
+  return checkRepository(root, {
+    ...selection,
+    home: userHome(io.env),
+    loadRules: (project) => loadRulesWithWarnings(project, io.env),
+    onProgress: progress.update,
+  }).finally(progress.end);
 }
 
 export function getCheckExitCode(report: CheckReport, { strict }: Pick<RunCheckOptions, 'strict'>): number {
@@ -80,8 +93,8 @@ export async function runCheck(
   context: CommandContext,
 ): Promise<void> {
   const { io } = context;
-  const { root } = requireCurrentProject(context);
-  const paths = await resolvePaths(root, io.cwd, args, options.base);
+  const root = await requireRuleRoot(io.cwd, userHome(io.env));
+  const paths = await resolvePaths(root, io, args, options.base);
   const report = await buildCheckReport(root, { ...options, paths }, io);
   context.exit.code = getCheckExitCode(report, options);
   io.stdout(formatReport(report, root, options, io));

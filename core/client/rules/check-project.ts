@@ -3,10 +3,13 @@ import fs from 'node:fs';
 import { HubError } from '../../base/errors';
 import { MAIN_INSTRUCTION_FILE } from '../../rules/agent-block';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
+import type { FileViolation } from '../../rules/evaluate-change';
 import { MAX_VIOLATIONS } from '../../rules/limits';
 import { hasChecks, hasPatterns, type Rule, type RuleProblem, type RuleSeverity } from '../../rules/model';
 import { getRulesForPath } from '../../rules/rule-set';
+import { type BranchHistory, createBranchHistory } from './branch-history';
 import { readChangedTexts } from './changed-texts';
+import { type BranchCheck, checkBranch } from './check-branch';
 import { resolveInstructionFile } from './checked-files';
 import { explainPartialClone } from './git-baselines';
 import type { ChangedFile } from './git-changes';
@@ -14,7 +17,6 @@ import type { ProjectRules } from './load-rules';
 import {
   createPathFilter,
   type FileSelection,
-  findUnreachablePaths,
   listSelection,
   type ProjectChanges,
   type SelectionOptions,
@@ -30,18 +32,22 @@ export interface ProjectCheckOptions extends SelectionOptions {
   readonly paths?: readonly string[] | undefined;
   /** The result of `listSelection` for the same options, if the caller already has it. */
   readonly selection?: FileSelection | undefined;
+  /** The branch that `selection` belongs to, if several projects share it. */
+  readonly history?: BranchHistory | undefined;
+  /** Whether the work is finished, so that no later commit will meet a rule. Implied by `base` and `commit`. */
+  readonly isComplete?: boolean | undefined;
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
 
-export interface ProjectCheck {
+export interface ProjectCheck extends BranchCheck {
   /** Whether whole files were checked. True if `all` is set or the project isn't in a Git repository. */
   readonly isWholeFiles: boolean;
   /** The number of selected files, whether or not a rule applies to them. */
   readonly selectedFiles: number;
-  /** The number of text files that were checked against at least one pattern. */
+  /** The number of files that at least one check looked at. */
   readonly checkedFiles: number;
   /** New violations and new ignore comments, ordered by file and line. Paths are relative to the project. */
-  readonly violations: readonly (RuleViolation & { readonly file: string })[];
+  readonly violations: readonly FileViolation[];
   readonly ignores: readonly (RuleIgnore & { readonly file: string })[];
   /** Files that couldn't be checked. */
   readonly problems: readonly RuleProblem[];
@@ -83,7 +89,7 @@ function findEnteredRules(file: ChangedFile, rules: readonly Rule[], versions: r
 async function checkChanges(
   changes: ProjectChanges,
   checkedRules: CheckedRules,
-  options: ProjectCheckOptions,
+  options: ProjectCheckOptions & { readonly history: BranchHistory },
 ): Promise<ProjectCheck> {
   const { set, isRuleFile } = checkedRules;
   const isSelected = createPathFilter(options.paths ?? []);
@@ -102,7 +108,8 @@ async function checkChanges(
   const violations: ProjectCheck['violations'][number][] = [];
   const ignores: ProjectCheck['ignores'][number][] = [];
   const problems: RuleProblem[] = [];
-  let [visitedFiles, checkedFiles] = [0, 0];
+  const textPaths: string[] = [];
+  let visitedFiles = 0;
   // If AGENTS.md is a symbolic link, its target contains the generated block.
   const linkedInstructions = resolveInstructionFile(changes.root);
   for await (const [target, content] of readChangedTexts(changes, targets)) {
@@ -126,7 +133,7 @@ async function checkChanges(
         skip('warning', 'It has violations, and its previous version is in Git LFS. To see them, use --all.');
         continue;
       }
-      checkedFiles++;
+      textPaths.push(file);
       const entered = findEnteredRules(target, rules, [checkedRules]);
       const judged = found.violations.map((item) => (entered.has(item.rule) ? { ...item, isNew: true } : item));
       for (const violation of selectNewFindings(judged, file)) violations.push(violation);
@@ -137,11 +144,21 @@ async function checkChanges(
     }
   }
   const { isWholeFiles } = changes;
-  return { isWholeFiles, selectedFiles: selected.length, checkedFiles, violations, ignores, problems, uncheckedRules };
+  const branch = await checkBranch(set, changes, {
+    history: options.history,
+    isComplete: options.isComplete === true || (options.base ?? options.commit) !== undefined,
+    textViolations: violations,
+    isSelected: isSelected('') ? undefined : isSelected,
+    isRuleFile,
+  });
+  const checkedPaths = [...new Set([...textPaths, ...branch.checkedPaths])];
+  const counts = { selectedFiles: selected.length, checkedFiles: checkedPaths.length };
+  return { ...branch, ...counts, isWholeFiles, checkedPaths, ignores, problems, uncheckedRules };
 }
 
 /**
- * Checks the project against its rules. Unreadable files are reported as problems in the result.
+ * Checks one project against the given rules. To apply those of all projects, use `checkRepository`.
+ * Unreadable files are reported as problems in the result.
  * @throws HubError if Git can't determine what changed
  */
 export async function checkProject(
@@ -150,8 +167,8 @@ export async function checkProject(
   options: ProjectCheckOptions = {},
 ): Promise<ProjectCheck> {
   const root = fs.realpathSync.native(projectRoot);
-  const changes = toProjectChanges(root, options.selection ?? (await listSelection(root, options)));
-  const unreachable = await findUnreachablePaths(root, options.paths ?? []);
-  const check = await checkChanges(changes, rules, options).catch(explainPartialClone(root, changes.baselines));
-  return { ...check, problems: [...unreachable, ...check.problems] };
+  const selection = options.selection ?? (await listSelection(root, options));
+  const changes = toProjectChanges(root, selection);
+  const history = options.history ?? createBranchHistory(root, selection, options);
+  return checkChanges(changes, rules, { ...options, history }).catch(explainPartialClone(root, changes.baselines));
 }

@@ -70,7 +70,7 @@ export async function listSelection(root: string, options: SelectionOptions): Pr
 }
 
 /** Returns a function that makes a path relative to a folder. macOS may spell the folder's name in decomposed form. */
-function createRelativizer(folder: string): (file: string) => string {
+export function createRelativizer(folder: string): (file: string) => string {
   if (folder === '') return (file) => file;
   const prefix = `${folder.normalize('NFC')}/`;
   const depth = folder.split('/').length;

@@ -1,7 +1,7 @@
 /** Finds the projects that an open document belongs to. */
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findProject, findRepositoryRoot } from '../../../core/client/project/project-directory';
+import { listEnclosingProjects } from '../../../core/client/rules/rule-projects';
 import { userHome } from '../../../core/machine/files/platform';
 
 /** VS Code uses the `untitled` scheme for a file that has a path but was never saved. */
@@ -16,17 +16,11 @@ export function getDocumentPath(uri: string): string | undefined {
 }
 
 /**
- * Returns the roots of the projects that contain a file, nearest first. All of their rules apply, because `ctx check`
- * in an outer project also checks the files of nested projects.
+ * Returns the roots of the projects that contain a file, nearest first. All of their rules apply, as in `ctx check`.
  * @throws HubError if a folder can't be read
  */
-export function findEnclosingProjects(file: string): string[] {
-  const home = userHome(process.env);
-  const root = findProject(path.dirname(file), home)?.root;
-  if (root === undefined) return [];
-  const isOutermost = [findRepositoryRoot(root), path.resolve(home), path.dirname(root)].includes(root);
-  return isOutermost ? [root] : [root, ...findEnclosingProjects(root)];
-}
+export const findEnclosingProjects = (file: string): string[] =>
+  listEnclosingProjects(path.dirname(file), userHome(process.env));
 
 export function isWithinFolder(folder: string, file: string): boolean {
   const relative = path.relative(folder, file);

@@ -1,0 +1,104 @@
+/** Reads what the rules about changes and commits need from Git. Paths are relative to the repository. */
+import { onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
+import { normalizeNewlines } from '../../rules/decode';
+import type { BranchCommit } from '../../rules/evaluate-change';
+import { PLAIN_LOG } from '../project/git';
+import { readGit, splitNul, tryGit } from '../project/git-stream';
+import { type FileSelection, listSelection, type SelectionOptions } from './project-changes';
+
+export interface LoggedCommit extends BranchCommit {
+  readonly parents: readonly string[];
+  /** In seconds since the epoch. Amending or rebasing a commit keeps this time. */
+  readonly authorTime: number;
+}
+
+export interface Branch {
+  readonly selection: FileSelection;
+  readonly commits: readonly LoggedCommit[];
+}
+
+/** Each part is read once, when a rule first needs it, and can serve all projects in the repository. */
+export interface BranchHistory {
+  /** The commits that are part of the checked change, oldest first. */
+  readonly readCommits: () => Promise<readonly LoggedCommit[]>;
+  /** The whole branch, or undefined if Git can't tell where it starts. */
+  readonly readBranch: () => Promise<Branch | undefined>;
+}
+
+const USUAL_DEFAULT_BRANCHES = ['main', 'master', 'trunk', 'develop'];
+const LOG_FIELDS = ['%H', '%P', '%at', '%an', '%ae', '%B'];
+
+/** Reads commits with their files, oldest first. @param revisions arguments for `git log` */
+export async function readCommitLog(repository: string, revisions: readonly string[]): Promise<LoggedCommit[]> {
+  const format = ['-z', `--format=%x00${LOG_FIELDS.join('%x00')}`, '--encoding=UTF-8', '--reverse', '--topo-order'];
+  const files = ['--name-only', '--no-renames', '--root'];
+  const fields = splitNul(await readGit(repository, [...PLAIN_LOG, ...format, ...files, ...revisions, '--']));
+  const commits: LoggedCommit[] = [];
+  // Each record is an empty field, the fields of the format, and the files.
+  for (let start = 1; start < fields.length;) {
+    const next = fields.indexOf('', start + LOG_FIELDS.length);
+    const end = next === -1 ? fields.length : next;
+    const [id = '', ids = '', time, authorName = '', authorEmail = '', body = '', ...paths] = fields.slice(start, end);
+    const parents = ids === '' ? [] : ids.split(' ');
+    commits.push({
+      id,
+      parents,
+      isMerge: parents.length > 1,
+      authorTime: Number(time),
+      authorName,
+      authorEmail,
+      message: normalizeNewlines(body).trimEnd(),
+      files: paths.map((file, index) => (index === 0 ? file.replace(/^\n/, '') : file)),
+    });
+    start = end + 1;
+  }
+  return commits;
+}
+
+/** Returns the full name of the default branch: the remote's if there is one, and otherwise the local one. */
+async function findDefaultBranch(repository: string): Promise<string | undefined> {
+  const [refList = '', remoteList = '', configured] = await Promise.all([
+    tryGit(repository, ['for-each-ref', '--format=%(refname)', 'refs/heads', 'refs/remotes']),
+    tryGit(repository, ['remote']),
+    tryGit(repository, ['config', '--get', 'init.defaultBranch']),
+  ]);
+  const refs = new Set(refList.split('\n'));
+  const remotes = remoteList.split('\n').filter((name) => name !== '');
+  const remote = remotes.includes('origin') ? 'origin' : remotes[0];
+  const names = [...(configured === undefined ? [] : [configured]), ...USUAL_DEFAULT_BRANCHES];
+  const candidates = [
+    ...(remote === undefined ? [] : ['HEAD', ...names].map((name) => `refs/remotes/${remote}/${name}`)),
+    ...names.map((name) => `refs/heads/${name}`),
+    ...(remote === undefined && refs.size === 1 ? refs : []),
+  ];
+  return candidates.find((ref) => refs.has(ref));
+}
+
+/** Reads the commits since the baselines, except for the merge that a code host creates to test a pull request. */
+async function readCommitsSince(repository: string, baselines: readonly string[]): Promise<LoggedCommit[]> {
+  const commits = await readCommitLog(repository, ['HEAD', ...baselines.map((commit) => `^${commit}`)]);
+  const tip = commits.at(-1);
+  const isTestMerge = tip?.isMerge === true && !commits.some(({ id }) => id === tip.parents[0]);
+  return isTestMerge ? commits.slice(0, -1) : commits;
+}
+
+/** @param root the folder that `selection` was listed for */
+export function createBranchHistory(root: string, selection: FileSelection, options: SelectionOptions): BranchHistory {
+  const { top, baselines } = selection;
+  const { base, commit, staged } = options;
+  const readCommits = lazy(async () => {
+    if (commit !== undefined) return readCommitLog(top, ['--max-count=1', commit]);
+    return base === undefined && options.baselines === undefined ? [] : readCommitsSince(top, baselines);
+  });
+  const readBranch = lazy(async (): Promise<Branch | undefined> => {
+    // Before the first commit, the change is all there is.
+    if (base !== undefined || commit !== undefined || baselines.length === 0)
+      return { selection, commits: await readCommits() };
+    const start = await findDefaultBranch(top);
+    if (start === undefined) return undefined;
+    const branch = await listSelection(root, { base: start, staged }).catch(onHubError(() => undefined));
+    return branch && { selection: branch, commits: await readCommitsSince(top, branch.baselines) };
+  });
+  return { readCommits, readBranch };
+}

@@ -1,0 +1,89 @@
+/** Applies the rules about changes and commits to a project. `evaluateChange` decides, and this file feeds it. */
+import type { PathChange } from '../../rules/change-check';
+import {
+  acceptsCommitIgnore,
+  type BranchCommit,
+  type ChangeEvidence,
+  type ChangeFindings,
+  evaluateChange,
+  type FileViolation,
+} from '../../rules/evaluate-change';
+import type { RuleSet } from '../../rules/rule-set';
+import type { BranchHistory } from './branch-history';
+import type { ChangedFile } from './git-changes';
+import { createRelativizer, type ProjectChanges, toProjectChanges } from './project-changes';
+
+/** A possible violation that never affects the exit code. */
+export interface ChangeNotice extends FileViolation {
+  /** Why it doesn't count. */
+  readonly reason: string;
+}
+
+export interface BranchCheck extends ChangeFindings {
+  readonly notices: readonly ChangeNotice[];
+}
+
+export interface BranchCheckOptions extends Pick<ChangeEvidence, 'isSelected' | 'isRuleFile'> {
+  readonly history: BranchHistory;
+  /** Whether the work is finished, so that no later commit will meet a rule. */
+  readonly isComplete: boolean;
+  readonly textViolations: readonly FileViolation[];
+}
+
+const MET_LATER = 'a later commit can do that';
+const NO_MERGE_BASE =
+  'not counted, because there is no merge base with the default branch: fetch its history, or use --base';
+
+const isInProject = (file: string): boolean => !file.startsWith('../');
+
+function toPathChanges({ path, status, previous }: ChangedFile): PathChange[] {
+  if (status !== 'renamed')
+    return [{ path, type: ({ added: 'add', edited: 'edit', deleted: 'delete' } as const)[status] }];
+  const before = previous[0]?.path ?? path;
+  // The file has only moved along with its project.
+  if (before === path) return [];
+  return [...(isInProject(before) ? [{ path: before, type: 'delete' } as const] : []), { path, type: 'add' }];
+}
+
+/** Keeps the commits that change the project. A commit without files belongs to the project at the repository root. */
+function toProjectCommits(commits: readonly BranchCommit[], folder: string): BranchCommit[] {
+  const toProjectPath = createRelativizer(folder);
+  return commits
+    .map((commit) => ({ ...commit, files: commit.files.map(toProjectPath).filter(isInProject) }))
+    .filter(({ files }) => folder === '' || files.length > 0);
+}
+
+/** @returns findings whose `violations` include the text violations that no commit message excuses */
+export async function checkBranch(
+  set: RuleSet,
+  { root, folder, files, isWholeFiles }: ProjectChanges,
+  { history, isComplete, ...options }: BranchCheckOptions,
+): Promise<BranchCheck> {
+  if (isWholeFiles || !set.rules.some(({ checks }) => checks.some(acceptsCommitIgnore))) {
+    const nothing = { commitViolations: [], commitIgnores: [], checkedPaths: [], checkedCommits: [], notices: [] };
+    return { ...nothing, violations: options.textViolations };
+  }
+  const commits = toProjectCommits(await history.readCommits(), folder);
+  const evidence: ChangeEvidence = { ...options, files: files.flatMap(toPathChanges), commits };
+  const alone = evaluateChange(set, evidence);
+  // The branch can only excuse, so most checks don't need to read it.
+  if (!alone.violations.some(({ check }) => acceptsCommitIgnore(check))) return { ...alone, notices: [] };
+
+  const found = await history.readBranch();
+  const branch = found && {
+    files: toProjectChanges(root, found.selection).files.flatMap(toPathChanges),
+    commits: toProjectCommits(found.commits, folder),
+  };
+  const findings = evaluateChange(set, { ...evidence, branch });
+  const findReason = ({ check, changes = [] }: FileViolation): string | undefined => {
+    if (isComplete || check.subject !== 'change') return undefined;
+    if (check.canBeMetLater === true) return MET_LATER;
+    // The edited or deleted file may be one that the branch itself added.
+    return branch === undefined && changes.some(({ type }) => type !== 'add') ? NO_MERGE_BASE : undefined;
+  };
+  const notices = findings.violations.flatMap((violation) => {
+    const reason = findReason(violation);
+    return reason === undefined ? [] : [{ ...violation, reason }];
+  });
+  return { ...findings, notices, violations: findings.violations.filter((item) => findReason(item) === undefined) };
+}

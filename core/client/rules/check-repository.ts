@@ -1,0 +1,117 @@
+/** Checks a folder against the rules of all projects in it and around it. Git lists the changes only once. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { checkRuleExamples } from '../../rules/check';
+import { findRepositoryRoot } from '../project/project-directory';
+import { createBranchHistory } from './branch-history';
+import { checkProject, type ProjectCheck, type ProjectCheckOptions } from './check-project';
+import { isFolderIgnored } from './git-changes';
+import { hasRuleFiles } from './has-rule-files';
+import { loadProjectRules, type ProjectRules } from './load-rules';
+import { mergeChecks, rebaseCheck } from './merge-checks';
+import { createPathFilter, type FileSelection, findUnreachablePaths, listSelection } from './project-changes';
+import {
+  findProjectsOfFiles,
+  findWorkspaceRoot,
+  isInsideFolder,
+  listEnclosingProjects,
+  listNestedProjects,
+} from './rule-projects';
+
+export interface RepositoryCheckOptions extends Omit<ProjectCheckOptions, 'selection' | 'history'> {
+  /** The user's home folder, where the search for enclosing projects stops. */
+  readonly home: string;
+  /** Loads one project's rules. Defaults to `loadProjectRules`. */
+  readonly loadRules?: (root: string) => ProjectRules | Promise<ProjectRules>;
+}
+
+/** The findings of all projects, including problems in their rule files. Paths are relative to the checked folder. */
+export interface RepositoryCheck extends ProjectCheck {
+  readonly hasRules: boolean;
+}
+
+/** Lists the files, and returns the folder that they were listed for and the projects around `root` that see them. */
+async function selectFiles(root: string, { home, paths = [], ...options }: RepositoryCheckOptions) {
+  const outer = listEnclosingProjects(root, home).filter((project) => project !== root && hasRuleFiles(project));
+  const leavesRoot = !paths.every(isInsideFolder);
+  const repository = findRepositoryRoot(root);
+  if (repository === undefined && !leavesRoot) {
+    // Walking an outer project could take long, and its other files don't matter without Git.
+    const { files, ...selection } = await listSelection(root, options);
+    const top = outer.at(-1) ?? root;
+    const rebased = files.map((file) => ({ ...file, path: path.posix.join(toRelativePath(top, root), file.path) }));
+    return { outer, listed: root, selection: { ...selection, top, files: rebased } };
+  }
+  const isAlone =
+    !leavesRoot &&
+    (outer.length === 0 || (await isFolderIgnored(repository ?? root, toRelativePath(repository ?? root, root))));
+  // An untracked file anywhere in an outer project can meet its `requireChange`.
+  const listed = isAlone ? root : (findWorkspaceRoot(root, home) ?? root);
+  return { outer: isAlone ? [] : outer, listed, selection: await listSelection(listed, options) };
+}
+
+/** Finds the projects that hold a selected file. That includes a project whose rules the change deletes. */
+function findChangedProjects({ top, files }: FileSelection, targets: readonly string[]): string[] {
+  const isSelected = createPathFilter(targets.map((target) => toRelativePath(top, target)));
+  const paths = files.flatMap((file) => [file, ...file.previous].map((version) => version.path)).filter(isSelected);
+  const emptied = files
+    .filter(({ status, path: file }) => status === 'deleted' && isSelected(file))
+    .flatMap(({ path: file }) => /^(.+)\/\.context\/(?:rules|followed)\b/.exec(file)?.[1] ?? [])
+    .map((folder) => path.join(top, folder));
+  return [...findProjectsOfFiles(top, paths), ...emptied.filter((folder) => fs.existsSync(folder))];
+}
+
+/** Makes the selected paths relative to a project. A path that contains the project selects all of it. */
+const toProjectPaths = (project: string, targets: readonly string[]): string[] =>
+  targets.flatMap((target) => {
+    if (isInsideFolder(toRelativePath(target, project))) return [''];
+    const relative = toRelativePath(project, target);
+    return isInsideFolder(relative) ? [relative] : [];
+  });
+
+/**
+ * Checks the files in `folder`, or `options.paths`, which are relative to it and may lead to other projects.
+ * @param folder a project, or the root of a repository
+ * @throws HubError if Git can't determine what changed
+ */
+export async function checkRepository(folder: string, options: RepositoryCheckOptions): Promise<RepositoryCheck> {
+  const { loadRules = loadProjectRules, paths = [] } = options;
+  const root = fs.realpathSync.native(folder);
+  const targets = paths.length === 0 ? [root] : paths.map((file) => path.join(root, file));
+  const { outer, listed, selection } = await selectFiles(root, options);
+  const history = createBranchHistory(listed, selection, options);
+  // The nearest project comes first, so that it reports a rule that several projects have.
+  const projects = [...new Set([root, ...outer, ...findChangedProjects(selection, targets)])].sort(
+    (a, b) => b.length - a.length || (a < b ? -1 : 1),
+  );
+
+  const checks: ProjectCheck[] = [];
+  let hasRules = false;
+  for (const project of projects) {
+    const selected = toProjectPaths(project, targets);
+    if (selected.length === 0 && project !== root) continue;
+    const rules = await loadRules(project);
+    hasRules ||= rules.set.rules.length > 0;
+    if (selected.length === 0) continue;
+    const check = await checkProject(project, rules, { ...options, paths: selected, selection, history });
+    const problems = [...rules.problems, ...rules.localRules.flatMap(checkRuleExamples), ...check.problems];
+    const rebase = (file: string): string => toRelativePath(root, path.join(project, file));
+    checks.push(project === root ? { ...check, problems } : rebaseCheck({ ...check, problems }, rebase));
+  }
+
+  const requested = paths.map((file) => toRelativePath(listed, path.join(root, file)));
+  const unreachable = (await findUnreachablePaths(listed, requested)).map((problem) => ({
+    ...problem,
+    file: toRelativePath(root, path.join(listed, problem.file)),
+  }));
+  const merged = mergeChecks(checks);
+  const isSelected = createPathFilter(targets.map((target) => toRelativePath(selection.top, target)));
+  return {
+    ...merged,
+    isWholeFiles: selection.isWholeFiles,
+    selectedFiles: selection.files.filter((file) => file.hasContent && isSelected(file.path)).length,
+    problems: [...unreachable, ...merged.problems],
+    hasRules: hasRules || (await listNestedProjects(root)).length > 0,
+  };
+}

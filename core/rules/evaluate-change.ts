@@ -1,0 +1,200 @@
+/** Evaluates the rules about changes and commits. It reads nothing, so it can also be replayed over past commits. */
+import { groupBy } from '../base/group-by';
+import { toSingleLine } from '../entry/untrusted-text';
+import type { ChangeCheck, CheckedChange, PathChange } from './change-check';
+import { createFileViolation, type RuleIgnore, type RuleViolation } from './check';
+import type { Check } from './check-kind';
+import { type CheckedCommit, type CommitCheck, UPDATE_AUTHOR } from './commit-check';
+import { findIgnoreComments } from './ignore-comments';
+import { MAX_LINES_KIND } from './max-lines-check';
+import { refersToRule, type Rule } from './model';
+import { findRuleException, type RuleSet } from './rule-set';
+
+export interface BranchCommit extends CheckedCommit {
+  readonly id: string;
+  /** The project's files that the commit changes. Empty for a merge. */
+  readonly files: readonly string[];
+}
+
+export interface FileViolation extends RuleViolation {
+  readonly file: string;
+  /** The changes that cause the violation, if the check is about the change instead of the file's text. */
+  readonly changes?: readonly PathChange[];
+}
+
+/** All paths are relative to the project. */
+export interface ChangeEvidence {
+  /** The change to judge. */
+  readonly files: readonly PathChange[];
+  /** The commits to judge. */
+  readonly commits: readonly BranchCommit[];
+  /** The branch that the change is part of. Defaults to the change itself. */
+  readonly branch?: { readonly files: readonly PathChange[]; readonly commits: readonly BranchCommit[] } | undefined;
+  /** The violations in the files' text, some of which a commit message can excuse. */
+  readonly textViolations?: readonly FileViolation[];
+  /** Limits the report, but not the evidence. */
+  readonly isSelected?: ((file: string) => boolean) | undefined;
+  readonly isRuleFile?: (file: string) => boolean;
+}
+
+export interface CommitViolation {
+  readonly commit: BranchCommit;
+  readonly rule: Rule;
+  readonly check: CommitCheck;
+  readonly detail: string;
+}
+
+/** A `ctx-ignore` in a commit message. */
+export interface CommitIgnore extends Pick<RuleIgnore, 'reference' | 'reason' | 'state'> {
+  readonly commit: BranchCommit;
+}
+
+export interface ChangeFindings {
+  /** The violations of rules about the change, and the text violations that no commit message excuses. */
+  readonly violations: readonly FileViolation[];
+  readonly commitViolations: readonly CommitViolation[];
+  readonly commitIgnores: readonly CommitIgnore[];
+  /** The selected files that a rule about the change applies to. */
+  readonly checkedPaths: readonly string[];
+  /** The IDs of the commits that a rule about commits applies to. */
+  readonly checkedCommits: readonly string[];
+}
+
+interface MessageIgnore extends Omit<CommitIgnore, 'state'> {
+  /** A marker in the middle of a line may just be prose about ignore comments. */
+  readonly startsLine: boolean;
+  isUsed: boolean;
+}
+
+const SHORT_ID_LENGTH = 7;
+const MAX_SUBJECT_LENGTH = 60;
+
+export const getCommitSubject = ({ message }: CheckedCommit): string => message.split('\n', 1).join('');
+
+/** Names a commit as `git log --oneline` does. */
+export const describeCommit = (commit: BranchCommit): string =>
+  `${commit.id.slice(0, SHORT_ID_LENGTH)} ${toSingleLine(getCommitSubject(commit), MAX_SUBJECT_LENGTH)}`;
+
+export const compareLocations = (
+  a: Pick<FileViolation, 'file' | 'line'>,
+  b: Pick<FileViolation, 'file' | 'line'>,
+): number => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1);
+
+/** Whether a `ctx-ignore` in a commit message applies to a check. Those checks have no line to put a comment on. */
+export const acceptsCommitIgnore = ({ subject, kind }: Check): boolean =>
+  subject !== 'file' || kind === MAX_LINES_KIND.name;
+
+const isUpdateCommit = ({ authorEmail }: CheckedCommit): boolean => authorEmail === UPDATE_AUTHOR.email;
+
+const readIgnores = (commit: BranchCommit): MessageIgnore[] =>
+  findIgnoreComments(commit.message.split('\n')).map(({ rule: reference, reason, start }) => ({
+    commit,
+    reference,
+    reason,
+    startsLine: start === 0,
+    isUsed: false,
+  }));
+
+/** Marks the ignores that name a rule as used. @returns whether there is one */
+function useIgnores(ignores: readonly MessageIgnore[] | undefined, rule: Rule): boolean {
+  const matching = (ignores ?? []).filter(({ reference, reason }) => reason !== '' && refersToRule(reference, rule));
+  for (const ignore of matching) ignore.isUsed = true;
+  return matching.length > 0;
+}
+
+function groupByFile(ignores: readonly MessageIgnore[]): Map<string, MessageIgnore[]> {
+  const pairs = ignores.flatMap((ignore) => ignore.commit.files.map((file) => ({ file, ignore })));
+  return new Map(
+    [...groupBy(pairs, ({ file }) => file)].map(([file, group]) => [file, group.map(({ ignore }) => ignore)]),
+  );
+}
+
+const appliesToFile = (set: RuleSet, rule: Rule, file: string): boolean =>
+  rule.matchesPath(file.normalize('NFC')) && findRuleException(set, rule, file) === undefined;
+
+/** A merge or an empty commit has no files, so only a rule without globs applies to it. */
+const appliesToCommit = (set: RuleSet, rule: Rule, { files }: BranchCommit): boolean =>
+  files.length === 0
+    ? rule.scope === 'always' && findRuleException(set, rule) === undefined
+    : files.some((file) => appliesToFile(set, rule, file));
+
+/** Lists the files that only ctx's own update commits change. Nobody can add a release note to those. */
+function findUpdatedFiles(commits: readonly BranchCommit[]): Set<string> {
+  const files = new Set(commits.filter(isUpdateCommit).flatMap((commit) => commit.files));
+  for (const commit of commits) if (!isUpdateCommit(commit)) for (const file of commit.files) files.delete(file);
+  return files;
+}
+
+function checkFiles(set: RuleSet, evidence: ChangeEvidence, ignores: readonly MessageIgnore[]) {
+  const { files, branch = evidence, textViolations = [], isSelected = () => true, isRuleFile = () => false } = evidence;
+  const byPath = (changes: readonly PathChange[]) => new Map(changes.map(({ path, type }) => [path, type]));
+  const context: Omit<CheckedChange, 'files'> = { change: byPath(files), branch: byPath(branch.files) };
+  const ignoresByFile = groupByFile(ignores);
+  const isIgnored = (rule: Rule, file: string): boolean => useIgnores(ignoresByFile.get(file), rule);
+  const updated = findUpdatedFiles(evidence.commits);
+  const selected = files
+    .filter(({ path }) => isSelected(path) && !updated.has(path))
+    .sort((a, b) => (a.path < b.path ? -1 : 1));
+  const checkedPaths = new Set<string>();
+
+  const evaluate = (rule: Rule, check: ChangeCheck): FileViolation[] => {
+    // As with patterns, a broad glob such as `*.md` isn't meant for the rule files.
+    const isAboutRules = rule.globs.some((glob) => /^[^!]*\.context\b/.test(glob));
+    const covered = selected.filter(
+      ({ path }) => (isAboutRules || !isRuleFile(path)) && appliesToFile(set, rule, path),
+    );
+    for (const { path } of covered) checkedPaths.add(path);
+    // Evaluate twice, because an ignore counts as used only if there was a violation to excuse.
+    const violating = check.findViolations({ ...context, files: covered }).flatMap(({ changes }) => changes);
+    return check
+      .findViolations({ ...context, files: violating.filter(({ path }) => !isIgnored(rule, path)) })
+      .map(({ changes, detail }) => ({ ...createFileViolation(rule, check, detail), file: changes[0].path, changes }));
+  };
+  const inChange = set.rules.flatMap((rule) =>
+    rule.checks.flatMap((check) => (check.subject === 'change' ? evaluate(rule, check) : [])),
+  );
+  const inText = textViolations.filter(
+    ({ rule, check, file }) => !(acceptsCommitIgnore(check) && isIgnored(rule, file)),
+  );
+  return { violations: [...inText, ...inChange].sort(compareLocations), checkedPaths: [...checkedPaths] };
+}
+
+function checkCommits(set: RuleSet, commits: readonly BranchCommit[], ignores: readonly MessageIgnore[]) {
+  const checks = set.rules.flatMap((rule) =>
+    rule.checks.flatMap((check) => (check.subject === 'commit' ? [{ rule, check }] : [])),
+  );
+  const ignoresByCommit = groupBy(ignores, ({ commit }) => commit.id);
+  const targets = commits
+    .filter((commit) => !isUpdateCommit(commit))
+    .flatMap((commit) =>
+      checks.filter(({ rule }) => appliesToCommit(set, rule, commit)).map((item) => ({ ...item, commit })),
+    );
+  const commitViolations = targets
+    .flatMap((target) => target.check.findViolations(target.commit).map(({ detail }) => ({ ...target, detail })))
+    .filter(({ commit, rule }) => !useIgnores(ignoresByCommit.get(commit.id), rule));
+  return { commitViolations, checkedCommits: [...new Set(targets.map(({ commit }) => commit.id))] };
+}
+
+/** Finds the violations of `forbidChange`, `requireChange`, `forbidCommit` and `requireCommit`, in linear time. */
+export function evaluateChange(set: RuleSet, evidence: ChangeEvidence): ChangeFindings {
+  const { isSelected, branch } = evidence;
+  const commits = evidence.commits.filter(({ files }) => isSelected === undefined || files.some(isSelected));
+  const allCommits = new Map([...(branch?.commits ?? []), ...evidence.commits].map((commit) => [commit.id, commit]));
+  const ignores = [...allCommits.values()].flatMap(readIgnores);
+  const inFiles = checkFiles(set, evidence, ignores);
+  const inCommits = checkCommits(set, commits, ignores);
+
+  // An ignore may be meant for a file that isn't selected, or for another project. So a name that isn't a rule here is
+  // worth a warning only if it could be a misspelling that left a violation standing.
+  const judged = new Set(commits.filter(({ files }) => files.every(isSelected ?? (() => true))).map(({ id }) => id));
+  const hasViolations = inFiles.violations.length + inCommits.commitViolations.length > 0;
+  const isMistake = ({ commit, reference, startsLine }: MessageIgnore): boolean =>
+    startsLine && judged.has(commit.id) && (hasViolations || set.rules.some((rule) => refersToRule(reference, rule)));
+  const commitIgnores = ignores
+    .filter((ignore) => ignore.isUsed || isMistake(ignore))
+    .map(({ commit, reference, reason, isUsed }): CommitIgnore => {
+      const state = isUsed ? 'used' : reason === '' ? 'no-reason' : 'unused';
+      return { commit, reference, reason, state };
+    });
+  return { ...inFiles, ...inCommits, commitIgnores };
+}

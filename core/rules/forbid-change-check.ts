@@ -1,0 +1,52 @@
+/** `forbidChange`: files that must not be added, edited or deleted. */
+import { HubError } from '../base/errors';
+import type { ChangeCheck, PathChange } from './change-check';
+import type { CheckKind } from './check-kind';
+import { readSettingText, readSettingYaml, type RuleSetting } from './front-matter';
+
+type ChangeType = PathChange['type'];
+
+const TYPES: readonly ChangeType[] = ['add', 'edit', 'delete'];
+const SPELLINGS: Readonly<Record<ChangeType, RegExp>> = {
+  add: /^(?:add(?:ed)?|created?)$/i,
+  edit: /^(?:edit(?:ed)?|modify|modified)$/i,
+  delete: /^(?:deleted?|removed?)$/i,
+};
+const DETAILS: Readonly<Record<ChangeType, string>> = {
+  add: 'This file must not be added.',
+  edit: 'This file must not be edited.',
+  delete: 'This file must not be deleted or renamed.',
+};
+
+function readTypes(setting: RuleSetting): ChangeType[] {
+  const value = readSettingYaml(setting);
+  const text = Array.isArray(value)
+    ? value.map((item) => (typeof item === 'string' ? item : '?')).join()
+    : readSettingText(setting);
+  const words = text.split(/[\s,]+/).filter((word) => word !== '');
+  if (words.length === 0 || words.some((word) => !TYPES.some((type) => SPELLINGS[type].test(word)))) {
+    throw new HubError('bad_data', 'Expected a list of add, edit and delete. A rename counts as a delete and an add.');
+  }
+  return TYPES.filter((type) => words.some((word) => SPELLINGS[type].test(word)));
+}
+
+const createCheck = (types: readonly ChangeType[]): ChangeCheck => ({
+  subject: 'change',
+  kind: 'forbidChange',
+  value: types,
+  description: `Forbids these changes: ${types.join(', ')}`,
+  pattern: types.join(', '),
+  size: 0,
+  // A file that the branch itself added can still be edited or deleted, and undoing a change is always allowed.
+  findViolations: ({ files, branch }) =>
+    files
+      .filter(({ path, type }) => types.includes(type) && branch.get(path) === type)
+      .map((change) => ({ changes: [change], detail: DETAILS[change.type] })),
+});
+
+export const FORBID_CHANGE_KIND: CheckKind = {
+  name: 'forbidChange',
+  summary: 'The changes that are not allowed for these files: add, edit or delete.',
+  snippet: '[${1:edit, delete}]',
+  read: (setting) => [createCheck(readTypes(setting))],
+};

@@ -1,0 +1,32 @@
+/** `forbidCommit`: a pattern that no commit message may contain. */
+import { toSingleLine } from '../entry/untrusted-text';
+import type { CheckKind } from './check-kind';
+import type { CommitCheck } from './commit-check';
+import { readCommitPatterns } from './commit-patterns';
+import type { Pattern } from './patterns';
+
+const MAX_QUOTE_LENGTH = 120;
+
+const createCheck = (pattern: Pattern): CommitCheck => ({
+  subject: 'commit',
+  kind: 'forbidCommit',
+  value: pattern.source,
+  description: `Forbids in commit messages: ${pattern.source}`,
+  pattern: pattern.source,
+  size: pattern.size,
+  findViolations: ({ message }) => {
+    const match = pattern.find(message);
+    if (match === undefined) return [];
+    const lineStart = message.slice(0, match.start).lastIndexOf('\n') + 1;
+    const start = Math.max(lineStart, match.start - MAX_QUOTE_LENGTH / 2);
+    const [line = ''] = message.slice(start).split('\n', 1);
+    return [{ detail: `The message contains: ${toSingleLine(line.toWellFormed(), MAX_QUOTE_LENGTH)}` }];
+  },
+});
+
+export const FORBID_COMMIT_KIND: CheckKind = {
+  name: 'forbidCommit',
+  summary: 'An RE2 pattern that no commit message may contain.',
+  snippet: "'${1:pattern}'",
+  read: (setting, compiler) => readCommitPatterns('forbidCommit', setting, compiler).map(createCheck),
+};

@@ -1,0 +1,38 @@
+/** `maxLines`: the most lines that a file may have. */
+import { HubError } from '../base/errors';
+import type { CheckKind, FileCheck } from './check-kind';
+import { readSettingText, type RuleSetting } from './front-matter';
+
+/** Accepts `1000`, `1,000` and `1_000`. */
+function readLimit(setting: RuleSetting): number {
+  const text = readSettingText(setting);
+  if (/^[1-9](?:\d{0,8}|\d{0,2}(?:[,_]\d{3}){1,2})$/.test(text)) return Number(text.replaceAll(/[,_]/g, ''));
+  throw new HubError('bad_data', 'Expected a whole number greater than 0, such as 500.');
+}
+
+/** Counts without splitting, because most files are within the limit and their lines are never needed. */
+function countLines(text: string): number {
+  let count = text === '' || text.endsWith('\n') ? 0 : 1;
+  for (let index = text.indexOf('\n'); index !== -1; index = text.indexOf('\n', index + 1)) count++;
+  return count;
+}
+
+const createCheck = (limit: number): FileCheck => ({
+  subject: 'file',
+  kind: 'maxLines',
+  value: String(limit),
+  description: `Maximum lines: ${limit}`,
+  pattern: String(limit),
+  size: 0,
+  findViolations: ({ text }) => {
+    const amount = countLines(text);
+    return amount > limit ? [{ detail: `This file has ${amount} lines, and the limit is ${limit}.`, amount }] : [];
+  },
+});
+
+export const MAX_LINES_KIND: CheckKind = {
+  name: 'maxLines',
+  summary: 'The most lines that a file may have. A file that is already longer may not grow.',
+  snippet: '${1:500}',
+  read: (setting) => [createCheck(readLimit(setting))],
+};

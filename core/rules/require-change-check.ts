@@ -1,0 +1,39 @@
+/** `requireChange`: if a file that the rule applies to changes, one of these files must be added or edited too. */
+import { HubError } from '../base/errors';
+import { pluralize } from '../base/units';
+import type { ChangeCheck, CheckedChange } from './change-check';
+import type { CheckCompiler, CheckKind } from './check-kind';
+import { readSettingGlobs } from './front-matter';
+
+function createCheck(globs: readonly string[], { compileGlobs }: CheckCompiler): ChangeCheck {
+  // `true` is a valid file name, but its author expects something else.
+  if (globs.every((glob) => /^(?:!|(?:true|false)$)/i.test(glob))) {
+    throw new HubError('bad_data', "Expected the files that must also change, such as 'CHANGELOG.md'.");
+  }
+  const { matches, size } = compileGlobs(globs);
+  const pattern = globs.join(', ');
+  const isMetBy = (changes: CheckedChange['branch']): boolean =>
+    [...changes].some(([path, type]) => type !== 'delete' && matches(path.normalize('NFC')));
+  return {
+    subject: 'change',
+    kind: 'requireChange',
+    value: globs,
+    description: `Requires a change to: ${pattern}`,
+    pattern,
+    size,
+    canBeMetLater: true,
+    findViolations: ({ files, change, branch }) => {
+      const [first, ...others] = files.filter(({ path }) => branch.has(path));
+      if (first === undefined || isMetBy(change) || isMetBy(branch)) return [];
+      const changed = others.length === 0 ? 'This file' : `This file and ${pluralize(others.length, 'other')}`;
+      return [{ changes: [first, ...others], detail: `${changed} changed, so also add or edit: ${pattern}` }];
+    },
+  };
+}
+
+export const REQUIRE_CHANGE_KIND: CheckKind = {
+  name: 'requireChange',
+  summary: 'Globs. If a file that the rule applies to changes, one of these files must be added or edited too.',
+  snippet: "'${1:CHANGELOG.md}'",
+  read: (setting, compiler) => [createCheck(readSettingGlobs(setting), compiler)],
+};
