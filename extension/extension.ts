@@ -88,6 +88,15 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     void language.notifyShares({ root: project.paths.root, project: project.origin, states: project.shares.states });
     void showFirstRunOffers(app, project);
   });
+  rules.workspace.onDidChange(() => {
+    for (const project of projects.all) {
+      const sources = rules.workspace.byRoot(project.id)?.snapshot.sources ?? [];
+      feed.setFollowed(
+        project,
+        sources.flatMap((source) => source.project ?? []),
+      );
+    }
+  });
   closing = () => Promise.all([projects.close(), language.close()]);
   followLocalHub(app);
   const handleUri = ({ path: action, query }: vscode.Uri): void => {

@@ -6,6 +6,7 @@ import {
   loadEntriesWithReplacements,
   type ProjectEntry,
 } from '../../core/client/query/load-entries';
+import { loadRuleEntries } from '../../core/client/query/rule-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
@@ -53,8 +54,12 @@ export const collectEntries = async (...args: Parameters<typeof collectListing>)
 export const stripProjectPrefix = (named: string, project: string): string =>
   named.startsWith(`${project}/`) ? named.slice(project.length + 1) : named;
 
-/** Resolves an entry reference that the user typed. @returns the requested version and the newest version */
-export async function resolveEntryVersions(named: string, { io }: Context) {
+/**
+ * Resolves an entry reference that the user typed.
+ * @param includesRuleFiles also finds the rules that `ctx list rule` reads from the project's files
+ * @returns the requested version and the newest version
+ */
+export async function resolveEntryVersions(named: string, { io }: Context, includesRuleFiles = false) {
   const { env, cwd } = io;
   const paths = await requireReadableProject(cwd, env);
   const place = { reader: await syncBeforeRead(paths, io), project: await resolveProjectName(paths, { io }), env };
@@ -62,6 +67,9 @@ export async function resolveEntryVersions(named: string, { io }: Context) {
   const find = async (id: string): Promise<ProjectEntry> => {
     const [found] = await findEntriesByReference([id], paths, wanted);
     if (found !== undefined) return found;
+    const rules = includesRuleFiles ? (await loadRuleEntries(paths.root, place.project)).entries : [];
+    const rule = rules.find((entry) => (entry.name ?? entry.id) === id);
+    if (rule !== undefined) return rule;
     await warnIfNeverConnected(paths, io);
     throw new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". Run "ctx list" to see all IDs.`);
   };

@@ -3,12 +3,15 @@ import type { Command } from 'commander';
 import { normalizeProjectName } from '../../core/client/project/project-name';
 import { requireReadableProject } from '../../core/client/query/reader-project';
 import { searchEntries } from '../../core/client/query/entry-search';
+import type { ProjectEntry } from '../../core/client/query/load-entries';
+import { loadRuleEntries, withUnlistedRules } from '../../core/client/query/rule-entries';
 import { formatLocalDate } from '../../core/markdown/draft';
 import { ENTRY_TYPES, getTitle, isCalendarDay } from '../../core/entry/entry';
+import { ENTRY_KINDS, toEntryType } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { parseAllWordsQuery, parseQuery } from '../../core/search/search';
-import { addSourceOptions, type BrowseOptions, parseLimit, parseType } from '../common/entry-options';
+import { addSourceOptions, type BrowseOptions, parseKind, parseLimit } from '../common/entry-options';
 import { formatEntryLines, toEntryJson } from '../common/entry-output';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
 import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
@@ -54,10 +57,13 @@ async function search(text: string, options: SearchOptions, context: CommandCont
   if (text.trim() === '') throw new HubError('usage', 'Search for at least one word.');
   const limit =
     limitText === undefined ? (options.allWords === true ? Infinity : DEFAULT_LIMIT) : parseLimit(limitText);
-  const types = type === undefined ? ENTRY_TYPES : [parseType(type)];
+  const kind = type === undefined ? undefined : parseKind(type);
+  const types = kind === undefined ? ENTRY_TYPES : [toEntryType(kind)];
   const paths = await requireReadableProject(io.cwd, io.env);
   const project = await resolveProjectName(paths, context);
   const received = options.local !== true && wanted !== project;
+  // Reading the rule files would slow down every search, so only a search for rules includes unshared ones.
+  const rules = kind === 'rule' && options.hub !== true ? await loadRuleEntries(paths.root, project) : undefined;
   const scope = {
     project,
     types,
@@ -68,9 +74,11 @@ async function search(text: string, options: SearchOptions, context: CommandCont
     own: options.hub !== true && (wanted === undefined || wanted === project),
     env: io.env,
     note: createNoticePrinter(io),
+    adjust: rules && ((entries: readonly ProjectEntry[]) => withUnlistedRules(entries, rules, !received)),
   };
   const found = await searchEntries(paths, (options.allWords === true ? parseAllWordsQuery : parseQuery)(text), scope, {
     project: wanted === project ? undefined : wanted,
+    kind,
     since: since === undefined ? undefined : parseSince(since),
     superseded: options.all,
     // Fetch one extra result to find out whether there are more.
@@ -108,7 +116,7 @@ Examples:
 export function addTo(program: Command, context: CommandContext): void {
   addSourceOptions(addCommand(program, 'search', 'Search entries from all projects', HELP))
     .argument('<words...>', 'Words or a question to search for')
-    .option('--type <type>', `Only this type: ${ENTRY_TYPES.join(', ')}`)
+    .option('--type <type>', `Only this type: ${ENTRY_KINDS.join(', ')}`)
     .option('--project <name>', 'Only entries from the named project')
     .option('--since <date>', 'Only entries since this date, such as 2026-01-31, or 30d for the last 30 days')
     .option('--all-words', 'Only entries that contain every search word, even as part of a longer word')

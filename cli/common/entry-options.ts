@@ -1,6 +1,7 @@
 /** Command-line options and arguments that select entries. */
 import { Option, type Command } from 'commander';
 import { ENTRY_TYPES, type EntryType, isEntryType } from '../../core/entry/entry';
+import type { EntryKind } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
 import { type JsonFlag, sanitizeLine } from './output';
 
@@ -21,6 +22,9 @@ export function parseType(word: string, others = ''): EntryType {
   if (isEntryType(type)) return type;
   throw new HubError('usage', `"${word}" is not an entry type. The types are: ${ENTRY_TYPES.join(', ')}${others}.`);
 }
+
+/** Like {@link parseType}, but also accepts `rule`. */
+export const parseKind = (word: string): EntryKind => (/^rules?$/i.test(word) ? 'rule' : parseType(word, ', rule'));
 
 export function parseLimit(limit: string): number {
   if (/^[1-9]\d{0,8}$/.test(limit)) return Number(limit);

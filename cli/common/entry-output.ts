@@ -19,7 +19,7 @@ const MARKS = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const;
 export function formatEntryLines(entries: readonly ProjectEntry[], withType: boolean): string[] {
   const originWidth = entries.reduce((width, { origin = '' }) => Math.max(width, origin.length), 0);
   return entries.map((entry) => {
-    const { id, name = id, type, date = '', title, state, origin = '', content } = entry;
+    const { id, name = id, kind, date = '', title, state, origin = '', content } = entry;
     const status = getEntryStatus(entry);
     const doubt = getStaleNote(content) === undefined ? undefined : 'not confirmed';
     const warnings = getWarnings(entry);
@@ -27,7 +27,7 @@ export function formatEntryLines(entries: readonly ProjectEntry[], withType: boo
     const words = info.filter((word) => word !== undefined);
     const columns = [
       name,
-      ...(withType ? [type.padEnd(10)] : []),
+      ...(withType ? [kind.padEnd(10)] : []),
       date.slice(0, 10).padEnd(10),
       ...(originWidth === 0 ? [] : [origin.padEnd(originWidth)]),
       `${words.map((word) => `[${word}] `).join('')}${state === undefined ? '' : MARKS[state]}${toSingleLine(title)}`,

@@ -25,7 +25,7 @@ export const isRuleVersion = ({
   type,
   id,
   supersedes = '',
-}: Pick<StoredEntry, 'type' | 'id' | 'supersedes'>): boolean =>
+}: Pick<StoredEntry, 'type' | 'id'> & { readonly supersedes?: string | undefined }): boolean =>
   type === 'convention' && (isRuleEntryId(id) || isRuleEntryId(supersedes));
 
 /**

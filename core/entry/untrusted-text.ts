@@ -1,5 +1,5 @@
 /** Prepares untrusted text for users and agents by making invisible characters visible. Other text is unchanged. */
-import { getTypeInfo } from './entry-types';
+import { type EntryKind, getKindInfo } from './entry-kind';
 import { type Flag, type StoredEntry, utf8Length } from './entry';
 import { getStaleNote } from './status';
 
@@ -72,6 +72,7 @@ export const escapeLine = (text: string): string => escapeInvisible(text).replac
  * in a code fence, with invisible characters escaped. Rendering takes linear time.
  */
 export type UntrustedEntry = Pick<StoredEntry, 'type' | 'sequence' | 'origin' | 'client' | 'timestamp' | 'content'> & {
+  readonly kind?: EntryKind | undefined;
   readonly flag?: Flag | undefined;
 };
 
@@ -120,7 +121,7 @@ function provenance(entry: UntrustedEntry): string {
     ...(getStaleNote(entry.content) === undefined ? [] : ['not confirmed']),
     ...(entry.flag === undefined ? [] : [entry.flag.kind]),
   ];
-  return [`${getTypeInfo(entry.type).name} ${entry.sequence}`, ...names, day, ...doubts].join(' · ');
+  return [`${getKindInfo(entry.kind ?? entry.type).name} ${entry.sequence}`, ...names, day, ...doubts].join(' · ');
 }
 
 /** Returns a code fence longer than any backtick run in the text, so that the text can't close the fence. */

@@ -31,6 +31,9 @@ export interface Follower {
   readonly version: string;
   /** The number of rules that an update would add, change or remove. */
   readonly outdated: number;
+  /** How many of the source's rules the project follows, and how many the source has. */
+  readonly followed_rules: number;
+  readonly source_rules: number;
   /** Whether the project's repository token published the adoption entry. */
   readonly reviewed: boolean;
   /** The adoption entry's ID and position in the log. */

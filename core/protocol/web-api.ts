@@ -1,4 +1,5 @@
 /** Request and response types for the web UI's API (PROTOCOL.md, section "Web UI"). */
+import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
 import type { Role } from './roles';
 import type { EntryStatus } from '../entry/status';
@@ -46,6 +47,10 @@ export interface EntryRow extends Omit<EntryLink, 'title'> {
 export interface EntryLink {
   readonly sequence: number;
   readonly type: EntryType;
+  /** `rule` for a rule, and otherwise the same as `type`. */
+  readonly kind: EntryKind;
+  /** Whether the entry is a new version of an earlier one. */
+  readonly updated: boolean;
   readonly title: string;
   /** An RFC 3339 timestamp. All times in this API use this format. */
   readonly received_at: string;
@@ -59,6 +64,23 @@ export interface EntryField {
   readonly text: string;
   /** The value as plain text and links, if the field refers to other entries. */
   readonly parts?: readonly (string | EntryLink)[] | undefined;
+}
+
+/** A rule's settings. Every string is untrusted text, with invisible characters escaped. */
+export interface SharedRule {
+  readonly name: string;
+  /** Where the rule is defined in its own project. */
+  readonly file: string;
+  /** The Markdown below the title. */
+  readonly reason: string;
+  readonly scope: 'always' | 'globs' | 'on-demand';
+  readonly globs: readonly string[];
+  /** What is checked, in plain words. */
+  readonly checks: readonly { readonly description: string; readonly message?: string | undefined }[];
+  readonly severity: 'warning' | 'error';
+  readonly examples: { readonly pass: readonly string[]; readonly fail: readonly string[] };
+  /** The entry's whole text, as agents read it. */
+  readonly text: string;
 }
 
 /** A full entry. Invisible characters in untrusted text are escaped. */
@@ -75,6 +97,8 @@ export interface EntryDetail extends EntryLink {
   /** A decision's status field, such as `Accepted`. */
   readonly status?: string | undefined;
   readonly fields: readonly EntryField[];
+  /** Present for a rule whose settings are valid. */
+  readonly rule?: SharedRule | undefined;
   /** The marks that users have set on the entry. */
   readonly flags: readonly ('hidden' | 'outdated' | 'wrong')[];
   readonly warnings: readonly WarningRow[];
@@ -89,6 +113,8 @@ export interface EntryDetail extends EntryLink {
 export interface EntryQuery {
   readonly q: string;
   readonly type?: EntryType | undefined;
+  /** Unlike `type`, this tells rules from conventions. */
+  readonly kind?: EntryKind | undefined;
   readonly project?: string | undefined;
   /** An inclusive date range, as `YYYY-MM-DD`. */
   readonly from?: string | undefined;
@@ -102,8 +128,9 @@ export interface EntryList {
   readonly total: number;
   /** The number of entries that this user may read. */
   readonly all: number;
-  /** The number of matches for each type and each project, largest first. */
+  /** The number of matches for each type, kind and project, largest first. */
   readonly types: readonly (readonly [EntryType, number])[];
+  readonly kinds: readonly (readonly [EntryKind, number])[];
   readonly projects: readonly (readonly [string, number])[];
   readonly rows: readonly EntryRow[];
   /** The full entry for the first row, included to save a request. */
@@ -120,6 +147,7 @@ export interface ProjectRow {
   readonly project: string;
   readonly total: number;
   readonly types: readonly (readonly [EntryType, number])[];
+  readonly kinds: readonly (readonly [EntryKind, number])[];
   /** Entry counts for the last {@link PROJECT_WEEKS} weeks, oldest first. */
   readonly weeks: readonly number[];
   readonly people: readonly string[];
@@ -139,8 +167,15 @@ export interface OverviewRow extends EntryLink {
 export interface Overview {
   /** The number of projects that shared entries during `weeks`. */
   readonly projects: number;
-  /** One year of weeks, oldest first, each with its start date and its entry counts in `ENTRY_TYPES` order. */
-  readonly weeks: readonly { readonly day: string; readonly counts: readonly number[] }[];
+  /**
+   * One year of weeks, oldest first, each with its start date and its entry counts: `counts` in `ENTRY_TYPES` order, and
+   * `kinds` in `ENTRY_KINDS` order.
+   */
+  readonly weeks: readonly {
+    readonly day: string;
+    readonly counts: readonly number[];
+    readonly kinds: readonly number[];
+  }[];
   /** The most recent decisions and conventions that are still current. */
   readonly decided: readonly OverviewRow[];
   /** Entries that need review, most urgent first. */

@@ -168,13 +168,15 @@ function compareFollowers(source: Source, today: string): Map<string, Comparison
   const byProject = groupBy(source.followers, ({ entry }) => entry.origin);
   const compared = [...byProject].map(([project, reports]) => {
     const comparison = reports.map(({ adoption }) => compareAdoption(source, adoption, today)).reduce(mergeComparisons);
-    const { outdated, exceptions } = comparison;
+    const { states, outdated, exceptions } = comparison;
     const { entry, adoption } = reports.reduce((a, b) => (a.entry.sequence > b.entry.sequence ? a : b));
     const follower: Follower = {
       project,
       state: source.kind === 'git' ? 'pinned' : outdated > 0 ? 'behind' : 'current',
       version: adoption.version,
       outdated,
+      followed_rules: states.size,
+      source_rules: source.rules.length,
       reviewed: isReviewedVersion(entry),
       id: entry.id,
       sequence: entry.sequence,

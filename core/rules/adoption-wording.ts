@@ -1,4 +1,5 @@
 /** The wording of the adoption report, shared by the CLI, the web UI and the text of adoption entries. */
+import { pluralize } from '../base/units';
 import type { AdoptionState, Follower, ReportedException } from '../protocol/adoption-api';
 
 export const ADOPTION_LABELS: Readonly<Record<AdoptionState, string>> = {
@@ -24,5 +25,17 @@ export function describeExceptionScope(
   return `off${where}${until === null ? '' : ` until ${until}`}`;
 }
 
-export const describeFollowerState = ({ state, outdated }: Follower): string =>
-  state === 'behind' ? `behind on ${outdated} ${outdated === 1 ? 'rule' : 'rules'}` : ADOPTION_LABELS[state];
+/** Describes a project's state, such as `behind on 2 rules` or `current, follows 1 of 10 rules`. */
+export function describeFollowerState({ state, outdated, followed_rules, source_rules }: Follower): string {
+  const label = state === 'behind' ? `behind on ${pluralize(outdated, 'rule')}` : ADOPTION_LABELS[state];
+  return followed_rules < source_rules ? `${label}, follows ${followed_rules} of ${source_rules} rules` : label;
+}
+
+/**
+ * Describes when and from where a project reported its state. A hub source's version is a position in the log, which
+ * means nothing to a reader, so only a Git commit is shown.
+ */
+export const describeFollowerReport = ({ state, version, reviewed }: Follower, day: string): readonly string[] => [
+  ...(state === 'pinned' ? [`commit ${version}`] : []),
+  `reported ${day}${reviewed ? '' : ' from a working copy'}`,
+];

@@ -1,16 +1,16 @@
 /** The text of a rule on the hub: an ordinary convention that ends with a block of settings (PROTOCOL.md, "Rules"). */
 import { normalizeContent } from '../entry/entry';
+import { RULE_SETTINGS_START } from '../entry/entry-kind';
 import { tryParseJson } from '../base/try-parse-json';
 import { formatRuleSettings, toRuleDefinition } from './format-rule';
 import type { Rule } from './model';
 
-const SETTINGS_START = '\n\n```yaml\nrule: ';
 const SETTINGS_END = '\n```';
 
 export function formatRuleEntry(rule: Rule): string {
   const text = normalizeContent(`${rule.title}\n\n${rule.body}`.toWellFormed().replaceAll('\0', ''));
   const settings = [rule.name, `file: ${JSON.stringify(rule.file)}`, ...formatRuleSettings(toRuleDefinition(rule))];
-  return text + SETTINGS_START + settings.join('\n') + SETTINGS_END;
+  return text + RULE_SETTINGS_START + settings.join('\n') + SETTINGS_END;
 }
 
 export interface RuleEntry {
@@ -24,10 +24,10 @@ export interface RuleEntry {
 
 /** @returns undefined if the content has no settings block */
 export function parseRuleEntry(content: string): RuleEntry | undefined {
-  const start = content.lastIndexOf(SETTINGS_START);
+  const start = content.lastIndexOf(RULE_SETTINGS_START);
   const end = content.lastIndexOf(SETTINGS_END);
-  if (start === -1 || end < start + SETTINGS_START.length) return undefined;
-  const [name = '', fileLine = '', ...settings] = content.slice(start + SETTINGS_START.length, end).split('\n');
+  if (start === -1 || end < start + RULE_SETTINGS_START.length) return undefined;
+  const [name = '', fileLine = '', ...settings] = content.slice(start + RULE_SETTINGS_START.length, end).split('\n');
   const file = tryParseJson(fileLine.replace(/^file: /, ''));
   if (typeof file !== 'string') return undefined;
   const frontMatter = settings.length === 0 ? '' : `---\n${settings.join('\n')}\n---\n`;

@@ -1,5 +1,6 @@
 /** Scores entries with BM25, then selects and orders the results. Loads only as many entries as needed. */
 import { type EntryType, type Flag, getTitle } from '../entry/entry';
+import { type EntryKind, getEntryKind, getPreviewText } from '../entry/entry-kind';
 import { type EntryStatus, getEntryStatus } from '../entry/status';
 import type { Query, TermFinder } from './query';
 import { splitWords } from './words';
@@ -8,6 +9,7 @@ import { splitWords } from './words';
 export interface Searchable {
   readonly id: string;
   readonly type: EntryType;
+  readonly supersedes?: string | undefined;
   /** The first line is the title. */
   readonly content: string;
   /** The source project. Absent for local entries. */
@@ -26,6 +28,8 @@ export interface Searchable {
 
 export interface SearchFilter {
   readonly types?: readonly EntryType[] | undefined;
+  /** Unlike `types`, this tells rules from conventions. */
+  readonly kind?: EntryKind | undefined;
   readonly project?: string | undefined;
   /** Limits results to these projects. */
   readonly origins?: ReadonlySet<string> | undefined;
@@ -69,8 +73,9 @@ export const getSearchLabels = ({ origin = '', section = '', tags = [] }: Search
   [origin, section, ...tags].join(' ');
 
 function passes(entry: Searchable, phrases: readonly RegExp[], filter: SearchFilter): boolean {
-  const { types, project, origins, since, superseded = false } = filter;
+  const { types, kind, project, origins, since, superseded = false } = filter;
   if (types?.includes(entry.type) === false) return false;
+  if (kind !== undefined && getEntryKind(entry) !== kind) return false;
   if (project !== undefined && entry.origin !== project) return false;
   if (origins?.has(entry.origin ?? '') === false) return false;
   if (since !== undefined && (entry.date ?? '') < since) return false;
@@ -167,7 +172,7 @@ export function rank<E extends Searchable>(
       score,
       // Computed lazily, because most long result lists show only titles.
       get line() {
-        return matchingLine(entry.content, question, termsIn);
+        return matchingLine(getPreviewText(getEntryKind(entry), entry.content), question, termsIn);
       },
     });
     if (hits.length >= limit) break;

@@ -80,7 +80,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.filterFeed': () => feed.filterFeed(app),
     'ctxHub.showAllEntries': () => app.feed.arrange(SHOW_ALL),
     'ctxHub.groupByProject': () => app.feed.arrange({ by: 'project' }),
-    'ctxHub.groupByDay': () => app.feed.arrange({ by: 'day' }),
+    'ctxHub.groupByDay': () => app.feed.arrange({ by: 'date' }),
     'ctxHub.feed.openEntry': onRow(feed.openEntry),
     'ctxHub.feed.copyIntoProject': onRow(feed.copyIntoProject),
     'ctxHub.feed.copyEntry': onRow(feed.copyEntry),

@@ -3,9 +3,9 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { flagEntry, retractEntry } from '../../core/client/retract/flag-and-retract';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
-import { ENTRY_TYPES, type EntryName, type StoredEntry } from '../../core/entry/entry';
+import { type EntryName, type StoredEntry } from '../../core/entry/entry';
 import { pluralize } from '../../core/base/units';
-import { getTypeInfo } from '../../core/entry/entry-types';
+import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import {
@@ -180,7 +180,7 @@ interface FilterItem extends vscode.QuickPickItem {
 }
 
 export async function filterFeed({ view, feed }: App): Promise<void> {
-  const { by, unreadOnly, types, projects, hidden } = view.arrangement;
+  const { by, unreadOnly, kinds, projects, hidden } = view.arrangement;
   const origins = view.model.rows.map(({ entry }) => entry.origin);
   const names = [...new Set([...origins, ...projects])].filter((name) => !hidden.includes(name)).sort();
   const separator = (label: string): FilterItem => ({ label, kind: vscode.QuickPickItemKind.Separator });
@@ -188,8 +188,8 @@ export async function filterFeed({ view, feed }: App): Promise<void> {
   const items = [
     choice('Unread only', unreadOnly, () => ({ unreadOnly: true })),
     separator('Types'),
-    ...ENTRY_TYPES.map((type) =>
-      choice(getTypeInfo(type).plural, types.includes(type), (to) => ({ types: [...to.types, type] })),
+    ...ENTRY_KINDS.map((kind) =>
+      choice(getKindInfo(kind).plural, kinds.includes(kind), (to) => ({ kinds: [...to.kinds, kind] })),
     ),
     // List hidden projects first, because the project list can be long.
     ...(hidden.length === 0 ? [] : [separator('Hidden projects')]),

@@ -4,7 +4,7 @@ import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { entryKey } from '../../core/entry/entry';
 import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
 import { getEntryStatus } from '../../core/entry/status';
-import { getTypeInfo } from '../../core/entry/entry-types';
+import { getKindInfo } from '../../core/entry/entry-kind';
 import type { Hit, Query } from '../../core/search/search';
 import { entryUri, showEntry, showLocalEntry, findTab } from '../feed/entry-document-provider';
 import type { Project } from '../project/project';
@@ -14,8 +14,8 @@ import { toExcerpt, toQuickPickText, withoutIcons } from '../common/safe-text';
 import type { App } from './app';
 import { MAX_SEARCH_HITS, searchAsTyped, toSearchText } from './search-batches';
 
-/** Debounces the preview, so holding down an arrow key doesn't open every result. */
-const PREVIEW_AFTER_MS = 150;
+/** Debounces the preview, so that typing or holding down an arrow key doesn't open every result. */
+const PREVIEW_AFTER_MS = 300;
 
 /** A search hit and the workspace project it was found in. */
 interface Found {
@@ -30,7 +30,7 @@ interface HitItem extends vscode.QuickPickItem {
 }
 
 function itemOf({ project, hit: { entry, line } }: Found): HitItem {
-  const { type, title, origin, date, file } = entry;
+  const { kind, title, origin, date, file } = entry;
   const [status, warnings] = [getEntryStatus(entry), getWarnings(entry)];
   const labels = [...(status === 'holds' ? [] : [getStatusLabel(status)]), ...warnings.map(({ label }) => label)];
   const excerpt =
@@ -45,7 +45,7 @@ function itemOf({ project, hit: { entry, line } }: Found): HitItem {
     label: toQuickPickText(title),
     description: labels.join(' · '),
     detail: details.join(' · '),
-    iconPath: new vscode.ThemeIcon(warnings.length === 0 ? getTypeInfo(type).icon : 'warning'),
+    iconPath: new vscode.ThemeIcon(warnings.length === 0 ? getKindInfo(kind).icon : 'warning'),
     // Without `alwaysShow`, VS Code hides items that don't contain the typed text.
     alwaysShow: true,
   };
@@ -79,15 +79,11 @@ class Preview {
   private shown: vscode.Uri | undefined;
   private showing: Promise<void> = Promise.resolve();
 
-  get isOpen(): boolean {
-    return this.shown !== undefined;
-  }
-
   later({ uri, show }: HitItem): void {
     clearTimeout(this.timer);
     this.timer = setTimeout(() => {
       // If the entry was already open before the preview, leave it open afterward.
-      this.shown = findTab(uri) === undefined ? uri : undefined;
+      if (findTab(uri) === undefined) this.shown = uri;
       this.showing = show(true);
     }, PREVIEW_AFTER_MS);
   }
@@ -95,7 +91,7 @@ class Preview {
   async end(chosen: HitItem | undefined): Promise<void> {
     clearTimeout(this.timer);
     await this.showing;
-    const tab = chosen === undefined && this.shown ? findTab(this.shown) : undefined;
+    const tab = this.shown?.toString() === chosen?.uri.toString() ? undefined : this.shown && findTab(this.shown);
     if (tab?.isPreview === true) await vscode.window.tabGroups.close(tab);
     await chosen?.show(false);
   }
@@ -168,8 +164,7 @@ export async function showSearch(app: App, orWord = false): Promise<void> {
         if (!pick.busy) updateResults(projects, pick, noteHits).catch(reject);
       });
       pick.onDidChangeActive(([item]) => {
-        // VS Code activates the first item automatically, so don't preview it until the user has moved the selection.
-        if (item !== undefined && (item !== pick.items[0] || preview.isOpen)) preview.later(item);
+        if (item !== undefined) preview.later(item);
       });
       pick.onDidAccept(accept);
       pick.onDidHide(() => resolve(undefined));

@@ -1,8 +1,7 @@
 /** Shares existing entries through a checklist, so that the user sees each entry before it is sent. */
 import * as vscode from 'vscode';
 import { getTitle } from '../../core/entry/entry';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { isRuleEntryId } from '../../core/entry/rule-id';
+import { getKindInfo, getPreviewText } from '../../core/entry/entry-kind';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { groupBy } from '../../core/base/group-by';
 import { toExcerpt, toQuickPickText } from '../common/safe-text';
@@ -46,17 +45,19 @@ async function loadShareable({ rules }: App, project: Project): ReturnType<typeo
   return { entries: entries.filter(({ state }) => state !== 'draft'), contested };
 }
 
-function toHeading({ id, type, state }: UnsharedEntry): string {
+function toHeading({ kind, state }: UnsharedEntry): string {
   if (state === 'edited') return 'Edited since shared';
   if (state === 'deleted') return 'Deleted rules';
-  return isRuleEntryId(id) ? 'Rules' : getTypeInfo(type).plural;
+  return getKindInfo(kind).plural;
 }
 
 function toItems(choices: readonly Choice[]): readonly ChecklistItem[] {
   const hasSeveralProjects = new Set(choices.map(({ project }) => project)).size > 1;
   const toItem = (choice: Choice): ChecklistItem => {
-    const { title, next, state } = choice.entry;
-    const body = next.content.slice(getTitle(next.content).length).replace(/^\s*\*\*Status\*\*: Accepted\n/, '');
+    const { kind, title, next, state } = choice.entry;
+    const body = getPreviewText(kind, next.content)
+      .slice(getTitle(next.content).length)
+      .replace(/^\s*\*\*Status\*\*: Accepted\n/, '');
     const description = hasSeveralProjects ? choice.project.name : '';
     const detail = state === 'deleted' ? 'Sharing removes this rule for its followers.' : toExcerpt(body, title);
     return { label: toQuickPickText(title), description, detail, choice };

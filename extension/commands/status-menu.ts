@@ -18,7 +18,7 @@ export async function showMenu({ projects, hub, rules, view }: App): Promise<voi
   const followsRules = rules.workspace.all.some(({ snapshot }) => snapshot.sources.length > 0);
   const hasImported = project !== undefined && (await readImportHistory(project.paths)).size > 0;
   const hasFeed = !view.model.isEmpty;
-  const isByDate = view.arrangement.by === 'day';
+  const isByDate = view.arrangement.by === 'date';
   const menu: readonly MenuItem[] = [
     ['$(search) Search Shared Entries…', 'ctxHub.searchEntries'],
     ['Share'],

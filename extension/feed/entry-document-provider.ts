@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { loadReferencedEntries } from '../../core/client/query/reference-titles';
 import { ENTRY_TYPES, type EntryName, isEntryType, type StoredEntry } from '../../core/entry/entry';
+import { getPreviewText } from '../../core/entry/entry-kind';
 import { getPersonName } from '../../core/protocol/roles';
 import { findReferences } from '../../core/review/references';
 import type { Project } from '../project/project';
@@ -181,7 +182,8 @@ export async function buildHover(
 ): Promise<vscode.MarkdownString | undefined> {
   const { entry, source, unread } = row;
   const project = projects.byId(source);
-  const text = project && (await renderEntry(project, entry, { excerptOf: beginningOf, note: ownState(entry) }));
+  const excerptOf = (content: string): string => beginningOf(getPreviewText(entry.kind, content));
+  const text = project && (await renderEntry(project, entry, { excerptOf, note: ownState(entry) }));
   if (text === undefined) return undefined;
   const actions = [
     ...(entry.own === undefined ? ACTIONS : OWN_ACTIONS),

@@ -6,7 +6,7 @@
 import { Lexer, type Token, type Tokens } from 'marked';
 import { type EntryName, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { type EntryReports, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
-import { getTypeInfo } from '../../core/entry/entry-types';
+import { type EntryKind, getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { decodeEntities, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getPersonName } from '../../core/protocol/roles';
@@ -226,16 +226,16 @@ const warningsOf = (reports: EntryReports, links: EntryLinks): readonly string[]
  * @param note shown below the text
  */
 export function renderEntryMarkdown(
-  entry: Pick<StoredEntry, 'type' | 'origin' | 'content'> & EntryReports,
+  entry: Pick<StoredEntry, 'type' | 'origin' | 'content'> & EntryReports & { readonly kind?: EntryKind },
   metadata: readonly string[],
   note: string,
   links = NO_LINKS,
 ): string {
-  const { type, origin, content } = entry;
+  const { type, kind = type, origin, content } = entry;
   const status = getEntryStatus(entry);
   const title = getTitle(content);
   const about = [
-    `${getTypeInfo(type).name} from **${asText(escapeLine(origin))}**`,
+    `${getKindInfo(kind).name} from **${asText(escapeLine(origin))}**`,
     ...metadata,
     ...(status === 'holds' ? [] : [getStatusLabel(status)]),
   ];
@@ -255,7 +255,7 @@ export function renderEntryDocument(entry: StoredEntry & EntryReports, links?: E
   const { client, timestamp, received_at: received, sequence } = entry;
   const source = `From another project · #${sequence} · Shared by ${asText(escapeLine(client))} on ${dayOf(received)}.`;
   return renderEntryMarkdown(
-    entry,
+    { ...entry, kind: getEntryKind(entry) },
     [asText(escapeLine(getPersonName(client))), dayOf(timestamp)],
     source + skewNote(entry),
     links,

@@ -29,6 +29,7 @@ export class FeedController {
   private readonly model: FeedModel;
   /** For each project, the share state and project name at the time its local entries were last loaded. */
   private readonly shown = new Map<Project, readonly unknown[]>();
+  private readonly followed = new WeakMap<Project, string>();
 
   private readonly looking = throttle(REVIEW_THROTTLE_MS, () => void this.findStale());
   private readonly unshared = throttle(UNSHARED_THROTTLE_MS, () => void this.showUnshared());
@@ -42,7 +43,7 @@ export class FeedController {
     private readonly findUnshared: (project: Project) => ReturnType<typeof findUnsharedEntries>,
   ) {
     this.model = view.model;
-    const by = memory.get(GROUPED) === 'day' ? 'day' : 'project';
+    const by = memory.get(GROUPED) === 'project' ? 'project' : 'date';
     view.arrange({ ...SHOW_ALL, by, hidden: memory.get<readonly string[]>(HIDDEN, []) });
     view.onLook = () => {
       this.model.look();
@@ -67,7 +68,7 @@ export class FeedController {
   arrange(change: Partial<Arrangement>): void {
     const arrangement = { ...this.view.arrangement, ...change };
     this.view.arrange(arrangement);
-    void this.memory.update(GROUPED, arrangement.by);
+    if (change.by !== undefined) void this.memory.update(GROUPED, change.by);
     void this.memory.update(HIDDEN, arrangement.hidden);
     this.changed();
   }
@@ -75,6 +76,14 @@ export class FeedController {
   markRead(entry: FeedEntry): void {
     this.model.markRead(entry);
     this.remember();
+    this.changed();
+  }
+
+  /** @param sources the hub projects whose rules the project follows */
+  setFollowed(project: Project, sources: readonly string[]): void {
+    if (this.followed.get(project) === sources.join()) return;
+    this.followed.set(project, sources.join());
+    this.model.setFollowed(project.id, sources);
     this.changed();
   }
 
@@ -124,9 +133,10 @@ export class FeedController {
       const { id: source, name } = owner;
       const project = connected.length > 1 ? name : undefined;
       const { entries } = await this.findUnshared(owner);
-      return entries.map(({ id, type, title, state, location }) => ({
+      return entries.map(({ id, type, kind, title, state, location }) => ({
         id,
         type,
+        entryKind: kind,
         title,
         state,
         location,
@@ -212,13 +222,15 @@ const STATES = { shared: 'shared', pending: 'waiting', refused: 'refused' } as c
 async function ownShared({ paths, origin, shares }: Project): Promise<readonly FeedEntry[]> {
   const read = ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined));
   return (await Promise.all(read)).flat().flatMap((entry) => {
-    const { id, type, title, date, file, line } = entry;
+    const { id, type, kind, title, date, file, line } = entry;
     const state = shares.states[id];
     if (state === undefined) return [];
     const reason = state.kind === 'refused' ? { reason: state.reason } : {};
     const writtenAt = shares.times[id] ?? date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
     return {
-      ...{ id, type, title, origin, writtenAt, receivedAt: writtenAt },
+      ...{ id, type, kind, title, origin, writtenAt, receivedAt: writtenAt },
+      // The file keeps the ID of the first version.
+      isUpdated: state.kind === 'shared' && state.id !== id,
       standing: getEntryStatus(entry),
       sequence: state.kind === 'shared' ? state.sequence : 0,
       own: { state: STATES[state.kind], file, line, ...reason },

@@ -4,7 +4,7 @@
  */
 import { DAY_MS } from '../../core/base/units';
 import { entryKey, type Flag, getTitle, type EntryType, type StoredEntry } from '../../core/entry/entry';
-import { isRuleEntryId } from '../../core/entry/rule-id';
+import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
 import { getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
 import { selectFairShare } from '../../core/entry/version-chains';
 import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
@@ -15,12 +15,15 @@ import { MAX_FEED_ENTRIES } from '../project/connection-status';
 export interface FeedEntry {
   readonly id: string;
   readonly type: EntryType;
+  readonly kind: EntryKind;
   readonly title: string;
   readonly standing: EntryStatus;
   readonly origin: string;
   readonly sequence: number;
   readonly receivedAt: string;
+  /** When this version was written. For a new version of an entry, this is the time of the update. */
   readonly writtenAt: string;
+  readonly isUpdated: boolean;
   readonly supersedes?: string | undefined;
   /** Present only if the entry is local to one of the workspace's projects. */
   readonly own?: LocalEntryInfo;
@@ -66,7 +69,7 @@ export const EVERYTHING_READ: ReadMark = { upTo: Number.MAX_SAFE_INTEGER, beyond
 /** An entry that is already this old when it is first shared comes from an import or a backlog, so it counts as read. */
 const BACKLOG_AGE_MS = 30 * DAY_MS;
 
-const isBacklog = ({ supersedes, writtenAt, receivedAt }: FeedEntry): boolean =>
+export const isBacklog = ({ supersedes, writtenAt, receivedAt }: FeedEntry): boolean =>
   supersedes === undefined && Date.parse(receivedAt) - Date.parse(writtenAt) > BACKLOG_AGE_MS;
 
 class Source {
@@ -81,9 +84,12 @@ class Source {
   looked = EVERYTHING_READ.looked;
   beyond = new Set<string>();
   flags: EntryFlags = {};
+  /** The projects whose rules this project follows. */
+  followed: ReadonlySet<string> = new Set();
 
   isUnread(entry: FeedEntry): boolean {
-    if (entry.isOwnRule === true) return false;
+    // The user has seen a followed rule in its preview, and its updates have their own notice.
+    if (entry.isOwnRule === true || (entry.kind === 'rule' && this.followed.has(entry.origin))) return false;
     return entry.sequence > this.upTo && !this.beyond.has(entryKey(entry)) && !isBacklog(entry);
   }
 
@@ -111,12 +117,16 @@ const newestOf = (entries: readonly FeedEntry[]): number =>
 export function toFeedEntry(entry: StoredEntry): FeedEntry {
   const { id, type, content, origin, sequence, received_at: receivedAt, supersedes } = entry;
   const [title, standing] = [getTitle(content), getEntryStatus(entry)];
-  return { id, type, title, standing, origin, sequence, receivedAt, supersedes, writtenAt: getUtcTimestamp(entry) };
+  const isUpdated = supersedes !== undefined;
+  // The cache gives an edit the timestamp of its first version, so only the hub's time is the same in every window.
+  const writtenAt = isUpdated ? receivedAt : getUtcTimestamp(entry);
+  const kind = getEntryKind(entry);
+  return { id, type, kind, title, standing, origin, sequence, receivedAt, supersedes, writtenAt, isUpdated };
 }
 
 /** @param project the hub name of the project that received the entries */
 export const toReceivedEntries = (entries: readonly StoredEntry[], project: string): FeedEntry[] =>
-  entries.map((entry) => ({ ...toFeedEntry(entry), isOwnRule: entry.origin === project && isRuleEntryId(entry.id) }));
+  entries.map(toFeedEntry).map((entry) => ({ ...entry, isOwnRule: entry.origin === project && entry.kind === 'rule' }));
 
 export class FeedModel {
   private readonly sources = new Map<SourceId, Source>();
@@ -144,6 +154,10 @@ export class FeedModel {
 
   setOwn(id: SourceId, entries: readonly FeedEntry[]): void {
     this.change(id).own = entries;
+  }
+
+  setFollowed(id: SourceId, projects: readonly string[]): void {
+    this.change(id).followed = new Set(projects);
   }
 
   setFlags(id: SourceId, flags: EntryFlags): void {

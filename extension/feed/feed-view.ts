@@ -1,22 +1,21 @@
-/** Shows the {@link FeedModel} as a tree whose rows have an icon, the entry's age and a screen reader label. */
+/** Shows the {@link FeedModel} as a tree that lists each entry once, by date or by project. */
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
-import { formatLocalDate } from '../../core/markdown/draft';
 import { entryKey } from '../../core/entry/entry';
 import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { isRuleEntryId } from '../../core/entry/rule-id';
+import { getKindInfo } from '../../core/entry/entry-kind';
 import { toSingleLine, toPlainTitle, escapeLine } from '../../core/entry/untrusted-text';
-import { DAY_MS, pluralize } from '../../core/base/units';
+import { pluralize } from '../../core/base/units';
 import type { ReviewFinding } from '../../core/review/findings';
 import type { WorkspaceProjects } from '../project/projects';
 import type { FeedState } from '../project/connection-status';
 import { setContext, getSetting } from '../common/vscode-helpers';
 import { buildHover, canClearFlag } from './entry-document-provider';
-import { type Arrangement, arrangeRows, type FeedGroup, isFiltering, selectRecentRows, SHOW_ALL } from './feed-groups';
+import { type Arrangement, arrangeRows, type FeedGroup, isFiltering, SHOW_ALL } from './feed-groups';
 import { type FeedEntry, FeedModel, type FeedRow } from './feed-model';
 import { throttle, formatRelativeTime, formatShortAge } from './relative-time';
+import { provideUnreadDecorations, UNREAD_URI } from './unread-decorations';
 import { createUnsharedGroupItem, createUnsharedItem, type UnsharedRow } from './unshared-items';
 
 /** The minimum interval between redraws. VS Code itself redraws a tree at most every 200 ms. */
@@ -27,8 +26,6 @@ const TIMES_REFRESH_MS = 60_000;
 
 export interface EntryNode extends FeedRow {
   readonly kind: 'entry';
-  /** Whether the row is in the "Recent" group, which repeats rows from the other groups. */
-  readonly isRecent?: boolean;
 }
 
 interface GroupNode extends FeedGroup {
@@ -41,24 +38,20 @@ type StaleEntry = ReviewFinding<ProjectEntry>;
 type FeedNode =
   | EntryNode
   | GroupNode
-  | { readonly kind: 'recent'; readonly rows: readonly FeedRow[] }
   | { readonly kind: 'unsharedGroup'; readonly isOpen: boolean }
   | ({ readonly kind: 'unshared' } & UnsharedRow)
   | { readonly kind: 'more'; readonly group: string }
   | { readonly kind: 'look'; readonly doubted: readonly StaleEntry[] }
   | ({ readonly kind: 'doubted' } & StaleEntry);
 
-/** With more groups than this, groups without unread entries start out collapsed, below the "Recent" group. */
+/** With more projects than this, those without unread entries start out collapsed. */
 const FEW_GROUPS = 3;
-/** The name under which "Not shared yet" is paged. No project or day has this name. */
+/** The name under which "Not shared yet" is paged. No project or period has this name. */
 const UNSHARED_GROUP = ':unshared';
 
 const STATE_ICONS = { shared: undefined, waiting: 'clock', refused: 'error' };
 const STATUS_ICONS = { holds: undefined, proposed: 'question', past: 'archive' };
 const STATE_LABELS = { shared: 'shared', waiting: 'pending', refused: 'rejected' };
-
-/** Marks unread rows with a dot, because extensions can't make labels bold and a dot is visible without color. */
-const labelOf = (text: string, unread: boolean): string => (unread ? `● ${text}` : text);
 
 /** Wraps right-to-left titles in bidi isolates, so the age appears next to the title instead of inside it. */
 const isolated = (title: string): string => (/[\u0590-\u08ff]/.test(title) ? `\u2068${title}\u2069` : title);
@@ -67,28 +60,15 @@ const isYours = ({ own, isOwnRule }: FeedEntry): boolean => own !== undefined ||
 
 const withYou = (project: string, isOwn: boolean): string => `${escapeLine(project)}${isOwn ? ' (you)' : ''}`;
 
-/** `YYYY-MM-DD` in local time. */
-function localDay(timestamp: string): string {
-  const time = new Date(timestamp);
-  return Number.isNaN(time.getTime()) ? '' : formatLocalDate(time).slice(0, 'YYYY-MM-DD'.length);
-}
-
-function dayName(day: string): string {
-  const ago = (days: number): string => localDay(new Date(Date.now() - days * DAY_MS).toISOString());
-  if (day === '') return 'No date';
-  if (day === ago(0)) return 'Today';
-  if (day === ago(1)) return 'Yesterday';
-  const format = { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric' } as const;
-  return new Date(`${day}T00:00`).toLocaleDateString(vscode.env.language, format);
-}
-
+/** A project can be collapsed, so its heading counts the unread rows. The rows of a period speak for themselves. */
 function groupItem({ name, rows, unread }: GroupNode, by: Arrangement['by'], isOpen: boolean): vscode.TreeItem {
   const isOwn = rows.some(({ entry }) => isYours(entry));
-  const label = by === 'project' ? withYou(name, isOwn) : dayName(name);
+  const label = by === 'project' ? withYou(name, isOwn) : name;
+  const count = unread === 0 ? String(rows.length) : `${unread} unread`;
   const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
-  return Object.assign(new vscode.TreeItem(labelOf(label, unread > 0), isOpen ? Expanded : Collapsed), {
+  return Object.assign(new vscode.TreeItem(label, isOpen ? Expanded : Collapsed), {
     id: `${by}:${name}`,
-    description: unread === 0 ? String(rows.length) : `${rows.length} · ${unread} unread`,
+    description: by === 'project' ? count : '',
     contextValue: by,
     tooltip: label,
     accessibilityInformation: { label: `${label}, ${pluralize(rows.length, 'entry', 'entries')}, ${unread} unread` },
@@ -97,43 +77,45 @@ function groupItem({ name, rows, unread }: GroupNode, by: Arrangement['by'], isO
 
 /** A project can't follow itself, so its own rule offers Follow only if another project in the window could. */
 function getRuleContext({ entry, source }: EntryNode, projects: WorkspaceProjects): string {
-  if (!isRuleEntryId(entry.id)) return '';
+  if (entry.kind !== 'rule') return '';
   const canFollow = !isYours(entry) || projects.listPeers(source, entry.origin).length > 0;
   return canFollow ? '.followable.rule' : '.rule';
 }
 
 /**
- * Builds an entry's row. A narrow sidebar cuts off the end of the row, so the age comes before the title and the icon
- * shows the state. The description has only the details that aren't in the group heading.
+ * Builds an entry's row. A narrow sidebar cuts off the end of the row, so the title comes first and the icon shows
+ * the state. The description has only the details that aren't in the group heading.
  */
 function entryItem(node: EntryNode, by: Arrangement['by'], projects: WorkspaceProjects): vscode.TreeItem {
-  const { entry, unread, source, isRecent = false } = node;
-  const { type, own, origin, writtenAt, standing } = entry;
+  const { entry, unread, source } = node;
+  const { kind, own, origin, writtenAt, standing } = entry;
   const project = projects.byId(source);
   const language = vscode.env.language;
   const title = toPlainTitle(entry.title);
   const reported = getWarnings(project?.reportsOf(entry) ?? {});
   const warnings = [...(standing === 'holds' ? [] : [getStatusLabel(standing)]), ...reported.map(formatWarning)];
+  const updated = entry.isUpdated ? 'updated ' : '';
   const details = [
     ...warnings,
-    ...(by === 'day' || isRecent ? [withYou(origin, isYours(entry))] : []),
     ...(own === undefined || own.state === 'shared' ? [] : [STATE_LABELS[own.state]]),
+    ...(by === 'date' ? [withYou(origin, isYours(entry))] : []),
+    ...(writtenAt === '' ? [] : [updated + formatShortAge(writtenAt, Date.now(), language)]),
   ];
-  const age = writtenAt === '' ? '' : `${formatShortAge(writtenAt, Date.now(), language)} ${unread ? '' : '· '}`;
   const state = own === undefined ? (unread ? 'unread' : undefined) : STATE_LABELS[own.state];
   const spoken = [
-    formatRelativeTime(writtenAt, Date.now(), language),
+    updated + formatRelativeTime(writtenAt, Date.now(), language),
     ...(state === undefined ? [] : [state]),
     ...warnings,
   ];
   const icon = reported.length === 0 ? (STATE_ICONS[own?.state ?? 'shared'] ?? STATUS_ICONS[standing]) : 'warning';
   const color = standing === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
-  return Object.assign(new vscode.TreeItem(age + labelOf(isolated(title), unread)), {
-    id: `${isRecent ? 'recent:' : ''}${source}#${entryKey(entry)}`,
+  return Object.assign(new vscode.TreeItem(isolated(title)), {
+    id: `${source}#${entryKey(entry)}`,
+    resourceUri: unread ? UNREAD_URI : undefined,
     description: details.join(' · '),
-    iconPath: new vscode.ThemeIcon(icon ?? getTypeInfo(type).icon, color),
+    iconPath: new vscode.ThemeIcon(icon ?? getKindInfo(kind).icon, color),
     contextValue: `${own !== undefined ? 'own' : unread ? 'entry.unread' : 'entry.read'}${canClearFlag(project, entry) ? '.clearable' : ''}${getRuleContext(node, projects)}`,
-    accessibilityInformation: { label: `${type} from ${escapeLine(origin)}, ${spoken.join(', ')}: ${title}` },
+    accessibilityInformation: { label: `${kind} from ${escapeLine(origin)}, ${spoken.join(', ')}: ${title}` },
     command: { command: 'ctxHub.feed.openEntry', title: 'Open', arguments: [node] },
   });
 }
@@ -145,12 +127,6 @@ const moreItem = (group: string): vscode.TreeItem =>
     command: { command: 'ctxHub.feed.loadMore', title: 'Load more', arguments: [group] },
   });
 
-const recentGroupItem = (): vscode.TreeItem =>
-  Object.assign(new vscode.TreeItem('Recent', vscode.TreeItemCollapsibleState.Expanded), {
-    id: 'recent',
-    tooltip: 'The latest entries from all projects',
-  });
-
 const reviewGroupItem = (count: number): vscode.TreeItem =>
   Object.assign(new vscode.TreeItem('Needs review', vscode.TreeItemCollapsibleState.Collapsed), {
     id: 'look',
@@ -159,12 +135,12 @@ const reviewGroupItem = (count: number): vscode.TreeItem =>
   });
 
 function reviewItem({ entry, why }: StaleEntry): vscode.TreeItem {
-  const { type, title, file, line } = entry;
+  const { kind, title, file, line } = entry;
   const position = new vscode.Position(line - 1, 0);
   return Object.assign(new vscode.TreeItem(isolated(toPlainTitle(title))), {
     description: toSingleLine(why[0] ?? ''),
     tooltip: why.map((reason) => toSingleLine(reason)).join('\n'),
-    iconPath: new vscode.ThemeIcon(getTypeInfo(type).icon),
+    iconPath: new vscode.ThemeIcon(getKindInfo(kind).icon),
     command: {
       command: 'vscode.open',
       title: 'Open',
@@ -177,16 +153,13 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   readonly model = new FeedModel();
   private readonly changeEmitter = new vscode.EventEmitter<FeedNode | undefined>();
   readonly onDidChangeTreeData = this.changeEmitter.event;
-  private readonly tree = vscode.window.createTreeView<FeedNode>('ctxHub.feed', {
-    treeDataProvider: this,
-    showCollapseAll: true,
-  });
+  private readonly tree = vscode.window.createTreeView<FeedNode>('ctxHub.feed', { treeDataProvider: this });
   private readonly name = this.tree.title ?? 'Shared Feed';
   private readonly gatherer = throttle(GATHER_MS, () => this.redraw());
   /** Called when the user views the feed. */
   onLook: () => void = () => undefined;
   private quiet: NodeJS.Timeout | undefined;
-  private currentArrangement: Arrangement = { ...SHOW_ALL, by: 'project' };
+  private currentArrangement: Arrangement = { ...SHOW_ALL, by: 'date' };
   private stale: readonly StaleEntry[] = [];
   private unshared: readonly UnsharedRow[] = [];
   private state: FeedState | undefined;
@@ -206,7 +179,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
       if (this.tree.visible) this.changeEmitter.fire(undefined);
     }, TIMES_REFRESH_MS);
     this.subscriptions = vscode.Disposable.from(
-      ...[this.tree, this.changeEmitter],
+      ...[this.tree, this.changeEmitter, provideUnreadDecorations()],
       vscode.window.onDidChangeWindowState(() => this.changed()),
       this.tree.onDidChangeSelection(({ selection }) => this.hold(selection.length > 0)),
       this.tree.onDidChangeVisibility(({ visible }) => {
@@ -236,7 +209,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
 
   arrange(arrangement: Arrangement): void {
     this.currentArrangement = arrangement;
-    setContext('ctxHub.feedByDay', arrangement.by === 'day');
+    setContext('ctxHub.feedByDay', arrangement.by === 'date');
   }
 
   /**
@@ -248,8 +221,8 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     const wasEmpty = this.state === 'empty';
     this.state = state;
     if (wasEmpty !== (state === 'empty')) this.changed();
-    const { unreadOnly, types, projects } = this.arrangement;
-    const names = types.map((type) => getTypeInfo(type).plural.toLowerCase());
+    const { unreadOnly, kinds, projects } = this.arrangement;
+    const names = kinds.map((kind) => getKindInfo(kind).plural.toLowerCase());
     const filter = [...(unreadOnly ? ['unread'] : []), ...names, ...projects].join(', ');
     this.tree.description = reason === undefined ? '' : toSingleLine(reason);
     this.tree.message = [message ?? '', filter === '' ? '' : `Filter: ${filter}.`].join(' ').trim();
@@ -283,8 +256,6 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
         return entryItem(node, by, this.projects);
       case 'group':
         return groupItem(node, by, this.opened.get(node.name) ?? true);
-      case 'recent':
-        return recentGroupItem();
       case 'unsharedGroup':
         return createUnsharedGroupItem(this.unshared.length, node.isOpen);
       case 'unshared':
@@ -307,7 +278,6 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
 
   getChildren(node?: FeedNode): FeedNode[] {
     if (node === undefined) return this.topNodes();
-    if (node.kind === 'recent') return node.rows.map((row) => ({ kind: 'entry', ...row, isRecent: true }));
     if (node.kind === 'unsharedGroup')
       return this.page(UNSHARED_GROUP, this.unshared, (row) => ({ kind: 'unshared', ...row }));
     if (node.kind === 'look') return node.doubted.map((finding) => ({ kind: 'doubted', ...finding }));
@@ -325,8 +295,6 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     const showsLocal = !isFiltering(this.arrangement) && (groups.length > 0 || this.state === 'empty');
     if (showsLocal && this.unshared.length > 0) nodes.push({ kind: 'unsharedGroup', isOpen: groups.length === 0 });
     if (showsLocal && this.stale.length > 0 && groups.length > 0) nodes.push({ kind: 'look', doubted: this.stale });
-    const recent = this.arrangement.by === 'project' && groups.length > FEW_GROUPS ? selectRecentRows(groups) : [];
-    if (recent.length > 0) nodes.push({ kind: 'recent', rows: recent });
     return [...nodes, ...groups];
   }
 
@@ -339,11 +307,10 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   private groups(): GroupNode[] {
     // When only unread entries are shown, keep the selected entry in the list while the user reads it.
     const kept = this.arrangement.unreadOnly ? this.selected?.entry : undefined;
-    const groups = arrangeRows(this.model.rows, this.arrangement, localDay, kept);
-    for (const [index, { name, unread }] of groups.entries()) {
-      // Days are already in order of time, so the first few stand in for the "Recent" group.
-      const isFew = this.arrangement.by === 'day' ? index < FEW_GROUPS : groups.length <= FEW_GROUPS;
-      if (!this.opened.has(name)) this.opened.set(name, unread > 0 || isFew);
+    const groups = arrangeRows(this.model.rows, this.arrangement, new Date(), kept);
+    for (const { name, unread } of groups) {
+      const isOpen = this.arrangement.by === 'date' || groups.length <= FEW_GROUPS || unread > 0;
+      if (!this.opened.has(name)) this.opened.set(name, isOpen);
     }
     return groups.map((group) => ({ kind: 'group', ...group }));
   }

@@ -1,13 +1,14 @@
 /** The tree items of the feed's "Not shared yet" group. */
 import * as vscode from 'vscode';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { isRuleEntryId } from '../../core/entry/rule-id';
+import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { pluralize } from '../../core/base/units';
 import type { UnsharedEntry } from '../share/unshared-entries';
 import type { SourceId } from './feed-model';
 
-export interface UnsharedRow extends Omit<UnsharedEntry, 'next'> {
+export interface UnsharedRow extends Omit<UnsharedEntry, 'next' | 'kind'> {
+  /** Not named `kind`, which tells the tree's nodes apart. */
+  readonly entryKind: EntryKind;
   readonly source: SourceId;
   /** The project's name, if the window has several projects. */
   readonly project: string | undefined;
@@ -31,10 +32,10 @@ export function createUnsharedGroupItem(count: number, isOpen: boolean): vscode.
   });
 }
 
-export function createUnsharedItem({ id, type, title, state, location, project }: UnsharedRow): vscode.TreeItem {
-  const { icon = getTypeInfo(type).icon, words } = STATES[state];
+export function createUnsharedItem({ entryKind, title, state, location, project }: UnsharedRow): vscode.TreeItem {
+  const { icon = getKindInfo(entryKind).icon, words } = STATES[state];
   const item = new vscode.TreeItem(toPlainTitle(title));
-  const summary = `${isRuleEntryId(id) ? 'Rule' : getTypeInfo(type).name}: ${toPlainTitle(title)}. ${words}.`;
+  const summary = `${getKindInfo(entryKind).name}: ${toPlainTitle(title)}. ${words}.`;
   item.description = [...(state === 'new' ? [] : [state]), ...(project === undefined ? [] : [project])].join(' · ');
   item.iconPath = new vscode.ThemeIcon(icon);
   item.contextValue = state === 'draft' ? 'draft' : 'unshared';

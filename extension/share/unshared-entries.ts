@@ -5,8 +5,8 @@ import { addRuleChanges } from '../../core/client/changes/project-changes';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { ENTRY_TYPES, type PublishedEntry } from '../../core/entry/entry';
+import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { isRuleEntryId } from '../../core/entry/rule-id';
 import { parseContent } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
@@ -19,6 +19,7 @@ interface EntryLocation {
 }
 
 export interface UnsharedEntry extends Pick<NamedEntry, 'id' | 'type' | 'title'> {
+  readonly kind: EntryKind;
   /** A `draft` still has unfilled fields, so it can't be shared. Sharing a `deleted` rule removes it for followers. */
   readonly state: 'new' | 'edited' | 'deleted' | 'draft';
   /** Absent for a deleted rule. */
@@ -79,11 +80,11 @@ async function locate(folder: HubFolder, project: string, hasRules: boolean): Pr
 export async function findUnsharedEntries(folder: HubFolder, project: string): Promise<UnsharedChanges> {
   const entryChanges = await findLocalChanges(folder, project, new Date());
   const { changed, unshared, contested } = await addRuleChanges(folder, entryChanges);
-  const hasRules = [...changed, ...unshared].some(({ id }) => isRuleEntryId(id));
+  const hasRules = [...changed, ...unshared].some((entry) => getEntryKind(entry) === 'rule');
   const locations = await locate(folder, project, hasRules);
   const describe = ({ id, type, title }: NamedEntry, next: PublishedEntry, state: 'new' | 'edited'): UnsharedEntry => {
-    const entry = { id, type, title, next, location: locations.get(id) };
-    if (isRuleEntryId(id)) return { ...entry, state: entry.location === undefined ? 'deleted' : state };
+    const entry = { id, type, kind: getEntryKind({ id, type }), title, next, location: locations.get(id) };
+    if (entry.kind === 'rule') return { ...entry, state: entry.location === undefined ? 'deleted' : state };
     return { ...entry, state: state === 'new' && listUnfilledFields(next).length > 0 ? 'draft' : state };
   };
   const entries = [

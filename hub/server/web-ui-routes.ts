@@ -5,6 +5,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';
 import { isEntryType, isProjectName } from '../../core/entry/entry';
+import { isEntryKind } from '../../core/entry/entry-kind';
 import {
   type EntryQuery,
   type HubOverview,
@@ -96,12 +97,15 @@ export function rejectUnknownUrl(request: IncomingMessage, response: ServerRespo
 
 /** Parses a query string. @returns undefined for a query that the web UI would never send */
 function parseQuery(params: URLSearchParams): EntryQuery | undefined {
-  const [type, project, from, to] = ['type', 'project', 'from', 'to'].map((name) => params.get(name) ?? undefined);
+  const [type, kind, project, from, to] = ['type', 'kind', 'project', 'from', 'to'].map(
+    (name) => params.get(name) ?? undefined,
+  );
   const after = Number(params.get('after') ?? 0);
   if (type !== undefined && !isEntryType(type)) return undefined;
+  if (kind !== undefined && !isEntryKind(kind)) return undefined;
   if ((project !== undefined && !isProjectName(project)) || !Number.isSafeInteger(after) || after < 0) return undefined;
   if (![from, to].every((day) => day === undefined || /^\d{4}-\d{2}-\d{2}$/.test(day))) return undefined;
-  return { from, to, q: (params.get('q') ?? '').slice(0, MAX_QUESTION), type, project, after };
+  return { from, to, q: (params.get('q') ?? '').slice(0, MAX_QUESTION), type, kind, project, after };
 }
 
 export class WebUiRoutes {

@@ -14,6 +14,7 @@ import {
   TELL_USER,
 } from '../../core/agent/tool-results';
 import { ENTRY_TYPES, entryKey, type StoredEntry, getTitle } from '../../core/entry/entry';
+import { getEntryKind, getPreviewText, toEntryType } from '../../core/entry/entry-kind';
 import type { EntryReports } from '../../core/entry/entry-warnings';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine, escapeInvisible } from '../../core/entry/untrusted-text';
@@ -44,6 +45,7 @@ import { classifyIncoming } from '../../core/sync/validate-incoming';
 import { createReportLookup, type ReportLookup, toLinkedParts, toWarningRows } from './entry-reports';
 import { extractSummary, parseEntryFields, extractPassage } from './excerpts';
 import {
+  sumByKind,
   sumByType,
   countEntries,
   type EntryCount,
@@ -64,16 +66,26 @@ import {
   sumByKey,
   addReferenceTitles,
 } from './index-queries';
+import { readSharedRule } from './rule-details';
 
 const OTHERS = 3;
 
 type Limits = Omit<EntryQuery, 'q'>;
 
-const isWithin = ({ type, origin, day }: EntryCount, limits: Limits): boolean =>
-  (limits.type ?? type) === type && (limits.project ?? origin) === origin && isWithinDays(day, limits);
+const isWithin = ({ type, kind, origin, day }: EntryCount, limits: Limits): boolean =>
+  (limits.type ?? type) === type &&
+  (limits.kind ?? kind) === kind &&
+  (limits.project ?? origin) === origin &&
+  isWithinDays(day, limits);
 const isWithinDays = (day: string, { from = '', to = '9' }: Limits): boolean => day >= from && day <= to;
 
-const one = ({ origin, type }: StoredEntry): EntryCount => ({ origin, type, day: '', count: 1 });
+const one = (entry: StoredEntry): EntryCount => ({
+  origin: entry.origin,
+  type: entry.type,
+  kind: getEntryKind(entry),
+  day: '',
+  count: 1,
+});
 
 /** The parameters of an agent's search. */
 export type AgentSearch = Readonly<z.infer<z.ZodObject<typeof SEARCH_INPUT>>>;
@@ -111,12 +123,12 @@ function search(
   limits: Limits,
   limit = limits.after + MAX_SEARCH_RESULTS,
 ): Hit<StoredEntry & EntryReports & { readonly superseded_by: string | undefined }>[] {
-  const { type, project, from: since, to } = limits;
+  const { kind, type = kind && toEntryType(kind), project, from: since, to } = limits;
   // Append `~`, which sorts after any time of day, so that the range includes the entire end date.
   const until = to && `${to}~`;
   const types = ENTRY_TYPES.filter((each) => (type ?? each) === each && reader.types?.has(each) !== false);
   if (types.length === 0 || reader.origins?.size === 0) return [];
-  const filter = { types, project, origins: reader.origins, since, until, limit };
+  const filter = { types, kind, project, origins: reader.origins, since, until, limit };
   const { found, others } = selectSearchCandidates(sql, question, filter, { own: [], types });
   const entries = found.flatMap(({ entry, newest, standing }) => {
     const date = getUtcTimestamp(entry);
@@ -148,9 +160,10 @@ function rowFor({ sql, reader, reportsOf }: ReaderView, question: Query | undefi
   const [terms, termsIn] = [new Set(question?.terms), question && createTermFinder(question.terms)];
   const marked = (text: string): readonly string[] => highlightTerms(text, terms);
   return (entry) => {
-    const { origin, content } = entry;
-    const passage = termsIn === undefined ? extractSummary(content) : extractPassage(content, termsIn, marked);
+    const { origin } = entry;
     const link = toEntryLink(entry);
+    const content = getPreviewText(link.kind, entry.content);
+    const passage = termsIn === undefined ? extractSummary(content) : extractPassage(content, termsIn, marked);
     const [standing, warnings] = [getEntryStatus(entry), toWarningRows(sql, reportsOf(entry), reader)];
     return { ...link, origin, standing, warnings, title: marked(link.title), passage: marked(passage) };
   };
@@ -195,7 +208,7 @@ export class EntryIndex {
   }
 
   list(wanted: EntryQuery, reader: ReadFilter): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
-    const { q, type, project, after } = wanted;
+    const { q, type, kind, project, after } = wanted;
     const question = parseQuery(q);
     const isSearch = question.terms.length > 0 || question.phrases.length > 0;
     return this.read((sql) => {
@@ -207,11 +220,14 @@ export class EntryIndex {
       const found = isSearch ? hits(wanted) : undefined;
       const counted = found?.map(one) ?? countedOf(wanted);
       const rows = found?.slice(after, after + OVERVIEW_ROWS) ?? selectRecentEntries(sql, wanted, reader);
+      const ofAnyKind =
+        (type ?? kind) === undefined ? counted : countedOf({ ...wanted, type: undefined, kind: undefined });
       const first = after === 0 ? rows[0] : undefined;
       return {
         total: sumEntryCounts(counted),
         all: sumEntryCounts(all),
-        types: sumByType(type === undefined ? counted : countedOf({ ...wanted, type: undefined })),
+        types: sumByType(ofAnyKind),
+        kinds: sumByKind(ofAnyKind),
         projects: sumByKey(project === undefined ? counted : countedOf({ ...wanted, project: undefined }), getOrigin),
         rows: rows.map(rowFor(view, isSearch ? question : undefined)),
         first: first === undefined ? undefined : this.readWhole(view, first),
@@ -287,8 +303,10 @@ export class EntryIndex {
     const flags = reports.flag === undefined ? [] : [reports.flag.kind];
     const untitled = parseEntryFields(escapeInvisible(content)).fields;
     const { status, fields } = parseEntryFields(escapeInvisible(addReferenceTitles(sql, entry, reader)));
+    const link = toEntryLink(entry);
     return {
-      ...toEntryLink(entry),
+      ...link,
+      rule: link.kind === 'rule' ? readSharedRule(content) : undefined,
       title: toSingleLine(getTitle(content)),
       id,
       origin,

@@ -4,9 +4,11 @@
 import type { ReadFilter } from '../../core/protocol/read-access';
 import { getMetadataField } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, entryKey, type EntryType, type Flag, type StoredEntry, getTitle } from '../../core/entry/entry';
+import { ENTRY_KINDS, type EntryKind, getEntryKind, toEntryType } from '../../core/entry/entry-kind';
 import { toSingleLine, toPlainTitle } from '../../core/entry/untrusted-text';
 import type { Sqlite, SqlValue } from '../../core/machine/database/sqlite';
 import { parseStoredEntry, getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
+import { buildKindCondition, RULE_SEQUENCES } from '../../core/machine/cache-db/queries';
 import { selectFlags } from '../../core/machine/cache-db/flag-queries';
 import {
   type EntryLink,
@@ -57,24 +59,34 @@ export const selectEntriesWhere = (
     .map(({ line }) => parseStoredEntry(line));
 
 export function toEntryLink(entry: StoredEntry): EntryLink {
-  const { sequence, type, content, received_at } = entry;
-  return { sequence, type, received_at, written_at: getUtcTimestamp(entry), title: toPlainTitle(getTitle(content)) };
+  const { sequence, type, content, received_at, supersedes } = entry;
+  return {
+    sequence,
+    type,
+    kind: getEntryKind(entry),
+    updated: supersedes !== undefined,
+    received_at,
+    written_at: getUtcTimestamp(entry),
+    title: toPlainTitle(getTitle(content)),
+  };
 }
 
-/** The number of entries for one project, type and day. */
+/** The number of entries for one project, kind and day. */
 export interface EntryCount {
   readonly origin: string;
   readonly type: EntryType;
+  readonly kind: EntryKind;
   /** `YYYY-MM-DD` */
   readonly day: string;
   readonly count: number;
 }
 
-/** Counts entries by project, type and day. @param after count only entries after this sequence number */
+/** Counts entries by project, kind and day. @param after count only entries after this sequence number */
 export function countEntries(sql: Sqlite, reader: ReadFilter, after: number): readonly EntryCount[] {
-  const text = `${FOR_READER} select origin, type, substr(written, 1, 10) day, count(*) count
+  const text = `${FOR_READER} select origin, type, substr(written, 1, 10) day, count(*) count,
+    iif(type = 'convention' and sequence in (${RULE_SEQUENCES}), 'rule', type) kind
     from entries ${after === 0 ? 'indexed by by_kind' : 'not indexed'}
-    where ${CURRENT_CONDITION} and sequence > ? group by origin, type, day`;
+    where ${CURRENT_CONDITION} and sequence > ? group by origin, type, day, kind`;
   return sql.all(text, ...toLimitParams(reader), after) as unknown as readonly EntryCount[];
 }
 
@@ -105,15 +117,20 @@ export function sumByKey<K extends string>(
 export const sumByType = (counted: readonly EntryCount[]): (readonly [EntryType, number])[] =>
   sumByKey(counted, ({ type }) => type).sort(([a], [b]) => ENTRY_TYPES.indexOf(a) - ENTRY_TYPES.indexOf(b));
 
+export const sumByKind = (counted: readonly EntryCount[]): (readonly [EntryKind, number])[] =>
+  sumByKey(counted, ({ kind }) => kind).sort(([a], [b]) => ENTRY_KINDS.indexOf(a) - ENTRY_KINDS.indexOf(b));
+
 export const OVERVIEW_ROWS = 24;
 
 /** Selects the {@link OVERVIEW_ROWS} most recently written entries, newest first. */
 export function selectRecentEntries(sql: Sqlite, limits: Omit<EntryQuery, 'q'>, reader: ReadFilter): StoredEntry[] {
-  const { type = null, project = null, from = '', to = '9', after } = limits;
+  const { type = null, kind, project = null, from = '', to = '9', after } = limits;
   const order = 'order by written desc, sequence desc';
   const subquery = `select sequence from entries indexed by by_time where ${CURRENT_CONDITION} and written between ? and ? || 'U'
-    and type = coalesce(?, type) and origin = coalesce(?, origin) ${order} limit ${OVERVIEW_ROWS} offset ?`;
-  return selectEntriesWhere(sql, reader, `sequence in (${subquery}) ${order}`, from, to, type, project, after);
+    and type = coalesce(?, type) and type = coalesce(?, type) and ${buildKindCondition(kind)}
+    and origin = coalesce(?, origin) ${order} limit ${OVERVIEW_ROWS} offset ?`;
+  const values = [from, to, type, kind === undefined ? null : toEntryType(kind), project, after];
+  return selectEntriesWhere(sql, reader, `sequence in (${subquery}) ${order}`, ...values);
 }
 
 /**
@@ -156,7 +173,14 @@ export function buildProjectRows(counted: readonly EntryCount[], nowMs: number):
       if (at >= 0) weeks[at] = (weeks[at] ?? 0) + count;
     }
     const last_at = entries.reduce((last, { day }) => (day > last ? day : last), '');
-    return { project, weeks, total: sumEntryCounts(entries), last_at, types: sumByType(entries) };
+    return {
+      project,
+      weeks,
+      total: sumEntryCounts(entries),
+      last_at,
+      types: sumByType(entries),
+      kinds: sumByKind(entries),
+    };
   });
   return rows.sort((a, b) => (a.last_at < b.last_at ? 1 : -1));
 }
@@ -166,12 +190,15 @@ export function buildOverview(sql: Sqlite, all: readonly EntryCount[], nowMs: nu
   const weeks = Array.from({ length: OVERVIEW_WEEKS }, (_, at) => ({
     day: dayOf((first + at) * WEEK_MS - WEEK_START_MS),
     counts: ENTRY_TYPES.map(() => 0),
+    kinds: ENTRY_KINDS.map(() => 0),
   }));
   const counted = all.filter(({ day }) => day >= (weeks[0]?.day ?? ''));
-  for (const { day, type, count } of counted) {
-    const counts = weeks[weekOf(Date.parse(day)) - first]?.counts;
-    const at = ENTRY_TYPES.indexOf(type);
-    if (counts !== undefined) counts[at] = (counts[at] ?? 0) + count;
+  for (const { day, type, kind, count } of counted) {
+    const week = weeks[weekOf(Date.parse(day)) - first];
+    if (week === undefined) continue;
+    const [typeIndex, kindIndex] = [ENTRY_TYPES.indexOf(type), ENTRY_KINDS.indexOf(kind)];
+    week.counts[typeIndex] = (week.counts[typeIndex] ?? 0) + count;
+    week.kinds[kindIndex] = (week.kinds[kindIndex] ?? 0) + count;
   }
   const look = toLookAt(sql, nowMs, reader);
   const decided = (['decision', 'convention'] as const)

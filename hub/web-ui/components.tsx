@@ -1,9 +1,11 @@
 /** Components and helpers shared by several screens: icons, internal links, compact entry lists and date formats. */
 import type { ComponentChildren, JSX, RenderableProps } from 'preact';
-import { type EntryType, getTypeInfo } from '../../core/entry/entry-types';
+import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import type { EntryLink, HighlightedText } from '../../core/protocol/web-api';
 import { DAY_MS } from '../../core/base/units';
 import { entryHref, navigate } from './state';
+
+const SHIELD = 'M8 1.5 2.5 3.5v4.3c0 3.2 2.2 5.6 5.5 6.7 3.3-1.1 5.5-3.5 5.5-6.7V3.5ZM5.6 8l1.7 1.7 3.1-3.4';
 
 /** SVG path data for each icon, drawn on a 16 × 16 grid. */
 const ICONS = {
@@ -11,10 +13,11 @@ const ICONS = {
   learning: 'M6 11.5a4.2 4.2 0 1 1 4 0V13H6ZM6.5 15h3',
   convention: 'M8 3.8C6.5 2.8 4 2.6 1.5 3v9.6c2.5-.4 5-.2 6.5.8 1.5-1 4-1.2 6.5-.8V3C12 2.6 9.5 2.8 8 3.8Zm0 0v9.6',
   task: 'm1.5 3.8 1 1 2-2M1.5 8.8l1 1 2-2M7 4h7.5M7 8.5h7.5M7 13h7.5M2 13h1.5',
+  rule: SHIELD,
   entries: 'M2 3.5h12M2 8h12M2 12.5h8',
   overview: 'M2 13.5V9M6 13.5V5M10 13.5v-6M14 13.5v-11',
   projects: 'M2.5 2.5h4.5v4.5H2.5ZM9 2.5h4.5v4.5H9ZM2.5 9h4.5v4.5H2.5ZM9 9h4.5v4.5H9Z',
-  rules: 'M8 1.5 2.5 3.5v4.3c0 3.2 2.2 5.6 5.5 6.7 3.3-1.1 5.5-3.5 5.5-6.7V3.5ZM5.6 8l1.7 1.7 3.1-3.4',
+  rules: SHIELD,
   hub: 'M2.5 2.5h11v4.5h-11ZM2.5 9h11v4.5h-11ZM5 4.8h.1M5 11.3h.1',
   search: 'M7 12A5 5 0 1 0 7 2a5 5 0 0 0 0 10Zm3.6-1.4L14.5 14.5',
   link: 'M6.5 9.5a2.8 2.8 0 0 0 4 0l2.7-2.7a2.8 2.8 0 0 0-4-4L8 4M9.5 6.5a2.8 2.8 0 0 0-4 0L2.8 9.2a2.8 2.8 0 0 0 4 4L8 12',
@@ -31,9 +34,9 @@ export const Icon = ({ name }: { readonly name: keyof typeof ICONS }): JSX.Eleme
   </svg>
 );
 
-export const TypeIcon = ({ type }: { readonly type: EntryType }): JSX.Element => (
-  <span class="type" role="img" aria-label={getTypeInfo(type).name}>
-    <Icon name={type} />
+export const KindIcon = ({ kind }: { readonly kind: EntryKind }): JSX.Element => (
+  <span class="type" role="img" aria-label={getKindInfo(kind).name}>
+    <Icon name={kind} />
   </span>
 );
 
@@ -69,7 +72,7 @@ export const EntryBrief = <E extends EntryLink>({ entries, renderDetails }: Entr
     {entries.map((entry) => (
       <li key={entry.sequence}>
         <Link href={entryHref(entry.sequence)}>
-          <TypeIcon type={entry.type} />
+          <KindIcon kind={entry.kind} />
           <bdi>{entry.title}</bdi>
           <small>{renderDetails(entry)}</small>
         </Link>

@@ -2,7 +2,7 @@
 import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { getTypeInfo } from '../../core/entry/entry-types';
+import { getKindInfo } from '../../core/entry/entry-kind';
 import { groupBy } from '../../core/base/group-by';
 import {
   MAX_SEARCH_RESULTS,
@@ -25,9 +25,10 @@ import {
   Highlighted,
   formatShortDate,
   formatTime,
-  TypeIcon,
+  KindIcon,
   formatFullDay,
 } from './components';
+import { RuleFields } from './rule-page';
 import * as state from './state';
 
 /* List. */
@@ -56,8 +57,8 @@ function SearchField(): JSX.Element {
 }
 
 function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boolean }): JSX.Element {
-  const { sequence, type, origin, written_at, standing, title, passage, warnings } = row;
-  const kind = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
+  const { sequence, kind, origin, written_at, received_at, updated, standing, title, passage, warnings } = row;
+  const emphasis = isSearch ? 'hit' : state.isNew(row) ? 'new' : '';
   const time = formatTime(written_at);
   // Omit the time for date-only entries, such as imported ones.
   const when = isSearch ? formatShortDate(written_at) : time === '00:00' ? '' : time;
@@ -65,17 +66,17 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
     <li>
       <Link
         href={state.entryHref(sequence)}
-        class={`row ${kind} ${standing}`}
+        class={`row ${emphasis} ${standing}`}
         current={sequence === state.selectedEntry.value?.sequence}
       >
-        <TypeIcon type={type} />
+        <KindIcon kind={kind} />
         <span class="title">
           <Highlighted text={title} />
         </span>
         <time dateTime={written_at}>{when}</time>
         <span class="passage">
           <b>{origin}</b> {standing === 'holds' ? null : <i>{standing === 'past' ? 'obsolete' : standing}</i>}{' '}
-          <Highlighted text={passage} />
+          {updated ? <i>updated {formatShortDate(received_at)}</i> : null} <Highlighted text={passage} />
         </span>
         {warnings.map(({ text }) => (
           <span key={text} class="warning">
@@ -244,7 +245,7 @@ function asMarkdown(entry: EntryDetail): string {
  * default.
  */
 function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { client, origin, received_at, timestamp, sequence, last, digest } = entry;
+  const { client, origin, received_at, timestamp, sequence, last, digest, rule } = entry;
   return (
     <details>
       <summary>Details</summary>
@@ -262,6 +263,13 @@ function Details({ entry }: { readonly entry: EntryDetail }): JSX.Element {
           #{sequence} of {last} <small class="digest">{digest}</small>
         </dd>
       </dl>
+      {rule === undefined ? null : (
+        <div class="text rule-text">
+          <pre tabIndex={0} aria-label="The rule as agents read it">
+            {rule.text}
+          </pre>
+        </div>
+      )}
     </details>
   );
 }
@@ -310,7 +318,7 @@ const FieldValue = ({ field: { text, parts } }: { readonly field: EntryField }):
   );
 
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { sequence, title, origin, client, written_at, status, fields, replaces, others } = entry;
+  const { sequence, title, origin, client, written_at, status, fields, replaces, others, rule } = entry;
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
   return (
     <article key={sequence}>
@@ -324,6 +332,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         <Link href={state.listHref({ q: '', type: undefined, project: origin })}>{origin}</Link>
         <span>{getPersonName(client)}</span>
         <time dateTime={written_at}>{formatFullDay(written_at)}</time>
+        {entry.updated ? <span>Updated {formatFullDay(entry.received_at)}</span> : null}
         {status === undefined ? null : <span>{status}</span>}
         {isEdit ? <Link href={state.entryHref(replaces.sequence)}>Previous version</Link> : null}
       </p>
@@ -332,7 +341,10 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
           Replaces <TitleLink entry={replaces} />
         </p>
       )}
-      {fields.length === 0 ? null : (
+      {rule === undefined ? null : (
+        <RuleFields entry={entry} rule={rule} renderMarkdown={(text) => <Text text={text} />} />
+      )}
+      {rule !== undefined || fields.length === 0 ? null : (
         <div class="fields">
           {fields.map((field, index) => (
             <section key={index} class={field.name === '' ? 'unnamed' : undefined}>
@@ -357,8 +369,8 @@ function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   return (
     <>
       <span class="kind">
-        <Icon name={entry.type} />
-        {getTypeInfo(entry.type).name} #{entry.sequence}
+        <Icon name={entry.kind} />
+        {getKindInfo(entry.kind).name} #{entry.sequence}
       </span>
       <button type="button" onClick={copyLink} aria-keyshortcuts="c">
         <Icon name="link" />

@@ -1,7 +1,7 @@
 /** The Overview screen: a year of activity across all projects, recent decisions and entries that need review. */
 import { useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { ENTRY_TYPES, getTypeInfo } from '../../core/entry/entry-types';
+import { ENTRY_KINDS, getKindInfo } from '../../core/entry/entry-kind';
 import type { Overview as Found, OverviewRow } from '../../core/protocol/web-api';
 import { DAY_MS } from '../../core/base/units';
 import { CloseButton, Dialog } from './dialogs';
@@ -49,7 +49,7 @@ function Year({ weeks }: Pick<Found, 'weeks'>): JSX.Element {
       ))}
       <ol aria-label="Entries per week" onKeyDown={move}>
         {weeks.map((week, index) => {
-          const { day, counts } = week;
+          const { day, kinds: counts } = week;
           const month = formatMonth(day);
           return (
             <li key={day}>
@@ -60,7 +60,7 @@ function Year({ weeks }: Pick<Found, 'weeks'>): JSX.Element {
                   tabIndex={week === last ? 0 : -1}
                 >
                   {counts.map((count, type) => (
-                    <i key={type} class={`swatch ${ENTRY_TYPES[type] ?? ''}`} style={{ height: partOf(count) }} />
+                    <i key={type} class={`swatch ${ENTRY_KINDS[type] ?? ''}`} style={{ height: partOf(count) }} />
                   ))}
                 </Link>
               )}
@@ -105,7 +105,7 @@ export function OverviewScreen(): JSX.Element {
   const found = state.overview.value;
   if (!found) return <main class="wide-screen" />;
   const { projects, weeks, decided, look } = found;
-  const counts = ENTRY_TYPES.map((_, index) => sumCounts(weeks.map((week) => week.counts[index] ?? 0)));
+  const counts = ENTRY_KINDS.map((_, index) => sumCounts(weeks.map((week) => week.kinds[index] ?? 0)));
   return (
     <main class="wide-screen">
       <h1>Overview</h1>
@@ -119,8 +119,8 @@ export function OverviewScreen(): JSX.Element {
         )}
       </p>
       <ul class="legend">
-        {ENTRY_TYPES.map((type, index) => {
-          const [count = 0, { name, plural: many }] = [counts[index], getTypeInfo(type)];
+        {ENTRY_KINDS.map((type, index) => {
+          const [count = 0, { name, plural: many }] = [counts[index], getKindInfo(type)];
           return count === 0 ? null : (
             <li key={type}>
               <Link href={`/?type=${type}&from=${weeks[0]?.day ?? ''}`}>

@@ -1,7 +1,7 @@
 /** The Projects screen, which shows how much each project shares and which projects are inactive. */
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { getTypeInfo } from '../../core/entry/entry-types';
+import { getKindInfo } from '../../core/entry/entry-kind';
 import type { ProjectRow } from '../../core/protocol/web-api';
 import { formatEntryCount, Link, formatNumber, formatCount, formatShortDate, sumCounts } from './components';
 import { projects } from './state';
@@ -39,7 +39,7 @@ function summary(rows: readonly ProjectRow[]): string {
   return `${shared}. ${active} active this week${silent}.`;
 }
 
-const Row = ({ row: { project, weeks, total, types, people, last_at } }: { readonly row: ProjectRow }): JSX.Element => (
+const Row = ({ row: { project, weeks, total, kinds, people, last_at } }: { readonly row: ProjectRow }): JSX.Element => (
   <tr>
     <th scope="row">
       <Link href={`/?project=${project}`}>{project}</Link>
@@ -49,8 +49,8 @@ const Row = ({ row: { project, weeks, total, types, people, last_at } }: { reado
     </td>
     <td class="count">{formatNumber(total)}</td>
     <td class="kinds">
-      {types
-        .map(([type, count]) => formatCount(count, getTypeInfo(type).name, getTypeInfo(type).plural).toLowerCase())
+      {kinds
+        .map(([kind, count]) => formatCount(count, getKindInfo(kind).name, getKindInfo(kind).plural).toLowerCase())
         .join(', ')}
     </td>
     <td class="people">{people.join(', ')}</td>

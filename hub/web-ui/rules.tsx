@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { AdoptionState, Follower, RuleAdoption, SourceAdoption } from '../../core/protocol/adoption-api';
-import { describeFollowerState, GIT_SOURCE_NOTE } from '../../core/rules/adoption-wording';
+import { describeFollowerReport, describeFollowerState, GIT_SOURCE_NOTE } from '../../core/rules/adoption-wording';
 import { formatCount, formatFullDay, formatNumber, Icon, Link } from './components';
 import { Exceptions, FilteredList, type ListRow, StateBar, StateCounts, StateLabel } from './rule-lists';
 import { adoptionReport, rulesHref, rulesView } from './state';
@@ -46,8 +46,8 @@ const ProjectName = ({ source, project }: SourceProps & { readonly project: stri
   </div>
 );
 
-const describeReport = ({ version, reviewed, reported_at }: Follower): string =>
-  `${version} · ${formatFullDay(reported_at)}${reviewed ? '' : ' · from a working copy'}`;
+const describeReport = (follower: Follower): string =>
+  describeFollowerReport(follower, formatFullDay(follower.reported_at)).join(' · ');
 
 function listRules(source: SourceAdoption): ListRow[] {
   const countOff = ({ counts, partly_off }: RuleAdoption): number => counts.off + partly_off;

@@ -1,8 +1,8 @@
 /** Web UI state: the current URL, cached API responses and connection status. */
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import type { JSX } from 'preact';
-import { ENTRY_TYPES } from '../../core/entry/entry-types';
-import type { AdoptionReport } from '../../core/protocol/adoption-api';
+import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
+import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
 import type * as page from '../../core/protocol/web-api';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
 import type { Request } from '../../core/protocol/requests';
@@ -27,18 +27,21 @@ export const screen = computed(
 /** The sequence number of the entry in the URL, or 0 if there is none. */
 export const selectedSequence = computed(() => Number(/^\/e\/(\d+)$/.exec(address.value.pathname)?.[1] ?? 0));
 
-type Filters = Omit<page.EntryQuery, 'after'>;
+/** To a user, a rule is a type like any other, so `type` in the page's URL is the API's `kind`. */
+type Filters = Omit<page.EntryQuery, 'after' | 'type' | 'kind'> & { readonly type?: EntryKind | undefined };
 
 export const filters = computed<Filters>(() => {
   const params = address.value.searchParams;
   const [project, from, to] = ['project', 'from', 'to'].map((name) => params.get(name) ?? undefined);
-  return { q: params.get('q') ?? '', type: ENTRY_TYPES.find((type) => type === params.get('type')), project, from, to };
+  return { q: params.get('q') ?? '', type: ENTRY_KINDS.find((type) => type === params.get('type')), project, from, to };
 });
 
 function queryOf(filter: Readonly<Record<string, string | undefined>>): string {
   const params = Object.entries(filter).filter(([, value]) => value !== undefined && value !== '');
   return params.length === 0 ? '' : `?${new URLSearchParams(params as [string, string][]).toString()}`;
 }
+
+const toApiQuery = ({ type: kind, ...others }: Filters): string => queryOf({ ...others, kind });
 
 export const listHref = (changes: Partial<Filters> = {}): string => `/${queryOf({ ...filters.value, ...changes })}`;
 export const entryHref = (sequence: number): string => `/e/${sequence}${queryOf(filters.value)}`;
@@ -155,7 +158,7 @@ let listed: string | undefined;
 async function loadList(): Promise<void> {
   listRequest.abort();
   const { signal } = (listRequest = new AbortController());
-  const query = queryOf(filters.peek());
+  const query = toApiQuery(filters.peek());
   const found = await getJson<page.EntryList>(ENTRIES + query, signal);
   if (!found || signal.aborted) return;
   const { first, incomplete } = found;
@@ -175,7 +178,7 @@ export async function loadMore(): Promise<void> {
   const before = entryList.peek();
   if (isLoadingMore || !before || before.rows.length >= before.total) return;
   isLoadingMore = true;
-  const query = queryOf(filters.peek());
+  const query = toApiQuery(filters.peek());
   const more = await getJson<page.EntryList>(
     `${ENTRIES}${query}${query === '' ? '?' : '&'}after=${before.rows.length}`,
   );
@@ -191,6 +194,15 @@ async function loadAdoption(): Promise<void> {
   const query = adoptionQuery.peek();
   const report = await getJson<AdoptionReport>(RULES + query);
   if (report && query === adoptionQuery.peek()) cache(RULES, { query, report });
+}
+
+export async function fetchRuleAdoption(
+  source: string,
+  rule: string,
+  signal: AbortSignal,
+): Promise<SourceAdoption | undefined> {
+  const report = await getJson<AdoptionReport>(RULES + queryOf({ source, rule }), signal);
+  return report?.sources.find(({ kind }) => kind === 'hub');
 }
 
 export function refresh(): void {

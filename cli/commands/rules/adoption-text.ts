@@ -3,6 +3,7 @@ import { pluralize } from '../../../core/base/units';
 import {
   ADOPTION_STATES,
   type AdoptionQuery,
+  type Follower,
   type AdoptionState,
   type ReportedException,
   type RuleAdoption,
@@ -12,6 +13,7 @@ import {
   ADOPTION_LABELS,
   ATTENTION_ORDER,
   describeExceptionScope,
+  describeFollowerReport,
   describeFollowerState,
   GIT_SOURCE_NOTE,
 } from '../../../core/rules/adoption-wording';
@@ -43,13 +45,16 @@ function formatRows(rows: readonly (readonly [name: string, ...lines: string[]])
 const formatSummary = ({ source, kind, rules, counts }: SourceAdoption): string =>
   `${source} (${kind === 'git' ? 'Git, ' : ''}${pluralize(rules.length, 'rule')}): ${formatCounts(counts)}`;
 
+function formatFollower(follower: Follower): string {
+  const report = describeFollowerReport(follower, follower.reported_at.slice(0, 'YYYY-MM-DD'.length));
+  return `${describeFollowerState(follower)} (${report.join(', ')})`;
+}
+
 function formatSource(source: SourceAdoption): string[] {
   const rules = source.rules.map((rule) => [rule.rule, formatRuleCounts(rule)] as const);
   const followers = source.projects.toSorted(byState).map((follower) => {
-    const origin = follower.reviewed ? '' : ', from a working copy';
-    const state = `${describeFollowerState(follower)} (${follower.version}${origin})`;
     const exceptions = follower.exceptions.map((exception) => `${exception.rule} is ${formatException(exception)}`);
-    return [follower.project, state, ...exceptions] as const;
+    return [follower.project, formatFollower(follower), ...exceptions] as const;
   });
   const others = source.not_following.map((project) => [project, ADOPTION_LABELS.not_following] as const);
   const sections = [
@@ -65,7 +70,7 @@ function formatStatuses(source: SourceAdoption, query: AdoptionQuery): string[] 
   if (rule === undefined && follower === undefined) return [`${source.source}: ${ADOPTION_LABELS.not_following}`];
   const heading =
     rule === undefined
-      ? [`${source.source}: ${follower ? `${describeFollowerState(follower)} (${follower.version})` : ''}`]
+      ? [`${source.source}: ${follower ? formatFollower(follower) : ''}`]
       : [`${source.source}/${rule.rule}${rule.title === null ? '' : `: ${rule.title}`}`, formatRuleCounts(rule), ''];
   const rows = (source.statuses ?? []).toSorted(byState).map(({ state, exceptions, ...status }) => {
     // The exceptions of a rule that is off already state that it is.

@@ -2,6 +2,7 @@
 import { createLineCounter, lineNumberAt } from '../../markdown/blocks';
 import type { TaskState } from '../../markdown/model';
 import { entryKey, type EntryType, type Flag, type StoredEntry, getTitle } from '../../entry/entry';
+import { type EntryKind, getEntryKind } from '../../entry/entry-kind';
 import type { EntryReports, ProjectReplacement } from '../../entry/entry-warnings';
 import { ENTRY_TYPES, mapEntryTypes } from '../../entry/entry-types';
 import { findHiddenTextProblems } from '../../markdown/diagnose';
@@ -45,6 +46,7 @@ export interface ProjectEntry {
   /** The qualified name `project/id`, set if another entry has the same ID. */
   readonly name?: string;
   readonly type: EntryType;
+  readonly kind: EntryKind;
   readonly title: string;
   readonly date: string | undefined;
   /** The file that contains the entry. For a received entry, this is the exported copy. */
@@ -97,7 +99,7 @@ async function loadFileEntries(
   return document.entries.map((entry) => {
     const { title, date, content, section, state, tags } = entry;
     const place = { id: getLocalId(entry, project), file, line: lineOf(entry.span.start) };
-    return { source: 'local', ...place, type, title, date, content, section, state, tags };
+    return { source: 'local', ...place, type, kind: type, title, date, content, section, state, tags };
   });
 }
 
@@ -129,6 +131,7 @@ function knownFrom(
   return {
     source: 'hub',
     ...what,
+    kind: getEntryKind(entry),
     file: copies[type],
     line: lineOf(entry),
     ...stamp,

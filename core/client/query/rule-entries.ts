@@ -29,6 +29,7 @@ function toEntry(rule: Rule, origin: string | undefined): EntryOrRule {
     source: 'local',
     id,
     type: 'convention',
+    kind: 'rule',
     title,
     content: [title, body, scope].filter((part) => part !== '').join('\n\n'),
     date: undefined,
@@ -63,9 +64,23 @@ export async function loadRuleEntries(root: string, project: string): Promise<Ru
   };
 }
 
+/**
+ * Adds the rules in effect that the entries lack, because they were never shared or come from a Git source.
+ * @param isLocalOnly leaves out followed rules
+ */
+export function withUnlistedRules(
+  entries: readonly ProjectEntry[],
+  rules: RuleEntries,
+  isLocalOnly: boolean,
+): readonly ProjectEntry[] {
+  const listed = new Set(entries.filter(rules.isCopy).map(({ id }) => getRuleEntryId(id)));
+  const unlisted = rules.entries.filter(({ id, origin }) => !listed.has(id) && (!isLocalOnly || origin === undefined));
+  return [...unlisted, ...entries];
+}
+
 /** Removes the copies of the project's rules. Other rules get their project's name, because rule names often recur. */
 export const withoutRuleCopies = <E extends ProjectEntry>(entries: readonly E[], { isCopy }: RuleEntries): E[] =>
   entries.flatMap((entry) => {
-    if (entry.origin === undefined || !isRuleEntryId(entry.id)) return [entry];
+    if (entry.origin === undefined || entry.kind !== 'rule') return [entry];
     return isCopy(entry) ? [] : [{ ...entry, name: `${entry.origin}/${entry.id}` }];
   });

@@ -1,5 +1,6 @@
 /** Queries the local cache by number, ID, recency or search terms. */
 import type { EntryType, StoredEntry } from '../../entry/entry';
+import type { EntryKind } from '../../entry/entry-kind';
 import type { Cursor } from '../../protocol/log-line';
 import type { EntryStatus } from '../../entry/status';
 import type { SearchFilter, CorpusStats, Query } from '../../search/search';
@@ -29,6 +30,17 @@ export interface CacheView {
 }
 
 const list = (values: readonly unknown[]): string => values.map(() => '?').join(', ');
+
+/** Selects the versions of rules. Their IDs share a prefix, so the query reads only indexes. */
+export const RULE_SEQUENCES = `select sequence from entries where id >= 'rule:' and id < 'rule;' union all
+  select sequence from entries indexed by changes where supersedes is not null and supersedes glob 'rule:*'`;
+
+/** Builds a condition that tells rules from conventions. For any other kind, the entry's type is enough. */
+export function buildKindCondition(kind: EntryKind | undefined, column = 'sequence'): string {
+  if (kind !== 'rule' && kind !== 'convention') return 'true';
+  // The unary plus keeps SQLite from running the outer query once per rule.
+  return `+${column} ${kind === 'rule' ? 'in' : 'not in'} (${RULE_SEQUENCES})`;
+}
 
 const NOT_OWN = 'sequence not in (select value from json_each(?))';
 const seen = ({ types }: CacheView): string => `${NOT_OWN} and type in (${list(types)})`;
@@ -255,7 +267,7 @@ function matchesFor(terms: readonly TermLookup[]): readonly string[] {
 function rank(sql: Sqlite, match: string, filter: SearchFilter, { own }: CacheView, without: string[], limit: number) {
   const { since, until } = filter;
   const values: SqlValue[] = [buildMatchExpression(match, filter, without)];
-  let which = 'words match ?';
+  let which = `words match ? and ${buildKindCondition(filter.kind, 'rowid')}`;
   if (own.length > 0) {
     which += ' and rowid not in (select value from json_each(?))';
     values.push(JSON.stringify(own));

@@ -11,6 +11,7 @@ import {
   createAdoptionEntry,
   createException,
   createOrganization,
+  createRuleEntry,
   publishProjects,
 } from '../../support/adoption-entries';
 import { CHROME, launchChrome } from '../../support/chrome';
@@ -31,6 +32,13 @@ describe('the Rules page', () => {
   const countRows = (): Promise<number> => page.locator('.adoption-list li').count();
   const waitForStatus = (text: string): Promise<void> => page.locator('.list-end').getByText(text).waitFor();
   const readFocus = (): Promise<string> => page.evaluate(() => document.activeElement?.textContent ?? '');
+
+  async function listViolations(): Promise<string[]> {
+    const { violations } = await page.evaluate(() =>
+      (globalThis as unknown as { axe: { run: () => Promise<AxeResults> } }).axe.run(),
+    );
+    return violations.map(({ id, nodes }) => `${id} ${nodes[0]?.html ?? ''}`);
+  }
 
   before(async function () {
     if (CHROME === undefined) return this.skip();
@@ -100,19 +108,47 @@ describe('the Rules page', () => {
       await page.goto(`${home}/rules${query}`);
       await waitForStatus('Showing');
       await page.evaluate(AXE);
-      const { violations } = await page.evaluate(() =>
-        (globalThis as unknown as { axe: { run: () => Promise<AxeResults> } }).axe.run(),
-      );
-      assert.deepEqual(
-        violations.map(({ id, nodes }) => `${id} ${nodes[0]?.html ?? ''}`),
-        [],
-        query,
-      );
+      assert.deepEqual(await listViolations(), [], query);
       const overflow = await page.locator('main').evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth);
       assert.equal(overflow, 0, query);
     }
     assert.equal(await page.locator('.detail').first().innerText(), HOSTILE_REASON);
     assert.equal(await page.locator('.detail :is(img, a)').count(), 0);
+  });
+
+  it('lists rules as their own type, and shows each on a readable page', async () => {
+    const first = createRuleEntry('timestamptz', 'Use TIMESTAMPTZ');
+    const second = createRuleEntry('timestamptz', `Use TIMESTAMPTZ\n\nTwo regions disagreed. ${HOSTILE_REASON}`, first);
+    const settings = "globs: ['**/*.sql']\nforbid: '<b>TIMESTAMP'\nseverity: error\n```";
+    const rule = { ...second, content: second.content.replace(/```$/, settings) };
+    const convention = { ...createRuleEntry('tabs', ''), id: 'tabs', content: 'Indent TIMESTAMPTZ columns with tabs' };
+    const exceptions = [createException('timestamptz', 'The schema is frozen')];
+    const adoption = createAdoptionEntry('shop', createAdoption('db', [rule], { exceptions }));
+    await publishProjects(hub, [
+      ['db', [first, rule, convention]],
+      ['shop', [adoption]],
+    ]);
+    const rows = page.locator('.row');
+    await page.setViewportSize({ width: 1280, height: 800 });
+    for (const query of ['project=db', 'project=db&q=timestamptz']) {
+      await page.goto(`${home}/?${query}`);
+      await page.getByRole('link', { name: 'Conventions 1' }).click();
+      await rows.filter({ hasText: 'Two regions' }).waitFor({ state: 'detached' });
+      assert.equal(await rows.count(), 1);
+      await page.getByRole('link', { name: 'Rules 1' }).click();
+      await rows.getByRole('img', { name: 'Rule' }).waitFor();
+      assert.match(await rows.innerText(), /updated/);
+      assert.doesNotMatch(await rows.innerText(), /rule: |file: /);
+    }
+    const fields = page.locator('.rule-fields');
+    await fields.getByText('The schema is frozen').waitFor();
+    assert.match(
+      await fields.innerText(),
+      /Reason\s+Two regions[^]*Files\s+\*\*\/\*\.sql\s+Checks\s+.*<b>TIMESTAMP\s+Severity\s+Error[^]*Followers\s+1 project\s+Exceptions\s+shop, off: The schema/,
+    );
+    assert.equal(await fields.locator('img').count(), 0);
+    await page.evaluate(AXE);
+    assert.deepEqual(await listViolations(), []);
   });
 
   it('removes a hidden report without a reload', async () => {

@@ -77,6 +77,7 @@ describe('10,000 entries of 30 projects', () => {
   it('builds the feed rows within 200 ms', async () => {
     const { feed, feedTree } = await extensionApi();
     const projects = new Set<unknown>();
+    await run('groupByProject');
     const ms = await fastest(() => {
       // Invalidate the cached rows, as any change would.
       feed.showHeld();
@@ -87,6 +88,7 @@ describe('10,000 entries of 30 projects', () => {
         for (const node of feedTree.getChildren(group)) feedTree.getTreeItem(node);
       }
     });
+    await run('groupByDay');
     say(`the rows of the view: ${ms.toFixed(1)} ms`);
     assert.ok(projects.size >= PROJECTS, `${projects.size} projects`);
     assert.ok(ms < VIEW_GOAL_MS, `${ms} ms`);

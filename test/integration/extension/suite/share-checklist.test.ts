@@ -90,13 +90,15 @@ describe('capturing and sharing entries', () => {
     await unsharedRows('new: Run make before you push');
   });
 
-  it("doesn't mark the old decisions unread for readers, and shows their age before the title", async () => {
+  it("doesn't mark the old decisions unread for readers, and shows their project and age after the title", async () => {
     const { feed, feedTree } = await extensionApi();
     const row = await until('another project receives it', () =>
       feed.rows.find(({ entry }) => entry.title === 'Book in cents' && entry.own === undefined),
     );
     assert.equal(row.unread, false);
-    assert.match(feedTree.getTreeItem({ kind: 'entry', ...row }).label as string, /^\d+y · Book in cents$/);
+    const { label, description } = feedTree.getTreeItem({ kind: 'entry', ...row });
+    assert.equal(label, 'Book in cents');
+    assert.match(String(description), /^ledger · \d+y$/);
   });
 
   it('shares one row after showing it, and only if the user confirms', async () => {
@@ -156,10 +158,28 @@ describe('capturing and sharing entries', () => {
     const row = await until('the rule is in the feed', () =>
       feed.rows.find(({ entry }) => entry.title === 'Use cents'),
     );
+    assert.deepEqual(feedTree.getTreeItem({ kind: 'entry', ...row }).iconPath, new vscode.ThemeIcon('shield'));
     const ownRule = { kind: 'entry', ...row, entry: { ...row.entry, isOwnRule: true } } as const;
     assert.match(feedTree.getTreeItem(ownRule).contextValue ?? '', /followable/);
     // No project in the window uses the same hub as this source.
     assert.match(feedTree.getTreeItem({ ...ownRule, source: 'alone' }).contextValue ?? '', /read\.rule$/);
+  });
+
+  it('creates no files until the user confirms, and opens what it imported', async () => {
+    const { root, contextDir, files } = projectPaths(path.join(path.dirname(paths.root), 'fresh'));
+    fs.mkdirSync(root);
+    fs.writeFileSync(path.join(root, 'AGENTS.md'), '# Agents\n\n- Run make before you push\n');
+    await openProject(root);
+    await until('the project is known', async () =>
+      (await extensionApi()).projects().some((open) => open.root === root),
+    );
+    await show(path.join(root, 'AGENTS.md'));
+    for (const command of ['importEntries', 'connect', 'shareConvention']) {
+      await runAndAnswer('closeQuickOpen', command);
+      assert.equal(fs.existsSync(contextDir), false, command);
+    }
+    await runAndAnswer('acceptSelectedQuickOpenItem', 'importEntries');
+    assert.equal(vscode.window.activeTextEditor?.document.uri.fsPath, files.convention);
   });
 
   it('uses a search shortcut that no default shortcut uses', async () => {

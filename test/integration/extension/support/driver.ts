@@ -262,6 +262,21 @@ export class Driver {
     return this.page.locator('.sidebar .monaco-list-row', { hasText: title }).first();
   }
 
+  /** A feed row that has the unread dot. */
+  unreadRow(title: string): Locator {
+    return this.row(title).filter({ has: this.page.locator('[class*=monaco-decoration-itemBadge]') });
+  }
+
+  /** Drags the side bar's edge. */
+  async resizeSideBar(width: number): Promise<void> {
+    const bar = await this.page.locator('.part.sidebar').boundingBox();
+    if (bar === null) throw new Error('the side bar is not visible');
+    await this.page.mouse.move(bar.x + bar.width, bar.y + 300);
+    await this.page.mouse.down();
+    await this.page.mouse.move(bar.x + width, bar.y + 300, { steps: 5 });
+    await this.page.mouse.up();
+  }
+
   /** A row in one of the side bar's views. */
   viewRow(view: string, title: string): Locator {
     const header = this.page.locator('.pane-header .title', { hasText: view });

@@ -89,12 +89,7 @@ describe('a default VS Code profile', function () {
     const clicks = await page.evaluate<number>('clicks');
     console.log(`      ${clicks} clicks`);
     assert.ok(clicks <= MAX_CLICKS, `${clicks} clicks`);
-    const bar = await page.locator('.part.sidebar').boundingBox();
-    assert.ok(bar !== null);
-    await page.mouse.move(bar.x + bar.width, bar.y + 300);
-    await page.mouse.down();
-    await page.mouse.move(bar.x + SIDE_BAR_PX, bar.y + 300, { steps: 5 });
-    await page.mouse.up();
+    await window.resizeSideBar(SIDE_BAR_PX);
     await window.row('Primary keys are ULIDs').waitFor();
     await window.screenshot('50-narrow');
     await window.row('Primary keys are ULIDs').click();

@@ -36,6 +36,19 @@ const TOPICS = [
 const MANY_PROJECTS = 22;
 const ENTRIES_OF_EACH = scaled(13, 450);
 
+/** Runs in the window. Of the titles that are cut off, finds the fewest characters before the ellipsis. */
+const FEWEST_VISIBLE_CHARACTERS = `Math.min(...[...document.querySelectorAll('.sidebar [aria-level="2"] .label-name')].map((label) => {
+  const edge = label.closest('.monaco-icon-label-container').getBoundingClientRect().right - 13;
+  const text = document.createTreeWalker(label, NodeFilter.SHOW_TEXT).nextNode();
+  const range = document.createRange();
+  for (let count = 1; count <= text.length; count++) {
+    range.setStart(text, 0);
+    range.setEnd(text, count);
+    if (range.getBoundingClientRect().right > edge) return count - 1;
+  }
+  return Infinity;
+}))`;
+
 const bodyOf = (title: string): string =>
   [
     title,
@@ -83,7 +96,7 @@ describe('a feed with many projects', function () {
     await shop.connected();
     const began = performance.now();
     await shop.openFeed();
-    await shop.row('billing').waitFor();
+    await shop.row('Today').waitFor();
     console.log(`    the view of 30 projects opens in ${Math.round(performance.now() - began)} ms`);
   });
 
@@ -97,24 +110,36 @@ describe('a feed with many projects', function () {
     removeTempDirs();
   });
 
+  it('lists each entry once by date, with 20 characters of its title visible in a 250 px side bar', async () => {
+    const { page } = shop;
+    await shareAs(hub, 'mobile-app', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
+    await shop.unreadRow('Crash reports need consent').waitFor();
+    assert.equal(await page.locator('.sidebar .monaco-list-row', { hasText: 'Crash reports need consent' }).count(), 1);
+    await shop.resizeSideBar(250);
+    await page.mouse.move(600, 400);
+    const visible = await page.evaluate<number>(FEWEST_VISIBLE_CHARACTERS);
+    console.log(
+      `      ${visible} characters are visible at ${(await page.locator('.part.sidebar').boundingBox())?.width} px`,
+    );
+    await shop.screenshotThemes('43-feed-dates');
+    assert.ok(visible >= 20 && visible < 60, `${visible} characters`);
+    await shop.resizeSideBar(300);
+  });
+
   it('shows projects with entry counts, unread markers and local entries', async () => {
     const { page } = shop;
     const group = (name: string): ReturnType<typeof page.locator> =>
       page.locator('.sidebar .monaco-list-row[aria-level="1"]', { hasText: name });
-    await group('billing').filter({ hasText: '13' }).waitFor();
+    await shop.title(/shared feed/i).hover();
+    await page.locator('.sidebar .action-label[aria-label^="Group Feed by Project"]').first().click();
+    await group('mobile-app').filter({ hasText: '1 unread' }).waitFor();
     // This group loads last and pushes the other groups down.
     await group('Needs review').filter({ hasText: '1' }).waitFor();
     await group('Not shared yet').waitFor();
+    await shop.unreadRow('Crash reports need consent').waitFor();
     const entries = page.locator('.sidebar .monaco-list-row[aria-level="2"]');
-    assert.equal(await entries.count(), 8, 'recent entries are shown, and read projects start collapsed');
-    await shop.title(/shared feed/i).hover();
-    await page.locator('.sidebar .action-label[aria-label^="Collapse All"]').first().click();
-    await entries.first().waitFor({ state: 'detached' });
-    await shareAs(hub, 'mobile-app', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
-    await group('mobile-app').filter({ hasText: '14 · 1 unread' }).waitFor();
+    assert.equal(await entries.count(), TOPICS.length + 1, 'projects without unread entries start collapsed');
     await shop.screenshotThemes('43-feed-projects');
-    await group('mobile-app').click();
-    await shop.row('● Crash reports need consent').waitFor();
     await shop.palette('Share Task');
     await shop.answer([['What needs to be done?', 'Answer the auditors']]);
     await shop.clickDialog('Share');
@@ -152,7 +177,7 @@ describe('a feed with many projects', function () {
       60_000,
     );
     await page.locator('.tab.active', { hasText: 'Crash reports need consent' }).waitFor();
-    await shop.row('● Crash').waitFor({ state: 'detached' });
+    await shop.unreadRow('Crash reports').waitFor({ state: 'detached' });
     await page.keyboard.press('Control+W');
     await page.locator('.tab').first().waitFor({ state: 'detached' });
   });
@@ -208,7 +233,7 @@ describe('a feed with many projects', function () {
     await shop.clearToasts();
   });
 
-  it('filters, hides a project, and groups by day', async () => {
+  it('filters, hides a project, and groups by date', async () => {
     const { page } = shop;
     const groups = page.locator('.sidebar .monaco-list-row[aria-level="1"]');
     await shop.contextMenu(groups.filter({ hasText: 'warehouse' }), 'Hide This Project');
@@ -252,7 +277,7 @@ describe('a feed with many projects', function () {
     await hits.filter({ hasText: 'Retry webhooks' }).first().waitFor();
     console.log(`      first hits on the screen after ${Math.round(performance.now() - began)} ms`);
     await shop.screenshot('40-search');
-    assert.equal(await page.locator('.tab').count(), 0, 'nothing is previewed until the user moves the selection');
+    await tab('Retry webhooks').waitFor();
     const second = (await hits.nth(1).locator('.label-name').first().textContent()) ?? '';
     await page.keyboard.press('ArrowDown');
     await tab('Retry webhooks').waitFor();

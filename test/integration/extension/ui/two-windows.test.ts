@@ -163,14 +163,16 @@ describe('two windows', function () {
     await beta.ready();
     await beta.connected();
     // The entry is still unread.
-    await beta.row('● Look at the hub').waitFor();
+    await beta.unreadRow('Look at the hub').waitFor();
     assert.deepEqual(readHub(bench.home), hub);
   });
 
   it('lists the available commands in the status bar menu', async () => {
     await alpha.page.locator('.statusbar-item a', { hasText: 'ctx Hub' }).first().click();
-    await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Stop Local Hub' }).waitFor();
+    await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Share Entries' }).waitFor();
     await alpha.screenshot('08-menu');
+    await alpha.page.keyboard.insertText('Local Hub');
+    await alpha.page.locator('.quick-input-list .monaco-list-row', { hasText: 'Stop Local Hub' }).waitFor();
     await alpha.page.keyboard.press('Escape');
     assert.ok(isProcessAlive(readHub(bench.home)?.pid ?? 0), 'opening the menu does not stop the hub');
   });
@@ -241,6 +243,7 @@ describe('two windows', function () {
     assert.ok(!fs.existsSync(path.join(bench.dir, 'beta/.context/rules.yml')), 'nothing is written before the review');
     await beta.clickEditorAction('Follow');
     await beta.status(/Following alpha/);
+    await beta.unreadRow('Use TIMESTAMPTZ').waitFor({ state: 'detached' });
     assert.match(textOf('beta', '../AGENTS.md'), /`\*\*\/\*\.sql`: 1 rule/);
     await beta.openFile('orders.sql');
     await beta.page.keyboard.insertText('at TIMESTAMP');
@@ -310,6 +313,26 @@ describe('two windows', function () {
     await beta.openFile('orders.sql');
     await beta.hover('Off: The orders', 'Off: The orders schema is frozen');
     await beta.screenshot('13-rule-off');
+  });
+
+  it('offers only the commands that apply in the Command Palette', async () => {
+    await beta.screenshotThemes('14-three-views');
+    await beta.page.keyboard.press('F1');
+    await beta.page.keyboard.insertText('ctx Hub: ');
+    const rows = beta.page.locator('.quick-input-list .monaco-list-row', { hasText: 'ctx Hub: ' });
+    await beta.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: 'ctx Hub: ' }).waitFor();
+    // The list renders only the rows in view, so scroll through it.
+    const titles = new Set<string>();
+    for (let pages = 0; pages < 4; pages++) {
+      for (const title of await rows.locator('.label-name').allTextContents()) titles.add(title);
+      await beta.page.keyboard.press('PageDown');
+    }
+    await beta.page.keyboard.press('Escape');
+    const listed = [...titles].join('\n');
+    console.log(`      ${titles.size} commands, including VS Code's "Focus on … View"`);
+    assert.ok(titles.size <= 20, listed);
+    assert.match(listed, /Stop Local Hub/);
+    assert.doesNotMatch(listed, /Start Local Hub|Start Sharing|Share Rule/);
   });
 
   it('unfollows a source', async () => {

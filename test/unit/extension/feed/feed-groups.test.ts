@@ -1,12 +1,21 @@
-/** How the feed is organized: groups by project or day, filters, and hidden projects. */
+/** How the feed is organized: groups by project or date, filters, and hidden projects. */
 import assert from 'node:assert/strict';
 import type { EntryType } from '../../../../core/entry/entry';
-import { arrangeRows, type Arrangement, selectRecentRows, SHOW_ALL } from '../../../../extension/feed/feed-groups';
+import type { EntryKind } from '../../../../core/entry/entry-kind';
+import { arrangeRows, type Arrangement, type FeedGroup, SHOW_ALL } from '../../../../extension/feed/feed-groups';
 import { FeedModel, type FeedRow, toFeedEntry } from '../../../../extension/feed/feed-model';
 
 function row(sequence: number, origin: string, type: EntryType, unread = false): FeedRow {
-  const receivedAt = `2026-01-0${sequence}T12:00:00Z`;
-  const entry = { id: `e-${sequence}`, type, title: `Title ${sequence}`, origin, sequence };
+  const receivedAt = new Date(2026, 0, sequence, 12).toISOString();
+  const entry = {
+    id: `e-${sequence}`,
+    type,
+    kind: type,
+    isUpdated: false,
+    title: `Title ${sequence}`,
+    origin,
+    sequence,
+  };
   return { entry: { ...entry, standing: 'holds', receivedAt, writtenAt: receivedAt }, source: 'a', unread };
 }
 
@@ -18,16 +27,18 @@ const ROWS = [
   row(1, 'shop', 'task'),
 ];
 
-/** Formats each group as its name followed by its sequence numbers, such as `web: 5 3`. */
-function shown(change: Partial<Arrangement>, keep?: FeedRow): string[] {
-  const groups = arrangeRows(ROWS, { ...SHOW_ALL, by: 'project', ...change }, (time) => time.slice(0, 10), keep?.entry);
-  return groups.map(({ name, rows }) => `${name}: ${rows.map(({ entry }) => entry.sequence).join(' ')}`);
-}
+const NOW = new Date(2026, 0, 5, 18);
+
+/** Formats a group as its name followed by its sequence numbers, such as `web: 5 3`. */
+const format = ({ name, rows }: FeedGroup): string => `${name}: ${rows.map(({ entry }) => entry.sequence).join(' ')}`;
+
+const shown = (change: Partial<Arrangement>, keep?: FeedRow): string[] =>
+  arrangeRows(ROWS, { ...SHOW_ALL, by: 'project', ...change }, NOW, keep?.entry).map(format);
 
 describe('feed groups', () => {
   it('groups by project, newest first, and counts unread entries', () => {
     assert.deepEqual(shown({}), ['web: 5 3', 'shop: 4 1', 'billing: 2']);
-    const groups = arrangeRows(ROWS, { ...SHOW_ALL, by: 'project' }, String);
+    const groups = arrangeRows(ROWS, { ...SHOW_ALL, by: 'project' }, NOW);
     assert.deepEqual(
       groups.map(({ unread }) => unread),
       [1, 1, 0],
@@ -37,29 +48,32 @@ describe('feed groups', () => {
   it('sorts flagged entries last in their group', () => {
     const flag = { kind: 'outdated', client: 'ada@laptop', reason: '' } as const;
     const rows = ROWS.map((each) => (each.entry.sequence === 5 ? { ...each, flag } : each));
-    const [web] = arrangeRows(rows, { ...SHOW_ALL, by: 'project' }, String);
+    const [web] = arrangeRows(rows, { ...SHOW_ALL, by: 'project' }, NOW);
     assert.deepEqual(
       web?.rows.map(({ entry }) => entry.sequence),
       [3, 5],
     );
   });
 
-  it('selects the latest current entries as recent, at most two from each project', () => {
-    const obsolete = row(6, 'billing', 'decision');
-    const rows = [
-      ...ROWS,
-      row(7, 'web', 'task'),
-      { ...obsolete, entry: { ...obsolete.entry, standing: 'past' as const } },
-    ];
-    const recent = selectRecentRows(arrangeRows(rows, { ...SHOW_ALL, by: 'project' }, String));
-    assert.deepEqual(
-      recent.map(({ entry }) => entry.sequence),
-      [7, 5, 4, 2, 1],
-    );
+  it('groups by date into a few periods, and lists each entry once', () => {
+    assert.deepEqual(shown({ by: 'date' }), ['Today: 5', 'Yesterday: 4', 'Last 7 days: 3 2 1']);
+    const names = (now: Date): string[] => arrangeRows(ROWS, { ...SHOW_ALL, by: 'date' }, now).map(({ name }) => name);
+    assert.deepEqual(names(new Date(2026, 1, 2)), ['Last 30 days', 'Older']);
   });
 
-  it('groups by day', () => {
-    assert.deepEqual(shown({ by: 'day' }).slice(0, 2), ['2026-01-05: 5', '2026-01-04: 4']);
+  it('lists an entry that was shared late among the newest, by date too', () => {
+    const late = { ...row(1, 'shop', 'task', true), isNews: true };
+    const rows = [row(4, 'web', 'task'), { ...late, entry: { ...late.entry, receivedAt: NOW.toISOString() } }];
+    const groups = arrangeRows(rows, { ...SHOW_ALL, by: 'date' }, NOW);
+    assert.deepEqual(groups.map(format), ['Today: 1', 'Yesterday: 4']);
+  });
+
+  it('filters rules and conventions separately', () => {
+    const rule = row(2, 'web', 'convention');
+    const rows = [row(1, 'web', 'convention'), { ...rule, entry: { ...rule.entry, kind: 'rule' as const } }];
+    const filter = (kind: EntryKind): string[] =>
+      arrangeRows(rows, { ...SHOW_ALL, by: 'project', kinds: [kind] }, NOW).map(format);
+    assert.deepEqual([filter('rule'), filter('convention')], [['web: 2'], ['web: 1']]);
   });
 
   it('sorts by the date written, but puts new arrivals first within a project', () => {
@@ -71,19 +85,16 @@ describe('feed groups', () => {
     const model = new FeedModel();
     const entries = ['2024-03-01', '2020-03-01', '2022-03-01', '2019-03-01'].map((day, at) => imported(at + 1, day));
     model.reset('a', entries, { upTo: 3, beyond: [], looked: 3 });
-    const groups = (by: Arrangement['by']): string[] =>
-      arrangeRows(model.rows, { ...SHOW_ALL, by }, (time) => time.slice(0, 4)).map(
-        ({ name, rows }) => `${name}: ${rows.map(({ entry }) => entry.sequence).join(' ')}`,
-      );
-    assert.deepEqual(groups('day'), ['2024: 1', '2022: 3', '2020: 2', '2019: 4']);
+    const groups = (by: Arrangement['by']): string[] => arrangeRows(model.rows, { ...SHOW_ALL, by }, NOW).map(format);
+    assert.deepEqual(groups('date'), ['Older: 1 3 2 4']);
     assert.deepEqual(groups('project'), ['web: 4 1 3 2']);
     model.markRead(imported(4, '2019-03-01'));
     assert.deepEqual(groups('project'), ['web: 4 1 3 2'], 'a row does not move when it is read');
   });
 
   it('combines type, project and unread filters, and omits hidden projects', () => {
-    assert.deepEqual(shown({ types: ['task'] }), ['web: 5', 'shop: 1']);
-    assert.deepEqual(shown({ types: ['task', 'decision'], projects: ['shop'] }), ['shop: 4 1']);
+    assert.deepEqual(shown({ kinds: ['task'] }), ['web: 5', 'shop: 1']);
+    assert.deepEqual(shown({ kinds: ['task', 'decision'], projects: ['shop'] }), ['shop: 4 1']);
     assert.deepEqual(shown({ unreadOnly: true, projects: ['web', 'billing'] }), ['web: 3']);
     assert.deepEqual(shown({ hidden: ['web'] }), ['shop: 4 1', 'billing: 2']);
   });

@@ -14,6 +14,8 @@ function entry(sequence: number, more: Partial<FeedEntry> = {}): FeedEntry {
   return {
     id: `id-${sequence}`,
     type: 'decision',
+    kind: 'decision',
+    isUpdated: false,
     title: `Title ${sequence}`,
     standing: 'holds',
     origin: 'beta',
@@ -185,10 +187,39 @@ describe('feed model', () => {
     );
   });
 
+  it("counts the rules of a followed project as read, but not the project's other entries", () => {
+    const made = new FeedModel();
+    const rule = { type: 'convention', kind: 'rule' } as const;
+    made.reset('a', [entry(1, rule), entry(2), entry(3, { ...rule, origin: 'other' })], NOTHING_READ);
+    made.setFollowed('a', ['beta']);
+    assert.deepEqual(
+      made.rows.map((row) => row.unread),
+      [true, true, false],
+    );
+    assert.equal(made.newCount([]), 2);
+  });
+
+  it('gives an edit the same age whether it arrives live or is loaded from the cache', () => {
+    const live: StoredEntry = {
+      ...{
+        id: 'rule:utc:0123456789abcdef',
+        supersedes: 'rule:utc',
+        type: 'convention',
+        content: 'Use UTC',
+        digest: '',
+      },
+      ...{ origin: 'beta', client: 'ada@laptop', sequence: 2 },
+      ...{ timestamp: '2026-03-01T09:00:00.000Z', received_at: '2026-03-01T09:00:01.000Z' },
+    };
+    const cached = { ...live, timestamp: '2026-01-01T09:00:00.000Z' };
+    for (const { kind, writtenAt, isUpdated } of toReceivedEntries([live, cached], 'alpha'))
+      assert.deepEqual([kind, writtenAt, isUpdated], ['rule', live.received_at, true]);
+  });
+
   it('an entry that two projects of a window receive is shown once', () => {
     const made = model([1, 2]);
     made.reset('b', [entry(2), entry(7, { id: 'other' })], NOTHING_READ);
-    const [group] = arrangeRows(made.rows, { ...SHOW_ALL, by: 'project' }, String);
+    const [group] = arrangeRows(made.rows, { ...SHOW_ALL, by: 'project' }, new Date());
     assert.deepEqual(
       group?.rows.map((row) => row.entry.sequence),
       [7, 2, 1],

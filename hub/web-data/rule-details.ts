@@ -1,0 +1,31 @@
+/** Reads a shared rule's settings, so that the web UI can describe the rule in plain words. */
+import { escapeInvisible } from '../../core/entry/untrusted-text';
+import type { SharedRule } from '../../core/protocol/web-api';
+import { parseRuleEntry } from '../../core/rules/rule-entry';
+import { parseRuleFile } from '../../core/rules/rule-file';
+
+/** @returns undefined if the rule was deleted, or if this version of ctx can't read all of its settings */
+export function readSharedRule(content: string): SharedRule | undefined {
+  const entry = parseRuleEntry(content);
+  if (entry === undefined) return undefined;
+  const { rule, problems } = parseRuleFile(entry.text, { file: entry.file, name: entry.name, source: undefined });
+  if (rule === undefined || problems.some(({ severity }) => severity === 'error')) return undefined;
+  const { name, body, scope, globs, checks, severity, examples } = rule;
+  return {
+    name,
+    file: escapeInvisible(entry.file),
+    reason: escapeInvisible(body),
+    scope,
+    globs: globs.map((glob) => escapeInvisible(glob)),
+    checks: checks.map(({ description, message }) => ({
+      description: escapeInvisible(description),
+      message: message && escapeInvisible(message),
+    })),
+    severity,
+    examples: {
+      pass: examples.pass.map((example) => escapeInvisible(example)),
+      fail: examples.fail.map((example) => escapeInvisible(example)),
+    },
+    text: escapeInvisible(content),
+  };
+}
