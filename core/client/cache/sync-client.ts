@@ -103,7 +103,10 @@ export class SyncClient {
   private preferred: readonly string[] = [];
   /** Aborted when the client is closed or its connection is replaced. */
   private attempt = new AbortController();
-  /** Aborted when the client is asked to send entries, which ends the backoff early. */
+  /**
+   * Aborted when the client is asked to send entries, which ends the backoff early. A request that arrives during a
+   * failing attempt skips the backoff after it, because the hub may have started since that attempt began.
+   */
   private pause = new AbortController();
   private taking: Promise<void> = Promise.resolve();
   private readonly fileChanges = new SerialQueue();
@@ -203,6 +206,7 @@ export class SyncClient {
   private async run(): Promise<void> {
     for (let failures = 0; this.closed === undefined;) {
       this.attempt = new AbortController();
+      this.pause = new AbortController();
       const { signal } = this.attempt;
       const began = performance.now();
       const end = await this.connect(signal).catch((error: unknown): End => {
@@ -212,7 +216,6 @@ export class SyncClient {
       if (performance.now() - began >= HEALTHY_AFTER_MS) failures = 0;
       const { kind, error } = end;
       const waitMs = Math.max(backoffMs(failures++, this.random), error.retryAfterMs ?? 0);
-      this.pause = new AbortController();
       if (kind === 'lost') this.show({ phase: 'waiting', lastError: error, retryInMs: waitMs });
       else this.show({ phase: 'stopped', lastError: error, ...(kind === 'files' && { address: undefined }) });
       // Retry after a file error, because disk space may be freed or a lock released. After a rejection, wait until the
@@ -315,6 +318,8 @@ export class SyncClient {
     await session.close();
     const { error, addresses } = await session.closed;
     this.session = undefined;
+    // The session has served the requests so far, so they must not skip the backoff.
+    this.pause = new AbortController();
     this.show({ phase: 'connecting' });
     this.showLife();
     await this.taking.catch(() => undefined);
