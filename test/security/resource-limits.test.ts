@@ -149,10 +149,9 @@ describe('limits', () => {
       if (i % 2 === 0) socket.write('GET / HTTP/1.1\r\nHost: localhost\r\nX-');
     }
     const drip = setInterval(() => sockets.filter((each) => each.writable).forEach((each) => each.write('a')), 1_000);
-    const begun = performance.now();
     const session = await raw(token);
     await session.next((message) => message['kind'] === 'hello');
-    assert.ok(performance.now() - begun < 2_000);
+    assert.ok(!sockets.every(isClosed), 'the client had to wait for the half-open connections');
     await until('all half-open ones are closed', () => sockets.every(isClosed), 15_000);
     clearInterval(drip);
     assert.equal((await session.ask({ kind: 'status', request: 1 }))['kind'], 'status');
@@ -255,9 +254,9 @@ describe('limits', () => {
     breaker.ws.resume();
     assert.equal((await breaker.closed).code, 4400);
     await publisher.close();
-    const began = performance.now();
-    assert.equal((await hub.stop()).code, 0);
-    assert.ok(performance.now() - began < 20_000, 'the hub waited for a client that reads nothing');
+    const { code, stderr } = await hub.stop();
+    assert.equal(code, 0);
+    assert.doesNotMatch(stderr, /"why":"(?:stalled|silent)"/, 'the hub waited until the client timed out');
   });
 
   it('a listener that starts during a burst of publishes receives every entry once', async () => {

@@ -54,6 +54,8 @@ export interface CacheListener {
   readonly journal?: Journal | undefined;
   /** Set by short-lived commands that only fetch new entries. These update the export only if entries arrive. */
   readonly isBrief?: boolean | undefined;
+  /** A fixed delay before each export. By default, the delay grows with the cost of the last export. */
+  readonly exportDelayMs?: number | undefined;
 }
 
 interface IntakeOptions extends CacheListener {
@@ -321,7 +323,7 @@ export class CacheWriter {
   private copySoon(types: readonly EntryType[]): void {
     for (const type of types) this.stale.add(type);
     if (this.stale.size > 0 || this.needsSweep)
-      this.copyLater ??= setTimeout(() => this.copy(), this.copyAfterMs).unref();
+      this.copyLater ??= setTimeout(() => this.copy(), this.options.exportDelayMs ?? this.copyAfterMs).unref();
   }
 
   private copy(): void {

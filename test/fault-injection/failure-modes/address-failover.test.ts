@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
+import { useManualClock } from '../../support/clocks';
 import { changeConnection } from '../../support/connection';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
@@ -16,6 +17,7 @@ describe('FM-12: address failover', () => {
   let ways: TcpProxy[];
   let project: CliProject;
   let token: string;
+  const stopClock = useManualClock();
 
   beforeEach(async () => {
     hub = await startHub();
@@ -73,11 +75,12 @@ describe('FM-12: address failover', () => {
     [first.mute, second.mute] = [true, true];
     for (const args of [['connection', 'sync'], ['connection', 'status'], ['doctor']]) {
       const faults = first.faults + second.faults;
-      const began = performance.now();
-      succeeded(await project.ctx(args));
-      // The limit is 5 s, plus a margin for a busy machine. Trying the addresses sequentially would take 10 s.
-      assert.ok(performance.now() - began < 8_000, `${args.join(' ')} took ${performance.now() - began} ms`);
-      assert.ok(first.faults + second.faults >= faults + 2, args.join(' '));
+      const clock = stopClock();
+      const running = project.ctx(args);
+      // No timeout can expire while the clock stands still, so the command must try both addresses at once.
+      await until(`${args.join(' ')} has tried both`, () => first.faults + second.faults >= faults + 2);
+      clock.resume();
+      succeeded(await running);
     }
   });
 

@@ -1,10 +1,8 @@
-/**
- * FM-11: both ends detect a half-open connection within 30 s. This test is slow because it doesn't shorten the
- * timeouts.
- */
+/** FM-11: both ends detect a half-open connection within 30 s. */
 import assert from 'node:assert/strict';
+import { RemoteClock } from '../../support/clocks';
 import { startHub, type HubProcess } from '../../support/hub-process';
-import { removeTempDirs, until } from '../../support/processes';
+import { removeTempDirs, start, until } from '../../support/processes';
 import { connect, newProject, succeeded, type CliProject } from '../../support/projects';
 import { TcpProxy } from '../../support/tcp-proxy';
 
@@ -12,9 +10,11 @@ describe('FM-11: both ends detect a half-open connection', () => {
   let hub: HubProcess;
   let proxy: TcpProxy;
   let reader: CliProject;
+  let hubClock: RemoteClock;
 
   before(async () => {
-    hub = await startHub();
+    hubClock = new RemoteClock();
+    hub = await startHub({ env: hubClock.env });
     proxy = await TcpProxy.listen(hub.port);
     reader = await newProject('reader');
     await connect(reader, { ...hub, address: proxy.address });
@@ -31,7 +31,8 @@ describe('FM-11: both ends detect a half-open connection', () => {
   }
 
   it('the listener times out and reconnects, and the hub drops the session', async () => {
-    const listener = reader.start(['connection', 'listen']);
+    const clientClock = new RemoteClock();
+    const listener = start(['connection', 'listen'], { cwd: reader.dir, env: { ...reader.env, ...clientClock.env } });
     try {
       await listener.says(/up to date/);
       const before = await sessions();
@@ -39,15 +40,12 @@ describe('FM-11: both ends detect a half-open connection', () => {
       proxy.stall();
       // The client cannot reconnect yet, so the hub counts only the dead session.
       proxy.mute = true;
-      const began = performance.now();
       assert.equal(proxy.faults, 1);
-      await listener.says(/did not respond|was lost|Next attempt/, 35_000);
-      const clientMs = performance.now() - began;
-      await until('the hub dropped it', async () => (await sessions()) === before - 1, 35_000);
-      const hubMs = performance.now() - began;
-      assert.ok(clientMs <= 31_000, `the client took ${clientMs} ms`);
-      // The limit includes extra time for polling, because each poll starts a process.
-      assert.ok(hubMs <= 33_000, `the hub took ${hubMs} ms`);
+      // The clocks stand still after these 30 s, so a longer timeout would never expire.
+      await Promise.all([clientClock.advance(30_000), hubClock.advance(30_000)]);
+      await listener.says(/did not respond|was lost|Next attempt/);
+      await until('the hub dropped it', async () => (await sessions()) === before - 1);
+      await Promise.all([clientClock.resume(), hubClock.resume()]);
       proxy.mute = false;
       await until('reconnected', () => proxy.accepted > accepted && proxy.open > 0, 40_000);
     } finally {

@@ -4,18 +4,17 @@
  */
 import assert from 'node:assert/strict';
 import net from 'node:net';
+import { useManualClock } from '../../support/clocks';
 import { startHub, type HubProcess } from '../../support/hub-process';
-import { removeTempDirs, tempDir } from '../../support/processes';
+import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 import { TcpProxy } from '../../support/tcp-proxy';
-
-/** The deadline, plus the time to start a process on a busy machine. */
-const LIMIT_MS = 5_000 + 4_000;
 
 describe('FM-17 hub unreachable during a share', () => {
   let hub: HubProcess;
   let proxy: TcpProxy;
   let project: CliProject;
+  const stopClock = useManualClock();
 
   beforeEach(async () => {
     hub = await startHub();
@@ -29,10 +28,16 @@ describe('FM-17 hub unreachable during a share', () => {
   });
   after(removeTempDirs);
 
-  async function shareOffline(title: string): Promise<void> {
-    const began = performance.now();
-    const finished = await project.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share']);
-    assert.ok(performance.now() - began < LIMIT_MS, `took ${performance.now() - began} ms`);
+  /** The command gets 5 s if the hub is silent, and no time at all otherwise. */
+  async function shareOffline(title: string, isSilent = false): Promise<void> {
+    const clock = stopClock();
+    const accepted = proxy.accepted;
+    const sharing = project.ctx(['add', 'decision', title, ...DECISION_FIELDS, '--share']);
+    if (isSilent) {
+      await until('the command has connected', () => proxy.accepted > accepted);
+      await clock.advance(5_000);
+    }
+    const finished = await sharing;
     assert.equal(finished.code, 75, finished.stderr);
     assert.match(finished.stderr, /warning: saved locally, not shared/);
     assert.match(project.read('DECISIONS.md'), new RegExp(title));
@@ -46,7 +51,7 @@ describe('FM-17 hub unreachable during a share', () => {
 
   it('a hub that accepts the connection but never responds', async () => {
     proxy.mute = true;
-    await shareOffline('Accepted and silent');
+    await shareOffline('Accepted and silent', true);
     assert.ok(proxy.faults > 0, 'it was really asked');
   });
 
@@ -54,7 +59,7 @@ describe('FM-17 hub unreachable during a share', () => {
     if (process.platform === 'win32') this.skip(); // Windows has no SIGSTOP.
     hub.process.process.kill('SIGSTOP');
     try {
-      await shareOffline('Frozen hub');
+      await shareOffline('Frozen hub', true);
     } finally {
       hub.process.process.kill('SIGCONT');
     }

@@ -56,6 +56,7 @@ describe('the configuration written by ctx agent --install', () => {
     withNode = folderOf({ node: process.execPath });
     project = await newProject('shop');
     succeeded(await project.ctx(['add', 'convention', 'Money is in cents']));
+    succeeded(await ctx(withNode, ['agent', '--install', '--client', ...CLIENTS]));
   });
   after(removeTempDirs);
 

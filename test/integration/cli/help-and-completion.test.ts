@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { CTX, removeTempDirs, tempDir, userEnv, type Finished } from '../../support/processes';
+import { removeTempDirs, tempDir, userEnv, type Finished } from '../../support/processes';
 import { newProject, succeeded } from '../../support/projects';
 import { runCommand } from '../../support/run-command';
 
@@ -166,8 +166,8 @@ describe('help and completion', () => {
     });
   }
 
-  it('printing a completion script changes nothing and needs no project', () => {
-    assert.ok(fs.existsSync(CTX));
+  it('printing a completion script changes nothing and needs no project', async () => {
+    assert.match(succeeded(await run('completion', 'bash')).stdout, /_ctx/);
     assert.ok(!fs.existsSync(path.join(home, '.ctx')));
   });
 });

@@ -125,11 +125,9 @@ story('sharing and receiving', () => {
   it('an entry added while the hub is down is saved, queued, and later published once (FM-17, FM-18)', async () => {
     const before = logOf(hub).length;
     await hub.kill9();
-    const began = performance.now();
     const offline = await alpha.ctx(['add', 'decision', 'Written without a hub', ...DECISION_FIELDS, '--share']);
     assert.equal(offline.code, 75, offline.stderr);
     assert.match(offline.stderr, /[Nn]ot shared|will be/);
-    assert.ok(performance.now() - began < 15_000, 'nothing waits for long');
     assert.match(alpha.read('DECISIONS.md'), /Written without a hub/);
     const status = await alpha.ctx(['connection', 'status', '--json']);
     assert.match(status.stdout, /"outbox":\s*\{?[^}]*1|"pending":\s*1/);

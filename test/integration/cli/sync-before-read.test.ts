@@ -149,11 +149,13 @@ describe('syncing before a read', () => {
   });
 
   it('waits briefly for an unresponsive hub, skips it the next time, and reports the age of the results', async () => {
+    await share('Webhooks come late');
+    succeeded(await own.ctx(['sync']));
     proxy.mute = true;
     const before = proxy.accepted;
     for (let round = 0; round < 2; round++) {
-      const { stdout, stderr } = succeeded(await own.ctx(['search', 'callbacks']));
-      assert.match(stdout, /Callbacks arrive twice/);
+      const { stdout, stderr } = succeeded(await own.ctx(['search', 'webhooks']));
+      assert.match(stdout, /Webhooks come late/);
       assert.match(stderr, /last synced at \d{4}-\d\d-\d\d \d\d:\d\d UTC.*within 1 s/);
     }
     assert.equal(proxy.accepted, before + 1);
@@ -161,12 +163,14 @@ describe('syncing before a read', () => {
   });
 
   it('delays an agent only once if the hub freezes mid-session', async () => {
+    await share('Pages load slowly');
+    succeeded(await own.ctx(['sync']));
     const agent = await startAgent(own);
     try {
-      const ask = (): Promise<string> => agent.call('search_team_knowledge', { query: 'callbacks' });
+      const ask = (): Promise<string> => agent.call('search_team_knowledge', { query: 'pages' });
       await ask();
       hub.process.process.kill('SIGSTOP');
-      assert.match(await ask(), /Callbacks arrive twice/);
+      assert.match(await ask(), /Pages load slowly/);
     } finally {
       hub.process.process.kill('SIGCONT');
       await agent.close();

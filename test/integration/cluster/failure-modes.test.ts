@@ -10,6 +10,7 @@ import type { HubError } from '../../../core/base/errors';
 import { openSession } from '../../../core/client/transport/hub-session';
 import type { Hello } from '../../../core/protocol/responses';
 import { PEER_SILENCE_MS } from '../../../hub/cluster/peers/frame';
+import { RemoteClock, useManualClock } from '../../support/clocks';
 import { changeConnection, connectionOf } from '../../support/connection';
 import { publishAnywhere, sameLogs, statusOf, whoLeads } from '../../support/cluster-clients';
 import { logOf, startCluster, type ClusterNode, type TestCluster } from '../../support/cluster-processes';
@@ -38,6 +39,7 @@ describe('cluster failure modes', () => {
   let cluster: TestCluster;
   let token = '';
   let count = 0;
+  const stopClock = useManualClock();
 
   before(async () => {
     cluster = await startCluster(3, ['--max-auth-age', `${MAX_AUTH_AGE_S}s`], (folder) => ({
@@ -155,20 +157,21 @@ describe('cluster failure modes', () => {
     const [hung, other] = othersThan(await whoLeads(cluster.nodes));
     const project = await newProject('listens');
     await connect(project, hung.hub, ['--peers', other.address]);
-    const publishInMs = async (text: string): Promise<number> => {
-      const began = performance.now();
-      succeeded(await project.ctx(['connection', 'publish', 'learning', text]));
-      return performance.now() - began;
-    };
-    const whileItHangs = async <T>(work: () => Promise<T>): Promise<T> => {
-      hung.hub.process.process.kill('SIGSTOP');
-      return work().finally(() => hung.hub.process.process.kill('SIGCONT'));
-    };
-    const alone = await whileItHangs(() => publishInMs('Alone'));
-    const listener = project.start(['connection', 'listen']);
+    const listenerClock = new RemoteClock();
+    const env = { ...project.env, ...listenerClock.env };
+    const listener = start(['connection', 'listen'], { cwd: project.dir, env });
     await listener.says(new RegExp(`Connected to ${hung.address}`));
-    const beside = await whileItHangs(async () => Math.max(await publishInMs('Beside'), await publishInMs('Again')));
-    assert.ok(beside < alone + 1_000, `${Math.round(beside)} ms with a listener, ${Math.round(alone)} ms without`);
+    // Both clocks stand still, so a command that waited for the listener to give up would never finish.
+    await listenerClock.advance(0);
+    const clock = stopClock();
+    hung.hub.process.process.kill('SIGSTOP');
+    try {
+      for (const text of ['Beside', 'Again']) succeeded(await project.ctx(['connection', 'publish', 'learning', text]));
+    } finally {
+      hung.hub.process.process.kill('SIGCONT');
+    }
+    clock.resume();
+    await listenerClock.resume();
     listener.process.kill('SIGTERM');
     assert.equal((await listener.finished).code, 0);
   });

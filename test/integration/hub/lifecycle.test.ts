@@ -202,11 +202,11 @@ describe('hub: client list and revoke', () => {
     const listener = await rawSession(running.address, doomed.token);
     await listener.ask({ kind: 'listen', request: 1 });
     const publisher = await openSession({ address: running.address, token: other.token });
-    const begun = performance.now();
     const revoked = await hub(['client', 'revoke', doomed.clientId, '--data-dir', running.dataDir]);
     assert.equal(revoked.code, 0, revoked.stderr);
+    listener.send({ kind: 'status', request: 2 });
     assert.equal((await listener.closed).code, 4401);
-    assert.ok(performance.now() - begun < 5_000);
+    assert.ok(!listener.messages.some(({ kind }) => kind === 'status'), 'the session outlived the command');
     await assert.rejects(openSession({ address: running.address, token: doomed.token }), { code: 'unauthenticated' });
     const entry = { id: 'after', type: 'task' as const, content: 'x', timestamp: '2026-01-31T09:30:00Z' };
     assert.equal((await publisher.publish([entry])).length, 1);

@@ -54,6 +54,8 @@ describe('entries in the web UI', () => {
       shared(`e-${at}`, { content: `Number ${at}\n\nAbout subject${at}`, timestamp: dayOf(1 + at / 10) }),
     );
     await publish('shop', entries);
+    await visit();
+    await complete();
   });
   after(async () => {
     await hub.kill9();
@@ -61,7 +63,6 @@ describe('entries in the web UI', () => {
   });
 
   it('are all found in creation order, however many there are, even after a restart', async () => {
-    await visit();
     const { total, all, types, projects } = await complete();
     assert.deepEqual([total, all, types, projects], [COUNT, COUNT, [['decision', COUNT]], [['shop', COUNT]]]);
     assert.deepEqual((await titles()).slice(0, 3), ['Number 0', 'Number 1', 'Number 2']);

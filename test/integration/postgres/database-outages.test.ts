@@ -5,6 +5,7 @@ import { Client } from 'pg';
 import { HubError } from '../../../core/base/errors';
 import { formatAlert } from '../../../hub/monitoring/alerts';
 import type { LogEngine } from '../../../hub/engine/log-engine';
+import { useManualClock } from '../../support/clocks';
 import { entry, publish, record } from '../../support/entries';
 import { type LabHub, linesIn, openLabHub } from '../../support/postgres-lab';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
@@ -16,6 +17,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
   let schema: string;
   const hubs: LabHub[] = [];
   let schemas = 0;
+  const stopClock = useManualClock();
 
   const open = async (url?: string): Promise<LabHub> => {
     const hub = await openLabHub(server, schema, url);
@@ -152,13 +154,14 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
       await other.query(`begin; lock table ${schema}.clients in exclusive mode`);
       const done: string[] = [];
       const registered = engine.propose({ kind: 'register', record: record('1') }).then(() => done.push('registered'));
-      await until('the change waits in its turn', async () => {
-        const waiting = `select 1 from pg_stat_activity where wait_event_type = 'Lock' and query like '%${schema}.clients%'`;
-        return (await server.ask(waiting)).length === 1;
+      const waiting = `select pid from pg_stat_activity where wait_event_type = 'Lock' and query like '%${schema}.clients%'`;
+      const blocked = await until('the change waits in its turn', async () => {
+        const rows = await server.ask(waiting);
+        return rows.length === 1 && rows;
       });
-      const began = performance.now();
       assert.equal((await engine.readAfter(0, 1_000)).length, 1);
-      assert.ok(performance.now() - began < 3_000, 'it waited until the change gave up');
+      // A change that gave up would have reconnected to try again.
+      assert.deepEqual(await server.ask(waiting), blocked, 'the read waited until the change gave up');
       done.push('read');
       await other.query('commit');
       await registered;
@@ -205,14 +208,13 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
   });
 
   it('a hub that has never written is notified of entries immediately, not at its next poll', async () => {
+    // The hubs never poll while the clock stands still.
+    stopClock();
     const [writer, reader] = [await open(), await open()];
-    const began = performance.now();
     for (let sequence = 1; sequence <= 10; sequence++) {
       await store(writer.engine, `e-${sequence}`);
       await until('it is heard', () => reader.engine.head().sequence === sequence);
     }
-    // The hub polls once a second.
-    assert.ok(performance.now() - began < 5_000, 'it was not told');
   });
 
   it('without notifications, as behind PgBouncer, entries from other hubs arrive within a second, and status reports this', async () => {

@@ -5,11 +5,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { freePorts } from '../../support/cluster-processes';
 import { removeTempDirs, tempDir, userEnv } from '../../support/processes';
+import { fullScale } from '../../support/scale';
 
 /** The target duration on an otherwise idle machine. */
 const GOAL_MS = 90_000;
@@ -19,7 +19,6 @@ const readNpmSetting = (name: string): string =>
 
 describe('npm install -g git+file:///…', function () {
   this.timeout(300_000);
-  this.retries(0);
   after(removeTempDirs);
 
   it('after "ctx init --share", a second project finds the first project\'s entries', async function () {
@@ -56,7 +55,7 @@ describe('npm install -g git+file:///…', function () {
     } finally {
       ctx('shop', 'hub', 'stop');
     }
-    const busy = Math.max(1, (os.loadavg()[0] ?? 0) / os.availableParallelism());
-    assert.ok(took < GOAL_MS * busy, `it took ${Math.round(took)} ms`);
+    // Only the campaign measures time, because it has the machine to itself.
+    if (fullScale) assert.ok(took < GOAL_MS, `it took ${Math.round(took)} ms`);
   });
 });

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { until } from '../../../support/processes';
 import { HOSTILE_SETTINGS } from '../support/fixture';
 import { hubDataDir, readHub } from '../support/hub';
 import { connectBoth, extensionApi, homeDir, project, statusOf } from './host';
@@ -45,6 +46,7 @@ describe('local hub', () => {
     const { root } = project('alpha');
     const git = (...args: string[]): string => execFileSync('git', args, { cwd: root, encoding: 'utf8' });
     git('init', '-q');
+    assert.match(git('status', '--short', '-uall', '--ignored'), /^!! \.context\/hub\/.*connection\.jsonl$/m);
     assert.doesNotMatch(git('status', '--short', '-uall'), /hub/);
     fs.rmSync(path.join(root, '.git'), { recursive: true });
   });
@@ -54,19 +56,22 @@ describe('local hub', () => {
     assert.match(api.statusBarText(), /^\$\(broadcast\) ctx Hub( · \d+ new)?$/);
   });
 
-  it('leaves no token in settings, state or logs', () => {
+  it('leaves no token in settings, state or logs', async () => {
     const token = fs.readFileSync(path.join(hubDataDir(homeDir()), 'admin.token'), 'utf8').trim();
-    assert.match(token, /^ctx_adm_/);
     const home = path.dirname(homeDir());
     // Desktop VS Code has no server folder, and locks the browser profile that it keeps next to its settings and logs.
     const names = vscode.env.uiKind === vscode.UIKind.Desktop ? ['user/User', 'user/logs'] : ['user', 'server'];
     const places = names.map((name) => path.join(home, name));
-    const holders = places
-      .flatMap(filesBelow)
-      .filter(
-        (file) => !file.endsWith('.vsix') && /ctx_(adm|cli|ctl)_[0-9a-f]{16}_/.test(fs.readFileSync(file, 'latin1')),
-      );
-    assert.deepEqual(holders, []);
+    const findFiles = (pattern: RegExp): string[] =>
+      places
+        .flatMap(filesBelow)
+        .filter((file) => !file.endsWith('.vsix') && pattern.test(fs.readFileSync(file, 'latin1')));
+    const tokenPattern = /ctx_(adm|cli|ctl)_[0-9a-f]{16}_/;
+    assert.match(token, tokenPattern);
+    // The search must reach the extension's log and the settings, or finding no token would prove nothing.
+    await until('the search finds the log', () => findFiles(/the local hub is running on /).length > 0);
+    assert.notDeepEqual(findFiles(/"ctxHub\.localHub\.port"/), []);
+    assert.deepEqual(findFiles(tokenPattern), []);
   });
 
   it('ignores workspace settings that control where data goes or what runs', async () => {

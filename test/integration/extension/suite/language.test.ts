@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { until } from '../../../support/processes';
+import { story } from '../../../support/story';
 import { connectBoth, project, run, show } from './host';
 
 const uriOf = (name: 'alpha' | 'beta', type: 'decision' | 'task' | 'convention'): vscode.Uri =>
@@ -27,7 +28,7 @@ async function lensTitles(uri: vscode.Uri): Promise<readonly string[]> {
   return lenses.map((lens) => lens.command?.title ?? '');
 }
 
-describe('language server', () => {
+story('language server', () => {
   it('reports missing fields on the entry title', async () => {
     const uri = uriOf('beta', 'decision');
     const { document } = await show(uri.fsPath);

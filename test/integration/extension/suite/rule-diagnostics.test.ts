@@ -5,12 +5,13 @@ import * as vscode from 'vscode';
 import { TIMESTAMP_RULE } from '../../../support/followed-rules';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
 import { writeFiles } from '../../../support/rule-project';
+import { story } from '../../../support/story';
 import { closeOpened, openProject, show } from './host';
 
 const findViolations = (uri: vscode.Uri): vscode.Diagnostic[] =>
   vscode.languages.getDiagnostics(uri).filter(({ source }) => source === 'ctx Hub');
 
-describe('rule diagnostics', () => {
+story('rule diagnostics', () => {
   let dir: string;
 
   before(async () => {

@@ -6,6 +6,7 @@ import * as vscode from 'vscode';
 import type { ExtensionParts } from '../../../../extension/extension';
 import type { RuleRow } from '../../../../extension/rules/rule-rows';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
+import { story } from '../../../support/story';
 import { closeOpened, openProject, show } from './host';
 
 const FILES = {
@@ -28,7 +29,7 @@ const flatten = (rows: readonly RuleRow[]): string[] =>
     ...flatten(children),
   ]);
 
-describe('the rule views', () => {
+story('the rule views', () => {
   let dir: string;
   let rules: ExtensionParts['rules'];
 

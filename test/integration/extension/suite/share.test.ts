@@ -17,6 +17,7 @@ import type { FeedRow } from '../../../../extension/feed/feed-model';
 import { entryUri } from '../../../../extension/feed/entry-document-provider';
 import { until } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
+import { story } from '../../../support/story';
 import type { ExtensionParts } from '../../../../extension/extension';
 import { readHub, stopHub } from '../support/hub';
 import { makeProject } from '../support/fixture';
@@ -81,7 +82,7 @@ const placeIn = (document: vscode.TextDocument, title: string): unknown => ({
 
 const nodeOf = (row: FeedRow): unknown => ({ kind: 'entry', ...row });
 
-describe('sharing', () => {
+story('sharing', () => {
   before(connectBoth);
 
   it('writes the local file first, then the entry arrives in the other project, unread', async () => {
@@ -364,7 +365,7 @@ describe('sharing', () => {
     assert.notEqual(readHub(homeDir())?.pid, stopped.pid);
     assert.equal(readHub(homeDir())?.port, stopped.port, 'the address that projects know');
     await rowOf(title);
-    for (const name of ['alpha', 'beta'] as const) await until(`${name} is live`, () => isLive(name), 45_000);
+    for (const name of ['alpha', 'beta'] as const) await until(`${name} is live`, () => isLive(name));
     await until('nothing is pending', async () => (await statusOf('alpha')).pending === 0);
   });
 });

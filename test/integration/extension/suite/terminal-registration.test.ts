@@ -15,6 +15,7 @@ import { startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
 import { connect, projectAt } from '../../../support/projects';
 import { scaled } from '../../../support/scale';
+import { story } from '../../../support/story';
 import { TcpProxy } from '../../../support/tcp-proxy';
 import { makeProject } from '../support/fixture';
 import { shareAs } from '../support/team-hub';
@@ -43,7 +44,7 @@ function usedHeap(): number {
   return process.memoryUsage().heapUsed;
 }
 
-describe('a hub registered with the CLI', () => {
+story('a hub registered with the CLI', () => {
   let hub: HubProcess | undefined;
   let proxy: TcpProxy | undefined;
 

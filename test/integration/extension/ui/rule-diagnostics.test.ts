@@ -7,13 +7,14 @@ import { TIMESTAMP_RULE } from '../../../support/followed-rules';
 import { commit, git } from '../../../support/git';
 import { until, userEnv } from '../../../support/processes';
 import { writeFiles } from '../../../support/rule-project';
+import { story } from '../../../support/story';
 import { Driver, isIn } from '../support/driver';
 import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
 const MIGRATION = 'CREATE TABLE orders (\n  id BIGINT PRIMARY KEY,\n  seen_at TIMESTAMP,\n';
 
-describe('a rule while typing', function () {
+story('a rule while typing', function () {
   this.timeout(600_000);
   const { shots, ...setup } = uiSetup();
   let bench: Workbench;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { assertFast } from '../../../support/rules';
 import { HubError } from '../../../../core/base/errors';
 import { MAX_JSON_VALUES, parseStrictJson } from '../../../../core/protocol/strict-json';
 
@@ -98,8 +99,6 @@ describe('strict JSON', () => {
 
   it('stays linear on strings of quotes and backslashes', () => {
     const text = JSON.stringify('\\"'.repeat(1_000_000));
-    const start = performance.now();
-    parseStrictJson(text);
-    assert.ok(performance.now() - start < 2_000);
+    assertFast(() => parseStrictJson(text));
   });
 });

@@ -14,6 +14,7 @@ import { shareEntry } from '../../../../../core/client/publish/share';
 import { readLedger } from '../../../../../core/client/publish/share-ledger';
 import { SyncClient, type SyncClientOptions } from '../../../../../core/client/cache/sync-client';
 import type { SyncSnapshot } from '../../../../../core/sync/sync-state';
+import { useManualClock } from '../../../../support/clocks';
 import { FakeHub } from '../../../../support/fake-hub';
 import { removeTempDirs, until } from '../../../../support/processes';
 import { scaled } from '../../../../support/scale';
@@ -36,7 +37,7 @@ interface Watched {
   readonly settled: (hub: FakeHub) => Promise<void>;
 }
 
-type More = Partial<Pick<SyncClientOptions, 'random'>>;
+type More = Partial<Pick<SyncClientOptions, 'random' | 'onChange' | 'exportDelayMs'>>;
 
 function watch({ dir, env }: TestProject, more: More = {}): Watched {
   const seen: StoredEntry[] = [];
@@ -48,6 +49,7 @@ function watch({ dir, env }: TestProject, more: More = {}): Watched {
     onChange: () => undefined,
     onEntries: (entries) => seen.push(...entries),
     random: () => 0,
+    exportDelayMs: 10,
     ...more,
   });
   client.start();
@@ -96,6 +98,7 @@ describe('sync client', () => {
   let hub: FakeHub;
   let project: TestProject;
   let open: Watched[] = [];
+  const stopClock = useManualClock();
   const start = (more?: More): Watched => {
     const watched = watch(project, more);
     open.push(watched);
@@ -139,7 +142,7 @@ describe('sync client', () => {
     fs.mkdirSync(exportDir, { recursive: true });
     const lock = await acquireLock(lockFile);
     hub.append('beta', entry());
-    const { settled } = start();
+    const { settled } = start({ exportDelayMs: undefined });
     await settled(hub);
     await until('the export has started', () => fs.existsSync(ignoreFile));
     const now = performance.now.bind(performance);
@@ -273,6 +276,21 @@ describe('sync client', () => {
       await settled(hub);
       await client.close();
     }
+  });
+
+  it('skips the backoff if it is asked to send during an attempt that then fails, but not during a session', async () => {
+    hub.refuseUpgrade = 503;
+    const { client, settled, phase } = start({
+      random: () => 1_000,
+      onChange: (snapshot) => {
+        if (snapshot.phase === 'waiting') hub.refuseUpgrade = undefined;
+      },
+    });
+    client.flush();
+    await settled(hub);
+    client.flush();
+    hub.cutAll();
+    assert.ok(((await phase('waiting')).retryInMs ?? 0) > 0);
   });
 
   it('survives a disconnect at every byte that the hub sends', async () => {
@@ -546,24 +564,31 @@ describe('sync client', () => {
   });
 
   it('drops a half-open connection within the heartbeat timeout and reconnects (FM-11)', async () => {
-    hub.heartbeatMs = 200;
+    // This interval is shorter than the default, so the test also shows that the client uses the hub's.
+    hub.heartbeatMs = 6_000;
+    const clock = stopClock();
     const { settled, seen } = start();
     await settled(hub);
     hub.freeze();
-    const began = performance.now();
     hub.append('beta', entry());
+    await clock.advance(hub.heartbeatMs);
+    assert.deepEqual(seen, []);
+    await clock.advance(hub.heartbeatMs);
     await settled(hub);
-    const took = performance.now() - began;
-    // The upper limit is below the default heartbeat, which shows that the client uses the hub's.
-    assert.ok(took > 150 && took < 10_000, `${took} ms`);
     assert.deepEqual(ids(seen), ids(hub.log));
   });
 
   it('stays connected to an idle hub that responds to pings', async () => {
-    hub.heartbeatMs = 400;
-    const { settled, client } = start();
+    const clock = stopClock();
+    const phases: string[] = [];
+    const { settled, client } = start({ onChange: ({ phase }) => phases.push(phase) });
     await settled(hub);
-    await new Promise((resolve) => setTimeout(resolve, 1_500));
+    for (let second = 0; second < 120; second++) {
+      await clock.advance(1_000);
+      // Let the ping and its response cross the loopback connection.
+      await new Promise(setImmediate);
+    }
+    assert.ok(!phases.includes('waiting'), phases.join());
     assert.equal(client.snapshot().lastError, undefined);
     assert.equal(hub.sessions, 1);
   });

@@ -252,11 +252,13 @@ if (asked === 'add') {
         return fs.existsSync(`${at}-lock`);
       };
       await until('it was suspended in a transaction', isHeld);
-      const began = performance.now();
+      // The clock stops after 10 s, so a database that waited for its usual timeout would never give up.
+      const uptime = process.uptime.bind(process);
+      const end = uptime() + 10;
+      const clock = mock.method(process, 'uptime', () => Math.min(uptime(), end));
       const isTold = ({ message }: Error): boolean =>
         new RegExp(`Process ${child.pid} was suspended .*the notes.*kill -CONT ${child.pid}`).test(message);
-      await assert.rejects(totals(notesIn(at)), isTold);
-      assert.ok(performance.now() - began < 10_000);
+      await assert.rejects(totals(notesIn(at)), isTold).finally(() => clock.mock.restore());
       child.kill('SIGKILL');
       const [notes, sum] = await totals(notesIn(at));
       assert.equal(notes, sum);

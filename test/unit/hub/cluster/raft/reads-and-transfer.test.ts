@@ -99,13 +99,16 @@ describe('raft reads (§6.4)', () => {
   });
 
   it('are never served if they are pending when the leader steps down', () => {
-    const cluster = Cluster.of(3);
-    const leader = cluster.elect(1);
-    leader.core.askRead('r1');
-    leader.work();
-    leader.receive(2, 5, { kind: 'heartbeat', commit: 0 });
-    leader.receive(3, 1, { kind: 'heartbeat-response', read: 'r1' });
-    assert.deepEqual(leader.reads, []);
+    const listServedReads = (stepsDown: boolean) => {
+      const leader = Cluster.of(3).elect(1);
+      leader.core.askRead('r1');
+      leader.work();
+      if (stepsDown) leader.receive(2, 5, { kind: 'heartbeat', commit: 0 });
+      leader.receive(3, 1, { kind: 'heartbeat-response', read: 'r1' });
+      return leader.reads;
+    };
+    assert.deepEqual(listServedReads(false), [{ read: 'r1', index: 1 }]);
+    assert.deepEqual(listServedReads(true), []);
   });
 });
 
