@@ -111,7 +111,7 @@ const PYTHON = [
 
 const C = [
   ...C_COMMENTS,
-  tagged('string', /\b(?:u8|[uUL])?R"[^\s()\\"]{0,16}\(/, /\)[^\s()\\"]{0,16}"/, /(?<=["\)])[^()"]{0,16}(?=[("])/),
+  tagged('string', /\b(?:u8|[uUL])?R"[^\s()\\"]{0,16}\(/, /\)[^\s()\\"]{0,16}"/, /(?<=[")])[^()"]{0,16}(?=[("])/),
   string(/(?:\b(?:u8|[uUL]))?"/, /"/, ESCAPE, LINE_END),
   CHARACTER,
 ];
@@ -141,8 +141,8 @@ const KOTLIN = [
 
 const SCALA = [
   ...NESTED_COMMENTS,
-  string(/(?<=\w)"""/, TRIPLE_QUOTE_END, ignore(/\$\$/), ...TEMPLATE),
-  string(/(?<=\w)"/, /"/, ESCAPE, ignore(/\$[$"]/), ...TEMPLATE, LINE_END),
+  string(/\b\w+"""/, TRIPLE_QUOTE_END, ignore(/\$\$/), ...TEMPLATE),
+  string(/\b\w+"/, /"/, ESCAPE, ignore(/\$[$"]/), ...TEMPLATE, LINE_END),
   string(/"""/, TRIPLE_QUOTE_END),
   DOUBLE_QUOTED,
   CHARACTER,
@@ -195,7 +195,8 @@ const RUBY_PERCENT_LITERALS = ['()', '[]', '{}', '<>', '||', '!!', '//'].flatMap
 const RUBY = [
   HASH_COMMENT,
   blockComment(/^=begin\b/, /^=end\b/),
-  ignore(/\$['"`/]|\?(?<!\S\?)['"#](?![\w'"])|\bdef [`/%]|:[/%`]/),
+  enter(/^__END__$/, 'code', close(/(?![^])/)),
+  ignore(/\$['"`/]|\?(?<![^\s(]\?)['"#](?![\w'"])|\bdef [`/%]|:[/%`]/),
   string(/"/, /"/, ESCAPE, RUBY_CODE),
   string(/`/, /`/, ESCAPE, RUBY_CODE),
   string(/'/, /'/, ESCAPE),
@@ -331,7 +332,8 @@ const MARKDOWN: SyntaxToken[] = [
     }),
     getTag: ([text]) => /[`~]+/.exec(text)?.[0] ?? '',
   },
-  tagged('string', /`{1,9}/, /`{1,9}/, /`+/, close(/(?=\n[ \t]*$)/)),
+  { pattern: /(?<!`)(?:`[^`\n]+(?:\n[^`\n]+)?`|``(?:`?[^`\n]){1,500}``)(?!`)/, kind: 'string' },
+  enter(/(?<![^])---$/, 'code', close(/^---$/)),
 ];
 
 export const LANGUAGES: readonly Language[] = [

@@ -94,5 +94,5 @@ export function hereDocument(start: RegExp, end: RegExp, ...inside: SyntaxToken[
   const token = tagged('string', start, end, /\w[\w-]*/, ...inside);
   // Of two here documents on one line, the second is read as code.
   const restOfLine: Mode = { ...EXPRESSION, tokens: [LINE_END, ignore(/<</)] };
-  return { ...token, enter: [...(token.enter ?? []), restOfLine] };
+  return { ...token, kind: 'string', enter: [...(token.enter ?? []), restOfLine] };
 }
