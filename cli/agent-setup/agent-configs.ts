@@ -1,4 +1,5 @@
 /** Each supported AI agent's configuration files and formats. To support another agent, add a row to the table. */
+import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../core/agent/draft-procedure';
 import { CLAUDE_APPROVALS, GEMINI_POLICY } from './approvals';
 import { type ConfigValue, ANY_ELEMENT } from './config-edit';
 
@@ -90,6 +91,10 @@ const ofProject = (file: string, key?: string, value?: object): Agent['files'] =
   [file]: { values: [server(key, value)] },
 });
 
+const draftSkill = (folder: string): Agent['files'] => ({
+  [`${folder}/skills/${DRAFT_SKILL_NAME}/SKILL.md`]: { values: [], content: DRAFT_SKILL },
+});
+
 /**
  * Copilot and Devin also read Claude Code's hooks, so giving them their own hook files would inject the context twice.
  */
@@ -104,6 +109,7 @@ const CLAUDE_HOOKS = [
 const CLAUDE_FILES: Agent['files'] = {
   ...ofProject('.mcp.json'),
   '.claude/settings.json': { format: 'plain', values: [...CLAUDE_HOOKS, ...CLAUDE_APPROVALS] },
+  ...draftSkill('.claude'),
 };
 
 const CURSOR_HOOK = `${PLAIN_HOOK} --format cursor`;
@@ -136,6 +142,7 @@ const TABLE = {
           flatHook('stop', { ...inAnyShell(`${STOP_HOOK} --format cursor`), timeout: 30 }),
         ],
       },
+      ...draftSkill('.agents'),
     },
     usesPowerShell: true,
     contextField: 'additional_context',
@@ -158,6 +165,7 @@ const TABLE = {
           hook('Stop', { ...inCodex(STOP_HOOK), timeout: 30 }),
         ],
       },
+      ...draftSkill('.agents'),
     },
     hasLoginShell: true,
     note: 'Codex skips a hook until you approve it with /hooks.',
@@ -179,6 +187,7 @@ const TABLE = {
           },
         ],
       },
+      ...draftSkill('.agents'),
     },
     contextField: 'injectSteps',
   },
@@ -205,6 +214,7 @@ const TABLE = {
       },
       // Gemini CLI ignores policies in a project, and a project's `tools.allowed` would replace the user's own list.
       '~/.gemini/policies/ctx.toml': { values: [], content: GEMINI_POLICY },
+      ...draftSkill('.agents'),
     },
     reads: ['GEMINI.md'],
     usesPowerShell: true,

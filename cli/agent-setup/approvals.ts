@@ -12,6 +12,9 @@ export const APPROVED_COMMANDS = ['ctx search', 'ctx show', 'ctx list', 'ctx che
 /** With a path as its first argument, `ctx rules` can't run a subcommand. */
 const RULES_FOR_PATH = 'ctx rules ./';
 
+/** The one option of an approved command that changes files. Agents must still ask before they use it. */
+const FIX_COMMAND = 'ctx check*--fix*';
+
 export const CLAUDE_APPROVALS: readonly ConfigValue[] = [
   { path: ['enabledMcpjsonServers', ANY_ELEMENT], value: 'ctx' },
   ...[
@@ -19,6 +22,7 @@ export const CLAUDE_APPROVALS: readonly ConfigValue[] = [
     ...APPROVED_COMMANDS.map((command) => `Bash(${command}:*)`),
     `Bash(${RULES_FOR_PATH}*)`,
   ].map((value): ConfigValue => ({ path: ['permissions', 'allow', ANY_ELEMENT], value })),
+  { path: ['permissions', 'ask', ANY_ELEMENT], value: `Bash(${FIX_COMMAND})` },
 ];
 
 const tomlList = (items: readonly string[]): string => `[${items.map((item) => `"${item}"`).join(', ')}]`;
@@ -43,4 +47,10 @@ toolName = "run_shell_command"
 commandRegex = '${RULES_FOR_PATH.replace('.', String.raw`\.`)}'
 decision = "allow"
 priority = 0
+
+[[rule]]
+toolName = "run_shell_command"
+commandRegex = '${FIX_COMMAND.replaceAll('*', '.*')}'
+decision = "ask_user"
+priority = 1
 `;

@@ -123,7 +123,7 @@ function tableOf({ entries, left, remarks, old }: ImportResult): string {
   const lines = padded.map((row) => `  ${row.trimEnd()}`);
   if (rows.length === 0)
     lines.push(
-      'No ADRs, decision logs or agent rules were found in the standard locations.',
+      'No ADRs, decision logs or instruction files were found in the standard locations.',
       'To import from another location: ctx import <file or folder>',
     );
   if (unsure.length > 0)
@@ -268,12 +268,16 @@ async function importFrom(named: readonly string[], flags: Flags, { io, exit }: 
 const HELP = `
 Copies existing documents into .context/ without changing the originals:
   Decisions    ADRs, MADRs, decision logs and arc42 chapter 9
-  Conventions  AGENTS.md, CLAUDE.md and rules for Cursor, Copilot, Cline, etc.
+  Conventions  AGENTS.md, CLAUDE.md and similar instruction files
   Entry files  .context/{decisions,learnings,conventions}/*.md
 
 Without a path, ctx searches the standard locations, shows what it found and
 asks before writing. Running the import again adds new entries and updates
 changed ones, except for entries that you have edited in .context/.
+
+Conventions aren't checked. To turn guidelines into checks, use "ctx rules
+--draft". Cursor, Copilot and Claude Code rule folders are imported only if you
+name them, because ctx can use those rules where they are.
 
 Exit codes:
   0   Success
@@ -300,5 +304,10 @@ export function addTo(program: Command, context: CommandContext): void {
     .option('--share', 'Also share the entries with other projects')
     .option('--json', 'Print the result as JSON')
     .addHelpText('after', HELP)
-    .action((named: readonly string[], flags: Flags) => importFrom(named, flags, context));
+    .action(async (named: readonly string[], flags: Flags) => {
+      await importFrom(named, flags, context);
+      if (flags.changed === true || (flags.json === true && named.length > 0)) return;
+      const { printGuidelineAdvice } = await import('./rules/guideline-advice');
+      await printGuidelineAdvice(requireCurrentProject(context).root, context.io);
+    });
 }

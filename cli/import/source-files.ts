@@ -14,6 +14,7 @@ import { HubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
 import { listDirectory } from '../../core/machine/files/regular-file';
 import {
+  getAgentRuleFolder,
   isDefaultLocation,
   isGuidelines,
   isUnsupportedFormat,
@@ -113,15 +114,20 @@ async function findIgnoredFiles(root: string): Promise<readonly string[]> {
   return found;
 }
 
+/** Lists the project's files, except for the ones that Git ignores. */
+export const listSearchedFiles = async (root: string): Promise<readonly string[]> =>
+  (await listGitFiles(root)) ?? (await filesIn(root, SKIPPED, MAX_DEPTH));
+
 /** Finds importable files in the project's well-known locations. */
 async function knownFiles({ root, files }: ProjectPaths): Promise<readonly FoundFile[]> {
-  const all = (await listGitFiles(root)) ?? (await filesIn(root, SKIPPED, MAX_DEPTH));
+  const all = await listSearchedFiles(root);
   const own = Object.values(files);
   const found: FoundFile[] = own.map((file) => ({ file, isNamed: false }));
   const places = [
     ...own.map(besides),
     ...all
-      .filter(isDefaultLocation)
+      // Importing these would make each one both a convention and a rule.
+      .filter((name) => isDefaultLocation(name) && getAgentRuleFolder(name) === undefined)
       .sort(compareStrings)
       .map((name) => path.join(root, name)),
   ];

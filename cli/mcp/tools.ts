@@ -27,6 +27,7 @@ import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verd
 import { parseQuery } from '../../core/search/search';
 import { editLocalEntry, type LocalEntryLocation, supersedeLocalEntries, getToday } from '../common/edit-local-entry';
 import { createBackgroundSync, describeCacheAge } from '../common/sync-before-read';
+import { registerDraftPrompt } from './draft-prompt';
 import { createProjectResolver } from './project-folder';
 import { DAY_MS } from '../../core/base/units';
 import {
@@ -250,7 +251,8 @@ export function createMcpServer(io: ProgramIo, project?: string): McpServer {
     { name: 'ctx', title: 'ctx Hub', version: CTX_VERSION },
     { instructions: 'Decisions and learnings from this project and its team. Search them before you choose a design.' },
   );
-  const offer = createToolRegistrar(server, createProjectResolver(server, io, project), knowledge, io);
+  const resolveProject = createProjectResolver(server, io, project);
+  const offer = createToolRegistrar(server, resolveProject, knowledge, io);
   offer('search_team_knowledge', SEARCH_TOOL, SEARCH_INPUT, search);
   offer('get_team_entries', READ_TOOL, READ_INPUT, read);
   offer('recent_team_knowledge', RECENT_TOOL, RECENT_INPUT, recent);
@@ -258,5 +260,6 @@ export function createMcpServer(io: ProgramIo, project?: string): McpServer {
   offer('flag_team_entry', FLAG_TOOL, FLAG_INPUT, flag);
   offer('review_team_knowledge', REVIEW_TOOL, REVIEW_INPUT, runReviewTool);
   offer('update_team_entry', UPDATE_TOOL, UPDATE_INPUT, runUpdateTool);
+  registerDraftPrompt(server, resolveProject, io);
   return server;
 }

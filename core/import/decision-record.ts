@@ -177,7 +177,7 @@ export function recordToDecision(record: RecordParts, names: readonly string[]):
   const { date, part: datePart } = dateOf(record, names);
   const titled = parts.find(({ name }) => classifyFieldName(name) === 'title');
   const isTitle = title !== '' && !hasNoTitle(title) && !isOnlyNumber(title);
-  const hasTitle = isTitle && (isNumbered(file) || !isLogTitle(title));
+  const hasTitle = isTitle && (isNumbered(file) || withoutNumber(title) !== title || !isLogTitle(title));
   // Front matter often repeats the title.
   const isSaid =
     titled !== undefined && (!hasTitle || normalizeFieldName(title).includes(normalizeFieldName(titled.text)));

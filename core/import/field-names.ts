@@ -38,6 +38,7 @@ const NAMES: Readonly<Record<string, ReadonlySet<string>>> = {
     consequência|consequências|implicações|conseguenza|conseguenze|impatto|gevolg|gevolgen|consequenties|konsekwencje|
     skutki|結果|影響|帰結|后果|後果|影响|последствия|결과|영향`),
   date: setOf(`date|decision date|date of decision|date decided|decided|decided on|accepted on|when|created|created at|
+    date accepted|date approved|date adopted|accepted date|approval date|approved on|adopted on|
     created on|creation date|date created|start date|datum|erstellt|erstellt am|entschieden am|date de création|
     créé le|décidé le|fecha|fecha de creación|data|data da decisão|data de criação|data di creazione|aangemaakt|
     data utworzenia|日付|日時|作成日|決定日|日期|创建日期|創建日期|дата|дата решения|дата создания|날짜|작성일|결정일`),

@@ -8,12 +8,23 @@ const GENERIC = /^(?:(?:agents?|claude|gemini)(?:\.md)?|rules|guidelines|instruc
 const PROHIBITION = /^[^\p{L}]*(don['’]?t|do not|never|avoid)(?:'?s)?(?: do(?: this)?)?[^\p{L}]*$/iu;
 const NEGATED = /^[^\p{L}]*(?:don['’]?t|do not|never|avoid|no)\b/iu;
 
-/** Adds the headings to the entry's body. A prohibition also goes into the title, which is often shown alone. */
-export function withHeadings({ title, body, headings = [] }: ParsedEntry): Pick<ParsedEntry, 'title' | 'body'> {
+/** Matches headings that limit where a guideline applies: a language, a part of the system, or a path. */
+const SCOPE =
+  /\b(?:python|(?:type|java)script|java|kotlin|go(?:lang)?|rust|ruby|php|swift|scala|dart|sql|css|html|yaml|shell|bash|terraform|docker|react|vue|front-?end|back-?end|server|client|mobile|android|ios|tests?|testing)\b|\bc(?:#|\+\+)|[`/]/i;
+
+/** Adds the headings to the entry's body, unless they only name the topic that it is filed under. A prohibition also goes into the title, which is often shown alone. */
+export function withHeadings({
+  title,
+  body,
+  section,
+  headings = [],
+}: ParsedEntry): Pick<ParsedEntry, 'title' | 'body'> {
   const [, prohibition] = PROHIBITION.exec(headings.at(-1) ?? '') ?? [];
   const isReversed = prohibition !== undefined && !NEGATED.test(title);
   const named = headings.filter((heading) => !GENERIC.test(heading));
-  const paragraphs = [body ?? '', named.length === 0 ? '' : `Section: ${named.join(' › ')}`];
+  const trail = named.join(' › ');
+  const isRedundant = trail === '' || (trail === section && !SCOPE.test(trail));
+  const paragraphs = [body ?? '', isRedundant ? '' : `Section: ${trail}`];
   return {
     title: isReversed ? `${prohibition}: ${title}` : title,
     body: paragraphs.filter((text) => text !== '').join('\n\n') || undefined,
@@ -22,3 +33,7 @@ export function withHeadings({ title, body, headings = [] }: ParsedEntry): Pick<
 
 /** Removes the paragraph that {@link withHeadings} adds. Version 0.1.0 didn't write it. */
 export const withoutHeadings = (content: string): string => content.replace(/\n\nSection: (?:.|\n(?!\n))*$/, '');
+
+/** Returns a guideline's content as version 0.2.0 wrote it, which repeated every heading. */
+export const withRepeatedHeading = (content: string, section: string | undefined): string =>
+  section === undefined ? content : `${content}\n\nSection: ${section}`;

@@ -3,7 +3,7 @@ import { groupBy } from '../base/group-by';
 import { removeFormatting } from '../markdown/formatting';
 import type { Draft } from '../markdown/model';
 import { computeSimilarity } from '../search/query';
-import { withoutHeadings } from './guideline-headings';
+import { withoutHeadings, withRepeatedHeading } from './guideline-headings';
 
 export interface SourceDraft {
   readonly source: string;
@@ -73,7 +73,8 @@ export function matchDrafts<E extends ExistingEntry>(
 
   const byText = groupBy(entries, exactKey);
   for (const wanted of drafts) {
-    const same = byText.get(exactKey(wanted)) ?? [];
+    const legacyContent = withRepeatedHeading(wanted.content, wanted.draft.section);
+    const same = byText.get(exactKey(wanted)) ?? byText.get(exactKey({ content: legacyContent })) ?? [];
     const entry = same.find(({ id }) => id === wanted.draft.id) ?? same[0];
     if (entry !== undefined) keep(wanted, entry);
   }

@@ -84,9 +84,40 @@ const TESTS =
 /** Matches a ctx project's own and followed rules, which would be duplicated as conventions. */
 const CTX_RULES = /(?:^|\/)\.context\/(?:rules|followed)\//;
 
+const INSTRUCTION_NAME = new RegExp(`^(?:${INSTRUCTIONS})\\.md$`, 'i');
+const MANUAL =
+  /(?:^|\/)(?:docs?|documentation|manual|guides?|reference|wiki|website|site|content|pages|blog|agents)\//i;
+
+/**
+ * Whether a file only shares its name with an instruction file, as `docs/models/gemini.md` does. Agents look for names
+ * in capitals, although some teams write `agents.md` and `claude.md` next to their code.
+ */
+function isManualPage(file: string): boolean {
+  const name = file.slice(file.lastIndexOf('/') + 1);
+  if (name === file || !INSTRUCTION_NAME.test(name) || /^[A-Z]+\.|^copilot/.test(name)) return false;
+  if (RULE.test(file) || /(?:^|\/)\.[\w-]+\/[^/]+$/.test(file)) return false;
+  return MANUAL.test(file) || !/^(?:agents|claude)\./i.test(name);
+}
+
+const AGENT_RULE_FOLDER = /^(?:[^/]+\/)*?\.(?:cursor\/rules|claude\/rules|github\/instructions)(?=\/)/;
+
+/** Returns the Cursor, Copilot or Claude Code folder that contains a file. ctx can use such rules in place. */
+export const getAgentRuleFolder = (file: string): string | undefined => AGENT_RULE_FOLDER.exec(file)?.[0];
+
+/** Whether a file holds instructions for this project's agents, as opposed to a sample or a third party's copy. */
+export const isAgentInstructions = (file: string): boolean => MEANT_FOR_AGENTS.test(file) && isDefaultLocation(file);
+
+const CONTRIBUTOR_GUIDE = new RegExp(
+  `^(?:(?:docs?|\\.github)/(?:[^/]+/)?)?(?:contributing|style|${GUIDES})\\.\\w+$`,
+  'i',
+);
+
+/** Whether a file is one of the project's guides for contributors. */
+export const isContributorGuide = (file: string): boolean => CONTRIBUTOR_GUIDE.test(file) && isImportable(file);
+
 /** Whether a file is imported by default, without being listed explicitly. */
 export function isDefaultLocation(file: string): boolean {
-  if (CTX_RULES.test(file)) return false;
+  if (CTX_RULES.test(file) || isManualPage(file)) return false;
   // Inside a folder of rules or records, a subfolder such as `build` or `tests` is a topic.
   if (MEANT_FOR_AGENTS.test(file)) {
     const parent = file.replace(/(?<=^|\/)\.[\w-]+\/rules\/.*/, '');

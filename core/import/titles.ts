@@ -1,13 +1,15 @@
 /** Derives decision titles from headings, file names or body text. No I/O. */
 import { capitalize } from '../markdown/fields';
 
+/** Matches the team or area in a number such as `ADR-PAY-012` or `PAY-ADR-012`. */
+const TEAM_PREFIX = /^(?:[A-Z]{1,8}[-_])?((?:\*\*|\[)?(?:ADR|RFC))(?:[-_ ][A-Z]{1,8}){0,2}(?=[-_ ]?\d)/;
 const MARKED_NUMBER = /^(?:\*\*|\[)((?:ADR|RFC)[-_ #]*\d{1,5}[.:]?)(?:\*\*|\](?![([]))/i;
 
 /** `12. Title`, `ADR-0012: Title`, `[ADR-12] Title` and `0012 - Title` become `Title`. */
 export function withoutNumber(title: string): string {
   const number =
     /^(?:(?:ADR|RFC|TEP|KEP|decision|entscheidung|beslissing|besluit|décision|decisión|decisão|decisione|decyzja|決定|决策|决定)[-_ #]*(?:n[°ºo.]+ ?)?\d{1,5}|(?:architect\w+ )?decision(?: record)?(?= ?:)|\d{1,3}(?:\.\d{1,3})+(?=[.)]?[ \t])|#?\d{1,5}(?=[ \t]*[.:)–—-]|[ \t]))[ \t]*[.:\uFF1A)–—-]*[ \t]*/i;
-  return title.replace(MARKED_NUMBER, '$1').replace(number, '') || title;
+  return title.replace(TEAM_PREFIX, '$1').replace(MARKED_NUMBER, '$1').replace(number, '') || title;
 }
 
 /** Whether a heading is only a number, such as `ADR-001`. */

@@ -6,6 +6,7 @@
 import fs from 'node:fs';
 import { AGENTS } from '../../cli/agent-setup/agent-configs';
 import { renderJsonConfig } from '../../cli/agent-setup/json-edit';
+import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../core/agent/draft-procedure';
 
 const SCHEMAS = 'https://agent-plugins.org/schemas/1.0.0';
 const SKILL = 'skills/team-knowledge/SKILL.md';
@@ -66,6 +67,12 @@ export function agentPlugins(): Readonly<Record<string, string>> {
     'agent-plugin/antigravity/plugin.json': text({ name, version, description }),
     'agent-plugin/antigravity/mcp_config.json': installed('antigravity', '.agents/mcp_config.json'),
     'agent-plugin/antigravity/hooks.json': installed('antigravity', '.agents/hooks.json'),
+    ...Object.fromEntries(
+      ['', 'portable/', 'antigravity/'].map((plugin) => [
+        `agent-plugin/${plugin}skills/${DRAFT_SKILL_NAME}/SKILL.md`,
+        DRAFT_SKILL,
+      ]),
+    ),
     [`agent-plugin/antigravity/${SKILL}`]: fs.readFileSync(`agent-plugin/${SKILL}`, 'utf8'),
   };
 }

@@ -90,7 +90,7 @@ describe('the agent plugins', () => {
       assert.match(name, /^[a-z0-9]+(?:-[a-z0-9]+)*$/);
       const description = fields.get('description') ?? '';
       assert.ok(description.length > 0 && description.length <= 1024 && !/: |#/.test(description), 'plain YAML');
-      assert.match(body, /search_team_knowledge/);
+      assert.match(body, /search_team_knowledge|ctx rules --draft/);
     }
   });
 });

@@ -12,13 +12,14 @@ import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
 import type { RuleException } from '../../../core/rules/config';
 import { describeRuleException, describeRuleScope, toRuleDetailsJson } from '../../../core/rules/describe';
-import { hasChecks, refersToRule, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
+import { hasChecks, refersToRule, type Rule } from '../../../core/rules/model';
 import { findRuleException, type RuleSet } from '../../../core/rules/rule-set';
 import { containsRuleIndex } from '../../agent-setup/instruction-targets';
 import { defuseLogCommands } from '../../common/log-commands';
 import { formatJsonOutput, type JsonFlag, sanitizeBlock, sanitizeLine } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { formatRuleProblem } from './check-report';
+import { listGuidelineAdvice } from './guideline-advice';
 import { createPathRebaser, expandFolders, findOtherProjects, toWorkspacePath } from './project-paths';
 import { loadRulesWithWarnings } from '../../../core/client/follow/load-with-warnings';
 
@@ -31,7 +32,6 @@ interface ListedRule {
   readonly project?: string;
 }
 
-const AGENT_RULE_FOLDERS = ['.cursor/rules', '.github/instructions', '.claude/rules'];
 const MAX_ID_COLUMN_WIDTH = 32;
 
 function selectRules(set: RuleSet, files: readonly string[] | undefined): ListedRule[] {
@@ -96,22 +96,6 @@ function formatDetails({ rule, off }: ListedRule): string[] {
     ...body,
   ];
   return [`${rule.id}: ${rule.title}`, ...details.map((line) => `  ${line}`.trimEnd())];
-}
-
-/** Suggests other tools' rule folders that exist in the project but aren't configured for ctx. */
-function suggestFolders(root: string, { config }: ProjectRules): string[][] {
-  const unused = AGENT_RULE_FOLDERS.filter(
-    (folder) =>
-      fs.existsSync(path.join(root, folder)) && !config.folders.some((listed) => listed.path.startsWith(folder)),
-  );
-  if (unused.length === 0) return [];
-  const folders = [...config.folders.map((listed) => listed.path), ...unused];
-  return [
-    [
-      `To use the rules in ${unused.join(' and ')}, set this in ${RULES_CONFIG_FILE}:`,
-      `  folders: [${folders.join(', ')}]`,
-    ],
-  ];
 }
 
 /**
@@ -191,8 +175,9 @@ export async function listRules(args: readonly string[], options: JsonFlag, cont
     sections.push([`${pluralize(listed.length, 'rule')}. To read the rules for a file, run "ctx rules <path>".`]);
   if (paths.length === 0) {
     const projects = await describeOtherProjects(root, otherRules, io.cwd);
-    sections.push(...projects, ...suggestIndex(root, rules), ...suggestFolders(root, rules));
+    sections.push(...projects, ...suggestIndex(root, rules));
   }
+  if (paths.length === 0 || isEmpty) sections.push(...(await listGuidelineAdvice(root, rules)));
   io.stdout(
     sections.map((lines) => lines.map((line) => `${defuseLogCommands(sanitizeLine(line))}\n`).join('')).join('\n'),
   );

@@ -5,6 +5,10 @@ import type { CommandContext } from '../command-context';
 import { addAdoptionCommand } from './adoption-command';
 import { addFollowCommands } from './follow-commands';
 
+interface RulesOptions extends JsonFlag {
+  readonly draft?: boolean;
+}
+
 const HELP = `
 Without a path, lists all rules. With paths, prints the full text of the rules
 that apply to them. A path doesn't need to exist yet. You can also pass a
@@ -23,7 +27,9 @@ export function addTo(program: Command, context: CommandContext): void {
   const rules = addCommand(program, 'rules', 'Show the rules for this project or a file', HELP)
     .argument('[path...]', 'Show the rules for these files or folders')
     .option('--json', 'Print the result as JSON')
-    .action(async (paths: string[], options: JsonFlag) => {
+    .option('--draft', 'Print the steps with which an AI agent turns your guidelines into rules')
+    .action(async (paths: string[], options: RulesOptions) => {
+      if (options.draft === true) return (await import('./draft')).printDraftProcedure(options, context.io);
       const { listRules } = await import('./list-rules');
       await listRules(paths, options, context);
     });

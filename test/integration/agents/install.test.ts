@@ -13,6 +13,7 @@ import { unpackReleasedProgram } from '../../support/released';
 import { ctx, removeTempDirs, tempDir, withSlashes } from '../../support/processes';
 import { newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
 
+const SKILL = 'skills/draft-rules/SKILL.md';
 const SERVER = { command: 'ctx', args: ['mcp'] };
 const hookOf = (command: string, more: object = {}): object[] => [{ hooks: [{ type: 'command', command, ...more }] }];
 const portableHook = (flag: string, more: object = {}): object[] =>
@@ -175,7 +176,15 @@ describe('ctx agent --install', () => {
       Object.keys(snapshot(project.dir))
         .map(withSlashes)
         .filter((name) => !name.startsWith('.context')),
-      ['.claude/settings.json', '.codex/config.toml', '.codex/hooks.json', '.mcp.json', 'AGENTS.md'],
+      [
+        `.agents/${SKILL}`,
+        '.claude/settings.json',
+        `.claude/${SKILL}`,
+        '.codex/config.toml',
+        '.codex/hooks.json',
+        '.mcp.json',
+        'AGENTS.md',
+      ],
     );
     assert.deepEqual(JSON.parse(read('.mcp.json')), { mcpServers: { ctx: SERVER } });
     succeeded(await uninstall());
@@ -443,7 +452,7 @@ describe('ctx agent --install', () => {
     const before = snapshot(outside);
     const { code, stderr } = await install();
     assert.equal(code, 73);
-    assert.equal(stderr.match(/resolves outside the project, to /g)?.length, 2, stderr);
+    assert.equal(stderr.match(/resolves outside the project, to /g)?.length, 3, stderr);
     assert.deepEqual(snapshot(outside), before);
     assert.match(read('docs/agents.md'), /^# Here\n\n<!-- ctx:agent begin/);
     assert.ok(fs.lstatSync(path.join(project.dir, 'CLAUDE.md')).isSymbolicLink());
@@ -458,7 +467,15 @@ describe('ctx agent --install', () => {
       Object.keys(snapshot(project.dir))
         .map(withSlashes)
         .filter((name) => !name.startsWith('.context')),
-      ['.agents/hooks.json', '.agents/mcp_config.json', '.claude/settings.json', '.mcp.json', 'AGENTS.md'],
+      [
+        '.agents/hooks.json',
+        '.agents/mcp_config.json',
+        `.agents/${SKILL}`,
+        '.claude/settings.json',
+        `.claude/${SKILL}`,
+        '.mcp.json',
+        'AGENTS.md',
+      ],
     );
   });
 
@@ -654,7 +671,7 @@ describe('ctx agent --install', () => {
         else if (file.endsWith('.yaml')) assert.equal((parseYaml(text) as Goose).extensions.ctx.cmd, 'ctx');
         else if (text.startsWith('{'))
           assert.match(JSON.stringify(JSON.parse(text.replace(/^\}\n[\s\S]*/m, '}'))), /ctx/);
-        else assert.match(text, /search_team_knowledge|^#!\/bin\/sh\nctx agent --hook/);
+        else assert.match(text, /search_team_knowledge|ctx rules --draft|^#!\/bin\/sh\nctx agent --hook/);
       }
     }
   });
@@ -663,9 +680,12 @@ describe('ctx agent --install', () => {
     write(project.dir, { '.gemini/settings.json': '{}' });
     const answer = JSON.parse(succeeded(await install('--json')).stdout) as Record<string, unknown>;
     assert.deepEqual([answer['kind'], answer['installed'], answer['clients']], ['agent_setup', true, ['gemini']]);
-    const files = ['.gemini/settings.json', path.join(home, '.gemini/policies/ctx.toml'), 'GEMINI.md'].map((name) =>
-      path.resolve(project.dir, name),
-    );
+    const files = [
+      '.gemini/settings.json',
+      path.join(home, '.gemini/policies/ctx.toml'),
+      `.agents/${SKILL}`,
+      'GEMINI.md',
+    ].map((name) => path.resolve(project.dir, name));
     assert.deepEqual(answer['changed'], files);
   });
 });

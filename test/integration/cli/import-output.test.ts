@@ -42,19 +42,19 @@ describe('the output of ctx import', () => {
     succeeded(await project.ctx(['import', 'AGENTS.md']));
     assert.deepEqual((await contents('convention')).toSorted(), [
       'Database: Write migrations by hand.\n\n```sh\nmake migration\n```',
-      'Ids are text.\n\nSection: Gotchas',
-      'Keep in mind these principles: Names say units.\n\nSection: Style',
-      'Keep in mind these principles: No abbreviations.\n\nSection: Style',
+      'Ids are text.',
+      'Keep in mind these principles: Names say units.',
+      'Keep in mind these principles: No abbreviations.',
       `Logging: Log in JSON\n\nLog in JSON. ${'Nobody reads long lines. '.repeat(15)}`.trim(),
-      'Never edit an old one\n\nSection: Database',
-      'Prices are in cents.\n\nSection: Gotchas',
+      'Never edit an old one',
+      'Prices are in cents.',
       'Release\n\n1. Set the version\n2. Push the tag',
-      'Routes are thin.\n\nSection: Architecture',
-      'Services know nothing about HTTP.\n\nSection: Architecture',
+      'Routes are thin.',
+      'Services know nothing about HTTP.',
       'Style: We like it plain.',
-      'Test the way back\n\nSection: Database',
+      'Test the way back',
       'Testing: Run the unit tests before each commit, and the slow ones before a release.',
-      'Times are in UTC:\n\n- also in logs\n\nSection: Gotchas',
+      'Times are in UTC:\n\n- also in logs',
     ]);
   });
 

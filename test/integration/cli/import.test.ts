@@ -106,10 +106,7 @@ describe('ctx import', () => {
     put('AGENTS.md', '# Agents\n\n## Style\n\n- Two spaces\n- Names say units\n');
     succeeded(await project.ctx(['agent', '--install']));
     succeeded(await project.ctx(['import', 'AGENTS.md']));
-    assert.match(
-      project.read('CONVENTIONS.md'),
-      /## Style\n\n- Two spaces <!--.*-->\n\n {2}Section: Style\n\n- Names say units <!--.*-->\n\n {2}Section: Style\n$/,
-    );
+    assert.match(project.read('CONVENTIONS.md'), /## Style\n\n- Two spaces <!--.*-->\n- Names say units <!--.*-->\n$/);
   });
 
   it('imports a file once if a link in the project points to it', async function () {
@@ -248,11 +245,11 @@ describe('ctx import', () => {
   });
 
   it('lists what it finds when given no paths, and writes only when told to', async () => {
-    put('.cursor/rules/style.mdc', '---\nglobs: *.ts\n---\n- Two spaces\n');
+    put('.windsurf/rules/style.md', '---\nglobs: *.ts\n---\n- Two spaces\n');
     put('.clinerules', '- Ask first\n');
     const shown = succeeded(await project.ctx(['import'])).stdout;
     assert.match(shown, /docs\/adr\/ +2 files +2 decisions +2 new\n/);
-    assert.match(shown, /style\.mdc +1 file +1 convention +1 new\n[^]*Nothing was written\. Run "ctx import --yes"/);
+    assert.match(shown, /style\.md +1 file +1 convention +1 new\n[^]*Nothing was written\. Run "ctx import --yes"/);
     assert.match(shown, /\.clinerules +1 file +1 convention +1 new\n/);
     assert.deepEqual(titles(), []);
     assert.equal(answer(succeeded(await project.ctx(['import', '--json'])).stdout).dry_run, true);

@@ -1,0 +1,20 @@
+/** The `draft_rules` prompt, which most agents offer as a slash command. */
+import type { McpServer } from '@modelcontextprotocol/server';
+import { DRAFT_SUMMARY, formatDraftProcedure } from '../../core/agent/draft-procedure';
+import { onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { findProject, findRepositoryRoot } from '../../core/client/project/project-directory';
+import { userHome } from '../../core/machine/files/platform';
+import { findGuidelineSources } from '../import/guideline-sources';
+
+/** A plugin may start the server in the home directory, which must not be searched. */
+const WITHOUT_PROJECT = 'In the root folder of the repository, run "ctx rules --draft" and follow what it prints.';
+
+export function registerDraftPrompt(server: McpServer, resolveProject: () => Promise<string>, io: ProgramIo): void {
+  server.registerPrompt('draft_rules', { title: 'Draft rules', description: DRAFT_SUMMARY }, async () => {
+    const folder = await resolveProject().catch(onHubError(() => io.cwd));
+    const root = findProject(folder, userHome(io.env))?.root ?? findRepositoryRoot(folder);
+    const text = root === undefined ? WITHOUT_PROJECT : formatDraftProcedure(await findGuidelineSources(root));
+    return { messages: [{ role: 'user', content: { type: 'text', text } }] };
+  });
+}

@@ -1,0 +1,98 @@
+/** The way from a project's written guidelines to rules. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { createRuleProject, writeFiles } from '../../support/rule-project';
+import type { CliProject } from '../../support/projects';
+
+const GUIDELINES =
+  '# Style\n\n## Logging\n\n- Never use `console.log`.\n- Log errors once.\n\n## Python\n\n- Use four spaces.\n- Name things.\n';
+const CURSOR_RULE = '---\nglobs: *.ts\n---\n- Every field has a label.\n';
+
+const read = ({ dir }: CliProject, file: string): string => fs.readFileSync(path.join(dir, file), 'utf8');
+
+async function run(project: CliProject, ...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await project.ctx(args);
+  assert.equal(code, 0, stderr);
+  return stdout + stderr;
+}
+
+describe('drafting rules from guidelines', () => {
+  it('is suggested by init, import and rules until a rule has a check', async () => {
+    const project = createRuleProject({ 'api/AGENTS.md': GUIDELINES });
+    const commands = [['init'], ['import', '--yes'], ['import', 'api/AGENTS.md'], ['rules'], ['rules', 'api/a.ts']];
+    for (const args of commands) assert.match(await run(project, ...args), /api\/AGENTS\.md[^]*ctx rules --draft/);
+    await run(project, 'add', 'rule', 'no-console', 'Use the logger', '--forbid', 'console');
+    for (const args of commands) assert.doesNotMatch(await run(project, ...args), /--draft/);
+  });
+
+  it("isn't suggested for the block that ctx wrote", async () => {
+    const project = createRuleProject();
+    await run(project, 'agent', 'install', '--client', 'codex');
+    assert.doesNotMatch(await run(project, 'init'), /--draft/);
+  });
+
+  it('lists the guideline files, but not manual pages or samples', async () => {
+    const files = ['AGENTS.md', 'web/claude.md', 'docs/AGENTS.md', 'CONTRIBUTING.md', 'web/.cursor/rules/forms.mdc'];
+    const others = ['docs/agent.md', 'docs/agents.md', 'site/models/Claude.md', 'llm/gemini.md', 'fixtures/AGENTS.md'];
+    const project = createRuleProject(Object.fromEntries([...files, ...others].map((file) => [file, GUIDELINES])));
+    const { instructionFiles, guides, ruleFolders } = JSON.parse(await run(project, 'rules', '--draft', '--json'));
+    assert.deepEqual(instructionFiles, ['AGENTS.md', 'docs/AGENTS.md', 'web/claude.md']);
+    assert.deepEqual([guides, ruleFolders], [['CONTRIBUTING.md'], ['web/.cursor/rules']]);
+  });
+
+  it('shows a rule file that works as written', async () => {
+    const project = createRuleProject({ 'src/a.ts': '// console.log(1)\nconsole.log(2)\n' });
+    const [, rule = ''] = /~~~markdown\n([^]*?)~~~/.exec(await run(project, 'rules', '--draft')) ?? [];
+    writeFiles(project, { '.context/rules/no-console.md': rule });
+    const { violations, problems } = JSON.parse(await run(project, 'check', '--all', '--json'));
+    assert.deepEqual([violations.map(({ line }: { line: number }) => line), problems], [[2], []]);
+  });
+
+  it('is installed as a skill, and removed again', async () => {
+    const project = createRuleProject();
+    await run(project, 'agent', 'install', '--client', 'claude', 'codex');
+    for (const folder of ['.claude', '.agents'])
+      assert.match(read(project, `${folder}/skills/draft-rules/SKILL.md`), /^---\nname: draft-rules\n[ -~\n]+$/);
+    await run(project, 'agent', 'uninstall');
+    assert.deepEqual(fs.readdirSync(project.dir), ['.context']);
+  });
+});
+
+describe('importing guidelines', () => {
+  it('offers to use a folder of rules in place, and imports it only by name', async () => {
+    const project = createRuleProject({ '.cursor/rules/forms.mdc': CURSOR_RULE, 'AGENTS.md': GUIDELINES });
+    assert.match(await run(project, 'import', '--yes'), /folders: \[\.cursor\/rules\]/);
+    assert.doesNotMatch(read(project, '.context/CONVENTIONS.md'), /label/);
+    writeFiles(project, { '.context/rules.yml': 'folders: [.cursor/rules]\n' });
+    assert.doesNotMatch(await run(project, 'import', '--yes'), /folders:/);
+    await run(project, 'import', '.cursor/rules');
+    assert.match(read(project, '.context/CONVENTIONS.md'), /label/);
+  });
+
+  it('repeats a heading only if it limits where the guideline applies', async () => {
+    const project = createRuleProject({ 'AGENTS.md': GUIDELINES });
+    await run(project, 'import', '--yes');
+    const text = read(project, '.context/CONVENTIONS.md');
+    assert.deepEqual(text.match(/Section: .*/g), ['Section: Python', 'Section: Python']);
+    // Version 0.2.0 repeated every heading, and its imports must not look out of date.
+    writeFiles(project, { '.context/CONVENTIONS.md': text.replace(/Log errors once.*/, '$&\n\n  Section: Logging') });
+    assert.match(await run(project, 'import', '--changed'), /Added 0 entries, 4 already imported\.\n$/);
+  });
+
+  it("reads an ADR's title and date whatever its number looks like", async () => {
+    const numbers = ['ADR-XY-001:', 'PAY-ADR-002 -', '[ADR-OPS-3]', 'RFC_API_4.'];
+    const records = numbers.map((number, index) => [
+      `docs/adr/${index}.md`,
+      `# ${number} Keep ${index} logs\n\nDate accepted: 2023-11-17\n\n## Context\n\nLost.\n\n## Decision\n\nKeep ${index}.\n`,
+    ]);
+    const { entries } = JSON.parse(
+      await run(createRuleProject(Object.fromEntries(records)), 'import', 'docs/adr', '--json'),
+    );
+    const found = entries.map(({ title, date }: { title: string; date: string }) => `${date.slice(0, 10)} ${title}`);
+    assert.deepEqual(
+      found.sort(),
+      numbers.map((_, index) => `2023-11-17 Keep ${index} logs`),
+    );
+  });
+});
