@@ -1,14 +1,38 @@
+# Runs before a merge. release.yml also calls this workflow before it builds a release.
 name: ci
-on: [push, pull_request]
+on:
+  pull_request:
+  merge_group:
+  push:
+    branches: [main]
+  workflow_call:
 permissions:
   contents: read
 jobs:
+  full:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    # `.ci/run` needs root on Debian, and namespaces to isolate the AI agents.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init --shm-size 8g
+    steps:
+      - uses: actions/checkout@v6
+      # Git refuses to use a repository that belongs to another user.
+      - run: chown --recursive root .
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+          generate-run-shell: false
+      - run: .ci/run
+        env:
+          CTX_TEST_STRICT: '1'
   test:
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [20, 22]
+        node: [20, 22, 24]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -31,8 +55,6 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 22
-      - run: npm ci --ignore-scripts
-      - run: npm run build -- --tests
       - run: xvfb-run -a npm run test:extension
         if: runner.os == 'Linux'
         env:
@@ -41,3 +63,13 @@ jobs:
         if: runner.os != 'Linux'
         env:
           VSCODE_VERSION: ${{ matrix.vscode }}
+  # Require this job in the branch protection rules. GitHub counts a skipped job as passed, but this one fails instead.
+  passed:
+    needs: [full, test, desktop]
+    if: always()
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    steps:
+      - run: echo "$JOBS" | jq --exit-status 'all(.result == "success")'
+        env:
+          JOBS: ${{ toJSON(needs) }}

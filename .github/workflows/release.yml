@@ -6,15 +6,17 @@ on:
 permissions:
   contents: read
 jobs:
+  ci:
+    uses: ./.github/workflows/ci.yml
   build:
+    needs: ci
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24
-      - run: npm test
+          node-version: 22
       - run: npm run release -- "${GITHUB_REF_NAME#v}" --no-checks --out files
       # Fail unless the tagged commit already sets this version.
       - run: git diff --exit-code
@@ -26,6 +28,7 @@ jobs:
           path: files
           include-hidden-files: true
           if-no-files-found: error
+  # Every action and downloaded tool in this job is pinned, because any of them could publish.
   publish:
     needs: build
     runs-on: ubuntu-latest
@@ -35,33 +38,44 @@ jobs:
       contents: write
       id-token: write
     steps:
-      - uses: actions/download-artifact@v8
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+        with:
+          path: source
+          sparse-checkout: .github/publish-tools
+          persist-credentials: false
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: files
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
           node-version: 24
           registry-url: https://registry.npmjs.org
       - run: sha256sum --check SHA256SUMS
+      # Go verifies the module and its dependencies against its public checksum database.
+      - name: Install the tools
+        working-directory: source/.github/publish-tools
+        run: |
+          npm ci --ignore-scripts
+          echo "$PWD/node_modules/.bin" >> "$GITHUB_PATH"
+          GOBIN=$RUNNER_TEMP go install github.com/modelcontextprotocol/registry/cmd/publisher@v1.8.21
       # Skip a version that is already on npm: the first release is published manually, and a rerun repeats this step.
       - name: npm
         run: |
           package=$(jq --raw-output '.packages[0] | "\(.identifier)@\(.version)"' server.json)
           [ -n "$(npm view "$package" version)" ] || npm publish ./*.tgz --provenance --access public
-      - uses: azure/login@v3
+      - uses: azure/login@f5d393ae46f8fde4be8b75f32e3fc50e654ad0ca # v3.0.1
         with:
           client-id: ${{ vars.AZURE_CLIENT_ID }}
           tenant-id: ${{ vars.AZURE_TENANT_ID }}
           allow-no-subscriptions: true
       - name: Marketplace
-        run: npx --yes @vscode/vsce@3.9.2 publish --azure-credential --skip-duplicate --packagePath ./*.vsix
+        run: vsce publish --azure-credential --skip-duplicate --packagePath ./*.vsix
       - name: Open VSX
-        run: npx --yes ovsx@1.4.0 publish --trusted-publishing --skip-duplicate ./*.vsix
+        run: ovsx publish --trusted-publishing --skip-duplicate ./*.vsix
       - name: MCP registry
         run: |
-          curl --fail --silent --show-error --location https://github.com/modelcontextprotocol/registry/releases/latest/download/mcp-publisher_linux_amd64.tar.gz | tar --extract --gzip mcp-publisher
-          ./mcp-publisher login github-oidc
-          ./mcp-publisher publish
+          "$RUNNER_TEMP/publisher" login github-oidc
+          "$RUNNER_TEMP/publisher" publish
       - name: GitHub
         env:
           GH_TOKEN: ${{ github.token }}

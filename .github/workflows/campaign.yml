@@ -1,0 +1,49 @@
+# Runs the tests that are too slow for every change, with one job for each part of `npm run campaign`.
+name: campaign
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+permissions:
+  contents: read
+env:
+  CTX_TEST_STRICT: '1'
+jobs:
+  list:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - id: list
+        run: |
+          parts=$(node scripts/campaign.mjs --list)
+          echo "parts=$parts" >> "$GITHUB_OUTPUT"
+  run:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    # The tests need root on Debian, network namespaces and loop devices.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init --shm-size 8g
+    steps:
+      - uses: actions/checkout@v6
+      # Git refuses to use a repository that belongs to another user.
+      - run: chown --recursive root .
+      - run: npm run campaign -- --only "$PART"
+        env:
+          PART: ${{ matrix.part }}
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: ${{ matrix.part }}
+          path: test-output
