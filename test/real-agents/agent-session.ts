@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { CTX, type Finished, run, tempDir } from '../support/processes';
+import { CACHED_CODE, CTX, type Finished, run, tempDir } from '../support/processes';
 import { type CliProject, succeeded } from '../support/projects';
 import { writeFiles } from '../support/rule-project';
 import { type MockModel, startMockModel, type ToolCall } from './mock-model';
@@ -36,7 +36,8 @@ let cache: string | undefined;
 function createEnv(home: string, withoutCtx: boolean): Record<string, string> {
   const bin = tempDir('ctx-bin');
   // ctx runs on the same version of Node.js as the tests. The PATH has the version that Gemini CLI needs.
-  const launcher = `#!/bin/sh\nexec '${process.execPath}' '${CTX}' "$@"\n`;
+  const variables = Object.entries(CACHED_CODE).map(([name, value]) => `export ${name}='${value}'\n`);
+  const launcher = `#!/bin/sh\n${variables.join('')}exec '${process.execPath}' '${CTX}' "$@"\n`;
   if (!withoutCtx) fs.writeFileSync(path.join(bin, 'ctx'), launcher, { mode: 0o755 });
   const PATH = [bin, PROGRAMS, '/usr/bin', '/bin'].join(path.delimiter);
   // Codex runs hooks in a login shell, whose /etc/profile resets the PATH.

@@ -5,7 +5,7 @@ import https from 'node:https';
 import { pathToFileURL } from 'node:url';
 import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
-import { CTX } from './processes';
+import { CACHED_CODE, CTX } from './processes';
 import type { CliProject } from './projects';
 
 /** The MCP revision that the client uses: with a handshake (2025) or without one (2026). */
@@ -49,7 +49,9 @@ export async function startAgent(
     client.setRequestHandler('roots/list', () => ({ roots: roots.map((dir) => ({ uri: pathToFileURL(dir).href })) }));
   }
   const env = Object.fromEntries(
-    Object.entries(project.env).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
+    Object.entries({ ...CACHED_CODE, ...project.env }).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, value]],
+    ),
   );
   const [program = '', ...words] = command;
   await client.connect(

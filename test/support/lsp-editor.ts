@@ -18,7 +18,7 @@ import {
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { CTX, run, type Running, tempDir, until, userEnv } from './processes';
+import { CACHED_CODE, CTX, run, type Running, tempDir, until, userEnv } from './processes';
 
 const DEADLINE_MS = 60_000;
 const SEVERITIES = ['', 'error', 'warning', 'information', 'hint'];
@@ -39,7 +39,10 @@ export class LspEditor {
 
   constructor(env: Record<string, string> = {}) {
     const home = tempDir('ctx-lsp');
-    this.server = run([process.execPath, CTX, 'lsp', '--stdio'], { cwd: home, env: userEnv(home, env) });
+    this.server = run([process.execPath, CTX, 'lsp', '--stdio'], {
+      cwd: home,
+      env: { ...CACHED_CODE, ...userEnv(home, env) },
+    });
     const { stdin, stdout } = this.server.process;
     assert.ok(stdin && stdout);
     this.connection = createMessageConnection(new StreamMessageReader(stdout), new StreamMessageWriter(stdin));

@@ -1,6 +1,6 @@
 /** Runs the built `ctx` on a pseudo-terminal, using script(1) from util-linux. */
 import { spawnSync } from 'node:child_process';
-import { CTX, run, type Finished, type RunOptions, type Running } from './processes';
+import { CACHED_CODE, CTX, run, type Finished, type RunOptions, type Running } from './processes';
 
 /** Whether script(1) is installed and working. Without script(1), terminal tests are skipped with a message. */
 export const hasTerminal = spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0;
@@ -24,7 +24,7 @@ export function startOnTerminal(
 ): OnTerminal {
   // Use exec to replace the shell. Otherwise, dash would handle Ctrl-C itself and hide the command's exit status.
   const command = `exec ${[process.execPath, CTX, ...args].map(quoted).join(' ')} ${redirect}`;
-  const env = { ...(options.env ?? process.env), SHELL: '/bin/sh' };
+  const env = { ...CACHED_CODE, ...(options.env ?? process.env), SHELL: '/bin/sh' };
   const running = run(['script', '-qec', command, '/dev/null'], { ...options, env });
   return { ...running, type: (text) => void running.process.stdin?.write(text) };
 }
