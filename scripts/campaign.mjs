@@ -2,64 +2,99 @@
 // campaign before a release, and run the relevant parts after changing the store, the consensus code or the client.
 // Some parts require root on Linux. Test counts and measurements are written to test-output/reliability.json.
 import { installMissing } from './debian.mjs';
-import { build, checkNode, ensureTools, root } from './prepare.mjs';
+import { build, checkNode, ensureTools, isStrict, root } from './prepare.mjs';
+import { testRealAgents } from './real-agents.mjs';
 import { beginReliability, figuresOf, reliabilityEnv, writeReliability } from './reliability.mjs';
-import { close, counted, mocha, runSuites } from './suites.mjs';
+import { runStages } from './scheduler.mjs';
+import { counted, failure, mocha } from './suites.mjs';
+import { close } from './summary.mjs';
+import { ensureChrome } from './vscode-server.mjs';
 
 const env = { CTX_TEST_SCALE: 'full', ...reliabilityEnv };
-const tests = (name, ...patterns) => ({ name, run: () => mocha(name, patterns, env) });
+const tests = (name, ...folders) => ({
+  name,
+  run: () =>
+    mocha(
+      name,
+      folders.map((folder) => `${folder}/**/*.test.js`),
+      env,
+    ),
+});
 const node = (name, ...args) => ({ name, run: () => counted(name, process.execPath, args, reliabilityEnv) });
 
-/** Campaign parts that can run in parallel because each uses at most one core. The slowest parts are listed first. */
-const SIDE_BY_SIDE = [
-  tests('simulation', 'fault-injection/simulation/**/*.test.js', 'integration/conformance/engine/**/*.test.js'),
-  node('seeds', 'test/fault-injection/simulation/run.mjs', '--seeds', '50000'),
-  tests('disks', 'fault-injection/real-disks/**/*.test.js'),
-  tests('floods', 'fault-injection/floods/**/*.test.js'),
-  tests(
-    'promises',
-    ...['unit', 'fault-injection/failure-modes', 'integration/cli', 'integration/agents', 'security'].map(
-      (name) => `${name}/**/*.test.js`,
-    ),
-  ),
-  node('windows', 'scripts/windows.mjs'),
-  node('macos', 'scripts/macos.mjs'),
-  node('canaries', 'test/fault-injection/mutants/canaries.mjs'),
-  tests('web', 'integration/web/**/*.test.js'),
-  node('workbench', 'test/integration/extension/run.mjs', '--only', 'ui'),
-  node('oldest-vscode', 'test/integration/extension/run.mjs', '--only', 'floor-host,floor-vsix,floor-ui'),
-];
-/** Campaign parts that must run alone because they measure timing or use all cores. */
-const ALONE = [
-  tests('clusters', 'fault-injection/real-clusters/**/*.test.js'),
-  tests('postgres', 'integration/postgres/**/*.test.js'),
-  node('mutants', 'test/fault-injection/mutants/run.mjs'),
-  node('soak', 'scripts/soak.mjs', '--minutes', '30'),
+/** Each stage lists its slowest parts first. As in plan.mjs, tests that have deadlines never run beside VS Code. */
+const STAGES = [
+  {
+    name: 'parts that use one core each',
+    minJobs: 2,
+    jobs: [
+      tests('simulation', 'fault-injection/simulation', 'integration/conformance/engine'),
+      node('seeds', 'test/fault-injection/simulation/run.mjs', '--seeds', '50000'),
+      tests('disks', 'fault-injection/real-disks'),
+      tests('floods', 'fault-injection/floods'),
+      tests('promises', 'unit', 'fault-injection/failure-modes', 'integration/cli', 'integration/agents', 'security'),
+      node('windows', 'scripts/windows.mjs'),
+      node('macos', 'scripts/macos.mjs'),
+      node('canaries', 'test/fault-injection/mutants/canaries.mjs'),
+    ],
+  },
+  {
+    name: 'editors, browsers and agents',
+    minJobs: 2,
+    jobs: [
+      node('oldest-vscode', 'test/integration/extension/run.mjs', '--only', 'floor-host,floor-vsix,floor-ui'),
+      node('workbench', 'test/integration/extension/run.mjs', '--only', 'ui'),
+      { name: 'real-agents', run: () => testRealAgents('real-agents') },
+      tests('web', 'integration/web'),
+    ],
+  },
+  {
+    name: 'parts that measure time or use all cores',
+    minJobs: 1,
+    jobs: [
+      tests('clusters', 'fault-injection/real-clusters'),
+      tests('postgres', 'integration/postgres'),
+      node('mutants', 'test/fault-injection/mutants/run.mjs'),
+      node('soak', 'scripts/soak.mjs', '--minutes', '30'),
+    ],
+  },
 ];
 
+const PROGRAMS = {
+  jq: 'jq',
+  cc: 'gcc',
+  'mkfs.ext4': 'e2fsprogs',
+  ip: 'iproute2',
+  nvim: 'neovim',
+  pg_ctlcluster: 'postgresql',
+  'firefox-esr': 'firefox-esr',
+};
+
 function chosen() {
-  const all = [...SIDE_BY_SIDE, ...ALONE].map(({ name }) => name);
+  const all = STAGES.flatMap(({ jobs }) => jobs.map(({ name }) => name));
   const [option, value = '', ...more] = process.argv.slice(2);
   if (option === undefined) return all;
+  if (option === '--list') {
+    console.log(JSON.stringify(all));
+    process.exit(0);
+  }
   const names = value.split(',');
   if (option === '--only' && more.length === 0 && names.every((name) => all.includes(name))) return names;
-  console.error(`Usage: npm run campaign [-- --only <part>[,<part>]]\nParts: ${all.join(', ')}`);
+  console.error(`Usage: npm run campaign [-- --list | --only <part>[,<part>]]\nParts: ${all.join(', ')}`);
   process.exit(64);
 }
 
 process.chdir(root);
 checkNode();
 const names = chosen();
-const unmet = installMissing({ jq: 'jq', cc: 'gcc', 'mkfs.ext4': 'e2fsprogs' }, ['libc6-dev']);
+const unmet = installMissing(PROGRAMS, ['libc6-dev']);
 if (unmet !== undefined) console.log(unmet);
+if (names.includes('web')) process.env.CTX_CHROME = ensureChrome();
 await ensureTools();
 build('--tests');
 beginReliability();
 const isChosen = ({ name }) => names.includes(name);
-const results = [
-  ...(await runSuites(SIDE_BY_SIDE.filter(isChosen), 2)),
-  ...(await runSuites(ALONE.filter(isChosen), 1)),
-];
+const results = await runStages(STAGES.map((stage) => ({ ...stage, jobs: stage.jobs.filter(isChosen) })));
 const of = (part) => results.find(({ name }) => name === part);
 const figures = {
   'simulation-seeds': figuresOf(of('seeds'), 'seeds', 'held', 'violations'),
@@ -68,4 +103,4 @@ const figures = {
 };
 const suites = Object.fromEntries(results.map(({ name, ...counts }) => [name, counts]));
 console.log(`\nResults: ${writeReliability('npm run campaign', suites, figures)}`);
-close(results);
+close(isStrict && unmet !== undefined ? [...results, failure(unmet)] : results);

@@ -1,22 +1,41 @@
-// Called by `.ci/run`: runs `npm test`, then the remaining suites at small scale. Requires root on Linux.
+// Called by `.ci/run`: checks the code, and then runs the suites at small scale. Requires root on Linux.
 import { installFromCondaForge } from './conda.mjs';
-import { installMissing } from './debian.mjs';
-import { CI } from './plan.mjs';
-import { checkNode, ensureTools, root } from './prepare.mjs';
-import { check, close, counted, runSuites } from './suites.mjs';
+import { CHECKS, CI, listUnscheduledTests } from './plan.mjs';
+import { checkNode, ensureTools, isStrict } from './prepare.mjs';
+import { print, runStage, runStages, startInBackground } from './scheduler.mjs';
+import { check, failure, install, prepare } from './suites.mjs';
+import { close, NOTHING, total } from './summary.mjs';
 
-process.chdir(root);
+/** The tour (`npm start`) also builds dist/. */
+const build = {
+  name: 'tour and build',
+  run: async () =>
+    total([
+      await check('tour', 'npm', ['start', '--silent']),
+      await prepare('build', ['esbuild.mjs', '--if-changed', '--tests']),
+    ]),
+};
+
+/** Also puts the linters on the PATH, for the tests of the workflows that ctx generates. */
+function lintWorkflows() {
+  const problem = installFromCondaForge(['actionlint', 'shellcheck']);
+  if (problem === undefined) return check('actionlint', 'actionlint', []);
+  if (isStrict) return failure(problem);
+  print(`skipped: ${problem}\n`);
+  return { ...NOTHING, skipped: 1 };
+}
+
 checkNode();
-/** If these programs can't be installed, the tests that need them are reported as not run. */
-const unmet = installMissing({ jq: 'jq', nvim: 'neovim', pg_ctlcluster: 'postgresql', 'firefox-esr': 'firefox-esr' });
-if (unmet !== undefined) console.log(unmet);
-const withoutLinters = installFromCondaForge(['actionlint', 'shellcheck']);
-if (withoutLinters !== undefined) console.log(withoutLinters);
-
-// `npm test` goes first, because it also installs and builds what most other suites need.
-const tested = await runSuites([{ name: 'npm test', run: () => counted('npm test', 'npm', ['test', '--silent']) }]);
+const debianPackages = startInBackground(install('debian'));
 await ensureTools();
-const others = await runSuites(CI);
-// The tour (`npm start`) runs alone, because it rebuilds the `dist/` folder that the other suites use.
-const tour = await runSuites([{ name: 'the tour', run: () => check('the tour', 'npm', ['start', '--silent']) }]);
-close([...tested, ...others, ...tour]);
+const results = await runStage({ name: 'checks', jobs: [...CHECKS, build] });
+for (const file of listUnscheduledTests()) results.push(failure(`No suite runs ${file}. Add it to scripts/plan.mjs.`));
+if (total(results).failed === 0) results.push(await lintWorkflows());
+results.push(await debianPackages);
+if (total(results).failed > 0) console.log("\nThe tests didn't run, because a check failed.");
+else {
+  const [processes, applications] = CI;
+  const downloads = [install('vscode'), install('agents')];
+  results.push(...(await runStages([{ ...processes, jobs: [...downloads, ...processes.jobs] }, applications])));
+}
+close(results);

@@ -21,7 +21,8 @@ export function installMissing(packages, beside = []) {
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive', RUNLEVEL: '1' };
   const apt = (...args) => spawnSync('apt-get', ['--quiet', ...args], { stdio: ['ignore', 'ignore', 'inherit'], env });
   apt('update');
-  apt('install', '--yes', '--no-install-recommends', ...wanted);
+  // dpkg would otherwise fsync every file that it unpacks.
+  apt('install', '--yes', '--no-install-recommends', '--option', 'Dpkg::Options::=--force-unsafe-io', ...wanted);
   const still = missing();
   return still.length === 0 ? undefined : `apt-get failed to install ${still.join(', ')}.`;
 }

@@ -4,7 +4,9 @@
 import { parseArgs } from 'node:util';
 import { filesOf, STORIES } from './plan.mjs';
 import { build, ensureTestPackages } from './prepare.mjs';
-import { close, mocha, runSuites } from './suites.mjs';
+import { CORES, runStage } from './scheduler.mjs';
+import { mocha } from './suites.mjs';
+import { close } from './summary.mjs';
 
 /** This check of the repository starts esbuild's native binary, which is installed only for the real platform. */
 const NEEDS_ESBUILD = 'unit/mutant-anchors.test.js';
@@ -21,13 +23,14 @@ export async function testOnPlatform(platform, suites, env, node) {
     const name = `${label} on ${platform}`;
     return { name, run: () => mocha(name, files, env, node) };
   };
-  if (values.file !== undefined) return close(await runSuites([toSuite('selected files', values.file)]));
+  const runJobs = async (jobs) => close(await runStage({ name: platform, jobs, maxJobs: 2 * CORES }));
+  if (values.file !== undefined) return runJobs([toSuite('selected files', values.file)]);
   const names = values.only?.split(',') ?? suites;
   if (!names.every((name) => suites.includes(name))) {
     console.error(`Unknown suite in ${values.only}. Choose from: ${suites.join(', ')}.`);
     process.exit(64);
   }
   await ensureTestPackages();
-  build('--tests');
-  close(await runSuites(names.map((name) => toSuite(name, listFiles(name)))));
+  build('--if-changed', '--tests');
+  await runJobs(names.map((name) => toSuite(name, listFiles(name))));
 }

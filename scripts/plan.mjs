@@ -1,10 +1,14 @@
-// Defines which suites each command runs. `npm test` runs the suites that catch bugs fastest, `.ci/run` also runs the
-// remaining suites at small scale, and `npm run campaign` runs all scalable suites at full size.
+// Defines what `npm test` and `.ci/run` run. campaign.mjs defines the third tier.
 import fs from 'node:fs';
 import path from 'node:path';
+import { root } from './prepare.mjs';
 import { testRealAgents } from './real-agents.mjs';
+import { CORES } from './scheduler.mjs';
+import { listTests } from './sources.mjs';
 import { check, counted, mocha } from './suites.mjs';
 import { ensureChrome } from './vscode-server.mjs';
+
+process.chdir(root);
 
 /** The two main end-to-end scenarios, plus a quick test for each of the most common failures. */
 export const STORIES = [
@@ -17,110 +21,120 @@ export const STORIES = [
   'fault-injection/failure-modes/no-duplicates',
 ].map((name) => `${name}.test.js`);
 
-/** Lists a folder's test files, excluding those in the `stories` suite. */
-export function filesOf(folder) {
-  const all = fs.readdirSync(path.join('dist-test', folder), { recursive: true });
-  const tests = all.filter((file) => file.endsWith('.test.js')).sort();
-  return tests.map((file) => [folder, ...file.split(path.sep)].join('/')).filter((file) => !STORIES.includes(file));
+/** Test files and folders that only the campaign runs, because a change rarely breaks them and they are expensive. */
+const CAMPAIGN_ONLY = ['fault-injection/real-clusters/', 'fault-injection/real-disks/', 'integration/web/firefox.test'];
+
+const isCampaignOnly = (file) => CAMPAIGN_ONLY.some((prefix) => file.startsWith(prefix));
+
+/** Lists the bundles of a folder's test files, relative to dist-test/, except for those in the `stories` suite. */
+export const filesOf = (folder) =>
+  listTests(path.posix.join('test', folder))
+    .map((file) => file.replace(/^test\//, '').replace(/\.ts$/, '.js'))
+    .filter((file) => !STORIES.includes(file) && !isCampaignOnly(file));
+
+/**
+ * Splits a suite into jobs of a few files. Smaller jobs keep all cores busy until the end, but each one has to start a
+ * process and warm up its compiled code.
+ */
+function inBatches(name, files, filesPerJob) {
+  const count = Math.ceil(files.length / filesPerJob);
+  return Array.from({ length: count }, (_, batch) => files.filter((_, index) => index % count === batch)).map(
+    (batch) => ({ name, files: batch, run: () => mocha(name, batch) }),
+  );
 }
 
-/**
- * Creates a suite from a folder's tests. The suite is named after the last path segment, such as `cli` for
- * `integration/cli`.
- */
-const folder = (dir) => {
-  const name = path.basename(dir);
-  return { name, run: () => mocha(name, filesOf(dir)) };
-};
+/** Creates a suite from a folder's tests, named after the last path segment, such as `cli` for `integration/cli`. */
+const folder = (dir, filesPerJob = 5) => inBatches(path.basename(dir), filesOf(dir), filesPerJob);
 
-/**
- * Splits a folder's test files alternately between two suites, because two processes make better use of the CPU cores
- * than one.
- */
-const halves = (folder) =>
-  [0, 1].map((half) => {
-    const name = `${path.basename(folder)} ${half + 1}/2`;
-    return {
-      name,
-      run: () =>
-        mocha(
-          name,
-          filesOf(folder).filter((_, at) => at % 2 === half),
-        ),
-    };
-  });
-
-/** @param titles the top-level suites to run. If there are none, all run. */
-const extension = (name, legs, ...titles) => ({
+const extension = (name, args, env) => ({
   name,
-  run: () =>
-    counted(
-      name,
-      process.execPath,
-      ['test/integration/extension/run.mjs', '--only', legs],
-      titles.length === 0 ? {} : { CTX_TEST_GREP: `^(?:${titles.join('|')}) ` },
-    ),
+  run: () => counted(name, process.execPath, ['test/integration/extension/run.mjs', ...args], env),
 });
 
 /** Tests the web UI in a real browser, installing the browser first if necessary and possible. */
 const web = {
   name: 'web',
-  run: () => {
-    process.env.CTX_CHROME ??= ensureChrome();
-    return mocha('web', ['integration/web/**/*.test.js']);
-  },
+  files: filesOf('integration/web'),
+  run: () => mocha('web', web.files, { CTX_CHROME: ensureChrome() }),
 };
 
-const script = (name, npmScript) => ({ name, run: () => check(name, 'npm', ['run', '--silent', npmScript]) });
+/** The standard setup of each agent, and the plugin in one. The campaign also tests the variants and the faults. */
+const MAIN_AGENT_TESTS = 'after ctx agent install|claude with the plugin|validates the plugin';
 
-/** Mutation tests run at low priority, so that they use only idle CPU time. */
-const planted = {
-  name: 'mutants of changed files',
-  run: () =>
-    counted('mutants of changed files', process.execPath, [
-      'test/fault-injection/mutants/run.mjs',
-      '--changed',
-      '--minutes',
-      '1',
-    ]),
+const realAgents = {
+  name: 'real-agents',
+  files: filesOf('real-agents'),
+  run: () => testRealAgents('real-agents', { CTX_TEST_GREP: MAIN_AGENT_TESTS }),
 };
 
-/** `TEST` and `CI` list the slowest suites first, so that all parallel workers finish at about the same time. */
-export const TEST = [
-  extension('extension', 'host'),
-  ...halves('unit'),
-  { name: 'stories', run: () => mocha('stories', STORIES) },
-  folder('integration/conformance'),
-];
+const npmScript = (name, script) => ({ name, run: () => check(name, 'npm', ['run', '--silent', script]) });
 
-export const CI = [
-  // A VS Code window costs about a minute of CPU time, so only the campaign runs the other workbench scenarios.
-  extension('workbench', 'ui', 'two windows', 'a rule while typing'),
-  { name: 'real-agents', run: () => testRealAgents('real-agents') },
-  ...['fault-injection/failure-modes', 'integration/cli', 'security'].flatMap(halves),
-  planted,
-  ...['integration/cluster', 'integration/postgres', 'packaging/install', 'compat', 'integration/agents'].map(folder),
-  web,
-  // The features that depend on VS Code's version. The campaign runs all suites in the oldest version.
-  extension(
-    'packed extension in the oldest VS Code',
-    'floor-vsix',
-    'activation',
-    'agents',
-    'local hub',
-    'language server',
-    'rule diagnostics',
-    'the rule views',
-    'a hub registered with the CLI',
+/** A test that awaits nothing has no deadline to miss on a busy machine. */
+const isSynchronous = (file) =>
+  !/\b(?:await|async)\b/.test(fs.readFileSync(`test/${file.replace(/js$/, 'ts')}`, 'utf8'));
+
+const unitFiles = filesOf('unit');
+const synchronousUnitTests = inBatches('unit', unitFiles.filter(isSynchronous), 30);
+
+const quickSuites = [
+  ...inBatches('stories', STORIES, 2),
+  ...folder('integration/conformance', 3),
+  ...inBatches(
+    'unit',
+    unitFiles.filter((file) => !isSynchronous(file)),
+    15,
   ),
-  ...['fault-injection/simulation', 'packaging/release', 'fault-injection/floods', 'integration/hub'].map(folder),
-  script('lint', 'lint'),
-  script('types', 'types'),
-  script('format', 'format:check'),
 ];
 
-/** Matches suites by name. A name such as `cli` selects both halves of a split suite. */
-export const isNamed =
-  (names) =>
-  ({ name }) =>
-    names.includes(name) || names.includes(name.replace(/ \d\/\d$/, ''));
+/**
+ * Returns the two stages of a run. VS Code, browsers and AI agents take every core for seconds at a time, so tests that
+ * have deadlines never run beside them. Each list starts with its longest jobs, so that the stage ends evenly.
+ */
+const stages = (processJobs, applicationJobs) => [
+  { name: 'processes', jobs: processJobs, minJobs: CORES + 1, maxJobs: 4 * CORES },
+  { name: 'editors, browsers and agents', jobs: applicationJobs, minJobs: CORES, maxJobs: CORES + 1 },
+];
+
+/** The extension host's suites for the main job: sharing entries and checking rules. */
+const MAIN_JOB_IN_EDITOR = '^(?:activation|local hub|sharing|rule diagnostics) ';
+
+export const TEST = stages(quickSuites, [
+  extension('extension', ['--only', 'host'], { CTX_TEST_GREP: MAIN_JOB_IN_EDITOR }),
+  ...synchronousUnitTests,
+]);
+
+export const CHECKS = [npmScript('lint', 'lint'), npmScript('types', 'types'), npmScript('format', 'format:check')];
+
+export const CI = stages(
+  [
+    ...folder('packaging/install', 2),
+    ...folder('packaging/release'),
+    ...folder('fault-injection/floods'),
+    ...folder('integration/cluster', 3),
+    ...folder('integration/postgres', 4),
+    ...folder('compat', 3),
+    ...[
+      'fault-injection/failure-modes',
+      'security',
+      'integration/cli',
+      'integration/agents',
+      'integration/hub',
+    ].flatMap((dir) => folder(dir)),
+    ...quickSuites,
+  ],
+  [
+    realAgents,
+    // A VS Code window costs about a minute of CPU time, so only the campaign runs the other workbench scenarios.
+    extension('workbench', ['--only', 'ui', '--files', 'two-windows,rule-diagnostics']),
+    extension('extension', ['--only', 'host']),
+    web,
+    ...folder('fault-injection/simulation', 2),
+    ...synchronousUnitTests,
+  ],
+);
+
+/** Lists the test files that no tier runs, such as those in a new folder. The extension's runner finds its own. */
+export function listUnscheduledTests() {
+  const scheduled = new Set(CI.flatMap(({ jobs }) => jobs.flatMap(({ files = [] }) => files)));
+  return filesOf('.').filter((file) => !scheduled.has(file) && !file.startsWith('integration/extension/'));
+}

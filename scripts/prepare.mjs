@@ -7,6 +7,9 @@ import { pathToFileURL } from 'node:url';
 
 export const root = path.resolve(import.meta.dirname ?? path.dirname(new URL(import.meta.url).pathname), '..');
 
+/** In the GitHub workflows, a program that can't be installed or a suite that can't run is a failure. */
+export const isStrict = process.env.CTX_TEST_STRICT === '1';
+
 const FLOOR = [20, 18];
 
 export function checkNode() {
@@ -50,7 +53,8 @@ export async function installLocked(folder, ...omit) {
   const installed = fs.existsSync(stamp) ? fs.readFileSync(stamp, 'utf8') : '';
   const state = [wanted, ...omit].join(' ');
   if ([wanted, state].includes(installed)) return;
-  const ci = ['ci', '--ignore-scripts', '--no-audit', '--no-fund', ...omit];
+  // With NODE_ENV=production, npm would leave out the devDependencies, which the build needs.
+  const ci = ['ci', '--ignore-scripts', '--no-audit', '--no-fund', ...(omit.length === 0 ? ['--include=dev'] : omit)];
   // Registry lookups take most of the install time, so try npm's cache first. If that fails, retry online, since the
   // cache may be stale.
   const isInstalled =

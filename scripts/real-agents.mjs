@@ -26,13 +26,13 @@ const ISOLATE = [
   ...['sh', '-c', 'PATH="$PATH:/usr/sbin:/sbin" ip link set lo up && "$@"; exit $?', 'sh'],
 ];
 
-const canIsolate = () =>
+export const canIsolate = () =>
   process.platform === 'linux' &&
   process.arch === 'x64' &&
   spawnSync(ISOLATE[0], [...ISOLATE.slice(1), 'true']).status === 0;
 
 /** @returns the folder that contains the programs */
-async function installPrograms() {
+export async function installAgentPrograms() {
   const bin = path.join(FOLDER, 'bin');
   fs.rmSync(bin, { recursive: true, force: true });
   fs.mkdirSync(bin, { recursive: true });
@@ -43,11 +43,11 @@ async function installPrograms() {
   return bin;
 }
 
-export async function testRealAgents(name) {
+export async function testRealAgents(name, moreEnv = {}) {
   const tests = ['real-agents/*.test.js'];
   // Without the programs, the tests report themselves as not run.
   if (!canIsolate()) return mocha(name, tests);
   // The programs unpack hundreds of megabytes, so their temporary files don't go on the RAM disk.
-  const env = { CTX_AGENT_PROGRAMS: await installPrograms(), TMPDIR: process.env.TMPDIR ?? '/tmp' };
-  return mocha(name, tests, env, [...ISOLATE, process.execPath]);
+  const env = { CTX_AGENT_PROGRAMS: await installAgentPrograms(), TMPDIR: process.env.TMPDIR ?? '/tmp' };
+  return mocha(name, tests, { ...env, ...moreEnv }, [...ISOLATE, process.execPath]);
 }

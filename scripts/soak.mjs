@@ -6,7 +6,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { build, checkNode, ensureTestPackages, root } from './prepare.mjs';
 import { beginReliability, figuresOf, reliabilityEnv, writeReliability } from './reliability.mjs';
-import { close, counted, mocha } from './suites.mjs';
+import { counted, mocha } from './suites.mjs';
+import { close } from './summary.mjs';
 
 const SIMULATION = 'simulation seeds';
 const SEEDS_EACH_ROUND = 20_000;

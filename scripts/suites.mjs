@@ -1,98 +1,37 @@
-// Runs test suites serially or in parallel, and adds up their test counts. A suite fails if it runs no tests or exits
-// without reporting a result.
-import { AsyncLocalStorage } from 'node:async_hooks';
+// Runs Mocha or another command, and returns its test counts. A command fails if it runs no tests or exits without
+// reporting a result.
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { root } from './prepare.mjs';
+import { addCpuTime, print } from './scheduler.mjs';
+import { fileResults, formatCounts, NOTHING, total } from './summary.mjs';
 
-/**
- * Buffers a suite's output while other suites run in parallel. The output is printed all at once when the suite
- * finishes.
- */
-const aside = new AsyncLocalStorage();
-
-function say(text) {
-  const pieces = aside.getStore();
-  if (pieces === undefined) process.stdout.write(text);
-  else pieces.push(text);
+/** Reports a failure that didn't come from a test. The summary recognizes the printed line by its first word. */
+export function failure(why) {
+  print(`FAILED  ${why}\n`);
+  return { ...NOTHING, failed: 1 };
 }
 
-const NOTHING = { passed: 0, failed: 0, skipped: 0 };
+const TICKS_PER_SECOND = 100;
+let countedTicks = 0;
 
-const add = (a, b) => ({
-  passed: a.passed + b.passed,
-  failed: a.failed + b.failed,
-  skipped: a.skipped + b.skipped,
-});
-
-const total = (counts) => counts.reduce(add, NOTHING);
-
-export const closingLine = ({ passed, failed, skipped }) =>
-  `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`;
-
-/** Failure and skip reasons, collected from the output of all child processes. */
-const findings = [];
-
-/** Reports a failure that didn't come from a test. Parent runners recognize the printed line by its first word. */
-function fail(why) {
-  findings.push(`FAILED  ${why}`);
-  say(`FAILED  ${why}\n`);
-}
-
-/** Maps each slow test file to the line of reporter output that shows its duration. */
-const slowFiles = new Map();
-const MAX_SLOW_FILES = 12;
-
-function showSlowFiles() {
-  if (slowFiles.size === 0) return;
-  console.log('\nThe slowest test files:');
-  const secondsOf = (line) => Number.parseInt(line, 10);
-  const lines = [...slowFiles.values()].sort((a, b) => secondsOf(b) - secondsOf(a));
-  for (const line of lines.slice(0, MAX_SLOW_FILES)) console.log(line);
-}
-
-/** Collects important lines, so that they can be repeated at the end of a long log. */
-function watch() {
-  let rest = '';
-  let failing = false;
-  return (text) => {
-    const lines = (rest + text).split('\n');
-    rest = lines.pop();
-    for (const line of lines) {
-      const slow = /^ +\d+ s, \d+ s of CPU time: (\S+)$/.exec(line);
-      if (slow !== null) slowFiles.set(slow[1], line);
-      if (/^ {2}\d+ failing/.test(line)) failing = true;
-      else if (/^(?:===|---|[\w -]+: \d+ passed)/.test(line)) failing = false;
-      const said = /^(?: +(?:retried|not run): |skipped: |SURVIVED |FAILED )/.test(line);
-      if ((failing || said) && line.trim() !== '') findings.push(line);
-    }
-  };
-}
-
-/**
- * Prints a summary: how long the suites and slowest files took, why tests failed or were skipped, and the total counts.
- * Sets the exit code based on those counts.
- */
-export function close(results) {
-  const sum = total(results);
-  const timed = results.filter(({ minutes }) => minutes !== undefined);
-  if (timed.length > 0) console.log('');
-  for (const { name, minutes, ...counts } of timed)
-    console.log(`${minutes.toFixed(1).padStart(6)} min  ${name}: ${closingLine(counts)}`);
-  showSlowFiles();
-  if (findings.length > 0)
-    console.log(`\nFailures, retries and skips:\n${findings.map((line) => `| ${line}`).join('\n')}`);
-  console.log(`\n${closingLine(sum)}`);
-  process.exitCode = sum.failed > 0 || sum.passed === 0 ? 1 : 0;
+/** Returns the CPU time of the child processes that exited since the last call. Only Linux reports it. */
+function takeChildCpuSeconds() {
+  if (process.platform !== 'linux') return 0;
+  const fields = fs.readFileSync('/proc/self/stat', 'utf8').split(') ')[1].split(' ');
+  const previous = countedTicks;
+  countedTicks = Number(fields[13]) + Number(fields[14]);
+  return (countedTicks - previous) / TICKS_PER_SECOND;
 }
 
 /**
  * Runs a command and shows its output.
  * @returns the output, the exit code and a description of how the command exited
  */
-export function run(command, args, env = {}) {
+function run(command, args, env = {}) {
+  takeChildCpuSeconds();
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       cwd: root,
@@ -100,13 +39,12 @@ export function run(command, args, env = {}) {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     let out = '';
-    const noteFindings = watch();
     child.stdout.setEncoding('utf8').on('data', (text) => {
-      say(text);
-      noteFindings(text);
+      print(text);
       out = (out + text).slice(-20_000);
     });
     child.once('error', (error) => resolve({ code: 1, end: error.message, out }));
+    child.once('exit', () => addCpuTime(takeChildCpuSeconds()));
     child.once('close', (code, signal) => {
       resolve({ code: code ?? 1, end: signal === null ? `exit code ${code}` : `killed by ${signal}`, out });
     });
@@ -114,10 +52,11 @@ export function run(command, args, env = {}) {
 }
 
 /** If a run failed for a reason other than a failing test, returns that reason. Otherwise, returns `undefined`. */
-function brokenBy(counts, code) {
-  if (counts === undefined) return 'no result';
-  if (counts.passed + counts.failed + counts.skipped === 0) return 'no tests ran';
-  return code !== 0 && counts.failed === 0 ? 'exited abnormally' : undefined;
+function brokenBy(files, code) {
+  if (files === undefined) return 'no result';
+  const { passed, failed, skipped } = total(files);
+  if (passed + failed + skipped === 0) return 'no tests ran';
+  return code !== 0 && failed === 0 ? 'exited abnormally' : undefined;
 }
 
 /**
@@ -155,110 +94,86 @@ function filesInMemory() {
   return memory;
 }
 
-/**
- * Test folders that drive real processes or browsers, where a busy machine can cause a timeout. A test that fails in
- * one of these folders is retried once and listed in the report. In other folders, a retry would only hide a race
- * condition.
- */
-const RETRIED_FOLDERS = [
-  'compat',
-  'fault-injection/failure-modes',
-  'fault-injection/floods',
-  'fault-injection/real-clusters',
-  'fault-injection/real-disks',
-  'integration/agents',
-  'integration/cli',
-  'integration/cluster',
-  'integration/hub',
-  'integration/postgres',
-  'integration/web',
-  'packaging',
-  'real-agents',
-  'security',
-];
+/** Tests in these folders are deterministic, so a rerun would only hide a race condition. */
+const NEVER_RERUN = /^(?:unit|fault-injection\/simulation|integration\/conformance)\//;
 
-const isRetried = (pattern) => RETRIED_FOLDERS.some((folder) => pattern.startsWith(`${folder}/`));
-
-/**
- * Runs Mocha on bundled test files in dist-test/ and returns the test counts. `node` is the command used to run Mocha.
- */
-export async function mocha(name, patterns, env = {}, node = [process.execPath]) {
-  say(`\n=== ${name}\n`);
-  const result = path.join(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-result-')), 'result.json');
-  const began = performance.now();
-  const [command, ...words] = node;
-  const args = [
-    ...words,
+/** Runs one Mocha process. @returns the result of each file, and an unnamed failure if the process itself failed */
+async function runMocha(name, patterns, env, node) {
+  const resultFile = path.join(fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-result-')), 'result.json');
+  const [command, ...args] = [
+    ...node,
     'node_modules/mocha/bin/mocha.js',
-    '--config',
-    'test/support/mocha.json',
-    '--reporter',
-    'test/support/reporter.cjs',
-    ...(patterns.every(isRetried) ? ['--retries', '1'] : []),
+    ...['--config', 'test/support/mocha.json', '--reporter', 'test/support/reporter.cjs'],
+    ...(env.CTX_TEST_GREP ? ['--grep', env.CTX_TEST_GREP] : []),
+    ...patterns.map((pattern) => `dist-test/${pattern}`),
   ];
-  const { code, end } = await run(command, [...args, ...patterns.map((pattern) => `dist-test/${pattern}`)], {
+  const { code, end } = await run(command, args, {
     ...WITHOUT_CERTIFICATES,
     // Full-size tests measure performance, so they need a real disk.
     ...(env.CTX_TEST_SCALE === 'full' ? {} : filesInMemory()),
     ...env,
-    CTX_TEST_RESULT: result,
+    CTX_TEST_RESULT: resultFile,
   });
-  const counts = fs.existsSync(result) ? JSON.parse(fs.readFileSync(result, 'utf8')) : undefined;
-  fs.rmSync(path.dirname(result), { recursive: true, force: true });
-  const obstacle = brokenBy(counts, code);
-  if (obstacle !== undefined) fail(`${name}: ${obstacle} (${end})`);
-  const sum = obstacle === undefined ? counts : add(counts ?? NOTHING, { ...NOTHING, failed: 1 });
-  say(`${name}: ${closingLine(sum)} (${((performance.now() - began) / 1000).toFixed(1)} s)\n`);
+  const files = fs.existsSync(resultFile) ? JSON.parse(fs.readFileSync(resultFile, 'utf8')) : undefined;
+  fs.rmSync(path.dirname(resultFile), { recursive: true, force: true });
+  fileResults.push(...(files ?? []));
+  const problem = brokenBy(files, code);
+  if (problem === undefined) return files;
+  return [...(files ?? []), { file: '', ...failure(`${name}: ${problem} (${end}) in ${patterns.join(' ')}`) }];
+}
+
+/**
+ * Runs Mocha on bundled test files in dist-test/ and returns the test counts. A file of process tests that fails is run
+ * once more, alone in a fresh process. If it passes then, it is reported as flaky.
+ * @param node the command that starts Node.js
+ */
+export async function mocha(name, patterns, env = {}, node = [process.execPath]) {
+  print(`\n=== ${name}\n`);
+  const results = [];
+  for (const first of await runMocha(name, patterns, env, node)) {
+    const source = `test/${first.file.replace(/\.js$/, '.ts')}`;
+    let result = first;
+    // At full size, the tests search for rare faults, so every failure counts.
+    if (first.failed > 0 && first.file !== '' && !NEVER_RERUN.test(first.file) && env.CTX_TEST_SCALE !== 'full') {
+      print(`\n--- Rerunning ${source}\n`);
+      const second = total(await runMocha(name, [first.file], env, node));
+      // A rerun that skips the failed test proves nothing.
+      if (second.failed > 0 || second.skipped <= first.skipped) result = second;
+      if (result.failed === 0) print(`FLAKY  ${source} (${first.failure})\n`);
+    }
+    if (result.failed > 0 && first.file !== '') failure(source);
+    results.push(result);
+  }
+  const sum = total(results);
+  print(`${name}: ${formatCounts(sum)}\n`);
   return sum;
 }
 
 /** Runs a command whose output ends with `N passed, N failed[, N skipped]`, and returns those counts. */
 export async function counted(name, command, args, env = {}) {
-  say(`\n=== ${name}\n`);
+  print(`\n=== ${name}\n`);
   const { code, end, out } = await run(command, args, env);
   const lines = [...out.matchAll(/^(?:\w+: )?(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/gm)];
   const last = lines.at(-1);
-  if (last === undefined) {
-    fail(`${name}: no test counts in the output (${end})`);
-    return { ...NOTHING, failed: 1 };
-  }
+  if (last === undefined) return failure(`${name}: no test counts in the output (${end})`);
   const counts = { passed: Number(last[1]), failed: Number(last[2]), skipped: Number(last[3] ?? 0) };
-  if (code !== 0 && counts.failed === 0) {
-    fail(`${name}: exited abnormally (${end})`);
-    counts.failed = 1;
-  }
-  return counts;
+  return code !== 0 && counts.failed === 0 ? total([counts, failure(`${name}: exited abnormally (${end})`)]) : counts;
 }
 
 /** Runs a command that counts as a single passing or failing test. */
 export async function check(name, command, args, env = {}) {
-  say(`\n=== ${name}\n`);
+  print(`\n=== ${name}\n`);
   const { code, end } = await run(command, args, env);
-  if (code !== 0) fail(`${name} (${end})`);
-  else say(`${name}: ok\n`);
-  return { ...NOTHING, [code === 0 ? 'passed' : 'failed']: 1 };
+  if (code !== 0) return failure(`${name} (${end})`);
+  print(`${name}: ok\n`);
+  return { ...NOTHING, passed: 1 };
 }
 
-/**
- * Runs `{ name, run }` suites.
- * @param lanes the number to run in parallel. Defaults to two per core, because suites mostly wait for processes.
- * @returns each suite's counts, name and duration in minutes, in input order
- */
-export async function runSuites(suites, lanes = Math.min(suites.length, 2 * os.availableParallelism())) {
-  const results = [];
-  const waiting = [...suites.entries()];
-  const isAlone = lanes === 1 || suites.length === 1;
-  const lane = async () => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      const [at, { name, run: runSuite }] = next;
-      const began = performance.now();
-      const pieces = [];
-      if (!isAlone) console.log(`… ${name} is running`);
-      const counts = isAlone ? await runSuite() : await aside.run(pieces, runSuite);
-      process.stdout.write(pieces.join(''));
-      results[at] = { name, ...counts, minutes: (performance.now() - began) / 60_000 };
-    }
-  };
-  await Promise.all(Array.from({ length: lanes }, lane));
-  return results;
-}
+/** Runs a script that the tests depend on. Its success doesn't count as a passing test. */
+export const prepare = async (name, args) => ({ ...(await check(name, process.execPath, args)), passed: 0 });
+
+/** Creates a job that installs a group of programs from install-programs.mjs. */
+export const install = (group) => ({
+  name: `install ${group}`,
+  run: () => prepare(`install ${group}`, ['scripts/install-programs.mjs', group]),
+});

@@ -16,8 +16,7 @@ const env = {
   WINEDEBUG: '-all',
   // Without this variable, Node refuses to run on the Windows version that Wine reports.
   NODE_SKIP_PLATFORM_CHECK: '1',
-  // File operations are several times slower under Wine, so tests get more time.
-  MOCHA_OPTIONS: '--require ./test/support/wine.cjs --timeout 120000',
+  MOCHA_OPTIONS: '--require ./test/support/wine.cjs',
 };
 
 /** Under Wine, Node can't write to a pipe that a Linux process created, so its output goes through a file. */

@@ -1,18 +1,17 @@
-// Extends Mocha's spec reporter. Writes the test counts as JSON to $CTX_TEST_RESULT, and ends the report with a list of
-// skipped tests, retried tests and slow files.
+// Extends Mocha's spec reporter. Writes each test file's counts, times and first failure as JSON to $CTX_TEST_RESULT,
+// and ends the report with a list of skipped tests.
 const fs = require('node:fs');
+const { SourceMap } = require('node:module');
 const path = require('node:path');
 const Mocha = require('mocha');
 
 const TICKS_PER_SECOND = 100;
-/** Test files that take longer than this to run are listed as slow. */
-const SLOW_SECONDS = 5;
 
 /**
  * Returns the CPU seconds used by this process and by any child processes that have exited. Child process time is
  * available only on Linux.
  */
-function processorSeconds() {
+function cpuSeconds() {
   const { user, system } = process.cpuUsage();
   const own = (user + system) / 1e6;
   if (process.platform !== 'linux') return own;
@@ -20,54 +19,57 @@ function processorSeconds() {
   return own + (Number(fields[13]) + Number(fields[14])) / TICKS_PER_SECOND;
 }
 
-/** Tracks the time spent in each test file. Mocha runs the files sequentially. */
-class Stopwatch {
-  sums = new Map();
-  last = { seconds: performance.now() / 1_000, processor: processorSeconds() };
+const readClocks = () => ({ seconds: performance.now() / 1_000, cpuSeconds: cpuSeconds() });
 
-  /** Adds the time since the last call to the given file's total. */
-  lap(file) {
-    const now = { seconds: performance.now() / 1_000, processor: processorSeconds() };
-    const { seconds, processor } = this.sums.get(file) ?? { seconds: 0, processor: 0 };
-    this.sums.set(file, {
-      seconds: seconds + now.seconds - this.last.seconds,
-      processor: processor + now.processor - this.last.processor,
-    });
-    this.last = now;
-  }
-
-  /** Returns the report lines that list slow files. `scripts/suites.mjs` collects these lines. */
-  slowFiles() {
-    return [...this.sums]
-      .filter(([, { seconds }]) => seconds >= SLOW_SECONDS)
-      .sort(([, a], [, b]) => b.seconds - a.seconds)
-      .map(([file, { seconds, processor }]) => {
-        const name = path.relative('dist-test', file).replace(/\.js$/, '');
-        return `${seconds.toFixed(0).padStart(6)} s, ${processor.toFixed(0)} s of CPU time: ${name}`;
-      });
-  }
+/**
+ * Rewrites the positions in a stack trace to point at the TypeScript source. Node's `--enable-source-maps` does the
+ * same, but also slows down every test that passes.
+ */
+function mapStack(stack) {
+  return stack.replaceAll(/([^\s(]*dist-test[^\s:]+\.js):(\d+):(\d+)/g, (position, bundle, line, column) => {
+    if (!fs.existsSync(`${bundle}.map`)) return position;
+    const map = new SourceMap(JSON.parse(fs.readFileSync(`${bundle}.map`, 'utf8')));
+    const { originalSource, originalLine, originalColumn } = map.findEntry(line - 1, column - 1);
+    if (originalSource === undefined) return position;
+    return `${path.join(path.dirname(bundle), originalSource)}:${originalLine + 1}:${originalColumn + 1}`;
+  });
 }
 
 module.exports = class CountingReporter extends Mocha.reporters.Spec {
   constructor(runner, options) {
     super(runner, options);
+    const files = new Map();
+    /** An error that is thrown outside of any suite has no file, and is recorded under the empty name. */
+    const resultOf = ({ file }) => {
+      const name = file ? path.relative('dist-test', file).replaceAll(path.sep, '/') : '';
+      if (!files.has(name))
+        files.set(name, { file: name, passed: 0, failed: 0, skipped: 0, seconds: 0, cpuSeconds: 0 });
+      return files.get(name);
+    };
     const skipped = [];
-    runner.on('pending', (test) => skipped.push(test.fullTitle()));
-    const retried = [];
-    runner.on('retry', (test, error) => retried.push(`${test.fullTitle()} (${error.message.split('\n')[0]})`));
-    const watch = new Stopwatch();
-    runner.on('suite end', (suite) => suite.parent?.root && watch.lap(suite.file));
+    let clocks = readClocks();
+    runner.on('pass', (test) => (resultOf(test).passed += 1));
+    runner.on('pending', (test) => {
+      resultOf(test).skipped += 1;
+      skipped.push(test.fullTitle());
+    });
+    runner.on('fail', (test, error) => {
+      const result = resultOf(test);
+      result.failed += 1;
+      result.failure ??= `${test.fullTitle()}: ${String(error.message).split('\n')[0]}`;
+      if (typeof error.stack === 'string') Reflect.set(error, 'stack', mapStack(error.stack));
+    });
+    runner.on('suite end', (suite) => {
+      if (!suite.parent?.root) return;
+      const [before, result] = [clocks, resultOf(suite)];
+      clocks = readClocks();
+      result.seconds += clocks.seconds - before.seconds;
+      result.cpuSeconds += clocks.cpuSeconds - before.cpuSeconds;
+    });
     runner.once('end', () => {
-      for (const title of retried) console.log(`  retried: ${title}`);
       for (const title of skipped) console.log(`  not run: ${title}`);
-      for (const line of watch.slowFiles()) console.log(line);
-      const { passes, failures } = runner.stats;
-      if (process.env.CTX_TEST_RESULT) {
-        fs.writeFileSync(
-          process.env.CTX_TEST_RESULT,
-          JSON.stringify({ passed: passes, failed: failures, skipped: skipped.length }),
-        );
-      }
+      if (process.env.CTX_TEST_RESULT)
+        fs.writeFileSync(process.env.CTX_TEST_RESULT, JSON.stringify([...files.values()]));
     });
   }
 };

@@ -21,6 +21,8 @@ import { edited, patched } from './patched.mjs';
  */
 const AT_ONCE = os.availableParallelism() + 1;
 const MAX_MS = 180_000;
+/** Many mutants make a test hang. Tests of the source are quick, so they needn't wait for the default timeout. */
+const SOURCE_TIMEOUT_MS = 60_000;
 const OUT = 'dist-test/mutants';
 /** Tests in these folders run the source directly. All other tests run the built `ctx`. */
 const RUNS_SOURCE = /^test\/(?:unit|fault-injection\/simulation|integration\/conformance\/(?:engine|raft))\b/;
@@ -37,10 +39,16 @@ function testFiles(names) {
 }
 
 /** Returns the title of the first failing test, or `undefined` if all tests pass. */
-function firstFailure(folder, grep, retries) {
+function firstFailure(folder, grep, timeoutMs) {
   return new Promise((resolve) => {
     const tests = path.posix.join(folder, 'test/**/*.test.js');
-    const args = ['node_modules/mocha/bin/mocha.js', '--config', 'test/support/mocha.json', '--retries', retries];
+    const args = [
+      'node_modules/mocha/bin/mocha.js',
+      '--config',
+      'test/support/mocha.json',
+      '--timeout',
+      `${timeoutMs}`,
+    ];
     if (grep !== undefined) args.push('--grep', grep);
     const child = spawn(process.execPath, [...args, '--reporter', 'json', '--bail', tests], {
       stdio: ['ignore', 'pipe', 'inherit'],
@@ -71,12 +79,13 @@ function firstFailure(folder, grep, retries) {
 }
 
 /** Returns the title of the test that fails when these edits are applied. */
-async function hunt(folder, { edits, tests, grep }, retries = '0') {
+async function hunt(folder, { edits, tests, grep }) {
   const plugins = [patched(edits)];
   try {
     await bundleTests(testFiles(tests), path.posix.join(folder, 'test'), plugins);
-    if (!tests.every((test) => RUNS_SOURCE.test(test))) await bundleProducts(path.posix.join(folder, 'dist'), plugins);
-    return await firstFailure(folder, grep, retries);
+    const runsSource = tests.every((test) => RUNS_SOURCE.test(test));
+    if (!runsSource) await bundleProducts(path.posix.join(folder, 'dist'), plugins);
+    return await firstFailure(folder, grep, runsSource ? SOURCE_TIMEOUT_MS : MAX_MS);
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }
@@ -145,7 +154,7 @@ const onSource =
 const healthy =
   onSource.length === 0
     ? undefined
-    : await hunt(path.posix.join(OUT, '0'), { edits: [], tests: [...new Set(onSource)] }, '1');
+    : await hunt(path.posix.join(OUT, '0'), { edits: [], tests: [...new Set(onSource)] });
 if (healthy !== undefined) {
   console.log(`FAILED  mutants: without any bug this test fails: ${healthy}\n\n0 passed, 1 failed`);
   process.exit(1);

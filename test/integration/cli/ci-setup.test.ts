@@ -163,10 +163,9 @@ describe('ctx ci setup', () => {
     const steps = [...runs.steps.map(({ run }) => run), ...scripts].map((run) => ({
       run: `# shellcheck disable=SC2050\n${run}`,
     }));
+    const generated = path.join(shop.dir, '.github/workflows');
     const workflows = [
-      ...['.github/workflows', path.join(shop.dir, '.github/workflows')].flatMap((folder) =>
-        fs.readdirSync(folder).map((file) => fs.readFileSync(path.join(folder, file), 'utf8')),
-      ),
+      ...fs.readdirSync(generated).map((file) => fs.readFileSync(path.join(generated, file), 'utf8')),
       ...documented,
       JSON.stringify({ on: 'push', jobs: { scripts: { 'runs-on': 'ubuntu-latest', steps } } }),
     ];

@@ -10,7 +10,7 @@ import { NOTHING, plus, type Counts } from './support/counts';
 import { runOnDesktop } from './support/desktop-run';
 import { makeWorkspace } from './support/fixture';
 import { runInHost } from './support/host-run';
-import { runUi } from './support/ui-run';
+import { setupEnv } from './support/ui-setup';
 import type { ServerInstall } from './support/workbench';
 
 export interface LegsOptions {
@@ -20,6 +20,8 @@ export interface LegsOptions {
   readonly servers: readonly { readonly version: string; readonly install: ServerInstall }[];
   /** The names of the parts to run. If undefined, all parts run. */
   readonly only: readonly string[] | undefined;
+  /** Runs the tests that drive the workbench, in a separate Mocha process with these environment variables. */
+  readonly runUiTests: (env: Readonly<Record<string, string>>) => Promise<Counts>;
 }
 
 interface Leg {
@@ -50,12 +52,14 @@ function legsOf(options: LegsOptions, vsix: () => string): Leg[] {
       {
         name: `${prefix}ui`,
         run: () =>
-          runUi(root, {
-            install,
-            chrome,
-            vsix: vsix(),
-            shots: path.join(root, 'test-output/screenshots', `${prefix}ui`),
-          }),
+          options.runUiTests(
+            setupEnv({
+              install,
+              chrome,
+              vsix: vsix(),
+              shots: path.join(root, 'test-output/screenshots', `${prefix}ui`),
+            }),
+          ),
       },
     ];
   });

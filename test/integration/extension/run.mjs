@@ -1,9 +1,12 @@
 // Runs the extension's tests in a real VS Code. One suite runs inside the extension host, from both the development
 // tree and the packaged VSIX. The other drives the workbench by keyboard and mouse. Requires a build with --tests.
-//   node test/integration/extension/run.mjs [--full] [--only host,vsix,ui,floor-host,…]
+//   node test/integration/extension/run.mjs [--full] [--only host,vsix,ui,floor-host,…] [--files feed,…]
+// --files selects files in ui/, and $CTX_TEST_GREP selects tests by title.
 // --full also tests the oldest supported VS Code version. Set $VSCODE_VERSION to test that version of desktop VS Code.
+import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
 import {
   CURRENT_VERSION,
   FLOOR_VERSION,
@@ -11,14 +14,16 @@ import {
   ensureServer,
   serverObstacle,
 } from '../../../scripts/vscode-server.mjs';
-import { WITHOUT_CERTIFICATES } from '../../../scripts/suites.mjs';
+import { mocha, WITHOUT_CERTIFICATES } from '../../../scripts/suites.mjs';
 
 const root = path.resolve(import.meta.dirname ?? path.dirname(new URL(import.meta.url).pathname), '../../..');
 process.chdir(root);
 
-const option = process.argv.indexOf('--only');
-const only = option === -1 ? undefined : (process.argv[option + 1] ?? '').split(',');
-const full = process.argv.includes('--full') || process.env.CTX_TEST_FULL === '1';
+const { values } = parseArgs({
+  options: { only: { type: 'string' }, files: { type: 'string' }, full: { type: 'boolean' } },
+});
+const only = values.only?.split(',');
+const full = values.full === true || process.env.CTX_TEST_FULL === '1';
 const say = (text) => console.error(text);
 
 const { runLegs, desktopLeg } = await import(
@@ -44,11 +49,16 @@ function provide() {
   }
 }
 
+const uiFiles = (values.files?.split(',') ?? ['*']).map((name) => `integration/extension/ui/${name}.test.js`);
+const missing = uiFiles.find((file) => !file.includes('*') && !fs.existsSync(`dist-test/${file}`));
+if (missing !== undefined) throw new Error(`dist-test/${missing} doesn't exist.`);
+const runUiTests = (env) => mocha('workbench', uiFiles, { CTX_TEST_GREP: process.env.CTX_TEST_GREP, ...env });
+
 const provided = provide();
 Object.assign(process.env, WITHOUT_CERTIFICATES);
 const counts =
   provided.obstacle === undefined
-    ? await runLegs({ root, only, ...provided })
+    ? await runLegs({ root, only, runUiTests, ...provided })
     : await desktopLeg({ root, why: provided.obstacle });
 console.log(
   `${counts.passed} passed, ${counts.failed} failed${counts.skipped > 0 ? `, ${counts.skipped} skipped` : ''}`,

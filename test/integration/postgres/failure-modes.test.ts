@@ -31,8 +31,6 @@ describe('failure modes over PostgreSQL (not run where there is none: install th
       'node_modules/mocha/bin/mocha.js',
       '--config',
       'test/support/mocha.json',
-      '--retries',
-      '1',
       ...files,
     ];
     const env = { ...process.env, CTX_TEST_DATABASE: server.url('schema') };

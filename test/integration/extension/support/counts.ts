@@ -30,7 +30,7 @@ export function readCounts(file: string, exitCode: number): Counts {
 }
 
 /** A run fails if its process ended with an error, even if all tests passed. */
-export function judged(counts: Counts, who: string, exitCode: number): Counts {
+function judged(counts: Counts, who: string, exitCode: number): Counts {
   if (exitCode === 0 || counts.failed > 0) return counts;
   console.log(`FAILED  ${who} exited with ${exitCode}, though its tests passed`);
   return { ...counts, failed: 1 };

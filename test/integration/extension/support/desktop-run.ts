@@ -1,6 +1,6 @@
 /**
  * Runs the suite in a desktop VS Code downloaded by `@vscode/test-electron`, for machines that can't run the VS Code
- * server from npm. The suite is skipped if there is no internet access.
+ * server from npm. Without internet access, the suite is skipped, unless it runs in CI or $VSCODE_VERSION asks for it.
  */
 import fs from 'node:fs';
 import os from 'node:os';
@@ -51,7 +51,8 @@ export async function runOnDesktop(root: string): Promise<Counts | undefined> {
     });
     return readCounts(result, code);
   } catch (error) {
-    if (OFFLINE.test(String(error))) return undefined;
+    const isRequired = Boolean(process.env['CI']) || Boolean(process.env['VSCODE_VERSION']);
+    if (!isRequired && OFFLINE.test(String(error))) return undefined;
     throw error;
   } finally {
     // The hub outlives the editor, and Windows can't delete its open files.
