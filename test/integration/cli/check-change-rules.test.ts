@@ -1,0 +1,164 @@
+/** Tests the rules about changes and commits through `ctx check`, in real repositories. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { clone, commit, git } from '../../support/git';
+import { removeTempDirs } from '../../support/processes';
+import { type CliProject, succeeded } from '../../support/projects';
+import { createRuleProject, writeFiles } from '../../support/rule-project';
+
+type Finding = Readonly<Record<'file' | 'subject' | 'rule' | 'state', string | undefined>>;
+
+const rule = (settings: string): string => `---\n${settings}\nseverity: error\n---\n# A rule\n`;
+const FROZEN = { '.context/rules/frozen.md': rule("globs: 'db/'\nforbidChange: [edit, delete]") };
+const NOTE = { '.context/rules/note.md': rule("globs: 'src/'\nrequireChange: 'changes/*.md'") };
+const SHORT = { '.context/rules/short.md': rule("globs: '*.txt'\nmaxLines: 2") };
+const COMMITS = {
+  '.context/rules/no-wip.md': rule("forbidCommit: '(?i)^wip'"),
+  '.context/rules/refs.md': rule("requireCommit: '^Refs: '"),
+};
+
+/** Creates a repository, and switches to a new branch. */
+function createBranch(files: Readonly<Record<string, string>>): CliProject {
+  const project = createRuleProject({ 'db/1.sql': 'one\n', 'db/2.sql': 'two\n', 'src/a.ts': 'a\n', ...files });
+  git(project, 'init', '-q');
+  commit(project);
+  git(project, 'switch', '-qc', 'feature');
+  return project;
+}
+
+function commitFiles(project: CliProject, files: Readonly<Record<string, string>>, message?: string): void {
+  writeFiles(project, files);
+  commit(project, message);
+}
+
+/** @returns the exit code with `--strict`, then one line for each finding */
+async function check(project: CliProject, ...args: string[]): Promise<unknown[]> {
+  const { code, stdout, stderr } = await project.ctx(['check', '--json', '--strict', ...args]);
+  assert.equal(stderr, '');
+  const output = JSON.parse(stdout) as Record<string, Finding[]>;
+  const lines = ['problems', 'violations', 'notices', 'commitViolations', 'commitIgnores'].flatMap((list) =>
+    (output[list] ?? []).map((item) => `${list} ${item.rule} ${item.file ?? item.subject ?? item.state}`),
+  );
+  return [code, ...lines];
+}
+
+describe('ctx check with rules about changes and commits', () => {
+  after(removeTempDirs);
+
+  it('reports forbidden edits, deletions and renames, but not in files that the branch added', async () => {
+    const project = createBranch(FROZEN);
+    commitFiles(project, { 'db/3.sql': 'three\n' });
+    writeFiles(project, { 'db/1.sql': 'changed\n', 'db/3.sql': 'changed\n' });
+    fs.renameSync(path.join(project.dir, 'db/2.sql'), path.join(project.dir, 'db/4.sql'));
+    const expected = [1, 'violations frozen db/1.sql', 'violations frozen db/2.sql'];
+    assert.deepEqual(await check(project), expected);
+    assert.deepEqual(await check(project, 'db/2.sql'), [1, 'violations frozen db/2.sql']);
+    assert.deepEqual(await check(project, '--staged'), [0]);
+    git(project, 'add', '-A');
+    assert.deepEqual(await check(project, '--staged'), expected);
+    assert.match((await project.ctx(['check', '--staged'])).stdout, /ctx-ignore <rule>.*\n.*--no-verify/);
+    commit(project);
+    assert.deepEqual([await check(project), await check(project, '--all')], [[0], [0]]);
+    assert.deepEqual(await check(project, '--base', 'main'), expected);
+    writeFiles(project, { 'db/1.sql': 'one\n' });
+    assert.deepEqual(await check(project), [0]);
+  });
+
+  it("starts the branch at the remote's default branch, and gives a notice without a merge base", async () => {
+    const origin = createBranch(FROZEN);
+    commitFiles(origin, { 'db/3.sql': 'three\n' });
+    git(origin, 'branch', '-m', 'main', 'stable');
+    const shallow = clone(origin, { words: ['--depth=1', '--branch=feature'] });
+    git(origin, 'switch', '-q', 'stable');
+    const full = clone(origin);
+    commitFiles(full, { 'db/3.sql': 'not pushed\n' });
+    for (const project of [full, shallow]) writeFiles(project, { 'db/1.sql': 'changed\n', 'db/3.sql': 'changed\n' });
+    assert.deepEqual(await check(full), [1, 'violations frozen db/1.sql']);
+    git(shallow, 'remote', 'set-head', 'origin', '--delete');
+    assert.deepEqual(await check(shallow), [0, 'notices frozen db/1.sql', 'notices frozen db/3.sql']);
+    assert.match((await shallow.ctx(['check'])).stdout, /no merge base/);
+  });
+
+  it('gives a notice for a missing change until the branch is checked, and counts earlier commits', async () => {
+    const project = createBranch(NOTE);
+    writeFiles(project, { 'src/a.ts': 'changed\n' });
+    assert.deepEqual(await check(project), [0, 'notices note src/a.ts']);
+    assert.deepEqual(await check(project, '--base', 'main'), [1, 'violations note src/a.ts']);
+    commitFiles(project, { 'changes/a.md': 'A note\n' });
+    writeFiles(project, { 'src/b.ts': 'b\n' });
+    assert.deepEqual([await check(project), await check(project, '--base', 'main', 'src')], [[0], [0]]);
+  });
+
+  it('reports a file that grows past maxLines, but not one that moves', async () => {
+    const project = createBranch({ ...SHORT, 'old.txt': '1\n2\n3\n', 'grows.txt': 'a\nb\nc\n' });
+    git(project, 'mv', 'old.txt', 'moved.txt');
+    writeFiles(project, { 'grows.txt': 'a\nb\nc\nd\n' });
+    assert.deepEqual(await check(project), [1, 'violations short grows.txt']);
+    assert.deepEqual(await check(project, '--all'), [1, 'violations short grows.txt', 'violations short moved.txt']);
+  });
+
+  it('reports each commit of the branch, but not those merged from the base or made to test a pull request', async () => {
+    const project = createBranch({ ...COMMITS, '.context/rules/no-merge.md': rule("forbidCommit: '^Test merge'") });
+    commitFiles(project, { 'a b': '' }, 'WIP ::error::\u001B[2J');
+    git(project, 'commit', '-q', '--allow-empty', '--allow-empty-message', '-m', '');
+    commitFiles(project, { c: '' }, 'Fine\r\n\r\nRefs: 1');
+    git(project, 'switch', '-q', 'main');
+    commitFiles(project, { d: '' }, 'WIP on main');
+    git(project, 'switch', '-q', 'feature');
+    git(project, 'merge', '-q', 'main');
+    assert.deepEqual([await check(project), await check(project, '--all')], [[0], [0]]);
+    git(project, 'switch', '-q', '--detach', 'main');
+    git(project, 'merge', '-q', '--no-ff', '-m', 'Test merge', 'feature');
+    const found = ['no-wip', 'refs'].map((name) => `commitViolations ${name} WIP ::error::\u001B[2J`);
+    assert.deepEqual(await check(project, '--base', 'main'), [1, ...found, 'commitViolations refs ']);
+    assert.deepEqual(await check(project, '--base', 'main', 'c'), [0]);
+    const { stdout } = await project.ctx(['check', '--base', 'main', '--format', 'github']);
+    assert.match(stdout, /^::error title=no-wip::A rule \(commit [0-9a-f]{7} WIP/);
+    assert.ok(!(stdout + (await project.ctx(['check', '--base', 'main'])).stdout).includes('\u001B'));
+  });
+
+  it("accepts and lists an ignore in a commit message, for that commit's files", async () => {
+    const project = createBranch({ ...FROZEN, ...NOTE, ...SHORT, '.context/rules/text.md': rule('forbid: changed') });
+    const files = { 'db/1.sql': 'changed\n', 'src/a.ts': 'b\n', 'long.txt': '1\n2\n3\n' };
+    commitFiles(project, files, 'Fix\n\nctx-ignore frozen, note, short, text: agreed');
+    commitFiles(project, { 'db/2.sql': 'more\n' });
+    assert.deepEqual(await check(project, '--base', 'main'), [
+      1,
+      'violations text db/1.sql',
+      'violations frozen db/2.sql',
+      ...['frozen used', 'note used', 'short used', 'text unused'].map((text) => `commitIgnores ${text}`),
+    ]);
+  });
+
+  it("applies a nested project's rules to its own files and commits, also after the project has moved", async () => {
+    const nested = Object.entries({ ...FROZEN, ...COMMITS, 'db/1.sql': 'nested\n' });
+    const project = createBranch(Object.fromEntries(nested.map(([file, text]) => [`api/${file}`, text])));
+    commitFiles(project, { 'db/1.sql': 'changed\n' }, 'WIP outside');
+    commitFiles(project, { 'api/db/1.sql': 'changed\n' }, 'Inside');
+    const expected = [1, 'violations frozen api/db/1.sql', 'commitViolations refs Inside'];
+    assert.deepEqual(await check(project, '--base', 'main'), expected);
+    git(project, 'switch', '-q', 'main');
+    git(project, 'mv', 'api', 'server');
+    assert.deepEqual(await check(project), [0]);
+  });
+
+  it('enforces followed rules, and their exceptions', async () => {
+    const source = createBranch({ ...FROZEN, ...NOTE, ...SHORT, ...COMMITS });
+    const project = createBranch({});
+    succeeded(await project.ctx(['rules', 'follow', source.dir, '--name', 'std']));
+    commit(project, 'Follow\n\nRefs: 1');
+    git(project, 'branch', '-f', 'main');
+    commitFiles(
+      project,
+      { 'db/1.sql': 'changed\n', 'db/2.sql': 'changed\n', 'src/a.ts': '', 'a.txt': '\n\n\n' },
+      'WIP',
+    );
+    succeeded(await project.ctx(['rules', 'off', 'frozen', 'Old', '--path', 'db/2.sql']));
+    assert.deepEqual(await check(project, '--base', 'main'), [
+      1,
+      ...['short a.txt', 'frozen db/1.sql', 'note src/a.ts'].map((text) => `violations std/${text}`),
+      ...['no-wip WIP', 'refs WIP'].map((text) => `commitViolations std/${text}`),
+    ]);
+  });
+});
