@@ -74,7 +74,7 @@ function expandFirstBraces(glob: string): string[] | undefined {
  * Expands all braces. Stops as soon as a limit is exceeded, because expansion is exponential: 20 pairs of braces would
  * produce a million globs.
  */
-function expandBraces(globs: readonly string[]): string[] {
+export function expandBraces(globs: readonly string[]): string[] {
   const pending = [...globs];
   const expanded: string[] = [];
   let length = 0;

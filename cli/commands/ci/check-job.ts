@@ -17,6 +17,7 @@ import {
 } from '../rules/check-report';
 import { createPathRebaser } from '../rules/project-paths';
 import { buildCheckReport, getCheckExitCode } from '../rules/run-check';
+import { summarizeWeakenings } from '../rules/weakening-report';
 import { captureCommand, type CiJob, joinHubForJob, runCiJob } from './job';
 
 export interface CheckJobOptions {
@@ -52,7 +53,8 @@ function formatFindings(report: CheckReport, rebase: (file: string) => string): 
     },
   );
   const advice = needsCommitIgnore(report) ? `\n\n${COMMIT_IGNORE_ADVICE}` : '';
-  return `**Rule check: ${pluralize(errors, 'error')}, ${pluralize(warnings, 'warning')}**\n\n${formatHostList(items)}${advice}`;
+  const counts = `${pluralize(errors, 'error')}, ${pluralize(warnings, 'warning')}`;
+  return `**Rule check: ${counts}**${summarizeWeakenings(report.weakenedRules)}\n\n${formatHostList(items)}${advice}`;
 }
 
 /** Returns the entries that relate to the change. They are only suggestions, so a failure here never fails the job. */

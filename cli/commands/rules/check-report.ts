@@ -12,6 +12,7 @@ import {
 } from '../../../core/rules/evaluate-change';
 import type { Rule, RuleProblem, RuleSeverity } from '../../../core/rules/model';
 import { defuseLogCommands } from '../../common/log-commands';
+import { listHiddenCommitNotices, listWeakeningNotices, summarizeWeakenings } from './weakening-report';
 
 /** The result of a check, including problems of every kind. */
 export type CheckReport = RepositoryCheck;
@@ -59,7 +60,7 @@ function describeIgnore({
   return { level: 'notice', message: `Ignores ${toSingleLine(reference)}: ${toSingleLine(reason)}` };
 }
 
-export function listCheckDiagnostics({ problems, violations, notices, ignores }: CheckReport): Diagnostic[] {
+export function listCheckDiagnostics({ problems, violations, notices, ignores, weakenedRules }: CheckReport): Diagnostic[] {
   const fromViolations = violations.map((violation): Diagnostic => {
     const { file, line, rule, message } = violation;
     return { file, line, level: rule.severity, message, violation };
@@ -74,10 +75,10 @@ export function listCheckDiagnostics({ problems, violations, notices, ignores }:
     ...describeIgnore(ignore),
   }));
   const inFiles = [...fromViolations, ...fromNotices, ...fromIgnores].sort(compareLocations);
-  return [...problems.map(({ severity, ...problem }) => ({ ...problem, level: severity })), ...inFiles];
+  return [...problems.map(({ severity, ...problem }) => ({ ...problem, level: severity })), ...listWeakeningNotices(weakenedRules), ...inFiles];
 }
 
-export const listCommitDiagnostics = ({ commitViolations, commitIgnores }: CheckReport): CommitDiagnostic[] => [
+export const listCommitDiagnostics = ({ commitViolations, commitIgnores, weakenedRules }: CheckReport): CommitDiagnostic[] => [
   ...commitViolations.map(({ commit, rule, detail }) => ({
     commit,
     level: rule.severity,
@@ -85,6 +86,7 @@ export const listCommitDiagnostics = ({ commitViolations, commitIgnores }: Check
     violation: { rule, detail },
   })),
   ...commitIgnores.map((ignore) => ({ commit: ignore.commit, ...describeIgnore(ignore) })),
+  ...listHiddenCommitNotices(weakenedRules),
 ];
 
 export function countCheckFindings(report: CheckReport): { errors: number; warnings: number } {
@@ -143,6 +145,7 @@ function formatSummary(report: CheckReport, rebase: CheckReportStyle['rebase']):
   else if (isWholeFiles) result = `No violations in ${pluralize(checkedFiles, 'file')}.`;
   else if (checked.length > 0) result = `No new violations in ${checked.join(' and ')}.`;
   else result = 'No changes to check. Use --base to check commits, or --all to check whole files.';
+  result += summarizeWeakenings(report.weakenedRules);
   if (uncheckedRules.size === 0) return result;
   const files = [...new Set(uncheckedRules.values())];
   const command = ['ctx rules', ...(files.length > 3 ? [] : files.map((file) => quotePath(rebase(file))))].join(' ');
@@ -232,14 +235,7 @@ function toViolationJson(violation: FileViolation): object {
   };
 }
 
-/** Returns the fields for `ctx check --json`. Paths are relative to the project. */
-export function toCheckJson(report: CheckReport): object {
-  return {
-    ...countCheckFindings(report),
-    checkedFiles: report.checkedFiles,
-    violations: report.violations.map(toViolationJson),
-    notices: report.notices.map((notice) => ({ ...toViolationJson(notice), reason: notice.reason })),
-    commitViolations: report.commitViolations.map(({ commit, rule, check, detail }) => ({
+const toCommitViolationJson = ({ commit, rule, check, detail }: CheckReport['commitViolations'][number]): object => ({
       commit: commit.id,
       subject: getCommitSubject(commit),
       rule: rule.id,
@@ -248,6 +244,24 @@ export function toCheckJson(report: CheckReport): object {
       check: check.kind,
       pattern: check.pattern,
       detail,
+});
+
+/** Returns the fields for `ctx check --json`. Paths are relative to the project. */
+export function toCheckJson(report: CheckReport): object {
+  return {
+    ...countCheckFindings(report),
+    checkedFiles: report.checkedFiles,
+    violations: report.violations.map(toViolationJson),
+    notices: report.notices.map((notice) => ({ ...toViolationJson(notice), reason: notice.reason })),
+    commitViolations: report.commitViolations.map(toCommitViolationJson),
+    weakenedRules: report.weakenedRules.map(({ id, kind, file, line, message, hidden, hiddenCommits }) => ({
+      rule: id,
+      change: kind,
+      file,
+      line,
+      message,
+      hiddenViolations: hidden.map(toViolationJson),
+      hiddenCommitViolations: hiddenCommits.map(toCommitViolationJson),
     })),
     commitIgnores: report.commitIgnores.map(({ commit, reference, reason, state }) => ({
       commit: commit.id,

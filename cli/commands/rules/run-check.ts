@@ -1,10 +1,11 @@
 /** `ctx check` reports the rule violations that a change introduces. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../../core/base/errors';
+import { HubError, onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { findRepositoryRoot } from '../../../core/client/project/project-directory';
 import { checkRepository } from '../../../core/client/rules/check-repository';
+import { findCommittedProject } from '../../../core/client/rules/committed-project';
 import { isKnownToGit } from '../../../core/client/rules/git-changes';
 import { requireRuleRoot } from '../../../core/client/rules/rule-projects';
 import { userHome } from '../../../core/machine/files/platform';
@@ -79,6 +80,9 @@ export async function buildCheckReport(
     home: userHome(io.env),
     loadRules: (project) => loadRulesWithWarnings(project, io.env),
     onProgress: progress.update,
+    // Only a check of a branch contacts a source, so that hooks never wait for the network.
+    confirmUpdate: async (update) =>
+      selection.base !== undefined && (await import('./confirm-update')).confirmUpdate(update, io),
   }).finally(progress.end);
 }
 
@@ -93,7 +97,9 @@ export async function runCheck(
   context: CommandContext,
 ): Promise<void> {
   const { io } = context;
-  const root = await requireRuleRoot(io.cwd, userHome(io.env));
+  const root = await requireRuleRoot(io.cwd, userHome(io.env)).catch(
+    onHubError(async (error) => (await findCommittedProject(io.cwd, options.base))?.root ?? Promise.reject(error)),
+  );
   const paths = await resolvePaths(root, io, args, options.base);
   const report = await buildCheckReport(root, { ...options, paths }, io);
   context.exit.code = getCheckExitCode(report, options);

@@ -36,6 +36,8 @@ export interface ProjectCheckOptions extends SelectionOptions {
   readonly history?: BranchHistory | undefined;
   /** Whether the work is finished, so that no later commit will meet a rule. Implied by `base` and `commit`. */
   readonly isComplete?: boolean | undefined;
+  /** The rules before the change, if they differ. A file that moves along with a rule's globs isn't new to the rule. */
+  readonly previousRules?: readonly CheckedRules[] | undefined;
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
 
@@ -134,7 +136,7 @@ async function checkChanges(
         continue;
       }
       textPaths.push(file);
-      const entered = findEnteredRules(target, rules, [checkedRules]);
+      const entered = findEnteredRules(target, rules, [checkedRules, ...(options.previousRules ?? [])]);
       const judged = found.violations.map((item) => (entered.has(item.rule) ? { ...item, isNew: true } : item));
       for (const violation of selectNewFindings(judged, file)) violations.push(violation);
       for (const ignore of selectNewFindings(found.ignores, file)) ignores.push(ignore);

@@ -5,7 +5,8 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { checkRuleExamples } from '../../rules/check';
 import { findRepositoryRoot } from '../project/project-directory';
 import { createBranchHistory } from './branch-history';
-import { checkProject, type ProjectCheck, type ProjectCheckOptions } from './check-project';
+import type { ProjectCheck } from './check-project';
+import { type ChangeCheckOptions, checkProjectChange, type WeakenedRule } from './check-rule-changes';
 import { isFolderIgnored } from './git-changes';
 import { hasRuleFiles } from './has-rule-files';
 import { loadProjectRules, type ProjectRules } from './load-rules';
@@ -18,8 +19,9 @@ import {
   listEnclosingProjects,
   listNestedProjects,
 } from './rule-projects';
+import { listOmittedProjects, loadOmittedRules } from './sparse-rules';
 
-export interface RepositoryCheckOptions extends Omit<ProjectCheckOptions, 'selection' | 'history'> {
+export interface RepositoryCheckOptions extends Omit<ChangeCheckOptions, 'selection' | 'history'> {
   /** The user's home folder, where the search for enclosing projects stops. */
   readonly home: string;
   /** Loads one project's rules. Defaults to `loadProjectRules`. */
@@ -29,6 +31,7 @@ export interface RepositoryCheckOptions extends Omit<ProjectCheckOptions, 'selec
 /** The findings of all projects, including problems in their rule files. Paths are relative to the checked folder. */
 export interface RepositoryCheck extends ProjectCheck {
   readonly hasRules: boolean;
+  readonly weakenedRules: readonly WeakenedRule[];
 }
 
 /** Lists the files, and returns the folder that they were listed for and the projects around `root` that see them. */
@@ -51,15 +54,19 @@ async function selectFiles(root: string, { home, paths = [], ...options }: Repos
   return { outer: isAlone ? [] : outer, listed, selection: await listSelection(listed, options) };
 }
 
-/** Finds the projects that hold a selected file. That includes a project whose rules the change deletes. */
-function findChangedProjects({ top, files }: FileSelection, targets: readonly string[]): string[] {
+/** Finds the projects that hold a selected file. That includes a project whose rules are deleted or not checked out. */
+async function findChangedProjects(selection: FileSelection, targets: readonly string[]): Promise<string[]> {
+  const { top, repository, files } = selection;
   const isSelected = createPathFilter(targets.map((target) => toRelativePath(top, target)));
   const paths = files.flatMap((file) => [file, ...file.previous].map((version) => version.path)).filter(isSelected);
   const emptied = files
-    .filter(({ status, path: file }) => status === 'deleted' && isSelected(file))
-    .flatMap(({ path: file }) => /^(.+)\/\.context\/(?:rules|followed)\b/.exec(file)?.[1] ?? [])
-    .map((folder) => path.join(top, folder));
-  return [...findProjectsOfFiles(top, paths), ...emptied.filter((folder) => fs.existsSync(folder))];
+    .flatMap(({ status, previous }) => (status === 'edited' ? [] : previous))
+    .flatMap(({ path: file }) => /^((?:.+\/)?)\.context\/(?:rules|followed)\b/.exec(file)?.[1] ?? []);
+  const omitted = repository === undefined ? [] : await listOmittedProjects(repository);
+  const absent = [...new Set([...emptied, ...omitted])]
+    .filter((folder) => paths.some((file) => file.startsWith(folder)))
+    .map((folder) => path.resolve(top, folder));
+  return [...findProjectsOfFiles(top, paths), ...absent.filter((folder) => fs.existsSync(folder))];
 }
 
 /** Makes the selected paths relative to a project. A path that contains the project selects all of it. */
@@ -82,22 +89,28 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
   const { outer, listed, selection } = await selectFiles(root, options);
   const history = createBranchHistory(listed, selection, options);
   // The nearest project comes first, so that it reports a rule that several projects have.
-  const projects = [...new Set([root, ...outer, ...findChangedProjects(selection, targets)])].sort(
+  const projects = [...new Set([root, ...outer, ...(await findChangedProjects(selection, targets))])].sort(
     (a, b) => b.length - a.length || (a < b ? -1 : 1),
   );
 
   const checks: ProjectCheck[] = [];
+  const weakenedRules: WeakenedRule[] = [];
   let hasRules = false;
   for (const project of projects) {
     const selected = toProjectPaths(project, targets);
     if (selected.length === 0 && project !== root) continue;
-    const rules = await loadRules(project);
+    const checkedOut = await loadRules(project);
+    const rules = (await loadOmittedRules(project, checkedOut)) ?? checkedOut;
     hasRules ||= rules.set.rules.length > 0;
     if (selected.length === 0) continue;
-    const check = await checkProject(project, rules, { ...options, paths: selected, selection, history });
+    const check = await checkProjectChange(project, rules, { ...options, paths: selected, selection, history });
     const problems = [...rules.problems, ...rules.localRules.flatMap(checkRuleExamples), ...check.problems];
     const rebase = (file: string): string => toRelativePath(root, path.join(project, file));
     checks.push(project === root ? { ...check, problems } : rebaseCheck({ ...check, problems }, rebase));
+    for (const { file, hidden, ...weakened } of check.weakenedRules) {
+      const rebased = hidden.map((violation) => ({ ...violation, file: rebase(violation.file) }));
+      weakenedRules.push({ ...weakened, file: rebase(file), hidden: rebased });
+    }
   }
 
   const requested = paths.map((file) => toRelativePath(listed, path.join(root, file)));
@@ -109,6 +122,7 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
   const isSelected = createPathFilter(targets.map((target) => toRelativePath(selection.top, target)));
   return {
     ...merged,
+    weakenedRules,
     isWholeFiles: selection.isWholeFiles,
     selectedFiles: selection.files.filter((file) => file.hasContent && isSelected(file.path)).length,
     problems: [...unreachable, ...merged.problems],

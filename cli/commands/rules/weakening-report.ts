@@ -1,0 +1,46 @@
+/** The parts of a check's report that say how a change weakens the rules. They never affect the exit code. */
+import { pluralize } from '../../../core/base/units';
+import { countHidden, type WeakenedRule } from '../../../core/client/rules/check-rule-changes';
+
+type Violation = WeakenedRule['hidden'][number];
+
+interface Notice {
+  readonly file: string;
+  readonly line: number;
+  readonly level: 'notice';
+  readonly message: string;
+  readonly violation?: Violation;
+}
+
+/** The weakenings come first, so that a long list of hidden violations can't push one out of a comment. */
+export function listWeakeningNotices(weakenedRules: readonly WeakenedRule[]): Notice[] {
+  const hidden = weakenedRules.flatMap((weakened) => weakened.hidden);
+  return [
+    ...weakenedRules.map(({ file, line, message }): Notice => ({ file, line, level: 'notice', message })),
+    ...hidden.map((violation): Notice => {
+      const message = `Hidden ${violation.rule.severity}: ${violation.message}`;
+      return { file: violation.file, line: violation.line, level: 'notice', message, violation };
+    }),
+  ];
+}
+
+/** Returns a sentence to append to a summary, starting with a space, or nothing if no rule was weakened. */
+export function summarizeWeakenings(weakenedRules: readonly WeakenedRule[]): string {
+  if (weakenedRules.length === 0) return '';
+  const rules = new Set(weakenedRules.filter(({ kind }) => kind !== 'edited').map(({ id }) => id)).size;
+  const hidden = weakenedRules.reduce((count, weakened) => count + countHidden(weakened), 0);
+  const what = rules === 0 ? 'edits followed rules' : `affects ${pluralize(rules, 'rule')}`;
+  return hidden === 0
+    ? ` This change ${what}, and hides no violations.`
+    : ` This change ${what}, and hides ${pluralize(hidden, 'violation')}.`;
+}
+
+export const listHiddenCommitNotices = (weakenedRules: readonly WeakenedRule[]) =>
+  weakenedRules
+    .flatMap(({ hiddenCommits }) => hiddenCommits)
+    .map(({ commit, rule, detail }) => ({
+      commit,
+      level: 'notice' as const,
+      message: `Hidden ${rule.severity}: ${rule.title}`,
+      violation: { rule, detail },
+    }));

@@ -1,0 +1,27 @@
+/** Finds a project whose `.context` folder is in Git but not on disk: it was deleted, or isn't checked out. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
+import { splitNul, tryGit } from '../project/git-stream';
+import { findRepositoryRoot, type ProjectPaths, projectPaths } from '../project/project-directory';
+
+/**
+ * Returns the nearest project around `cwd` that has rules in the commit that a change is compared with.
+ * @param base the ref that HEAD branched off, if the change includes commits
+ */
+export async function findCommittedProject(cwd: string, base?: string): Promise<ProjectPaths | undefined> {
+  const start = fs.realpathSync.native(cwd);
+  const repository = findRepositoryRoot(start);
+  if (repository === undefined) return undefined;
+  const commit =
+    base === undefined ? 'HEAD' : await tryGit(repository, ['merge-base', '--end-of-options', base, 'HEAD']);
+  const parts = toRelativePath(repository, start).split('/').filter(Boolean);
+  const folders = [...parts.map((_, index) => parts.slice(0, parts.length - index).join('/')), ''];
+  const listRulePaths = (folder: string): string[] =>
+    [RULES_DIR, RULES_CONFIG_FILE].map((name) => path.posix.join(folder, name));
+  const args = ['--literal-pathspecs', 'ls-tree', '--name-only', '-z', commit ?? 'HEAD', '--'];
+  const committed = splitNul((await tryGit(repository, [...args, ...folders.flatMap(listRulePaths)])) ?? '');
+  const found = folders.find((folder) => listRulePaths(folder).some((name) => committed.includes(name)));
+  return found === undefined ? undefined : projectPaths(path.join(repository, found));
+}

@@ -1,0 +1,134 @@
+/** Loads a project's rules as they are in a commit. */
+import { createHash } from 'node:crypto';
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { sha256Hex } from '../../machine/files/sha256';
+import { formatLocalDate } from '../../markdown/draft';
+import { EMPTY_RULES_CONFIG, parseRulesConfig } from '../../rules/config';
+import { decodeTextFile } from '../../rules/decode';
+import { getFollowedFile, parseFollowedFile } from '../../rules/followed-file';
+import { MAX_FOLLOWED_FILE_BYTES, MAX_RULE_FILE_BYTES, MAX_TOTAL_RULE_SIZE } from '../../rules/limits';
+import { FOLLOWED_RULES_DIR, type Rule, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
+import { getRuleNameFromPath } from '../../rules/rule-file';
+import { parseRuleFolders, type RuleFolderFile } from '../../rules/rule-folder';
+import { createRuleSet, measureRules } from '../../rules/rule-set';
+import { CommittedTree, listTreeEntries, type TreeEntry } from './committed-tree';
+import type { ProjectRules } from './load-rules';
+import { readWorkingTreeFile } from './working-tree';
+
+export interface CommittedRules extends ProjectRules {
+  /** The text of each source's file in `.context/followed`. */
+  readonly followedTexts: ReadonlyMap<string, string>;
+  /** All of the project's files in the commit. */
+  readonly paths: readonly string[];
+}
+
+/** A project in a commit. `folder` is relative to the repository root. */
+export interface CommittedProject {
+  readonly repository: string;
+  readonly commit: string;
+  readonly folder: string;
+}
+
+const SHA1_LENGTH = 40;
+const HIDDEN_PATH = /(?:^|\/)(?:\.|node_modules\/)/;
+
+export const listRuleFolders = ({ config }: Pick<ProjectRules, 'config'>): string[] => [
+  RULES_DIR,
+  ...config.folders.map((folder) => folder.path),
+];
+
+/** The files and folders that define a project's rules. */
+export const listRulePaths = (rules: Pick<ProjectRules, 'config'>): string[] => [
+  RULES_CONFIG_FILE,
+  FOLLOWED_RULES_DIR,
+  ...listRuleFolders(rules),
+];
+
+function isSameOnDisk(repository: string, { path: file, blob, isLink }: TreeEntry): boolean {
+  const content = isLink ? undefined : readWorkingTreeFile(repository, file, MAX_FOLLOWED_FILE_BYTES);
+  if (content === undefined) return false;
+  const hash = createHash(blob.length === SHA1_LENGTH ? 'sha1' : 'sha256');
+  return hash.update(`blob ${content.size}\0`).update(content.bytes).digest('hex') === blob;
+}
+
+/**
+ * A quick test that spares most checks from loading the rules twice. It reads the files itself, because Git's diff
+ * leaves out ignored files and, with `--staged`, unstaged changes. False means that the rules may differ.
+ */
+export async function areRulesCommitted(project: CommittedProject, rules: ProjectRules): Promise<boolean> {
+  const { repository, commit, folder } = project;
+  const inRepository = (file: string): string => path.posix.join(folder, file);
+  const entries = await listTreeEntries(repository, commit, listRulePaths(rules).map(inRepository));
+  const committed = new Set(entries.map((entry) => entry.path));
+  const current = [RULES_CONFIG_FILE, ...rules.localRules.map(({ file }) => file)].map(inRepository);
+  return (
+    current.every((file) => committed.has(file) || !fs.existsSync(path.join(repository, file))) &&
+    entries.every((entry) => isSameOnDisk(repository, entry))
+  );
+}
+
+async function readRuleFolder(tree: CommittedTree, projectFolder: string, folder: string): Promise<RuleFolderFile[]> {
+  const start = path.posix.join(projectFolder, folder);
+  const toPathInFolder = (entry: TreeEntry): string => path.posix.relative(`/${start}`, `/${entry.path}`);
+  const entries = (await tree.list(start)).filter(
+    (entry) => !HIDDEN_PATH.test(toPathInFolder(entry)) && getRuleNameFromPath(entry.path) !== undefined,
+  );
+  const contents = await tree.read(entries, MAX_RULE_FILE_BYTES);
+  return entries.map((entry) => ({
+    file: path.posix.join(folder, toPathInFolder(entry)),
+    pathInFolder: toPathInFolder(entry),
+    read: () => {
+      const bytes = contents.get(entry.path);
+      if (bytes !== undefined) return bytes;
+      throw new HubError('too_large', `The file is larger than ${MAX_RULE_FILE_BYTES / 1024} KiB.`);
+    },
+  }));
+}
+
+/** @throws HubError if Git fails */
+export async function loadCommittedRules({ repository, commit, folder }: CommittedProject): Promise<CommittedRules> {
+  const tree = await CommittedTree.open(repository, commit);
+  const readText = async (file: string, maxBytes: number): Promise<string | undefined> => {
+    const name = path.posix.join(folder, file);
+    const entries = (await tree.list(name)).filter((entry) => entry.path === name);
+    const bytes = (await tree.read(entries, maxBytes)).get(name);
+    return bytes && decodeTextFile(bytes);
+  };
+  const configText = await readText(RULES_CONFIG_FILE, MAX_RULE_FILE_BYTES);
+  const parsed = configText === undefined ? { config: EMPTY_RULES_CONFIG, problems: [] } : parseRulesConfig(configText);
+  const { config } = parsed;
+  const folders = await Promise.all(listRuleFolders({ config }).map((name) => readRuleFolder(tree, folder, name)));
+  const local = parseRuleFolders(folders.flat());
+  const problems = [...parsed.problems, ...local.problems];
+
+  const followedTexts = new Map<string, string>();
+  const followed: Rule[] = [];
+  for (const { name } of config.sources) {
+    if (measureRules(followed) > MAX_TOTAL_RULE_SIZE) break;
+    const text = (await readText(getFollowedFile(name), MAX_FOLLOWED_FILE_BYTES)) ?? '';
+    const { pinned, problems: found } = parseFollowedFile(name, text, sha256Hex);
+    followedTexts.set(name, text);
+    followed.push(...(pinned?.rules.map(({ rule }) => rule) ?? []));
+    problems.push(...found);
+  }
+  const today = formatLocalDate(new Date()).slice(0, 'YYYY-MM-DD'.length);
+  const set = createRuleSet([...local.rules, ...followed], config.exceptions, today);
+  const ruleFiles = new Set([
+    RULES_CONFIG_FILE,
+    ...folders.flat().map(({ file }) => file),
+    ...config.sources.map(({ name }) => getFollowedFile(name)),
+  ]);
+  const prefix = folder === '' ? '' : `${folder}/`;
+  return {
+    config,
+    set,
+    localRules: local.rules,
+    problems: [...problems, ...set.problems],
+    skipped: local.skipped,
+    isRuleFile: (file) => ruleFiles.has(file),
+    followedTexts,
+    paths: tree.entries.flatMap((entry) => (entry.path.startsWith(prefix) ? [entry.path.slice(prefix.length)] : [])),
+  };
+}

@@ -1,0 +1,95 @@
+/** Reads the files of a commit the way that a checkout of it would show them, with symbolic links followed. */
+import path from 'node:path';
+import { MAX_RULE_FOLDER_ENTRIES } from '../../rules/limits';
+import { readGit, splitNul } from '../project/git-stream';
+import { readGitBlobs } from './git-changes';
+
+export interface TreeEntry {
+  /** Relative to the repository root. */
+  readonly path: string;
+  readonly blob: string;
+  readonly isLink: boolean;
+}
+
+const MAX_LINK_DEPTH = 8;
+const MAX_LINK_BYTES = 4096;
+
+/** Lists the files at or below the given paths, or all files if there are none. Doesn't follow links. */
+export async function listTreeEntries(
+  repository: string,
+  commit: string,
+  paths: readonly string[] = [],
+): Promise<TreeEntry[]> {
+  const output = await readGit(repository, ['--literal-pathspecs', 'ls-tree', '-r', '-z', commit, '--', ...paths]);
+  return splitNul(output).flatMap((record) => {
+    const [, mode, blob = '', file = ''] = /^(\d+) blob (\w+)\t(.*)$/s.exec(record) ?? [];
+    return mode === undefined ? [] : [{ path: file, blob, isLink: mode === '120000' }];
+  });
+}
+
+export class CommittedTree {
+  private readonly byPath: ReadonlyMap<string, TreeEntry>;
+
+  private constructor(
+    private readonly repository: string,
+    readonly entries: readonly TreeEntry[],
+  ) {
+    this.byPath = new Map(entries.map((entry) => [entry.path, entry]));
+  }
+
+  static async open(repository: string, commit: string): Promise<CommittedTree> {
+    return new CommittedTree(repository, await listTreeEntries(repository, commit));
+  }
+
+  /** Lists the regular files at or below a path, each under the name by which that path reaches it. */
+  async list(start: string): Promise<TreeEntry[]> {
+    const files: TreeEntry[] = [];
+    const visitedFolders = new Set<string>();
+    const pending = [start];
+    for (const name of pending) {
+      const real = await this.resolve(name);
+      if (real === undefined || visitedFolders.has(real) || pending.length > MAX_RULE_FOLDER_ENTRIES) continue;
+      const file = this.byPath.get(real);
+      if (file !== undefined) {
+        files.push({ ...file, path: name });
+        continue;
+      }
+      visitedFolders.add(real);
+      const prefix = real === '.' ? '' : `${real}/`;
+      for (const entry of this.entries.filter((candidate) => candidate.path.startsWith(prefix))) {
+        const reached = path.posix.join(name, entry.path.slice(prefix.length));
+        if (entry.isLink) pending.push(reached);
+        else files.push({ ...entry, path: reached });
+      }
+    }
+    return files.sort((a, b) => (a.path < b.path ? -1 : 1));
+  }
+
+  /** Returns the content of each file that is within the size limit. */
+  async read(files: readonly TreeEntry[], maxBytes: number): Promise<Map<string, Buffer>> {
+    const contents = new Map<string, Buffer>();
+    if (files.length === 0) return contents;
+    const blobs = files.map(({ blob }) => blob);
+    let index = 0;
+    for await (const { bytes, size } of readGitBlobs(this.repository, blobs, maxBytes)) {
+      const file = files[index++];
+      if (file !== undefined && size <= maxBytes) contents.set(file.path, bytes);
+    }
+    return contents;
+  }
+
+  /** Resolves the links in a path. Returns undefined if they loop or leave the repository. */
+  private async resolve(file: string, depth = 0): Promise<string | undefined> {
+    if (depth > MAX_LINK_DEPTH || file.startsWith('../')) return undefined;
+    const parts = file.split('/');
+    for (let count = 1; count <= parts.length; count++) {
+      const link = this.byPath.get(parts.slice(0, count).join('/'));
+      if (link?.isLink !== true) continue;
+      const target = (await this.read([link], MAX_LINK_BYTES)).get(link.path)?.toString();
+      if (target === undefined || target.startsWith('/')) return undefined;
+      const next = path.posix.join(path.posix.dirname(link.path), target, ...parts.slice(count));
+      return this.resolve(next.replace(/\/$/, ''), depth + 1);
+    }
+    return file;
+  }
+}

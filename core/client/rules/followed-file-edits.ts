@@ -1,0 +1,25 @@
+/** Finds followed files that were edited by hand. Their checksum can't: it covers only the rules, and isn't secret. */
+import { decodeTextFile } from '../../rules/decode';
+import { getFollowedFile } from '../../rules/followed-file';
+import { MAX_FOLLOWED_FILE_BYTES } from '../../rules/limits';
+import type { Weakening } from '../../rules/weakening';
+import type { CommittedRules } from './committed-rules';
+import { readWorkingTreeFile } from './working-tree';
+
+const readOrigin = (text: string): string | undefined => /^source: .*\s+version: .*/m.exec(text)?.[0];
+/** Formatters and Git's line ending conversion may change whitespace. */
+const withoutSpace = (text = ''): string => text.replaceAll(/\s+/g, '');
+
+/** Lists the followed files whose text has changed although they still name the same version of their source. */
+export function findFollowedFileEdits(root: string, { followedTexts }: CommittedRules): Weakening[] {
+  return [...followedTexts].flatMap(([id, before]): Weakening[] => {
+    const file = getFollowedFile(id);
+    const bytes = readWorkingTreeFile(root, file, MAX_FOLLOWED_FILE_BYTES)?.bytes;
+    const after = (bytes && decodeTextFile(bytes)) ?? '';
+    const origin = withoutSpace(readOrigin(before));
+    const isEdited =
+      origin !== '' && origin === withoutSpace(readOrigin(after)) && withoutSpace(before) !== withoutSpace(after);
+    const message = `Edits the rules from ${id} without a new version of that source`;
+    return isEdited ? [{ id, kind: 'edited', file, line: 1, message }] : [];
+  });
+}

@@ -1,0 +1,51 @@
+/** Keeps a sparse checkout from hiding a project's rules from a check. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
+import { readGit, splitNul } from '../project/git-stream';
+import { findGitDir, findRepositoryRoot } from '../project/project-directory';
+import { listRulePaths, loadCommittedRules } from './committed-rules';
+import { isPartialClone } from './git-baselines';
+import { hasRuleFiles } from './has-rule-files';
+import type { ProjectRules } from './load-rules';
+
+/** Lists the files that match the pathspecs, and that Git tracks but hasn't checked out. */
+async function listOmittedFiles(repository: string, pathspecs: readonly string[]): Promise<string[]> {
+  if (!fs.existsSync(path.join(findGitDir(repository), 'info/sparse-checkout'))) return [];
+  return splitNul(await readGit(repository, ['ls-files', '-t', '-z', '--', ...pathspecs]))
+    .flatMap((record) => (record.startsWith('S ') ? [record.slice('S '.length)] : []))
+    .filter((file) => !fs.existsSync(path.join(repository, file)));
+}
+
+/** Lists the folders of the projects whose rules aren't checked out. Each ends with a slash, or is empty for the root. */
+export async function listOmittedProjects(repository: string): Promise<string[]> {
+  const files = await listOmittedFiles(repository, [`:(glob)**/${RULES_DIR}/**`, `:(glob)**/${RULES_CONFIG_FILE}`]);
+  return files.map((file) => file.slice(0, file.lastIndexOf(RULES_DIR)));
+}
+
+/**
+ * Returns the committed rules if a sparse checkout leaves out the project's rules, and undefined if it doesn't.
+ * @param root the project's real path
+ * @throws HubError `config` if only some of the rules are checked out, or if Git hasn't downloaded the others
+ */
+export async function loadOmittedRules(root: string, checkedOut: ProjectRules): Promise<ProjectRules | undefined> {
+  const repository = findRepositoryRoot(root);
+  if (repository === undefined) return undefined;
+  const folder = toRelativePath(repository, root);
+  const pathspecs = listRulePaths(checkedOut).map((file) => `:(literal)${path.posix.join(folder, file)}`);
+  const [omitted] = await listOmittedFiles(repository, pathspecs);
+  if (omitted === undefined) return undefined;
+  const incomplete = new HubError(
+    'config',
+    `This sparse checkout leaves out ${omitted}, so its rules can't be checked.`,
+    {
+      advice: `Run "git sparse-checkout add ${path.posix.dirname(omitted)}" in the repository's root.`,
+    },
+  );
+  if (hasRuleFiles(root)) throw incomplete;
+  return loadCommittedRules({ repository, commit: 'HEAD', folder }).catch(async (error: unknown) => {
+    throw (await isPartialClone(repository)) ? incomplete : error;
+  });
+}
