@@ -104,7 +104,7 @@ function describeScope({ scope, globs }: Rule): string {
 function compareSettings(before: Rule, after: Rule, paths: readonly string[]): [WeakeningKind, string][] {
   const { id } = before;
   const found: [WeakeningKind, string][] = [];
-  if (hasChecks(before) && before.severity === 'error' && after.severity === 'warning')
+  if (hasChecks(before) && hasChecks(after) && before.severity === 'error' && after.severity === 'warning')
     found.push(['downgraded', `Lowers ${id} from error to warning`]);
   if (isNarrower(before, after, paths))
     found.push(['narrowed', `Narrows ${id} from ${describeScope(before)} to ${describeScope(after)}`]);

@@ -60,7 +60,13 @@ function describeIgnore({
   return { level: 'notice', message: `Ignores ${toSingleLine(reference)}: ${toSingleLine(reason)}` };
 }
 
-export function listCheckDiagnostics({ problems, violations, notices, ignores, weakenedRules }: CheckReport): Diagnostic[] {
+export function listCheckDiagnostics({
+  problems,
+  violations,
+  notices,
+  ignores,
+  weakenedRules,
+}: CheckReport): Diagnostic[] {
   const fromViolations = violations.map((violation): Diagnostic => {
     const { file, line, rule, message } = violation;
     return { file, line, level: rule.severity, message, violation };
@@ -75,10 +81,18 @@ export function listCheckDiagnostics({ problems, violations, notices, ignores, w
     ...describeIgnore(ignore),
   }));
   const inFiles = [...fromViolations, ...fromNotices, ...fromIgnores].sort(compareLocations);
-  return [...problems.map(({ severity, ...problem }) => ({ ...problem, level: severity })), ...listWeakeningNotices(weakenedRules), ...inFiles];
+  return [
+    ...problems.map(({ severity, ...problem }) => ({ ...problem, level: severity })),
+    ...listWeakeningNotices(weakenedRules),
+    ...inFiles,
+  ];
 }
 
-export const listCommitDiagnostics = ({ commitViolations, commitIgnores, weakenedRules }: CheckReport): CommitDiagnostic[] => [
+export const listCommitDiagnostics = ({
+  commitViolations,
+  commitIgnores,
+  weakenedRules,
+}: CheckReport): CommitDiagnostic[] => [
   ...commitViolations.map(({ commit, rule, detail }) => ({
     commit,
     level: rule.severity,
@@ -236,14 +250,14 @@ function toViolationJson(violation: FileViolation): object {
 }
 
 const toCommitViolationJson = ({ commit, rule, check, detail }: CheckReport['commitViolations'][number]): object => ({
-      commit: commit.id,
-      subject: getCommitSubject(commit),
-      rule: rule.id,
-      title: rule.title,
-      severity: rule.severity,
-      check: check.kind,
-      pattern: check.pattern,
-      detail,
+  commit: commit.id,
+  subject: getCommitSubject(commit),
+  rule: rule.id,
+  title: rule.title,
+  severity: rule.severity,
+  check: check.kind,
+  pattern: check.pattern,
+  detail,
 });
 
 /** Returns the fields for `ctx check --json`. Paths are relative to the project. */

@@ -41,6 +41,10 @@ export async function confirmUpdate(update: ApparentUpdate, io: ProgramIo): Prom
   if (fetched !== undefined) return agreesWithSource(update, fetched);
   if (update.weakenings.some(({ kind }) => kind === 'edited') || !(await isCommittedByUpdateJob(update))) return false;
   const lines = update.weakenings.map(({ message }) => `  ${message}`);
-  io.stderr([`Couldn't reach ${update.source.name} to confirm that this update comes from it:`, ...lines].map((line) => `${sanitizeLine(line)}\n`).join(''));
+  io.stderr(
+    [`Couldn't reach ${update.source.name} to confirm that this update comes from it:`, ...lines]
+      .map((line) => `${sanitizeLine(line)}\n`)
+      .join(''),
+  );
   return true;
 }

@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { parseRulesConfig } from '../../../../core/rules/config';
+import { parseRuleFolders } from '../../../../core/rules/rule-folder';
+import { createRuleSet } from '../../../../core/rules/rule-set';
+import { findWeakenings, type RuleSnapshot } from '../../../../core/rules/weakening';
+
+interface Setup {
+  readonly name?: string;
+  readonly globs?: string;
+  readonly check?: string;
+  readonly severity?: string;
+  readonly title?: string;
+  /** The fields of an exception, besides its rule and reason. */
+  readonly exception?: string;
+}
+
+function createSnapshot(setup: Setup): RuleSnapshot {
+  const { name = 'sql', globs = "'db/*.sql'", check = 'forbid: bad', severity = 'error', title = 'No bad' } = setup;
+  const text = `---\nglobs: [${globs}]\n${check}\nseverity: ${severity}\n---\n# ${title}\n`;
+  const file = { file: `.context/rules/${name}.md`, pathInFolder: `${name}.md`, read: () => Buffer.from(text) };
+  const { rules, problems } = parseRuleFolders([file]);
+  const exceptions = `exceptions:\n  - { rule: ${name}, reason: Why${setup.exception ?? ''} }\n`;
+  const { config } = parseRulesConfig(setup.exception === undefined ? '' : exceptions);
+  return { config, problems, set: createRuleSet(rules, config.exceptions, '2030-01-01') };
+}
+
+const CASES: Record<string, readonly [before: Setup, after: Setup, ...kinds: string[]]> = {
+  'a new title': [{}, { title: 'Never bad' }],
+  'a new name': [{}, { name: 'other' }],
+  'a higher severity': [{ severity: 'warning' }, {}],
+  'a lower severity': [{}, { severity: 'warning' }, 'downgraded'],
+  'a new name and a lower severity': [{}, { name: 'other', severity: 'warning' }, 'downgraded'],
+  'a new name and pattern': [{}, { name: 'other', check: 'forbid: worse' }, 'removed'],
+  'a wider glob': [{}, { globs: "'db/**/*.{sql,psql}'" }],
+  'no globs': [{}, { globs: '' }],
+  'a dropped exclusion': [{ globs: "'db/*.sql', '!old*'" }, {}],
+  'a narrower glob': [{}, { globs: "'db/v*.sql'" }, 'narrowed'],
+  'a glob that loses its depth': [{ globs: "'*.sql'" }, { globs: "'/*.sql'" }, 'narrowed'],
+  'a glob that loses an alternative': [{ globs: "'db/*.{sql,psql}'" }, {}, 'narrowed'],
+  'globs for a rule that had none': [{ globs: '' }, {}, 'narrowed'],
+  'a new exclusion': [{}, { globs: "'db/*.sql', '!old*'" }, 'narrowed'],
+  'another pattern': [{}, { check: 'forbid: [worse, bad]' }],
+  'a changed pattern': [{}, { check: 'forbid: badly' }, 'changed'],
+  'a dropped pattern': [{ check: 'forbid: [worse, bad]' }, {}, 'changed'],
+  'another kind of check': [{}, { check: 'require: bad' }, 'changed'],
+  'a misspelled setting': [{}, { check: 'verboten: bad' }, 'changed'],
+  'a lower limit': [{ check: 'maxLines: 500' }, { check: 'maxLines: 90' }],
+  'a higher limit': [{ check: 'maxLines: 90' }, { check: 'maxLines: 500' }, 'changed'],
+  'more forbidden changes': [{ check: 'forbidChange: [edit]' }, { check: 'forbidChange: [edit, delete]' }],
+  'fewer forbidden changes': [{ check: 'forbidChange: [edit, delete]' }, { check: 'forbidChange: [edit]' }, 'changed'],
+  'more ways to meet a rule': [{ check: 'requireChange: a' }, { check: 'requireChange: [a, b]' }, 'changed'],
+  'an invalid pattern': [{}, { check: "forbid: '('" }, 'invalid'],
+  'a new exception': [{}, { exception: '' }, 'turned-off'],
+  'an exception with more paths': [{ exception: ', paths: [a]' }, { exception: ', paths: [a, b]' }, 'turned-off'],
+  'an exception with fewer paths': [{ exception: ', paths: [a, b]' }, { exception: ', paths: [a]' }],
+  'an exception that loses an exclusion': [
+    { exception: ", paths: [a, '!a/b']" },
+    { exception: ', paths: [a]' },
+    'turned-off',
+  ],
+  'a longer exception': [{ exception: ', until: 2030-02-01' }, { exception: ', until: 2030-03-01' }, 'turned-off'],
+  'a shorter exception': [{ exception: '' }, { exception: ', until: 2030-03-01' }],
+  'a dropped exception': [{ exception: '' }, {}],
+};
+
+describe('weakened rules', () => {
+  for (const [name, [before, after, ...expected]] of Object.entries(CASES)) {
+    it(`${expected.length === 0 ? 'accepts' : 'reports'} ${name}`, () => {
+      const snapshots = [createSnapshot(before), createSnapshot(after)] as const;
+      assert.deepEqual(snapshots[0].problems, []);
+      assert.deepEqual(
+        findWeakenings(...snapshots, []).map(({ kind }) => kind),
+        expected,
+      );
+    });
+  }
+});
