@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { findProject, requireProject } from '../../core/client/project/project-directory';
+import { findProject, type ProjectPaths, requireProject } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
 import { sanitizeLine } from '../common/output';
 import { claimHookEvent } from './duplicate-hooks';
@@ -28,10 +28,17 @@ const HOOKS: Readonly<Record<HookKind, (context: HookContext) => Promise<string>
 /** Gemini CLI and Copilot announce a compaction with one of these events instead of starting the session again. */
 const COMPACTION_EVENTS = ['PreCompress', 'PreCompact'];
 
+/** The stop hook also runs in a project whose `.context` folder the agent has deleted. */
+async function requireHookProject(folder: string, { kind }: HookInput, home: string): Promise<ProjectPaths> {
+  if (kind !== 'stop' || findProject(folder, home) !== undefined) return requireProject(folder, home);
+  const { findCommittedProject } = await import('../../core/client/rules/committed-project');
+  return (await findCommittedProject(folder)) ?? requireProject(folder, home);
+}
+
 async function getHookText(options: HookOptions, input: HookInput, io: ProgramIo, warn: HookContext['warn']) {
   const folders = input.folders.map((folder) => path.resolve(io.cwd, folder));
   const folder = folders.find((candidate) => findProject(candidate, userHome(io.env)) !== undefined) ?? folders[0];
-  const paths = requireProject(folder ?? io.cwd, userHome(io.env));
+  const paths = await requireHookProject(folder ?? io.cwd, input, userHome(io.env));
   const isCompaction = COMPACTION_EVENTS.includes(input.event);
   if (!isCompaction && !(await claimHookEvent(options.format, { input, paths, io, warn }))) return '';
   const conversation = { key: `${paths.root}\n${input.conversation}`, schema: conversationSchema };

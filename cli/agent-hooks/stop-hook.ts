@@ -3,6 +3,7 @@
  * covers files that were written through the shell.
  */
 import { formatStopMessage } from '../../core/agent/stop-message';
+import { formatWeakeningMessage } from '../../core/agent/weakening-message';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import type { HookContext } from './hook-context';
 import type { AgentTurn } from './hook-state';
@@ -29,10 +30,12 @@ export async function runStopHook({ input, paths, state }: HookContext): Promise
   // Not every agent reports that it was sent back, so the saved status also prevents a loop.
   const mustStop = input.mustStop || turn.status === 'sent-back';
   turn.status = 'idle';
-  if (mustStop || !hasRuleFiles(paths.root)) return '';
+  // The commit is recorded only if there were rules at the start, so the agent may have deleted them.
+  const mayHaveHadRules = turn.head !== undefined || turn.startedAt === 0;
+  if (mustStop || !(mayHaveHadRules || hasRuleFiles(paths.root))) return '';
   const { findTurnViolations } = await import('./turn-violations');
-  const { violations, fingerprints } = await findTurnViolations(paths.root, turn);
-  if (violations.length === 0) return '';
+  const { violations, weakenedRules, fingerprints } = await findTurnViolations(paths.root, turn);
+  if (violations.length + weakenedRules.length === 0) return '';
   state.turn = { ...turn, known: fingerprints, status: 'sent-back' };
-  return formatStopMessage(violations);
+  return (violations.length === 0 ? '' : formatStopMessage(violations)) + formatWeakeningMessage(weakenedRules);
 }

@@ -3,6 +3,7 @@ import { groupBy } from '../base/group-by';
 import { utf8Length } from '../entry/entry';
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
 import type { RuleViolation } from '../rules/check';
+import { WEAKENING_HEAD } from './weakening-message';
 
 type FileViolation = RuleViolation & { readonly file: string };
 
@@ -47,4 +48,5 @@ export function formatStopMessage(violations: readonly FileViolation[]): string 
   return `${HEAD} ${ADVICE}\n${wrapInFence(parts.join('\n\n'))}\n${more}`;
 }
 
-export const isStopMessage = (prompt: string): boolean => prompt.includes(`${HEAD} Fix these violations`);
+export const isStopMessage = (prompt: string): boolean =>
+  prompt.includes(`${HEAD} Fix these violations`) || prompt.includes(WEAKENING_HEAD);
