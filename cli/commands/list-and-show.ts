@@ -1,6 +1,8 @@
 /** `ctx list` and `ctx show`: print local and received entries. */
 import path from 'node:path';
 import type { Command } from 'commander';
+import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
+import { describeUnreadEntryFiles } from '../../core/client/project/entry-files';
 import { requireReadableProject } from '../../core/client/query/reader-project';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { resolveTitles } from '../../core/client/query/reference-titles';
@@ -14,6 +16,7 @@ import { addSourceOptions, type BrowseOptions, parseKind } from '../common/entry
 import { formatEntryLines, toEntryJson } from '../common/entry-output';
 import {
   addCommand,
+  createNoticePrinter,
   printResult,
   formatJsonOutput,
   type JsonFlag,
@@ -38,6 +41,15 @@ async function addProjectRules(
   return withUnlistedRules(shared, rules, local === true);
 }
 
+/** Warns about entry files that were copied with their ID, or moved to a folder that isn't read. */
+function warnAboutEntryFiles(entries: readonly ProjectEntry[], context: Context): void {
+  const copies = findDuplicateIds(entries.filter(({ source }) => source === 'local'));
+  const messages = [...copies.map(describeDuplicateId), ...describeUnreadEntryFiles(requireCurrentProject(context))];
+  const [first, ...more] = messages;
+  const rest = more.length === 0 ? '' : ` (and ${more.length} more: run "ctx doctor")`;
+  if (first !== undefined) createNoticePrinter(context.io)(first + rest);
+}
+
 async function list(kind: EntryKind | undefined, options: BrowseOptions, { io }: Context): Promise<void> {
   const warnings: string[] = [];
   const stderr = (text: string): void => {
@@ -51,6 +63,7 @@ async function list(kind: EntryKind | undefined, options: BrowseOptions, { io }:
   const matching = entries.filter((entry) => entry.kind === (kind ?? entry.kind));
   const found = kind === 'rule' ? await addProjectRules(matching, options, context) : matching;
   if (options.hub === true) await warnIfNeverConnected(requireCurrentProject(context), context.io);
+  else warnAboutEntryFiles(entries, context);
   if (options.json === true) io.stdout(formatJsonOutput('entries', { entries: found.map(toEntryJson) }));
   else {
     io.stdout(formatEntryLines(found, types.length > 1).join(''));

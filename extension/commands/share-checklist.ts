@@ -41,8 +41,8 @@ interface Checklist {
 /** Saves the project's entries first, so that the shared text is the text on the screen. */
 async function loadShareable({ rules }: App, project: Project): ReturnType<typeof findUnsharedEntries> {
   await saveContextFiles(project);
-  const { entries, contested } = await rules.findUnshared(project);
-  return { entries: entries.filter(({ state }) => state !== 'draft'), contested };
+  const { entries, ...held } = await rules.findUnshared(project);
+  return { entries: entries.filter(({ state }) => state !== 'draft'), ...held };
 }
 
 function toHeading({ kind, state }: UnsharedEntry): string {
@@ -100,12 +100,16 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
     entries.filter(includes).map((entry) => ({ project, entry })),
   );
   const blocked = found.flatMap(({ contested }) => contested).filter(({ id }) => includes({ id, state: 'edited' }));
+  const [conflict, ...more] = found.flatMap(({ conflicts }) => conflicts);
+  if (conflict !== undefined) {
+    void showWarning(more.length === 0 ? conflict : `${conflict} Run "ctx status" to see ${more.length} more.`);
+  }
   if (blocked.length > 0) {
     const titles = blocked.map(({ title }) => `"${toPlainTitle(title)}"`).join(', ');
     void showWarning(
       `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. Merge or rebase first, or share an entry from its file to overwrite that version.`,
     );
-  } else if (choices.length === 0 && ifEmpty !== undefined) showSuccess(ifEmpty);
+  } else if (choices.length === 0 && conflict === undefined && ifEmpty !== undefined) showSuccess(ifEmpty);
   if (choices.length === 0) return;
   for (const [project, picked] of groupBy(await pickEntries(choices, checklist), (choice) => choice.project)) {
     const entries = picked.map(({ entry }) => entry);

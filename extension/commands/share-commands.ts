@@ -4,7 +4,12 @@ import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { findSimilarEntries } from '../../core/client/query/entry-search';
 import { prepareFileForDraft } from '../../core/client/project/context-file';
-import { readLocalEntries, setLocalMetadata } from '../../core/client/project/local-entries';
+import {
+  getLocalId,
+  readLocalEntries,
+  requireShareable,
+  setLocalMetadata,
+} from '../../core/client/project/local-entries';
 import { checkDraftStructure, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { insertEntry } from '../../core/markdown/insert';
@@ -174,6 +179,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   if (entry === undefined) return showInfo('There is no entry at the cursor.');
   const missing = listUnfilledFields(entry).join(', ');
   if (missing !== '') return showInfo(`Fill in these fields before sharing: ${missing}.`);
+  await requireShareable(project.paths, project.origin, getLocalId(entry, project.origin));
   return shareEntryOf(app.sharing, project, entry);
 }
 

@@ -32,6 +32,8 @@ interface UnsharedChanges {
   readonly entries: readonly UnsharedEntry[];
   /** Edited entries that aren't based on the newest shared version. */
   readonly contested: readonly NamedEntry[];
+  /** Messages about entries that can't be shared, such as a copy that still has the original's ID. */
+  readonly conflicts: readonly string[];
 }
 
 /** Lists what must be filled in before an entry can be shared. An imported record keeps the fields it came with. */
@@ -91,5 +93,5 @@ export async function findUnsharedEntries(folder: HubFolder, project: string): P
     ...changed.map((entry) => describe(entry, entry.next, 'edited')),
     ...unshared.flatMap((entry) => (entry.merged === undefined ? [] : describe(entry, entry.merged, 'new'))),
   ];
-  return { entries, contested };
+  return { entries, contested, conflicts: entryChanges.conflicts };
 }

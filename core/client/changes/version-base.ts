@@ -18,7 +18,7 @@ import {
   listStashCommits,
   readBranchHistory,
 } from '../publish/branch-history';
-import { readLocalEntries } from '../project/local-entries';
+import { requireShareable } from '../project/local-entries';
 import { readProjectName } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { findProjectCache } from '../cache/project-cache';
@@ -227,11 +227,8 @@ export async function resolveCurrentVersion(
   checkPublishedEntry(entry);
   const versions = await readVersions(folder);
   const project = await readProjectName(folder.project, folder.env, () => undefined);
-  if (versions.has(entry.id)) {
-    // The text may be that of a copy, which must not replace the original.
-    const { blocker } = (await readLocalEntries(folder.project, project)).find(({ id }) => id === entry.id) ?? {};
-    if (blocker !== undefined) throw blocker;
-  }
+  // The text may be that of a copy, which must not replace the original.
+  if (versions.has(entry.id)) await requireShareable(folder.project, project, entry.id);
   if (replace) return toVersionedEntry(entry, versions, true);
   return new VersionHistory(folder, project).nextVersion(entry, versions, before);
 }

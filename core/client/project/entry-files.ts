@@ -85,12 +85,15 @@ const isTextFileName = (name: string): boolean => isEntryFileName(name) || /^[^.
 
 /** Returns a warning for each file in `.context/entries` that looks like an entry file but isn't read. */
 export function describeUnreadEntryFiles(paths: ProjectPaths): readonly string[] {
+  withFileErrors('read', paths.entriesDir, () => refuseLinkedFolder(paths.entriesDir));
   // Compare real paths, because the file system may ignore the case of a folder's name.
   const resolve = (file: string): string => (fs.existsSync(file) ? fs.realpathSync.native(file) : file);
-  const read = new Set(ENTRY_TYPES.flatMap((type) => listEntryFiles(paths, type)).map(resolve));
+  const read = ENTRY_TYPES.map((type) => resolve(paths.entryFolders[type]) + path.sep);
+  const isRead = (file: string): boolean =>
+    isEntryFileName(path.basename(file)) && read.some((folder) => file.startsWith(folder));
   const folders = ENTRY_TYPES.map((type) => path.basename(paths.entryFolders[type])).join(', ');
-  return listFiles(paths.entriesDir, isTextFileName)
-    .filter((file) => !read.has(resolve(file)))
+  return listFiles(resolve(paths.entriesDir), isTextFileName)
+    .filter((file) => !isRead(file))
     .map((file) => `${file} is not read. An entry file must end in .md and be in one of these folders: ${folders}.`);
 }
 

@@ -61,6 +61,12 @@ function withDuplicatesBlocked(entries: readonly LocalEntry[]): LocalEntry[] {
   });
 }
 
+/** @throws HubError `bad_data` if the entry with this ID has a {@link LocalEntry.blocker} */
+export async function requireShareable(paths: ProjectPaths, project: string, id: string): Promise<void> {
+  const { blocker } = (await readLocalEntries(paths, project)).find((local) => local.id === id) ?? {};
+  if (blocker !== undefined) throw blocker;
+}
+
 /** @throws HubError `bad_data` if the entry has a {@link LocalEntry.blocker} */
 export function toPublishedEntry({ entry, id, blocker }: LocalEntry, now: Date): PublishedEntry {
   if (blocker !== undefined) throw blocker;

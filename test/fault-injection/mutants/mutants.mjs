@@ -671,7 +671,7 @@ export const mutants = [
   })),
   ...[
     ['a copy replaces the original', 'by a copy', 'readLocalEntries', 'withDuplicatesBlocked(found)', 'found'],
-    ['the editor shares a copy', 'by a copy', 'resolveCurrentVersion', 'blocker !== undefined', 'false'],
+    ['the editor shares a copy', 'by a copy', 'resolveCurrentVersion', 'versions.has(entry.id)', 'false'],
     ['a moved entry is retired', 'when moved, with an', 'findLocalChanges', '!movedIds.has(id)', 'true'],
   ].map(([name, grep, ...edit]) => ({
     name: `entry files: ${name}`,

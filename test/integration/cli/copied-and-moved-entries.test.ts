@@ -60,7 +60,13 @@ describe('a shared entry file', () => {
     const { id = '', timestamp = '' } = shared.find(({ content }) => content.includes(TITLE)) ?? {};
     for (const name of ['entries/learnings/mail.md', 'entries/decisions/mail.md']) {
       const copy = write(project, `.context/${name}`, text);
-      for (const words of [['doctor'], ['status'], ['share', '--changed'], ['share', '--id', id, '--replace']]) {
+      for (const words of [
+        ['doctor'],
+        ['list'],
+        ['status'],
+        ['share', '--changed'],
+        ['share', '--id', id, '--replace'],
+      ]) {
         const { stdout, stderr } = await project.ctx(words);
         assert.match(stdout + stderr, /mail\.md.* the same ID/, words.join(' '));
       }
@@ -106,9 +112,10 @@ describe('a shared entry file', () => {
     });
   }
 
-  it('is named by doctor and the job if it is in a folder that ctx does not read', async () => {
+  it('is named by list, doctor and the job if it is in a folder that ctx does not read', async () => {
     const { project, file, merge } = await setUp();
     write(project, '.context/entries/payments/new.md', fs.readFileSync(file, 'utf8').replace(/<!--.*-->/, ''));
+    assert.match((await project.ctx(['list'])).stderr, /payments.new\.md is not read/);
     assert.match((await project.ctx(['doctor'])).stdout, /payments.new\.md is not read/);
     assert.match(succeeded(await merge()).stderr, /payments.new\.md is not read/);
   });

@@ -124,6 +124,21 @@ describe('capturing and sharing entries', () => {
     await unsharedRows('draft: [What needs to be done?]');
   });
 
+  it("doesn't share a copied entry that still has the original's ID", async () => {
+    const copy = path.join(paths.entryFolders.decision, 'copy.md');
+    fs.mkdirSync(paths.entryFolders.decision, { recursive: true });
+    fs.writeFileSync(copy, fs.readFileSync(paths.files.decision, 'utf8').replace('Book in cents', 'Queue all mail'));
+    const before = sharedTitles();
+    try {
+      await show(copy);
+      await runAndAnswer('acceptSelectedQuickOpenItem', 'publishChanged');
+      assert.deepEqual(sharedTitles(), before);
+    } finally {
+      await vscode.commands.executeCommand('workbench.action.closeActiveEditor');
+      fs.rmSync(copy);
+    }
+  });
+
   it('shares nothing if the user cancels the prompt about replaced entries', async () => {
     const title = 'Run make lint before you push';
     const { document } = await show(paths.files.convention);
