@@ -1,4 +1,5 @@
 /** The fields that every check has, whatever it looks at. */
+import type { SkipTarget } from './skip';
 
 /** A setting's value as plain data. Every scalar is a string. */
 export type SettingValue = string | readonly SettingValue[] | { readonly [key: string]: SettingValue };
@@ -18,6 +19,8 @@ export interface CheckBase extends CheckDefinition {
   readonly pattern: string;
   /** The text to report instead of the rule's title. */
   readonly message?: string | undefined;
+  readonly skip?: readonly SkipTarget[];
+  readonly hasFix?: boolean;
   /** The size of the check's patterns and globs, which counts toward `MAX_TOTAL_RULE_SIZE`. */
   readonly size: number;
 }

@@ -5,12 +5,24 @@ import type { CommitCheck } from './commit-check';
 import type { RuleSetting } from './front-matter';
 import type { PathMatcher } from './globs';
 import type { Pattern, PatternScope } from './patterns';
+import type { FileRegions, SkipReason } from './skip';
+
+/** Replaces part of a line. The offsets are zero-based UTF-16 code units in that line. */
+export interface LineEdit {
+  readonly start: number;
+  readonly end: number;
+  readonly text: string;
+}
 
 /** A match in a line. The line number is one-based, and the offsets are zero-based UTF-16 code units in that line. */
 export interface LineMatch {
   readonly line: number;
   readonly start: number;
   readonly end: number;
+  /** Set if the match doesn't count. */
+  readonly skipped?: SkipReason | undefined;
+  /** The edits that fix the line. */
+  readonly edits?: readonly LineEdit[] | undefined;
 }
 
 /** One version of a file, with normalized line endings. */
@@ -18,6 +30,7 @@ export interface ScannedFile {
   readonly path: string;
   readonly text: string;
   readonly getLines: () => readonly string[];
+  readonly regions: FileRegions;
   /** Finds the first match in each line. The pattern must be one of the check's `linePatterns`. */
   readonly findLineMatches: (pattern: Pattern) => readonly LineMatch[];
   /** Searches the whole text. The pattern must be one of the check's `textPatterns`. */
@@ -30,6 +43,7 @@ export interface WholeFileFinding {
   readonly detail: string;
   /** If set, a violation that the file already had counts as new when this number grows. */
   readonly amount?: number;
+  readonly skipped?: SkipReason | undefined;
 }
 
 /** A check of one file's text. `check.ts` applies ignore comments, and decides which violations are new. */

@@ -3,14 +3,17 @@ import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './agent-b
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
 import { toSingleLine } from '../entry/untrusted-text';
-import type { Check, FileCheck, LineMatch, ScannedFile, WholeFileFinding } from './check-kind';
+import { hasGeneratedCodeHeader } from '../syntax/generated-code';
+import type { Check, FileCheck, LineEdit, LineMatch, ScannedFile, WholeFileFinding } from './check-kind';
 import { normalizeNewlines } from './decode';
+import { listExamplePaths } from './example-paths';
 import { findIgnoreComments, IGNORE_MARKER, type IgnoreComment } from './ignore-comments';
 import { getFileChecks, hasPatterns, refersToRule, type Rule, type RuleProblem } from './model';
 import { type FileFindings, findAddedFindings } from './new-lines';
 import { createIncrementalSearch, createPatternSearch, listLinePatterns, type PatternSearch } from './pattern-search';
 import { createPatternFilter } from './patterns';
 import { getRulesForPath, type RuleSet } from './rule-set';
+import { createFileRegions, type SkipReason } from './skip';
 
 export interface CheckedText {
   /** Relative to the project, with forward slashes. */
@@ -21,6 +24,10 @@ export interface CheckedText {
    * counts as new only if it isn't in any previous version.
    */
   readonly previous?: readonly string[];
+  /** The path of each previous version, if the file was moved. */
+  readonly previousPaths?: readonly string[] | undefined;
+  /** Whether the file has the `linguist-generated` attribute and, unless it is new, also had it before the change. */
+  readonly hasGeneratedAttribute?: boolean | undefined;
 }
 
 interface FindingBase {
@@ -42,6 +49,8 @@ export interface RuleViolation extends FindingBase {
   readonly pattern: string;
   /** The check's message, or else the rule's title. */
   readonly message: string;
+  /** The edits that fix the line. They can overlap if several of the rule's patterns match. */
+  readonly edits?: readonly LineEdit[] | undefined;
 }
 
 export interface RuleIgnore extends FindingBase {
@@ -51,14 +60,18 @@ export interface RuleIgnore extends FindingBase {
   readonly state: 'used' | 'unused' | 'no-reason';
 }
 
+/** How many matching lines, or files for `require`, didn't count. Includes old matches. */
+export type SkipCounts = Readonly<Partial<Record<SkipReason, number>>>;
+
 export interface TextCheck {
   /** The violations in order of appearance, excluding any that are suppressed by an ignore comment. */
   readonly violations: readonly RuleViolation[];
   readonly ignores: readonly RuleIgnore[];
+  readonly skipped?: SkipCounts;
 }
 
-type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean; readonly amount?: number };
-type Scan = FileFindings<Finding>;
+type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean; readonly amount?: number | undefined };
+type Scan = FileFindings<Finding> & { readonly skipped: SkipCounts };
 
 const isIgnore = (finding: RuleViolation | RuleIgnore): finding is RuleIgnore => 'reference' in finding;
 
@@ -86,25 +99,29 @@ export const createFileViolation = (rule: Rule, check: Check, detail: string | u
   isNew: true,
 });
 
-function toFinding(rule: Rule, check: FileCheck, found: LineMatch | WholeFileFinding, file: ScannedFile): Finding {
-  if ('detail' in found) return { ...createFileViolation(rule, check, found.detail), ...found };
-  const { line, start, end } = found;
+function toFinding(rule: Rule, check: FileCheck, found: LineMatch | WholeFileFinding, file: ScannedFile): Finding & RuleViolation {
+  if ('detail' in found) return { ...createFileViolation(rule, check, found.detail), amount: found.amount };
+  const { line, start, end, edits } = found;
   const position = { line, column: start + 1, endColumn: end + 1, lineText: file.getLines()[line - 1] ?? '' };
-  return { ...createFileViolation(rule, check, undefined), ...position };
+  return { ...createFileViolation(rule, check, undefined), ...position, edits };
 }
 
 /** Runs a rule's checks. Each line is reported at most once, for the first check that it violates. */
-function findRuleViolations(rule: Rule, file: ScannedFile): Finding[] {
-  const reported = new Set<number>();
-  return getFileChecks(rule).flatMap((check) =>
-    check.findViolations(file).flatMap((found) => {
-      if ('line' in found) {
-        if (reported.has(found.line)) return [];
-        reported.add(found.line);
-      }
-      return [toFinding(rule, check, found, file)];
-    }),
-  );
+function findRuleViolations(rule: Rule, file: ScannedFile, onSkipped: (reason: SkipReason) => void): Finding[] {
+  const findings = new Map<number | FileCheck, Finding & RuleViolation>();
+  const skipped = new Map<number | FileCheck, SkipReason>();
+  for (const check of getFileChecks(rule)) {
+    for (const found of check.findViolations(file)) {
+      const key = 'line' in found ? found.line : check;
+      const first = findings.get(key);
+      if (found.skipped !== undefined) skipped.set(key, skipped.get(key) ?? found.skipped);
+      else if (first === undefined) findings.set(key, toFinding(rule, check, found, file));
+      else if ('edits' in found && found.edits !== undefined)
+        findings.set(key, { ...first, edits: [...(first.edits ?? []), ...found.edits] });
+    }
+  }
+  for (const [key, reason] of skipped) if (!findings.has(key)) onSkipped(reason);
+  return [...findings.values()];
 }
 
 /** Marks the violations that are suppressed by ignore comments, and adds a finding for each comment. */
@@ -113,10 +130,14 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   const effective = comments.filter(({ reason }) => reason !== '');
   const byLine = groupBy(effective, ({ line }) => line);
   const used = new Set<IgnoreComment>();
+  const violated = new Set(violations.map((finding) => (isIgnore(finding) || finding.detail ? '' : `${finding.line} ${finding.rule.id}`)));
+  // A comment beside a violation allows only that violation, and not one that is later added below it.
+  const listAbove = (line: number, rule: Rule): readonly IgnoreComment[] =>
+    (byLine.get(line - 1) ?? []).filter(({ isBesideCode }) => !isBesideCode || !violated.has(`${line - 1} ${rule.id}`));
   const marked = violations.map((finding): Finding => {
     if (isIgnore(finding)) return finding;
     const { detail, line, rule } = finding;
-    const nearby = detail !== undefined ? effective : [line, line - 1].flatMap((number) => byLine.get(number) ?? []);
+    const nearby = detail !== undefined ? effective : [...(byLine.get(line) ?? []), ...listAbove(line, rule)];
     const matching = nearby.filter((comment) => refersToRule(comment.rule, rule));
     for (const comment of matching) used.add(comment);
     return { ...finding, isIgnored: matching.length > 0 };
@@ -136,17 +157,21 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   return [...marked, ...ignores];
 }
 
-function scanText(rules: readonly Rule[], path: string, rawText: string, search: PatternSearch): Scan {
+function scanText(rules: readonly Rule[], path: string, rawText: string, search: PatternSearch, isGenerated: () => boolean): Scan {
   const text = normalizeNewlines(rawText);
   // Split lazily, because most files have no match and never need to be split into lines.
   const getLines = lazy(() => (text === '' ? [] : text.replace(/\n$/, '').split('\n')));
-  const file: ScannedFile = { path, text, getLines, ...search(text, getLines) };
-  let findings = rules.flatMap((rule) => findRuleViolations(rule, file));
+  const regions = createFileRegions(path, text, getLines, isGenerated);
+  const file: ScannedFile = { path, text, getLines, regions, ...search(text, getLines) };
+  const skipped: Partial<Record<SkipReason, number>> = {};
+  const countSkipped = (reason: SkipReason): void => void (skipped[reason] = (skipped[reason] ?? 0) + 1);
+  let findings = rules.flatMap((rule) => findRuleViolations(rule, file, countSkipped));
   if (IGNORE_MARKER.test(text)) findings = applyIgnores(findings, getLines());
-  if (findings.length === 0) return { lines: [], findings };
+  if (findings.length === 0) return { lines: [], findings, skipped };
   const [first, last] = findGeneratedLines(path, getLines());
   return {
     lines: getLines(),
+    skipped,
     findings: findings.filter(({ detail, line }) => detail !== undefined || line < first || line > last),
   };
 }
@@ -192,7 +217,13 @@ function compareScans(rules: readonly Rule[], current: Scan, scanPrevious: () =>
   return {
     violations: findings.flatMap((finding) => (isIgnore(finding) ? [] : [finding])),
     ignores: findings.flatMap((finding) => (isIgnore(finding) && !isProse(finding) ? [finding] : [])),
+    skipped: current.skipped,
   };
+}
+
+/** An existing file that gains a generator's notice is still checked. Otherwise, any change could exempt itself. */
+function isGeneratedCode({ text, previous = [], hasGeneratedAttribute = false }: Omit<CheckedText, 'path'>): boolean {
+  return hasGeneratedAttribute || [text, ...previous].every((version) => hasGeneratedCodeHeader(normalizeNewlines(version)));
 }
 
 /**
@@ -200,13 +231,20 @@ function compareScans(rules: readonly Rule[], current: Scan, scanPrevious: () =>
  * @throws HubError `too_large` if the text has too many matches
  */
 export function checkText(set: RuleSet, file: CheckedText, applicable = getRulesForPath(set, file.path)): TextCheck {
+  const { path, text, previous = [], previousPaths = [] } = file;
   const rules = applicable.filter(hasPatterns);
   const search = createPatternSearch(rules.flatMap(getFileChecks), set.filterPatterns);
-  const scan = (text: string): Scan => scanText(rules, file.path, text, search);
-  return compareScans(rules, scan(file.text), () => (file.previous ?? []).map(scan));
+  const isGenerated = lazy(() => isGeneratedCode(file));
+  return compareScans(rules, scanText(rules, path, text, search, isGenerated), () =>
+    previous.map((version, index) => scanText(rules, previousPaths[index] ?? path, version, search, isGenerated)),
+  );
 }
 
-export type IncrementalCheck = (text: string, previous: readonly string[]) => TextCheck;
+export type IncrementalCheck = (
+  text: string,
+  previous: readonly string[],
+  history?: Pick<CheckedText, 'previousPaths' | 'hasGeneratedAttribute'>,
+) => TextCheck;
 
 /**
  * Returns a function that checks a file while it is being edited. The results are the same as with {@link checkText},
@@ -214,14 +252,21 @@ export type IncrementalCheck = (text: string, previous: readonly string[]) => Te
  */
 export function createIncrementalCheck(set: RuleSet, path: string, applicable: readonly Rule[]): IncrementalCheck {
   const rules = applicable.filter(hasPatterns);
-  const search = createIncrementalSearch(rules.flatMap(getFileChecks), set.filterPatterns);
-  const scan = (text: string): Scan => scanText(rules, path, text, search);
-  let previousScans = new Map<string, Scan>();
-  return (text, previous) =>
-    compareScans(rules, scan(text), () => {
-      previousScans = new Map(previous.map((version) => [version, previousScans.get(version) ?? scan(version)]));
-      return [...previousScans.values()];
+  const checks = rules.flatMap(getFileChecks);
+  const search = createIncrementalSearch(checks, set.filterPatterns);
+  const skipsGenerated = checks.some(({ skip }) => skip?.includes('generated'));
+  let cached: { readonly key: readonly unknown[]; readonly scans: readonly Scan[] } = { key: [], scans: [] };
+  return (text, previous, history = {}) => {
+    const isGenerated = skipsGenerated && isGeneratedCode({ ...history, text, previous });
+    const scan = (version: string, versionPath = path): Scan => scanText(rules, versionPath, version, search, () => isGenerated);
+    const { previousPaths = [] } = history;
+    return compareScans(rules, scan(text), () => {
+      const key = [isGenerated, previousPaths.join('\0'), ...previous];
+      if (key.length !== cached.key.length || key.some((part, index) => part !== cached.key[index]))
+        cached = { key, scans: previous.map((version, index) => scan(version, previousPaths[index])) };
+      return cached.scans;
     });
+  };
 }
 
 /** Explains what is wrong with an ignore comment that is unused or has no reason. */
@@ -236,13 +281,18 @@ export function describeIgnoreProblem({ state, reference }: Pick<RuleIgnore, 'st
 export function checkRuleExamples(rule: Rule): RuleProblem[] {
   const checks = getFileChecks(rule);
   const search = createPatternSearch(checks, createPatternFilter(listLinePatterns(checks)));
-  const breaksRule = (text: string): boolean =>
-    scanText([rule], '', text, search).findings.some((finding) => !isIgnore(finding));
+  const paths = listExamplePaths(rule.globs);
+  // An example has no file name, so it may be written in any of the rule's languages.
+  const canResultIn = (isViolation: boolean, text: string): boolean =>
+    paths.some((path) => {
+      const { findings } = scanText([rule], path, text, search, () => isGeneratedCode({ text }));
+      return findings.some((finding) => !isIgnore(finding)) === isViolation;
+    });
   const { pass, fail, line } = rule.examples;
   return [
-    ...pass.filter(breaksRule).map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),
+    ...pass.filter((text) => !canResultIn(false, text)).map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),
     ...fail
-      .filter((text) => !breaksRule(text))
+      .filter((text) => !canResultIn(true, text))
       .map((text) => `The fail example "${toSingleLine(text, 60)}" doesn't break the rule.`),
   ].map((message) => ({ file: rule.file, line, severity: 'error', message }));
 }

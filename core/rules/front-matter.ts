@@ -5,7 +5,7 @@
 import { parseDocument } from 'yaml';
 import { HubError } from '../base/errors';
 import { expandIndentTabs } from './decode';
-import { splitGlobList } from './globs';
+import { splitGlobList, splitSpacedGlobs } from './globs';
 import { MAX_RULE_PATTERNS } from './limits';
 
 export interface RuleSetting {
@@ -14,6 +14,8 @@ export interface RuleSetting {
   readonly line: number;
   /** The text after the colon, and the continuation lines. */
   readonly lines: readonly string[];
+  /** Set for a list item, whose first line is the text after the dash, with its indentation. */
+  readonly isItem?: boolean;
 }
 
 export interface RuleFrontMatter {
@@ -28,33 +30,87 @@ const SETTING = /^["']?([a-z_][\w-]*)["']?[ \t]*:(.*)$/is;
 /** The maximum nesting depth. The YAML parser is recursive, and no setting needs deep nesting. */
 const MAX_NESTING = 200;
 
-const isDelimiter = (line: string | undefined): boolean => line?.trim() === '---';
-const isBlankOrComment = (line: string): boolean => /^\s*(?:#|$)/.test(line);
+const isDelimiter = (line: string | undefined): boolean => /^-{3,}$/.test(line?.trim() ?? '');
+export const isBlankOrComment = (line: string): boolean => /^\s*(?:#|$)/.test(line);
 
-export function splitRuleFrontMatter(lines: readonly string[]): RuleFrontMatter {
-  const none = { settings: [], strayLines: [], bodyStart: 0 };
-  const start = lines.findIndex((line) => line.trim() !== '');
-  if (!isDelimiter(lines[start])) return none;
-  const end = lines.findIndex((line, index) => index > start && line.trimEnd() === '---');
-  const block = lines.slice(start + 1, end === -1 ? undefined : end).map(expandIndentTabs);
-  const firstLine = block.find((line) => !isBlankOrComment(line)) ?? '';
-  if (end === -1) return SETTING.test(firstLine.trim()) ? { ...none, bodyStart: undefined } : none;
-  // Text between two horizontal rules isn't front matter.
-  if (!block.some((line) => SETTING.test(line.trim())) && block.some((line) => line.trim() !== '')) return none;
+/** The lines of errors in nested settings. */
+const errorLines = new WeakMap<HubError, number>();
 
-  const indent = new RegExp(`^ {0,${Math.max(0, firstLine.search(/\S/))}}`);
+/** Runs a step that reads a setting. If the step throws, {@link getSettingErrorLine} returns the innermost line. */
+export function withSettingLine<T>({ line }: RuleSetting, step: () => T): T {
+  try {
+    return step();
+  } catch (error) {
+    if (error instanceof HubError && !errorLines.has(error)) errorLines.set(error, line);
+    throw error;
+  }
+}
+
+export const getSettingErrorLine = (error: HubError): number | undefined => errorLines.get(error);
+
+/** Splits lines into the settings that are indented like the first one. @param firstLine the number of that line */
+export function splitSettingLines(block: readonly string[], firstLine: number): { settings: RuleSetting[]; strayLines: number[] } {
+  const first = block.find((line) => !isBlankOrComment(line)) ?? '';
+  const indent = new RegExp(`^ {0,${Math.max(0, first.search(/\S/))}}`);
   const settings: { key: string; line: number; lines: string[] }[] = [];
   const strayLines: number[] = [];
   for (const [index, indented] of block.entries()) {
     const text = indented.replace(indent, '');
-    const line = start + index + 2;
+    const line = firstLine + index;
     const [, key, value = ''] = SETTING.exec(text) ?? [];
     const current = settings.at(-1);
     if (key !== undefined) settings.push({ key, line, lines: [value.trim()] });
     else if (current !== undefined && /^(?:[\s#\]}"'-]|$)/.test(text)) current.lines.push(text);
     else if (!isBlankOrComment(text)) strayLines.push(line);
   }
+  return { settings, strayLines };
+}
+
+/** Returns the index of the first line that is neither blank nor in an HTML comment, such as a license header. */
+function skipComments(lines: readonly string[], from: number): number {
+  let isInComment = false;
+  for (let index = from; index < lines.length; index++) {
+    const text = lines[index]?.trim() ?? '';
+    if (isInComment || text.startsWith('<!--')) isInComment = !text.includes('-->');
+    else if (text !== '') return index;
+  }
+  return lines.length;
+}
+
+/**
+ * Reads the block of settings that starts at or after a line. A block in the usual form may contain any settings. In
+ * another form, such as without its opening line, it needs one of `ruleKeys` to set it apart from the rule's text.
+ */
+function readBlock(lines: readonly string[], from: number, ruleKeys: readonly string[]): RuleFrontMatter | undefined {
+  const first = skipComments(lines, from);
+  const hasOpening = isDelimiter(lines[first]);
+  const isUsual = from === 0 && lines[first]?.trim() === '---' && lines.slice(0, first).join('').trim() === '';
+  const start = hasOpening ? first + 1 : first;
+  const end = lines.findIndex((line, index) => index >= start && /^(?:-{3,}|\.{3})$/.test(line.trimEnd()));
+  const block = lines.slice(start, end === -1 ? undefined : end).map(expandIndentTabs);
+  const { settings, strayLines } = splitSettingLines(block, start + 1);
+  const firstLine = block.find((line) => (hasOpening ? !isBlankOrComment(line) : true)) ?? '';
+  const startsWithSetting = SETTING.test(firstLine.trim());
+  if (isUsual) {
+    if (end === -1) return startsWithSetting ? { settings: [], strayLines: [], bodyStart: undefined } : undefined;
+    // Text between two horizontal rules isn't front matter.
+    if (!block.some((line) => SETTING.test(line.trim())) && block.some((line) => line.trim() !== '')) return undefined;
+  } else if (end === -1 || !startsWithSetting || strayLines.length > 0) return undefined;
+  else if (!settings.some(({ key }) => ruleKeys.includes(key))) return undefined;
   return { settings, strayLines, bodyStart: end + 1 };
+}
+
+/** @param ruleKeys the settings that identify front matter in an unusual form */
+export function splitRuleFrontMatter(lines: readonly string[], ruleKeys: readonly string[]): RuleFrontMatter {
+  const first = readBlock(lines, 0, ruleKeys) ?? { settings: [], strayLines: [], bodyStart: 0 };
+  // Cursor puts a block of its own above the front matter of a pasted rule.
+  const second = first.bodyStart ? readBlock(lines, first.bodyStart, [...ruleKeys, 'description']) : undefined;
+  if (second === undefined) return first;
+  const repeated = new Set(second.settings.map(({ key }) => key));
+  const isReplaced = ({ key, lines: value }: RuleSetting): boolean =>
+    repeated.has(key) && (value.every(isBlankOrComment) || key === 'description' || key === 'alwaysApply');
+  const settings = [...first.settings.filter((setting) => !isReplaced(setting)), ...second.settings];
+  return { settings, strayLines: first.strayLines, bodyStart: second.bodyStart };
 }
 
 /**
@@ -134,7 +190,16 @@ function readUnquotedPattern(text: string): string {
   throw new HubError('bad_data', 'Put the pattern in single quotes: YAML reads "#" as the start of a comment.');
 }
 
-/** Reads a list of globs, or globs separated by commas. @throws HubError `bad_data` */
+/** Reads text in which every character counts. @throws HubError `bad_data` */
+export function readSettingString(setting: RuleSetting): string {
+  const [first, ...rest] = getContentLines(setting);
+  const parsed = /^["'|>]/.test(first ?? '') ? readSettingYaml(setting) : undefined;
+  if (typeof parsed === 'string') return parsed.replace(/\n$/, '');
+  if (first !== undefined && rest.length === 0 && !/^[[{]|\s#/.test(first)) return readScalar(first);
+  throw new HubError('bad_data', `Put the value of "${setting.key}" in single quotes.`);
+}
+
+/** Reads a list of globs, or globs separated by commas or spaces. @throws HubError `bad_data` */
 export function readSettingGlobs(setting: RuleSetting): string[] {
   const parsed = readSettingYaml(setting);
   const removeComment = (line: string): string => line.replace(/\s#.*/s, '').trim();
@@ -147,5 +212,5 @@ export function readSettingGlobs(setting: RuleSetting): string[] {
     if (text.includes(': ')) throw new HubError('bad_data', 'Expected a glob or a list of globs.');
     globs = splitGlobList(/^\[(.*)\]$/s.exec(text)?.[1] ?? text).flatMap((glob) => splitGlobList(readScalar(glob)));
   }
-  return globs.filter((glob) => glob !== '');
+  return globs.flatMap(splitSpacedGlobs).filter((glob) => glob !== '');
 }

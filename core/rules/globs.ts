@@ -53,6 +53,28 @@ export function splitGlobList(list: string): string[] {
   return [...globs, list.slice(start)].map((glob) => glob.trim());
 }
 
+/**
+ * Splits `*.ts *.tsx` and `src/; docs/` where a glob has clearly ended. Other spaces belong to a name, as in
+ * `My Notes/*.md`.
+ */
+export function splitSpacedGlobs(text: string): string[] {
+  if (text.length > MAX_TOTAL_GLOB_LENGTH) return [text];
+  const [first = '', ...rest] = text.split(/([\s;|]+)/);
+  const globs = [first];
+  for (let index = 0; index < rest.length; index += 2) {
+    const [last = '', separator = '', next = ''] = [globs.pop(), rest[index], rest[index + 1]];
+    const isInBrackets = /[[{][^\]}]*$/.test(last.slice(-MAX_GLOB_LENGTH));
+    const hasEnded = /(?:\*\*|\/|\})$/.test(last) || (last.includes('*') && /\.\w+$/.test(last));
+    const startsGlob = separator.includes('\n') || /^(?:!|\*\*\/)/.test(next);
+    globs.push(...(!isInBrackets && (hasEnded || startsGlob) ? [last, next] : [last + separator + next]));
+  }
+  return globs;
+}
+
+/** Whether a glob with a space in it looks like two globs, such as `Dockerfile *.yml` or `src/a.ts src/b.ts`. */
+export const mayBeTwoGlobs = (glob: string): boolean =>
+  /\/\* [^ *]*\/|[^*\\] \*\.|\.[a-z]{1,4} [\w.-]+(?:\/|\.\w+$)|^[a-z]+(?: [a-z]+)+$/.test(glob.slice(0, MAX_GLOB_LENGTH));
+
 /** Finds the first outermost pair of braces, and returns one glob for each of its alternatives. */
 function expandFirstBraces(glob: string): string[] | undefined {
   let depth = 0;

@@ -13,6 +13,8 @@ export interface IgnoreComment {
   /** The zero-based range of the marker and the rule names in the line. */
   readonly start: number;
   readonly end: number;
+  /** Whether the line has code as well as the comment. */
+  readonly isBesideCode: boolean;
 }
 
 export const IGNORE_MARKER = /ctx-ignore/i;
@@ -26,9 +28,11 @@ export function findIgnoreComments(lines: readonly string[]): IgnoreComment[] {
     const start = text.search(IGNORE_MARKER);
     const [, names, rest = ''] = (start === -1 ? null : COMMENT.exec(text.slice(start))) ?? [];
     if (names === undefined) return [];
-    const reason = (rest.split(COMMENT_END, 1)[0] ?? '').trim();
+    const [comment = ''] = rest.split(COMMENT_END, 1);
+    const reason = comment.trim();
+    const isBesideCode = /[\p{L}\p{N}]/u.test(text.slice(0, start).replace(/\brem\b/i, '') + rest.slice(comment.length));
     const end = text.indexOf(names, start + IGNORE_MARKER.source.length) + names.length;
     const rules = names.split(',').map((id) => id.split('/').map(toRuleName).join('/'));
-    return rules.map((rule) => ({ rule, reason, line: index + 1, start, end }));
+    return rules.map((rule) => ({ rule, reason, line: index + 1, start, end, isBesideCode }));
   });
 }

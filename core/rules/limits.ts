@@ -20,6 +20,9 @@ export const MAX_PATTERN_LENGTH = 1000;
  */
 export const MAX_PATTERN_SIZE = 2000;
 
+/** The maximum length of a match that can be fixed, and of its replacement. */
+export const MAX_FIX_LENGTH = 10_000;
+
 /** The maximum number of globs per rule or exception, after brace expansion. */
 export const MAX_GLOBS = 200;
 export const MAX_GLOB_LENGTH = 500;

@@ -1,4 +1,5 @@
 /** The rule model, shared by the parsers, the checker and all other code that uses rules. */
+import type { CheckDefinition } from './check-base';
 import type { Check, FileCheck } from './check-kind';
 import type { PathMatcher } from './globs';
 import { MAX_RULE_NAME_LENGTH } from './limits';
@@ -34,6 +35,8 @@ export interface Rule {
   /** Whether the rule's scope includes a path. Ignores the project's exceptions. */
   readonly matchesPath: PathMatcher;
   readonly checks: readonly Check[];
+  /** The settings that this version doesn't know. They are shared and pinned, so that a later version can use them. */
+  readonly otherSettings: readonly CheckDefinition[];
   readonly severity: RuleSeverity;
   readonly examples: RuleExamples & { readonly line: number };
   /** Where the rule is defined, relative to the project. */

@@ -17,6 +17,8 @@ export interface Pattern extends Regex {
    * combined automaton.
    */
   readonly isSimple: boolean;
+  /** Set if the pattern is valid, but probably doesn't do what its author expects. */
+  readonly warning: string | undefined;
 }
 
 /** Whether a pattern is matched against one line at a time, or against a whole text. */
@@ -87,14 +89,39 @@ function explainSyntaxError(error: RE2JSException, source: string): string {
   return toSingleLine(error.message.replace('error parsing regexp: ', '').replace('`(?m)', '`'));
 }
 
+/** A pattern between slashes, as JavaScript writes it. */
+const SLASHED_PATTERN = /^\/((?:[^/\\]|\\.)+)\/([gimsux]{0,4})$/s;
+/** The flags that show that the slashes are delimiters. `/assets/img` and `/internal/` may well be paths. */
+const CLEAR_FLAGS = ['i', 'g', 'm', 'gi', 'ig', 'gm', 'im', 'gim'];
+
+function removeDelimiters(written: string): string {
+  const [, body, flags = ''] = SLASHED_PATTERN.exec(written) ?? [];
+  if (body === undefined || !CLEAR_FLAGS.includes(flags)) return written;
+  return flags.includes('i') ? `(?i)${body}` : body;
+}
+
+function findWarning(source: string, tokens: readonly string[], setting: string, scope: PatternScope): string | undefined {
+  const subject = `The ${setting} pattern "${toSingleLine(source, 60)}"`;
+  const [, body = '', flags] = SLASHED_PATTERN.exec(source) ?? [];
+  if (flags === '' || (flags !== undefined && /\W/.test(body)))
+    return `${subject} also matches its slashes. Remove them, or start it with \\/ if you mean a slash.`;
+  if (tokens.some((token) => token === '\\r' || token === '\r'))
+    return `${subject} contains \\r, which never matches, because ctx reads every line ending as \\n.`;
+  const spansLines = /(?<!\\)\(\?[imU]*s[imU-]*[:)]|\[\\s\\S\]|\[\\S\\s\]|(?<![\\^])\\x0a/i.test(source);
+  return scope === 'line' && spansLines
+    ? `${subject} can't span lines, because ${setting} matches one line at a time.`
+    : undefined;
+}
+
 /**
  * Compiles a pattern.
  * @throws HubError `bad_data` if the pattern is invalid, too large, or unsuitable for its setting
  */
-export function compilePattern(source: string, setting: string, scope: PatternScope = 'line'): Pattern {
+export function compilePattern(written: string, setting: string, scope: PatternScope = 'line'): Pattern {
   const invalid = (reason: string): HubError =>
-    new HubError('bad_data', `Invalid ${setting} pattern "${toSingleLine(source, 60)}": ${reason}.`);
-  if (source.length > MAX_PATTERN_LENGTH) throw invalid(`it is longer than ${MAX_PATTERN_LENGTH} characters`);
+    new HubError('bad_data', `Invalid ${setting} pattern "${toSingleLine(written, 60)}": ${reason}.`);
+  if (written.length > MAX_PATTERN_LENGTH) throw invalid(`it is longer than ${MAX_PATTERN_LENGTH} characters`);
+  const source = removeDelimiters(written);
   const tokens: readonly string[] = source.match(TOKEN) ?? [];
   const expandedSize = estimateSize(tokens);
   if (expandedSize > MAX_PATTERN_SIZE) {
@@ -116,6 +143,7 @@ export function compilePattern(source: string, setting: string, scope: PatternSc
     ...regex,
     source,
     size,
+    warning: findWarning(source, tokens, setting, scope),
     hasTextAnchors: /\\[Az]|-[isU]{0,3}m/.test(source),
     isSimple: !tokens.some((token) => /^(?:\.|\{\d|\[\^|\\[DPSW])/.test(token)),
   };

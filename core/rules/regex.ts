@@ -7,10 +7,20 @@ import { MAX_REGEX_CACHE_BYTES } from './limits';
 
 type Automaton = ReturnType<RE2JS['re2']>['lazyDFA'];
 
+export interface RegexMatch {
+  readonly start: number;
+  readonly end: number;
+  /** Returns a group's text, which is empty if the group didn't take part in the match. */
+  readonly getGroup: ((group: number | string) => string) | undefined;
+}
+
 export interface Regex {
   readonly test: (text: string) => boolean;
   /** Finds the first match only, because finding all matches takes quadratic time even with RE2. */
   readonly find: (text: string) => { readonly start: number; readonly end: number } | undefined;
+  /** Finds the first match that starts at or after an offset. Anchors still see the text before that offset. */
+  readonly findFrom: (text: string, offset: number) => RegexMatch | undefined;
+  readonly describeGroups: () => { readonly count: number; readonly names: readonly string[] };
 }
 
 /** The automata that have cached states. The references are weak, so that unloaded rules can be garbage collected. */
@@ -52,5 +62,11 @@ export function compileRegex(source: string, flags: number): Regex {
       const matcher = regex.matcher(text);
       return matcher.find() ? { start: matcher.start(), end: matcher.end() } : undefined;
     },
+    findFrom: (text, offset) => {
+      const matcher = regex.matcher(text);
+      if (offset > text.length || !matcher.find(offset)) return undefined;
+      return { start: matcher.start(), end: matcher.end(), getGroup: (group) => matcher.group(group) ?? '' };
+    },
+    describeGroups: () => ({ count: regex.groupCount(), names: Object.keys(regex.namedGroups()) }),
   };
 }

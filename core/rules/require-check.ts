@@ -1,24 +1,44 @@
 /** `require`: a pattern that each file must contain. */
-import type { CheckKind, FileCheck } from './check-kind';
-import { readSettingPatterns } from './front-matter';
-import type { Pattern } from './patterns';
+import { HubError } from '../base/errors';
+import type { CheckKind, FileCheck, ScannedFile, WholeFileFinding } from './check-kind';
+import { withSettingLine } from './front-matter';
+import {
+  describePatternCheck,
+  hasUnskippedMatch,
+  meetsCondition,
+  type PatternSettings,
+  readPatternSettings,
+} from './pattern-settings';
 
-const createCheck = (pattern: Pattern): FileCheck => ({
-  subject: 'file',
-  kind: 'require',
-  value: pattern.source,
-  description: `Requires: ${pattern.source}`,
-  pattern: pattern.source,
-  size: pattern.size,
-  textPatterns: [pattern],
-  findViolations: (file) =>
-    file.contains(pattern) ? [] : [{ detail: `Nothing in this file matches: ${pattern.source}` }],
-});
+function findMissing(file: ScannedFile, settings: PatternSettings): WholeFileFinding[] {
+  const { pattern, unless, skip } = settings;
+  const fileReason = file.regions.skipsFile(skip);
+  const inFile = fileReason === undefined ? settings : { ...settings, skip: [] };
+  if (!meetsCondition(file, inFile) || hasUnskippedMatch(file, pattern, inFile.skip)) return [];
+  const skipped = fileReason ?? (unless.some(file.contains) ? 'unless' : undefined);
+  const where = file.contains(pattern) ? ` (not counting ${skip.join(', ')})` : '';
+  return [{ detail: `Nothing in this file matches: ${pattern.source}${where}`, skipped }];
+}
+
+function createCheck(settings: PatternSettings): FileCheck {
+  const { pattern, when, unless, fix } = settings;
+  if (fix !== undefined) {
+    withSettingLine(fix, () => {
+      throw new HubError('bad_data', 'Only forbid can have a fix.');
+    });
+  }
+  return {
+    subject: 'file',
+    kind: 'require',
+    ...describePatternCheck('Requires', settings),
+    textPatterns: [pattern, ...when, ...unless],
+    findViolations: (file) => findMissing(file, settings),
+  };
+}
 
 export const REQUIRE_KIND: CheckKind = {
   name: 'require',
   summary: 'An RE2 pattern that each file must contain.',
   snippet: "'${1:pattern}'",
-  read: (setting, { compilePattern }) =>
-    readSettingPatterns(setting).map((source) => createCheck(compilePattern(source, 'require', 'text'))),
+  read: (setting, compiler) => readPatternSettings(setting, compiler, 'text').map(createCheck),
 };

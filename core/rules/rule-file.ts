@@ -1,17 +1,19 @@
 /** Parses rule files in the ctx, Cursor, GitHub Copilot and Claude Code formats. */
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
-import type { CheckCompiler } from './check-kind';
+import type { CheckDefinition, SettingValue } from './check-base';
+import type { Check, CheckCompiler, CheckKind } from './check-kind';
 import { CHECK_KINDS } from './check-kinds';
 import { normalizeNewlines } from './decode';
 import {
+  getSettingErrorLine,
   readSettingGlobs,
   readSettingText,
   readSettingYaml,
   type RuleSetting,
   splitRuleFrontMatter,
 } from './front-matter';
-import { compileGlobs, measureGlobs, prefixGlob } from './globs';
+import { compileGlobs, mayBeTwoGlobs, measureGlobs, prefixGlob } from './globs';
 import {
   MAX_FRONT_MATTER_LENGTH,
   MAX_PATTERN_SIZE,
@@ -19,17 +21,20 @@ import {
   MAX_RULE_NAME_LENGTH,
   MAX_RULE_TITLE_LENGTH,
 } from './limits';
+import { normalizeSettingKey } from './misspellings';
 import {
   hasChecks,
   isRuleName,
   type Rule,
   type RuleExamples,
   type RuleProblem,
+  RULES_DIR,
   type RuleScope,
   type RuleSeverity,
   toRuleName,
 } from './model';
 import { compilePattern, type Pattern } from './patterns';
+import { CHECK_KEYS, EXCLUDE_KEYS, findMisplacedSetting, findUnknownSettings, GLOB_KEYS, isKnownSetting, RULE_KEYS } from './unknown-settings';
 
 export interface RuleLocation {
   /** The path to show in messages. The file's extension and folder also determine the rule's default scope. */
@@ -55,9 +60,6 @@ export interface ParsedRuleFile {
 }
 
 const RULE_EXTENSION = /(?:\.instructions)?\.(?:mdc|md|markdown)$/i;
-const GLOB_KEYS = ['globs', 'glob', 'applyto', 'paths'];
-const CHECK_KEYS = CHECK_KINDS.map(({ name }) => name);
-const KNOWN_KEYS = ['globs', 'applyTo', 'paths', 'alwaysApply', ...CHECK_KEYS, 'severity', 'examples'];
 const MATCH_ALL_GLOBS = ['*', '**', '**/*', '**/**'];
 const EXAMPLES_FORMAT = "Expected { pass: ['…'], fail: ['…'] }.";
 
@@ -68,17 +70,6 @@ const EXAMPLES_FORMAT = "Expected { pass: ['…'], fail: ['…'] }.";
 export function getRuleNameFromPath(path: string): string | undefined {
   if (!RULE_EXTENSION.test(path)) return undefined;
   return toRuleName(path.replace(RULE_EXTENSION, '').replace(/\/RULE$/, ''));
-}
-
-const normalizeKey = (key: string): string => key.toLowerCase().replaceAll(/[_-]/g, '');
-
-/** Whether two words differ by a single inserted, deleted or replaced character, or by two swapped characters. */
-function isTypoOf(word: string, known: string): boolean {
-  let start = 0;
-  while (start < word.length && word[start] === known[start]) start++;
-  const [a, b] = [word.slice(start), known.slice(start)];
-  const isSwap = a.startsWith(b.charAt(1) + b.charAt(0)) && a.slice(2) === b.slice(2);
-  return word !== known && (isSwap || a.slice(1) === b || a === b.slice(1) || a.slice(1) === b.slice(1));
 }
 
 function readBoolean(setting: RuleSetting): boolean | undefined {
@@ -112,6 +103,16 @@ function readExamples(setting: RuleSetting): RuleExamples {
   return examples;
 }
 
+/** Reads a setting that this version doesn't know. */
+function readOtherSetting(setting: RuleSetting): CheckDefinition {
+  const toValue = (value: unknown): SettingValue => {
+    if (Array.isArray(value)) return value.map(toValue);
+    if (typeof value !== 'object' || value === null) return typeof value === 'string' ? value : '';
+    return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, toValue(field)]));
+  };
+  return { kind: setting.key, value: toValue(readSettingYaml(setting) ?? readSettingText(setting)) };
+}
+
 /**
  * Whether a rule without globs is loaded only on demand, as it is in Cursor and Copilot. Claude Code and ctx always
  * load rules that have no globs.
@@ -127,12 +128,13 @@ const getOwningFolder = (file: string): string | undefined => /^(.+?)\/\.(?:curs
 function resolveScope(
   { file, source, hasFolderScope = source === undefined }: RuleLocation,
   written: readonly string[],
+  excluded: readonly string[],
   alwaysApply: boolean | undefined,
 ): { readonly scope: RuleScope; readonly globs: readonly string[] } {
   if (written.length === 0 && !(alwaysApply ?? !isOnDemandByDefault(file))) return { scope: 'on-demand', globs: [] };
   const matchesAll =
     written.some((glob) => MATCH_ALL_GLOBS.includes(glob)) && !written.some((glob) => glob.startsWith('!'));
-  const globs = alwaysApply === true || matchesAll ? [] : written;
+  const globs = [...(alwaysApply === true || matchesAll ? [] : written), ...excluded];
   const folder = hasFolderScope ? getOwningFolder(file) : undefined;
   if (folder === undefined) return { scope: globs.length === 0 ? 'always' : 'globs', globs };
   const included = globs.some((glob) => !glob.startsWith('!')) ? [] : ['./**'];
@@ -168,7 +170,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   if (text.length > MAX_RULE_FILE_BYTES) return report(1, `The rule is larger than ${MAX_RULE_FILE_BYTES / 1024} KiB.`);
 
   const lines = normalizeNewlines(text).split(/[\n\r]/);
-  const { settings, strayLines, bodyStart } = splitRuleFrontMatter(lines);
+  const { settings, strayLines, bodyStart } = splitRuleFrontMatter(lines, RULE_KEYS);
   if (bodyStart === undefined) return report(1, 'The front matter has no closing "---" line.');
   const frontMatter = lines.slice(0, bodyStart);
   if (frontMatter.join('\n').length > MAX_FRONT_MATTER_LENGTH) {
@@ -184,31 +186,42 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       const prefix = setting === undefined || error.message.startsWith('Invalid') ? '' : `Invalid ${setting.key}. `;
-      report(setting?.line ?? 1, prefix + error.message);
+      report(getSettingErrorLine(error) ?? setting?.line ?? 1, prefix + error.message);
       return undefined;
     }
   };
-  const findAll = (...keys: string[]): RuleSetting[] => settings.filter(({ key }) => keys.includes(normalizeKey(key)));
+  const findAll = (...keys: string[]): RuleSetting[] => settings.filter(({ key }) => keys.some((name) => name.toLowerCase() === normalizeSettingKey(key)));
   const read = <T>(key: string, reader: (setting: RuleSetting) => T): T | undefined => {
     const [setting, duplicate] = findAll(key);
     if (duplicate !== undefined) report(duplicate.line, `"${duplicate.key}" is set twice.`);
     return setting === undefined ? undefined : attempt(setting, () => reader(setting));
   };
 
-  for (const { key, line } of settings) {
-    const known = KNOWN_KEYS.find((candidate) => isTypoOf(normalizeKey(key), candidate.toLowerCase()));
-    if (known !== undefined && !GLOB_KEYS.includes(normalizeKey(key))) {
-      report(line, `Unknown setting "${key}". Did you mean "${known}"?`, 'warning');
+  const warn = (line: number, message: string): void => void report(line, message, 'warning');
+
+  const isForCtx = file.includes(`${RULES_DIR}/`);
+  const misplaced = findMisplacedSetting(lines, bodyStart);
+  for (const problem of [...findUnknownSettings(settings, isForCtx), ...(misplaced === undefined ? [] : [misplaced])])
+    report(problem.line, problem.message, problem.severity);
+  const readGlobs = (setting: RuleSetting): string[] => {
+    const list = attempt(setting, () => readSettingGlobs(setting)) ?? [];
+    for (const glob of list.filter(mayBeTwoGlobs)) {
+      const advice = 'Separate globs with commas, or write "\\ " for a space in a name.';
+      warn(setting.line, `"${toSingleLine(glob, 60)}" is read as one glob. ${advice}`);
     }
-  }
-  const globSettings = findAll(...GLOB_KEYS);
-  const written = globSettings.flatMap((setting) => attempt(setting, () => readSettingGlobs(setting)) ?? []);
-  const { scope, globs } = resolveScope(location, [...new Set(written)], read('alwaysapply', readBoolean));
+    return list;
+  };
+  const globSettings = findAll(...GLOB_KEYS, ...EXCLUDE_KEYS);
+  const written = findAll(...GLOB_KEYS).flatMap(readGlobs);
+  const excluded = findAll(...EXCLUDE_KEYS).flatMap(readGlobs).map((glob) => `!${glob.replace(/^!/, '')}`);
+  const { scope, globs } = resolveScope(location, [...new Set(written)], excluded, read('alwaysApply', readBoolean));
+  const patternWarnings: string[] = [];
   const compiler: CheckCompiler = {
     compilePattern: (...args) => {
       let pattern: Pattern | undefined;
       try {
         pattern = compilePattern(...args);
+        if (pattern.warning !== undefined) patternWarnings.push(pattern.warning);
         return pattern;
       } finally {
         // Rejecting a pattern can take as long as compiling a pattern of the maximum size.
@@ -223,11 +236,15 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   };
   const matchesPath =
     scope === 'on-demand' ? () => false : attempt(globSettings[0], () => compiler.compileGlobs(globs).matches);
-  const checks = CHECK_KINDS.flatMap(
-    (kind) => read(normalizeKey(kind.name), (setting) => kind.read(setting, compiler)) ?? [],
-  );
+  const readChecks = (kind: CheckKind, setting: RuleSetting): readonly Check[] => {
+    patternWarnings.length = 0;
+    const found = kind.read(setting, compiler);
+    for (const message of patternWarnings) warn(setting.line, message);
+    return found;
+  };
+  const checks = CHECK_KINDS.flatMap((kind) => read(kind.name, (setting) => readChecks(kind, setting)) ?? []);
   // Other tools give `severity` and `examples` different meanings, so read these keys only if the rule has checks.
-  const isChecked = findAll(...CHECK_KEYS.map(normalizeKey)).length > 0;
+  const isChecked = findAll(...CHECK_KEYS).length > 0;
   const severity = (isChecked ? read('severity', readSeverity) : undefined) ?? 'warning';
   const examples = (isChecked ? read('examples', readExamples) : undefined) ?? { pass: [], fail: [] };
   const content = lines.slice(bodyStart).join('\n').trim();
@@ -249,6 +266,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     globs,
     matchesPath,
     checks,
+    otherSettings: settings.filter((setting) => !isKnownSetting(setting)).map(readOtherSetting),
     severity,
     examples: { ...examples, line: firstLine + (findAll('examples')[0]?.line ?? 1) - 1 },
     file,

@@ -1,0 +1,138 @@
+/** Reads the value of `forbid` and `require`: a pattern, a mapping with a pattern and its options, or a list of both. */
+import { HubError } from '../base/errors';
+import { toSingleLine } from '../entry/untrusted-text';
+import type { SettingValue } from './check-base';
+import type { CheckCompiler, ScannedFile } from './check-kind';
+import { readSettingPatterns, readSettingText, readSettingYaml, type RuleSetting, withSettingLine } from './front-matter';
+import { MAX_RULE_PATTERNS, MAX_RULE_TITLE_LENGTH } from './limits';
+import { findTypoOf, normalizeSettingKey } from './misspellings';
+import { splitSettingFields, splitSettingItems } from './nested-settings';
+import type { Pattern, PatternScope } from './patterns';
+import { findUnskippedMatch, SKIP_TARGETS, type SkipTarget } from './skip';
+
+/** The fields of a mapping, in the order in which they are written. */
+export const PATTERN_FIELDS = ['pattern', 'when', 'unless', 'skip', 'message', 'fix'] as const;
+type PatternField = (typeof PATTERN_FIELDS)[number];
+
+export interface PatternSettings {
+  readonly pattern: Pattern;
+  /** The check applies only to files that match one of these, if there are any. */
+  readonly when: readonly Pattern[];
+  readonly unless: readonly Pattern[];
+  readonly skip: readonly SkipTarget[];
+  readonly message: string | undefined;
+  /** Left for the kind to read, because only `forbid` has fixes. */
+  readonly fix: RuleSetting | undefined;
+}
+
+const isField = (key: string): key is PatternField => PATTERN_FIELDS.some((field) => field === key);
+
+/** `TODO: x` is a mapping in YAML, but its author means a pattern. */
+function findMappingFields(item: RuleSetting): readonly RuleSetting[] | undefined {
+  const fields = splitSettingFields(item) ?? [];
+  const isKnown = ({ key }: RuleSetting): boolean =>
+    isField(normalizeSettingKey(key)) || findTypoOf(key, ['pattern']) !== undefined;
+  return fields.length > 1 || fields.some(isKnown) ? fields : undefined;
+}
+
+function indexFields(fields: readonly RuleSetting[]): Partial<Record<PatternField, RuleSetting>> {
+  const byName: Partial<Record<PatternField, RuleSetting>> = {};
+  for (const field of fields) {
+    withSettingLine(field, () => {
+      const name = normalizeSettingKey(field.key);
+      if (!isField(name)) {
+        const known = findTypoOf(name, PATTERN_FIELDS);
+        const advice = known === undefined ? `Expected ${PATTERN_FIELDS.join(', ')}.` : `Did you mean "${known}"?`;
+        throw new HubError('bad_data', `Unknown setting "${toSingleLine(field.key, 60)}". ${advice}`);
+      }
+      if (name in byName) throw new HubError('bad_data', `"${field.key}" is set twice.`);
+      byName[name] = field;
+    });
+  }
+  return byName;
+}
+
+function readSkip(setting: RuleSetting): SkipTarget[] {
+  const words = [readSettingYaml(setting) ?? readSettingText(setting)].flat().join().split(/[\s,]+/);
+  const targets = words.filter(Boolean).map((word) => {
+    const name = word.toLowerCase();
+    const target = SKIP_TARGETS.find((candidate) => candidate === name || candidate === `${name}s`);
+    if (target !== undefined) return target;
+    const expected = `Expected any of ${SKIP_TARGETS.join(', ')}. To exclude paths, add a ! glob to globs.`;
+    throw new HubError('bad_data', `Can't skip "${toSingleLine(word, 60)}". ${expected}`);
+  });
+  return SKIP_TARGETS.filter((target) => targets.includes(target));
+}
+
+/** @param scope how the kind matches `pattern` and `unless` */
+export function readPatternSettings(setting: RuleSetting, compiler: CheckCompiler, scope: PatternScope): PatternSettings[] {
+  const kind = normalizeSettingKey(setting.key);
+  const compile = (field: RuleSetting | undefined, name: string, fieldScope: PatternScope): Pattern[] =>
+    field === undefined
+      ? []
+      : withSettingLine(field, () =>
+          readSettingPatterns(field).map((source) => compiler.compilePattern(source, name, fieldScope)),
+        );
+  const readItem = (item: RuleSetting): PatternSettings[] => {
+    const mapping = findMappingFields(item);
+    const { pattern, when, unless, skip, message, fix } = mapping === undefined ? { pattern: item } : indexFields(mapping);
+    if (pattern === undefined) throw new HubError('bad_data', 'The "pattern" setting is missing.');
+    const options = {
+      when: compile(when, 'when', 'text'),
+      unless: compile(unless, 'unless', scope),
+      skip: skip === undefined ? [] : withSettingLine(skip, () => readSkip(skip)),
+      message: (message && toSingleLine(readSettingText(message), MAX_RULE_TITLE_LENGTH)) || undefined,
+      fix,
+    };
+    return compile(pattern, kind, scope).map((compiled) => ({ ...options, pattern: compiled }));
+  };
+  const items = splitSettingItems(setting) ?? [];
+  const settings: PatternSettings[] = [];
+  for (const item of items.some(findMappingFields) ? items : [setting]) {
+    settings.push(...withSettingLine(item, () => readItem(item)));
+    if (settings.flatMap(({ pattern, when, unless }) => [pattern, ...when, ...unless]).length > 3 * MAX_RULE_PATTERNS)
+      throw new HubError('bad_data', `The limit is ${3 * MAX_RULE_PATTERNS} patterns, including "when" and "unless".`);
+  }
+  if (settings.length > MAX_RULE_PATTERNS) throw new HubError('bad_data', `The limit is ${MAX_RULE_PATTERNS} patterns.`);
+  return settings;
+}
+
+const listSources = (patterns: readonly Pattern[]): string[] => patterns.map(({ source }) => source);
+
+/** Returns the fields that `forbid` and `require` checks have in common. @param verb such as "Forbids" */
+export function describePatternCheck(verb: string, settings: PatternSettings, fix?: string) {
+  const { pattern, when, unless, skip, message } = settings;
+  const toValue = (patterns: readonly Pattern[]): SettingValue =>
+    patterns.length === 1 ? listSources(patterns).join() : listSources(patterns);
+  const options = {
+    ...(when.length > 0 && { when: toValue(when) }),
+    ...(unless.length > 0 && { unless: toValue(unless) }),
+    ...(skip.length > 0 && { skip }),
+    ...(message !== undefined && { message }),
+    ...(fix !== undefined && { fix }),
+  };
+  const notes = [
+    when.length > 0 && `in files that match ${listSources(when).join(' or ')}`,
+    unless.length > 0 && `unless ${listSources(unless).join(' or ')} matches`,
+    skip.length > 0 && `skips ${skip.join(', ')}`,
+    fix !== undefined && (fix === '' ? 'the fix removes it' : `the fix is ${fix}`),
+  ].filter(Boolean);
+  return {
+    value: Object.keys(options).length === 0 ? pattern.source : { pattern: pattern.source, ...options },
+    description: `${verb}: ${pattern.source}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}`,
+    pattern: pattern.source,
+    message,
+    skip,
+    size: [pattern, ...when, ...unless].reduce((sum, { size }) => sum + size, 0),
+  };
+}
+
+/** Whether a file has a match of a pattern outside the skipped spans. */
+export function hasUnskippedMatch(file: ScannedFile, pattern: Pattern, skip: readonly SkipTarget[]): boolean {
+  if (!file.contains(pattern)) return false;
+  const spans = skip.map(file.regions.getSpans).filter((list) => list.length > 0);
+  return spans.length === 0 || typeof findUnskippedMatch(pattern, { text: file.text, offset: 0 }, spans) === 'object';
+}
+
+export const meetsCondition = (file: ScannedFile, { when, skip }: PatternSettings): boolean =>
+  when.length === 0 || when.some((pattern) => hasUnskippedMatch(file, pattern, skip));

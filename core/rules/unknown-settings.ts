@@ -1,0 +1,76 @@
+/** Finds the settings that ctx would otherwise ignore although their author expects them to work. */
+import { CHECK_KINDS } from './check-kinds';
+import type { RuleSetting } from './front-matter';
+import { findTypoOf, normalizeSettingKey } from './misspellings';
+import type { RuleProblem } from './model';
+import { PATTERN_FIELDS } from './pattern-settings';
+
+export const GLOB_KEYS = ['globs', 'glob', 'applyTo', 'paths'];
+export const EXCLUDE_KEYS = ['exclude', 'excludes'];
+export const CHECK_KEYS = CHECK_KINDS.map(({ name }) => name);
+/** The settings that no other kind of Markdown file is likely to have. */
+export const RULE_KEYS = [...GLOB_KEYS, 'alwaysApply', ...CHECK_KEYS];
+const KNOWN_KEYS = [...RULE_KEYS, ...EXCLUDE_KEYS, 'severity', 'examples'];
+
+/** Names that people guess, or know from other tools. */
+const SYNONYMS: Readonly<Record<string, RegExp>> = {
+  globs: /^(?:appliesto|includes?|files|filepatterns?|filematch(?:pattern)?|(?:file|include)(?:globs?|paths?))$/,
+  exclude: /^(?:ignores?|except|excluded|(?:exclude|excluded|ignore|skip)(?:globs?|paths?|files))$/,
+  forbid: /^(?:forbidden|forbid(?:den)?patterns?|patterns?|regexp?|deny|ban|banned|disallow)$/,
+  require: /^(?:required?patterns?|mustcontain|mustmatch)$/,
+  severity: /^level$/,
+};
+/** Ignoring one of these would make a check stricter than it was written. */
+const NARROWING_FIELDS = ['when', 'unless', 'skip'];
+
+type SettingProblem = Omit<RuleProblem, 'file'>;
+
+const hasKey = (keys: readonly string[], key: string): boolean =>
+  keys.some((known) => known.toLowerCase() === normalizeSettingKey(key));
+
+export const isKnownSetting = ({ key }: RuleSetting): boolean => hasKey([...KNOWN_KEYS, 'description', 'title'], key);
+
+/** @param isForCtx false for another tool's rule without checks, whose settings may mean something to that tool */
+export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: boolean): SettingProblem[] {
+  const hasPattern = settings.some(({ key }) => hasKey(['forbid', 'require'], key));
+  const hasCheck = settings.some(({ key }) => hasKey(CHECK_KEYS, key));
+  return settings.flatMap((setting): SettingProblem[] => {
+    const { key, line } = setting;
+    if (isKnownSetting(setting)) return [];
+    if (hasPattern && hasKey(PATTERN_FIELDS, key)) {
+      const message = `"${key}" belongs inside forbid or require. Indent it, next to "pattern: '…'".`;
+      return [{ line, severity: hasKey(NARROWING_FIELDS, key) ? 'error' : 'warning', message }];
+    }
+    if (hasCheck && hasKey(['pass', 'fail'], key))
+      return [{ line, severity: 'warning', message: `"${key}" belongs inside examples. Indent it.` }];
+    const synonym = Object.keys(SYNONYMS).find((name) => SYNONYMS[name]?.test(normalizeSettingKey(key)));
+    const known = findTypoOf(key, KNOWN_KEYS) ?? (isForCtx || hasCheck ? synonym : undefined);
+    return known === undefined
+      ? []
+      : [{ line, severity: 'warning', message: `Unknown setting "${key}". Did you mean "${known}"?` }];
+  });
+}
+
+/**
+ * Finds a setting in a rule's text, such as in front matter that follows the title. Code blocks don't count, unless the
+ * text starts with one.
+ * @param bodyStart the index of the first line after the front matter
+ */
+export function findMisplacedSetting(lines: readonly string[], bodyStart: number): SettingProblem | undefined {
+  const keys = bodyStart === 0 ? RULE_KEYS : CHECK_KEYS;
+  const start = lines.findIndex((text, index) => index >= bodyStart && text.trim() !== '');
+  let isInCode = false;
+  let fences = 0;
+  for (let index = bodyStart; index < lines.length; index++) {
+    const text = lines[index] ?? '';
+    if (/^\s*(?:```|~~~)/.test(text)) {
+      fences++;
+      isInCode = fences % 2 === 1 && (index !== start || bodyStart > 0);
+    }
+    const key = /^(\w+)(?::(?: *$| +(?:["'[{*]|\S+ *$))| ?= ?["'[])/.exec(text)?.[1] ?? '';
+    if (isInCode || !keys.includes(key)) continue;
+    const message = `"${key}" has no effect here. Put settings between two "---" lines at the top of the file.`;
+    return { line: index + 1, severity: 'warning', message };
+  }
+  return undefined;
+}
