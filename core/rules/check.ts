@@ -13,7 +13,7 @@ import { type FileFindings, findAddedFindings } from './new-lines';
 import { createIncrementalSearch, createPatternSearch, listLinePatterns, type PatternSearch } from './pattern-search';
 import { createPatternFilter } from './patterns';
 import { getRulesForPath, type RuleSet } from './rule-set';
-import { createFileRegions, type SkipReason } from './skip';
+import { createFileRegions, type SkipCounts, type SkipReason } from './skip';
 
 export interface CheckedText {
   /** Relative to the project, with forward slashes. */
@@ -59,9 +59,6 @@ export interface RuleIgnore extends FindingBase {
   readonly reason: string;
   readonly state: 'used' | 'unused' | 'no-reason';
 }
-
-/** How many matching lines, or files for `require`, didn't count. Includes old matches. */
-export type SkipCounts = Readonly<Partial<Record<SkipReason, number>>>;
 
 export interface TextCheck {
   /** The violations in order of appearance, excluding any that are suppressed by an ignore comment. */

@@ -7,14 +7,19 @@ import { tryParseJson } from '../base/try-parse-json';
 import { escapeInvisible, escapeLine } from '../entry/untrusted-text';
 import type { RuleSource } from './config';
 import { findConflictMarkerLine, normalizeNewlines } from './decode';
-import { formatRuleFile, toRuleDefinition } from './format-rule';
+import { formatRuleFile, formatRuleSettings, type RuleDefinition, selectLegacyChecks, toRuleDefinition } from './format-rule';
 import { formatGlobs, measureBacktickRun, toCodeSpan } from './inline-markdown';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from './limits';
 import { FOLLOWED_RULES_DIR, type Rule, type RuleProblem } from './model';
-import { parseRuleFile } from './rule-file';
+import { type ParsedRuleFile, parseRuleFile, type RuleLocation } from './rule-file';
 
 const FORMAT_VERSION = '1';
 const CHECKSUM_LENGTH = 16;
+/**
+ * Names the block with all of a rule's settings, for a rule that has any that ctx 0.2.0 can't read. That version sees
+ * only the `ctx-rule` block, which leaves those settings out, so it still lists the rule and never applies too much of it.
+ */
+const SETTINGS_BLOCK = 'rule-settings';
 
 export interface PinnedRule {
   readonly rule: Rule;
@@ -39,15 +44,18 @@ export const getFollowedFile = (source: string): string => `${FOLLOWED_RULES_DIR
 export const describeSourceSettings = ({ git, project, ref, folder, only }: Omit<RuleSource, 'line'>): string =>
   escapeLine(JSON.stringify({ git, project, ref, folder, only: only.length === 0 ? undefined : only.toSorted() }));
 
-/** Formats a rule for pinning and comparison. Trailing spaces are removed, because editors would strip them anyway. */
-export function formatPinnedRule(rule: Rule): string {
+/** Trailing spaces are removed, because editors would strip them anyway. */
+function toPinnedDefinition(rule: Rule): RuleDefinition {
   const lines = escapeInvisible(rule.body).split('\n');
   const body = lines
     .map((line) => line.trimEnd())
     .join('\n')
     .replace(/^\n+/, '');
-  return formatRuleFile({ ...toRuleDefinition(rule), body }).trimEnd();
+  return { ...toRuleDefinition(rule), body };
 }
+
+/** Formats a rule for comparison. */
+export const formatPinnedRule = (rule: Rule): string => formatRuleFile(toPinnedDefinition(rule), rule).trimEnd();
 
 /**
  * Escapes conflict markers with a backslash. A rule may include conflict markers as an example, and those must not be
@@ -73,7 +81,7 @@ function parseBlocks(text: string): (Block & { readonly line: number })[] {
   const lines = text.split('\n');
   for (const [index, line] of lines.entries()) {
     if (open === undefined) {
-      const [, fence, info = ''] = /^(`{3,}|~{3,}) ?(ctx-.*)/.exec(line) ?? [];
+      const [, fence, info = ''] = /^(`{3,}|~{3,}) ?((?:ctx-|rule-settings ).*)/.exec(line) ?? [];
       if (fence !== undefined) open = { fence, info: info.trim(), start: index + 1 };
     } else if (line.trimEnd() === open.fence) {
       blocks.push({ info: open.info, text: lines.slice(open.start, index).join('\n'), line: open.start + 1 });
@@ -91,6 +99,44 @@ function getSectionTitle({ scope, globs }: Rule): string {
   return scope === 'always' ? 'Every change' : 'On demand';
 }
 
+function toRuleBlocks({ rule, entryId }: PinnedRule): Block[] {
+  const definition = toPinnedDefinition(rule);
+  const checks = selectLegacyChecks(definition.checks);
+  const block = {
+    info: ['ctx-rule', rule.name, ...(entryId === undefined ? [] : [entryId])].join(' '),
+    text: escapeMarkers(formatRuleFile({ ...definition, checks }).trimEnd()),
+  };
+  if (checks.length === definition.checks.length && rule.otherSettings.length === 0) return [block];
+  return [block, { info: `${SETTINGS_BLOCK} ${rule.name}`, text: formatRuleSettings(definition, rule).join('\n') }];
+}
+
+const isSettingsBlock = ({ info }: Block): boolean => info.startsWith(`${SETTINGS_BLOCK} `);
+
+/** ctx 0.2.0 doesn't see the settings blocks, so they have a checksum of their own. It is empty if there are none. */
+const computeSettingsChecksum = (blocks: readonly Block[], hash: HexHash): string =>
+  blocks.some(isSettingsBlock) ? computeChecksum([], blocks.filter(isSettingsBlock), hash) : '';
+
+/** @param settings the text of the rule's settings block, which replaces its front matter */
+function parsePinnedRule(text: string, settings: string | undefined, location: RuleLocation): ParsedRuleFile {
+  const parse = (ruleText: string): ParsedRuleFile => {
+    const parsed = parseRuleFile(ruleText, location);
+    // Drop warnings, because only the source's maintainers can fix them.
+    return { ...parsed, problems: parsed.problems.filter(({ severity }) => severity === 'error') };
+  };
+  if (settings === undefined) return parse(text);
+  const bodyStart = text.startsWith('---\n') ? text.indexOf('\n---\n') + '\n---\n'.length : 0;
+  const complete = parse(`---\n${settings}\n---\n${text.slice(bodyStart)}`);
+  if (complete.rule !== undefined) return complete;
+  // The checksum is valid, so a newer version wrote these settings.
+  const basic = parse(text);
+  const message = `Some checks of "${location.name}" are skipped, because they need a newer version of ctx. Upgrade ctx.`;
+  return {
+    rule: basic.rule,
+    problems: [...basic.problems, { file: location.file, line: location.line ?? 1, severity: 'warning', message }],
+    compiledSize: complete.compiledSize + basic.compiledSize,
+  };
+}
+
 const SCOPE_ORDER = { always: 0, globs: 1, 'on-demand': 2 } as const;
 
 export function formatFollowedFile(source: string, pinned: PinnedSource, hash: HexHash): string {
@@ -99,20 +145,22 @@ export function formatFollowedFile(source: string, pinned: PinnedSource, hash: H
       name: rule.name,
       section: getSectionTitle(rule),
       order: `${SCOPE_ORDER[rule.scope]} ${getSectionTitle(rule)}\n${rule.name}`,
-      info: ['ctx-rule', rule.name, ...(entryId === undefined ? [] : [entryId])].join(' '),
-      text: escapeMarkers(formatPinnedRule(rule)),
+      blocks: toRuleBlocks({ rule, entryId }),
     }))
     .sort((a, b) => (a.order < b.order ? -1 : 1));
+  const blocks = items.flatMap((item) => item.blocks);
+  const settingsChecksum = computeSettingsChecksum(blocks, hash);
   const header = [
     `format: ${FORMAT_VERSION}`,
     `source: ${pinned.settings}`,
     `version: ${pinned.version}`,
     `reviewed: ${pinned.reviewed}`,
+    ...(settingsChecksum === '' ? [] : [`settings: ${settingsChecksum}`]),
   ];
-  const checksum = `checksum: ${computeChecksum(header, items, hash)}`;
+  const checksum = `checksum: ${computeChecksum(header, blocks.filter((block) => !isSettingsBlock(block)), hash)}`;
   const sections = [...groupBy(items, ({ section }) => section)].flatMap(([section, rules]) => [
     `## ${section}`,
-    ...rules.flatMap((item) => [`### ${toCodeSpan(`${source}/${item.name}`)}`, formatBlock(item)]),
+    ...rules.flatMap((item) => [`### ${toCodeSpan(`${source}/${item.name}`)}`, ...item.blocks.map(formatBlock)]),
   ]);
   const parts = [
     `# Rules from ${toCodeSpan(source)}`,
@@ -146,27 +194,28 @@ export function parseFollowedFile(source: string, content: string, hash: HexHash
   const conflictLine = findConflictMarkerLine(text);
   if (conflictLine !== undefined) return fail(conflictLine, `This file has a merge conflict. ${repair}`);
 
-  const [first, ...blocks] = parseBlocks(text);
+  const [first, ...allBlocks] = parseBlocks(text);
+  const blocks = allBlocks.filter((block) => !isSettingsBlock(block));
   const header = first?.info === 'ctx-source' ? first.text.split('\n') : [];
   const read = (key: string): string => header.find((line) => line.startsWith(`${key}: `))?.slice(key.length + 2) ?? '';
   if (Number(read('format')) > Number(FORMAT_VERSION)) {
     return { ...fail(first?.line ?? 1, 'A newer version of ctx wrote this file. Upgrade ctx.'), isNewerFormat: true };
   }
   if (blocks.length > MAX_RULES) return fail(1, `The file has more than ${MAX_RULES} rules.`);
-  if (read('checksum') !== computeChecksum(header.slice(0, -1), blocks, hash)) {
+  if (read('checksum') !== computeChecksum(header.slice(0, -1), blocks, hash) || read('settings') !== computeSettingsChecksum(allBlocks, hash)) {
     return fail(1, `This generated file was edited or is incomplete. ${repair}`);
   }
 
   const problems: RuleProblem[] = [];
   const rules: PinnedRule[] = [];
+  const settings = new Map(allBlocks.filter(isSettingsBlock).map((block) => [block.info.split(' ')[1], block.text]));
   let totalSize = 0;
   for (const { info, text: ruleText, line } of blocks) {
     const [, name = '', entryId] = info.split(' ');
-    const parsed = parseRuleFile(unescapeMarkers(ruleText), { file, name, source, line });
+    const parsed = parsePinnedRule(unescapeMarkers(ruleText), settings.get(name), { file, name, source, line });
     totalSize += parsed.compiledSize;
     if (totalSize > MAX_TOTAL_RULE_SIZE) return fail(line, 'The patterns and globs in this file are too large.');
-    // Drop warnings, because only the source's maintainers can fix them.
-    problems.push(...parsed.problems.filter(({ severity }) => severity === 'error'));
+    problems.push(...parsed.problems);
     if (parsed.rule !== undefined) rules.push({ rule: parsed.rule, entryId });
   }
   const pinned = { settings: read('source'), version: read('version'), reviewed: read('reviewed') === 'true', rules };

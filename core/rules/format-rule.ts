@@ -41,6 +41,9 @@ const quote = (text: string): string =>
 
 const isList = (value: SettingValue): value is readonly SettingValue[] => Array.isArray(value);
 
+const isMapping = (value: SettingValue): value is Readonly<Record<string, SettingValue>> =>
+  typeof value !== 'string' && !isList(value);
+
 /** Formats a value on one line. */
 function formatValue(value: SettingValue): string {
   if (typeof value === 'string') return quote(value);
@@ -55,9 +58,7 @@ function formatValue(value: SettingValue): string {
  */
 function formatChecks(kind: string, checks: readonly CheckDefinition[]): string[] {
   const items = checks.map(({ value }) =>
-    typeof value === 'string' || isList(value)
-      ? [formatValue(value)]
-      : Object.entries(value).map(([key, field]) => `${key}: ${formatValue(field)}`),
+    isMapping(value) ? Object.entries(value).map(([key, field]) => `${key}: ${formatValue(field)}`) : [formatValue(value)],
   );
   const [first = []] = items;
   if (items.length > 1) {
@@ -69,22 +70,42 @@ function formatChecks(kind: string, checks: readonly CheckDefinition[]): string[
   return first.length === 1 ? [`${kind}: ${first.join()}`] : [`${kind}:`, ...first.map((line) => `  ${line}`)];
 }
 
+/**
+ * The setting that hides checks from ctx 0.2.0, which rejects a rule if `forbid` or `require` has a mapping. Later
+ * versions read its fields as if they were at the top level.
+ */
+export const CHECKS_KEY = 'checks';
+
+const hasMapping = (checks: readonly CheckDefinition[]): boolean => checks.some(({ value }) => isMapping(value));
+
+/** Selects the checks that ctx 0.2.0 reads in a rule file that this version wrote. */
+export const selectLegacyChecks = (checks: readonly CheckDefinition[]): CheckDefinition[] =>
+  hasMapping(checks) ? [] : checks.filter(({ kind }) => kind === 'forbid' || kind === 'require');
+
+export interface RuleFormatOptions {
+  readonly otherSettings?: Rule['otherSettings'];
+  /** Whether to put the checks under {@link CHECKS_KEY} if ctx 0.2.0 would reject one of them. */
+  readonly hidesMappings?: boolean;
+}
+
 /** Returns the lines of the front matter. */
-export function formatRuleSettings(rule: RuleDefinition): string[] {
+export function formatRuleSettings(rule: RuleDefinition, { otherSettings = [], hidesMappings = false }: RuleFormatOptions = {}): string[] {
   const examples = (['pass', 'fail'] as const)
     .filter((kind) => rule.examples[kind].length > 0)
     .map((kind) => `  ${kind}: ${formatValue(rule.examples[kind])}`);
+  const checks = [...groupBy(rule.checks, ({ kind }) => kind)].flatMap(([kind, ofKind]) => formatChecks(kind, ofKind));
   return [
     ...(rule.scope === 'on-demand' ? ['alwaysApply: false'] : []),
     ...(rule.globs.length > 0 ? [`globs: ${formatValue(rule.globs)}`] : []),
-    ...[...groupBy(rule.checks, ({ kind }) => kind)].flatMap(([kind, checks]) => formatChecks(kind, checks)),
+    ...(hidesMappings && hasMapping(rule.checks) ? [`${CHECKS_KEY}:`, ...checks.map((line) => `  ${line}`)] : checks),
     ...(rule.severity === 'error' ? ['severity: error'] : []),
     ...(examples.length > 0 ? ['examples:', ...examples] : []),
+    ...otherSettings.map(({ kind, value }) => `${kind}: ${formatValue(value)}`),
   ];
 }
 
-export function formatRuleFile(rule: RuleDefinition): string {
-  const settings = formatRuleSettings(rule);
+export function formatRuleFile(rule: RuleDefinition, options?: RuleFormatOptions): string {
+  const settings = formatRuleSettings(rule, options);
   const frontMatter = settings.length > 0 ? [['---', ...settings, '---'].join('\n')] : [];
   return `${[...frontMatter, `# ${rule.title}`, ...(rule.body === '' ? [] : [rule.body])].join('\n\n')}\n`;
 }

@@ -47,6 +47,8 @@ export function splitSettingFields(setting: RuleSetting): RuleSetting[] | undefi
     if (!/^\{\s*["']?pattern["']?\s*:/i.test(lines.join('').trim())) return undefined;
     throw new HubError('bad_data', "Expected { pattern: '…' }, with each value in single quotes.");
   }
+  // A quoted string can look like a quoted name with a value, as in `'fix: x'`.
+  if (/^["']/.test(getInlineValue(setting)) && !/^(["'])[\w-]+\1 *:/.test(getInlineValue(setting))) return undefined;
   if (!isItem && !isBlankOrComment(lines[0] ?? '')) return undefined;
   const { settings, strayLines } = isItem ? splitSettingLines(lines, line) : splitSettingLines(lines.slice(1), line + 1);
   if (settings.length === 0 || getInlineValue(setting).startsWith('-')) return undefined;

@@ -34,7 +34,7 @@ import {
   toRuleName,
 } from './model';
 import { compilePattern, type Pattern } from './patterns';
-import { CHECK_KEYS, EXCLUDE_KEYS, findMisplacedSetting, findUnknownSettings, GLOB_KEYS, isKnownSetting, RULE_KEYS } from './unknown-settings';
+import { CHECK_KEYS, EXCLUDE_KEYS, findMisplacedSetting, findUnknownSettings, GLOB_KEYS, isKnownSetting, RULE_KEYS, unwrapChecks } from './unknown-settings';
 
 export interface RuleLocation {
   /** The path to show in messages. The file's extension and folder also determine the rule's default scope. */
@@ -170,7 +170,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   if (text.length > MAX_RULE_FILE_BYTES) return report(1, `The rule is larger than ${MAX_RULE_FILE_BYTES / 1024} KiB.`);
 
   const lines = normalizeNewlines(text).split(/[\n\r]/);
-  const { settings, strayLines, bodyStart } = splitRuleFrontMatter(lines, RULE_KEYS);
+  const { settings: topLevel, strayLines, bodyStart } = splitRuleFrontMatter(lines, RULE_KEYS);
   if (bodyStart === undefined) return report(1, 'The front matter has no closing "---" line.');
   const frontMatter = lines.slice(0, bodyStart);
   if (frontMatter.join('\n').length > MAX_FRONT_MATTER_LENGTH) {
@@ -190,6 +190,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
       return undefined;
     }
   };
+  const settings = topLevel.flatMap((setting) => attempt(setting, () => unwrapChecks(setting)) ?? []);
   const findAll = (...keys: string[]): RuleSetting[] => settings.filter(({ key }) => keys.some((name) => name.toLowerCase() === normalizeSettingKey(key)));
   const read = <T>(key: string, reader: (setting: RuleSetting) => T): T | undefined => {
     const [setting, duplicate] = findAll(key);

@@ -10,6 +10,15 @@ export type SkipTarget = (typeof SKIP_TARGETS)[number];
 /** Why a match isn't a violation. */
 export type SkipReason = SkipTarget | 'unless';
 
+/** How many matching lines, or files for `require`, didn't count. Includes old matches. */
+export type SkipCounts = Readonly<Partial<Record<SkipReason, number>>>;
+
+export function addSkipCounts(total: SkipCounts, counts: SkipCounts = {}): SkipCounts {
+  const sums = { ...total };
+  for (const reason of Object.keys(counts) as SkipReason[]) sums[reason] = (total[reason] ?? 0) + (counts[reason] ?? 0);
+  return sums;
+}
+
 interface SkippedSpan extends TextSpan {
   readonly reason: SkipTarget;
 }

@@ -1,8 +1,10 @@
 /** Finds the settings that ctx would otherwise ignore although their author expects them to work. */
 import { CHECK_KINDS } from './check-kinds';
+import { CHECKS_KEY } from './format-rule';
 import type { RuleSetting } from './front-matter';
 import { findTypoOf, normalizeSettingKey } from './misspellings';
 import type { RuleProblem } from './model';
+import { splitSettingFields } from './nested-settings';
 import { PATTERN_FIELDS } from './pattern-settings';
 
 export const GLOB_KEYS = ['globs', 'glob', 'applyTo', 'paths'];
@@ -30,6 +32,13 @@ const hasKey = (keys: readonly string[], key: string): boolean =>
 
 export const isKnownSetting = ({ key }: RuleSetting): boolean => hasKey([...KNOWN_KEYS, 'description', 'title'], key);
 
+/** Replaces `checks` with its fields. @throws HubError `bad_data` */
+export function unwrapChecks(setting: RuleSetting): readonly RuleSetting[] {
+  const fields = hasKey([CHECKS_KEY], setting.key) ? (splitSettingFields(setting) ?? []) : [];
+  const isCheck = ({ key }: RuleSetting): boolean => hasKey(CHECK_KEYS, key) || findTypoOf(key, CHECK_KEYS) !== undefined;
+  return fields.some(isCheck) ? fields : [setting];
+}
+
 /** @param isForCtx false for another tool's rule without checks, whose settings may mean something to that tool */
 export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: boolean): SettingProblem[] {
   const hasPattern = settings.some(({ key }) => hasKey(['forbid', 'require'], key));
@@ -43,6 +52,8 @@ export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: 
     }
     if (hasCheck && hasKey(['pass', 'fail'], key))
       return [{ line, severity: 'warning', message: `"${key}" belongs inside examples. Indent it.` }];
+    if (hasKey([CHECKS_KEY], key) && /\b(?:forbid|require)\w*["']? *:/i.test(setting.lines.join('\n')))
+      return [{ line, severity: 'warning', message: `"${key}" has no effect. Indent each check below it, without a dash.` }];
     const synonym = Object.keys(SYNONYMS).find((name) => SYNONYMS[name]?.test(normalizeSettingKey(key)));
     const known = findTypoOf(key, KNOWN_KEYS) ?? (isForCtx || hasCheck ? synonym : undefined);
     return known === undefined

@@ -7,6 +7,7 @@ import type { FileViolation } from '../../rules/evaluate-change';
 import { MAX_VIOLATIONS } from '../../rules/limits';
 import { hasChecks, hasPatterns, type Rule, type RuleProblem, type RuleSeverity } from '../../rules/model';
 import { getRulesForPath } from '../../rules/rule-set';
+import { addSkipCounts, type SkipCounts } from '../../rules/skip';
 import { type BranchHistory, createBranchHistory } from './branch-history';
 import { readChangedTexts } from './changed-texts';
 import { type BranchCheck, checkBranch } from './check-branch';
@@ -51,6 +52,7 @@ export interface ProjectCheck extends BranchCheck {
   /** New violations and new ignore comments, ordered by file and line. Paths are relative to the project. */
   readonly violations: readonly FileViolation[];
   readonly ignores: readonly (RuleIgnore & { readonly file: string })[];
+  readonly skipped?: SkipCounts;
   /** Files that couldn't be checked. */
   readonly problems: readonly RuleProblem[];
   /**
@@ -111,6 +113,7 @@ async function checkChanges(
   const ignores: ProjectCheck['ignores'][number][] = [];
   const problems: RuleProblem[] = [];
   const textPaths: string[] = [];
+  let skipped: SkipCounts = {};
   let visitedFiles = 0;
   // If AGENTS.md is a symbolic link, its target contains the generated block.
   const linkedInstructions = resolveInstructionFile(changes.root);
@@ -130,13 +133,16 @@ async function checkChanges(
     try {
       const path = file === linkedInstructions ? MAIN_INSTRUCTION_FILE : file;
       const previous = content.previous.map(({ text }) => text);
-      const found = checkText(set, { path, text: content.current.text, previous }, rules);
+      const previousPaths = content.previous.map((version) => (version.path === file ? path : version.path));
+      const hasGeneratedAttribute = [content.current, ...content.previous].every((version) => version.isMarkedGenerated);
+      const found = checkText(set, { path, text: content.current.text, previous, previousPaths, hasGeneratedAttribute }, rules);
       if (content.isPreviousUnknown && found.violations.length > 0) {
         skip('warning', 'It has violations, and its previous version is in Git LFS. To see them, use --all.');
         continue;
       }
       textPaths.push(file);
       const entered = findEnteredRules(target, rules, [checkedRules, ...(options.previousRules ?? [])]);
+      skipped = addSkipCounts(skipped, found.skipped);
       const judged = found.violations.map((item) => (entered.has(item.rule) ? { ...item, isNew: true } : item));
       for (const violation of selectNewFindings(judged, file)) violations.push(violation);
       for (const ignore of selectNewFindings(found.ignores, file)) ignores.push(ignore);
@@ -155,7 +161,7 @@ async function checkChanges(
   });
   const checkedPaths = [...new Set([...textPaths, ...branch.checkedPaths])];
   const counts = { selectedFiles: selected.length, checkedFiles: checkedPaths.length };
-  return { ...branch, ...counts, isWholeFiles, checkedPaths, ignores, problems, uncheckedRules };
+  return { ...branch, ...counts, isWholeFiles, checkedPaths, ignores, skipped, problems, uncheckedRules };
 }
 
 /**

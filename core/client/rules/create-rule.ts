@@ -14,17 +14,17 @@ import type { ProjectRules } from './load-rules';
 export function buildRuleFile(
   name: string,
   definition: RuleDefinition,
-): { readonly rule: Rule; readonly text: string } {
-  const text = formatRuleFile(definition);
+): { readonly rule: Rule; readonly text: string; readonly warnings: readonly string[] } {
+  const text = formatRuleFile(definition, { hidesMappings: true });
   const file = { file: `${RULES_DIR}/${name}.md`, pathInFolder: `${name}.md`, read: () => Buffer.from(text) };
   const {
     rules: [rule],
     problems,
   } = parseRuleFolders([file]);
-  const [problem] = rule === undefined ? problems : checkRuleExamples(rule);
+  const [problem] = rule === undefined ? problems.filter(({ severity }) => severity === 'error') : checkRuleExamples(rule);
   if (problem !== undefined) throw new HubError('bad_data', problem.message);
   if (rule?.name !== name) throw new HubError('usage', `"${name}" is reserved. Choose another rule name.`);
-  return { rule, text };
+  return { rule, text, warnings: problems.map(({ message }) => message) };
 }
 
 /** Writes the rule file. @returns false if the file already has this text */

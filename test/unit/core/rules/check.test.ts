@@ -74,7 +74,7 @@ describe('checking a text', () => {
       assert.deepEqual(check('forbid: bad', `bad ${comment}`).violations, [], comment);
   });
 
-  it('applies an ignore comment to its line and the next, and only with a reason', () => {
+  it('applies an ignore comment to its line or the next, and only with a reason', () => {
     const text = [
       'bad /* ctx-ignore x: vendor format */',
       'bad',
@@ -88,7 +88,7 @@ describe('checking a text', () => {
     const { violations, ignores } = check('forbid: bad', text);
     assert.deepEqual(
       violations.map(({ line }) => line),
-      [3, 6],
+      [2, 3, 6],
     );
     assert.deepEqual(
       ignores.map(({ line, reference, state, reason }) => [line, reference, state, reason]),
@@ -100,6 +100,16 @@ describe('checking a text', () => {
         [7, 'x', 'no-reason', ''],
       ],
     );
+  });
+
+  it('lets a comment beside a violation allow only that violation', () => {
+    const cases = [
+      ['bad # ctx-ignore x: why', [2]],
+      ['/* ctx-ignore x: why */ bad', [2]],
+      ['call( # ctx-ignore x: why', []],
+      ['# ctx-ignore x: bad is fine here', []],
+    ] as const;
+    for (const [line, expected] of cases) assert.deepEqual(findNewLines('forbid: bad', `${line}\nbad`), expected, line);
   });
 
   it('reports an ignore comment that a change made unnecessary', () => {
