@@ -6,13 +6,16 @@ import type { AddRuleOptions } from './add-rule';
 
 const HELP = `
 Writes .context/rules/<name>.md. Without --globs, the rule applies to every
-change. Patterns use RE2 syntax; start one with (?i) to ignore case. The options
---globs, --forbid, --require, --pass and --fail can be repeated.
+change. Patterns use RE2 syntax; start one with (?i) to ignore case. Options that
+take a pattern, a glob or an example can be repeated. --when, --unless, --skip,
+--message and --fix apply to each --forbid and --require pattern.
 
 Examples:
   $ ctx add rule changelog "Describe every change in CHANGELOG.md"
   $ ctx add rule timestamptz "Use TIMESTAMPTZ, never TIMESTAMP" \\
-      --globs '**/*.sql' --forbid '(?i)\\bTIMESTAMP\\b' --severity error`;
+      --globs '**/*.sql' --forbid '(?i)\\bTIMESTAMP\\b' --severity error
+  $ ctx add rule no-unwrap "Return errors instead of calling unwrap" \\
+      --globs '*.rs' --forbid '\\.unwrap\\(\\)' --skip tests,comments`;
 
 const collect = (value: string, previous: readonly string[] = []): readonly string[] => [...previous, value];
 
@@ -25,6 +28,16 @@ export function addTo(program: Command, context: CommandContext): void {
     .option('--globs <globs>', 'Files that the rule applies to. Start a glob with ! to exclude files', collect)
     .option('--forbid <pattern>', 'A pattern that must not appear on any line', collect)
     .option('--require <pattern>', 'A pattern that each file must contain', collect)
+    .option('--when <pattern>', 'Check only files that contain this pattern', collect)
+    .option('--unless <pattern>', 'Allow a match if its line or the comment above it has this pattern', collect)
+    .option('--skip <parts>', 'Skip any of tests, generated, comments and strings', collect)
+    .option('--message <text>', 'Text to report instead of the title')
+    .option('--fix <text>', 'Text that replaces a forbidden match. $1 is the first group')
+    .option('--max-lines <count>', 'The most lines that a file may have')
+    .option('--forbid-change <types>', 'Forbid any of add, edit and delete for these files', collect)
+    .option('--require-change <globs>', 'Files that must also change when these files do', collect)
+    .option('--forbid-commit <pattern>', 'A pattern that no commit message may contain', collect)
+    .option('--require-commit <pattern>', 'A pattern that each commit message must contain', collect)
     .addOption(
       new Option('--severity <level>', 'Severity of a violation. Defaults to warning').choices(['warning', 'error']),
     )

@@ -18,16 +18,15 @@ import { createRuleSet } from '../../../core/rules/rule-set';
 import { defuseLogCommands } from '../../common/log-commands';
 import { createNoticePrinter, type JsonFlag, printResult, sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
+import { type CheckOptions, toCheckDefinitions } from './add-rule-checks';
 import { createPathRebaser } from './project-paths';
 import { refreshRuleIndex } from '../../agent-setup/rule-index';
 import { reportShares, shareOutcomeToJson } from '../share-report';
 import { warnIfIgnored } from '../../common/warn-if-ignored';
 
-export interface AddRuleOptions extends JsonFlag {
+export interface AddRuleOptions extends JsonFlag, CheckOptions {
   readonly body?: string;
   readonly globs?: readonly string[];
-  readonly forbid?: readonly string[];
-  readonly require?: readonly string[];
   readonly severity?: RuleSeverity;
   readonly pass?: readonly string[];
   readonly fail?: readonly string[];
@@ -53,21 +52,15 @@ function validateArguments(name: string, title: string, options: AddRuleOptions)
   }
   if (options.globs?.some((glob) => glob.trim() === '') === true)
     throw new HubError('usage', "--globs can't be empty.");
-  if (
-    (options.pass ?? options.fail ?? options.severity) !== undefined &&
-    (options.forbid ?? options.require) === undefined
-  ) {
-    throw new HubError('usage', '--severity, --pass and --fail need a pattern. Add --forbid or --require.');
-  }
 }
 
 function toDefinition(title: string, options: AddRuleOptions): RuleDefinition {
-  const { body = '', forbid = [], require = [], severity = 'warning', pass = [], fail = [] } = options;
+  const { body = '', severity = 'warning', pass = [], fail = [] } = options;
   const globs = (options.globs ?? []).flatMap(splitGlobList);
   const scope = globs.length === 0 ? 'always' : 'globs';
-  const checks = Object.entries({ forbid, require }).flatMap(([kind, values]) =>
-    values.map((value) => ({ kind, value })),
-  );
+  const checks = toCheckDefinitions(options);
+  if (checks.length === 0 && (options.pass ?? options.fail ?? options.severity) !== undefined)
+    throw new HubError('usage', '--severity, --pass and --fail need a check, such as --forbid or --require.');
   return { title: title.trim(), body: body.trim(), scope, globs, checks, severity, examples: { pass, fail } };
 }
 
@@ -122,7 +115,8 @@ export async function addRule(
   const paths = requireCurrentProject(context);
   const { root } = paths;
   validateArguments(name, title, options);
-  const { rule, text } = buildRuleFile(name, toDefinition(title, options));
+  const { rule, text, warnings } = buildRuleFile(name, toDefinition(title, options));
+  for (const warning of warnings) createNoticePrinter(io)(warning);
   const existing = loadProjectRules(root);
   const added = await writeRuleFile(root, rule, text, existing, options.force);
   const files = await refreshRuleIndex(root, io);
