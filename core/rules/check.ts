@@ -39,6 +39,8 @@ interface FindingBase {
   readonly isNew: boolean;
   /** What is wrong, if the finding concerns the whole file. Such a finding is reported at the start of the file. */
   readonly detail?: string | undefined;
+  /** See {@link WholeFileFinding.amount}. */
+  readonly amount?: number | undefined;
 }
 
 export interface RuleViolation extends FindingBase {
@@ -67,7 +69,7 @@ export interface TextCheck {
   readonly skipped?: SkipCounts;
 }
 
-type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean; readonly amount?: number | undefined };
+type Finding = (RuleViolation | RuleIgnore) & { readonly isIgnored?: boolean };
 type Scan = FileFindings<Finding> & { readonly skipped: SkipCounts };
 
 const isIgnore = (finding: RuleViolation | RuleIgnore): finding is RuleIgnore => 'reference' in finding;
@@ -96,7 +98,12 @@ export const createFileViolation = (rule: Rule, check: Check, detail: string | u
   isNew: true,
 });
 
-function toFinding(rule: Rule, check: FileCheck, found: LineMatch | WholeFileFinding, file: ScannedFile): Finding & RuleViolation {
+function toFinding(
+  rule: Rule,
+  check: FileCheck,
+  found: LineMatch | WholeFileFinding,
+  file: ScannedFile,
+): Finding & RuleViolation {
   if ('detail' in found) return { ...createFileViolation(rule, check, found.detail), amount: found.amount };
   const { line, start, end, edits } = found;
   const position = { line, column: start + 1, endColumn: end + 1, lineText: file.getLines()[line - 1] ?? '' };
@@ -127,7 +134,9 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   const effective = comments.filter(({ reason }) => reason !== '');
   const byLine = groupBy(effective, ({ line }) => line);
   const used = new Set<IgnoreComment>();
-  const violated = new Set(violations.map((finding) => (isIgnore(finding) || finding.detail ? '' : `${finding.line} ${finding.rule.id}`)));
+  const violated = new Set(
+    violations.map((finding) => (isIgnore(finding) || finding.detail ? '' : `${finding.line} ${finding.rule.id}`)),
+  );
   // A comment beside a violation allows only that violation, and not one that is later added below it.
   const listAbove = (line: number, rule: Rule): readonly IgnoreComment[] =>
     (byLine.get(line - 1) ?? []).filter(({ isBesideCode }) => !isBesideCode || !violated.has(`${line - 1} ${rule.id}`));
@@ -154,7 +163,13 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
   return [...marked, ...ignores];
 }
 
-function scanText(rules: readonly Rule[], path: string, rawText: string, search: PatternSearch, isGenerated: () => boolean): Scan {
+function scanText(
+  rules: readonly Rule[],
+  path: string,
+  rawText: string,
+  search: PatternSearch,
+  isGenerated: () => boolean,
+): Scan {
   const text = normalizeNewlines(rawText);
   // Split lazily, because most files have no match and never need to be split into lines.
   const getLines = lazy(() => (text === '' ? [] : text.replace(/\n$/, '').split('\n')));
@@ -220,7 +235,9 @@ function compareScans(rules: readonly Rule[], current: Scan, scanPrevious: () =>
 
 /** An existing file that gains a generator's notice is still checked. Otherwise, any change could exempt itself. */
 function isGeneratedCode({ text, previous = [], hasGeneratedAttribute = false }: Omit<CheckedText, 'path'>): boolean {
-  return hasGeneratedAttribute || [text, ...previous].every((version) => hasGeneratedCodeHeader(normalizeNewlines(version)));
+  return (
+    hasGeneratedAttribute || [text, ...previous].every((version) => hasGeneratedCodeHeader(normalizeNewlines(version)))
+  );
 }
 
 /**
@@ -255,7 +272,8 @@ export function createIncrementalCheck(set: RuleSet, path: string, applicable: r
   let cached: { readonly key: readonly unknown[]; readonly scans: readonly Scan[] } = { key: [], scans: [] };
   return (text, previous, history = {}) => {
     const isGenerated = skipsGenerated && isGeneratedCode({ ...history, text, previous });
-    const scan = (version: string, versionPath = path): Scan => scanText(rules, versionPath, version, search, () => isGenerated);
+    const scan = (version: string, versionPath = path): Scan =>
+      scanText(rules, versionPath, version, search, () => isGenerated);
     const { previousPaths = [] } = history;
     return compareScans(rules, scan(text), () => {
       const key = [isGenerated, previousPaths.join('\0'), ...previous];
@@ -287,7 +305,9 @@ export function checkRuleExamples(rule: Rule): RuleProblem[] {
     });
   const { pass, fail, line } = rule.examples;
   return [
-    ...pass.filter((text) => !canResultIn(false, text)).map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),
+    ...pass
+      .filter((text) => !canResultIn(false, text))
+      .map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),
     ...fail
       .filter((text) => !canResultIn(true, text))
       .map((text) => `The fail example "${toSingleLine(text, 60)}" doesn't break the rule.`),

@@ -7,7 +7,13 @@ import { tryParseJson } from '../base/try-parse-json';
 import { escapeInvisible, escapeLine } from '../entry/untrusted-text';
 import type { RuleSource } from './config';
 import { findConflictMarkerLine, normalizeNewlines } from './decode';
-import { formatRuleFile, formatRuleSettings, type RuleDefinition, selectLegacyChecks, toRuleDefinition } from './format-rule';
+import {
+  formatRuleFile,
+  formatRuleSettings,
+  type RuleDefinition,
+  selectLegacyChecks,
+  toRuleDefinition,
+} from './format-rule';
 import { formatGlobs, measureBacktickRun, toCodeSpan } from './inline-markdown';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from './limits';
 import { FOLLOWED_RULES_DIR, type Rule, type RuleProblem } from './model';
@@ -157,7 +163,11 @@ export function formatFollowedFile(source: string, pinned: PinnedSource, hash: H
     `reviewed: ${pinned.reviewed}`,
     ...(settingsChecksum === '' ? [] : [`settings: ${settingsChecksum}`]),
   ];
-  const checksum = `checksum: ${computeChecksum(header, blocks.filter((block) => !isSettingsBlock(block)), hash)}`;
+  const checksum = `checksum: ${computeChecksum(
+    header,
+    blocks.filter((block) => !isSettingsBlock(block)),
+    hash,
+  )}`;
   const sections = [...groupBy(items, ({ section }) => section)].flatMap(([section, rules]) => [
     `## ${section}`,
     ...rules.flatMap((item) => [`### ${toCodeSpan(`${source}/${item.name}`)}`, ...item.blocks.map(formatBlock)]),
@@ -202,7 +212,10 @@ export function parseFollowedFile(source: string, content: string, hash: HexHash
     return { ...fail(first?.line ?? 1, 'A newer version of ctx wrote this file. Upgrade ctx.'), isNewerFormat: true };
   }
   if (blocks.length > MAX_RULES) return fail(1, `The file has more than ${MAX_RULES} rules.`);
-  if (read('checksum') !== computeChecksum(header.slice(0, -1), blocks, hash) || read('settings') !== computeSettingsChecksum(allBlocks, hash)) {
+  if (
+    read('checksum') !== computeChecksum(header.slice(0, -1), blocks, hash) ||
+    read('settings') !== computeSettingsChecksum(allBlocks, hash)
+  ) {
     return fail(1, `This generated file was edited or is incomplete. ${repair}`);
   }
 

@@ -25,7 +25,11 @@ function createUnlessTest({ getLines, regions }: ScannedFile, unless: readonly P
 }
 
 /** Returns the edits that replace a line's matches. @param findNext finds the next match that counts */
-function listEdits(fix: FixTemplate, first: RegexMatch, findNext: (from: number) => RegexMatch | undefined): LineEdit[] {
+function listEdits(
+  fix: FixTemplate,
+  first: RegexMatch,
+  findNext: (from: number) => RegexMatch | undefined,
+): LineEdit[] {
   const edits: LineEdit[] = [];
   let match: RegexMatch | undefined = first;
   for (let count = 0; match !== undefined && count < MAX_SEARCHES; count++) {
@@ -37,7 +41,11 @@ function listEdits(fix: FixTemplate, first: RegexMatch, findNext: (from: number)
   return edits;
 }
 
-function findForbidden(file: ScannedFile, settings: PatternSettings, fix: FixTemplate | undefined): readonly LineMatch[] {
+function findForbidden(
+  file: ScannedFile,
+  settings: PatternSettings,
+  fix: FixTemplate | undefined,
+): readonly LineMatch[] {
   const { pattern, unless, skip } = settings;
   const matches = file.findLineMatches(pattern);
   if (matches.length === 0) return matches;

@@ -58,7 +58,9 @@ function formatValue(value: SettingValue): string {
  */
 function formatChecks(kind: string, checks: readonly CheckDefinition[]): string[] {
   const items = checks.map(({ value }) =>
-    isMapping(value) ? Object.entries(value).map(([key, field]) => `${key}: ${formatValue(field)}`) : [formatValue(value)],
+    isMapping(value)
+      ? Object.entries(value).map(([key, field]) => `${key}: ${formatValue(field)}`)
+      : [formatValue(value)],
   );
   const [first = []] = items;
   if (items.length > 1) {
@@ -89,7 +91,10 @@ export interface RuleFormatOptions {
 }
 
 /** Returns the lines of the front matter. */
-export function formatRuleSettings(rule: RuleDefinition, { otherSettings = [], hidesMappings = false }: RuleFormatOptions = {}): string[] {
+export function formatRuleSettings(
+  rule: RuleDefinition,
+  { otherSettings = [], hidesMappings = false }: RuleFormatOptions = {},
+): string[] {
   const examples = (['pass', 'fail'] as const)
     .filter((kind) => rule.examples[kind].length > 0)
     .map((kind) => `  ${kind}: ${formatValue(rule.examples[kind])}`);

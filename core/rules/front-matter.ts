@@ -49,7 +49,10 @@ export function withSettingLine<T>({ line }: RuleSetting, step: () => T): T {
 export const getSettingErrorLine = (error: HubError): number | undefined => errorLines.get(error);
 
 /** Splits lines into the settings that are indented like the first one. @param firstLine the number of that line */
-export function splitSettingLines(block: readonly string[], firstLine: number): { settings: RuleSetting[]; strayLines: number[] } {
+export function splitSettingLines(
+  block: readonly string[],
+  firstLine: number,
+): { settings: RuleSetting[]; strayLines: number[] } {
   const first = block.find((line) => !isBlankOrComment(line)) ?? '';
   const indent = new RegExp(`^ {0,${Math.max(0, first.search(/\S/))}}`);
   const settings: { key: string; line: number; lines: string[] }[] = [];

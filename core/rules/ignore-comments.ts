@@ -30,7 +30,9 @@ export function findIgnoreComments(lines: readonly string[]): IgnoreComment[] {
     if (names === undefined) return [];
     const [comment = ''] = rest.split(COMMENT_END, 1);
     const reason = comment.trim();
-    const isBesideCode = /[\p{L}\p{N}]/u.test(text.slice(0, start).replace(/\brem\b/i, '') + rest.slice(comment.length));
+    const isBesideCode = /[\p{L}\p{N}]/u.test(
+      text.slice(0, start).replace(/\brem\b/i, '') + rest.slice(comment.length),
+    );
     const end = text.indexOf(names, start + IGNORE_MARKER.source.length) + names.length;
     const rules = names.split(',').map((id) => id.split('/').map(toRuleName).join('/'));
     return rules.map((rule) => ({ rule, reason, line: index + 1, start, end, isBesideCode }));

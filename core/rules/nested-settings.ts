@@ -50,7 +50,9 @@ export function splitSettingFields(setting: RuleSetting): RuleSetting[] | undefi
   // A quoted string can look like a quoted name with a value, as in `'fix: x'`.
   if (/^["']/.test(getInlineValue(setting)) && !/^(["'])[\w-]+\1 *:/.test(getInlineValue(setting))) return undefined;
   if (!isItem && !isBlankOrComment(lines[0] ?? '')) return undefined;
-  const { settings, strayLines } = isItem ? splitSettingLines(lines, line) : splitSettingLines(lines.slice(1), line + 1);
+  const { settings, strayLines } = isItem
+    ? splitSettingLines(lines, line)
+    : splitSettingLines(lines.slice(1), line + 1);
   if (settings.length === 0 || getInlineValue(setting).startsWith('-')) return undefined;
   if (strayLines.length > 0) throw new HubError('bad_data', 'Expected "name: value" on each line.');
   return settings;

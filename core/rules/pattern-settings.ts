@@ -3,7 +3,13 @@ import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
 import type { SettingValue } from './check-base';
 import type { CheckCompiler, ScannedFile } from './check-kind';
-import { readSettingPatterns, readSettingText, readSettingYaml, type RuleSetting, withSettingLine } from './front-matter';
+import {
+  readSettingPatterns,
+  readSettingText,
+  readSettingYaml,
+  type RuleSetting,
+  withSettingLine,
+} from './front-matter';
 import { MAX_RULE_PATTERNS, MAX_RULE_TITLE_LENGTH } from './limits';
 import { findTypoOf, normalizeSettingKey } from './misspellings';
 import { splitSettingFields, splitSettingItems } from './nested-settings';
@@ -53,7 +59,10 @@ function indexFields(fields: readonly RuleSetting[]): Partial<Record<PatternFiel
 }
 
 function readSkip(setting: RuleSetting): SkipTarget[] {
-  const words = [readSettingYaml(setting) ?? readSettingText(setting)].flat().join().split(/[\s,]+/);
+  const words = [readSettingYaml(setting) ?? readSettingText(setting)]
+    .flat()
+    .join()
+    .split(/[\s,]+/);
   const targets = words.filter(Boolean).map((word) => {
     const name = word.toLowerCase();
     const target = SKIP_TARGETS.find((candidate) => candidate === name || candidate === `${name}s`);
@@ -65,7 +74,11 @@ function readSkip(setting: RuleSetting): SkipTarget[] {
 }
 
 /** @param scope how the kind matches `pattern` and `unless` */
-export function readPatternSettings(setting: RuleSetting, compiler: CheckCompiler, scope: PatternScope): PatternSettings[] {
+export function readPatternSettings(
+  setting: RuleSetting,
+  compiler: CheckCompiler,
+  scope: PatternScope,
+): PatternSettings[] {
   const kind = normalizeSettingKey(setting.key);
   const compile = (field: RuleSetting | undefined, name: string, fieldScope: PatternScope): Pattern[] =>
     field === undefined
@@ -75,7 +88,8 @@ export function readPatternSettings(setting: RuleSetting, compiler: CheckCompile
         );
   const readItem = (item: RuleSetting): PatternSettings[] => {
     const mapping = findMappingFields(item);
-    const { pattern, when, unless, skip, message, fix } = mapping === undefined ? { pattern: item } : indexFields(mapping);
+    const { pattern, when, unless, skip, message, fix } =
+      mapping === undefined ? { pattern: item } : indexFields(mapping);
     if (pattern === undefined) throw new HubError('bad_data', 'The "pattern" setting is missing.');
     const options = {
       when: compile(when, 'when', 'text'),
@@ -93,7 +107,8 @@ export function readPatternSettings(setting: RuleSetting, compiler: CheckCompile
     if (settings.flatMap(({ pattern, when, unless }) => [pattern, ...when, ...unless]).length > 3 * MAX_RULE_PATTERNS)
       throw new HubError('bad_data', `The limit is ${3 * MAX_RULE_PATTERNS} patterns, including "when" and "unless".`);
   }
-  if (settings.length > MAX_RULE_PATTERNS) throw new HubError('bad_data', `The limit is ${MAX_RULE_PATTERNS} patterns.`);
+  if (settings.length > MAX_RULE_PATTERNS)
+    throw new HubError('bad_data', `The limit is ${MAX_RULE_PATTERNS} patterns.`);
   return settings;
 }
 

@@ -100,7 +100,12 @@ function removeDelimiters(written: string): string {
   return flags.includes('i') ? `(?i)${body}` : body;
 }
 
-function findWarning(source: string, tokens: readonly string[], setting: string, scope: PatternScope): string | undefined {
+function findWarning(
+  source: string,
+  tokens: readonly string[],
+  setting: string,
+  scope: PatternScope,
+): string | undefined {
   const subject = `The ${setting} pattern "${toSingleLine(source, 60)}"`;
   const [, body = '', flags] = SLASHED_PATTERN.exec(source) ?? [];
   if (flags === '' || (flags !== undefined && /\W/.test(body)))

@@ -9,7 +9,11 @@ const SETTINGS_END = '\n```';
 
 export function formatRuleEntry(rule: Rule): string {
   const text = normalizeContent(`${rule.title}\n\n${rule.body}`.toWellFormed().replaceAll('\0', ''));
-  const settings = [rule.name, `file: ${JSON.stringify(rule.file)}`, ...formatRuleSettings(toRuleDefinition(rule), rule)];
+  const settings = [
+    rule.name,
+    `file: ${JSON.stringify(rule.file)}`,
+    ...formatRuleSettings(toRuleDefinition(rule), rule),
+  ];
   return text + RULE_SETTINGS_START + settings.join('\n') + SETTINGS_END;
 }
 

@@ -34,7 +34,17 @@ import {
   toRuleName,
 } from './model';
 import { compilePattern, type Pattern } from './patterns';
-import { CHECK_KEYS, EXCLUDE_KEYS, findMisplacedSetting, findUnknownSettings, GLOB_KEYS, isKnownSetting, RULE_KEYS, unwrapChecks } from './unknown-settings';
+import {
+  CHECK_KEYS,
+  EXCLUDE_KEYS,
+  findMisplacedSetting,
+  findUnknownSettings,
+  GLOB_KEYS,
+  isKnownSetting,
+  resolveAliases,
+  RULE_KEYS,
+  unwrapChecks,
+} from './unknown-settings';
 
 export interface RuleLocation {
   /** The path to show in messages. The file's extension and folder also determine the rule's default scope. */
@@ -190,8 +200,11 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
       return undefined;
     }
   };
-  const settings = topLevel.flatMap((setting) => attempt(setting, () => unwrapChecks(setting)) ?? []);
-  const findAll = (...keys: string[]): RuleSetting[] => settings.filter(({ key }) => keys.some((name) => name.toLowerCase() === normalizeSettingKey(key)));
+  const isForCtx = file.includes(`${RULES_DIR}/`);
+  const unwrapped = topLevel.flatMap((setting) => attempt(setting, () => unwrapChecks(setting)) ?? []);
+  const settings = resolveAliases(unwrapped, isForCtx);
+  const findAll = (...keys: string[]): RuleSetting[] =>
+    settings.filter(({ key }) => keys.some((name) => name.toLowerCase() === normalizeSettingKey(key)));
   const read = <T>(key: string, reader: (setting: RuleSetting) => T): T | undefined => {
     const [setting, duplicate] = findAll(key);
     if (duplicate !== undefined) report(duplicate.line, `"${duplicate.key}" is set twice.`);
@@ -200,7 +213,6 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
 
   const warn = (line: number, message: string): void => void report(line, message, 'warning');
 
-  const isForCtx = file.includes(`${RULES_DIR}/`);
   const misplaced = findMisplacedSetting(lines, bodyStart);
   for (const problem of [...findUnknownSettings(settings, isForCtx), ...(misplaced === undefined ? [] : [misplaced])])
     report(problem.line, problem.message, problem.severity);
@@ -214,7 +226,9 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   };
   const globSettings = findAll(...GLOB_KEYS, ...EXCLUDE_KEYS);
   const written = findAll(...GLOB_KEYS).flatMap(readGlobs);
-  const excluded = findAll(...EXCLUDE_KEYS).flatMap(readGlobs).map((glob) => `!${glob.replace(/^!/, '')}`);
+  const excluded = findAll(...EXCLUDE_KEYS)
+    .flatMap(readGlobs)
+    .map((glob) => `!${glob.replace(/^!/, '')}`);
   const { scope, globs } = resolveScope(location, [...new Set(written)], excluded, read('alwaysApply', readBoolean));
   const patternWarnings: string[] = [];
   const compiler: CheckCompiler = {

@@ -14,10 +14,13 @@ export const CHECK_KEYS = CHECK_KINDS.map(({ name }) => name);
 export const RULE_KEYS = [...GLOB_KEYS, 'alwaysApply', ...CHECK_KEYS];
 const KNOWN_KEYS = [...RULE_KEYS, ...EXCLUDE_KEYS, 'severity', 'examples'];
 
-/** Names that people guess, or know from other tools. */
-const SYNONYMS: Readonly<Record<string, RegExp>> = {
+/** Other names for the scope settings, which people guess or know from other tools. Their meaning is clear. */
+const ALIASES: Readonly<Record<string, RegExp>> = {
   globs: /^(?:appliesto|includes?|files|filepatterns?|filematch(?:pattern)?|(?:file|include)(?:globs?|paths?))$/,
   exclude: /^(?:ignores?|except|excluded|(?:exclude|excluded|ignore|skip)(?:globs?|paths?|files))$/,
+};
+/** Guessed names that get a suggestion instead, because a check should never be turned on by a guess. */
+const SYNONYMS: Readonly<Record<string, RegExp>> = {
   forbid: /^(?:forbidden|forbid(?:den)?patterns?|patterns?|regexp?|deny|ban|banned|disallow)$/,
   require: /^(?:required?patterns?|mustcontain|mustmatch)$/,
   severity: /^level$/,
@@ -35,11 +38,21 @@ export const isKnownSetting = ({ key }: RuleSetting): boolean => hasKey([...KNOW
 /** Replaces `checks` with its fields. @throws HubError `bad_data` */
 export function unwrapChecks(setting: RuleSetting): readonly RuleSetting[] {
   const fields = hasKey([CHECKS_KEY], setting.key) ? (splitSettingFields(setting) ?? []) : [];
-  const isCheck = ({ key }: RuleSetting): boolean => hasKey(CHECK_KEYS, key) || findTypoOf(key, CHECK_KEYS) !== undefined;
+  const isCheck = ({ key }: RuleSetting): boolean =>
+    hasKey(CHECK_KEYS, key) || findTypoOf(key, CHECK_KEYS) !== undefined;
   return fields.some(isCheck) ? fields : [setting];
 }
 
-/** @param isForCtx false for another tool's rule without checks, whose settings may mean something to that tool */
+const lookUp = (table: Readonly<Record<string, RegExp>>, key: string): string | undefined =>
+  Object.keys(table).find((name) => table[name]?.test(normalizeSettingKey(key)));
+
+/** Gives the scope settings their usual names. Another tool's rule is left alone, unless it has a check. */
+export function resolveAliases(settings: readonly RuleSetting[], isForCtx: boolean): readonly RuleSetting[] {
+  if (!isForCtx && !settings.some(({ key }) => hasKey(CHECK_KEYS, key))) return settings;
+  return settings.map((setting) => ({ ...setting, key: lookUp(ALIASES, setting.key) ?? setting.key }));
+}
+
+/** @param isForCtx false for another tool's rule, whose settings may mean something to that tool */
 export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: boolean): SettingProblem[] {
   const hasPattern = settings.some(({ key }) => hasKey(['forbid', 'require'], key));
   const hasCheck = settings.some(({ key }) => hasKey(CHECK_KEYS, key));
@@ -53,8 +66,10 @@ export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: 
     if (hasCheck && hasKey(['pass', 'fail'], key))
       return [{ line, severity: 'warning', message: `"${key}" belongs inside examples. Indent it.` }];
     if (hasKey([CHECKS_KEY], key) && /\b(?:forbid|require)\w*["']? *:/i.test(setting.lines.join('\n')))
-      return [{ line, severity: 'warning', message: `"${key}" has no effect. Indent each check below it, without a dash.` }];
-    const synonym = Object.keys(SYNONYMS).find((name) => SYNONYMS[name]?.test(normalizeSettingKey(key)));
+      return [
+        { line, severity: 'warning', message: `"${key}" has no effect. Indent each check below it, without a dash.` },
+      ];
+    const synonym = lookUp(SYNONYMS, key);
     const known = findTypoOf(key, KNOWN_KEYS) ?? (isForCtx || hasCheck ? synonym : undefined);
     return known === undefined
       ? []

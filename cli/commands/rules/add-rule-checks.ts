@@ -35,6 +35,9 @@ export function toCheckDefinitions(options: CheckOptions): CheckDefinition[] {
     const values = [given.get(kind) ?? []].flat() as Values;
     if (kind !== 'forbid' && kind !== 'require') return values.length === 0 ? [] : [{ kind, value: toValue(values) }];
     const fields = { ...shared, ...(kind === 'forbid' && fix !== undefined && { fix }) };
-    return values.map((pattern) => ({ kind, value: Object.keys(fields).length === 0 ? pattern : { pattern, ...fields } }));
+    return values.map((pattern) => ({
+      kind,
+      value: Object.keys(fields).length === 0 ? pattern : { pattern, ...fields },
+    }));
   });
 }

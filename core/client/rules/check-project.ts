@@ -134,8 +134,14 @@ async function checkChanges(
       const path = file === linkedInstructions ? MAIN_INSTRUCTION_FILE : file;
       const previous = content.previous.map(({ text }) => text);
       const previousPaths = content.previous.map((version) => (version.path === file ? path : version.path));
-      const hasGeneratedAttribute = [content.current, ...content.previous].every((version) => version.isMarkedGenerated);
-      const found = checkText(set, { path, text: content.current.text, previous, previousPaths, hasGeneratedAttribute }, rules);
+      const hasGeneratedAttribute = [content.current, ...content.previous].every(
+        (version) => version.isMarkedGenerated,
+      );
+      const found = checkText(
+        set,
+        { path, text: content.current.text, previous, previousPaths, hasGeneratedAttribute },
+        rules,
+      );
       if (content.isPreviousUnknown && found.violations.length > 0) {
         skip('warning', 'It has violations, and its previous version is in Git LFS. To see them, use --all.');
         continue;

@@ -21,7 +21,8 @@ export function buildRuleFile(
     rules: [rule],
     problems,
   } = parseRuleFolders([file]);
-  const [problem] = rule === undefined ? problems.filter(({ severity }) => severity === 'error') : checkRuleExamples(rule);
+  const [problem] =
+    rule === undefined ? problems.filter(({ severity }) => severity === 'error') : checkRuleExamples(rule);
   if (problem !== undefined) throw new HubError('bad_data', problem.message);
   if (rule?.name !== name) throw new HubError('usage', `"${name}" is reserved. Choose another rule name.`);
   return { rule, text, warnings: problems.map(({ message }) => message) };

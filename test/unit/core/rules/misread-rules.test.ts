@@ -41,7 +41,8 @@ describe('front matter in an unusual form', () => {
       [`\`\`\`yaml\n${settings}\n\`\`\`\n# Title`, 2],
       ["---\nglobs: '*.ts'\n---\nforbid: bad\n# Title", 4],
     ] as const;
-    for (const [text, line] of cases) assert.match(listProblems(text), new RegExp(`^${line} warning .* no effect here`), text);
+    for (const [text, line] of cases)
+      assert.match(listProblems(text), new RegExp(`^${line} warning .* no effect here`), text);
   });
 
   it("isn't found in ordinary text", () => {
@@ -76,7 +77,13 @@ describe('settings that ctx could misread', () => {
 
   it('accepts exclude, delimited patterns and globs separated by spaces', () => {
     assert.deepEqual(makeRule('a', "globs: '**'\nexclude: [a/, '!*.md']").globs, ['!a/', '!*.md']);
-    assert.deepEqual(listValues("forbid: ['/a\\.b/i', '/c/g', '/assets/img', '/d/e/']"), ['(?i)a\\.b', 'c', '/assets/img', '/d/e/']);
+    assert.deepEqual(listValues("forbid: ['/a\\.b/i', '/c/g', '/assets/img', '/d/e/']"), [
+      '(?i)a\\.b',
+      'c',
+      '/assets/img',
+      '/d/e/',
+    ]);
+    assert.deepEqual(makeRule('a', 'appliesTo: a\nignore: b\nchecks:\n  forbid: c').globs, ['a', '!b']);
     const cases = [
       ['*.ts *.{js, jsx}', ['*.ts', '*.{js, jsx}']],
       ['src/** docs/ !a.md', ['src/**', 'docs/', '!a.md']],
@@ -91,8 +98,9 @@ describe('settings that ctx could misread', () => {
 
   it('reports the rest with their lines', () => {
     const cases = [
-      ['appliesTo: a', /^2 warning .*"globs"/],
-      ['ignore: a', /^2 warning .*"exclude"/],
+      ['exlude: a', /^2 warning .*"exclude"/],
+      ['checks:\n- forbid: a', /^2 warning .*no effect/],
+      ['checks:\n  forbd: a', /^3 warning .*"forbid"/],
       ['forbidden: a', /^2 warning .*"forbid"/],
       ['globs: Dockerfile *.yml', /^2 warning .*one glob/],
       ['globs: src/a.ts src/b.ts', /^2 warning .*one glob/],
@@ -127,21 +135,55 @@ describe('settings that ctx could misread', () => {
   });
 
   it('returns a rule that it can write and read back, or an error with a line, for any front matter', () => {
-    const names = ['forbid', 'require', 'globs', 'exclude', 'owner', 'checks', 'pattern', 'unless', 'skip', 'fix', 'message'];
-    const values = ['a', 'tests', "'b'", '"c"', '[a, b]', '{ pattern: a }', '{ pattern: a, fix: b }', '/a/i', '*.a *.b', '', '$1', '|'];
+    const names = [
+      'forbid',
+      'require',
+      'globs',
+      'exclude',
+      'owner',
+      'checks',
+      'pattern',
+      'unless',
+      'skip',
+      'fix',
+      'message',
+    ];
+    const values = [
+      'a',
+      'tests',
+      "'b'",
+      '"c"',
+      '[a, b]',
+      '{ pattern: a }',
+      '{ pattern: a, fix: b }',
+      '/a/i',
+      '*.a *.b',
+      '',
+      '$1',
+      '|',
+    ];
     const value = fc.oneof(
       { weight: 5, arbitrary: fc.constantFrom(...values) },
-      { weight: 1, arbitrary: fc.string({ unit: fc.constantFrom(...'a *&!|>\'"#:,[]{}()\\/-'.split('')), maxLength: 6 }) },
+      {
+        weight: 1,
+        arbitrary: fc.string({ unit: fc.constantFrom(...'a *&!|>\'"#:,[]{}()\\/-'.split('')), maxLength: 6 }),
+      },
     );
     const setting = fc
       .tuple(fc.constantFrom('', '', '  ', '  ', '- ', '  - ', '    ', '\t'), fc.constantFrom(...names), value)
       .map(([indent, name, text]) => `${indent}${name}: ${text}`);
-    const line = fc.oneof({ weight: 8, arbitrary: setting }, { weight: 1, arbitrary: fc.constantFrom('---', '<!--', '-->', '', '- a') });
+    const line = fc.oneof(
+      { weight: 8, arbitrary: setting },
+      { weight: 1, arbitrary: fc.constantFrom('---', '<!--', '-->', '', '- a') },
+    );
     const property = fc.property(fc.array(line, { maxLength: 6 }), (lines) => {
       const text = withSettings(lines.join('\n'));
       const { rule, problems } = parse(text);
       for (const problem of problems) assert.ok(problem.line >= 1 && problem.line <= text.split('\n').length);
-      assert.equal(rule === undefined, problems.some(({ severity }) => severity === 'error'));
+      assert.equal(
+        rule === undefined,
+        problems.some(({ severity }) => severity === 'error'),
+      );
       if (rule === undefined) return;
       const again = parse(formatRuleFile(toRuleDefinition(rule), { otherSettings: rule.otherSettings })).rule;
       const summarize = (read = rule): unknown => [read.globs, toRuleDefinition(read).checks, read.otherSettings];
@@ -153,8 +195,10 @@ describe('settings that ctx could misread', () => {
 
   it('takes linear time', () => {
     assertFast(() => {
-      for (const filler of ['<!--\n', '---\n', 'a: b\n', '```\n', ' ', 'forbid: ']) parse(filler.repeat(120_000 / filler.length));
-      for (const filler of ['a ', '[ ', '{ ', '*.a ']) parse(withSettings(`globs: x${filler.repeat(4_900 / filler.length)}`));
+      for (const filler of ['<!--\n', '---\n', 'a: b\n', '```\n', ' ', 'forbid: '])
+        parse(filler.repeat(120_000 / filler.length));
+      for (const filler of ['a ', '[ ', '{ ', '*.a '])
+        parse(withSettings(`globs: x${filler.repeat(4_900 / filler.length)}`));
       parse(withSettings(`forbid:${'\n- pattern: a'.repeat(1_000)}`));
     }, 4000);
   });

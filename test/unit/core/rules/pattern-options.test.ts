@@ -119,10 +119,15 @@ describe('pattern options', () => {
     ]);
     const pieces = ['bad', 'ok', ' ', '\n', '\r\n', '//', '/*', '*/', '"', '#[cfg(test)] mod t {', '}', HEADER];
     const texts = fc.array(fc.constantFrom(...pieces), { maxLength: 15 }).map((parts) => parts.join(''));
-    const property = fc.property(fc.array(texts, { maxLength: 5 }), fc.array(texts, { maxLength: 2 }), (edits, previous) => {
-      const recheck = createIncrementalCheck(set, 'a.rs', set.rules);
-      for (const text of edits) assert.deepEqual(recheck(text, previous), checkText(set, { path: 'a.rs', text, previous }));
-    });
+    const property = fc.property(
+      fc.array(texts, { maxLength: 5 }),
+      fc.array(texts, { maxLength: 2 }),
+      (edits, previous) => {
+        const recheck = createIncrementalCheck(set, 'a.rs', set.rules);
+        for (const text of edits)
+          assert.deepEqual(recheck(text, previous), checkText(set, { path: 'a.rs', text, previous }));
+      },
+    );
     fc.assert(property, { seed: 1, numRuns: 200 });
   });
 
