@@ -30,9 +30,9 @@ export function toCheckDefinitions(options: CheckOptions): CheckDefinition[] {
   const [unused] = forbid.length + require.length === 0 ? Object.keys(shared) : [];
   if (unused !== undefined) throw new HubError('usage', `--${unused} needs a pattern. Add --forbid or --require.`);
   if (fix !== undefined && forbid.length === 0) throw new HubError('usage', '--fix needs a pattern. Add --forbid.');
-  const given = new Map<string, unknown>(Object.entries(options));
+  const given = new Map(Object.entries(options) as [string, string | Values | undefined][]);
   return CHECK_KINDS.flatMap(({ name: kind }): CheckDefinition[] => {
-    const values = [given.get(kind) ?? []].flat() as Values;
+    const values = [given.get(kind) ?? []].flat();
     if (kind !== 'forbid' && kind !== 'require') return values.length === 0 ? [] : [{ kind, value: toValue(values) }];
     const fields = { ...shared, ...(kind === 'forbid' && fix !== undefined && { fix }) };
     return values.map((pattern) => ({
