@@ -5,6 +5,7 @@ import path from 'node:path';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findGit, RUNS_NOTHING } from '../../core/client/project/git';
+import { isPartialClone } from '../../core/client/rules/git-baselines';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { Env } from '../../core/machine/files/platform';
 import type { CodeHost } from './code-host';
@@ -97,6 +98,16 @@ export class Checkout {
    * @returns the local name of the branch
    */
   async fetchToMergeBase(branch: string): Promise<string> {
+    const ref = await this.fetchHistory(branch);
+    if (await isPartialClone(this.root)) {
+      // A diff makes Git download the old versions of the changed files. If it fails, the check says what is missing.
+      const diff = ['diff', '--shortstat', '--no-ext-diff', '--no-textconv', `${ref}...HEAD`, '--'];
+      await this.runRemote(this.host.fetchToken, diff).catch(onHubError(() => undefined));
+    }
+    return ref;
+  }
+
+  private async fetchHistory(branch: string): Promise<string> {
     const isShallow = (await this.listShallowCommits()).length > 0;
     const head = await this.git(['rev-parse', 'HEAD']);
     for (const depth of isShallow ? MERGE_BASE_DEPTHS : []) {

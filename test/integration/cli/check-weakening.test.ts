@@ -125,6 +125,36 @@ describe('ctx check, when a change weakens the rules', () => {
     }
   });
 
+  for (const way of ['turns one off', 'deletes .context']) {
+    it(`sends an agent back once if it ${way}`, async () => {
+      const hook = async (flag: string): Promise<string> => {
+        const input = JSON.stringify({ session_id: way, prompt: 'Go on' });
+        return succeeded(await project.ctx(['agent', '--hook', flag, '--format', 'text'], input)).stdout;
+      };
+      edit(project, 'rules/docs.md', 'error', 'warning');
+      await hook('--prompt');
+      writeFiles(project, { 'b.sql': 'own\n' });
+      await ways[way]?.[0]();
+      const message = await hook('--stop');
+      assert.match(message, /weaken this project's rules[^]*(?:Turns off|Removes) own.*\n {2}Hides b\.sql:1: No own/);
+      assert.doesNotMatch(message, /Lowers docs/);
+      assert.equal(await hook('--stop'), '');
+    });
+  }
+
+  it('finds the violations that a removed rule about changes or commits hides', async () => {
+    const repository = createRepository({
+      '.context/rules/frozen.md': "---\nglobs: '*.sql'\nforbidChange: [edit]\n---\n# Frozen\n",
+      '.context/rules/wip.md': '---\nforbidCommit: work\n---\n# Finished\n',
+      'a.sql': 'one\n',
+    });
+    remove(repository, '.context/rules');
+    writeFiles(repository, { 'a.sql': 'two\n' });
+    commit(repository);
+    const { stdout } = await repository.ctx(['check', '--base', 'HEAD~']);
+    assert.match(stdout, /^a\.sql:1 {2}notice {2}Hidden warning: Frozen[^]*^commit .* Hidden warning: Finished/m);
+  });
+
   it('reports files that a new rule folder takes out of the check', async () => {
     writeFiles(project, { 'guides/a.md': '# A draft\n' });
     edit(project, 'rules.yml', 'team', 'team, guides');
