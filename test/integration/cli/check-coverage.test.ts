@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { Checkout } from '../../../cli/ci/checkout';
+import type { CodeHost } from '../../../cli/ci/code-host';
 import { checkProject } from '../../../core/client/rules/check-project';
 import { loadProjectRules } from '../../../core/client/rules/load-rules';
 import { listSelection, type SelectionOptions } from '../../../core/client/rules/project-changes';
@@ -186,6 +188,13 @@ describe('ctx check, in an incomplete clone', () => {
       assert.deepEqual(await check(project, { base: 'origin/main' }), ['db/a.sql:7']);
     });
   }
+
+  it('has the files that it needs once the check job has fetched the target branch', async () => {
+    const project = clone(origin, { words: clones.blobless });
+    const host = { gitUrl: origin.dir, fetchToken: '' } as CodeHost;
+    const checkout = new Checkout(project.dir, host, { env: project.env, signal: new AbortController().signal });
+    assert.deepEqual(await check(project, { base: await checkout.fetchToMergeBase('main') }), ['db/a.sql:7']);
+  });
 
   it('accepts a short commit ID, and points to the remote branch if there is no local one', async () => {
     const project = clone(origin);

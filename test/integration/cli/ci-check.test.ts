@@ -102,6 +102,16 @@ describe('the check job', function () {
       assert.deepEqual(pull.comments, []);
     });
 
+    it('comments on a pull request that turns off a rule, with the violation that this hides', async () => {
+      const exception = { '.context/rules.yml': 'exceptions:\n  - { rule: timestamptz, reason: Ask @ada }\n' };
+      const pull = openPull('off', { ...VIOLATION, ...exception });
+      assertJob(await check(pull), 0, /^::notice file=\.context\/rules\.yml,line=2,/m);
+      assert.match(
+        pull.comments[0]?.body ?? '',
+        /Turns off timestamptz: Ask @\u200Bada`\n.*orders\.sql:1`: `Hidden error/,
+      );
+    });
+
     it("doesn't pass by checking the base branch instead of the pull request", async () => {
       assertJob(
         await check(openPull('target', VIOLATION), { revision: 'main' }),
