@@ -11,6 +11,7 @@ const changeSchema = z.object({
   title: z.string().nullable(),
   author: z.string().nullable(),
   reason: z.string().nullable(),
+  changes_fix: z.boolean().optional(),
 });
 
 const sourceSchema = z.object({
@@ -64,7 +65,10 @@ const isGenerated = (file: string): boolean => file.startsWith(`${FOLLOWED_RULES
 export function listReviewReasons({ sources, files }: ProposedUpdate): string[] {
   return [
     ...files.filter((file) => !isGenerated(file)).map((file) => `${quoteForHost(file)} isn't a generated file.`),
-    ...sources.flatMap(({ name, reviewed, flags }) => [
+    ...sources.flatMap(({ name, reviewed, flags, changes }) => [
+      ...changes
+        .filter((change) => change.changes_fix)
+        .map(({ rule }) => `${quoteForHost(rule)} has a new or changed fix, which writes text into your code.`),
       ...(reviewed ? [] : [`The rules of ${quoteForHost(name)} were shared from a working copy, without a review.`]),
       ...flags.map(
         ({ rule, kind, reason }) =>

@@ -6,12 +6,10 @@ import { toSingleLine } from '../entry/untrusted-text';
 import { hasGeneratedCodeHeader } from '../syntax/generated-code';
 import type { Check, FileCheck, LineEdit, LineMatch, ScannedFile, WholeFileFinding } from './check-kind';
 import { normalizeNewlines } from './decode';
-import { listExamplePaths } from './example-paths';
 import { findIgnoreComments, IGNORE_MARKER, type IgnoreComment } from './ignore-comments';
-import { getFileChecks, hasPatterns, refersToRule, type Rule, type RuleProblem } from './model';
+import { getFileChecks, hasPatterns, refersToRule, type Rule } from './model';
 import { type FileFindings, findAddedFindings } from './new-lines';
-import { createIncrementalSearch, createPatternSearch, listLinePatterns, type PatternSearch } from './pattern-search';
-import { createPatternFilter } from './patterns';
+import { createIncrementalSearch, createPatternSearch, type PatternSearch } from './pattern-search';
 import { getRulesForPath, type RuleSet } from './rule-set';
 import { createFileRegions, type SkipCounts, type SkipReason } from './skip';
 
@@ -290,26 +288,4 @@ export function describeIgnoreProblem({ state, reference }: Pick<RuleIgnore, 'st
   return state === 'unused'
     ? `Unused ctx-ignore: nothing here breaks "${name}". Check the name, or remove the comment.`
     : `This ctx-ignore has no effect without a reason. Write "ctx-ignore ${name}: <reason>".`;
-}
-
-/** Reports each example for which the rule's patterns give the wrong result. */
-export function checkRuleExamples(rule: Rule): RuleProblem[] {
-  const checks = getFileChecks(rule);
-  const search = createPatternSearch(checks, createPatternFilter(listLinePatterns(checks)));
-  const paths = listExamplePaths(rule.globs);
-  // An example has no file name, so it may be written in any of the rule's languages.
-  const canResultIn = (isViolation: boolean, text: string): boolean =>
-    paths.some((path) => {
-      const { findings } = scanText([rule], path, text, search, () => isGeneratedCode({ text }));
-      return findings.some((finding) => !isIgnore(finding)) === isViolation;
-    });
-  const { pass, fail, line } = rule.examples;
-  return [
-    ...pass
-      .filter((text) => !canResultIn(false, text))
-      .map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),
-    ...fail
-      .filter((text) => !canResultIn(true, text))
-      .map((text) => `The fail example "${toSingleLine(text, 60)}" doesn't break the rule.`),
-  ].map((message) => ({ file: rule.file, line, severity: 'error', message }));
 }

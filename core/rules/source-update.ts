@@ -64,6 +64,13 @@ export const isRenameOf = (before: Rule, after: Rule): boolean =>
   (before.body !== '' && before.body === after.body) ||
   (hasChecks(before) && listPatterns(before) === listPatterns(after));
 
+/** Whether a change adds a fix, or alters what a fix writes or where. Such a change always needs a review. */
+export function changesFix({ before, after }: RuleChange): boolean {
+  const describeFixes = (rule: Rule | undefined): string =>
+    JSON.stringify([rule?.scope, rule?.globs, rule?.checks.filter(({ hasFix }) => hasFix).map(({ value }) => value)]);
+  return after?.checks.some(({ hasFix }) => hasFix) === true && describeFixes(before) !== describeFixes(after);
+}
+
 function listChanges(
   previous: readonly PinnedRule[],
   next: readonly OfferedRule[],

@@ -9,6 +9,8 @@ By default, checks uncommitted changes, including untracked files, and reports
 only the violations introduced by those changes. Outside a Git repository,
 checks whole files.
 
+--fix applies a followed rule's fix only if you name that rule with --rule.
+
 To allow one violation, add a comment on its line or the line above:
   ctx-ignore <rule>: <reason>
 
@@ -21,7 +23,8 @@ Examples:
   $ ctx check
   $ ctx check --staged
   $ ctx check --base origin/main --format github
-  $ ctx check --all db/`;
+  $ ctx check --all db/
+  $ ctx check --all --fix --rule timestamptz`;
 
 export function addTo(program: Command, context: CommandContext): void {
   addCommand(program, 'check', "Check your changes against the project's rules", HELP)
@@ -29,6 +32,8 @@ export function addTo(program: Command, context: CommandContext): void {
     .option('--base <ref>', 'Check all changes since this branch diverged from <ref>')
     .option('--staged', 'Check staged changes, as in a pre-commit hook')
     .addOption(new Option('--all', 'Check whole files, including old violations').conflicts(['base', 'staged']))
+    .option('--rule <name>', 'Check only this rule (repeatable)', (name, names: string[] = []) => [...names, name])
+    .addOption(new Option('--fix', "Apply the rules' fixes, then check again").conflicts('staged'))
     .option('--strict', 'Exit with code 1 for warnings as well as errors')
     .addOption(new Option('--format <format>', 'Output format').choices(['text', 'json', 'github']).conflicts('json'))
     .option('--json', 'Print the result as JSON')

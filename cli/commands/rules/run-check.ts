@@ -11,8 +11,10 @@ import { requireRuleRoot } from '../../../core/client/rules/rule-projects';
 import { userHome } from '../../../core/machine/files/platform';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
-import { formatJsonOutput } from '../../common/output';
+import type { FileViolation } from '../../../core/rules/evaluate-change';
+import { createNoticePrinter, formatJsonOutput } from '../../common/output';
 import type { CommandContext } from '../command-context';
+import { formatFixed, formatFixHint, selectFixable } from './check-fix';
 import {
   type CheckReport,
   countCheckFindings,
@@ -28,6 +30,8 @@ export interface RunCheckOptions {
   readonly staged?: boolean;
   readonly all?: boolean;
   readonly strict?: boolean;
+  readonly fix?: boolean;
+  readonly rule?: readonly string[];
   readonly json?: boolean;
   readonly format?: 'text' | 'json' | 'github';
 }
@@ -58,15 +62,19 @@ async function resolvePaths(
 function formatReport(
   report: CheckReport,
   root: string,
-  { json, format, staged }: RunCheckOptions,
+  options: RunCheckOptions,
   io: ProgramIo,
+  fixed: readonly FileViolation[] | undefined,
 ): string {
-  if (json === true || format === 'json') return formatJsonOutput('check', toCheckJson(report));
+  const { json, format, staged } = options;
+  const fixes = fixed && { fixed: fixed.map(({ file, line, rule }) => ({ file, line, rule: rule.id })) };
+  if (json === true || format === 'json') return formatJsonOutput('check', { ...toCheckJson(report), ...fixes });
   // GitHub resolves annotation paths relative to the repository root.
   if (format === 'github')
     return formatCheckAnnotations(report, createPathRebaser(root, findRepositoryRoot(root) ?? root));
   const color = io.stdoutIsTty && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';
-  return formatCheckText(report, { rebase: createPathRebaser(root, io.cwd), color, isStaged: staged === true });
+  const text = formatCheckText(report, { rebase: createPathRebaser(root, io.cwd), color, isStaged: staged === true });
+  return formatFixed(fixed ?? []) + text + formatFixHint(report.violations, options);
 }
 
 export async function buildCheckReport(
@@ -77,6 +85,7 @@ export async function buildCheckReport(
   const progress = showProgress(io, 'Checking files');
   return checkRepository(root, {
     ...selection,
+    ruleNames: selection.rule?.map((name) => name.normalize('NFC').toLowerCase()),
     home: userHome(io.env),
     loadRules: (project) => loadRulesWithWarnings(project, io.env),
     onProgress: progress.update,
@@ -91,6 +100,20 @@ export function getCheckExitCode(report: CheckReport, { strict }: Pick<RunCheckO
   return errors > 0 || (strict === true && warnings > 0) ? 1 : 0;
 }
 
+async function fixViolations(
+  root: string,
+  { violations }: CheckReport,
+  { base, rule }: RunCheckOptions,
+  io: ProgramIo,
+) {
+  const { fixFiles } = await import('../../../core/client/rules/fix-files');
+  const fixable = selectFixable(violations, rule !== undefined);
+  const { fixed, unfixed } = await fixFiles(root, fixable, { base, home: userHome(io.env) });
+  const rebase = createPathRebaser(root, io.cwd);
+  for (const { file, reason } of unfixed) createNoticePrinter(io)(`Didn't fix ${rebase(file)}. ${reason}`);
+  return fixed;
+}
+
 export async function runCheck(
   args: readonly string[],
   options: RunCheckOptions,
@@ -101,7 +124,10 @@ export async function runCheck(
     onHubError(async (error) => (await findCommittedProject(io.cwd, options.base))?.root ?? Promise.reject(error)),
   );
   const paths = await resolvePaths(root, io, args, options.base);
-  const report = await buildCheckReport(root, { ...options, paths }, io);
+  const check = (): Promise<CheckReport> => buildCheckReport(root, { ...options, paths }, io);
+  const first = await check();
+  const fixed = options.fix === true ? await fixViolations(root, first, options, io) : undefined;
+  const report = fixed === undefined || fixed.length === 0 ? first : await check();
   context.exit.code = getCheckExitCode(report, options);
-  io.stdout(formatReport(report, root, options, io));
+  io.stdout(formatReport(report, root, options, io, fixed));
 }

@@ -4,7 +4,7 @@ import type { PreparedUpdate } from '../../../core/client/follow/update-sources'
 import { formatFlag } from '../../../core/entry/untrusted-text';
 import { isUnreviewedUpdate, listUpdateWarnings, REMOVAL_NOTES, UNREVIEWED_NOTE } from '../../../core/rules/describe';
 import { formatPinnedRule, getFollowedFile, type PinnedSource } from '../../../core/rules/followed-file';
-import { isWithdrawn, type RuleChange } from '../../../core/rules/source-update';
+import { changesFix, isWithdrawn, type RuleChange } from '../../../core/rules/source-update';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { defuseLogCommands } from '../../common/log-commands';
 import { formatLineDiff, sanitizeLine } from '../../common/output';
@@ -74,6 +74,7 @@ export function updateToJson(update: PreparedUpdate): object {
       title: getTitle(change) ?? null,
       author: change.author ?? null,
       reason: change.reason ?? null,
+      ...(changesFix(change) && { changes_fix: true }),
     })),
     flags: flags.map(({ rule, flag }) => ({ rule: rule.id, ...flag })),
     warnings: listUpdateWarnings(update),

@@ -15,6 +15,7 @@ import { resolveInstructionFile } from './checked-files';
 import { explainPartialClone } from './git-baselines';
 import type { ChangedFile } from './git-changes';
 import type { ProjectRules } from './load-rules';
+import { isNamedRule } from './named-rules';
 import {
   createPathFilter,
   type FileSelection,
@@ -31,6 +32,8 @@ export type CheckedRules = Pick<ProjectRules, 'set' | 'isRuleFile'>;
 export interface ProjectCheckOptions extends SelectionOptions {
   /** Limits the check to these files and folders, relative to the project. */
   readonly paths?: readonly string[] | undefined;
+  /** Limits the check to the rules with these IDs or names. */
+  readonly ruleNames?: readonly string[] | undefined;
   /** The result of `listSelection` for the same options, if the caller already has it. */
   readonly selection?: FileSelection | undefined;
   /** The branch that `selection` belongs to, if several projects share it. */
@@ -95,7 +98,11 @@ async function checkChanges(
   checkedRules: CheckedRules,
   options: ProjectCheckOptions & { readonly history: BranchHistory },
 ): Promise<ProjectCheck> {
-  const { set, isRuleFile } = checkedRules;
+  const { isRuleFile } = checkedRules;
+  const set = {
+    ...checkedRules.set,
+    rules: checkedRules.set.rules.filter((rule) => isNamedRule(rule, options.ruleNames)),
+  };
   const isSelected = createPathFilter(options.paths ?? []);
   const uncheckedRules = new Map<Rule, string>();
   const selected = changes.files.filter((file) => file.hasContent && isSelected(file.path));

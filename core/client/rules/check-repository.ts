@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { checkRuleExamples } from '../../rules/check';
+import { checkRuleExamples } from '../../rules/rule-examples';
 import { findRepositoryRoot } from '../project/project-directory';
 import { createBranchHistory } from './branch-history';
 import type { ProjectCheck } from './check-project';
@@ -11,6 +11,7 @@ import { isFolderIgnored } from './git-changes';
 import { hasRuleFiles } from './has-rule-files';
 import { loadProjectRules, type ProjectRules } from './load-rules';
 import { mergeChecks, rebaseCheck } from './merge-checks';
+import { assertRulesExist, isNamedRule } from './named-rules';
 import { createPathFilter, type FileSelection, findUnreachablePaths, listSelection } from './project-changes';
 import {
   findProjectsOfFiles,
@@ -83,7 +84,7 @@ const toProjectPaths = (project: string, targets: readonly string[]): string[] =
  * @throws HubError if Git can't determine what changed
  */
 export async function checkRepository(folder: string, options: RepositoryCheckOptions): Promise<RepositoryCheck> {
-  const { loadRules = loadProjectRules, paths = [] } = options;
+  const { loadRules = loadProjectRules, paths = [], ruleNames } = options;
   const root = fs.realpathSync.native(folder);
   const targets = paths.length === 0 ? [root] : paths.map((file) => path.join(root, file));
   const { outer, listed, selection } = await selectFiles(root, options);
@@ -92,6 +93,16 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
   const projects = [...new Set([root, ...outer, ...(await findChangedProjects(selection, targets))])].sort(
     (a, b) => b.length - a.length || (a < b ? -1 : 1),
   );
+  if (ruleNames !== undefined) {
+    const all = new Set([...projects, ...(await listNestedProjects(root))]);
+    assertRulesExist(
+      ruleNames,
+      [...all].map((project) => loadProjectRules(project)),
+    );
+  }
+  // An ignore for a rule that didn't run would look unused.
+  const isRelevant = (reference: string): boolean =>
+    ruleNames?.some((name) => name.split('/').at(-1) === reference.split('/').at(-1)) ?? true;
 
   const checks: ProjectCheck[] = [];
   const weakenedRules: WeakenedRule[] = [];
@@ -104,7 +115,11 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
     hasRules ||= rules.set.rules.length > 0;
     if (selected.length === 0) continue;
     const check = await checkProjectChange(project, rules, { ...options, paths: selected, selection, history });
-    const problems = [...rules.problems, ...rules.localRules.flatMap(checkRuleExamples), ...check.problems];
+    const problems = [
+      ...rules.problems,
+      ...rules.localRules.filter((rule) => isNamedRule(rule, ruleNames)).flatMap(checkRuleExamples),
+      ...check.problems,
+    ];
     const rebase = (file: string): string => toRelativePath(root, path.join(project, file));
     checks.push(project === root ? { ...check, problems } : rebaseCheck({ ...check, problems }, rebase));
     for (const { file, hidden, ...weakened } of check.weakenedRules) {
@@ -122,7 +137,9 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
   const isSelected = createPathFilter(targets.map((target) => toRelativePath(selection.top, target)));
   return {
     ...merged,
-    weakenedRules,
+    ignores: merged.ignores.filter(({ reference }) => isRelevant(reference)),
+    commitIgnores: merged.commitIgnores.filter(({ reference }) => isRelevant(reference)),
+    weakenedRules: weakenedRules.filter(({ id }) => isRelevant(id)),
     isWholeFiles: selection.isWholeFiles,
     selectedFiles: selection.files.filter((file) => file.hasContent && isSelected(file.path)).length,
     problems: [...unreachable, ...merged.problems],

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
-import { checkRuleExamples } from '../../rules/check';
+import { checkRuleExamples } from '../../rules/rule-examples';
 import { formatRuleFile, type RuleDefinition } from '../../rules/format-rule';
 import { type Rule, RULES_DIR } from '../../rules/model';
 import { parseRuleFolders } from '../../rules/rule-folder';

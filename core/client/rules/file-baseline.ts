@@ -2,23 +2,36 @@
 import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import path from 'node:path';
+import type { CheckedText } from '../../rules/check';
 import { isLfsPointer } from '../../rules/lfs';
 import { MAX_CHECKED_FILE_BYTES } from '../../rules/limits';
 import { findRepositoryRoot } from '../project/project-directory';
 import { decodeCheckedContent } from './checked-files';
-import { readAttributes } from './git-attributes';
+import { readAttributes, readCommittedAttributes } from './git-attributes';
 import { findCommittedBlobs, isFolderIgnored, listChangedFiles, readGitBlobs } from './git-changes';
 import { isInSkippedFolder } from './working-tree';
 import { toRelativePath } from '../../machine/files/relative-path';
 
-async function findPreviousBlobs(repository: string, folder: string, file: string): Promise<readonly string[]> {
+export type FileBaseline = Pick<CheckedText, 'previousPaths' | 'hasGeneratedAttribute'> & {
+  readonly previous: readonly string[];
+};
+
+/** Finds the blobs of a file's previous versions, and their paths in the repository. */
+async function findPreviousBlobs(repository: string, folder: string, file: string) {
   const committed = await findCommittedBlobs(repository, file);
-  const blobs = committed.filter((blob) => blob !== undefined);
-  if (blobs.length === committed.length || !fs.existsSync(path.join(repository, file))) return blobs;
+  const versions = committed.flatMap((blob) => (blob === undefined ? [] : [{ path: file, blob }]));
+  if (versions.length === committed.length || !fs.existsSync(path.join(repository, file))) return versions;
   // Only a diff of the whole repository can tell a moved file from a new one.
   const { files } = await listChangedFiles(repository, folder, {});
   const change = files.find((candidate) => candidate.path.normalize('NFC') === file.normalize('NFC'));
-  return change?.previous.flatMap(({ blob }) => blob ?? []) ?? blobs;
+  return (
+    change?.previous.flatMap(({ path: name, blob }) => (blob === undefined ? [] : [{ path: name, blob }])) ?? versions
+  );
+}
+
+async function wereMarkedGenerated(repository: string, files: readonly string[]): Promise<boolean> {
+  const attributes = await readCommittedAttributes(repository, 'HEAD', files);
+  return files.every((file) => attributes.get(file)?.['linguist-generated'] !== undefined);
 }
 
 /**
@@ -27,11 +40,11 @@ async function findPreviousBlobs(repository: string, folder: string, file: strin
  * @returns the file's previous versions, or undefined if `ctx check` skips the file
  * @throws HubError if Git fails
  */
-export async function readFileBaseline(root: string, file: string): Promise<readonly string[] | undefined> {
+export async function readFileBaseline(root: string, file: string): Promise<FileBaseline | undefined> {
   const repository = findRepositoryRoot(root);
   const folder = toRelativePath(repository ?? root, root);
   if (repository === undefined || (await isFolderIgnored(repository, folder))) {
-    return isInSkippedFolder(file) ? undefined : [];
+    return isInSkippedFolder(file) ? undefined : { previous: [] };
   }
   const inRepository = path.posix.join(folder, file);
   if (inRepository.startsWith('.git/') || (await isFolderIgnored(repository, inRepository))) return undefined;
@@ -39,16 +52,26 @@ export async function readFileBaseline(root: string, file: string): Promise<read
     readAttributes(repository, [inRepository]),
     findPreviousBlobs(repository, folder, inRepository),
   ]);
-  if (blobs.length === 0) return [];
+  const isMarked = attributes.get(inRepository)?.['linguist-generated'] !== undefined;
+  if (blobs.length === 0) return { previous: [], hasGeneratedAttribute: isMarked };
   const filter = attributes.get(inRepository)?.filter;
   if (filter !== undefined && filter !== 'lfs') return undefined;
-  const versions: string[] = [];
-  for await (const content of readGitBlobs(repository, blobs, MAX_CHECKED_FILE_BYTES)) {
+  const paths = blobs.map((version) => version.path);
+  const [previous, previousPaths]: [string[], string[]] = [[], []];
+  let index = 0;
+  for await (const content of readGitBlobs(
+    repository,
+    blobs.map(({ blob }) => blob),
+    MAX_CHECKED_FILE_BYTES,
+  )) {
+    const previousPath = path.posix.relative(`/${folder}`, `/${paths[index++] ?? inRepository}`);
     const text = decodeCheckedContent(content);
     if (text === undefined) continue;
-    versions.push(text);
     // An editor may open a file in a legacy encoding as UTF-8, with replacement characters.
-    if (!isUtf8(content.bytes)) versions.push(content.bytes.toString());
+    const texts = isUtf8(content.bytes) ? [text] : [text, content.bytes.toString()];
+    previous.push(...texts);
+    previousPaths.push(...texts.map(() => previousPath));
   }
-  return filter === 'lfs' && versions.some(isLfsPointer) ? undefined : versions;
+  if (filter === 'lfs' && previous.some(isLfsPointer)) return undefined;
+  return { previous, previousPaths, hasGeneratedAttribute: isMarked && (await wereMarkedGenerated(repository, paths)) };
 }

@@ -8,7 +8,7 @@ import {
   resolveExistingPart,
   resolveInstructionFile,
 } from '../../../core/client/rules/checked-files';
-import { readFileBaseline } from '../../../core/client/rules/file-baseline';
+import { type FileBaseline, readFileBaseline } from '../../../core/client/rules/file-baseline';
 import { isInSkippedFolder, readWorkingTreeFile } from '../../../core/client/rules/working-tree';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
 import { createIncrementalCheck, type IncrementalCheck, type TextCheck } from '../../../core/rules/check';
@@ -46,26 +46,36 @@ interface CheckTarget {
 }
 
 /** A file's previous versions, or undefined if the file isn't checked. */
-type Baseline = readonly string[] | undefined;
+type Baseline = FileBaseline | undefined;
 
 /** Without Git, the violations that the saved file already has count as old. */
 function readSavedVersion({ project, file }: CheckTarget): Baseline {
   try {
     if (isInSkippedFolder(file)) return undefined;
     const text = decodeCheckedContent(readWorkingTreeFile(project.realRoot, file, MAX_CHECKED_FILE_BYTES));
-    return text === undefined ? [] : [text];
+    return { previous: text === undefined ? [] : [text] };
   } catch (error) {
-    if (error instanceof HubError) return [];
+    if (error instanceof HubError) return { previous: [] };
     throw error;
   }
 }
 
-function runCheck({ project, file, check }: CheckTarget, text: string, previous: readonly string[]): ProjectFindings {
+function runCheck({ project, file, check }: CheckTarget, text: string, baseline: FileBaseline): ProjectFindings {
   try {
     if (Buffer.byteLength(text) > MAX_CHECKED_FILE_BYTES) {
       throw new HubError('too_large', `The file is larger than ${MAX_CHECKED_FILE_BYTES / 1024 / 1024} MiB.`);
     }
-    return { project, file, ...check(text, previous) };
+    // A file that hasn't moved is checked under one name, which differs from its path if AGENTS.md links to it.
+    const movedFrom = (baseline.previousPaths ?? []).filter((path) => path !== file);
+    const found = check(text, baseline.previous, movedFrom.length > 0 ? baseline : { ...baseline, previousPaths: [] });
+    if (movedFrom.length === 0) return { project, file, ...found };
+    const applied = new Set(
+      movedFrom.flatMap((path) => (path.startsWith('../') ? [] : getRulesForPath(project.rules.set, path))),
+    );
+    const violations = found.violations.map((violation) =>
+      applied.has(violation.rule) ? violation : { ...violation, isNew: true },
+    );
+    return { project, file, ...found, violations };
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
     return { project, file, violations: [], ignores: [], failure: error.message };
@@ -95,8 +105,8 @@ export class OpenFile {
     const text = targets.length === 0 ? '' : this.document.getText();
     if (looksBinary(Buffer.from(text.slice(0, BINARY_PROBE_BYTES))) || isLfsPointer(text)) return [];
     return targets.flatMap((target, index) => {
-      const previous = baselines[index];
-      return previous === undefined || isGeneratedFile(target.file, text) ? [] : [runCheck(target, text, previous)];
+      const baseline = baselines[index];
+      return baseline === undefined || isGeneratedFile(target.file, text) ? [] : [runCheck(target, text, baseline)];
     });
   }
 

@@ -1,9 +1,12 @@
 /**
- * Quick fixes for a violation: ignore it, turn the rule off, or open the rule. In VS Code the first two ask for a
+ * Quick fixes for a violation: apply the rule's fix, ignore it, turn the rule off, or open the rule. In VS Code ignoring and turning off ask for a
  * reason. In other editors they make the edit and leave the reason for the user to type.
  */
-import { type CodeAction, CodeActionKind, type CodeActionParams, Command } from 'vscode-languageserver';
+import { type CodeAction, CodeActionKind, type CodeActionParams, Command, TextEdit } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { selectLineEdits } from '../../../core/rules/apply-fixes';
+import type { RuleViolation } from '../../../core/rules/check';
 import { type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
 import type { ConnectedEditor } from './editor';
 import { createIgnoreEdit } from './ignore-edit';
@@ -44,13 +47,33 @@ export interface QuickFixContext {
   readonly findOpenConfig: (root: string) => TextDocument | undefined;
 }
 
-type Fix = Pick<CodeAction, 'title' | 'edit' | 'command'>;
+type Fix = Pick<CodeAction, 'title' | 'edit' | 'command' | 'isPreferred'>;
 
 const runs = (
   title: string,
   command: string,
   args: IgnoreArguments | TurnOffArguments | OpenArguments,
 ): Required<Pick<Fix, 'title' | 'command'>> => ({ title, command: Command.create(title, command, args) });
+
+const MAX_QUOTE_LENGTH = 60;
+
+/** The title shows the new text, because a followed rule's fix comes from another project. */
+function createReplacementFix(violation: RuleViolation, { document }: QuickFixContext): Fix | undefined {
+  const edits = selectLineEdits(violation.lineText, violation.edits ?? []);
+  const [first] = edits;
+  if (first === undefined) return undefined;
+  const locate = createFindingLocator(document);
+  const textEdits = edits.map(({ start, end, text }) =>
+    TextEdit.replace(locate({ ...violation, column: start + 1, endColumn: end + 1 }), text),
+  );
+  const action =
+    first.text === '' ? 'Remove the Match' : `Replace with "${toSingleLine(first.text, MAX_QUOTE_LENGTH)}"`;
+  return {
+    title: `${action} (${violation.rule.id})`,
+    edit: { changes: { [document.uri]: textEdits } },
+    isPreferred: true,
+  };
+}
 
 function createIgnoreFix(
   { violation: { rule }, findings }: ProjectViolation,
@@ -97,6 +120,7 @@ export function getViolationFixes(
     offered.add(rule.id);
     const { root } = findings.project;
     const fixes = [
+      createReplacementFix(violation, context),
       createIgnoreFix(found, detail === undefined ? line : undefined, context) ??
         createTurnOffFix(found, [toExactGlob(findings.file)], context),
       createTurnOffFix(found, [], context),

@@ -11,9 +11,12 @@ const TEMPLATE: Suggestion = [
   'A rule with globs, a pattern, a title and a reason.',
 ];
 
+const CHECKS = CHECK_KINDS.map(({ name, snippet, summary }): Suggestion => [name, `${name}: ${snippet}`, summary]);
+
 const SETTINGS: readonly Suggestion[] = [
   ['globs', "globs: ['${1:**/*.sql}']", 'The files that the rule applies to. Start a glob with ! to exclude files.'],
-  ...CHECK_KINDS.map(({ name, snippet, summary }): Suggestion => [name, `${name}: ${snippet}`, summary]),
+  ...CHECKS,
+  ['exclude', "exclude: ['${1:vendor/}']", 'Files that the rule does not apply to, like a ! glob.'],
   ['severity', 'severity: ${1:error}', 'Either warning (the default) or error, which fails "ctx check".'],
   ['examples', "examples:\n  pass: ['${1:good}']\n  fail: ['${2:bad}']", 'Snippets that test the patterns.'],
   ['alwaysApply', 'alwaysApply: ${1:true}', 'Applies the rule to every file, even if it has globs.'],
@@ -24,7 +27,47 @@ const EXAMPLE_LISTS: readonly Suggestion[] = [
   ['fail', "fail: ['${1:bad}']", 'Snippets that break the rule.'],
 ];
 
+const PATTERN_OPTIONS: readonly Suggestion[] = [
+  ['pattern', "pattern: '${1:pattern}'", 'The RE2 pattern to look for.'],
+  ['when', "when: '${1:pattern}'", 'Checks only the files that contain this pattern.'],
+  [
+    'unless',
+    "unless: '${1:pattern}'",
+    'Allows a match if its line or the comment above it has this pattern. For require, exempts the file.',
+  ],
+  ['skip', 'skip: [${1:tests, comments}]', 'Skips any of tests, generated, comments and strings.'],
+  ['message', "message: '${1:text}'", "The text to report instead of the rule's title."],
+];
+
+/** The settings that can be nested in another one. */
+const FIELDS = new Map<string, readonly Suggestion[]>([
+  ['examples', EXAMPLE_LISTS],
+  ['checks', CHECKS],
+  ['require', PATTERN_OPTIONS],
+  [
+    'forbid',
+    [...PATTERN_OPTIONS, ['fix', "fix: '${1:text}'", 'The text that replaces a match. $1 is the first group.']],
+  ],
+]);
+
 const VALUES = new Map<string, readonly Suggestion[]>([
+  [
+    'skip',
+    [
+      ['tests', 'tests', "Test files, and Rust's test modules."],
+      ['generated', 'generated', "Files with a generator's notice or the linguist-generated attribute."],
+      ['comments', 'comments', 'Matches that start in a comment.'],
+      ['strings', 'strings', 'Matches that start in a string.'],
+    ],
+  ],
+  [
+    'forbidchange',
+    [
+      ['add', 'add', 'These files must not be created.'],
+      ['edit', 'edit', 'These files must not be edited once they are merged.'],
+      ['delete', 'delete', 'These files must not be deleted or renamed.'],
+    ],
+  ],
   [
     'severity',
     [
@@ -54,9 +97,16 @@ function suggest(lines: readonly string[], line: number, before: string): readon
     const present = lines.slice(start, end).map(getKey);
     return SETTINGS.filter(([label]) => !present.includes(label.toLowerCase()));
   }
-  if (before.trim() !== '') return /^\w+: +$/.test(before) ? (VALUES.get(getKey(before) ?? '') ?? []) : [];
-  const parent = lines.slice(start, line).map(getKey).findLast(Boolean);
-  return parent === 'examples' ? EXAMPLE_LISTS : [];
+  const typedKey = /^[\s-]*(\w+): +(?:\[[\w, ]*)?$/.exec(before)?.[1];
+  if (typedKey !== undefined) return VALUES.get(typedKey.toLowerCase()) ?? [];
+  if (!/^\s*(?:- +)?$/.test(before)) return [];
+  // The parent is the nearest setting above that is indented less.
+  const parent = lines
+    .slice(start, line)
+    .map((text) => /^([\s-]*)(\w+):/.exec(text))
+    .findLast((match) => match !== null && (match[1] ?? '').length < before.length)?.[2]
+    ?.toLowerCase();
+  return FIELDS.get(parent ?? '') ?? VALUES.get(parent ?? '') ?? [];
 }
 
 export function getRuleCompletions(document: TextDocument, position: Position, hasSnippets: boolean): CompletionItem[] {

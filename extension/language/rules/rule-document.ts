@@ -2,7 +2,7 @@
 import path from 'node:path';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { readRuleBytes } from '../../../core/client/rules/rule-files';
-import { checkRuleExamples } from '../../../core/rules/check';
+import { checkRuleExamples } from '../../../core/rules/rule-examples';
 import { parseRulesConfig } from '../../../core/rules/config';
 import { normalizeNewlines } from '../../../core/rules/decode';
 import { type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../../core/rules/model';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { AGENTS } from '../../../../cli/agent-setup/agent-configs';
-import { checkRuleExamples, checkText, createIncrementalCheck } from '../../../../core/rules/check';
+import { checkText, createIncrementalCheck } from '../../../../core/rules/check';
+import { checkRuleExamples } from '../../../../core/rules/rule-examples';
 import { getRulesForPath } from '../../../../core/rules/rule-set';
 import { assertFast, makeRule, makeRuleSet } from '../../../support/rules';
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { type CheckedText, checkRuleExamples, checkText, createIncrementalCheck } from '../../../../core/rules/check';
+import { type CheckedText, checkText, createIncrementalCheck } from '../../../../core/rules/check';
+import { checkRuleExamples } from '../../../../core/rules/rule-examples';
 import { assertFast, makeRule, makeRuleSet } from '../../../support/rules';
 
 function check(settings: string, path: string, text: string, history: Partial<CheckedText> = {}) {

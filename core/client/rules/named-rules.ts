@@ -1,0 +1,20 @@
+/** Limits a check to the rules that the user named. */
+import { HubError } from '../../base/errors';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { refersToRule, type Rule } from '../../rules/model';
+import type { ProjectRules } from './load-rules';
+
+/** @param names IDs or names, in lowercase. Undefined selects every rule. */
+export const isNamedRule = (rule: Rule, names: readonly string[] | undefined): boolean =>
+  names === undefined || names.some((name) => refersToRule(name, rule));
+
+/** A misspelled name would select no rule, and the check would pass. @throws HubError `usage` */
+export function assertRulesExist(names: readonly string[], projects: readonly ProjectRules[]): void {
+  const rules = projects.flatMap(({ set }) => set.rules);
+  const unknown = names.find((name) => !rules.some((rule) => refersToRule(name, rule)));
+  if (unknown === undefined) return;
+  const hasInvalidRules = projects.some(({ problems }) => problems.some(({ severity }) => severity === 'error'));
+  throw new HubError('usage', `There is no ${hasInvalidRules ? 'valid ' : ''}rule named "${toSingleLine(unknown)}".`, {
+    advice: `Run "ctx rules" to list the rules${hasInvalidRules ? ' and their errors' : ''}.`,
+  });
+}

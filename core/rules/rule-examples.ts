@@ -1,0 +1,72 @@
+/** Tests a rule's examples. An example is a snippet, or else a commit message or a path, depending on the checks. */
+import { toSingleLine } from '../entry/untrusted-text';
+import { getLanguageName } from '../syntax/lexer';
+import type { PathChange } from './change-check';
+import { checkText } from './check';
+import type { Check } from './check-kind';
+import { normalizeNewlines } from './decode';
+import { expandBraces } from './globs';
+import { hasPatterns, type Rule, type RuleProblem } from './model';
+import { createRuleSet } from './rule-set';
+
+/** One file for each common style of comment, for globs that don't reveal a language. */
+const DEFAULT_PATHS = ['example.ts', 'example.py', 'example.rs', 'example.sql', 'example.html'];
+const CHANGE_TYPES: readonly PathChange['type'][] = ['add', 'edit', 'delete'];
+
+/** Returns a file name for each language that the globs select, because `skip` and `unless` depend on the language. */
+function listExamplePaths(globs: readonly string[]): string[] {
+  const included = expandBraces(globs).filter((glob) => !glob.startsWith('!'));
+  const paths = (included.length === 0 ? ['*'] : included).flatMap((glob) => {
+    const name = glob.slice(glob.lastIndexOf('/') + 1);
+    const extension = /\.\w+$/.exec(name)?.[0];
+    if (extension !== undefined) return [`example${extension}`];
+    return getLanguageName(name) === undefined ? DEFAULT_PATHS : [name];
+  });
+  return [...new Map(paths.map((path) => [getLanguageName(path), path])).values()];
+}
+
+/** Reads the example as a commit message, or as the changed paths, separated by commas or lines. */
+function violatesCheck(rule: Rule, check: Check, example: string): boolean {
+  const text = normalizeNewlines(example).trimEnd();
+  if (check.subject === 'commit')
+    return check.findViolations({ message: text, authorName: '', authorEmail: '', isMerge: false }).length > 0;
+  if (check.subject !== 'change') return false;
+  const paths = text.split(/[\n,]/).map((path) => path.trim().normalize('NFC'));
+  return CHANGE_TYPES.filter((type) => type !== 'delete' || check.canBeMetLater !== true).some((type) => {
+    const change = new Map(paths.map((path) => [path, type]));
+    const files = paths.filter((path) => rule.matchesPath(path)).map((path) => ({ path, type }));
+    return check.findViolations({ files, change, branch: change }).length > 0;
+  });
+}
+
+/** Returns a function that tests whether an example can give a result. A snippet may be in any of the rule's languages. */
+function createExampleTest(rule: Rule): (example: string, isViolation: boolean) => boolean {
+  if (!hasPatterns(rule)) {
+    const commitChecks = rule.checks.filter(({ subject }) => subject === 'commit');
+    const checks = commitChecks.length > 0 ? commitChecks : rule.checks;
+    return (example, isViolation) => checks.some((check) => violatesCheck(rule, check, example)) === isViolation;
+  }
+  const set = createRuleSet([rule], [], '');
+  const paths = listExamplePaths(rule.globs);
+  return (text, isViolation) =>
+    paths.some((path) => {
+      const { violations, ignores } = checkText(set, { path, text }, [rule]);
+      // An ignore comment hides a violation, but the example still has it.
+      return (violations.length > 0 || ignores.some(({ state }) => state === 'used')) === isViolation;
+    });
+}
+
+/** Reports each example for which the rule's checks give the wrong result. */
+export function checkRuleExamples(rule: Rule): RuleProblem[] {
+  const { pass, fail, line } = rule.examples;
+  if (pass.length + fail.length === 0) return [];
+  const canGive = createExampleTest(rule);
+  return [
+    ...pass
+      .filter((text) => !canGive(text, false))
+      .map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),
+    ...fail
+      .filter((text) => !canGive(text, true))
+      .map((text) => `The fail example "${toSingleLine(text, 60)}" doesn't break the rule.`),
+  ].map((message) => ({ file: rule.file, line, severity: 'error', message }));
+}
