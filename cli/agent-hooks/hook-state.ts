@@ -13,15 +13,31 @@ const CONVERSATIONS_DIR = 'agent-conversations';
 const RETENTION_MS = 30 * DAY_MS;
 const LOCK_DEADLINE_MS = 3_000;
 
-const turnSchema = z.object({
-  startedAt: z.number(),
+/** A violation, identified by a hash of its rule and its text. */
+const findingSchema = z.object({ file: z.string(), key: z.string(), amount: z.number().optional() });
+export type KnownFinding = z.infer<typeof findingSchema>;
+
+const baselineSchema = z.object({
+  root: z.string(),
   /** The commit that was checked out, if any. */
   head: z
     .string()
     .regex(/^[0-9a-f]+$/)
     .optional(),
-  /** Hashes of the violations that the agent didn't cause, or has already been told about. */
-  known: z.array(z.string()),
+  /** The violations that the agent didn't cause, or has already been told about. */
+  known: z.array(findingSchema),
+  /** The same for commits and weakened rules, which have no location in the files. */
+  knownIds: z.array(z.string()),
+});
+
+/** The state of a checkout when the turn started. */
+export type CheckoutBaseline = z.infer<typeof baselineSchema>;
+
+const turnSchema = z.object({
+  startedAt: z.number(),
+  /** The checkouts that the agent has been seen in. */
+  roots: z.array(z.string()),
+  baselines: z.array(baselineSchema),
   /** `idle` means that the agent is waiting for a prompt, which will start a new turn. */
   status: z.enum(['idle', 'working', 'sent-back']),
 });
@@ -52,6 +68,9 @@ export async function writeHookState(file: string, value: object, env: Env): Pro
   await fsp.writeFile(temporary, `${JSON.stringify(value)}\n`);
   await replaceFile(temporary, file);
 }
+
+export const hasConversation = async (key: string, env: Env): Promise<boolean> =>
+  (await readHookState(getHookStateFile(CONVERSATIONS_DIR, key, env))) !== undefined;
 
 /**
  * Runs `work` on a conversation's state, then saves the state. The state is locked, because agents run the hooks for an

@@ -3,20 +3,27 @@
  * never block an agent, so it reports the error on standard error, provides no text and exits with 0.
  */
 import path from 'node:path';
+import { isStopMessage } from '../../core/agent/stop-message';
 import { getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { findProject, type ProjectPaths, requireProject } from '../../core/client/project/project-directory';
-import { userHome } from '../../core/machine/files/platform';
+import {
+  findGitCommonDir,
+  findProject,
+  findRepositoryRoot,
+  projectPaths,
+} from '../../core/client/project/project-directory';
+import { requireRuleRoot } from '../../core/client/rules/rule-projects';
+import { type Env, userHome } from '../../core/machine/files/platform';
 import { sanitizeLine } from '../common/output';
 import { claimHookEvent } from './duplicate-hooks';
 import type { HookContext } from './hook-context';
 import { type HookInput, parseHookInput, readHookInput } from './hook-input';
 import type { HookKind, HookOptions } from './hook-options';
 import { formatContextResponse, formatStopResponse } from './hook-output';
-import { conversationSchema, updateConversation } from './hook-state';
+import { conversationSchema, hasConversation, updateConversation } from './hook-state';
 import { runPromptHook } from './prompt-hook';
 import { forgetMentions, runSessionHook, runSubagentHook } from './session-hook';
-import { runStopHook } from './stop-hook';
+import { runStopHook, startTurn } from './stop-hook';
 
 const HOOKS: Readonly<Record<HookKind, (context: HookContext) => Promise<string>>> = {
   session: runSessionHook,
@@ -28,22 +35,43 @@ const HOOKS: Readonly<Record<HookKind, (context: HookContext) => Promise<string>
 /** Gemini CLI and Copilot announce a compaction with one of these events instead of starting the session again. */
 const COMPACTION_EVENTS = ['PreCompress', 'PreCompact'];
 
-/** The stop hook also runs in a project whose `.context` folder the agent has deleted. */
-async function requireHookProject(folder: string, { kind }: HookInput, home: string): Promise<ProjectPaths> {
-  if (kind !== 'stop' || findProject(folder, home) !== undefined) return requireProject(folder, home);
+/** Finds the folder to check for an agent that isn't in a project. @throws HubError `config` if there is none */
+async function requireCheckedFolder(folder: string, { kind, conversation }: HookInput, env: Env): Promise<string> {
+  if (kind !== 'stop') return requireRuleRoot(folder, userHome(env));
+  // The agent may have left its project, or deleted the `.context` folder.
+  if (conversation !== '' && (await hasConversation(conversation, env))) return folder;
   const { findCommittedProject } = await import('../../core/client/rules/committed-project');
-  return (await findCommittedProject(folder)) ?? requireProject(folder, home);
+  return (await findCommittedProject(folder))?.root ?? requireRuleRoot(folder, userHome(env));
+}
+
+/** An agent keeps its state when it changes folders. Without a session ID, only the repository identifies it. */
+function getConversationKey({ conversation }: HookInput, root: string): string {
+  if (conversation !== '') return conversation;
+  const repository = findRepositoryRoot(root);
+  return `${repository === undefined ? root : findGitCommonDir(repository)}\n`;
+}
+
+/** At the root of a monorepo that isn't a project itself, there are no entries to offer, but there is work to check. */
+async function runWithoutProject(context: HookContext): Promise<string> {
+  const { input, state } = context;
+  if (input.kind === 'stop') return runStopHook(context);
+  const isNewTurn = input.kind !== 'subagent' && input.source !== 'compact' && !isStopMessage(input.prompt);
+  if (isNewTurn && state.turn?.status !== 'working')
+    await startTurn(context, input.kind === 'prompt' ? 'working' : 'idle');
+  return '';
 }
 
 async function getHookText(options: HookOptions, input: HookInput, io: ProgramIo, warn: HookContext['warn']) {
-  const folders = input.folders.map((folder) => path.resolve(io.cwd, folder));
-  const folder = folders.find((candidate) => findProject(candidate, userHome(io.env)) !== undefined) ?? folders[0];
-  const paths = await requireHookProject(folder ?? io.cwd, input, userHome(io.env));
+  const home = userHome(io.env);
+  const folders = input.folders.length === 0 ? [io.cwd] : input.folders.map((folder) => path.resolve(io.cwd, folder));
+  const project = folders.map((folder) => findProject(folder, home)).find((found) => found !== undefined);
+  const paths = project ?? projectPaths(await requireCheckedFolder(folders[0] ?? io.cwd, input, io.env));
+  const run = project === undefined ? runWithoutProject : HOOKS[input.kind];
   const isCompaction = COMPACTION_EVENTS.includes(input.event);
   if (!isCompaction && !(await claimHookEvent(options.format, { input, paths, io, warn }))) return '';
-  const conversation = { key: `${paths.root}\n${input.conversation}`, schema: conversationSchema };
+  const conversation = { key: getConversationKey(input, paths.root), schema: conversationSchema };
   const { result: text, isSaved } = await updateConversation(conversation, io.env, warn, (state) => {
-    if (!isCompaction) return HOOKS[input.kind]({ input, paths, io, state, warn });
+    if (!isCompaction) return run({ input, paths, io, state, warn });
     forgetMentions(state);
     return '';
   });

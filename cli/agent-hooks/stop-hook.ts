@@ -2,40 +2,63 @@
  * The hook that runs before an agent stops. It checks the working tree rather than the agent's tool calls, so it also
  * covers files that were written through the shell.
  */
+import fs from 'node:fs';
 import { formatStopMessage } from '../../core/agent/stop-message';
 import { formatWeakeningMessage } from '../../core/agent/weakening-message';
-import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
+import { userHome } from '../../core/machine/files/platform';
+import { findCheckout, findCheckoutWithRules, listOtherWorktrees } from './checkouts';
 import type { HookContext } from './hook-context';
 import type { AgentTurn } from './hook-state';
 
-/** Records the state of the working tree, so that the agent isn't blamed for the user's uncommitted work. */
+/** Records the state of the working trees, so that the agent isn't blamed for the user's uncommitted work. */
 export async function startTurn(
-  { paths, state, warn }: HookContext,
+  { paths, state, io, warn }: HookContext,
   status: AgentTurn['status'] = 'working',
 ): Promise<void> {
-  state.turn = { startedAt: Date.now(), known: [], status };
-  if (!hasRuleFiles(paths.root)) return;
+  const turn: AgentTurn = { startedAt: Date.now(), roots: [], baselines: [], status };
+  state.turn = turn;
+  const home = userHome(io.env);
   try {
+    const root = await findCheckoutWithRules(paths.root, home);
+    if (root === undefined) return;
+    turn.roots.push(root);
     const { recordBaseline } = await import('./turn-violations');
-    state.turn = { ...state.turn, ...(await recordBaseline(paths.root)) };
+    const checkouts = [root, ...(await listOtherWorktrees(root))];
+    const baselines = await Promise.all(checkouts.map((checkout) => recordBaseline(checkout, home).catch(warn)));
+    turn.baselines = baselines.filter((baseline) => baseline !== undefined);
   } catch (error) {
     warn(error);
   }
 }
 
 /** @returns the message that sends the agent back to work, or an empty string to let it stop */
-export async function runStopHook({ input, paths, state }: HookContext): Promise<string> {
+export async function runStopHook({ input, paths, state, io, warn }: HookContext): Promise<string> {
   // If no other hook has run, all uncommitted changes count as the agent's.
-  const turn = (state.turn ??= { startedAt: 0, known: [], status: 'working' });
+  const turn = (state.turn ??= { startedAt: 0, roots: [], baselines: [], status: 'working' });
   // Not every agent reports that it was sent back, so the saved status also prevents a loop.
   const mustStop = input.mustStop || turn.status === 'sent-back';
   turn.status = 'idle';
-  // The commit is recorded only if there were rules at the start, so the agent may have deleted them.
-  const mayHaveHadRules = turn.head !== undefined || turn.startedAt === 0;
-  if (mustStop || !(mayHaveHadRules || hasRuleFiles(paths.root))) return '';
-  const { findTurnViolations } = await import('./turn-violations');
-  const { violations, weakenedRules, fingerprints } = await findTurnViolations(paths.root, turn);
+  if (mustStop) return '';
+  const home = userHome(io.env);
+  // The agent may have deleted the rules, unless there were none at the start.
+  const hadNoRules = turn.startedAt !== 0 && turn.roots.length === 0;
+  const current = await (hadNoRules ? findCheckoutWithRules : findCheckout)(paths.root, home);
+  // The agent may have removed a worktree that it has left.
+  turn.roots = [...new Set([...turn.roots, ...(current === undefined ? [] : [current])])].filter((root) =>
+    fs.existsSync(root),
+  );
+  if (turn.roots.length === 0) return '';
+
+  const { checkTurn } = await import('./turn-violations');
+  const folder = fs.existsSync(paths.root) ? fs.realpathSync.native(paths.root) : paths.root;
+  const settled = await Promise.all(turn.roots.map((root) => checkTurn(root, turn, { folder, home }).catch(warn)));
+  const results = settled.filter((result) => result !== undefined);
+  const violations = results.flatMap((result) => result.violations);
+  const weakenedRules = results.flatMap((result) => result.weakenedRules);
   if (violations.length + weakenedRules.length === 0) return '';
-  state.turn = { ...turn, known: fingerprints, status: 'sent-back' };
+  const baselines = new Map(
+    [...turn.baselines, ...results.map(({ baseline }) => baseline)].map((item) => [item.root, item]),
+  );
+  state.turn = { ...turn, baselines: [...baselines.values()], status: 'sent-back' };
   return (violations.length === 0 ? '' : formatStopMessage(violations)) + formatWeakeningMessage(weakenedRules);
 }

@@ -1,59 +1,115 @@
 /** Finds the rule violations that an agent added during its turn, whether or not it has committed them. */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { ProjectCheck } from '../../core/client/rules/check-project';
-import { checkProjectChange, type WeakenedRule } from '../../core/client/rules/check-rule-changes';
-import { loadProjectRules } from '../../core/client/rules/load-rules';
-import { findBaselinesSince, readHeadCommit } from '../../core/client/rules/recent-commits';
+import { groupBy } from '../../core/base/group-by';
+import { type LoggedCommit, readCommitLog } from '../../core/client/rules/branch-history';
+import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
+import type { WeakenedRule } from '../../core/client/rules/check-rule-changes';
+import { rebaseCheck, rebaseWeakenedRule } from '../../core/client/rules/merge-checks';
+import { findBaselinesSince, findCommitAt, readHeadCommit } from '../../core/client/rules/recent-commits';
+import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import type { AgentTurn } from './hook-state';
+import type { CommitViolation, FileViolation } from '../../core/rules/evaluate-change';
+import type { AgentTurn, CheckoutBaseline } from './hook-state';
+import { type FileFinding, selectUnknown, toFileFindings, toKnownFindings } from './known-findings';
 
-type Violation = ProjectCheck['violations'][number];
+/** File times come from a coarser clock than `Date.now`, and some file systems round them to two seconds. */
+const CLOCK_TOLERANCE_MS = 20;
+const ROUNDING_TOLERANCE_MS = 2_000;
 
-/** Some file systems round timestamps to two seconds. */
-const TIMESTAMP_TOLERANCE_MS = 2_000;
+const toWeakeningId = ({ file, id, message }: WeakenedRule): string =>
+  sha256Hex([file, id, message].join('\n')).slice(0, 12);
 
-/** Identifies a violation even after its line has moved or was indented. */
-const toFingerprint = ({ file, rule, detail, pattern, lineText }: Violation): string =>
-  sha256Hex([file, rule.id, detail === undefined ? lineText.trim() : pattern].join('\n')).slice(0, 12);
+const listIds = ({ commitViolations, weakenedRules }: RepositoryCheck): string[] => [
+  ...commitViolations.map(({ commit }) => commit.id),
+  ...weakenedRules.map(toWeakeningId),
+];
 
-const toWeakeningFingerprint = ({ id, message }: WeakenedRule): string => sha256Hex(`${id}\n${message}`).slice(0, 12);
-
-export async function recordBaseline(root: string): Promise<Pick<AgentTurn, 'head' | 'known'>> {
-  const rules = loadProjectRules(root);
-  const [head, check] = await Promise.all([readHeadCommit(root), checkProjectChange(root, rules)]);
-  return { head, known: [...check.violations.map(toFingerprint), ...check.weakenedRules.map(toWeakeningFingerprint)] };
+/** Records the violations in a checkout's uncommitted work. */
+export async function recordBaseline(root: string, home: string): Promise<CheckoutBaseline> {
+  const [head, check] = await Promise.all([readHeadCommit(root), checkRepository(root, { home, isComplete: true })]);
+  return { root, head, known: toKnownFindings(toFileFindings(root, check.violations)), knownIds: listIds(check) };
 }
 
-/** @returns the agent's unreported violations, and the fingerprints of all violations in the changed files */
-export async function findTurnViolations(
+/** Whether a file changed after the given time. For a deleted file, its folder shows that. */
+function isChangedSince(file: string, timeMs: number): boolean {
+  if (!fs.existsSync(path.dirname(file))) return isChangedSince(path.dirname(file), timeMs);
+  const { ctimeMs } = fs.lstatSync(file, { throwIfNoEntry: false }) ?? fs.statSync(path.dirname(file));
+  return ctimeMs >= timeMs - (ctimeMs % 1000 === 0 ? ROUNDING_TOLERANCE_MS : CLOCK_TOLERANCE_MS);
+}
+
+/** Turns findings back into violations. One that several files trigger is reported at the agent's first file. */
+const toViolations = (findings: readonly FileFinding[]): FileViolation[] =>
+  [...groupBy(findings, ({ violation }) => violation)].map(([violation, [first]]) => ({
+    ...violation,
+    file: first?.file ?? violation.file,
+  }));
+
+/** Keeps the violations in messages that the agent wrote and can still change, because they aren't pushed. */
+async function selectAgentCommits(
   root: string,
-  { startedAt, head, known }: AgentTurn,
-): Promise<{
-  readonly violations: readonly Violation[];
-  readonly weakenedRules: readonly WeakenedRule[];
-  readonly fingerprints: string[];
-}> {
-  const rules = loadProjectRules(root);
-  const baselines = startedAt === 0 ? undefined : await findBaselinesSince(root, head, startedAt);
-  const { violations: all, weakenedRules: weakened } = await checkProjectChange(root, rules, { baselines });
-  // Count the fingerprints, because a copy of a known violation is new.
-  const remaining = new Map<string, number>();
-  for (const fingerprint of known) remaining.set(fingerprint, (remaining.get(fingerprint) ?? 0) + 1);
-  const isKnown = (violation: Violation): boolean => {
-    const fingerprint = toFingerprint(violation);
-    const count = remaining.get(fingerprint) ?? 0;
-    remaining.set(fingerprint, count - 1);
-    return count > 0;
+  violations: readonly CommitViolation[],
+  baselines: readonly string[],
+  startedAt: number,
+): Promise<CommitViolation[]> {
+  if (violations.length === 0) return [];
+  const [unpushed, replaced] = await Promise.all([
+    readCommitLog(root, ['HEAD', '--not', ...baselines, '--remotes']),
+    baselines.length === 0 ? [] : readCommitLog(root, [...baselines, '--not', 'HEAD']),
+  ]);
+  // Amending, rebasing and cherry-picking recreate the user's commits, but keep their author time.
+  const isAgents = ({ authorTime, message }: LoggedCommit): boolean => {
+    const originals = replaced.filter((commit) => commit.authorTime === authorTime);
+    if (originals.length === 0) return authorTime >= Math.floor(startedAt / 1000);
+    return originals.every((commit) => commit.message !== message);
   };
+  const ids = new Set(unpushed.filter(isAgents).map(({ id }) => id));
+  return violations.filter(({ commit, check }) => ids.has(commit.id) && check.needsPerson !== true);
+}
+
+/** What the agent did in one checkout and hasn't been told about. */
+export interface TurnFindings {
+  readonly violations: readonly (FileViolation | CommitViolation)[];
+  readonly weakenedRules: readonly WeakenedRule[];
+  /** The checkout's baseline, with these findings added. */
+  readonly baseline: CheckoutBaseline;
+}
+
+/**
+ * Checks one of the checkouts that the agent worked in. It has no recorded baseline if the agent created it.
+ * @param folder the folder that the result's paths are relative to
+ */
+export async function checkTurn(
+  root: string,
+  { startedAt, baselines: recorded }: AgentTurn,
+  { folder, home }: { readonly folder: string; readonly home: string },
+): Promise<TurnFindings> {
+  const start = recorded.find((baseline) => baseline.root === root);
+  const head = start === undefined ? await findCommitAt(root, startedAt) : start.head;
+  const baselines = startedAt === 0 ? undefined : await findBaselinesSince(root, head, startedAt);
+  const all = await checkRepository(root, { home, baselines, isComplete: true });
+  const findings = toFileFindings(root, all.violations);
+  // The agent may have brought the user's uncommitted files along to a new worktree.
+  const files = new Set(findings.map(({ file }) => file));
+  const known = start?.known ?? recorded[0]?.known.filter(({ file }) => files.has(file)) ?? [];
+  const knownIds = new Set((start ?? recorded[0])?.knownIds);
   // The baseline doesn't cover a rule that was added during the turn, so also skip files that the turn didn't touch.
-  const isTouched = ({ file }: Violation): boolean =>
-    (fs.statSync(path.join(root, file), { throwIfNoEntry: false })?.ctimeMs ?? 0) >= startedAt - TIMESTAMP_TOLERANCE_MS;
-  const violations = all.filter((violation) => !isKnown(violation) && isTouched(violation));
-  const weakenedRules = weakened.filter((item) => !known.includes(toWeakeningFingerprint(item)));
+  const isTouched = ({ file }: { readonly file: string }): boolean => isChangedSince(path.join(root, file), startedAt);
+  const unreported = all.commitViolations.filter(({ commit }) => !knownIds.has(commit.id));
+  const rebase = (file: string): string => toRelativePath(folder, path.join(root, file));
+  const { violations, commitViolations } = rebaseCheck(
+    {
+      ...all,
+      violations: toViolations(selectUnknown(root, findings, known).filter(isTouched)),
+      commitViolations: await selectAgentCommits(root, unreported, baselines ?? [], startedAt),
+    },
+    rebase,
+  );
   return {
-    violations,
-    weakenedRules,
-    fingerprints: [...all.map(toFingerprint), ...weakened.map(toWeakeningFingerprint)],
+    violations: [...violations, ...commitViolations],
+    weakenedRules: all.weakenedRules
+      .filter((weakened) => !knownIds.has(toWeakeningId(weakened)) && (start !== undefined || isTouched(weakened)))
+      .map((weakened) => rebaseWeakenedRule(weakened, rebase)),
+    baseline: { root, head, known: toKnownFindings(findings), knownIds: listIds(all) },
   };
 }

@@ -2,23 +2,28 @@
 import { groupBy } from '../base/group-by';
 import { utf8Length } from '../entry/entry';
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
-import type { RuleViolation } from '../rules/check';
+import { describeCommit } from '../rules/commit-check';
+import type { CommitViolation, FileViolation } from '../rules/evaluate-change';
 import { WEAKENING_HEAD } from './weakening-message';
 
-type FileViolation = RuleViolation & { readonly file: string };
+type Violation = FileViolation | CommitViolation;
 
 const HEAD = "Your changes break this project's rules.";
 const ADVICE = [
   'Fix these violations, then finish. If one is a false match or the user asked for it, leave it and tell the user.',
   "Don't edit or turn off a rule, or add a ctx-ignore comment, unless the user agrees.",
 ].join(' ');
+const COMMIT_ADVICE = "The listed commits aren't pushed, so you can reword them.";
 /** Agents move longer hook output to a file. */
 const MAX_LIST_BYTES = 6_000;
 const MAX_PER_RULE = 10;
 const MAX_REASON_LENGTH = 300;
 const MAX_EXCERPT_LENGTH = 120;
 
-function formatViolation({ file, line, column, detail, lineText }: FileViolation): string {
+function formatViolation(violation: Violation): string {
+  if ('commit' in violation)
+    return `  commit ${describeCommit(violation.commit)}: ${toSingleLine(violation.detail, MAX_REASON_LENGTH)}`;
+  const { file, line, column, detail, lineText } = violation;
   const path = toSingleLine(file, 200);
   if (detail !== undefined) return `  ${path}: ${toSingleLine(detail, MAX_REASON_LENGTH)}`;
   const start = lineText.length > MAX_EXCERPT_LENGTH ? Math.max(0, column - MAX_EXCERPT_LENGTH / 3) : 0;
@@ -27,7 +32,7 @@ function formatViolation({ file, line, column, detail, lineText }: FileViolation
 }
 
 /** Lists violations by rule, errors first. */
-export function formatStopMessage(violations: readonly FileViolation[]): string {
+export function formatStopMessage(violations: readonly Violation[]): string {
   const groups = [...groupBy(violations, ({ rule }) => rule)].sort(
     ([a], [b]) => Number(b.severity === 'error') - Number(a.severity === 'error'),
   );
@@ -45,7 +50,8 @@ export function formatStopMessage(violations: readonly FileViolation[]): string 
     listed += shown.length;
   }
   const more = listed === violations.length ? '' : `Run \`ctx check\` to see ${violations.length - listed} more.\n`;
-  return `${HEAD} ${ADVICE}\n${wrapInFence(parts.join('\n\n'))}\n${more}`;
+  const advice = violations.some((violation) => 'commit' in violation) ? `${ADVICE} ${COMMIT_ADVICE}` : ADVICE;
+  return `${HEAD} ${advice}\n${wrapInFence(parts.join('\n\n'))}\n${more}`;
 }
 
 export const isStopMessage = (prompt: string): boolean =>

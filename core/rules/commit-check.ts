@@ -1,4 +1,5 @@
 /** The interface for checks that look at a commit. */
+import { toSingleLine } from '../entry/untrusted-text';
 import type { CheckBase } from './check-base';
 
 /** Identifies the commits in which ctx's CI job updates followed rules. */
@@ -18,3 +19,12 @@ export interface CommitCheck extends CheckBase {
   readonly needsPerson?: boolean;
   readonly findViolations: (commit: CheckedCommit) => readonly { readonly detail: string }[];
 }
+
+const SHORT_ID_LENGTH = 7;
+const MAX_SUBJECT_LENGTH = 60;
+
+export const getCommitSubject = ({ message }: CheckedCommit): string => message.split('\n', 1).join('');
+
+/** Names a commit as `git log --oneline` does. */
+export const describeCommit = (commit: CheckedCommit & { readonly id: string }): string =>
+  `${commit.id.slice(0, SHORT_ID_LENGTH)} ${toSingleLine(getCommitSubject(commit), MAX_SUBJECT_LENGTH)}`;

@@ -1,6 +1,5 @@
 /** Evaluates the rules about changes and commits. It reads nothing, so it can also be replayed over past commits. */
 import { groupBy } from '../base/group-by';
-import { toSingleLine } from '../entry/untrusted-text';
 import type { ChangeCheck, CheckedChange, PathChange } from './change-check';
 import { createFileViolation, type RuleIgnore, type RuleViolation } from './check';
 import type { Check } from './check-kind';
@@ -65,15 +64,6 @@ interface MessageIgnore extends Omit<CommitIgnore, 'state'> {
   readonly startsLine: boolean;
   isUsed: boolean;
 }
-
-const SHORT_ID_LENGTH = 7;
-const MAX_SUBJECT_LENGTH = 60;
-
-export const getCommitSubject = ({ message }: CheckedCommit): string => message.split('\n', 1).join('');
-
-/** Names a commit as `git log --oneline` does. */
-export const describeCommit = (commit: BranchCommit): string =>
-  `${commit.id.slice(0, SHORT_ID_LENGTH)} ${toSingleLine(getCommitSubject(commit), MAX_SUBJECT_LENGTH)}`;
 
 export const compareLocations = (
   a: Pick<FileViolation, 'file' | 'line'>,

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
 import { formatHostList, quoteForHost } from '../../../core/ci/host-markdown';
-import { describeCommit } from '../../../core/rules/evaluate-change';
+import { describeCommit } from '../../../core/rules/commit-check';
 import { syncStickyComment } from '../../ci/sticky-comment';
 import type { CommandContext } from '../command-context';
 import {

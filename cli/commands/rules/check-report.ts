@@ -3,13 +3,8 @@ import { pluralize } from '../../../core/base/units';
 import type { RepositoryCheck } from '../../../core/client/rules/check-repository';
 import { escapeInvisible, escapeLine, toSingleLine } from '../../../core/entry/untrusted-text';
 import { describeIgnoreProblem, type RuleIgnore, type RuleViolation } from '../../../core/rules/check';
-import {
-  type BranchCommit,
-  compareLocations,
-  describeCommit,
-  type FileViolation,
-  getCommitSubject,
-} from '../../../core/rules/evaluate-change';
+import { describeCommit, getCommitSubject } from '../../../core/rules/commit-check';
+import { type BranchCommit, compareLocations, type FileViolation } from '../../../core/rules/evaluate-change';
 import type { Rule, RuleProblem, RuleSeverity } from '../../../core/rules/model';
 import { defuseLogCommands } from '../../common/log-commands';
 import { listHiddenCommitNotices, listWeakeningNotices, summarizeWeakenings } from './weakening-report';
@@ -212,7 +207,7 @@ export function formatCheckAnnotations(report: CheckReport, rebase: CheckReportS
       .replaceAll(/[%\n]/g, encodeURIComponent)
       .replaceAll(/#(?=#(?:vso|teamcity)?\[)/gi, '\\u{23}');
   const escapeProperty = (text: string): string => escapeData(text).replaceAll(/[:,]/g, encodeURIComponent);
-  const locate = ({ file, line, violation }: Diagnostic): object => ({
+  const locate = ({ file, line, violation }: Diagnostic) => ({
     file: rebase(file),
     line,
     ...(violation && violation.detail === undefined && { col: violation.column, endColumn: violation.endColumn }),

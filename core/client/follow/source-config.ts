@@ -23,7 +23,7 @@ async function listSettings(cwd: string, context: FetchContext): Promise<(GitSet
   const output = await runSourceGit({ cwd, args: ['config', '--list', '--show-scope', '--null'] }, context).catch(
     onHubError(() => ''),
   );
-  return [...output.toString().matchAll(/([^\0]*)\0([^\0\n]*)(?:\n([^\0]*))?\0/g)].flatMap(
+  return [...output.toString().matchAll(/([^\0]*)\0([^\0\n]*)(?:\n([^\0]*))?\0/gy)].flatMap(
     ([, scope = '', key = '', value = 'true']) =>
       scope === 'command' || !CONNECTION_KEY.test(key)
         ? []

@@ -97,7 +97,10 @@ export function createBranchHistory(root: string, selection: FileSelection, opti
       return { selection, commits: await readCommits() };
     const start = await findDefaultBranch(top);
     if (start === undefined) return undefined;
-    const branch = await listSelection(root, { base: start, staged }).catch(onHubError(() => undefined));
+    // Work that was just committed on the default branch itself isn't merged yet, so start from before that work.
+    const branch = await listSelection(root, { base: start, baselines: options.baselines, staged }).catch(
+      onHubError(() => undefined),
+    );
     return branch && { selection: branch, commits: await readCommitsSince(top, branch.baselines) };
   });
   return { readCommits, readBranch };

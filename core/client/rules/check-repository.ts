@@ -10,7 +10,7 @@ import { type ChangeCheckOptions, checkProjectChange, type WeakenedRule } from '
 import { isFolderIgnored } from './git-changes';
 import { hasRuleFiles } from './has-rule-files';
 import { loadProjectRules, type ProjectRules } from './load-rules';
-import { mergeChecks, rebaseCheck } from './merge-checks';
+import { mergeChecks, rebaseCheck, rebaseWeakenedRule } from './merge-checks';
 import { assertRulesExist, isNamedRule } from './named-rules';
 import { createPathFilter, type FileSelection, findUnreachablePaths, listSelection } from './project-changes';
 import {
@@ -122,10 +122,7 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
     ];
     const rebase = (file: string): string => toRelativePath(root, path.join(project, file));
     checks.push(project === root ? { ...check, problems } : rebaseCheck({ ...check, problems }, rebase));
-    for (const { file, hidden, ...weakened } of check.weakenedRules) {
-      const rebased = hidden.map((violation) => ({ ...violation, file: rebase(violation.file) }));
-      weakenedRules.push({ ...weakened, file: rebase(file), hidden: rebased });
-    }
+    weakenedRules.push(...check.weakenedRules.map((weakened) => rebaseWeakenedRule(weakened, rebase)));
   }
 
   const requested = paths.map((file) => toRelativePath(listed, path.join(root, file)));

@@ -4,6 +4,7 @@ import type { RuleIgnore } from '../../rules/check';
 import { compareLocations, type FileViolation } from '../../rules/evaluate-change';
 import type { Rule } from '../../rules/model';
 import type { ProjectCheck } from './check-project';
+import type { WeakenedRule } from './check-rule-changes';
 
 /** Converts every path in a check, including those of the rule files. */
 export function rebaseCheck(check: ProjectCheck, rebase: (file: string) => string): ProjectCheck {
@@ -31,6 +32,12 @@ export function rebaseCheck(check: ProjectCheck, rebase: (file: string) => strin
     uncheckedRules: new Map([...check.uncheckedRules].map(([rule, file]) => [rebaseRule(rule), rebase(file)])),
   };
 }
+
+export const rebaseWeakenedRule = (weakened: WeakenedRule, rebase: (file: string) => string): WeakenedRule => ({
+  ...weakened,
+  file: rebase(weakened.file),
+  hidden: weakened.hidden.map((violation) => ({ ...violation, file: rebase(violation.file) })),
+});
 
 const keepFirst = <T>(items: readonly T[], getKey: (item: T) => readonly unknown[]): T[] =>
   [...groupBy(items, (item) => getKey(item).join('\0')).values()].flatMap((group) => group.slice(0, 1));

@@ -13,17 +13,30 @@ export async function readHeadCommit(root: string): Promise<string | undefined> 
   return repository && tryGit(repository, ['rev-parse', '--quiet', '--verify', 'HEAD^{commit}']);
 }
 
-/** Returns the parents of each commit that this working tree has created since the given time. */
-async function readCreatedCommits(repository: string, sinceMs: number): Promise<Map<string, string[]>> {
+/** Reads the moves of this working tree's HEAD, newest first. */
+async function readReflog(repository: string, sinceMs: number) {
   const format = ['--no-show-signature', '--date=unix', '--format=%H%x00%P%x00%gd%x00%gs'];
   const reflog = await tryGit(repository, ['log', '--walk-reflogs', `-${MAX_REFLOG_ENTRIES}`, ...format, 'HEAD', '--']);
-  const created = new Map<string, string[]>();
-  for (const line of reflog?.split('\n') ?? []) {
-    const [commit = '', parents = '', selector = '', message = ''] = line.split('\0');
-    const isRecent = Number(/\{(\d+)\}/.exec(selector)?.[1]) >= Math.floor(sinceMs / 1000);
-    if (isRecent && CREATES_COMMIT.test(message)) created.set(commit, parents === '' ? [] : parents.split(' '));
-  }
-  return created;
+  return (reflog?.split('\n') ?? [])
+    .filter((line) => line !== '')
+    .map((line) => {
+      const [commit = '', parents = '', selector = '', message = ''] = line.split('\0');
+      const isRecent = Number(/\{(\d+)\}/.exec(selector)?.[1]) >= Math.floor(sinceMs / 1000);
+      return {
+        commit,
+        parents: parents === '' ? [] : parents.split(' '),
+        isRecent,
+        isCreated: CREATES_COMMIT.test(message),
+      };
+    });
+}
+
+/** Returns the commit that was checked out at the given time, or the first commit of a worktree that is newer. */
+export async function findCommitAt(root: string, timeMs: number): Promise<string | undefined> {
+  const repository = findRepositoryRoot(root);
+  const reflog = repository === undefined ? [] : await readReflog(repository, timeMs);
+  const entry = reflog.find(({ isRecent }) => !isRecent) ?? reflog.at(-1);
+  return entry?.isRecent === true && entry.isCreated ? undefined : entry?.commit;
 }
 
 /**
@@ -39,7 +52,8 @@ export async function findBaselinesSince(
   const repository = findRepositoryRoot(root);
   const head = await readHeadCommit(root);
   if (repository === undefined || head === undefined || head === start) return undefined;
-  const created = await readCreatedCommits(repository, sinceMs);
+  const recent = (await readReflog(repository, sinceMs)).filter(({ isRecent, isCreated }) => isRecent && isCreated);
+  const created = new Map(recent.map(({ commit, parents }) => [commit, parents]));
   // The start commit is always a baseline, because an amend or a rebase recreates commits that are older than it.
   const baselines = new Set(start === undefined ? [] : [start]);
   const reached = new Set([head]);

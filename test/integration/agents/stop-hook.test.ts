@@ -162,6 +162,101 @@ describe('ctx agent --hook --stop', () => {
     assert.deepEqual(await stop(), ['agent.sql:1', 'amended.sql:1']);
   });
 
+  it("applies every project's rules, wherever the agent starts and stops", async () => {
+    const nested = { 'api/.context/rules/logger.md': '---\nforbid: console\n---\n# Use the logger\n' };
+    const { project, write, hook, stop } = createSession({ ...RULE, ...nested });
+    const inFolder = (folder: string) => ({ cwd: path.join(project.dir, folder) });
+    for (const [name, first, last, expected] of [
+      ['a', '', 'api', ['../a.sql:1', 'a.js:1']],
+      ['b', 'api', '', ['api/b.js:1', 'b.sql:1']],
+      ['c', 'api', '..', ['project/api/c.js:1', 'project/c.sql:1']],
+    ] as const) {
+      write({ [`api/user-${name}.js`]: 'console' });
+      await hook(['--prompt'], inFolder(first));
+      write({ [`${name}.sql`]: BAD, [`api/${name}.js`]: 'console' });
+      assert.deepEqual(await stop(inFolder(last)), expected);
+    }
+  });
+
+  it('works at the root of a repository that has projects only in subfolders', async () => {
+    const { project, write, prompt, stop } = createSession({
+      [`api/${Object.keys(RULE).join()}`]: Object.values(RULE).join(),
+    });
+    fs.rmSync(path.join(project.dir, '.context'), { recursive: true });
+    write({ 'api/user.sql': BAD });
+    await prompt();
+    write({ 'api/agent.sql': BAD, 'outside.sql': BAD });
+    assert.deepEqual(await stop(), ['api/agent.sql:1']);
+  });
+
+  it("follows the agent into a new or an existing worktree, and skips the user's work there", async () => {
+    const { project, write, git, prompt, stop } = createSession({ ...RULE, '.gitignore': 'trees/\n' });
+    git('worktree', 'add', 'trees/old');
+    write({ 'trees/old/shared.sql': BAD, 'user.sql': BAD });
+    await prompt();
+    git('worktree', 'add', 'trees/new');
+    write({ 'trees/new/committed.sql': BAD, 'main.sql': BAD, 'trees/old/other-agent.sql': BAD });
+    git('-C', 'trees/new', 'add', '.');
+    git('-C', 'trees/new', 'commit', '-m', 'Change');
+    assert.deepEqual(await stop({ cwd: path.join(project.dir, 'trees/new') }), ['../../main.sql:1', 'committed.sql:1']);
+    await prompt();
+    write({ 'trees/old/shared.sql': `${BAD}and ${BAD}` });
+    assert.deepEqual(await stop({ cwd: path.join(project.dir, 'trees/old') }), ['shared.sql:2']);
+  });
+
+  it("doesn't blame the agent for moving the user's uncommitted violation, but does for copying it", async () => {
+    const text = 'one\ntwo\nthree\nfour\nfive\n';
+    const { project, write, git, prompt, stop } = createSession({ ...RULE, 'tracked.sql': text });
+    write({ 'tracked.sql': `${text}1 ${BAD}`, 'untracked.sql': `2 ${BAD}`, 'split.sql': `3 ${BAD}4 ${BAD}` });
+    await prompt();
+    git('mv', 'tracked.sql', 'renamed.sql');
+    fs.renameSync(path.join(project.dir, 'untracked.sql'), path.join(project.dir, 'moved.sql'));
+    write({ 'split.sql': `3 ${BAD}`, 'part.sql': `4 ${BAD}`, 'copy.sql': `3 ${BAD}` });
+    assert.deepEqual(await stop(), ['copy.sql:1']);
+  });
+
+  it("reports only the agent's part of a change that violates a rule about changes", async () => {
+    const { project, write, commit, prompt, stop } = createSession({
+      '.context/rules/frozen.md': '---\nglobs: db/\nforbidChange: [edit, delete]\n---\n# Frozen\n',
+      '.context/rules/note.md': '---\nglobs: src/\nrequireChange: NEWS\n---\n# Add a note\n',
+      '.context/rules/short.md': "---\nglobs: '*.txt'\nmaxLines: 1\n---\n# Short\n",
+      ...Object.fromEntries(['db/1', 'db/2', 'db/3', 'db/4', 'src/a'].map((file) => [file, file])),
+    });
+    write({ 'db/1': 'user', 'db/2': 'user', 'src/a': 'user', 'same.txt': '1\n2\n', 'grows.txt': '1\n2\n' });
+    fs.rmSync(path.join(project.dir, 'db/3'));
+    await prompt();
+    write({ 'db/2': 'agent', 'db/5': '5', 'src/b': 'b', 'same.txt': 'a\nb\n', 'grows.txt': '1\n2\n3\n' });
+    fs.rmSync(path.join(project.dir, 'db/4'));
+    commit();
+    assert.deepEqual(await stop(), ['db/2', 'db/4', 'grows.txt', 'src/b']);
+  });
+
+  it("reports the agent's own unpushed commits, and never asks it to sign off", async () => {
+    const { git, hook, prompt } = createSession({
+      '.context/rules/no-wip.md': '---\nforbidCommit: WIP\n---\n# Finish your work\n',
+      '.context/rules/dco.md': "---\nrequireCommit: '(?i)^signed-off-by:'\n---\n# Sign off\n",
+    });
+    const commit = (...args: string[]): void => git('commit', '--allow-empty', ...args);
+    const listCommits = async (): Promise<string[]> =>
+      [...(await hook(['--stop', '--format', 'text'])).matchAll(/^ {2}commit \w+ (.*?):/gm)].map(
+        ([, text = '']) => text,
+      );
+    commit('-m', 'WIP by the user');
+    await prompt();
+    commit('--amend', '--no-edit', '--author', 'Ada L <ada@example.org>');
+    commit('-m', 'Unsigned');
+    commit('-m', 'WIP by the agent');
+    assert.deepEqual(await listCommits(), ['WIP by the agent']);
+    await prompt();
+    commit('-m', 'WIP pushed');
+    git('update-ref', 'refs/remotes/origin/main', 'HEAD');
+    commit('-m', 'Fine');
+    assert.deepEqual(await listCommits(), []);
+    await prompt();
+    commit('--amend', '-m', 'WIP reworded');
+    assert.deepEqual(await listCommits(), ['WIP reworded']);
+  });
+
   it('limits a long list and keeps file content inside the fence', async () => {
     const { write, hook } = createSession();
     write({ 'a.sql': `\`\`\`\`\u001B[2J ${BAD}${`${'x'.repeat(5_000)} ${BAD}`.repeat(99)}` });

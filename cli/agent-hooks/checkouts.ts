@@ -1,0 +1,41 @@
+/** Finds the checkouts that the stop hook watches. A checkout is a whole working tree, with all of its projects. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { tryGit } from '../../core/client/project/git-stream';
+import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../core/client/project/project-directory';
+import { isFolderIgnored } from '../../core/client/rules/git-changes';
+import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
+import { findWorkspaceRoot, listEnclosingProjects, listNestedProjects } from '../../core/client/rules/rule-projects';
+import { toRelativePath } from '../../core/machine/files/relative-path';
+
+/** Each worktree's baseline delays the prompt. In the others, the stop hook goes by the files' modification times. */
+const MAX_OTHER_WORKTREES = 4;
+
+/** Returns the real path of the checkout around a project, if there is one. */
+export async function findCheckout(project: string, home: string): Promise<string | undefined> {
+  const workspace = findWorkspaceRoot(project, home);
+  if (workspace === undefined) return undefined;
+  const isIgnored =
+    workspace === findRepositoryRoot(project) && (await isFolderIgnored(workspace, toRelativePath(workspace, project)));
+  return fs.realpathSync.native(isIgnored ? project : workspace);
+}
+
+/** Like {@link findCheckout}, but only if a project in it has rules. This avoids loading the rule engine. */
+export async function findCheckoutWithRules(project: string, home: string): Promise<string | undefined> {
+  const root = await findCheckout(project, home);
+  if (root === undefined || listEnclosingProjects(project, home).some(hasRuleFiles) || hasRuleFiles(root)) return root;
+  return (await listNestedProjects(root)).length > 0 ? root : undefined;
+}
+
+/** Lists the repository's other worktrees, which the agent could enter. Prefers the most recently used ones. */
+export async function listOtherWorktrees(root: string): Promise<string[]> {
+  if (findRepositoryRoot(root) !== root || !fs.existsSync(path.join(findGitCommonDir(root), 'worktrees'))) return [];
+  const list = (await tryGit(root, ['worktree', 'list', '--porcelain'])) ?? '';
+  const readLastUse = (folder: string): number =>
+    fs.statSync(path.join(findGitDir(folder), 'index'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return [...list.matchAll(/^worktree (.*)$/gm)]
+    .flatMap(([, folder = '']) => (fs.existsSync(path.join(folder, '.git')) ? [fs.realpathSync.native(folder)] : []))
+    .filter((folder) => folder !== root)
+    .sort((a, b) => readLastUse(b) - readLastUse(a))
+    .slice(0, MAX_OTHER_WORKTREES);
+}

@@ -1,0 +1,64 @@
+/** Recognizes the violations that a checkout had before the agent's turn, even after the agent has moved them. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { groupBy } from '../../core/base/group-by';
+import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import type { PathChange } from '../../core/rules/change-check';
+import type { FileViolation } from '../../core/rules/evaluate-change';
+import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/limits';
+import type { KnownFinding } from './hook-state';
+
+/** A violation in one file. A `requireChange` violation has one for each file that triggers it. */
+export interface FileFinding extends KnownFinding {
+  readonly violation: FileViolation;
+}
+
+/** Tells an edit from a later edit of the same file. An added or deleted file stays so, whatever happens to it. */
+function identifyChange(root: string, { path: file, type }: PathChange): string {
+  if (type !== 'edit') return type === 'add' ? type : `${type} ${file}`;
+  const content = readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES);
+  return `${content?.size ?? 0} ${content?.bytes.toString('latin1') ?? ''}`;
+}
+
+export const toFileFindings = (root: string, violations: readonly FileViolation[]): FileFinding[] =>
+  violations.flatMap((violation) => {
+    const { file, rule, kind, pattern, detail, lineText, changes } = violation;
+    const toKey = (text: string): string => sha256Hex([rule.id, kind, text].join('\n')).slice(0, 12);
+    if (changes !== undefined)
+      return changes.map((change) => ({ violation, file: change.path, key: toKey(identifyChange(root, change)) }));
+    const amount = 'amount' in violation ? Number(violation.amount) : undefined;
+    return { violation, file, amount, key: toKey(detail === undefined ? lineText.trim() : pattern) };
+  });
+
+export const toKnownFindings = (findings: readonly FileFinding[]): KnownFinding[] =>
+  findings.map(({ file, key, amount }) => ({ file, key, amount }));
+
+const toPools = (
+  known: readonly KnownFinding[],
+  getKey: (finding: KnownFinding) => string,
+): Map<string, KnownFinding[]> => new Map([...groupBy(known, getKey)].map(([key, group]) => [key, [...group]]));
+
+/** Returns the findings that aren't known. Each known one accounts for one finding, because a copy is new. */
+export function selectUnknown(
+  root: string,
+  findings: readonly FileFinding[],
+  known: readonly KnownFinding[],
+): FileFinding[] {
+  const toLocatedKey = ({ file, key }: KnownFinding): string => `${key} ${file}`;
+  const hasGrown = (finding: FileFinding, before: KnownFinding): boolean =>
+    (finding.amount ?? 0) > (before.amount ?? 0);
+  const inPlace = toPools(known, toLocatedKey);
+  const matches = findings.map((finding) => ({ finding, before: inPlace.get(toLocatedKey(finding))?.pop() }));
+  // What is no longer in its file may have moved to another one. A whole file has moved only if its path is gone.
+  const missing = [...inPlace.values()].flat();
+  const movedLines = toPools(missing, ({ key }) => key);
+  const movedFiles = toPools(
+    missing.filter(({ file }) => !fs.existsSync(path.join(root, file))),
+    ({ key }) => key,
+  );
+  return matches.flatMap(({ finding, before }) => {
+    const origin = before ?? (finding.violation.detail === undefined ? movedLines : movedFiles).get(finding.key)?.pop();
+    return origin === undefined || hasGrown(finding, origin) ? [finding] : [];
+  });
+}
