@@ -4,6 +4,7 @@ import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
 import { formatHostList, quoteForHost } from '../../../core/ci/host-markdown';
 import { describeCommit } from '../../../core/rules/commit-check';
+import { MAX_RULES } from '../../../core/rules/limits';
 import { syncStickyComment } from '../../ci/sticky-comment';
 import type { CommandContext } from '../command-context';
 import {
@@ -28,6 +29,7 @@ export interface CheckJobOptions {
 const TOKEN_VARIABLE = 'CTX_COMMENT_TOKEN';
 const COMMIT_IGNORE_ADVICE =
   'To make an exception, add `ctx-ignore <rule>: <reason>` to the message of the commit that needs it.';
+const MAX_CHECKLIST_FILES = 5;
 const LEVELS = ['error', 'warning', 'notice'] as const;
 const LABELS = { error: '**Error**', warning: 'Warning', notice: 'Note' };
 
@@ -55,6 +57,16 @@ function formatFindings(report: CheckReport, rebase: (file: string) => string): 
   const advice = needsCommitIgnore(report) ? `\n\n${COMMIT_IGNORE_ADVICE}` : '';
   const counts = `${pluralize(errors, 'error')}, ${pluralize(warnings, 'warning')}`;
   return `**Rule check: ${counts}**${summarizeWeakenings(report.weakenedRules)}\n\n${formatHostList(items)}${advice}`;
+}
+
+/** Lists the rules that only a reviewer can judge. They apply to most changes, so they never cause a comment. */
+function formatChecklist({ uncheckedRules }: CheckReport, rebase: (file: string) => string): string {
+  const items = [...uncheckedRules].map(([{ id, title }, files]) => {
+    const shown = files.slice(0, MAX_CHECKLIST_FILES).map((file) => quoteForHost(rebase(file)));
+    const others = files.length > shown.length ? ` and ${files.length - shown.length} more` : '';
+    return `[ ] ${quoteForHost(title)} (${quoteForHost(id)}): ${shown.join(', ')}${others}`;
+  });
+  return items.length === 0 ? '' : `**Rules to review by hand**\n\n${formatHostList(items, MAX_RULES)}`;
 }
 
 /** Returns the entries that relate to the change. They are only suggestions, so a failure here never fails the job. */
@@ -102,12 +114,14 @@ async function checkPullRequest(options: CheckJobOptions, job: CiJob): Promise<v
         .match(/^::.*\n/gm)
         ?.join('') ?? '',
     );
-  job.printEscaped(formatCheckText(report, { rebase, color: false }));
+  job.printEscaped(formatCheckText(report, { rebase, base, color: false }));
   if (related !== '') io.stdout(`\n${related}\n`);
 
   const markdown = [formatFindings(report, rebase), related].filter((part) => part !== '').join('\n\n');
   // The job summary needs no permissions, so it also works for pull requests from forks.
-  if (host.summaryFile !== undefined && markdown !== '') fs.appendFileSync(host.summaryFile, `${markdown}\n`);
+  const summary = [markdown, formatChecklist(report, rebase)].filter((part) => part !== '').join('\n\n');
+  if (host.summaryFile !== undefined && summary !== '') fs.appendFileSync(host.summaryFile, `${summary}\n`);
+  else if (report.uncheckedRules.size > 0) io.stdout(`\n${formatChecklist(report, rebase)}\n`);
   if (target?.number !== undefined && options.comment) await postComment(job, target.number, markdown);
 }
 

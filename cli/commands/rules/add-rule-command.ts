@@ -43,6 +43,7 @@ export function addTo(program: Command, context: CommandContext): void {
     )
     .option('--pass <text>', 'An example that follows the rule', collect)
     .option('--fail <text>', 'An example that breaks the rule', collect)
+    .addOption(new Option('--dry-run', "Only try the rule on today's code and recent commits").conflicts('share'))
     .option('--force', 'Replace an existing rule with this name')
     .option('--share', 'Also share the rule so that other projects can follow it')
     .option('--json', 'Print the result as JSON')

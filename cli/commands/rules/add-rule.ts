@@ -30,6 +30,7 @@ export interface AddRuleOptions extends JsonFlag, CheckOptions {
   readonly severity?: RuleSeverity;
   readonly pass?: readonly string[];
   readonly fail?: readonly string[];
+  readonly dryRun?: boolean;
   readonly force?: boolean;
   readonly share?: boolean;
 }
@@ -117,6 +118,7 @@ export async function addRule(
   validateArguments(name, title, options);
   const { rule, text, warnings } = buildRuleFile(name, toDefinition(title, options));
   for (const warning of warnings) createNoticePrinter(io)(warning);
+  if (options.dryRun === true) return (await import('./try')).printDryRun([rule], options, context);
   const existing = loadProjectRules(root);
   const added = await writeRuleFile(root, rule, text, existing, options.force);
   const files = await refreshRuleIndex(root, io);

@@ -18,6 +18,8 @@ export interface CheckReportStyle {
   readonly color: boolean;
   /** Whether the check may be running in a pre-commit hook. */
   readonly isStaged?: boolean;
+  /** The value of `--base`, for the commands that the report suggests. */
+  readonly base?: string | undefined;
 }
 
 type Level = RuleSeverity | 'notice';
@@ -132,10 +134,10 @@ function formatExcerpt({ lineText, column, endColumn }: RuleViolation): [text: s
   return [text, ' '.repeat(start) + '^'.repeat(Math.max(1, measureWidth(escape(rest.slice(0, endColumn - column)))))];
 }
 
-const quotePath = (file: string): string =>
-  /^[\p{L}\p{N}./@_-]+$/u.test(file) ? file : `'${file.replaceAll("'", "'\\''")}'`;
+const quoteArgument = (text: string): string =>
+  /^[\p{L}\p{N}./@_-]+$/u.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
-function formatSummary(report: CheckReport, rebase: CheckReportStyle['rebase']): string {
+function formatSummary(report: CheckReport, base?: string): string {
   const { errors, warnings } = countCheckFindings(report);
   const { hasRules, selectedFiles, checkedFiles, checkedCommits, isWholeFiles, uncheckedRules } = report;
   const checked = [
@@ -156,8 +158,9 @@ function formatSummary(report: CheckReport, rebase: CheckReportStyle['rebase']):
   else result = 'No changes to check. Use --base to check commits, or --all to check whole files.';
   result += summarizeWeakenings(report.weakenedRules);
   if (uncheckedRules.size === 0) return result;
-  const files = [...new Set(uncheckedRules.values())];
-  const command = ['ctx rules', ...(files.length > 3 ? [] : files.map((file) => quotePath(rebase(file))))].join(' ');
+  const command = isWholeFiles
+    ? 'ctx rules'
+    : `ctx rules --changed${base === undefined ? '' : ` --base ${quoteArgument(base)}`}`;
   const rules = pluralize(uncheckedRules.size, 'rule');
   const verb = uncheckedRules.size === 1 ? 'has' : 'have';
   return defuseLogCommands(
@@ -197,7 +200,7 @@ export function formatCheckText(report: CheckReport, style: CheckReportStyle): s
   );
   const hookAdvice = style.isStaged === true ? `${PRE_COMMIT_ADVICE}\n` : '';
   const advice = needsCommitIgnore(report) ? `${COMMIT_IGNORE_ADVICE}\n${hookAdvice}` : '';
-  return `${diagnostics.join('')}${advice}${formatSummary(report, style.rebase)}\n`;
+  return `${diagnostics.join('')}${advice}${formatSummary(report, style.base)}\n`;
 }
 
 /** Formats a report as annotations. See "Workflow commands for GitHub Actions" in GitHub's documentation. */
@@ -223,7 +226,7 @@ export function formatCheckAnnotations(report: CheckReport, rebase: CheckReportS
     const list = Object.entries(properties).map(([name, value]) => `${name}=${escapeProperty(String(value))}`);
     return `::${level} ${list.join(',')}::${escapeData(details.filter((text) => text !== '').join('\n\n'))}\n`;
   });
-  return `${annotations.join('')}${formatSummary(report, rebase)}\n`;
+  return `${annotations.join('')}${formatSummary(report)}\n`;
 }
 
 function toViolationJson(violation: FileViolation): object {

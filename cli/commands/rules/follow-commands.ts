@@ -53,6 +53,7 @@ export function addFollowCommands(rules: Command, context: CommandContext): void
     .option('--ref <ref>', 'A branch, tag or commit of the Git repository')
     .option('--folder <path>', 'Follow only the rules in this folder within the source')
     .option('--only <rules>', 'Follow only these comma-separated rules', appendValue)
+    .option('--dry-run', "Only try the source's rules on today's code and recent commits")
     .action(async (source: string | undefined, _options: unknown, command: Command) => {
       const { followSource, listOfferedSources } = await import('./follow');
       const options = command.optsWithGlobals<FollowOptions>();

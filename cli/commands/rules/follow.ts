@@ -35,7 +35,7 @@ import { type CommandContext, requireCurrentProject } from '../command-context';
 import { formatUpdate, toSafeLines, printWarnings, updateToJson } from './update-report';
 import { warnIfIgnored } from '../../common/warn-if-ignored';
 
-export type FollowOptions = JsonFlag & SourceOptions;
+export type FollowOptions = JsonFlag & SourceOptions & { readonly dryRun?: boolean };
 
 export interface UpdateOptions extends JsonFlag {
   readonly check?: boolean;
@@ -81,7 +81,7 @@ function listSideEffects(root: string): string[] {
 }
 
 export async function listOfferedSources(options: FollowOptions, context: CommandContext): Promise<void> {
-  if ((options.name ?? options.ref ?? options.folder ?? options.only) !== undefined) {
+  if ((options.name ?? options.ref ?? options.folder ?? options.only ?? options.dryRun) !== undefined) {
     throw new HubError('usage', 'Name the source to follow: ctx rules follow <source>.');
   }
   const projects = await listRuleOffers(toFetchContext(context));
@@ -101,6 +101,11 @@ export async function followSource(argument: string, options: FollowOptions, con
   const source = parseSourceArgument(argument, options, root, io.cwd);
   findReplacedSource(requireValidConfig(root), source);
   const update = await fetchSource(source, fetchContext);
+  if (options.dryRun === true) {
+    const rules = update.next.rules.map(({ rule }) => rule);
+    printWarnings(io, listUpdateWarnings(update));
+    return (await import('./try')).printDryRun(rules, options, context);
+  }
   const files = await withRulesLock(fetchContext.paths, async () => [
     ...(await writeFollowedSource(root, update)),
     ...(await refreshRuleIndex(root, io)),

@@ -1,5 +1,6 @@
 /** The `ctx rules` command group. Each action loads its code on demand, so that help and completion stay fast. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
+import { HubError } from '../../../core/base/errors';
 import { addCommand, type JsonFlag } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { addAdoptionCommand } from './adoption-command';
@@ -7,6 +8,9 @@ import { addFollowCommands } from './follow-commands';
 
 interface RulesOptions extends JsonFlag {
   readonly draft?: boolean;
+  readonly try?: boolean;
+  readonly changed?: boolean;
+  readonly base?: string;
 }
 
 const HELP = `
@@ -16,23 +20,47 @@ rule's name.
 
 Rules are Markdown files in .context/rules/, and in the folders listed in
 .context/rules.yml. Use "ctx add rule" to write one, and "ctx check" to find
-violations.
+violations. To turn the guidelines in AGENTS.md into rules, tell your AI agent
+to run "ctx rules --draft".
 
 Examples:
   $ ctx rules
   $ ctx rules db/0008_refunds.sql
+  $ ctx rules --try no-console
+  $ ctx rules --changed --base origin/main
   $ ctx rules follow platform`;
+
+const MODES = ['draft', 'try', 'changed'] as const;
+
+const createMode = (name: (typeof MODES)[number], description: string): Option =>
+  new Option(`--${name}`, description).conflicts(MODES.filter((other) => other !== name));
+
+async function runRules(args: readonly string[], options: RulesOptions, context: CommandContext): Promise<void> {
+  if (options.base !== undefined && options.changed !== true) throw new HubError('usage', '--base needs --changed.');
+  if (options.draft === true && args.length > 0) throw new HubError('usage', '--draft takes no paths.');
+  if (options.draft === true) return (await import('./draft')).printDraftProcedure(options, context.io);
+  if (options.try === true) return (await import('./try')).tryProjectRules(args, options, context);
+  if (options.changed === true) return (await import('./checklist')).printChecklist(args, options, context);
+  return (await import('./list-rules')).listRules(args, options, context);
+}
+
+/** A subcommand would ignore these options, and write files although the user only wanted to look. */
+function rejectModes(rules: Command, subcommand: Command): void {
+  const option = [...MODES, 'base'].find((name) => rules.getOptionValue(name) !== undefined);
+  if (option !== undefined)
+    throw new HubError('usage', `--${option} doesn't work with "ctx rules ${subcommand.name()}".`);
+}
 
 export function addTo(program: Command, context: CommandContext): void {
   const rules = addCommand(program, 'rules', 'Show the rules for this project or a file', HELP)
     .argument('[path...]', 'Show the rules for these files or folders')
     .option('--json', 'Print the result as JSON')
-    .option('--draft', 'Print the steps with which an AI agent turns your guidelines into rules')
-    .action(async (paths: string[], options: RulesOptions) => {
-      if (options.draft === true) return (await import('./draft')).printDraftProcedure(options, context.io);
-      const { listRules } = await import('./list-rules');
-      await listRules(paths, options, context);
-    });
+    .addOption(createMode('draft', 'Print the steps with which an AI agent turns your guidelines into rules'))
+    .addOption(createMode('try', "Try the named rules, or all, on today's code and the last 100 commits"))
+    .addOption(createMode('changed', 'List the rules without a check that apply to the changed files'))
+    .option('--base <ref>', 'With --changed, include everything since your branch left this one')
+    .hook('preSubcommand', rejectModes)
+    .action((args: string[], options: RulesOptions) => runRules(args, options, context));
   addFollowCommands(rules, context);
   addAdoptionCommand(rules, context);
 }

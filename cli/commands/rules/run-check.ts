@@ -40,7 +40,7 @@ export interface RunCheckOptions {
  * Resolves path arguments and rejects any that don't exist. Otherwise, a misspelled path would select no files and the
  * check would pass.
  */
-async function resolvePaths(
+export async function resolveCheckedPaths(
   root: string,
   { cwd, env }: ProgramIo,
   args: readonly string[],
@@ -66,14 +66,19 @@ function formatReport(
   io: ProgramIo,
   fixed: readonly FileViolation[] | undefined,
 ): string {
-  const { json, format, staged } = options;
+  const { json, format, staged, base } = options;
   const fixes = fixed && { fixed: fixed.map(({ file, line, rule }) => ({ file, line, rule: rule.id })) };
   if (json === true || format === 'json') return formatJsonOutput('check', { ...toCheckJson(report), ...fixes });
   // GitHub resolves annotation paths relative to the repository root.
   if (format === 'github')
     return formatCheckAnnotations(report, createPathRebaser(root, findRepositoryRoot(root) ?? root));
   const color = io.stdoutIsTty && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';
-  const text = formatCheckText(report, { rebase: createPathRebaser(root, io.cwd), color, isStaged: staged === true });
+  const text = formatCheckText(report, {
+    rebase: createPathRebaser(root, io.cwd),
+    color,
+    base,
+    isStaged: staged === true,
+  });
   return formatFixed(fixed ?? []) + text + formatFixHint(report.violations, options);
 }
 
@@ -123,7 +128,7 @@ export async function runCheck(
   const root = await requireRuleRoot(io.cwd, userHome(io.env)).catch(
     onHubError(async (error) => (await findCommittedProject(io.cwd, options.base))?.root ?? Promise.reject(error)),
   );
-  const paths = await resolvePaths(root, io, args, options.base);
+  const paths = await resolveCheckedPaths(root, io, args, options.base);
   const check = (): Promise<CheckReport> => buildCheckReport(root, { ...options, paths }, io);
   const first = await check();
   const fixed = options.fix === true ? await fixViolations(root, first, options, io) : undefined;

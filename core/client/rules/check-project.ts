@@ -9,6 +9,7 @@ import { hasChecks, hasPatterns, type Rule, type RuleProblem, type RuleSeverity 
 import { getRulesForPath } from '../../rules/rule-set';
 import { addSkipCounts, type SkipCounts } from '../../rules/skip';
 import { type BranchHistory, createBranchHistory } from './branch-history';
+import { CONTEXT_DIR } from '../project/project-directory';
 import { readChangedTexts } from './changed-texts';
 import { type BranchCheck, checkBranch } from './check-branch';
 import { resolveInstructionFile } from './checked-files';
@@ -58,11 +59,8 @@ export interface ProjectCheck extends BranchCheck {
   readonly skipped?: SkipCounts;
   /** Files that couldn't be checked. */
   readonly problems: readonly RuleProblem[];
-  /**
-   * The rules that apply to the selected files but have no patterns to check. Each rule is mapped to the first file
-   * that it applies to.
-   */
-  readonly uncheckedRules: ReadonlyMap<Rule, string>;
+  /** The rules without a check that apply to the selected files, each with its files. */
+  readonly uncheckedRules: ReadonlyMap<Rule, readonly string[]>;
 }
 
 /**
@@ -104,7 +102,7 @@ async function checkChanges(
     rules: checkedRules.set.rules.filter((rule) => isNamedRule(rule, options.ruleNames)),
   };
   const isSelected = createPathFilter(options.paths ?? []);
-  const uncheckedRules = new Map<Rule, string>();
+  const uncheckedRules = new Map<Rule, string[]>();
   const selected = changes.files.filter((file) => file.hasContent && isSelected(file.path));
   const targets = selected
     .filter((file) => !isRuleFile(file.path))
@@ -112,7 +110,12 @@ async function checkChanges(
     .flatMap((file, index, all) => {
       options.onProgress?.(index, 4 * all.length);
       const rules = getRulesForPath(set, file.path);
-      for (const rule of rules) if (!hasChecks(rule) && !uncheckedRules.has(rule)) uncheckedRules.set(rule, file.path);
+      // ctx writes the files in `.context`, so a reviewer has nothing to judge there.
+      for (const rule of file.path.startsWith(`${CONTEXT_DIR}/`) ? [] : rules.filter((rule) => !hasChecks(rule))) {
+        const files = uncheckedRules.get(rule) ?? [];
+        files.push(file.path);
+        uncheckedRules.set(rule, files);
+      }
       return rules.some(hasPatterns) ? [{ ...file, rules }] : [];
     });
 

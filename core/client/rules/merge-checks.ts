@@ -29,7 +29,7 @@ export function rebaseCheck(check: ProjectCheck, rebase: (file: string) => strin
     commitViolations: check.commitViolations.map((violation) => ({ ...violation, rule: rebaseRule(violation.rule) })),
     ignores: check.ignores.map(rebaseFile),
     problems: check.problems.map(rebaseFile),
-    uncheckedRules: new Map([...check.uncheckedRules].map(([rule, file]) => [rebaseRule(rule), rebase(file)])),
+    uncheckedRules: new Map([...check.uncheckedRules].map(([rule, files]) => [rebaseRule(rule), files.map(rebase)])),
   };
 }
 

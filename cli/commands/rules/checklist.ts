@@ -1,0 +1,51 @@
+/** `ctx rules --changed` lists the rules that apply to a change but have no check, for a reviewer to go through. */
+import { pluralize } from '../../../core/base/units';
+import { checkRepository } from '../../../core/client/rules/check-repository';
+import { requireRuleRoot } from '../../../core/client/rules/rule-projects';
+import { userHome } from '../../../core/machine/files/platform';
+import type { Rule } from '../../../core/rules/model';
+import { type JsonFlag, printResult, sanitizeBlock } from '../../common/output';
+import type { CommandContext } from '../command-context';
+import { formatRuleProblem } from './check-report';
+import { createPathRebaser } from './project-paths';
+import { resolveCheckedPaths } from './run-check';
+import { toSafeLines } from './update-report';
+
+const MAX_SHOWN_FILES = 20;
+
+function formatItem(rule: Rule, files: readonly string[]): string[] {
+  const others = files.length - MAX_SHOWN_FILES;
+  const body = rule.body === '' ? [] : sanitizeBlock(rule.body).replaceAll('\t', '    ').split('\n');
+  const details = [
+    ...body,
+    ...files.slice(0, MAX_SHOWN_FILES).map((file) => `- ${file}`),
+    ...(others > 0 ? [`- and ${pluralize(others, 'other file')}`] : []),
+  ];
+  return [`[ ] ${rule.id}: ${rule.title}`, ...details.map((line) => `    ${line}`.trimEnd()), ''];
+}
+
+export async function printChecklist(
+  args: readonly string[],
+  options: JsonFlag & { readonly base?: string },
+  { io, exit }: CommandContext,
+): Promise<void> {
+  const { base } = options;
+  const home = userHome(io.env);
+  const root = await requireRuleRoot(io.cwd, home);
+  const check = await checkRepository(root, { home, base, paths: await resolveCheckedPaths(root, io, args, base) });
+  // A rule that can't be read may be missing from the list.
+  const problems = check.problems.filter(({ severity }) => severity === 'error');
+  if (problems.length > 0) exit.code = 1;
+  const rebase = createPathRebaser(root, io.cwd);
+  if (options.json !== true) for (const problem of problems) io.stderr(formatRuleProblem(problem, rebase));
+
+  const items = [...check.uncheckedRules];
+  const changed = pluralize(check.selectedFiles, check.isWholeFiles ? 'file' : 'changed file');
+  const summary =
+    check.selectedFiles === 0
+      ? 'No files have changed. To include commits, use --base.'
+      : `${items.length === 0 ? 'No rules' : pluralize(items.length, 'rule')} to review by hand in ${changed}.`;
+  const lines = [...items.flatMap(([rule, files]) => formatItem(rule, files.map(rebase))), summary];
+  const rules = items.map(([{ id, title, body, file }, files]) => ({ id, title, body, file, files }));
+  printResult(options, io, 'rule_checklist', { rules, problems }, toSafeLines(lines));
+}

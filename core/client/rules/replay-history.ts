@@ -1,0 +1,75 @@
+/** Checks past commits against today's rules, to show how often a rule would have interrupted the team. */
+import fs from 'node:fs';
+import { onHubError } from '../../base/errors';
+import type { BranchCommit, CommitViolation, FileViolation } from '../../rules/evaluate-change';
+import { readGit, tryGit } from '../project/git-stream';
+import { findRepositoryRoot } from '../project/project-directory';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { type LoggedCommit, readCommitLog } from './branch-history';
+import { type CheckedRules, checkProject } from './check-project';
+
+export interface ReplayedCommit {
+  readonly commit: BranchCommit;
+  readonly violations: readonly FileViolation[];
+  readonly commitViolations: readonly CommitViolation[];
+}
+
+export interface HistoryReplay {
+  /** Newest first. */
+  readonly commits: readonly ReplayedCommit[];
+  /** Why the replay is missing commits or files. */
+  readonly gaps: readonly string[];
+}
+
+const REPLAYED_COMMITS = 100;
+/** Most of the time is spent waiting for Git. */
+const CONCURRENT_COMMITS = 4;
+
+/** A merge is one change, together with the commits that it brings in, as the pull request job would have seen it. */
+async function replayCommit(root: string, repository: string, rules: CheckedRules, commit: LoggedCommit) {
+  const baselines = commit.parents.slice(0, 1);
+  const readCommits = async (): Promise<readonly LoggedCommit[]> =>
+    commit.isMerge ? readCommitLog(repository, [commit.id, ...baselines.map((id) => `^${id}`)]) : [commit];
+  const history = { readCommits, readBranch: () => Promise.resolve(undefined) };
+  return { commit, ...(await checkProject(root, rules, { commit: commit.id, baselines, history })) };
+}
+
+/** Replays the latest commits that changed the project, following only the first parent of each merge. */
+export async function replayHistory(
+  projectRoot: string,
+  rules: CheckedRules,
+  onProgress?: (done: number, total: number) => void,
+): Promise<HistoryReplay> {
+  const root = fs.realpathSync.native(projectRoot);
+  const repository = findRepositoryRoot(root);
+  if (repository === undefined) return { commits: [], gaps: ["The project isn't in a Git repository."] };
+  if ((await tryGit(repository, ['rev-parse', '--verify', 'HEAD'])) === undefined) return { commits: [], gaps: [] };
+  const folder = toRelativePath(repository, root);
+  const limit = ['--first-parent', `--max-count=${REPLAYED_COMMITS}`, 'HEAD', '--'];
+  const ids = await readGit(repository, ['rev-list', ...limit, ...(folder === '' ? [] : [`:(literal)${folder}`])]);
+  const order = ids.split('\n').filter((id) => id !== '');
+  const logged = order.length === 0 ? [] : await readCommitLog(repository, ['--no-walk', ...order]);
+  const isShallow = (await readGit(repository, ['rev-parse', '--is-shallow-repository'])).trim() === 'true';
+  // The oldest commit of a shallow clone appears to add every file.
+  const pending = logged
+    .filter(({ parents }) => !isShallow || parents.length > 0)
+    .sort((a, b) => order.indexOf(a.id) - order.indexOf(b.id));
+
+  const gaps = new Set<string>();
+  if (pending.length < logged.length)
+    gaps.add('This is a shallow clone. For more history, run "git fetch --unshallow".');
+  const commits: ReplayedCommit[] = [];
+  for (let start = 0; start < pending.length; start += CONCURRENT_COMMITS) {
+    onProgress?.(start, pending.length);
+    const batch = pending.slice(start, start + CONCURRENT_COMMITS);
+    const results = await Promise.all(batch.map((commit) => replayCommit(root, repository, rules, commit))).catch(
+      onHubError(({ message }) => void gaps.add(`Older commits couldn't be read. ${message}`)),
+    );
+    if (results === undefined) break;
+    for (const { commit, violations, commitViolations, problems } of results) {
+      commits.push({ commit, violations, commitViolations });
+      for (const { file, message } of problems) gaps.add(`${file}: ${message}`);
+    }
+  }
+  return { commits, gaps: [...gaps] };
+}

@@ -1,0 +1,92 @@
+/** Tries rules against today's code and recent history, without changing anything. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { groupBy } from '../../base/group-by';
+import type { SkipCounts } from '../../rules/skip';
+import { checkRuleExamples } from '../../rules/rule-examples';
+import type { FileViolation } from '../../rules/evaluate-change';
+import { getFileChecks, hasChecks, hasPatterns, type Rule, type RuleProblem } from '../../rules/model';
+import { getRulesForPath, type RuleSet } from '../../rules/rule-set';
+import { getLanguageName } from '../../syntax/lexer';
+import { type CheckedRules, checkProject } from './check-project';
+import { listSelection, toProjectChanges } from './project-changes';
+import { type ReplayedCommit, replayHistory } from './replay-history';
+
+export interface RuleTrial {
+  readonly rule: Rule;
+  readonly failedExamples: readonly RuleProblem[];
+  /** The number of files that the rule applies to. */
+  readonly files: number;
+  /** Undefined if the rule only looks at changes or commits. */
+  readonly matches: readonly FileViolation[] | undefined;
+  /** Counted only if this is the only rule in the trial. */
+  readonly skipped: SkipCounts | undefined;
+  /** The file types in which the rule would skip comments or strings, if ctx knew their language. */
+  readonly unknownFileTypes: readonly string[];
+  /** The past commits that the rule would have reported, newest first, with only this rule's violations. */
+  readonly flaggedCommits: readonly ReplayedCommit[];
+}
+
+export interface TrialResult {
+  readonly trials: readonly RuleTrial[];
+  readonly replayedCommits: number;
+  readonly historyGaps: readonly string[];
+  /** Files in today's code that couldn't be checked. */
+  readonly problems: readonly RuleProblem[];
+}
+
+function listUnknownFileTypes(rule: Rule, files: readonly string[]): string[] {
+  const needsLexer = getFileChecks(rule).some(({ skip = [] }) => skip.includes('comments') || skip.includes('strings'));
+  const unknown = needsLexer ? files.filter((file) => getLanguageName(file) === undefined) : [];
+  return [...new Set(unknown.map((file) => path.posix.extname(file) || path.posix.basename(file)))].sort();
+}
+
+function selectFlaggedCommits(rule: Rule, commits: readonly ReplayedCommit[]): ReplayedCommit[] {
+  const isOwn = (violation: { readonly rule: Rule }): boolean => violation.rule === rule;
+  return commits
+    .map(({ commit, violations, commitViolations }) => ({
+      commit,
+      violations: violations.filter(isOwn),
+      commitViolations: commitViolations.filter(isOwn),
+    }))
+    .filter(({ violations, commitViolations }) => violations.length + commitViolations.length > 0);
+}
+
+function groupFilesByRule(set: RuleSet, files: readonly string[]): (rule: Rule) => string[] {
+  const pairs = files.flatMap((file) => getRulesForPath(set, file).map((rule) => ({ rule, file })));
+  const byRule = groupBy(pairs, ({ rule }) => rule.id);
+  return (rule) => (byRule.get(rule.id) ?? []).map(({ file }) => file);
+}
+
+/** Tries every rule in the set. The project's files and history are read once for all of them. */
+export async function tryRules(
+  projectRoot: string,
+  rules: CheckedRules,
+  onProgress?: (done: number, total: number) => void,
+): Promise<TrialResult> {
+  const root = fs.realpathSync.native(projectRoot);
+  const selection = await listSelection(root, { all: true });
+  const today = await checkProject(root, rules, { all: true, selection });
+  const history = rules.set.rules.some(hasChecks)
+    ? await replayHistory(root, rules, onProgress)
+    : { commits: [], gaps: [] };
+  const paths = toProjectChanges(root, selection).files.map((file) => file.path);
+  const getFiles = groupFilesByRule(
+    rules.set,
+    paths.filter((file) => !rules.isRuleFile(file)),
+  );
+  const matches = groupBy(today.violations, ({ rule }) => rule.id);
+  const trials = rules.set.rules.map((rule): RuleTrial => {
+    const files = getFiles(rule);
+    return {
+      rule,
+      failedExamples: checkRuleExamples(rule),
+      files: files.length,
+      matches: hasPatterns(rule) ? (matches.get(rule.id) ?? []) : undefined,
+      skipped: rules.set.rules.length === 1 ? today.skipped : undefined,
+      unknownFileTypes: listUnknownFileTypes(rule, files),
+      flaggedCommits: selectFlaggedCommits(rule, history.commits),
+    };
+  });
+  return { trials, replayedCommits: history.commits.length, historyGaps: history.gaps, problems: today.problems };
+}

@@ -1,0 +1,131 @@
+/** `ctx rules --try`, the dry runs, and the checklist of `ctx rules --changed`. */
+import assert from 'node:assert/strict';
+import { clone, commit, git } from '../../support/git';
+import type { CliProject } from '../../support/projects';
+import { createRuleProject, writeFiles } from '../../support/rule-project';
+
+const rule = (settings: string, title = 'A rule'): string => `---\n${settings}\n---\n# ${title}\n`;
+
+const RULES = {
+  '.context/rules/no-todo.md': rule(
+    'forbid: { pattern: TODO, skip: [tests, strings] }\nexamples: { pass: [done], fail: [TODO] }',
+  ),
+  '.context/rules/notes.md': rule('globs: src/\nrequireChange: NOTES.txt'),
+  '.context/rules/no-wip.md': rule("forbidCommit: '^WIP'"),
+  '.context/rules/money.md': `${rule('globs: src/', 'Use cents')}\nFloats lose pennies.\n`,
+  '.context/rules/reviews.md': '# Explain why\n',
+};
+
+async function run(project: CliProject, ...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await project.ctx(args);
+  assert.equal(code, 0, stderr);
+  return stdout;
+}
+
+/** Three commits on main. The last merges a branch whose second commit meets `requireChange`. */
+function createHistory(): CliProject {
+  const project = createRuleProject({ ...RULES, 'NOTES.txt': '', 'src/a.ts': '"TODO"\n', 'a.test.ts': 'TODO\n' });
+  git(project, 'init', '-q');
+  commit(project, 'Start');
+  writeFiles(project, { 'src/b.ts': 'ok\nTODO(b)\n' });
+  commit(project, 'Add b');
+  git(project, 'switch', '-qc', 'topic');
+  writeFiles(project, { 'src/c.zig': '"TODO"\n' });
+  commit(project, 'WIP c');
+  writeFiles(project, { 'NOTES.txt': 'c\n' });
+  commit(project, 'Describe c');
+  git(project, 'switch', '-q', 'main');
+  git(project, 'merge', '-q', '--no-ff', '-m', 'Merge c', 'topic');
+  return project;
+}
+
+describe('trying rules', () => {
+  let project: CliProject;
+  before(() => void (project = createHistory()));
+  afterEach(() => assert.equal(git(project, 'status', '--porcelain'), '', 'nothing is written'));
+
+  it('shows the examples, the matches, what was skipped and the flagged commits', async () => {
+    const text = await run(project, 'rules', '--try', 'No-Todo');
+    assert.match(text, /^Examples: 2 of 2 as expected$/m);
+    assert.match(text, /^Today: 2 matches in 2 of 5 files \(skipped: 1 in tests, 1 in strings\)$/m);
+    assert.match(text, /unknown languages: \.txt, \.zig\n {2}src\/b\.ts:2 +TODO\(b\)\n/);
+    assert.match(text, /flagged 2 of the last 3 commits\n {2}\w+ Merge c\n +src\/c\.zig:1.*\n {2}\w+ Add b\n/);
+  });
+
+  it('judges a merged branch as one change, and each of its commit messages', async () => {
+    const { rules } = JSON.parse(await run(project, 'rules', '--try', 'notes', 'no-wip', '--json'));
+    const subjects = rules.map(({ flaggedCommits }: { flaggedCommits: { subject: string }[] }) =>
+      flaggedCommits.map(({ subject }) => subject),
+    );
+    assert.deepEqual(subjects, [['Add b'], ['Merge c']]);
+  });
+
+  it('prints one line for each rule', async () => {
+    const lines = (await run(project, 'rules', '--try')).split('\n');
+    assert.deepEqual(
+      lines.slice(0, 5).map((line) => line.split(' ')[0]),
+      ['money', 'no-todo', 'no-wip', 'notes', 'reviews'],
+    );
+    assert.match(lines[3] ?? '', /applies to 3 files; would have flagged 1 of the last 3 commits$/);
+  });
+
+  it('says when the history is cut off', async () => {
+    const text = await run(clone(project, { words: ['--depth', '1'] }), 'rules', '--try', 'no-todo');
+    assert.match(text, /History: no commits to try\n.*shallow clone/);
+  });
+
+  it('tries a draft and a source without saving them', async () => {
+    const draft = await run(project, 'add', 'rule', 'no-ok', 'No ok', '--forbid', '^ok', '--dry-run');
+    assert.match(draft, /src\/b\.ts:1 +ok\n[^]*flagged 1 of[^]*Nothing was written/);
+    const source = createRuleProject({ '.context/rules/no-ok.md': rule("forbid: '^ok'") });
+    git(source, 'init', '-q');
+    commit(source);
+    const followed = await run(project, 'rules', 'follow', source.dir, '--name', 'team', '--dry-run');
+    assert.match(followed, /^team\/no-ok: A rule\nToday: 1 match in 1 of 5 files\n[^]*flagged 1 of/);
+  });
+
+  it('samples every folder', async () => {
+    const many = createRuleProject({
+      ...RULES,
+      'a/a.ts': 'TODO\n'.repeat(500),
+      'b/b.ts': 'TODO\n',
+      'c/c.ts': 'TODO\n',
+    });
+    const text = await run(many, 'rules', '--try', 'no-todo');
+    assert.match(text, /b\/b\.ts:1.*\n.*c\/c\.ts:1.*\n {2}… and 492 more[^]*isn't in a Git repository/);
+  });
+
+  it('fails for a wrong example, an invalid rule and an unknown name', async () => {
+    const broken = createRuleProject({
+      '.context/rules/a.md': rule('forbid: a\nexamples: { fail: [b] }'),
+      '.context/rules/b.md': rule("forbid: '('"),
+    });
+    const [example, invalid] = [await broken.ctx(['rules', '--try', 'a']), await broken.ctx(['rules', '--try', 'b'])];
+    assert.deepEqual([example.code, invalid.code, (await broken.ctx(['rules', '--try'])).code], [1, 65, 1]);
+    assert.match(example.stdout, /Examples: 0 of 1 as expected/);
+    assert.match(invalid.stderr, /rules\/b\.md:2[^]*no valid rule named "b"/);
+  });
+
+  it('lists the rules without a check for the changed files', async () => {
+    const { rules } = JSON.parse(await run(project, 'rules', '--changed', '--base', 'HEAD^', '--json'));
+    const items = rules.map(({ id, files }: { id: string; files: string[] }) => [id, files]);
+    assert.deepEqual(items.sort(), [
+      ['money', ['src/c.zig']],
+      ['reviews', ['NOTES.txt', 'src/c.zig']],
+    ]);
+    const text = await run(project, 'rules', '--changed', '--base', 'HEAD^', 'src');
+    assert.match(text, /\[ \] money: Use cents\n +Floats lose pennies\.\n +- src\/c\.zig\n/);
+    assert.match(await run(project, 'check', '--base', 'HEAD^'), /2 rules .* "ctx rules --changed --base 'HEAD\^'"/);
+    assert.match(await run(project, 'rules', '--changed'), /^No files have changed/);
+  });
+
+  it('rejects options that contradict each other', async () => {
+    for (const args of [
+      ['--try', '--changed'],
+      ['--base', 'main'],
+      ['--draft', 'src'],
+      ['--try', 'unfollow', 'x'],
+    ])
+      assert.equal((await project.ctx(['rules', ...args])).code, 64, args.join(' '));
+  });
+});
