@@ -24,6 +24,7 @@ function createSnapshot(setup: Setup): RuleSnapshot {
   return { config, problems, set: createRuleSet(rules, config.exceptions, '2030-01-01') };
 }
 
+const UNLESS = 'forbid:\n  pattern: bad\n  unless: fine';
 const CASES: Record<string, readonly [before: Setup, after: Setup, ...kinds: string[]]> = {
   'a new title': [{}, { title: 'Never bad' }],
   'a new name': [{}, { name: 'other' }],
@@ -44,6 +45,10 @@ const CASES: Record<string, readonly [before: Setup, after: Setup, ...kinds: str
   'a dropped pattern': [{ check: 'forbid: [worse, bad]' }, {}, 'changed'],
   'another kind of check': [{}, { check: 'require: bad' }, 'changed'],
   'a misspelled setting': [{}, { check: 'verboten: bad' }, 'changed'],
+  'a new message': [{}, { check: 'forbid:\n  pattern: bad\n  message: Why' }],
+  'a new unless': [{}, { check: UNLESS }, 'changed'],
+  'a dropped unless': [{ check: UNLESS }, {}],
+  'a new skip': [{}, { check: 'forbid:\n  pattern: bad\n  skip: [tests]' }, 'changed'],
   'a lower limit': [{ check: 'maxLines: 500' }, { check: 'maxLines: 90' }],
   'a higher limit': [{ check: 'maxLines: 90' }, { check: 'maxLines: 500' }, 'changed'],
   'more forbidden changes': [{ check: 'forbidChange: [edit]' }, { check: 'forbidChange: [edit, delete]' }],
