@@ -20,7 +20,11 @@ export function decodeTextFile(bytes: Uint8Array): string | undefined {
 }
 
 /** Removes a byte order mark and converts CRLF and CR to LF. Line numbers are the ones that an editor shows. */
-export const normalizeNewlines = (text: string): string => text.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
+export function normalizeNewlines(text: string): string {
+  const unmarked = text.replace(/^\uFEFF/, '');
+  // Most files have no CR, and `includes` finds that out much faster than a regular expression.
+  return unmarked.includes('\r') ? unmarked.replaceAll(/\r\n?/g, '\n') : unmarked;
+}
 
 /** Replaces tabs in indentation with spaces. YAML forbids tabs there, but editors insert them. */
 export const expandIndentTabs = (text: string): string =>

@@ -14,6 +14,8 @@ export type PatternSearch = (
 /** The first match in each line, by pattern. */
 type LineMatches = ReadonlyMap<Pattern, readonly LineMatch[]>;
 
+const MAX_LITERAL_SCANS = 40;
+
 /** Collects matches, and gives up before they use too much memory. */
 function createMatchCollector(): { matches: LineMatches; add: (pattern: Pattern, match: LineMatch) => void } {
   const matches = new Map<Pattern, LineMatch[]>();
@@ -28,11 +30,35 @@ function createMatchCollector(): { matches: LineMatches; add: (pattern: Pattern,
   return { matches, add };
 }
 
-function searchLines(candidates: readonly Pattern[], getLines: () => readonly string[]): LineMatches {
+/** Lists the zero-based numbers of the lines in which an expression finds something. */
+function listLinesWith(literals: RegExp, text: string): number[] {
+  const lines: number[] = [];
+  let [line, lineStart] = [0, 0];
+  for (literals.lastIndex = 0; literals.test(text); literals.lastIndex = lineStart) {
+    do {
+      lineStart = text.indexOf('\n', lineStart) + 1 || text.length;
+      line++;
+    } while (lineStart < literals.lastIndex);
+    lines.push(line - 1);
+  }
+  return lines;
+}
+
+/** Selects the patterns to search for. A few scans for literals are faster than the filter's single pass. */
+function selectCandidates(text: string, patterns: readonly Pattern[], filterPatterns: PatternFilter): Pattern[] {
+  const isFew = patterns.length <= MAX_LITERAL_SCANS;
+  const isScanned = (pattern: Pattern): boolean =>
+    (isFew || !pattern.isSimple) && pattern.requiredLiterals !== undefined;
+  const others = patterns.filter((pattern) => !isScanned(pattern));
+  return [...patterns.filter(isScanned), ...filterPatterns(text, others)];
+}
+
+function searchLines(text: string, getLines: () => readonly string[], candidates: readonly Pattern[]): LineMatches {
   const { matches, add } = createMatchCollector();
   for (const pattern of candidates) {
-    for (const [index, lineText] of getLines().entries()) {
-      const match = pattern.find(lineText);
+    const literals = pattern.requiredLiterals;
+    for (const index of literals === undefined ? getLines().keys() : listLinesWith(literals, text)) {
+      const match = pattern.find(getLines()[index] ?? '');
       if (match !== undefined) add(pattern, { line: index + 1, start: match.start, end: match.end });
     }
   }
@@ -45,7 +71,7 @@ export const listLinePatterns = (checks: readonly FileCheck[]): Pattern[] =>
 export function createPatternSearch(checks: readonly FileCheck[], filterPatterns: PatternFilter): PatternSearch {
   const patterns = listLinePatterns(checks);
   return (text, getLines) => {
-    const matches = searchLines(filterPatterns(text, patterns), getLines);
+    const matches = searchLines(text, getLines, selectCandidates(text, patterns, filterPatterns));
     return { findLineMatches: (pattern) => matches.get(pattern) ?? [], contains: (pattern) => pattern.test(text) };
   };
 }
@@ -58,7 +84,8 @@ export function createIncrementalSearch(checks: readonly FileCheck[], filterPatt
   let cache = new Map<string, (readonly [Pattern, LineMatch])[]>();
   return (text, getLines) => {
     const unseen = [...new Set(getLines().filter((line) => !cache.has(line)))];
-    const found = searchLines(filterPatterns(unseen.join('\n'), linePatterns), () => unseen);
+    const unseenText = unseen.join('\n');
+    const found = searchLines(unseenText, () => unseen, selectCandidates(unseenText, linePatterns, filterPatterns));
     for (const line of unseen) cache.set(line, []);
     for (const [pattern, matches] of found) {
       for (const match of matches) cache.get(unseen[match.line - 1] ?? '')?.push([pattern, match]);

@@ -5,6 +5,7 @@ import { lazy } from '../base/lazy';
 import { toSingleLine } from '../entry/untrusted-text';
 import { MAX_PATTERN_LENGTH, MAX_PATTERN_SIZE } from './limits';
 import { compileRegex, type Regex } from './regex';
+import { compileRequiredLiterals } from './required-literals';
 
 export interface Pattern extends Regex {
   readonly source: string;
@@ -17,6 +18,8 @@ export interface Pattern extends Regex {
    * combined automaton.
    */
   readonly isSimple: boolean;
+  /** A fast search for text that every match contains, if the pattern has any. */
+  readonly requiredLiterals: RegExp | undefined;
   /** Set if the pattern is valid, but probably doesn't do what its author expects. */
   readonly warning: string | undefined;
 }
@@ -149,6 +152,7 @@ export function compilePattern(written: string, setting: string, scope: PatternS
     source,
     size,
     warning: findWarning(source, tokens, setting, scope),
+    requiredLiterals: compileRequiredLiterals(tokens),
     hasTextAnchors: /\\[Az]|-[isU]{0,3}m/.test(source),
     isSimple: !tokens.some((token) => /^(?:\.|\{\d|\[\^|\\[DPSW])/.test(token)),
   };

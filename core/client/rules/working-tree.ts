@@ -8,6 +8,8 @@ import { BINARY_PROBE_BYTES } from '../../rules/decode';
 import { looksBinary } from '../../rules/source-text';
 import type { FileContent } from './git-changes';
 
+/** Enough for nearly any source file, and for telling that a larger file is binary. */
+const FIRST_READ_BYTES = 256 * 1024;
 const SKIPPED_FOLDERS = ['.git', '.hg', '.jj', '.svn', 'node_modules'];
 /** The cache of other projects' entries. In a repository, its own `.gitignore` hides it. */
 const CACHE_FOLDER = /(?:^|\/)\.context\/hub\//;
@@ -53,7 +55,9 @@ export function readWorkingTreeFile(
     fd = fs.openSync(path.join(root, file), fs.constants.O_RDONLY | NO_FOLLOW | NO_WAIT);
     const stats = fs.fstatSync(fd);
     if (!stats.isFile()) return undefined;
-    const buffer = Buffer.allocUnsafe(Math.min(stats.size, BINARY_PROBE_BYTES));
+    const buffer = Buffer.allocUnsafe(
+      Math.min(stats.size, stats.size > maxBytes ? BINARY_PROBE_BYTES : FIRST_READ_BYTES),
+    );
     const start = buffer.subarray(0, fs.readSync(fd, buffer, 0, buffer.length, 0));
     const needsRest = stats.size > start.length && stats.size <= maxBytes && (isText || !looksBinary(start));
     return { bytes: needsRest ? fs.readFileSync(fd) : start, size: stats.size };

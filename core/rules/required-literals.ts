@@ -1,0 +1,84 @@
+/**
+ * Finds text that every match of a pattern must contain. JavaScript's own engine finds plain text about ten times as
+ * fast as re2js runs, so re2js then sees only the few lines that have it.
+ */
+
+/** Shorter text occurs in too many lines to save time. */
+const MIN_LENGTH = 3;
+/** These limits bound the work for each character of the searched text. */
+const MAX_LENGTH = 16;
+const MAX_LITERALS = 16;
+
+/** The escapes that continue in the following tokens, such as `\x41`, and quoted text. */
+const UNSUPPORTED = /^\\(?:[\dxpP]$|Q)/;
+const LITERAL = /^(?:[^.^$[\\\n]|\\[^\dA-Za-z])$/;
+const QUANTIFIER = /^(?:[*+?]|\{\d.*)$/;
+const OPTIONAL = /^(?:[*?]|\{0)/;
+
+/** Every match contains at least one of these texts. An empty list means that nothing is known. */
+type Literals = readonly string[];
+
+interface Item {
+  /** The character that the item matches, if it is a plain one. */
+  readonly character?: string;
+  readonly literals: Literals;
+  readonly isRepeated?: boolean;
+}
+
+const measure = (literals: Literals): number =>
+  literals.length === 0 ? 0 : Math.min(...literals.map(({ length }) => length));
+
+function selectLongest(items: readonly Item[]): Literals {
+  const candidates: Literals[] = [];
+  let run = '';
+  for (const { character, literals, isRepeated } of items) {
+    run += character ?? '';
+    candidates.push(literals, [run]);
+    if (character === undefined || isRepeated === true) run = '';
+  }
+  return candidates.reduce((best, next) => (measure(next) > measure(best) ? next : best), []);
+}
+
+/** Removes what follows an opening parenthesis, as in `(?:` or `(?P<name>`. Returns false for flags such as `(?i)`. */
+function openGroup(tokens: string[]): boolean {
+  if (tokens[0] !== '?') return true;
+  const end = tokens.findIndex((token) => ':>)'.includes(token));
+  return tokens.splice(0, end + 1).at(-1) !== ')';
+}
+
+/** Consumes the tokens up to the end of the current group. */
+function readAlternatives(tokens: string[]): Literals {
+  const branches: Literals[] = [];
+  let items: Item[] = [];
+  for (let token = tokens.shift(); token !== undefined && token !== ')'; token = tokens.shift()) {
+    if (token === '|') {
+      branches.push(selectLongest(items));
+      items = [];
+    } else if (token === '(') {
+      if (openGroup(tokens)) items.push({ literals: readAlternatives(tokens) });
+    } else if (QUANTIFIER.test(token)) {
+      const item = items.pop();
+      items.push(item === undefined || OPTIONAL.test(token) ? { literals: [] } : { ...item, isRepeated: true });
+    } else {
+      const isPlain = LITERAL.test(token) && /^[ -~]+$/.test(token);
+      items.push({ literals: [], ...(isPlain && { character: token.slice(-1) }) });
+    }
+  }
+  branches.push(selectLongest(items));
+  return branches.some((branch) => measure(branch) === 0) ? [] : branches.flat();
+}
+
+/**
+ * Returns an expression that finds something in every line that the pattern matches, or undefined if there is none
+ * worth using. It consists only of short literals, so it takes linear time.
+ * @param tokens the tokens of a valid pattern
+ */
+export function compileRequiredLiterals(tokens: readonly string[]): RegExp | undefined {
+  if (tokens.some((token) => UNSUPPORTED.test(token))) return undefined;
+  const literals = [...new Set(readAlternatives([...tokens]).map((literal) => literal.slice(0, MAX_LENGTH)))];
+  if (measure(literals) < MIN_LENGTH || literals.length > MAX_LITERALS) return undefined;
+  const source = literals.map((literal) => literal.replaceAll(/\W/g, '\\$&')).join('|');
+  if (!/\(\?[msU]*i/.test(tokens.join(''))) return new RegExp(source, 'g');
+  // In RE2, the Kelvin sign and the long s are other cases of two ASCII letters.
+  return new RegExp(source.replaceAll(/k/gi, '[k\u212A]').replaceAll(/s/gi, '[s\u017F]'), 'gi');
+}
