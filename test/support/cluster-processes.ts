@@ -1,8 +1,8 @@
 /** Starts real clusters of the built `ctx` for black-box tests, with one process per node on free local ports. */
 import fs from 'node:fs';
-import net from 'node:net';
 import path from 'node:path';
 import { startHub, type HubProcess } from './hub-process';
+import { freePort } from './ports';
 import { removeTempDirs, tempDir } from './processes';
 
 export interface ClusterNode {
@@ -21,15 +21,8 @@ export interface TestCluster {
 }
 
 export async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, async () => {
-      const server = net.createServer();
-      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-      return server;
-    }),
-  );
-  const ports = servers.map((server) => (server.address() as net.AddressInfo).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
+  const ports: number[] = [];
+  while (ports.length < count) ports.push(await freePort());
   return ports;
 }
 

@@ -1,7 +1,9 @@
 /** A cluster accepts at most seven nodes, even with concurrent requests, and gives each node a unique ID. */
 import assert from 'node:assert/strict';
+import { onHubError } from '../../../core/base/errors';
 import { freePorts } from '../../support/cluster-processes';
 import { LabNode, type OpenedRaftEngine } from '../../support/lab-node';
+import { ManualClock } from '../../support/manual-clock.cjs';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { story } from '../../support/story';
 
@@ -13,8 +15,13 @@ story('the maximum cluster size', () => {
   const nodes: LabNode[] = [];
   const founders: OpenedRaftEngine[] = [];
   let waiting: Promise<PromiseSettledResult<OpenedRaftEngine>[]> = Promise.resolve([]);
+  let clock: ManualClock;
 
   before(async () => {
+    // Eight nodes share this process. On a busy machine their connections would time out, and the TLS handshakes to
+    // replace them would leave no time for anything else.
+    clock = new ManualClock();
+    clock.stop();
     const folder = tempDir('ctx-most');
     nodes.push(...(await freePorts(FOUNDERS + 3)).map((port) => new LabNode(folder, port)));
     const addresses = nodes.slice(0, FOUNDERS).map(({ address }) => address);
@@ -26,31 +33,31 @@ story('the maximum cluster size', () => {
     waiting = Promise.allSettled(opening);
   });
   after(async () => {
+    clock.uninstall();
     callOff.abort();
     await waiting;
     await Promise.all(nodes.map((node) => node.close()));
     removeTempDirs();
   });
 
+  /**
+   * Repeats the request until the cluster has decided on it. A node doesn't respond while it starts or joins, and on a
+   * busy machine the cluster can lose its leader.
+   */
   const add = (at: number, address: string): Promise<string> => {
     const asked = founders[at];
     assert.ok(asked !== undefined);
-    return asked.cluster.admin.run({ action: 'add', address });
+    const retry = onHubError(() => undefined, 'unreachable', 'no_leader', 'timeout');
+    return until(`the cluster decides on ${address}`, () =>
+      asked.cluster.admin.run({ action: 'add', address }).catch(retry),
+    );
   };
   const members = async (): Promise<readonly { node: number; address: string }[]> =>
     (await founders[0]?.cluster.members()) ?? [];
 
   it('accepts two nodes and rejects one when three operators add nodes concurrently', async () => {
     const newcomers = nodes.slice(FOUNDERS);
-    // Until the nodes respond, adding them fails for a different reason.
-    const answers = await until(
-      'all three were answered',
-      async () => {
-        const each = await Promise.allSettled(newcomers.map(({ address }, at) => add(at, address)));
-        return each.filter(({ status }) => status === 'fulfilled').length >= 2 ? each : undefined;
-      },
-      60_000,
-    );
+    const answers = await Promise.allSettled(newcomers.map(({ address }, at) => add(at, address)));
     const refused = answers.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []));
     assert.equal(refused.length, 1);
     assert.match(refused[0]?.message ?? '', /maximum of 7 nodes.*ctx hub peer remove/);

@@ -1,10 +1,11 @@
 /** Finds and controls the hub that the extension started, using the hub's data directory. */
 import fs from 'node:fs';
-import net from 'node:net';
 import path from 'node:path';
 import * as z from 'zod';
 import { isProcessAlive, isWindows } from '../../../../core/machine/files/platform';
 import { ctx, until } from '../../../support/processes';
+
+export { freePort } from '../../../support/ports';
 
 const hubFile = z.object({ pid: z.int(), address: z.string(), port: z.int(), version: z.string() });
 
@@ -37,14 +38,4 @@ export async function stopHub(home: string): Promise<HubProcess> {
   else process.kill(hub.pid, 'SIGTERM');
   await until('the hub ends', () => !isProcessAlive(hub.pid), 20_000);
   return hub;
-}
-
-export function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = net.createServer().once('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() => resolve(typeof address === 'object' && address !== null ? address.port : 0));
-    });
-  });
 }
