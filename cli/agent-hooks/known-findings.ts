@@ -23,11 +23,10 @@ function identifyChange(root: string, { path: file, type }: PathChange): string 
 
 export const toFileFindings = (root: string, violations: readonly FileViolation[]): FileFinding[] =>
   violations.flatMap((violation) => {
-    const { file, rule, kind, pattern, detail, lineText, changes } = violation;
+    const { file, rule, kind, pattern, detail, lineText, amount, changes } = violation;
     const toKey = (text: string): string => sha256Hex([rule.id, kind, text].join('\n')).slice(0, 12);
     if (changes !== undefined)
       return changes.map((change) => ({ violation, file: change.path, key: toKey(identifyChange(root, change)) }));
-    const amount = 'amount' in violation ? Number(violation.amount) : undefined;
     return { violation, file, amount, key: toKey(detail === undefined ? lineText.trim() : pattern) };
   });
 

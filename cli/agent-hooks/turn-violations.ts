@@ -10,12 +10,15 @@ import { findBaselinesSince, findCommitAt, readHeadCommit } from '../../core/cli
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { CommitViolation, FileViolation } from '../../core/rules/evaluate-change';
+import type { RuleProblem } from '../../core/rules/model';
 import type { AgentTurn, CheckoutBaseline } from './hook-state';
 import { type FileFinding, selectUnknown, toFileFindings, toKnownFindings } from './known-findings';
 
 /** File times come from a coarser clock than `Date.now`, and some file systems round them to two seconds. */
 const CLOCK_TOLERANCE_MS = 20;
 const ROUNDING_TOLERANCE_MS = 2_000;
+/** Bounds the history that is read after the agent has switched to an old branch. */
+const MAX_REPLACED_COMMITS = 500;
 
 const toWeakeningId = ({ file, id, message }: WeakenedRule): string =>
   sha256Hex([file, id, message].join('\n')).slice(0, 12);
@@ -55,7 +58,7 @@ async function selectAgentCommits(
   if (violations.length === 0) return [];
   const [unpushed, replaced] = await Promise.all([
     readCommitLog(root, ['HEAD', '--not', ...baselines, '--remotes']),
-    baselines.length === 0 ? [] : readCommitLog(root, [...baselines, '--not', 'HEAD']),
+    baselines.length === 0 ? [] : readCommitLog(root, [`--max-count=${MAX_REPLACED_COMMITS}`, ...baselines, '--not', 'HEAD']),
   ]);
   // Amending, rebasing and cherry-picking recreate the user's commits, but keep their author time.
   const isAgents = ({ authorTime, message }: LoggedCommit): boolean => {
@@ -71,6 +74,8 @@ async function selectAgentCommits(
 export interface TurnFindings {
   readonly violations: readonly (FileViolation | CommitViolation)[];
   readonly weakenedRules: readonly WeakenedRule[];
+  /** Invalid rules, and files that couldn't be checked. */
+  readonly problems: readonly RuleProblem[];
   /** The checkout's baseline, with these findings added. */
   readonly baseline: CheckoutBaseline;
 }
@@ -97,7 +102,7 @@ export async function checkTurn(
   const isTouched = ({ file }: { readonly file: string }): boolean => isChangedSince(path.join(root, file), startedAt);
   const unreported = all.commitViolations.filter(({ commit }) => !knownIds.has(commit.id));
   const rebase = (file: string): string => toRelativePath(folder, path.join(root, file));
-  const { violations, commitViolations } = rebaseCheck(
+  const { violations, commitViolations, problems } = rebaseCheck(
     {
       ...all,
       violations: toViolations(selectUnknown(root, findings, known).filter(isTouched)),
@@ -107,6 +112,7 @@ export async function checkTurn(
   );
   return {
     violations: [...violations, ...commitViolations],
+    problems,
     weakenedRules: all.weakenedRules
       .filter((weakened) => !knownIds.has(toWeakeningId(weakened)) && (start !== undefined || isTouched(weakened)))
       .map((weakened) => rebaseWeakenedRule(weakened, rebase)),

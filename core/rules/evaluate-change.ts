@@ -65,6 +65,8 @@ interface MessageIgnore extends Omit<CommitIgnore, 'state'> {
   isUsed: boolean;
 }
 
+type IgnoreLookup = (commit: BranchCommit, rule: Rule) => boolean;
+
 export const compareLocations = (
   a: Pick<FileViolation, 'file' | 'line'>,
   b: Pick<FileViolation, 'file' | 'line'>,
@@ -85,18 +87,16 @@ const readIgnores = (commit: BranchCommit): MessageIgnore[] =>
     isUsed: false,
   }));
 
-/** Marks the ignores that name a rule as used. @returns whether there is one */
-function useIgnores(ignores: readonly MessageIgnore[] | undefined, rule: Rule): boolean {
-  const matching = (ignores ?? []).filter(({ reference, reason }) => reason !== '' && refersToRule(reference, rule));
-  for (const ignore of matching) ignore.isUsed = true;
-  return matching.length > 0;
-}
-
-function groupByFile(ignores: readonly MessageIgnore[]): Map<string, MessageIgnore[]> {
-  const pairs = ignores.flatMap((ignore) => ignore.commit.files.map((file) => ({ file, ignore })));
-  return new Map(
-    [...groupBy(pairs, ({ file }) => file)].map(([file, group]) => [file, group.map(({ ignore }) => ignore)]),
-  );
+/** Returns a function that tests whether a commit's message excuses a rule, and marks those ignores as used. */
+function createIgnoreLookup(ignores: readonly MessageIgnore[]): IgnoreLookup {
+  const toKey = (commit: BranchCommit, reference: string): string => `${commit.id} ${reference}`;
+  const effective = ignores.filter(({ reason }) => reason !== '');
+  const groups = groupBy(effective, ({ commit, reference }) => toKey(commit, reference));
+  return (commit, { id, name }) => {
+    const matching = [id, name].map((reference) => groups.get(toKey(commit, reference))).filter((group) => group !== undefined);
+    for (const group of matching) if (group[0]?.isUsed === false) for (const ignore of group) ignore.isUsed = true;
+    return matching.length > 0;
+  };
 }
 
 const appliesToFile = (set: RuleSet, rule: Rule, file: string): boolean =>
@@ -115,12 +115,14 @@ function findUpdatedFiles(commits: readonly BranchCommit[]): Set<string> {
   return files;
 }
 
-function checkFiles(set: RuleSet, evidence: ChangeEvidence, ignores: readonly MessageIgnore[]) {
+function checkFiles(set: RuleSet, evidence: ChangeEvidence, ignoring: ReadonlySet<BranchCommit>, excuses: IgnoreLookup) {
   const { files, branch = evidence, textViolations = [], isSelected = () => true, isRuleFile = () => false } = evidence;
   const byPath = (changes: readonly PathChange[]) => new Map(changes.map(({ path, type }) => [path, type]));
   const context: Omit<CheckedChange, 'files'> = { change: byPath(files), branch: byPath(branch.files) };
-  const ignoresByFile = groupByFile(ignores);
-  const isIgnored = (rule: Rule, file: string): boolean => useIgnores(ignoresByFile.get(file), rule);
+  const commitsByFile = groupBy([...ignoring].flatMap((commit) => commit.files.map((file) => ({ file, commit }))), ({ file }) => file);
+  // Ask every commit, so that each one's ignore counts as used.
+  const isIgnored = (rule: Rule, file: string): boolean =>
+    (commitsByFile.get(file) ?? []).filter(({ commit }) => excuses(commit, rule)).length > 0;
   const updated = findUpdatedFiles(evidence.commits);
   const selected = files
     .filter(({ path }) => isSelected(path) && !updated.has(path))
@@ -149,11 +151,10 @@ function checkFiles(set: RuleSet, evidence: ChangeEvidence, ignores: readonly Me
   return { violations: [...inText, ...inChange].sort(compareLocations), checkedPaths: [...checkedPaths] };
 }
 
-function checkCommits(set: RuleSet, commits: readonly BranchCommit[], ignores: readonly MessageIgnore[]) {
+function checkCommits(set: RuleSet, commits: readonly BranchCommit[], excuses: IgnoreLookup) {
   const checks = set.rules.flatMap((rule) =>
     rule.checks.flatMap((check) => (check.subject === 'commit' ? [{ rule, check }] : [])),
   );
-  const ignoresByCommit = groupBy(ignores, ({ commit }) => commit.id);
   const targets = commits
     .filter((commit) => !isUpdateCommit(commit))
     .flatMap((commit) =>
@@ -161,7 +162,7 @@ function checkCommits(set: RuleSet, commits: readonly BranchCommit[], ignores: r
     );
   const commitViolations = targets
     .flatMap((target) => target.check.findViolations(target.commit).map(({ detail }) => ({ ...target, detail })))
-    .filter(({ commit, rule }) => !useIgnores(ignoresByCommit.get(commit.id), rule));
+    .filter(({ commit, rule }) => !excuses(commit, rule));
   return { commitViolations, checkedCommits: [...new Set(targets.map(({ commit }) => commit.id))] };
 }
 
@@ -171,8 +172,9 @@ export function evaluateChange(set: RuleSet, evidence: ChangeEvidence): ChangeFi
   const commits = evidence.commits.filter(({ files }) => isSelected === undefined || files.some(isSelected));
   const allCommits = new Map([...(branch?.commits ?? []), ...evidence.commits].map((commit) => [commit.id, commit]));
   const ignores = [...allCommits.values()].flatMap(readIgnores);
-  const inFiles = checkFiles(set, evidence, ignores);
-  const inCommits = checkCommits(set, commits, ignores);
+  const excuses = createIgnoreLookup(ignores);
+  const inFiles = checkFiles(set, evidence, new Set(ignores.map(({ commit }) => commit)), excuses);
+  const inCommits = checkCommits(set, commits, excuses);
 
   // An ignore may be meant for a file that isn't selected, or for another project. So a name that isn't a rule here is
   // worth a warning only if it could be a misspelling that left a violation standing.
