@@ -7,12 +7,14 @@ import type { RunCheckOptions } from './run-check';
 const HELP = `
 By default, checks uncommitted changes, including untracked files, and reports
 only the violations introduced by those changes. Outside a Git repository,
-checks whole files.
+checks whole files. In a monorepo, the rules of every project around a file
+apply to it.
 
 --fix applies a followed rule's fix only if you name that rule with --rule.
 
 To allow one violation, add a comment on its line or the line above:
   ctx-ignore <rule>: <reason>
+For a rule about changes or commits, add that line to the commit message.
 
 Exit codes:
   0   No errors

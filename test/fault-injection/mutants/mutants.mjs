@@ -971,4 +971,16 @@ export const mutants = [
     grep: 'the index fits',
     edits: [['toCodeSpan', ': defuse(text)', ': text']],
   },
+  {
+    name: 'change rules: the branch accuses a file that it added',
+    tests: ['test/unit/core/rules/evaluate-change.test.ts'],
+    grep: 'lets the branch excuse',
+    edits: [['core/rules/forbid-change-check.ts', 'branch.get(path) === type', 'branch.has(path)']],
+  },
+  {
+    name: "stop hook: the agent is blamed for moving the user's violation",
+    tests: ['test/integration/agents/stop-hook.test.ts'],
+    grep: 'blame the agent for moving',
+    edits: [['selectUnknown', '[...inPlace.values()].flat()', 'known.slice(0, 0)']],
+  },
 ];
