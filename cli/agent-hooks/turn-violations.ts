@@ -58,7 +58,9 @@ async function selectAgentCommits(
   if (violations.length === 0) return [];
   const [unpushed, replaced] = await Promise.all([
     readCommitLog(root, ['HEAD', '--not', ...baselines, '--remotes']),
-    baselines.length === 0 ? [] : readCommitLog(root, [`--max-count=${MAX_REPLACED_COMMITS}`, ...baselines, '--not', 'HEAD']),
+    baselines.length === 0
+      ? []
+      : readCommitLog(root, [`--max-count=${MAX_REPLACED_COMMITS}`, ...baselines, '--not', 'HEAD']),
   ]);
   // Amending, rebasing and cherry-picking recreate the user's commits, but keep their author time.
   const isAgents = ({ authorTime, message }: LoggedCommit): boolean => {

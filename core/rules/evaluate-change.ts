@@ -93,7 +93,9 @@ function createIgnoreLookup(ignores: readonly MessageIgnore[]): IgnoreLookup {
   const effective = ignores.filter(({ reason }) => reason !== '');
   const groups = groupBy(effective, ({ commit, reference }) => toKey(commit, reference));
   return (commit, { id, name }) => {
-    const matching = [id, name].map((reference) => groups.get(toKey(commit, reference))).filter((group) => group !== undefined);
+    const matching = [id, name]
+      .map((reference) => groups.get(toKey(commit, reference)))
+      .filter((group) => group !== undefined);
     for (const group of matching) if (group[0]?.isUsed === false) for (const ignore of group) ignore.isUsed = true;
     return matching.length > 0;
   };
@@ -115,11 +117,19 @@ function findUpdatedFiles(commits: readonly BranchCommit[]): Set<string> {
   return files;
 }
 
-function checkFiles(set: RuleSet, evidence: ChangeEvidence, ignoring: ReadonlySet<BranchCommit>, excuses: IgnoreLookup) {
+function checkFiles(
+  set: RuleSet,
+  evidence: ChangeEvidence,
+  ignoring: ReadonlySet<BranchCommit>,
+  excuses: IgnoreLookup,
+) {
   const { files, branch = evidence, textViolations = [], isSelected = () => true, isRuleFile = () => false } = evidence;
   const byPath = (changes: readonly PathChange[]) => new Map(changes.map(({ path, type }) => [path, type]));
   const context: Omit<CheckedChange, 'files'> = { change: byPath(files), branch: byPath(branch.files) };
-  const commitsByFile = groupBy([...ignoring].flatMap((commit) => commit.files.map((file) => ({ file, commit }))), ({ file }) => file);
+  const commitsByFile = groupBy(
+    [...ignoring].flatMap((commit) => commit.files.map((file) => ({ file, commit }))),
+    ({ file }) => file,
+  );
   // Ask every commit, so that each one's ignore counts as used.
   const isIgnored = (rule: Rule, file: string): boolean =>
     (commitsByFile.get(file) ?? []).filter(({ commit }) => excuses(commit, rule)).length > 0;

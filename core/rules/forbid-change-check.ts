@@ -30,7 +30,7 @@ function readTypes(setting: RuleSetting): ChangeType[] {
   return TYPES.filter((type) => words.some((word) => SPELLINGS[type].test(word)));
 }
 
-const createCheck = (types: readonly ChangeType[]): ChangeCheck => ({
+const createForbidChangeCheck = (types: readonly ChangeType[]): ChangeCheck => ({
   subject: 'change',
   kind: 'forbidChange',
   value: types,
@@ -48,5 +48,5 @@ export const FORBID_CHANGE_KIND: CheckKind = {
   name: 'forbidChange',
   summary: 'The changes that are not allowed for these files: add, edit or delete.',
   snippet: '[${1:edit, delete}]',
-  read: (setting) => [createCheck(readTypes(setting))],
+  read: (setting) => [createForbidChangeCheck(readTypes(setting))],
 };

@@ -19,7 +19,7 @@ export interface Branch {
 }
 
 /** Each part is read once, when a rule first needs it, and can serve all projects in the repository. */
-export interface BranchHistory {
+export interface BranchEvidence {
   /** The commits that are part of the checked change, oldest first. */
   readonly readCommits: () => Promise<readonly LoggedCommit[]>;
   /** The whole branch, or undefined if Git can't tell where it starts. */
@@ -84,7 +84,7 @@ async function readCommitsSince(repository: string, baselines: readonly string[]
 }
 
 /** @param root the folder that `selection` was listed for */
-export function createBranchHistory(root: string, selection: FileSelection, options: SelectionOptions): BranchHistory {
+export function createBranchHistory(root: string, selection: FileSelection, options: SelectionOptions): BranchEvidence {
   const { top, baselines } = selection;
   const { base, commit, staged } = options;
   const readCommits = lazy(async () => {

@@ -9,7 +9,7 @@ import {
   type FileViolation,
 } from '../../rules/evaluate-change';
 import type { RuleSet } from '../../rules/rule-set';
-import type { BranchHistory } from './branch-history';
+import type { BranchEvidence } from './branch-history';
 import type { ChangedFile } from './git-changes';
 import { createRelativizer, type ProjectChanges, toProjectChanges } from './project-changes';
 
@@ -24,7 +24,7 @@ export interface BranchCheck extends ChangeFindings {
 }
 
 export interface BranchCheckOptions extends Pick<ChangeEvidence, 'isSelected' | 'isRuleFile'> {
-  readonly history: BranchHistory;
+  readonly history: BranchEvidence;
   /** Whether the work is finished, so that no later commit will meet a rule. */
   readonly isComplete: boolean;
   readonly textViolations: readonly FileViolation[];

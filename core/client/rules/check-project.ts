@@ -8,7 +8,7 @@ import { MAX_VIOLATIONS } from '../../rules/limits';
 import { hasChecks, hasPatterns, type Rule, type RuleProblem, type RuleSeverity } from '../../rules/model';
 import { getRulesForPath } from '../../rules/rule-set';
 import { addSkipCounts, type SkipCounts } from '../../rules/skip';
-import { type BranchHistory, createBranchHistory } from './branch-history';
+import { type BranchEvidence, createBranchHistory } from './branch-history';
 import { CONTEXT_DIR } from '../project/project-directory';
 import { readChangedTexts } from './changed-texts';
 import { type BranchCheck, checkBranch } from './check-branch';
@@ -38,7 +38,7 @@ export interface ProjectCheckOptions extends SelectionOptions {
   /** The result of `listSelection` for the same options, if the caller already has it. */
   readonly selection?: FileSelection | undefined;
   /** The branch that `selection` belongs to, if several projects share it. */
-  readonly history?: BranchHistory | undefined;
+  readonly history?: BranchEvidence | undefined;
   /** Whether the work is finished, so that no later commit will meet a rule. Implied by `base` and `commit`. */
   readonly isComplete?: boolean | undefined;
   /** The rules before the change, if they differ. A file that moves along with a rule's globs isn't new to the rule. */
@@ -94,7 +94,7 @@ function findEnteredRules(file: ChangedFile, rules: readonly Rule[], versions: r
 async function checkChanges(
   changes: ProjectChanges,
   checkedRules: CheckedRules,
-  options: ProjectCheckOptions & { readonly history: BranchHistory },
+  options: ProjectCheckOptions & { readonly history: BranchEvidence },
 ): Promise<ProjectCheck> {
   const { isRuleFile } = checkedRules;
   const set = {

@@ -975,7 +975,7 @@ export const mutants = [
     name: 'change rules: the branch accuses a file that it added',
     tests: ['test/unit/core/rules/evaluate-change.test.ts'],
     grep: 'lets the branch excuse',
-    edits: [['core/rules/forbid-change-check.ts', 'branch.get(path) === type', 'branch.has(path)']],
+    edits: [['createForbidChangeCheck', 'branch.get(path) === type', 'branch.has(path)']],
   },
   {
     name: "stop hook: the agent is blamed for moving the user's violation",

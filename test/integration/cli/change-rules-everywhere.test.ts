@@ -31,7 +31,12 @@ describe('rules about changes and commits', () => {
     try {
       const shop = createHostedProject(host, 'shop');
       const nested = Object.fromEntries(Object.entries(RULES).map(([file, text]) => [`api/${file}`, text]));
-      shop.push({ ...nested, '.context/CONVENTIONS.md': '# Conventions\n', 'api/db/1.sql': '1\n', 'api/db/2.sql': '2\n' });
+      shop.push({
+        ...nested,
+        '.context/CONVENTIONS.md': '# Conventions\n',
+        'api/db/1.sql': '1\n',
+        'api/db/2.sql': '2\n',
+      });
       succeeded(await shop.ctx(['ci', 'setup', '--host', 'github', '--from', 'acme/ctx-hub@v1']));
       shop.push();
       shop.switchTo('orders', 'main');
