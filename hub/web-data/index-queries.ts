@@ -202,7 +202,7 @@ export function buildOverview(sql: Sqlite, all: readonly EntryCount[], nowMs: nu
   }
   const look = toLookAt(sql, nowMs, reader);
   const decided = (['decision', 'convention'] as const)
-    .flatMap((type) => selectRecentEntries(sql, { type, after: 0 }, reader))
+    .flatMap((kind) => selectRecentEntries(sql, { kind, after: 0 }, reader))
     .filter((entry) => getEntryStatus(entry) === 'holds' && !look.some(({ sequence }) => sequence === entry.sequence))
     .sort((a, b) => (getUtcTimestamp(a) < getUtcTimestamp(b) ? 1 : -1))
     .slice(0, DECIDED)

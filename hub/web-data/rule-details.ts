@@ -17,8 +17,9 @@ export function readSharedRule(content: string): SharedRule | undefined {
     reason: escapeInvisible(body),
     scope,
     globs: globs.map((glob) => escapeInvisible(glob)),
-    checks: checks.map(({ description, message }) => ({
+    checks: checks.map(({ description, pattern, message }) => ({
       description: escapeInvisible(description),
+      pattern: escapeInvisible(pattern),
       message: message && escapeInvisible(message),
     })),
     severity,

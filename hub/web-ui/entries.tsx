@@ -319,6 +319,7 @@ const FieldValue = ({ field: { text, parts } }: { readonly field: EntryField }):
 
 function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   const { sequence, title, origin, client, written_at, status, fields, replaces, others, rule } = entry;
+  const updatedOn = formatFullDay(entry.received_at);
   const isEdit = replaces?.title.replaceAll(/[`*]/g, '') === title.replaceAll(/[`*]/g, '');
   return (
     <article key={sequence}>
@@ -332,7 +333,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         <Link href={state.listHref({ q: '', type: undefined, project: origin })}>{origin}</Link>
         <span>{getPersonName(client)}</span>
         <time dateTime={written_at}>{formatFullDay(written_at)}</time>
-        {entry.updated ? <span>Updated {formatFullDay(entry.received_at)}</span> : null}
+        {entry.updated && updatedOn !== formatFullDay(written_at) ? <span>Updated {updatedOn}</span> : null}
         {status === undefined ? null : <span>{status}</span>}
         {isEdit ? <Link href={state.entryHref(replaces.sequence)}>Previous version</Link> : null}
       </p>

@@ -34,13 +34,20 @@ function Scope({ rule: { scope, globs } }: { readonly rule: SharedRule }): JSX.E
   );
 }
 
+/** Formats the pattern in a check's description as code. */
+function withCode(description: string, pattern: string): ComponentChildren {
+  const start = pattern === '' ? -1 : description.indexOf(` ${pattern}`) + 1;
+  if (start <= 0) return description;
+  return [description.slice(0, start), <code key="pattern">{pattern}</code>, description.slice(start + pattern.length)];
+}
+
 function Checks({ rule: { checks } }: { readonly rule: SharedRule }): JSX.Element {
   if (checks.length === 0) return <p>None. This rule is guidance for people and agents.</p>;
   return (
     <>
-      {checks.map(({ description, message }, index) => (
+      {checks.map(({ description, pattern, message }, index) => (
         <p key={index}>
-          <bdi>{description}</bdi>
+          <bdi>{withCode(description, pattern)}</bdi>
           {message === undefined ? null : (
             <small class="check-message">
               Message: <bdi>{message}</bdi>

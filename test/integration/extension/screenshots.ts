@@ -6,6 +6,7 @@ import { v7 as uuid } from 'uuid';
 import { openSession } from '../../../core/client/transport/hub-session';
 import type { EntryType } from '../../../core/entry/entry';
 import { HOUR_MS } from '../../../core/base/units';
+import { createRuleEntry, publishProjects } from '../../support/adoption-entries';
 import { writeProjectFile, writeRule } from '../../support/followed-rules';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
@@ -16,6 +17,9 @@ import type { UiSetup } from './support/ui-setup';
 import { openWorkbench } from './support/workbench';
 
 const WINDOW_HEIGHT = 540;
+/** Wide enough for each row's project and age. */
+const FEED_WIDTH = 370;
+const SIDE_BAR_WIDTH = 300;
 
 const FEATURED = 'Store money as integer cents';
 const FEATURED_FIELDS = `**Context**: Invoices were off by a cent after conversion.
@@ -81,6 +85,8 @@ async function shareSamples(hub: HubProcess): Promise<void> {
     await session.publish([{ id: uuid(), type, timestamp, content: `${title}\n\n${body}` }]);
     await session.close();
   }
+  const rule = createRuleEntry('no-card-logs', 'Never log card numbers');
+  await publishProjects(hub, [['security', [rule]]]);
 }
 
 /** Crops the window to one part. The walkthrough shows an image about 425 px wide, too small for a whole window. */
@@ -161,10 +167,12 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   await window.status(/Shared as #/);
   await window.palette('Close All Editors', 'View');
   await shareSamples(hub);
-  await window.row(FEATURED).waitFor();
+  await window.row('Never log card numbers').waitFor();
+  await window.resizeSideBar(FEED_WIDTH);
   await window.capture({ name: 'feed', frame: 'sidebar' });
   await window.row(FEATURED).click();
   await window.capture({ name: 'entry', frame: 'window', themes: ['light'], isReady: previewShows(window, FEATURED) });
+  await window.resizeSideBar(SIDE_BAR_WIDTH);
 }
 
 async function captureAgentSetup(window: Camera): Promise<void> {

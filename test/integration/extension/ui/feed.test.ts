@@ -40,6 +40,8 @@ const ENTRIES_OF_EACH = scaled(13, 450);
 const FEWEST_VISIBLE_CHARACTERS = `Math.min(...[...document.querySelectorAll('.sidebar [aria-level="2"] .label-name')].map((label) => {
   const edge = label.closest('.monaco-icon-label-container').getBoundingClientRect().right - 13;
   const text = document.createTreeWalker(label, NodeFilter.SHOW_TEXT).nextNode();
+  // Right-to-left text starts at the other end.
+  if (text.data.startsWith('\\u2068')) return Infinity;
   const range = document.createRange();
   for (let count = 1; count <= text.length; count++) {
     range.setStart(text, 0);
