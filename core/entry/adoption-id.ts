@@ -2,7 +2,7 @@
  * The IDs of adoption entries, in which a project reports that it follows a rule source: `adoption:<key>:<hash>`.
  * These entries are status reports rather than knowledge, so only the adoption report shows them.
  */
-import { toRuleEntryId } from './rule-id';
+import { getRuleKey, toRuleEntryId } from './rule-id';
 
 export const ADOPTION_ID_PREFIX = 'adoption:';
 const ADOPTION_ID = /^adoption:([a-z0-9._-]+):[0-9a-f]{16}$/;
@@ -15,8 +15,7 @@ interface Version {
 }
 
 /** Returns the part of the ID that all versions for one source have in common. */
-export const toAdoptionKey = (sourceName: string, hash: HexHash): string =>
-  toRuleEntryId(sourceName, hash).slice('rule:'.length);
+export const toAdoptionKey = (sourceName: string, hash: HexHash): string => getRuleKey(toRuleEntryId(sourceName, hash));
 
 /**
  * Returns the key of an adoption entry, or undefined for any other entry. Older clients create versions with ordinary

@@ -4,6 +4,7 @@
  */
 import type { StoredEntry } from './entry';
 
+export const RULE_ID_PREFIX = 'rule:';
 const RULE_ENTRY_ID = /^(rule:[a-z0-9._-]+)(?::[0-9a-f]{16})?$/;
 const HASH_LENGTH = 16;
 type HexHash = (text: string) => string;
@@ -14,6 +15,9 @@ type HexHash = (text: string) => string;
  */
 export const toRuleEntryId = (name: string, hash: HexHash): string =>
   `rule:${/^[a-z0-9._-]+$/.test(name) ? name : `_${hash(name).slice(0, HASH_LENGTH)}`}`;
+
+/** Returns what follows the prefix in the ID of a rule's first version, which is usually the rule's name. */
+export const getRuleKey = (ruleId: string): string => ruleId.slice(RULE_ID_PREFIX.length);
 
 /** Returns the ID of the rule's first version, or undefined if the entry isn't a rule. */
 export const getRuleEntryId = (versionId: string): string | undefined => RULE_ENTRY_ID.exec(versionId)?.[1];

@@ -76,7 +76,11 @@ export interface SharedRule {
   readonly scope: 'always' | 'globs' | 'on-demand';
   readonly globs: readonly string[];
   /** What is checked, in plain words. The description may quote the check's `pattern`. */
-  readonly checks: readonly { readonly description: string; readonly pattern: string; readonly message?: string | undefined }[];
+  readonly checks: readonly {
+    readonly description: string;
+    readonly pattern: string;
+    readonly message?: string | undefined;
+  }[];
   readonly severity: 'warning' | 'error';
   readonly examples: { readonly pass: readonly string[]; readonly fail: readonly string[] };
   /** The entry's whole text, as agents read it. */

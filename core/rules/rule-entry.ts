@@ -1,6 +1,7 @@
 /** The text of a rule on the hub: an ordinary convention that ends with a block of settings (PROTOCOL.md, "Rules"). */
 import { normalizeContent } from '../entry/entry';
 import { RULE_SETTINGS_START } from '../entry/entry-kind';
+import { getRuleKey } from '../entry/rule-id';
 import { tryParseJson } from '../base/try-parse-json';
 import { formatRuleSettings, toRuleDefinition } from './format-rule';
 import type { Rule } from './model';
@@ -40,4 +41,4 @@ export function parseRuleEntry(content: string): RuleEntry | undefined {
 
 /** Formats the entry that notifies followers of a rule's deletion. The entry contains none of the rule's text. */
 export const formatDeletedRuleEntry = (ruleId: string): string =>
-  `Rule ${ruleId.slice('rule:'.length)}\n\n**Status**: Retired, because its project has removed it`;
+  `Rule ${getRuleKey(ruleId)}\n\n**Status**: Retired, because its project has removed it`;

@@ -13,7 +13,7 @@ import { Outbox } from '../../../core/client/publish/outbox';
 import { drainOutbox } from '../../../core/client/publish/outbox-sender';
 import { type NamedEntry, findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
 import { addRuleChanges, usesRules } from '../../../core/client/changes/project-changes';
-import { isRuleEntryId } from '../../../core/entry/rule-id';
+import { RULE_ID_PREFIX, isRuleEntryId } from '../../../core/entry/rule-id';
 import { describeUnreadEntryFiles } from '../../../core/client/project/entry-files';
 import { toPublishedEntry, readLocalEntries, setLocalMetadata } from '../../../core/client/project/local-entries';
 import { reviewProject } from '../../../core/client/query/review';
@@ -325,7 +325,7 @@ async function entryOf(type: string, content: string | undefined, io: ProgramIo)
  */
 async function entryById(input: string, replace: boolean, { paths, project, io }: Place): Promise<PublishedEntry> {
   const named = stripProjectPrefix(input, project);
-  const isRule = named.startsWith('rule:');
+  const isRule = named.startsWith(RULE_ID_PREFIX);
   if (!isRule && !isEntryId(named.replace(/^#/, '')))
     throw new HubError(
       'usage',

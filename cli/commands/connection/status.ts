@@ -11,7 +11,7 @@ import { openProjectSession } from '../../../core/client/transport/address-failo
 import { Outbox } from '../../../core/client/publish/outbox';
 import { type NamedEntry, findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
 import { addRuleChanges, usesRules } from '../../../core/client/changes/project-changes';
-import { isRuleEntryId } from '../../../core/entry/rule-id';
+import { getEntryKind } from '../../../core/entry/entry-kind';
 import { readCursor, readProjectCache } from '../../../core/client/cache/project-cache';
 import { findUnreadEntries } from '../../../core/client/query/unread-entries';
 import { ENTRY_TYPES, type PublishedEntry, getTitle } from '../../../core/entry/entry';
@@ -45,7 +45,7 @@ type Shown = NamedEntry & { readonly next?: PublishedEntry };
 /** Returns a status suffix such as ` (done)`, or an empty string if the entry is current. */
 export function formatEntryState(entry: PublishedEntry): string {
   if (getEntryStatus(entry) === 'past') {
-    if (isRuleEntryId(entry.id)) return ' (deleted)';
+    if (getEntryKind(entry) === 'rule') return ' (deleted)';
     const [, state = 'retired'] = /^\*\*Status\*\*: (Done|Skipped)$/m.exec(entry.content) ?? [];
     return ` (${state.toLowerCase()})`;
   }
@@ -55,7 +55,8 @@ export function formatEntryState(entry: PublishedEntry): string {
 export function formatEntryList(entries: readonly Shown[]): string[] {
   const lines = entries.slice(0, MAX_NAMED).map(({ type, id, title, next }) => {
     const state = next === undefined ? '' : formatEntryState(next);
-    const [kind, shortId] = isRuleEntryId(id) ? ['rule', id] : [type, id.slice(0, SHORT_ID)];
+    const kind = getEntryKind({ type, id });
+    const shortId = kind === 'rule' ? id : id.slice(0, SHORT_ID);
     return `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${state}`;
   });
   return entries.length > MAX_NAMED ? [...lines, `  and ${entries.length - MAX_NAMED} more`] : lines;

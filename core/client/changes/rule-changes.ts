@@ -1,7 +1,7 @@
 /** Compares a project's rule files with the versions that its followers receive. */
 import { HubError } from '../../base/errors';
 import type { PublishedEntry } from '../../entry/entry';
-import { getRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
+import { getRuleKey, getRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { Rule } from '../../rules/model';
@@ -121,7 +121,7 @@ export async function resolveRuleEntry(
   reference: string,
   replace: boolean,
 ): Promise<PublishedEntry> {
-  const ruleId = getRuleEntryId(reference) ?? toRuleEntryId(reference.slice('rule:'.length), sha256Hex);
+  const ruleId = getRuleEntryId(reference) ?? toRuleEntryId(getRuleKey(reference), sha256Hex);
   const versions = await readRuleVersions(folder);
   const { local, chains, errors } = versions;
   const chain = chains.get(ruleId) ?? [];

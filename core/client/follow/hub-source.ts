@@ -2,7 +2,7 @@
 import { HubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { isProjectName } from '../../entry/entry';
-import { toRuleEntryId } from '../../entry/rule-id';
+import { getRuleKey, toRuleEntryId } from '../../entry/rule-id';
 import { toSingleLine } from '../../entry/untrusted-text';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -112,7 +112,7 @@ export function resolveHubSource(
   }
   let totalSize = 0;
   for (const [ruleId, { current, draftBy, flag }] of selected) {
-    const label = pinnedNames.get(ruleId) ?? ruleId.slice('rule:'.length);
+    const label = pinnedNames.get(ruleId) ?? getRuleKey(ruleId);
     if (draftBy !== undefined) notices.push(`Ignored a draft of "${label}" by ${draftBy}: it isn't merged yet.`);
     if (current === undefined) continue;
     const entry = parseRuleEntry(current.content);
