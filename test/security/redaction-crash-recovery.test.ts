@@ -13,6 +13,7 @@ import { backupTarget, hubCommand, logFile, publishEach, published } from '../su
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs, tempDir, until } from '../support/processes';
 import { succeeded } from '../support/projects';
+import { fullScale } from '../support/scale';
 
 const TITLE = 'The harbor master ';
 const SECRET = 'sleeps at noon';
@@ -177,7 +178,8 @@ describe('T16: a hub killed during a redaction', function () {
     });
 
     for (const [at, step] of [MARKED, HALF, BLANK, PURGED, DONE].entries()) {
-      for (const role of ['leader', 'follower'] as const) {
+      // At small scale, the steps alternate between the two roles.
+      for (const role of (['leader', 'follower'] as const).filter((_, index) => fullScale || index === at % 2)) {
         it(`the ${role} is killed when ${step.name}: its next start finishes it`, async () => {
           const id = `leaked-${at}-${role}`;
           const leader = await whoLeads(nodes);

@@ -12,9 +12,10 @@ import { startAgent } from '../../support/agent-client';
 import { freePorts } from '../../support/cluster-processes';
 import { run, tempDir, userEnv } from '../../support/processes';
 import { DECISION_FIELDS, succeeded } from '../../support/projects';
+import { fullScale } from '../../support/scale';
 
-/** The oldest supported Node version and the newest LTS version. */
-const NODES = ['20.18.0', '24.24.0'];
+/** The oldest supported Node version and, in the campaign, the newest LTS version. */
+const NODES = fullScale ? ['20.18.0', '24.24.0'] : ['20.18.0'];
 const ENTRY = 'Prices are integers in cents';
 const FROM_CACHE = ['--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
 

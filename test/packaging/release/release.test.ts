@@ -14,8 +14,13 @@ import { findsFirstEntry } from './first-entry';
 const VERSION = '7.8.9';
 const REPOSITORY = 'https://github.com/acme/ctx-hub';
 const SCHEMA = 'static.modelcontextprotocol.io/schemas/2025-12-11/server.schema.json';
-/** Large folders that a release doesn't need. */
-const LEFT_OUT = new Set(['node_modules', 'dist-test', 'test-output', 'test', '.git', '.vscode-server', 'release']);
+
+/** Lists the top-level files and folders that a release needs. Ignored folders hold gigabytes of test programs. */
+function listReleaseSources(): string[] {
+  const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { encoding: 'utf8' });
+  const names = new Set(['dist', ...files.split('\0').map((file) => file.split('/')[0] ?? '')]);
+  return [...names].filter((name) => name !== 'test' && fs.existsSync(name));
+}
 
 const ALLOWED = [
   'ARCHITECTURE.md',
@@ -100,7 +105,7 @@ describe('a release', function () {
 
   before(() => {
     execFileSync(process.execPath, ['scripts/tools.mjs']);
-    for (const name of fs.readdirSync('.').filter((each) => !LEFT_OUT.has(each)))
+    for (const name of listReleaseSources())
       fs.cpSync(name, path.join(copy, name), { recursive: true });
     fs.mkdirSync(path.join(copy, 'test'));
     for (const name of ['package.json', 'package-lock.json'])
