@@ -31,6 +31,7 @@ export async function testOnPlatform(platform, suites, env, node) {
     process.exit(64);
   }
   await ensureTestPackages();
-  build('--if-changed', '--tests');
+  // The campaign has already built everything, and its other parts are using the files.
+  if (process.env.CTX_RELIABILITY === undefined) build('--tests');
   await runJobs(names.map((name) => toSuite(name, listFiles(name))));
 }

@@ -3,7 +3,16 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-export const PRODUCT_SOURCES = ['core', 'hub', 'cli', 'extension', 'media', 'package.json', 'package-lock.json'];
+export const PRODUCT_SOURCES = [
+  'core',
+  'hub',
+  'cli',
+  'extension',
+  'media',
+  'package.json',
+  'package-lock.json',
+  'esbuild.mjs',
+];
 
 const POLL_MS = 250;
 

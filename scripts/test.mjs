@@ -9,7 +9,7 @@ import { testFiles } from './test-files.mjs';
 
 async function buildAll() {
   await ensureTestPackages();
-  build('--if-changed', '--tests');
+  build('--tests');
 }
 
 async function testSuites(names) {

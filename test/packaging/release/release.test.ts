@@ -17,7 +17,9 @@ const SCHEMA = 'static.modelcontextprotocol.io/schemas/2025-12-11/server.schema.
 
 /** Lists the top-level files and folders that a release needs. Ignored folders hold gigabytes of test programs. */
 function listReleaseSources(): string[] {
-  const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { encoding: 'utf8' });
+  const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
+    encoding: 'utf8',
+  });
   const names = new Set(['dist', ...files.split('\0').map((file) => file.split('/')[0] ?? '')]);
   return [...names].filter((name) => name !== 'test' && fs.existsSync(name));
 }
@@ -105,8 +107,7 @@ describe('a release', function () {
 
   before(() => {
     execFileSync(process.execPath, ['scripts/tools.mjs']);
-    for (const name of listReleaseSources())
-      fs.cpSync(name, path.join(copy, name), { recursive: true });
+    for (const name of listReleaseSources()) fs.cpSync(name, path.join(copy, name), { recursive: true });
     fs.mkdirSync(path.join(copy, 'test'));
     for (const name of ['package.json', 'package-lock.json'])
       fs.copyFileSync(path.join('test', name), path.join(copy, 'test', name));
