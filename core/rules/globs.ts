@@ -146,6 +146,9 @@ function toRegexSource(glob: string): string {
 }
 
 function compileAlternatives(globs: readonly string[]): PathMatcher {
+  // Most globs only name file extensions, and a check matches every file against every rule.
+  const extensions = globs.flatMap((glob) => /^(?:\*\*\/)?\*(\.[\w.-]*\w)$/.exec(glob)?.[1] ?? []);
+  if (extensions.length === globs.length) return (path) => extensions.some((extension) => path.endsWith(extension));
   try {
     const sources = globs.filter((glob) => glob !== '').map(toRegexSource);
     return compileRegex(`^(?:${sources.join('|')})$`, RE2JS.DOTALL).test;

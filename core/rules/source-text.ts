@@ -82,8 +82,8 @@ export function looksBinary(bytes: Uint8Array): boolean {
 
 /** Reads what isn't valid UTF-8 as Windows-1252, so that converting an old file to UTF-8 leaves its text the same. */
 function decodeUtf8OrLegacy(bytes: Uint8Array): string {
-  const text = new TextDecoder().decode(bytes);
-  if (!text.includes('\uFFFD')) return text;
+  const text = asBuffer(bytes).toString();
+  if (!text.includes('\uFFFD')) return text.replace(/^\uFEFF/, '');
   const legacy = new TextDecoder('windows-1252');
   return asBuffer(bytes)
     .toString('latin1')

@@ -1,6 +1,9 @@
 /** Finds the commits that a change is compared with, and explains what is missing from an incomplete clone. */
+import fs from 'node:fs';
+import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { readGit, tryGit } from '../project/git-stream';
+import { findGitDir } from '../project/project-directory';
 
 export interface ChangeSelection {
   /** Compare with the commit at which HEAD branched off this ref. Defaults to HEAD. */
@@ -64,7 +67,12 @@ export async function resolveBaselines(repository: string, selection: ChangeSele
   if (base === '' || base?.startsWith('-') === true)
     throw new HubError('usage', `"${base}" is not a commit or branch.`);
   const resolve = (ref: string): Promise<string | undefined> => resolveCommit(repository, ref);
-  const [head, mergeHead, target] = await Promise.all([resolve('HEAD'), resolve('MERGE_HEAD'), base && resolve(base)]);
+  const isMerging = fs.existsSync(path.join(findGitDir(repository), 'MERGE_HEAD'));
+  const [head, mergeHead, target] = await Promise.all([
+    resolve('HEAD'),
+    isMerging ? resolve('MERGE_HEAD') : undefined,
+    base && resolve(base),
+  ]);
   const heads = [...(baselines ?? [head]), mergeHead].filter((id) => id !== undefined);
   if (base === undefined) return heads;
   const mergeBase = head && target && (await tryGit(repository, ['merge-base', target, ...heads]));
