@@ -8,9 +8,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { listSourceFiles } from '../../support/source-files';
 import type { Bench } from '../bench';
+import { compareCosts, type Cost, measureCommand, runIn } from '../command-cost';
 import { CTX } from '../hub';
+import { compareWithAlint } from '../peers/alint';
 import { atMost, figureRow, missingRow, type Row } from '../report';
-import { median } from '../statistics';
 
 /** Each rule has a name, an RE2 pattern and, if one exists, an ast-grep equivalent. All rules apply to every file. */
 export const CHECKED_RULES: readonly (readonly [name: string, forbid: string, astGrep?: object])[] = [
@@ -31,7 +32,6 @@ export const CHECKED_RULES: readonly (readonly [name: string, forbid: string, as
   ['no-access-key', String.raw`\bAKIA[0-9A-Z]{16}\b`],
 ];
 
-const MS_PER_CLOCK_TICK = 10;
 /**
  * Prints the peak memory usage on exit. `maxRSS` can't be used, because a child process inherits that value from the
  * benchmark process.
@@ -40,50 +40,6 @@ const MEMORY_METER = String.raw`process.on('exit', () => {
   const fs = require('node:fs');
   fs.writeSync(2, /VmHWM:.*/.exec(fs.readFileSync('/proc/self/status', 'utf8'))[0]);
 });`;
-
-interface Cost {
-  readonly wallMs: number;
-  readonly cpuMs: number;
-  readonly megabytes: number;
-}
-
-/** The CPU time of all child processes that have exited: the fields `cutime` and `cstime`. */
-function readChildCpuMs(): number {
-  const fields = (fs.readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1) ?? '').split(' ');
-  return (Number(fields[13]) + Number(fields[14])) * MS_PER_CLOCK_TICK;
-}
-
-/**
- * Runs a command with the test repository as both its working directory and its home folder.
- * @returns the command's standard error output
- */
-function runIn(tree: string, [command = '', ...args]: readonly string[]): string {
-  const env = { PATH: process.env['PATH'], HOME: path.dirname(tree) };
-  const { status, stderr } = spawnSync(command, args, {
-    cwd: tree,
-    env,
-    stdio: ['ignore', 'ignore', 'pipe'],
-    encoding: 'utf8',
-  });
-  if (status !== 0) throw new Error(`${command} ${args.join(' ')} exited with ${String(status)}: ${stderr}`);
-  return stderr;
-}
-
-function measure(tree: string, command: readonly string[], runs: number): Cost {
-  // The first run fills the code cache and the page cache.
-  runIn(tree, command);
-  const cpuBefore = readChildCpuMs();
-  const samples = Array.from({ length: runs }, () => {
-    const start = performance.now();
-    const kibibytes = Number(/VmHWM:\s*(\d+)/.exec(runIn(tree, command))?.[1] ?? 0);
-    return { wallMs: performance.now() - start, megabytes: (kibibytes * 1024) / 1e6 };
-  });
-  return {
-    wallMs: median(samples.map(({ wallMs }) => wallMs)),
-    cpuMs: (readChildCpuMs() - cpuBefore) / runs,
-    megabytes: Math.max(...samples.map(({ megabytes }) => megabytes)),
-  };
-}
 
 /** Each copy of the rules has different patterns and globs, so that no work can be shared between them. */
 function writeRules(tree: string, copies: number): void {
@@ -121,20 +77,6 @@ function createTree(bench: Bench, fileCount: number): { readonly tree: string; r
   return { tree, megabytes: bytes / 1e6 };
 }
 
-function compareCosts(name: string, ours: Cost, against: string, other: Cost, maxRatio?: number): Row[] {
-  return (['wallMs', 'cpuMs'] as const).map((key) => ({
-    group: 'check',
-    name: `${name}, ${key === 'wallMs' ? 'time' : 'CPU time'}`,
-    against,
-    unit: 'ms',
-    ours: ours[key],
-    other: other[key],
-    ratio: ours[key] / other[key],
-    durability: '',
-    ...(maxRatio !== undefined && { goal: atMost(maxRatio), reached: ours[key] / other[key] <= maxRatio }),
-  }));
-}
-
 function compareWithAstGrep(tree: string, ours: Cost, runs: number): Row[] {
   const name = '1,000 files, 15 rules';
   if (spawnSync('ast-grep', ['--version']).status !== 0) {
@@ -144,7 +86,7 @@ function compareWithAstGrep(tree: string, ours: Cost, runs: number): Row[] {
     rule === undefined ? [] : [{ id, language: 'ts', severity: 'warning', rule }],
   );
   const command = ['ast-grep', 'scan', '--inline-rules', rules.map((rule) => JSON.stringify(rule)).join('\n---\n')];
-  return compareCosts(name, ours, `ast-grep, ${rules.length} rules`, measure(tree, command, runs), 1);
+  return compareCosts(name, ours, `ast-grep, ${rules.length} rules`, measureCommand(tree, command, runs), 1);
 }
 
 export function checkGroup(bench: Bench): Promise<readonly Row[]> {
@@ -153,7 +95,7 @@ export function checkGroup(bench: Bench): Promise<readonly Row[]> {
   const meter = path.join(bench.place.dir('meter'), 'meter.cjs');
   fs.writeFileSync(meter, MEMORY_METER);
   const measureCtx = (tree: string, ...args: string[]): Cost =>
-    measure(tree, [process.execPath, '-r', meter, CTX, ...args], runs);
+    measureCommand(tree, [process.execPath, '-r', meter, CTX, ...args], runs);
   const figure = (name: string, ours: number, unit: string, max: number): Row =>
     figureRow({ group: 'check', name, ours, unit, goal: atMost(max), durability: '' });
 
@@ -176,5 +118,6 @@ export function checkGroup(bench: Bench): Promise<readonly Row[]> {
     ...compareCosts('150 rules', moreRules, '15 rules', all, 10),
     figure('10,000 files, peak memory', moreFiles.megabytes, 'MB', 150),
     figure('150 rules, peak memory', moreRules.megabytes, 'MB', 150),
+    ...compareWithAlint(bench, runs),
   ]);
 }
