@@ -25,16 +25,21 @@ function listExamplePaths(globs: readonly string[]): string[] {
   return [...new Map(paths.map((path) => [getLanguageName(path), path])).values()];
 }
 
-/** Reads the example as a commit message, or as the changed paths, separated by commas or lines. */
+/** Reads the example as a commit message, or as changed paths such as `src/a.ts, add changes/a.md`. */
 function violatesCheck(rule: Rule, check: Check, example: string): boolean {
   const text = normalizeNewlines(example).trimEnd();
   if (check.subject === 'commit')
     return check.findViolations({ message: text, authorName: '', authorEmail: '', isMerge: false }).length > 0;
   if (check.subject !== 'change') return false;
-  const paths = text.split(/[\n,]/).map((path) => path.trim().normalize('NFC'));
-  return CHANGE_TYPES.filter((type) => type !== 'delete' || check.canBeMetLater !== true).some((type) => {
-    const change = new Map(paths.map((path) => [path, type]));
-    const files = paths.filter((path) => rule.matchesPath(path)).map((path) => ({ path, type }));
+  const listed = text.split(/[\n,]/).map((item) => {
+    const type = CHANGE_TYPES.find((name) => item.trim().toLowerCase().startsWith(`${name} `));
+    return { path: item.trim().slice(type?.length).trim().normalize('NFC'), type };
+  });
+  // A path without a type stands for any change that the rule is about.
+  return CHANGE_TYPES.filter((type) => type !== 'delete' || check.canBeMetLater !== true).some((defaultType) => {
+    const all = listed.map(({ path, type = defaultType }) => ({ path, type }));
+    const change = new Map(all.map(({ path, type }) => [path, type]));
+    const files = all.filter(({ path }) => rule.matchesPath(path));
     return check.findViolations({ files, change, branch: change }).length > 0;
   });
 }

@@ -239,6 +239,39 @@ describe('rules in the language server', () => {
       assert.match(messagesOf(await editor.diagnostics(twin)).join(), /has the same name/);
     });
 
+    it("prefers the quick fix that applies the rule's fix", async () => {
+      const rule = "---\nforbid: { pattern: 'os\\.(\\w+)', skip: strings, fix: 't.$1', message: Use t }\n---\n# Title";
+      const project = createRepository({ '.context/rules/env.md': rule });
+      const uri = await editor.open(at(project, 'a.go'), '\r\nf("😀 os.A", os.Setenv)\r\n');
+      assert.match(messagesOf(await editor.diagnostics(uri)).join(), /^Use t\n/);
+      const preferred = (await editor.fixes(uri)).filter(({ isPreferred }) => isPreferred);
+      assert.deepEqual(preferred.map(({ title }) => title), ['Replace with "t.Setenv" (env)']);
+      await editor.runFix(uri, /^Replace/);
+      assert.equal(editor.document(uri).getText(), '\r\nf("😀 os.A", t.Setenv)\r\n');
+    });
+
+    it('skips the same tests and generated files as ctx check', async () => {
+      const long = `${'one\n'.repeat(20)}bad\n`;
+      const project = createRepository({
+        '.context/rules/bad.md': '---\nforbid: { pattern: bad, skip: [tests, generated] }\n---\n# Title',
+        '.gitattributes': 'old*.go linguist-generated\n',
+        'old.go': '',
+        'marked.go': '',
+        'a_test.go': long,
+      });
+      fs.rmSync(at(project, 'a_test.go'));
+      const files = { 'b_test.go': 'bad', 'marked.go': 'bad', 'moved.go': long, 'old.go': 'bad', 'old-too.go': 'bad' };
+      writeFiles(project, { ...files, '.gitattributes': 'old*.go linguist-generated\nmarked.go linguist-generated\n' });
+      const flagged: string[] = [];
+      for (const file of Object.keys(files)) {
+        const summaries = await editor.summaries(await editor.open(at(project, file)));
+        if (summaries.some((summary) => summary.includes('warning'))) flagged.push(file);
+      }
+      const { violations } = await readCheck(project);
+      assert.deepEqual(flagged, ['marked.go', 'moved.go']);
+      assert.deepEqual(violations.map(({ file }) => file), flagged);
+    });
+
     it('completes a rule file', async () => {
       const uri = await editor.open(at(createRuleProject(), RULE_FILE), '');
       const complete = (line: number, character: number): Promise<CompletionItem[]> =>
@@ -255,7 +288,12 @@ describe('rules in the language server', () => {
       await editor.replace(uri, 'severity: warning', 'severity: \nre\nexamples:\n  ');
       assert.deepEqual(
         [await labels(3, 10), await labels(4, 2), await labels(6, 2), await labels(8, 0)],
-        ['error,warning', 'require,alwaysApply', 'pass,fail', ''],
+        ['error,warning', 'require,maxLines,forbidChange,requireChange,forbidCommit,requireCommit,exclude,alwaysApply', 'pass,fail', ''],
+      );
+      await editor.replace(uri, "forbid: 'pattern'", "forbid:\n  - pattern: a\n    \n    skip: [tests, ");
+      assert.deepEqual(
+        [await labels(4, 4), await labels(5, 18)],
+        ['pattern,when,unless,skip,message,fix', 'tests,generated,comments,strings'],
       );
     });
 

@@ -60,7 +60,7 @@ describe('text for GitHub and GitLab', () => {
     assert.match(markdown, /^- 475 more/m);
   });
 
-  it('requires a review for unreviewed sources, flagged rules and files that are not generated', () => {
+  it('requires a review for unreviewed sources, flagged rules, changed fixes and files that are not generated', () => {
     const source = { name: 'platform', changed: true, reviewed: true, changes: [], flags: [], warnings: [] };
     const update = {
       folder: '',
@@ -68,9 +68,11 @@ describe('text for GitHub and GitLab', () => {
       files: ['.context/followed/platform.md', 'AGENTS.md'],
       sources: [source],
     };
+    const addition = { kind: 'added', rule: 'platform/a', previous_rule: null, title: '', author: null, reason: null } as const;
     assert.deepEqual(listReviewReasons(update), []);
     for (const change of [
       { files: ['README.md'] },
+      { sources: [{ ...source, changes: [{ ...addition, changes_fix: true }] }] },
       { sources: [source, { ...source, reviewed: false }] },
       { sources: [{ ...source, flags: [{ rule: 'platform/a', kind: 'wrong', reason: '' }] }] },
     ])

@@ -151,6 +151,20 @@ describe('checking a text', () => {
     );
   });
 
+  it('tests examples that are commit messages or changed paths', () => {
+    const cases = [
+      ["forbidCommit: '^WIP'", 'Fix it', 'WIP'],
+      ["requireCommit: '^Refs: '", 'Fix\\n\\nRefs: 7', 'Fix'],
+      ['globs: db/\nforbidChange: edit', 'add db/1.sql', 'db/1.sql'],
+      ['globs: src/\nrequireChange: changes/', 'src/a.ts, add changes/a.md', 'src/a.ts, delete changes/a.md'],
+    ] as const;
+    for (const [settings, good, bad] of cases) {
+      const countProblems = (pass: string, fail: string): number =>
+        checkRuleExamples(makeRule('x', `${settings}\nexamples: { pass: "${pass}", fail: "${fail}" }`)).length;
+      assert.deepEqual([countProblems(good, bad), countProblems(bad, good)], [0, 2], settings);
+    }
+  });
+
   it('finds the same violations in a long run, which combines the patterns', () => {
     const patterns = ['(?i)\\bone\\b', '^two', 'three$', 'fo+ur', '\\Afive', 's.x', 'absent'];
     const set = makeRuleSet(patterns.map((pattern, index) => makeRule(`r${index}`, `forbid: '${pattern}'`)));

@@ -76,18 +76,20 @@ const definition = fc.record({
   globs,
   forbid: fc.array(literal, { maxLength: 2 }),
   pass: fc.array(text, { maxLength: 1 }),
+  unless: fc.array(literal, { maxLength: 1 }),
+  other: fc.array(text, { maxLength: 1 }),
 });
 
 const rules = (maxLength: number): fc.Arbitrary<Rule[]> =>
   fc.array(definition, { maxLength, size: 'max' }).map((definitions) =>
-    definitions.flatMap(({ pass, forbid, ...fields }, index) => {
+    definitions.flatMap(({ pass, forbid, unless, other, ...fields }, index) => {
       const source = formatRuleFile({
         ...fields,
         scope: 'globs',
-        checks: forbid.map((value) => ({ kind: 'forbid', value })),
+        checks: forbid.map((value) => ({ kind: 'forbid', value: unless.length === 0 ? value : { pattern: value, unless } })),
         severity: 'error',
         examples: { pass, fail: [] },
-      });
+      }, { otherSettings: other.map((value) => ({ kind: 'future', value: { list: [value] } })) });
       const location = { file: '.context/followed/platform.md', name: `größe_${index}`, source: 'platform' };
       return parseRuleFile(source, location).rule ?? [];
     }),
@@ -100,7 +102,7 @@ const pin = (list: readonly Rule[]) => ({
 });
 const summarize = (rule: Rule): unknown => [
   rule.name,
-  formatRuleSettings(toRuleDefinition(rule)),
+  formatRuleSettings(toRuleDefinition(rule), rule),
   formatPinnedRule(rule),
 ];
 const summarizeAll = (list: readonly { rule: Rule }[] = []): string[] =>

@@ -1,0 +1,156 @@
+/** Tests `ctx check --fix`, `ctx check --rule`, and the options of `ctx add rule` that write checks. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { readProjectFile, runJson, updateSource } from '../../support/followed-rules';
+import { commit, git } from '../../support/git';
+import { removeTempDirs } from '../../support/processes';
+import { type CliProject, succeeded } from '../../support/projects';
+import { createRuleProject, readCheck, writeFiles } from '../../support/rule-project';
+
+type Files = Parameters<typeof writeFiles>[1];
+
+const rule = (name: string, settings: string): Files => ({
+  [`.context/rules/${name}.md`]: `---\n${settings}\nseverity: error\n---\n# About ${name}\n`,
+});
+const FIX = rule('env', String.raw`forbid: { pattern: 'os\.(\w+)', skip: strings, fix: 't.$1' }`);
+
+function createRepository(files: Files): CliProject {
+  const project = createRuleProject(files);
+  git(project, 'init', '-q', '-b', 'main');
+  commit(project);
+  return project;
+}
+
+describe('ctx check --fix', () => {
+  after(removeTempDirs);
+
+  it('fixes new violations, and old ones only with --all', async () => {
+    const project = createRepository({ ...FIX, 'a.go': 'os.Old\n' });
+    writeFiles(project, { 'a.go': 'os.Old\nos.A("os.B", os.C)\nos.D // ctx-ignore env: needed\n' });
+    assert.match((await project.ctx(['check'])).stdout, /To fix 1 violation, add --fix/);
+    assert.equal((await project.ctx(['check', '--fix', '--staged'])).code, 64);
+    const { fixed } = await runJson<{ fixed: unknown }>(project, 'check', '--fix');
+    assert.deepEqual(fixed, [{ file: 'a.go', line: 2, rule: 'env' }]);
+    assert.equal(readProjectFile(project, 'a.go'), 'os.Old\nt.A("os.B", t.C)\nos.D // ctx-ignore env: needed\n');
+    assert.match(succeeded(await project.ctx(['check', '--fix', '--all'])).stdout, /^Fixed 1 violation in 1 file/);
+    assert.match(readProjectFile(project, 'a.go'), /^t\.Old/);
+  });
+
+  it('keeps encodings, line endings and permissions', async () => {
+    const encode = (name: string): Record<string, Buffer> => {
+      const text = `${name}.A é\r\n\r${name}.B\n${name}.C`;
+      return {
+        'plain.txt': Buffer.from(text),
+        'mark.txt': Buffer.from(`\uFEFF😀${text}`),
+        'little.txt': Buffer.from(`\uFEFF${text}`, 'utf16le'),
+        'big.txt': Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
+        'legacy.txt': Buffer.from(`\x80\n${text}`, 'latin1'),
+      };
+    };
+    const project = createRuleProject({ ...FIX, ...encode('os') });
+    const script = path.join(project.dir, 'plain.txt');
+    fs.chmodSync(script, 0o755);
+    const { mode } = fs.statSync(script);
+    succeeded(await project.ctx(['check', '--fix']));
+    for (const [name, bytes] of Object.entries(encode('t')))
+      assert.deepEqual(fs.readFileSync(path.join(project.dir, name)), bytes, name);
+    assert.equal(fs.statSync(script).mode, mode);
+  });
+
+  it('fixes in one pass, and reports what is left', async () => {
+    const project = createRuleProject({
+      ...rule('grow', "forbid: [{ pattern: a, fix: aa }, { pattern: 'x(?P<digit>\\d)', fix: '$$${digit}' }]"),
+      ...rule('overlap', "forbid: [{ pattern: ab, fix: '' }, { pattern: q, fix: é }]"),
+      'a.txt': 'ab x1\n',
+      'legacy.txt': Buffer.from('\xE9\nq\n', 'latin1'),
+    });
+    const { code, stdout, stderr } = await project.ctx(['check', '--fix']);
+    assert.equal(readProjectFile(project, 'a.txt'), 'aab $1\n');
+    assert.equal(code, 1);
+    assert.match(stdout, /a\.txt:1:1[^]*legacy\.txt:2:1/);
+    assert.match(stderr, /Didn't fix legacy\.txt.*encoding/);
+  });
+
+  it('leaves alone the merged files that forbidChange protects', async () => {
+    const project = createRepository({ ...FIX, ...rule('frozen', 'globs: db/\nforbidChange: edit'), 'db/1': 'os.A' });
+    git(project, 'switch', '-qc', 'work');
+    writeFiles(project, { 'db/2': 'os.B' });
+    commit(project);
+    writeFiles(project, { 'db/3': 'os.C' });
+    const { code, stderr } = await project.ctx(['check', '--all', '--fix', '--rule', 'env']);
+    assert.deepEqual([code, ...['db/1', 'db/2', 'db/3'].map((file) => readProjectFile(project, file))], [1, 'os.A', 't.B', 't.C']);
+    assert.match(stderr, /Didn't fix db\/1\. The rule frozen forbids editing it/);
+  });
+
+  it("applies a followed rule's fix only by name, and marks an update that changes the fix", async () => {
+    const source = createRepository(FIX);
+    const project = createRepository({ 'a.go': '' });
+    succeeded(await project.ctx(['rules', 'follow', source.dir, '--name', 'team']));
+    writeFiles(project, { 'a.go': 'os.A' });
+    assert.match((await project.ctx(['check', '--fix'])).stdout, /add --fix --rule team\/env/);
+    assert.equal(readProjectFile(project, 'a.go'), 'os.A');
+    succeeded(await project.ctx(['check', '--fix', '--rule', 'team/env']));
+    assert.equal(readProjectFile(project, 'a.go'), 't.A');
+
+    const file = '.context/rules/env.md';
+    for (const [from, to, expected] of [['About', 'On', false], ['t.$1', 'u.$1', true], ['os', 'is', true]] as const) {
+      writeFiles(source, { [file]: readProjectFile(source, file).replace(from, () => to) });
+      commit(source);
+      assert.deepEqual((await updateSource(project)).changes.map((change) => 'changes_fix' in change), [expected], to);
+    }
+  });
+});
+
+describe('ctx check --rule', () => {
+  after(removeTempDirs);
+
+  it('checks only the named rules, and rejects an unknown name', async () => {
+    const project = createRepository({ ...rule('a', 'forbid: one'), ...rule('b', 'forbid: two'), ...rule('c', 'forbidChange: add') });
+    writeFiles(project, { 'x.txt': 'one\ntwo\ntwo # ctx-ignore b: fine\n' });
+    const listRules = async (...names: string[]): Promise<unknown> => {
+      const { violations, ignores } = await readCheck(project, ...names.flatMap((name) => ['--rule', name]));
+      return [violations.map((violation) => violation.rule).sort(), ignores.length];
+    };
+    assert.deepEqual(await listRules('A'), [['a'], 0]);
+    assert.deepEqual(await listRules('b', 'c'), [['b', 'c'], 1]);
+    const { code, stderr } = await project.ctx(['check', '--rule', 'd']);
+    assert.equal(code, 64);
+    assert.match(stderr, /no rule named "d"/);
+  });
+});
+
+describe('the checks that ctx add rule writes', () => {
+  after(removeTempDirs);
+
+  it('can be of any kind', async () => {
+    const project = createRuleProject();
+    const options = [
+      '--forbid a --require b --when c --unless d --unless e --skip tests,comments --message Hello --fix f',
+      '--max-lines 9 --forbid-change edit,delete --require-change x/ --require-change y/ --forbid-commit g --forbid-commit h --require-commit i',
+    ];
+    succeeded(await project.ctx(['add', 'rule', 'all', 'Title', ...options.join(' ').split(' ')]));
+    const { rules } = await runJson<{ rules: { checks: { kind: string; value: unknown }[] }[] }>(project, 'rules');
+    const shared = { when: 'c', unless: ['d', 'e'], skip: ['tests', 'comments'], message: 'Hello' };
+    assert.deepEqual(
+      rules[0]?.checks.map(({ kind, value }) => [kind, value]),
+      [
+        ['forbid', { pattern: 'a', ...shared, fix: 'f' }],
+        ['require', { pattern: 'b', ...shared }],
+        ['maxLines', '9'],
+        ['forbidChange', ['edit', 'delete']],
+        ['requireChange', ['x/', 'y/']],
+        ['forbidCommit', 'g'],
+        ['forbidCommit', 'h'],
+        ['requireCommit', 'i'],
+      ],
+    );
+  });
+
+  it('are rejected if an option has no pattern or is invalid', async () => {
+    const project = createRuleProject();
+    for (const [options, code] of [['--skip tests', 64], ['--require a --fix b', 64], ['--forbid a --skip docs', 65], ['--max-lines many', 65]] as const)
+      assert.equal((await project.ctx(['add', 'rule', 'a', 'Title', ...options.split(' ')])).code, code, options);
+    assert.equal(fs.existsSync(path.join(project.dir, '.context/rules/a.md')), false);
+  });
+});
