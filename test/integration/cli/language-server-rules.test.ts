@@ -109,7 +109,7 @@ describe('rules in the language server', () => {
         const { file, line, column, severity, rule } = violation as typeof violation & Record<string, string>;
         return `${file}:${line}:${column ?? ''} ${severity ?? ''} ${rule}`;
       });
-      assert.equal(expected.length, 7, expected.join('\n'));
+      assert.equal(expected.length, 9, expected.join('\n'));
       assert.deepEqual(found.sort(), expected.sort());
     });
 
