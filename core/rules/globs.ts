@@ -63,7 +63,7 @@ export function splitSpacedGlobs(text: string): string[] {
   const globs = [first];
   for (let index = 0; index < rest.length; index += 2) {
     const [last = '', separator = '', next = ''] = [globs.pop(), rest[index], rest[index + 1]];
-    const isInBrackets = /[[{][^\]}]*$/.test(last.slice(-MAX_GLOB_LENGTH));
+    const isInBrackets = last.lastIndexOf('[') > last.lastIndexOf(']') || last.lastIndexOf('{') > last.lastIndexOf('}');
     const hasEnded = /(?:\*\*|\/|\})$/.test(last) || (last.includes('*') && /\.\w+$/.test(last));
     const startsGlob = separator.includes('\n') || /^(?:!|\*\*\/)/.test(next);
     globs.push(...(!isInBrackets && (hasEnded || startsGlob) ? [last, next] : [last + separator + next]));

@@ -59,10 +59,8 @@ function indexFields(fields: readonly RuleSetting[]): Partial<Record<PatternFiel
 }
 
 function readSkip(setting: RuleSetting): SkipTarget[] {
-  const words = [readSettingYaml(setting) ?? readSettingText(setting)]
-    .flat()
-    .join()
-    .split(/[\s,]+/);
+  const items: unknown[] = [readSettingYaml(setting) ?? readSettingText(setting)].flat();
+  const words = items.flatMap((item) => (typeof item === 'string' ? item.split(/[\s,]+/) : JSON.stringify(item)));
   const targets = words.filter(Boolean).map((word) => {
     const name = word.toLowerCase();
     const target = SKIP_TARGETS.find((candidate) => candidate === name || candidate === `${name}s`);
@@ -71,6 +69,11 @@ function readSkip(setting: RuleSetting): SkipTarget[] {
     throw new HubError('bad_data', `Can't skip "${toSingleLine(word, 60)}". ${expected}`);
   });
   return SKIP_TARGETS.filter((target) => targets.includes(target));
+}
+
+function readMessage(setting: RuleSetting): string | undefined {
+  const text = toSingleLine(readSettingText(setting), MAX_RULE_TITLE_LENGTH);
+  return text === '' ? undefined : text;
 }
 
 /** @param scope how the kind matches `pattern` and `unless` */
@@ -95,7 +98,7 @@ export function readPatternSettings(
       when: compile(when, 'when', 'text'),
       unless: compile(unless, 'unless', scope),
       skip: skip === undefined ? [] : withSettingLine(skip, () => readSkip(skip)),
-      message: (message && toSingleLine(readSettingText(message), MAX_RULE_TITLE_LENGTH)) || undefined,
+      message: message && readMessage(message),
       fix,
     };
     return compile(pattern, kind, scope).map((compiled) => ({ ...options, pattern: compiled }));

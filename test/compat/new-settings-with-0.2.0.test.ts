@@ -1,6 +1,12 @@
 /** Version 0.2.0 must neither fail on the settings that it doesn't know, nor apply a rule without them. */
 import assert from 'node:assert/strict';
-import { newRepository, readProjectFile, snapshotRuleFiles, writeProjectFile, writeRule } from '../support/followed-rules';
+import {
+  newRepository,
+  readProjectFile,
+  snapshotRuleFiles,
+  writeProjectFile,
+  writeRule,
+} from '../support/followed-rules';
 import { commit } from '../support/git';
 import { startHub } from '../support/hub-process';
 import { CTX, ctx, type Finished, removeTempDirs } from '../support/processes';
@@ -15,7 +21,10 @@ const run = (program: string, { dir, env }: CliProject, ...args: readonly string
 /** Returns the violations, after asserting that nothing else would fail the check, even with `--strict`. */
 async function check(program: string, project: CliProject): Promise<string[]> {
   const { stdout } = await run(program, project, 'check', '--json');
-  const { violations, problems } = JSON.parse(stdout) as { violations: { file: string; line: number; rule: string }[]; problems: unknown };
+  const { violations, problems } = JSON.parse(stdout) as {
+    violations: { file: string; line: number; rule: string }[];
+    problems: unknown;
+  };
   assert.deepEqual(problems, []);
   return violations.map(({ file, line, rule }) => `${file}:${line} ${rule.replace('platform/', '')}`).sort();
 }
@@ -57,7 +66,9 @@ describe('new rule settings and release 160c66d', () => {
       try {
         if (hub !== undefined) for (const project of [platform, shop]) await connect(project, hub);
         if (hub !== undefined) succeeded(await platform.ctx(['share', '--rules']));
-        succeeded(await shop.ctx(['rules', 'follow', hub === undefined ? platform.dir : 'platform', '--name', 'platform']));
+        succeeded(
+          await shop.ctx(['rules', 'follow', hub === undefined ? platform.dir : 'platform', '--name', 'platform']),
+        );
         assert.match(readProjectFile(shop, PINNED), /notYetKnown: .*depth/);
         const files = snapshotRuleFiles(shop);
         for (const program of [released, CTX]) succeeded(await run(program, shop, 'rules', 'update'));

@@ -79,7 +79,10 @@ describe('ctx check --fix', () => {
     commit(project);
     writeFiles(project, { 'db/3': 'os.C' });
     const { code, stderr } = await project.ctx(['check', '--all', '--fix', '--rule', 'env']);
-    assert.deepEqual([code, ...['db/1', 'db/2', 'db/3'].map((file) => readProjectFile(project, file))], [1, 'os.A', 't.B', 't.C']);
+    assert.deepEqual(
+      [code, ...['db/1', 'db/2', 'db/3'].map((file) => readProjectFile(project, file))],
+      [1, 'os.A', 't.B', 't.C'],
+    );
     assert.match(stderr, /Didn't fix db\/1\. The rule frozen forbids editing it/);
   });
 
@@ -94,10 +97,18 @@ describe('ctx check --fix', () => {
     assert.equal(readProjectFile(project, 'a.go'), 't.A');
 
     const file = '.context/rules/env.md';
-    for (const [from, to, expected] of [['About', 'On', false], ['t.$1', 'u.$1', true], ['os', 'is', true]] as const) {
+    for (const [from, to, expected] of [
+      ['About', 'On', false],
+      ['t.$1', 'u.$1', true],
+      ['os', 'is', true],
+    ] as const) {
       writeFiles(source, { [file]: readProjectFile(source, file).replace(from, () => to) });
       commit(source);
-      assert.deepEqual((await updateSource(project)).changes.map((change) => 'changes_fix' in change), [expected], to);
+      assert.deepEqual(
+        (await updateSource(project)).changes.map((change) => 'changes_fix' in change),
+        [expected],
+        to,
+      );
     }
   });
 });
@@ -106,7 +117,11 @@ describe('ctx check --rule', () => {
   after(removeTempDirs);
 
   it('checks only the named rules, and rejects an unknown name', async () => {
-    const project = createRepository({ ...rule('a', 'forbid: one'), ...rule('b', 'forbid: two'), ...rule('c', 'forbidChange: add') });
+    const project = createRepository({
+      ...rule('a', 'forbid: one'),
+      ...rule('b', 'forbid: two'),
+      ...rule('c', 'forbidChange: add'),
+    });
     writeFiles(project, { 'x.txt': 'one\ntwo\ntwo # ctx-ignore b: fine\n' });
     const listRules = async (...names: string[]): Promise<unknown> => {
       const { violations, ignores } = await readCheck(project, ...names.flatMap((name) => ['--rule', name]));
@@ -149,7 +164,12 @@ describe('the checks that ctx add rule writes', () => {
 
   it('are rejected if an option has no pattern or is invalid', async () => {
     const project = createRuleProject();
-    for (const [options, code] of [['--skip tests', 64], ['--require a --fix b', 64], ['--forbid a --skip docs', 65], ['--max-lines many', 65]] as const)
+    for (const [options, code] of [
+      ['--skip tests', 64],
+      ['--require a --fix b', 64],
+      ['--forbid a --skip docs', 65],
+      ['--max-lines many', 65],
+    ] as const)
       assert.equal((await project.ctx(['add', 'rule', 'a', 'Title', ...options.split(' ')])).code, code, options);
     assert.equal(fs.existsSync(path.join(project.dir, '.context/rules/a.md')), false);
   });

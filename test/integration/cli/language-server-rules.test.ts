@@ -245,7 +245,10 @@ describe('rules in the language server', () => {
       const uri = await editor.open(at(project, 'a.go'), '\r\nf("😀 os.A", os.Setenv)\r\n');
       assert.match(messagesOf(await editor.diagnostics(uri)).join(), /^Use t\n/);
       const preferred = (await editor.fixes(uri)).filter(({ isPreferred }) => isPreferred);
-      assert.deepEqual(preferred.map(({ title }) => title), ['Replace with "t.Setenv" (env)']);
+      assert.deepEqual(
+        preferred.map(({ title }) => title),
+        ['Replace with "t.Setenv" (env)'],
+      );
       await editor.runFix(uri, /^Replace/);
       assert.equal(editor.document(uri).getText(), '\r\nf("😀 os.A", t.Setenv)\r\n');
     });
@@ -269,7 +272,10 @@ describe('rules in the language server', () => {
       }
       const { violations } = await readCheck(project);
       assert.deepEqual(flagged, ['marked.go', 'moved.go']);
-      assert.deepEqual(violations.map(({ file }) => file), flagged);
+      assert.deepEqual(
+        violations.map(({ file }) => file),
+        flagged,
+      );
     });
 
     it('completes a rule file', async () => {
@@ -288,9 +294,14 @@ describe('rules in the language server', () => {
       await editor.replace(uri, 'severity: warning', 'severity: \nre\nexamples:\n  ');
       assert.deepEqual(
         [await labels(3, 10), await labels(4, 2), await labels(6, 2), await labels(8, 0)],
-        ['error,warning', 'require,maxLines,forbidChange,requireChange,forbidCommit,requireCommit,exclude,alwaysApply', 'pass,fail', ''],
+        [
+          'error,warning',
+          'require,maxLines,forbidChange,requireChange,forbidCommit,requireCommit,exclude,alwaysApply',
+          'pass,fail',
+          '',
+        ],
       );
-      await editor.replace(uri, "forbid: 'pattern'", "forbid:\n  - pattern: a\n    \n    skip: [tests, ");
+      await editor.replace(uri, "forbid: 'pattern'", 'forbid:\n  - pattern: a\n    \n    skip: [tests, ');
       assert.deepEqual(
         [await labels(4, 4), await labels(5, 18)],
         ['pattern,when,unless,skip,message,fix', 'tests,generated,comments,strings'],

@@ -68,7 +68,14 @@ describe('text for GitHub and GitLab', () => {
       files: ['.context/followed/platform.md', 'AGENTS.md'],
       sources: [source],
     };
-    const addition = { kind: 'added', rule: 'platform/a', previous_rule: null, title: '', author: null, reason: null } as const;
+    const addition = {
+      kind: 'added',
+      rule: 'platform/a',
+      previous_rule: null,
+      title: '',
+      author: null,
+      reason: null,
+    } as const;
     assert.deepEqual(listReviewReasons(update), []);
     for (const change of [
       { files: ['README.md'] },

@@ -83,13 +83,19 @@ const definition = fc.record({
 const rules = (maxLength: number): fc.Arbitrary<Rule[]> =>
   fc.array(definition, { maxLength, size: 'max' }).map((definitions) =>
     definitions.flatMap(({ pass, forbid, unless, other, ...fields }, index) => {
-      const source = formatRuleFile({
-        ...fields,
-        scope: 'globs',
-        checks: forbid.map((value) => ({ kind: 'forbid', value: unless.length === 0 ? value : { pattern: value, unless } })),
-        severity: 'error',
-        examples: { pass, fail: [] },
-      }, { otherSettings: other.map((value) => ({ kind: 'future', value: { list: [value] } })) });
+      const source = formatRuleFile(
+        {
+          ...fields,
+          scope: 'globs',
+          checks: forbid.map((value) => ({
+            kind: 'forbid',
+            value: unless.length === 0 ? value : { pattern: value, unless },
+          })),
+          severity: 'error',
+          examples: { pass, fail: [] },
+        },
+        { otherSettings: other.map((value) => ({ kind: 'future', value: { list: [value] } })) },
+      );
       const location = { file: '.context/followed/platform.md', name: `größe_${index}`, source: 'platform' };
       return parseRuleFile(source, location).rule ?? [];
     }),
