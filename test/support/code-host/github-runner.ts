@@ -7,26 +7,7 @@ import { CTX } from '../processes';
 import type { FakeHost, FakePull, FakeRepository } from './fake-host';
 import { toGitHubPull } from './github-api';
 import { JobMachine, type JobResult } from './job-machine';
-
-type Values = Readonly<Record<string, string>>;
-
-interface Step {
-  readonly uses?: string;
-  readonly with?: Values;
-  readonly run?: string;
-  readonly env?: Values;
-  readonly 'working-directory'?: string;
-}
-
-interface Workflow {
-  readonly on: object;
-  readonly jobs: Record<string, { readonly if: string; readonly permissions: Values; readonly steps: readonly Step[] }>;
-}
-
-interface Action {
-  readonly inputs: Record<string, { readonly default?: string }>;
-  readonly runs: { readonly steps: readonly Step[] };
-}
+import { evaluateExpression, expandValues, listActionSteps, type Values, type Workflow } from './workflow';
 
 export interface GitHubRun {
   readonly job: string;
@@ -41,34 +22,9 @@ export interface GitHubRun {
   readonly workflow?: string;
 }
 
-const ACTION = parse(fs.readFileSync('action.yml', 'utf8')) as Action;
-
-/** Evaluates the expressions that our files use: names, strings, comparisons and `||`. */
-function evaluate(expression: string, context: Values): string {
-  const read = (term: string): string => /^'(.*)'$/.exec(term)?.[1] ?? context[term] ?? '';
-  const values = expression.split('||').map((part) => {
-    const [left = '', operator, right = ''] = part.trim().split(' ');
-    return operator === undefined ? read(left) : (read(left) === read(right)) === (operator === '==') ? 'true' : '';
-  });
-  return values.find((value) => value !== '') ?? '';
-}
-
-const expand = (value: unknown, context: Values): string =>
-  String(value).replaceAll(/\$\{\{(.*?)\}\}/g, (_whole, expression: string) => evaluate(expression, context));
-
-const mapValues = (values: object, prefix: string, context: Values): Values =>
-  Object.fromEntries(Object.entries(values).map(([name, value]) => [prefix + name, expand(value, context)]));
-
 async function runAction(machine: JobMachine, given: Values, context: Values, env: Values): Promise<number | null> {
-  for (const name of Object.keys(given)) assert.ok(name in ACTION.inputs, `the action has no input named ${name}`);
-  const defaults = Object.fromEntries(
-    Object.entries(ACTION.inputs).map(([name, input]) => [name, input.default ?? '']),
-  );
-  const inputs = mapValues({ ...defaults, ...given }, 'inputs.', context);
-  for (const step of ACTION.runs.steps) {
-    const directory = expand(step['working-directory'] ?? '.', inputs);
-    const variables = { ...env, ...mapValues(step.env ?? {}, '', inputs) };
-    const code = await machine.runScript(expand(step.run, inputs), variables, directory);
+  for (const step of listActionSteps(given, context)) {
+    const code = await machine.runScript(step.script, { ...env, ...step.env }, step.directory);
     if (code !== 0) return code;
   }
   return 0;
@@ -88,7 +44,7 @@ export async function runGitHubJob(
   const workflow = parse(fs.readFileSync(file, 'utf8')) as Workflow;
   const job = workflow.jobs[options.job];
   assert.ok(
-    job && event in workflow.on && evaluate(job.if, { 'github.event_name': event }),
+    job && event in workflow.on && evaluateExpression(job.if, { 'github.event_name': event }),
     'the event starts the job',
   );
 
@@ -119,7 +75,7 @@ export async function runGitHubJob(
   fs.writeFileSync(env.GITHUB_STEP_SUMMARY, '');
   const [checkout, action, ...others] = job.steps;
   assert.deepEqual([checkout?.uses?.split('@')[0], others], ['actions/checkout', []]);
-  const context = { 'github.token': token, ...mapValues(secrets, 'secrets.', {}) };
+  const context = { 'github.token': token, ...expandValues(secrets, 'secrets.', {}) };
   const code = await runAction(machine, { ...action?.with, ...options.inputs }, context, env);
   host.tokens.delete(token);
   return { ...machine.finish(code, { ...secrets, token }), summary: fs.readFileSync(env.GITHUB_STEP_SUMMARY, 'utf8') };

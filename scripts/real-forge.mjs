@@ -1,0 +1,56 @@
+// `node scripts/real-forge.mjs [test name…]`: runs the tests in test/real-forge. Installs the pinned programs, and runs
+// Mocha in namespaces that have no network except loopback, and that no process outlives.
+import { spawnSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+import { ensureCondaEnvironment } from './conda.mjs';
+import { ensureTestPackages, installLocked, loadBundler, root } from './prepare.mjs';
+import { close, mocha } from './suites.mjs';
+
+const FOLDER = path.join(root, '.forge-programs');
+/** gitlab-ci-local needs rsync, and a newer Node.js than ctx does. */
+const CONDA_PACKAGES = ['gitea=1.25.5', 'act=0.2.87', 'rsync=3.4.4', 'nodejs=24.16.0'];
+
+const ISOLATE = [
+  // Gitea refuses to run as root, so other users keep their own ID.
+  ...['unshare', ...(process.getuid?.() === 0 ? [] : ['--map-current-user', '--keep-caps'])],
+  ...['--net', '--pid', '--fork', '--kill-child', '--mount-proc'],
+  // The shell stays as PID 1, and reaps orphaned processes.
+  ...['sh', '-c', 'PATH="$PATH:/usr/sbin:/sbin" ip link set lo up && "$@"; exit $?', 'sh'],
+];
+
+const succeeds = (command, ...args) => spawnSync(command, args).status === 0;
+const canRun = () =>
+  succeeds(...ISOLATE, 'true') && ['micromamba', 'curl', 'jq'].every((program) => succeeds(program, '--version'));
+
+async function installPrograms() {
+  fs.mkdirSync(FOLDER, { recursive: true });
+  for (const name of ['package.json', 'package-lock.json'])
+    fs.copyFileSync(path.join(root, 'test/real-forge', name), path.join(FOLDER, name));
+  await installLocked(FOLDER);
+  ensureCondaEnvironment(path.join(FOLDER, 'conda'), CONDA_PACKAGES);
+}
+
+/** @param tests the names of bundled test files, such as `rollout`, or `*` for all of them */
+export async function testRealForge(name, tests, env = {}) {
+  const files = tests.map((test) => `real-forge/${test}.test.js`);
+  // Without the programs, the tests report themselves as not run.
+  if (!canRun()) return mocha(name, files, env);
+  await installPrograms();
+  return mocha(name, files, { ...env, CTX_FORGE_PROGRAMS: FOLDER }, [...ISOLATE, process.execPath]);
+}
+
+if (process.argv[1] === import.meta.filename) {
+  process.chdir(root);
+  const available = fs.readdirSync('test/real-forge').flatMap((file) => /^(.+)\.test\.ts$/.exec(file)?.[1] ?? []);
+  const tests = process.argv.length > 2 ? process.argv.slice(2) : available;
+  if (!tests.every((test) => available.includes(test))) {
+    console.error(`Usage: node scripts/real-forge.mjs [${available.join('] [')}]`);
+    process.exit(64);
+  }
+  await ensureTestPackages();
+  const { bundleTests, updateProducts } = await loadBundler();
+  await updateProducts();
+  await bundleTests(tests.map((test) => `test/real-forge/${test}.test.ts`), 'dist-test');
+  close([await testRealForge('real-forge', tests)]);
+}
