@@ -4,6 +4,7 @@
 import { installMissing } from './debian.mjs';
 import { build, checkNode, ensureTools, isStrict, root } from './prepare.mjs';
 import { testRealAgents } from './real-agents.mjs';
+import { testRealForge } from './real-forge.mjs';
 import { beginReliability, figuresOf, reliabilityEnv, writeReliability } from './reliability.mjs';
 import { runStages } from './scheduler.mjs';
 import { counted, failure, mocha } from './suites.mjs';
@@ -54,6 +55,7 @@ const STAGES = [
     jobs: [
       tests('clusters', 'fault-injection/real-clusters'),
       tests('postgres', 'integration/postgres'),
+      { name: 'real-forge', run: () => testRealForge('real-forge', ['*'], env) },
       node('mutants', 'test/fault-injection/mutants/run.mjs'),
       node('soak', 'scripts/soak.mjs', '--minutes', '30'),
     ],

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { root } from './prepare.mjs';
 import { testRealAgents } from './real-agents.mjs';
+import { testRealForge } from './real-forge.mjs';
 import { CORES } from './scheduler.mjs';
 import { listTests } from './sources.mjs';
 import { check, counted, mocha } from './suites.mjs';
@@ -22,7 +23,13 @@ export const STORIES = [
 ].map((name) => `${name}.test.js`);
 
 /** Test files and folders that only the campaign runs, because a change rarely breaks them and they are expensive. */
-const CAMPAIGN_ONLY = ['fault-injection/real-clusters/', 'fault-injection/real-disks/', 'integration/web/firefox.test'];
+const CAMPAIGN_ONLY = [
+  'fault-injection/real-clusters/',
+  'fault-injection/real-disks/',
+  'integration/web/firefox.test',
+  'real-forge/gitea.test',
+  'real-forge/gitlab.test',
+];
 
 const isCampaignOnly = (file) => CAMPAIGN_ONLY.some((prefix) => file.startsWith(prefix));
 
@@ -65,6 +72,13 @@ const realAgents = {
   name: 'real-agents',
   files: filesOf('real-agents'),
   run: () => testRealAgents('real-agents', { CTX_TEST_GREP: MAIN_AGENT_TESTS }),
+};
+
+/** The rollout guide on a real Gitea, with one following repository. */
+const realForge = {
+  name: 'real-forge',
+  files: filesOf('real-forge'),
+  run: () => testRealForge('real-forge', ['rollout']),
 };
 
 const npmScript = (name, script) => ({ name, run: () => check(name, 'npm', ['run', '--silent', script]) });
@@ -124,6 +138,7 @@ export const CI = stages(
   ],
   [
     realAgents,
+    realForge,
     // A VS Code window costs about a minute of CPU time, so only the campaign runs the other workbench scenarios.
     extension('workbench', ['--only', 'ui', '--files', 'two-windows,rule-diagnostics']),
     extension('extension', ['--only', 'host']),

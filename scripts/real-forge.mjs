@@ -5,7 +5,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { ensureCondaEnvironment } from './conda.mjs';
 import { ensureTestPackages, installLocked, loadBundler, root } from './prepare.mjs';
-import { close, mocha } from './suites.mjs';
+import { mocha } from './suites.mjs';
+import { close } from './summary.mjs';
 
 const FOLDER = path.join(root, '.forge-programs');
 /** gitlab-ci-local needs rsync, and a newer Node.js than ctx does. */
@@ -20,10 +21,10 @@ const ISOLATE = [
 ];
 
 const succeeds = (command, ...args) => spawnSync(command, args).status === 0;
-const canRun = () =>
+export const canRunForge = () =>
   succeeds(...ISOLATE, 'true') && ['micromamba', 'curl', 'jq'].every((program) => succeeds(program, '--version'));
 
-async function installPrograms() {
+export async function installForgePrograms() {
   fs.mkdirSync(FOLDER, { recursive: true });
   for (const name of ['package.json', 'package-lock.json'])
     fs.copyFileSync(path.join(root, 'test/real-forge', name), path.join(FOLDER, name));
@@ -35,8 +36,8 @@ async function installPrograms() {
 export async function testRealForge(name, tests, env = {}) {
   const files = tests.map((test) => `real-forge/${test}.test.js`);
   // Without the programs, the tests report themselves as not run.
-  if (!canRun()) return mocha(name, files, env);
-  await installPrograms();
+  if (!canRunForge()) return mocha(name, files, env);
+  await installForgePrograms();
   return mocha(name, files, { ...env, CTX_FORGE_PROGRAMS: FOLDER }, [...ISOLATE, process.execPath]);
 }
 
@@ -51,6 +52,9 @@ if (process.argv[1] === import.meta.filename) {
   await ensureTestPackages();
   const { bundleTests, updateProducts } = await loadBundler();
   await updateProducts();
-  await bundleTests(tests.map((test) => `test/real-forge/${test}.test.ts`), 'dist-test');
+  await bundleTests(
+    tests.map((test) => `test/real-forge/${test}.test.ts`),
+    'dist-test',
+  );
   close([await testRealForge('real-forge', tests)]);
 }

@@ -39,6 +39,11 @@ jobs:
       - uses: actions/checkout@v6
       # Git refuses to use a repository that belongs to another user.
       - run: chown --recursive root .
+      - if: matrix.part == 'real-forge'
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+          generate-run-shell: false
       - run: npm run campaign -- --only "$PART"
         env:
           PART: ${{ matrix.part }}

@@ -18,8 +18,8 @@ jobs:
         with:
           node-version: 22
       - run: npm run release -- "${GITHUB_REF_NAME#v}" --no-checks --out files
-      # Fail unless the tagged commit already sets this version.
-      - run: git diff --exit-code
+      # Fail unless the tagged commit already sets this version, and contains the CLI that its source builds.
+      - run: git ls-files --error-unmatch dist/ctx.js && git diff --exit-code
       # server.json is missing if package.json has no repository field. Fail now, not halfway through publishing.
       - run: test -f files/server.json
       - uses: actions/upload-artifact@v7

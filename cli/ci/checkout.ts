@@ -109,14 +109,16 @@ export class Checkout {
 
   private async fetchHistory(branch: string): Promise<string> {
     const isShallow = (await this.listShallowCommits()).length > 0;
-    const head = await this.git(['rev-parse', 'HEAD']);
+    let tips = [await this.git(['rev-parse', 'HEAD'])];
     for (const depth of isShallow ? MERGE_BASE_DEPTHS : []) {
       // This fails if an earlier step made the commit, or if the server doesn't accept requests for a commit ID.
-      const ref = await this.fetch(branch, [`--depth=${depth}`], [head]).catch(onHubError(() => undefined));
+      const ref = await this.fetch(branch, [`--depth=${depth}`], tips).catch(onHubError(() => undefined));
       if (ref === undefined) break;
       // Finding a merge base isn't enough: a side of a merge that is cut off could hide commits, or a newer merge base.
       const unshared = new Set((await this.git(['rev-list', `${ref}...HEAD`, '--'])).split('\n'));
       if (!(await this.listShallowCommits()).some((commit) => unshared.has(commit))) return ref;
+      // Git doesn't deepen a branch that is up to date, unless it is also requested by commit ID.
+      tips = (await this.git(['rev-parse', 'HEAD', ref])).split('\n');
     }
     return this.fetchBranch(branch, 'full');
   }

@@ -8,7 +8,13 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parse } from 'yaml';
 import type { JobResult } from '../support/code-host/job-machine';
-import { evaluateExpression, expandValues, listActionSteps, type Values, type Workflow } from '../support/code-host/workflow';
+import {
+  evaluateExpression,
+  expandValues,
+  listActionSteps,
+  type Values,
+  type Workflow,
+} from '../support/code-host/workflow';
 import { tempDir, until } from '../support/processes';
 import { succeeded } from '../support/projects';
 import type { GiteaServer } from './gitea-server';
@@ -19,7 +25,10 @@ interface Task {
   /** The workflow with only this job, in Base64. */
   readonly workflowPayload: string;
   readonly secrets: Values;
-  readonly context: Record<'repository' | 'job' | 'event_name' | 'ref' | 'sha' | 'token' | 'server_url' | 'api_url', string> & {
+  readonly context: Record<
+    'repository' | 'job' | 'event_name' | 'ref' | 'sha' | 'token' | 'server_url' | 'api_url',
+    string
+  > & {
     readonly event: object;
   };
 }

@@ -84,14 +84,26 @@ export class GiteaServer {
     const gitea = new GiteaServer(`http://127.0.0.1:${port}`, run([program, '-c', settings, 'web'], options));
     const isUp = async (): Promise<boolean> => {
       assert.equal(gitea.process.process.exitCode, null, gitea.log());
-      return fetch(`${gitea.url}/api/healthz`).then(({ ok }) => ok, () => false);
+      return fetch(`${gitea.url}/api/healthz`).then(
+        ({ ok }) => ok,
+        () => false,
+      );
     };
     await until('Gitea to start', isUp, GITEA_WAIT_MS);
 
     for (const user of ['operator', 'developer', 'bot'] as const) {
-      const account = ['--username', user, '--email', `${user}@example.org`, '--password', randomBytes(12).toString('hex')];
+      const account = [
+        '--username',
+        user,
+        '--email',
+        `${user}@example.org`,
+        '--password',
+        randomBytes(12).toString('hex'),
+      ];
       const command = [program, '-c', settings, 'admin', 'user', 'create', ...account];
-      const { stdout } = succeeded(await runProgram([...command, '--must-change-password=false', '--access-token'], options));
+      const { stdout } = succeeded(
+        await runProgram([...command, '--must-change-password=false', '--access-token'], options),
+      );
       gitea.tokens[user] = /\b[\da-f]{40}\b/.exec(stdout)?.[0] ?? assert.fail(stdout);
     }
     await gitea.api('operator', 'POST /orgs', { username: 'acme' });
@@ -151,7 +163,10 @@ export class GiteaServer {
   }
 
   async readComments(name: string, number: number): Promise<string[]> {
-    const comments = await this.api<{ body: string }[]>('developer', `GET /repos/acme/${name}/issues/${number}/comments`);
+    const comments = await this.api<{ body: string }[]>(
+      'developer',
+      `GET /repos/acme/${name}/issues/${number}/comments`,
+    );
     return comments.map(({ body }) => body);
   }
 
@@ -168,7 +183,11 @@ export class GiteaServer {
 
   /** Makes the `check` job a required check on the default branch. */
   async requireCheck(name: string): Promise<void> {
-    const rule = { enable_push: true, enable_status_check: true, status_check_contexts: ['ctx / check (pull_request)'] };
+    const rule = {
+      enable_push: true,
+      enable_status_check: true,
+      status_check_contexts: ['ctx / check (pull_request)'],
+    };
     await this.api('operator', `POST /repos/acme/${name}/branch_protections`, { rule_name: 'main', ...rule });
   }
 }

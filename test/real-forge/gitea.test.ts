@@ -22,7 +22,8 @@ describe(`the jobs on Gitea${FORGE_HINT}`, function () {
 
   const saveSecret = (name: string, secret: string, data: string): Promise<unknown> =>
     gitea.api('operator', `PUT /repos/acme/${name}/actions/secrets/${secret}`, { data });
-  const invite = (to: HubProcess, ...args: readonly string[]): Promise<string> => createCiToken(to, projectAt(tempDir()), ...args);
+  const invite = (to: HubProcess, ...args: readonly string[]): Promise<string> =>
+    createCiToken(to, projectAt(tempDir()), ...args);
 
   before(async function () {
     if (!hasForgePrograms) this.skip();
@@ -86,7 +87,10 @@ describe(`the jobs on Gitea${FORGE_HINT}`, function () {
     async function isMergeScheduled(): Promise<boolean> {
       // Gitea rejects a second request to schedule a merge.
       const route = `/repos/acme/shop/pulls/${number}/merge`;
-      const { status } = await gitea.request('developer', `POST ${route}`, { Do: 'merge', merge_when_checks_succeed: true });
+      const { status } = await gitea.request('developer', `POST ${route}`, {
+        Do: 'merge',
+        merge_when_checks_succeed: true,
+      });
       if (status === 201) await gitea.api('developer', `DELETE ${route}`);
       assert.ok(status === 201 || status === 409, `status ${status}`);
       return status === 409;
@@ -111,7 +115,12 @@ describe(`the jobs on Gitea${FORGE_HINT}`, function () {
       await gitea.api('developer', 'POST /repos/acme/shop/forks', {});
       await shop.commit({ 'feature.txt': 'Unfinished work\n' });
       await shop.git('push', '--quiet', 'origin', ...['a', 'b', 'c'].map((name) => `HEAD:refs/heads/${name}`));
-      await shop.git('push', '--quiet', gitea.getGitUrl('developer', 'shop').replace('/acme/', '/developer/'), `HEAD:refs/heads/${BRANCH}`);
+      await shop.git(
+        'push',
+        '--quiet',
+        gitea.getGitUrl('developer', 'shop').replace('/acme/', '/developer/'),
+        `HEAD:refs/heads/${BRANCH}`,
+      );
       unrelated.push(await gitea.openPull('shop', `developer:${BRANCH}`));
     });
 

@@ -21,7 +21,11 @@ describe(`the GitLab template${FORGE_HINT}`, function () {
   let gitea: GiteaServer;
 
   /** Runs a branch's pipeline in a shallow clone. */
-  async function runPipeline(project: ForgeRepository, branch: string, given: Record<string, string>): Promise<JobResult> {
+  async function runPipeline(
+    project: ForgeRepository,
+    branch: string,
+    given: Record<string, string>,
+  ): Promise<JobResult> {
     const home = tempDir('ctx-runner');
     const [cwd, url] = [path.join(home, project.name), `${gitea.url}/acme/${project.name}`];
     await project.git('clone', '--quiet', '--depth=1', '--branch', branch, `${url}.git`, cwd);
@@ -41,7 +45,10 @@ describe(`the GitLab template${FORGE_HINT}`, function () {
     ];
     const env = createCleanEnv(home);
     const command = [path.join(CONDA_BIN, 'node'), GITLAB_CI_LOCAL, ...args];
-    const { code, stdout, stderr } = await runProgram(command, { cwd, env: { ...env, PATH: `${env['PATH'] ?? ''}:${CONDA_BIN}` } });
+    const { code, stdout, stderr } = await runProgram(command, {
+      cwd,
+      env: { ...env, PATH: `${env['PATH'] ?? ''}:${CONDA_BIN}` },
+    });
     return { code, log: stdout + stderr };
   }
 

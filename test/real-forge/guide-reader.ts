@@ -29,7 +29,10 @@ export class GuideReader {
     fs.mkdirSync(path.join(home, 'bin'));
     fs.writeFileSync(path.join(home, 'bin/ctx'), `#!/bin/sh\nexec node '${CTX}' "$@"\n`, { mode: 0o755 });
     fs.writeFileSync(path.join(home, '.gitconfig'), '[credential]\nhelper = store\n');
-    fs.writeFileSync(path.join(home, '.git-credentials'), `${gitea.url.replace('//', `//operator:${gitea.tokens.operator}@`)}\n`);
+    fs.writeFileSync(
+      path.join(home, '.git-credentials'),
+      `${gitea.url.replace('//', `//operator:${gitea.tokens.operator}@`)}\n`,
+    );
     const env = createCleanEnv(home);
     this.shell = run(['bash', '--noprofile', '--norc'], {
       cwd: tempDir(),

@@ -6,7 +6,9 @@ const FOLDER = process.env['CTX_FORGE_PROGRAMS'] ?? '';
 
 export const hasForgePrograms = FOLDER !== '';
 /** The end of a suite's title, which explains why the suite is skipped. */
-export const FORGE_HINT = hasForgePrograms ? '' : ' (run "node scripts/real-forge.mjs" on Linux, with micromamba, curl and jq)';
+export const FORGE_HINT = hasForgePrograms
+  ? ''
+  : ' (run "node scripts/real-forge.mjs" on Linux, with micromamba, curl and jq)';
 export const CONDA_BIN = path.join(FOLDER, 'conda/bin');
 export const GITLAB_CI_LOCAL = path.join(FOLDER, 'node_modules/gitlab-ci-local/dist/index.js');
 

@@ -12,7 +12,9 @@ import { type GiteaPull, GiteaServer } from './gitea-server';
 import { GuideReader, readGuideCode } from './guide-reader';
 import { FORGE_HINT, hasForgePrograms } from './programs';
 
-const NAMES = Array.from({ length: scaled(1, 40) }, (_, index) => (index === 0 ? 'PaymentService' : `service-${index}`));
+const NAMES = Array.from({ length: scaled(1, 40) }, (_, index) =>
+  index === 0 ? 'PaymentService' : `service-${index}`,
+);
 const IN_ACT = NAMES.slice(0, 3);
 const PARALLEL_STEPS = 3;
 /** In each repository, the developer's pull request comes first. */
@@ -77,8 +79,14 @@ story(`the rollout guide on Gitea, with ${NAMES.length + 1} repositories${FORGE_
       update_token: gitea.tokens.bot,
     };
     const variables = readGuideCode('Prepare your shell');
-    await operator.type(variables.replaceAll(/^(\w+)=(.*)/gm, (_line, name: string, example: string) => `${name}=${values[name] ?? example}`));
-    for (const heading of ['Gitea', 'Create the tokens', 'Set up the standards repository']) await operator.follow(heading);
+    await operator.type(
+      variables.replaceAll(
+        /^(\w+)=(.*)/gm,
+        (_line, name: string, example: string) => `${name}=${values[name] ?? example}`,
+      ),
+    );
+    for (const heading of ['Gitea', 'Create the tokens', 'Set up the standards repository'])
+      await operator.follow(heading);
     assertJob(await runner.waitForJob('platform', 'check'), 0);
     await gitea.merge('platform', 1);
     assertJob(await runner.waitForJob('platform', 'share'), 0, /Shared 1 entry/);
@@ -123,7 +131,9 @@ story(`the rollout guide on Gitea, with ${NAMES.length + 1} repositories${FORGE_
       assert.deepEqual(await gitea.readComments(name, DEVELOPER_PULL), []);
     }
     for (const job of runner.history) assertJob(job, 0);
-    const inAct = runner.history.filter(({ ranInAct }) => ranInAct).map(({ repository, job }) => `${repository} ${job}`);
+    const inAct = runner.history
+      .filter(({ ranInAct }) => ranInAct)
+      .map(({ repository, job }) => `${repository} ${job}`);
     assert.equal(new Set(inAct).size, IN_ACT.length * ['check', 'share', 'update'].length);
   });
 });

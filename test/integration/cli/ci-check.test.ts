@@ -92,7 +92,7 @@ describe('the check job', function () {
     after(() => host.stop());
 
     it('annotates new violations in a shallow clone, and creates, updates and removes one comment', () =>
-      checkCommentLifecycle(check, /^::error file=db\/orders\.sql,line=1,col=4,/m));
+      checkCommentLifecycle(check, /^::error file=db\/orders\.sql,line=1,col=4,[^]*^db\/orders\.sql:1:4 /m));
 
     it('fails a pull request from a fork, and reports in the job summary', async () => {
       const pull = openPull('fork', VIOLATION, { isFork: true });

@@ -166,6 +166,18 @@ describe('the update job', function () {
       assertJob(await updateWith({ revision }), 0, /^The followed rules are up to date$/m);
     });
 
+    it('keeps the description of a pull request that a person opened from its branch', async () => {
+      shop.repository.hasRequiredChecks = true;
+      shop.repository.jobsMayOpenPulls = false;
+      platform.push(formatSqlRule('Sixth'));
+      assertJob(await update(), 77);
+      shop.repository.jobsMayOpenPulls = true;
+      const pull = shop.repository.openPull({ branch: BRANCH, body: 'Opened by hand' });
+      assertJob(await update(), 0, /^Updated /m);
+      assert.match(pull.comments[0]?.body ?? '', /`Sixth`/);
+      assert.equal(pull.body, 'Opened by hand');
+    });
+
     it('updates a project in a subfolder on its own branch, and adds and removes generated files', async () => {
       shop.switchTo('main');
       platform.repository.isPublic = true;

@@ -50,7 +50,9 @@ export const expandValues = (values: object, prefix: string, context: Values): V
 /** Returns the steps of our action for the inputs that a workflow passes. */
 export function listActionSteps(given: Values, context: Values): ActionStep[] {
   for (const name of Object.keys(given)) assert.ok(name in ACTION.inputs, `the action has no input named ${name}`);
-  const defaults = Object.fromEntries(Object.entries(ACTION.inputs).map(([name, input]) => [name, input.default ?? '']));
+  const defaults = Object.fromEntries(
+    Object.entries(ACTION.inputs).map(([name, input]) => [name, input.default ?? '']),
+  );
   const inputs = expandValues({ ...defaults, ...given }, 'inputs.', context);
   return ACTION.runs.steps.map((step) => ({
     script: expand(step.run, inputs),
