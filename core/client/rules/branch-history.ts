@@ -1,10 +1,11 @@
 /** Reads what the rules about changes and commits need from Git. Paths are relative to the repository. */
-import { onHubError } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { normalizeNewlines } from '../../rules/decode';
 import type { BranchCommit } from '../../rules/evaluate-change';
 import { PLAIN_LOG } from '../project/git';
 import { readGit, splitNul, tryGit } from '../project/git-stream';
+import { isPartialClone } from './git-baselines';
 import { type FileSelection, listSelection, type SelectionOptions } from './project-changes';
 
 export interface LoggedCommit extends BranchCommit {
@@ -77,7 +78,14 @@ async function findDefaultBranch(repository: string): Promise<string | undefined
 
 /** Reads the commits since the baselines, except for the merge that a code host creates to test a pull request. */
 async function readCommitsSince(repository: string, baselines: readonly string[]): Promise<LoggedCommit[]> {
-  const commits = await readCommitLog(repository, ['HEAD', ...baselines.map((commit) => `^${commit}`)]);
+  const commits = await readCommitLog(repository, ['HEAD', ...baselines.map((commit) => `^${commit}`)]).catch(
+    onHubError(async (cause) => {
+      if (!(await isPartialClone(repository))) throw cause;
+      const advice = `To download them, run "git log --name-only HEAD --not ${baselines.join(' ')}".`;
+      const message = "This is a partial clone, and Git hasn't downloaded the file lists of this branch's commits.";
+      throw new HubError('config', message, { advice, cause });
+    }),
+  );
   const tip = commits.at(-1);
   const isTestMerge = tip?.isMerge === true && !commits.some(({ id }) => id === tip.parents[0]);
   return isTestMerge ? commits.slice(0, -1) : commits;
@@ -98,10 +106,10 @@ export function createBranchHistory(root: string, selection: FileSelection, opti
     const start = await findDefaultBranch(top);
     if (start === undefined) return undefined;
     // Work that was just committed on the default branch itself isn't merged yet, so start from before that work.
-    const branch = await listSelection(root, { base: start, baselines: options.baselines, staged }).catch(
-      onHubError(() => undefined),
-    );
-    return branch && { selection: branch, commits: await readCommitsSince(top, branch.baselines) };
+    const mergeBase = await tryGit(top, ['merge-base', start, ...baselines]);
+    if (mergeBase === undefined) return undefined;
+    const branch = await listSelection(root, { base: mergeBase, staged, baselines: [mergeBase] });
+    return { selection: branch, commits: await readCommitsSince(top, branch.baselines) };
   });
   return { readCommits, readBranch };
 }

@@ -916,7 +916,7 @@ export const mutants = [
     ['reads the working tree for --staged', 'diffAgainst', 'isStaged || !fs.existsSync', '!fs.existsSync'],
     ['ignores the index of a pre-commit hook', 'buildGitEnvironment', 'findHookIndex(repository, env)', 'undefined'],
     ['passes when Git fails', 'streamGit', 'reason !== undefined', 'false'],
-    ['passes with an invalid rule', 'buildCheckReport', '...rules.problems, ', ''],
+    ['passes with an invalid rule', 'checkRepository', '...rules.problems,', ''],
     ['lets a file name forge a workflow command', 'formatCheckAnnotations', '/[%\\n]/g', '/%/g'],
   ].map(([name, ...edit]) => ({
     name: `rules: check ${name}`,

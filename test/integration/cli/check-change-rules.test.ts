@@ -80,6 +80,22 @@ describe('ctx check with rules about changes and commits', () => {
     assert.match((await shallow.ctx(['check'])).stdout, /no merge base/);
   });
 
+  it('says how to download what a partial clone lacks, instead of giving only a notice', async () => {
+    const origin = createBranch(FROZEN);
+    git(origin, 'config', 'uploadpack.allowFilter', 'true');
+    for (const name of ['a', 'b']) commitFiles(origin, { [`src/${name}.ts`]: 'changed\n' });
+    const project = clone(origin, { words: ['--filter=tree:0'] });
+    git(project, 'remote', 'set-head', 'origin', 'main');
+    writeFiles(project, { 'db/1.sql': 'changed\n' });
+    for (const command of ['diff', 'log']) {
+      const { code, stderr } = await project.ctx(['check']);
+      const args = /run "git (.*?)"/.exec(stderr)?.[1]?.split(' ') ?? [];
+      assert.deepEqual([code, args[0]], [78, command]);
+      git({ ...project, env: { ...project.env, GIT_NO_LAZY_FETCH: undefined } }, ...args);
+    }
+    assert.deepEqual(await check(project), [1, 'violations frozen db/1.sql']);
+  });
+
   it('gives a notice for a missing change until the branch is checked, and counts earlier commits', async () => {
     const project = createBranch(NOTE);
     writeFiles(project, { 'src/a.ts': 'changed\n' });
