@@ -12,15 +12,8 @@ import { close } from './summary.mjs';
 import { ensureChrome } from './vscode-server.mjs';
 
 const env = { CTX_TEST_SCALE: 'full', ...reliabilityEnv };
-const tests = (name, ...folders) => ({
-  name,
-  run: () =>
-    mocha(
-      name,
-      folders.map((folder) => `${folder}/**/*.test.js`),
-      env,
-    ),
-});
+const patternsOf = (...folders) => folders.map((folder) => `${folder}/**/*.test.js`);
+const tests = (name, ...folders) => ({ name, run: () => mocha(name, patternsOf(...folders), env) });
 const node = (name, ...args) => ({ name, run: () => counted(name, process.execPath, args, reliabilityEnv) });
 
 /** Each stage lists its slowest parts first. As in plan.mjs, tests that have deadlines never run beside VS Code. */
@@ -33,7 +26,8 @@ const STAGES = [
       node('seeds', 'test/fault-injection/simulation/run.mjs', '--seeds', '50000'),
       tests('disks', 'fault-injection/real-disks'),
       tests('floods', 'fault-injection/floods'),
-      tests('promises', 'unit', 'fault-injection/failure-modes', 'integration/cli', 'integration/agents', 'security'),
+      tests('promises', 'unit', 'fault-injection/failure-modes', 'integration/cli', 'integration/agents'),
+      { name: 'hubs', run: () => mocha('hubs', patternsOf('integration/cluster', 'integration/hub', 'compat')) },
       node('windows', 'scripts/windows.mjs'),
       node('macos', 'scripts/macos.mjs'),
       node('canaries', 'test/fault-injection/mutants/canaries.mjs'),
@@ -56,6 +50,8 @@ const STAGES = [
       tests('clusters', 'fault-injection/real-clusters'),
       tests('postgres', 'integration/postgres'),
       { name: 'real-forge', run: () => testRealForge('real-forge', ['*'], env) },
+      tests('packaging', 'packaging'),
+      tests('security', 'security'),
       node('mutants', 'test/fault-injection/mutants/run.mjs'),
       node('soak', 'scripts/soak.mjs', '--minutes', '30'),
     ],

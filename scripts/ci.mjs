@@ -28,7 +28,7 @@ function lintWorkflows() {
 checkNode();
 const debianPackages = startInBackground(install('debian'));
 await ensureTools();
-const results = await runStage({ name: 'checks', jobs: [...CHECKS, build] });
+const results = await runStage({ name: 'checks', jobs: [...CHECKS, build], bail: true });
 for (const file of listUnscheduledTests()) results.push(failure(`No suite runs ${file}. Add it to scripts/plan.mjs.`));
 if (total(results).failed === 0) results.push(await lintWorkflows());
 results.push(await debianPackages);

@@ -24,9 +24,20 @@ export const STORIES = [
 
 /** Test files and folders that only the campaign runs, because a change rarely breaks them and they are expensive. */
 const CAMPAIGN_ONLY = [
+  'fault-injection/floods/',
   'fault-injection/real-clusters/',
   'fault-injection/real-disks/',
+  // Rare faults of a cluster. The Raft simulation covers the same logic in `.ci/run`.
+  ...['behind-proxies', 'bootstrap', 'clients-during-failover', 'discarded-entries', 'lost-voter', 'max-nodes'].map(
+    (name) => `integration/cluster/${name}.test`,
+  ),
+  'integration/postgres/failover.test',
+  // Tests that `.ci/run` already runs on another kind of hub or in another browser.
+  'integration/cluster/restore-access.test',
+  ...['failure-modes', 'permissions', 'restore-access'].map((name) => `integration/postgres/${name}.test`),
   'integration/web/firefox.test',
+  // A benchmark.
+  'security/tls-cost.test',
   'real-forge/gitea.test',
   'real-forge/gitlab.test',
 ];
@@ -105,7 +116,7 @@ const quickSuites = [
  * have deadlines never run beside them. Each list starts with its longest jobs, so that the stage ends evenly.
  */
 const stages = (processJobs, applicationJobs) => [
-  { name: 'processes', jobs: processJobs, minJobs: CORES + 1, maxJobs: 4 * CORES },
+  { name: 'processes', jobs: processJobs, minJobs: CORES + 1, maxJobs: 3 * CORES },
   { name: 'editors, browsers and agents', jobs: applicationJobs, minJobs: CORES, maxJobs: CORES + 1 },
 ];
 
@@ -122,8 +133,6 @@ export const CHECKS = [npmScript('lint', 'lint'), npmScript('types', 'types'), n
 export const CI = stages(
   [
     ...folder('packaging/install', 2),
-    ...folder('packaging/release'),
-    ...folder('fault-injection/floods'),
     ...folder('integration/cluster', 3),
     ...folder('integration/postgres', 4),
     ...folder('compat', 3),
@@ -134,6 +143,8 @@ export const CI = stages(
       'integration/agents',
       'integration/hub',
     ].flatMap((dir) => folder(dir)),
+    // The release test needs the VS Code server, which has been installed by now.
+    ...folder('packaging/release'),
     ...quickSuites,
   ],
   [

@@ -52,8 +52,8 @@ async function runJob({ name, run }, isAlone) {
 /** Starts a job that overlaps with stages. @returns its result, once it has finished */
 export const startInBackground = (job) => runJob(job, false);
 
-function sumBySuite(jobs, results) {
-  return [...new Set(jobs.map(({ name }) => name))].map((name) => {
+function sumBySuite(results) {
+  return [...new Set(results.map(({ name }) => name))].map((name) => {
     const own = results.filter((result) => result.name === name);
     const sum = (key) => own.reduce((seconds, result) => seconds + result[key], 0);
     return { name, ...total(own), seconds: sum('seconds'), cpuSeconds: sum('cpuSeconds') };
@@ -64,9 +64,10 @@ function sumBySuite(jobs, results) {
  * Runs a stage's jobs, starting them in order. At least `minJobs` run at a time. Tests spend much of their time waiting
  * for processes, so up to `maxJobs` run while the CPU has room. A fixed number would either leave cores idle, or
  * overload them and cause timeouts.
+ * @param bail whether to start no more jobs once one has failed
  * @returns each suite's name, counts and times
  */
-export async function runStage({ name, jobs, minJobs = CORES, maxJobs = minJobs }) {
+export async function runStage({ name, jobs, minJobs = CORES, maxJobs = minJobs, bail = false }) {
   if (jobs.length === 0) return [];
   console.log(`\n##### ${name}: ${[...new Set(jobs.map((job) => job.name))].join(', ')}`);
   const [startedAt, cpuAtStart] = [performance.now(), readCpuTimes()];
@@ -77,6 +78,7 @@ export async function runStage({ name, jobs, minJobs = CORES, maxJobs = minJobs 
     const job = runJob(queue.shift(), maxJobs === 1 || jobs.length === 1).then((result) => {
       results.push(result);
       running.delete(job);
+      if (bail && result.failed > 0) queue.length = 0;
     });
     running.add(job);
   };
@@ -95,7 +97,7 @@ export async function runStage({ name, jobs, minJobs = CORES, maxJobs = minJobs 
   clearInterval(sampler);
   const seconds = (performance.now() - startedAt) / 1_000;
   stageResults.push({ name, seconds, cpuSeconds: readCpuTimes().busy - cpuAtStart.busy });
-  return sumBySuite(jobs, results);
+  return sumBySuite(results);
 }
 
 /** Runs stages one after another. */
