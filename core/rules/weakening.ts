@@ -111,9 +111,11 @@ function compareSettings(before: Rule, after: Rule, paths: readonly string[]): [
   const lost = listLostChecks(before, after);
   if (lost.length > 0) {
     const verb = after.checks.some(({ kind }) => kind === lost[0]?.kind)
-      ? 'Changes a check of'
+      ? 'Replaces a check of'
       : 'Removes a check from';
-    found.push(['changed', `${verb} ${id}. It was: ${quote(lost.map(({ description }) => description).join('; '))}`]);
+    // A source may have retracted the old version because it contains a secret, so only a local rule is quoted.
+    const details = lost.map(({ kind, description }) => (before.source === undefined ? description : kind));
+    found.push(['changed', `${verb} ${id} (${quote([...new Set(details)].join('; '))})`]);
   }
   return found;
 }

@@ -5,8 +5,11 @@ import { pluralize } from '../../../core/base/units';
 import { formatHostList, quoteForHost } from '../../../core/ci/host-markdown';
 import { describeCommit } from '../../../core/rules/commit-check';
 import { MAX_RULES } from '../../../core/rules/limits';
+import { findProject, projectPaths } from '../../../core/client/project/project-directory';
+import { findCommittedProject } from '../../../core/client/rules/committed-project';
+import { userHome } from '../../../core/machine/files/platform';
 import { syncStickyComment } from '../../ci/sticky-comment';
-import type { CommandContext } from '../command-context';
+import { type CommandContext, requireCurrentProject } from '../command-context';
 import {
   type CheckReport,
   countCheckFindings,
@@ -102,8 +105,11 @@ async function checkPullRequest(options: CheckJobOptions, job: CiJob): Promise<v
     throw new HubError('config', "The checkout doesn't contain the pull request's commits.", { advice });
   }
 
+  const isOnDisk = fs.existsSync(paths.contextDir);
+  if (!isOnDisk && (await findCommittedProject(paths.root, base)) === undefined) requireCurrentProject(job);
+
   // Sync first, so that the check can warn about retracted rules.
-  const related = target?.number === undefined ? '' : await findRelatedEntries(job, base);
+  const related = target?.number === undefined || !isOnDisk ? '' : await findRelatedEntries(job, base);
   const report = await buildCheckReport(paths.root, { base, paths: [] }, io);
   job.exit.code = getCheckExitCode(report, options);
   const rebase = createPathRebaser(paths.root, checkout.root);
@@ -125,5 +131,9 @@ async function checkPullRequest(options: CheckJobOptions, job: CiJob): Promise<v
   if (target?.number !== undefined && options.comment) await postComment(job, target.number, markdown);
 }
 
-export const runCheckJob = (options: CheckJobOptions, context: CommandContext): Promise<void> =>
-  runCiJob(context, TOKEN_VARIABLE, (job) => checkPullRequest(options, job));
+export function runCheckJob(options: CheckJobOptions, context: CommandContext): Promise<void> {
+  const { cwd, env } = context.io;
+  // The pull request may have deleted `.context`, which shows only once the target branch is fetched.
+  const project = findProject(cwd, userHome(env)) ?? projectPaths(cwd);
+  return runCiJob(context, TOKEN_VARIABLE, (job) => checkPullRequest(options, job), project);
+}

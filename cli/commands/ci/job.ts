@@ -43,9 +43,10 @@ export async function runCiJob(
   context: CommandContext,
   gitLabTokenVariable: string,
   work: (job: CiJob) => Promise<void>,
+  project?: ProjectPaths,
 ): Promise<void> {
   const host = detectCodeHost(context.io, gitLabTokenVariable);
-  const paths = requireCurrentProject(context);
+  const paths = project ?? requireCurrentProject(context);
   const repository = findRepositoryRoot(paths.root);
   if (repository === undefined) throw new HubError('config', 'This job requires a Git checkout of the repository.');
   const folder = toRelativePath(repository, paths.root);

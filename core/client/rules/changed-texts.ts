@@ -6,6 +6,7 @@ import { hasBinaryExtension, isLfsPointer, readLfsHash } from '../../rules/lfs';
 import { MAX_CHECKED_FILE_BYTES } from '../../rules/limits';
 import type { RuleSeverity } from '../../rules/model';
 import { looksBinary } from '../../rules/source-text';
+import { getLanguageName } from '../../syntax/lexer';
 import { decodeCheckedContent, isGeneratedFile } from './checked-files';
 import { type AttributesByPath, type FileAttributes, readAttributes, readCommittedAttributes } from './git-attributes';
 import { type ChangedFile, type FileContent, readGitBlobs } from './git-changes';
@@ -69,8 +70,8 @@ function decodeChange(root: string, blob: StoredVersion, stored: readonly Stored
   if (current === undefined) {
     const wasText = ({ content: old }: StoredVersion): boolean =>
       old !== undefined && old.size > 0 && !looksBinary(old.bytes) && !isLfsPointer(old.bytes.toString('latin1'));
-    const isSuspicious = !hasBinaryExtension(file) && stored.some(wasText);
-    return isSuspicious ? warn('The file was text before this change, and now looks binary.') : NOTHING;
+    const shouldBeText = getLanguageName(file) !== undefined || (!hasBinaryExtension(file) && stored.some(wasText));
+    return shouldBeText ? warn('The file looks binary. Save it as text, or exclude it from the rules.') : NOTHING;
   }
   if (isGeneratedFile(file, current.text)) return NOTHING;
   if (filter === 'lfs' && isLfsPointer(current.text)) return describeLfsPointer(root, file);

@@ -10,6 +10,7 @@ import { describeSourceSettings, getFollowedFile } from '../../rules/followed-fi
 import { FOLLOWED_RULES_DIR, type Rule } from '../../rules/model';
 import { createSuccessorLookup, findWeakenings, type Weakening } from '../../rules/weakening';
 import { checkProject, type ProjectCheck, type ProjectCheckOptions } from './check-project';
+import { resolveInstructionFile } from './checked-files';
 import { areRulesCommitted, type CommittedRules, listRuleFolders, loadCommittedRules } from './committed-rules';
 import { findFollowedFileEdits } from './followed-file-edits';
 import { explainPartialClone } from './git-baselines';
@@ -113,7 +114,9 @@ async function findUpdates(
   weakened: readonly WeakenedRule[],
   confirmUpdate: NonNullable<ChangeCheckOptions['confirmUpdate']>,
 ): Promise<Weakening[]> {
-  const isUpdateFile = (file: string): boolean => file.startsWith(`${FOLLOWED_RULES_DIR}/`) || isInstructionFile(file);
+  const linkedInstructions = resolveInstructionFile(root);
+  const isUpdateFile = (file: string): boolean =>
+    file.startsWith(`${FOLLOWED_RULES_DIR}/`) || isInstructionFile(file) || file === linkedInstructions;
   if (!files.every(({ path }) => isUpdateFile(path)) || weakened.some((item) => countHidden(item) > 0)) return [];
   const previousSettings = new Set(before.config.sources.map(describeSourceSettings));
   const confirmed: Weakening[] = [];

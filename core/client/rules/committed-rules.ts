@@ -49,8 +49,12 @@ export const listRulePaths = (rules: Pick<ProjectRules, 'config'>): string[] => 
 function isSameOnDisk(repository: string, { path: file, blob, isLink }: TreeEntry): boolean {
   const content = isLink ? undefined : readWorkingTreeFile(repository, file, MAX_FOLLOWED_FILE_BYTES);
   if (content === undefined) return false;
-  const hash = createHash(blob.length === SHA1_LENGTH ? 'sha1' : 'sha256');
-  return hash.update(`blob ${content.size}\0`).update(content.bytes).digest('hex') === blob;
+  const algorithm = blob.length === SHA1_LENGTH ? 'sha1' : 'sha256';
+  const isBlob = (text: string): boolean =>
+    createHash(algorithm).update(`blob ${text.length}\0${text}`, 'latin1').digest('hex') === blob;
+  const text = content.bytes.toString('latin1');
+  // Git may have converted the line endings on checkout.
+  return isBlob(text) || isBlob(text.replaceAll('\r\n', '\n'));
 }
 
 /**

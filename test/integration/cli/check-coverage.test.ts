@@ -53,16 +53,17 @@ async function assertInEveryMode(project: CliProject, expected: readonly string[
 describe('ctx check, coverage of changed files', () => {
   after(removeTempDirs);
 
-  it('checks text with NUL bytes, names text that became binary, and is quiet about binaries', async () => {
-    const project = createRepository({ 'a.sql': OLD, 'b.sql': `\0${OLD}`, 'c.sql': 'text\n', 'd.dat': BINARY });
+  it('checks text with NUL bytes, names binary content where text belongs, and is quiet about binaries', async () => {
+    const project = createRepository({ 'a.sql': OLD, 'b.sql': `\0${OLD}`, 'c.txt': 'text\n', 'd.dat': BINARY });
     writeFiles(project, {
       'a.sql': `${OLD}bad\n-- \0\n`,
       'b.sql': `\0${OLD}fine\n`,
-      'c.sql': BINARY,
+      'c.txt': BINARY,
       'd.dat': Buffer.concat([BINARY, latin1('\nbad\n')]),
       'e.sql': '\0\nbad\n',
+      'f.sql': '\0\u0001\u0002\nbad\n',
     });
-    await assertInEveryMode(project, ['a.sql:7', 'e.sql:2', 'warning c.sql']);
+    await assertInEveryMode(project, ['a.sql:7', 'e.sql:2', 'warning c.txt', 'warning f.sql']);
   });
 
   it('compares text across encodings and line endings', async () => {

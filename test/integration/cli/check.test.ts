@@ -84,13 +84,12 @@ describe('ctx check', () => {
     assert.deepEqual(await listViolations(project, '--staged', 'gone.sql'), []);
   });
 
-  it('handles line endings, UTF-16, and binary, ignored and linked files', async () => {
+  it('handles line endings, UTF-16, and ignored and linked files', async () => {
     const project = createRepository({ '.gitignore': 'ignored.sql\n', '.gitattributes': 'plain.sql -diff\n' });
     writeFiles(project, {
       'db/old.sql': `${OLD}bad\n`.replaceAll('\n', '\r\n'),
       'utf16.sql': Buffer.from('\uFEFFa\r\nbad\r\n', 'utf16le'),
       'plain.sql': `${'long line\n'.repeat(20_000)}bad\n`,
-      'binary.sql': '\0\u0001\u0002\nbad\n',
       'ignored.sql': 'bad\n',
     });
     if (!isWindows) fs.symlinkSync('ignored.sql', path.join(project.dir, 'link.sql'));

@@ -112,6 +112,15 @@ describe('the check job', function () {
       );
     });
 
+    it('comments on a pull request that deletes .context', async () => {
+      shop.switchTo('no-context', 'main');
+      fs.rmSync(path.join(shop.dir, '.context'), { recursive: true });
+      shop.push(VIOLATION);
+      const pull = shop.repository.openPull({ branch: 'no-context' });
+      assertJob(await check(pull), 0);
+      assert.match(pull.comments[0]?.body ?? '', /Removes timestamptz`\n.*orders\.sql:1`: `Hidden error/);
+    });
+
     it("doesn't pass by checking the base branch instead of the pull request", async () => {
       assertJob(
         await check(openPull('target', VIOLATION), { revision: 'main' }),
