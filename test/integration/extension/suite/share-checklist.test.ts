@@ -9,6 +9,7 @@ import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { parseContext } from '../../../../core/markdown/parse';
 import { logOf } from '../../../support/projects';
 import { until } from '../../../support/processes';
+import { story } from '../../../support/story';
 import { hubDataDir } from '../support/hub';
 import { closeOpened, connectBoth, extensionApi, homeDir, isLive, openProject, project, run, show } from './host';
 
@@ -31,7 +32,7 @@ async function runAndAnswer(answer: string, command: string, ...args: unknown[])
   await running;
 }
 
-describe('capturing and sharing entries', () => {
+story('capturing and sharing entries', () => {
   let paths: ProjectPaths;
 
   /** Waits until "Not shared yet" has exactly these rows for the project, given as `state: title`. */

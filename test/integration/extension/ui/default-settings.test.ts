@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { Locator } from 'playwright-core';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { until } from '../../../support/processes';
+import { story } from '../../../support/story';
 import { Driver } from '../support/driver';
 import { hubDataDir } from '../support/hub';
 import { shareAs } from '../support/team-hub';
@@ -19,7 +20,7 @@ interface Manifest {
 const MAX_CLICKS = 6;
 const SIDE_BAR_PX = 220;
 
-describe('a default VS Code profile', function () {
+story('a default VS Code profile', function () {
   this.timeout(300_000);
   let bench: Workbench;
   let hub: HubProcess;

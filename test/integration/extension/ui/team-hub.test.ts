@@ -13,6 +13,7 @@ import { invited } from '../../../support/people';
 import { watchArguments } from '../support/argument-watch';
 import { Driver, isIn } from '../support/driver';
 import { filesWith } from '../../../support/files-with';
+import { story } from '../../../support/story';
 import { makeProject } from '../support/fixture';
 import { freePort, hubDataDir } from '../support/hub';
 import { startTeamHub, type TeamHub } from '../support/team-hub';
@@ -21,10 +22,8 @@ import { openWorkbench, type Workbench } from '../support/workbench';
 
 const STEP_DEADLINE_MS = 300_000;
 
-describe('a team hub', function () {
+story('a team hub', function () {
   this.timeout(STEP_DEADLINE_MS);
-  // Each step depends on the previous one.
-  this.bail(true);
 
   let team: TeamHub;
   let bench: Workbench;

@@ -8,6 +8,7 @@ import path from 'node:path';
 import { isProcessAlive } from '../../../../core/machine/files/platform';
 import { ctx, until, userEnv } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
+import { story } from '../../../support/story';
 import { Driver, isIn } from '../support/driver';
 import { makeProject } from '../support/fixture';
 import { freePort, killHub, readHub } from '../support/hub';
@@ -16,10 +17,8 @@ import { openWorkbench, type Workbench } from '../support/workbench';
 
 const STEP_DEADLINE_MS = 300_000;
 
-describe('two windows', function () {
+story('two windows', function () {
   this.timeout(STEP_DEADLINE_MS);
-  // Each step depends on the previous one.
-  this.bail(true);
 
   let bench: Workbench;
   let alpha: Driver;
