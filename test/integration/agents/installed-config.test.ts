@@ -96,6 +96,7 @@ describe('the configuration written by ctx agent --install', () => {
   it("triggers a warning with a working fix if ctx is on the terminal's PATH but not in Codex's login shell", async () => {
     const PATH = folderOf({ ctx: CTX, node: process.execPath });
     const bin = path.join(project.env['HOME'] ?? '', '.local/bin');
+    fs.mkdirSync(bin, { recursive: true });
     const { stderr } = succeeded(await ctx(PATH, ['agent', '--install'], bin));
     const [, cure = ''] = /Codex runs hooks in a login shell, .*not on its PATH\. Run: (.*)$/m.exec(stderr) ?? [];
     assert.notEqual(cure, '', stderr);
