@@ -307,7 +307,7 @@ export function addTo(program: Command, context: CommandContext): void {
     .action(async (named: readonly string[], flags: Flags) => {
       await importFrom(named, flags, context);
       if (flags.changed === true || (flags.json === true && named.length > 0)) return;
-      const { printGuidelineAdvice } = await import('./rules/guideline-advice');
+      const { printGuidelineAdvice } = await import('../import/guideline-advice');
       await printGuidelineAdvice(requireCurrentProject(context).root, context.io);
     });
 }

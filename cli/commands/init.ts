@@ -68,7 +68,7 @@ async function init(folder: string | undefined, flags: Flags, { io, exit, run }:
   const advice = flags.oneFilePerEntry === true ? ONE_FILE_NOTE : await suggestOneFilePerEntry(paths);
   if (flags.json !== true && advice !== undefined) io.stderr(`${advice}\n`);
   await warnIfIgnored(paths, Object.values(paths.files), io);
-  if (flags.json !== true) await (await import('./rules/guideline-advice')).printGuidelineAdvice(paths.root, io);
+  if (flags.json !== true) await (await import('../import/guideline-advice')).printGuidelineAdvice(paths.root, io);
   const stdout = flags.json === true ? io.stderr : io.stdout;
   if (flags.share !== true) return;
   // Such a token can't register again, so connecting would move the project to a new local hub.

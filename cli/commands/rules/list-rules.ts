@@ -19,7 +19,7 @@ import { defuseLogCommands } from '../../common/log-commands';
 import { formatJsonOutput, type JsonFlag, sanitizeBlock, sanitizeLine } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { formatRuleProblem } from './check-report';
-import { listGuidelineAdvice } from './guideline-advice';
+import { listGuidelineAdvice } from '../../import/guideline-advice';
 import { createPathRebaser, expandFolders, findOtherProjects, toWorkspacePath } from './project-paths';
 import { loadRulesWithWarnings } from '../../../core/client/follow/load-with-warnings';
 

@@ -1,10 +1,10 @@
 /** Leads from a project's written guidelines to rules. `ctx init`, `ctx import` and `ctx rules` print this advice. */
-import type { ProgramIo } from '../../../core/base/program-io';
-import { pluralize } from '../../../core/base/units';
-import { loadProjectRules } from '../../../core/client/rules/load-rules';
-import { hasChecks, RULES_CONFIG_FILE } from '../../../core/rules/model';
-import { sanitizeLine } from '../../common/output';
-import { findGuidelineSources } from '../../import/guideline-sources';
+import type { ProgramIo } from '../../core/base/program-io';
+import { pluralize } from '../../core/base/units';
+import { loadProjectRules } from '../../core/client/rules/load-rules';
+import { hasChecks, RULES_CONFIG_FILE } from '../../core/rules/model';
+import { sanitizeLine } from '../common/output';
+import { findGuidelineSources } from './guideline-sources';
 
 const MAX_NAMED = 3;
 
