@@ -80,7 +80,7 @@ function listSamplePaths(globs: readonly string[]): string[] {
   return expandBraces(globs).flatMap((glob) => {
     const pattern = glob.replace(/^\.?\//, '').replace(/\/$/, '/**');
     const path = pattern
-      .replaceAll(/\\(.)|\[(.)[^\]]*\]|\?/g, (_, escaped?: string, first?: string) => escaped ?? first ?? 'x')
+      .replaceAll(/\\(.)|\[([^[\]])[^[\]]*\]|\?/g, (_, escaped?: string, first?: string) => escaped ?? first ?? 'x')
       .replaceAll(/(?<!\*)\*(?!\*)/g, 'x');
     const shallow = path.replaceAll('**/', '').replaceAll('**', 'x');
     return [shallow, `${shallow}/x`, `x/${shallow}`, path.replaceAll('**', 'x/x')];

@@ -6,7 +6,7 @@ import type { Weakening } from '../../rules/weakening';
 import type { CommittedRules } from './committed-rules';
 import { readWorkingTreeFile } from './working-tree';
 
-const readOrigin = (text: string): string | undefined => /^source: .*\s+version: .*/m.exec(text)?.[0];
+const readOrigin = (text: string): string | undefined => /^source: .*\r?\nversion: .*/m.exec(text)?.[0];
 /** Formatters and Git's line ending conversion may change whitespace. */
 const withoutSpace = (text = ''): string => text.replaceAll(/\s+/g, '');
 
