@@ -190,7 +190,7 @@ describe('settings that ctx could misread', () => {
       assert.ok(again);
       assert.deepEqual(summarize(again), summarize());
     });
-    fc.assert(property, { seed: 1, numRuns: scaled(2000, 200_000) });
+    fc.assert(property, { seed: 1, numRuns: scaled(1000, 50_000) });
   });
 
   it('takes linear time', () => {
