@@ -144,7 +144,7 @@ function resolveScope(
   if (written.length === 0 && !(alwaysApply ?? !isOnDemandByDefault(file))) return { scope: 'on-demand', globs: [] };
   const matchesAll =
     written.some((glob) => MATCH_ALL_GLOBS.includes(glob)) && !written.some((glob) => glob.startsWith('!'));
-  const globs = [...(alwaysApply === true || matchesAll ? [] : written), ...excluded];
+  const globs = [...new Set([...(alwaysApply === true || matchesAll ? [] : written), ...excluded])];
   const folder = hasFolderScope ? getOwningFolder(file) : undefined;
   if (folder === undefined) return { scope: globs.length === 0 ? 'always' : 'globs', globs };
   const included = globs.some((glob) => !glob.startsWith('!')) ? [] : ['./**'];
@@ -229,7 +229,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const excluded = findAll(...EXCLUDE_KEYS)
     .flatMap(readGlobs)
     .map((glob) => `!${glob.replace(/^!/, '')}`);
-  const { scope, globs } = resolveScope(location, [...new Set(written)], excluded, read('alwaysApply', readBoolean));
+  const { scope, globs } = resolveScope(location, written, excluded, read('alwaysApply', readBoolean));
   const patternWarnings: string[] = [];
   const compiler: CheckCompiler = {
     compilePattern: (...args) => {
