@@ -909,6 +909,8 @@ export const mutants = [
     ['applies an on-demand rule everywhere', 'resolveScope', '!isOnDemandByDefault(file)', 'true'],
     ['ignores excluding globs', 'compileGlobs', '!isExcluded(path)', 'true'],
     ['compiles huge repetitions', 'estimateSize', 'lastSize * (count - 1)', '0'],
+    ['lets a skipped match hide a later one', 'findUnskippedMatch', 'span.end - offset', 'text.length'],
+    ['lets a change mark its own file as generated', 'isGeneratedCode', '[text, ...previous]', '[text]'],
     ['confuses combined patterns', 'createPatternFilter', 'simple[index]', 'simple[index + 1]'],
   ].map(([name, ...edit]) => ({ name: `rules: ${name}`, tests: ['test/unit/core/rules'], edits: [edit] })),
   ...[
