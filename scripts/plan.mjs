@@ -102,8 +102,8 @@ const unitFiles = filesOf('unit');
 const synchronousUnitTests = inBatches('unit', unitFiles.filter(isSynchronous), 30);
 
 const quickSuites = [
+  ...folder('integration/conformance', 2),
   ...inBatches('stories', STORIES, 2),
-  ...folder('integration/conformance', 3),
   ...inBatches(
     'unit',
     unitFiles.filter((file) => !isSynchronous(file)),

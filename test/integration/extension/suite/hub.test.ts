@@ -59,8 +59,9 @@ describe('local hub', () => {
   it('leaves no token in settings, state or logs', async () => {
     const token = fs.readFileSync(path.join(hubDataDir(homeDir()), 'admin.token'), 'utf8').trim();
     const home = path.dirname(homeDir());
+    const isDesktop = vscode.env.uiKind === vscode.UIKind.Desktop;
     // Desktop VS Code has no server folder, and locks the browser profile that it keeps next to its settings and logs.
-    const names = vscode.env.uiKind === vscode.UIKind.Desktop ? ['user/User', 'user/logs'] : ['user', 'server'];
+    const names = isDesktop ? ['user/User', 'user/logs'] : ['user', 'server'];
     const places = names.map((name) => path.join(home, name));
     const findFiles = (pattern: RegExp): string[] =>
       places
@@ -68,8 +69,9 @@ describe('local hub', () => {
         .filter((file) => !file.endsWith('.vsix') && pattern.test(fs.readFileSync(file, 'latin1')));
     const tokenPattern = /ctx_(adm|cli|ctl)_[0-9a-f]{16}_/;
     assert.match(token, tokenPattern);
-    // The search must reach the extension's log and the settings, or finding no token would prove nothing.
-    await until('the search finds the log', () => findFiles(/the local hub is running on /).length > 0);
+    // The search must reach the extension's log and the settings, or finding no token would prove nothing. Only desktop
+    // VS Code writes log files: the server from npm is installed without its native logger.
+    if (isDesktop) await until('the search finds the log', () => findFiles(/the local hub is running on /).length > 0);
     assert.notDeepEqual(findFiles(/"ctxHub\.localHub\.port"/), []);
     assert.deepEqual(findFiles(tokenPattern), []);
   });
