@@ -26,6 +26,8 @@ const CANCELED = 'pull_cancel_scheduled_merge';
 
 const PERMISSION_ADVICE =
   'Give the token write access to the repository and its issues. Pull requests from forks get a read-only token.';
+const CREATE_ADVICE =
+  "The job's own token can't open pull requests in a private repository. Set CTX_UPDATE_TOKEN to a bot account's token.";
 
 export function createGiteaHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal'>): CodeHost {
   const run = readActionsRun(env);
@@ -63,8 +65,10 @@ export function createGiteaHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal
 
   const disableAutoMerge = (number: number): Promise<void> => api.call('DELETE', `/pulls/${number}/merge`);
 
+  const common = createActionsHost(run, api, () => readRestLogin(api, run));
+
   return {
-    ...createActionsHost(run, api, () => readRestLogin(api, run)),
+    ...common,
     name: 'Gitea',
     hasAnnotations: false,
 
@@ -74,6 +78,12 @@ export function createGiteaHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal
       const closed = await findPull('closed', branch, base, MAX_CLOSED_PULLS);
       return closed && fromRestPull(closed);
     },
+    createPullRequest: (head, base, text) =>
+      common.createPullRequest(head, base, text).catch(
+        onHubError((cause) => {
+          throw new HubError('forbidden', cause.fact, { cause, advice: CREATE_ADVICE });
+        }, 'forbidden'),
+      ),
 
     async enableAutoMerge(number, commit) {
       const repository = await api.request('GET', '', z.object({ default_merge_style: z.string().default('merge') }));

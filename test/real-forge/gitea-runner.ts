@@ -33,7 +33,7 @@ interface Task {
   };
 }
 
-export interface FinishedJob extends JobResult {
+interface FinishedJob extends JobResult {
   readonly repository: string;
   readonly job: string;
   readonly event: string;

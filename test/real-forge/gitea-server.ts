@@ -21,7 +21,7 @@ export interface GiteaPull {
 }
 
 const NOBODY = { uid: 65_534, gid: 65_534 };
-export const GITEA_WAIT_MS = 120_000;
+const GITEA_WAIT_MS = 120_000;
 
 /** Turns off everything that contacts another server: the update check, avatars, mirrors, webhooks and OpenID. */
 const formatSettings = (dir: string, port: number): string => `

@@ -7,7 +7,7 @@ import { projectAt } from '../support/projects';
 import { unpackReleasedProgram } from '../support/released';
 import { story } from '../support/story';
 import { ForgeRepository, publishRelease, RELEASE_TAG } from './forge-repository';
-import { type FinishedJob, GiteaRunner } from './gitea-runner';
+import { GiteaRunner } from './gitea-runner';
 import { type GiteaPull, GiteaServer } from './gitea-server';
 import { FORGE_HINT, hasForgePrograms } from './programs';
 
@@ -64,7 +64,7 @@ describe(`the jobs on Gitea${FORGE_HINT}`, function () {
     assert.deepEqual(await gitea.readComments('legacy', number), [lookalike]);
   });
 
-  story("updates with the job's own token", () => {
+  story('the update job', () => {
     let platform: ForgeRepository;
     let shop: ForgeRepository;
     const unrelated: GiteaPull[] = [];
@@ -75,13 +75,12 @@ describe(`the jobs on Gitea${FORGE_HINT}`, function () {
       assertJob(await runner.waitForJob('platform', 'share'), 0);
     }
 
-    async function update(pattern: RegExp): Promise<FinishedJob> {
+    async function update(pattern: RegExp, code = 0): Promise<void> {
       await gitea.api('operator', 'POST /repos/acme/shop/actions/workflows/ctx.yml/dispatches', { ref: 'main' });
       const job = await runner.waitForJob('shop', 'update');
-      assertJob(job, 0, pattern);
+      assertJob(job, code, pattern);
       assert.doesNotMatch(job.log, /Couldn't/);
       number = Number(/pulls\/(\d+)/.exec(job.log)?.[1]);
-      return job;
     }
 
     async function isMergeScheduled(): Promise<boolean> {
@@ -128,8 +127,13 @@ describe(`the jobs on Gitea${FORGE_HINT}`, function () {
       await update(/^The followed rules are up to date$/m);
     });
 
-    it('schedules the merge, and finds its pull request behind a page of newer ones', async () => {
+    it("asks for an access token, because the job's own token can't open a pull request", async () => {
       await changeRule('Second');
+      await update(/Set CTX_UPDATE_TOKEN/, 77);
+      await saveSecret('shop', 'CTX_UPDATE_TOKEN', gitea.tokens.bot);
+    });
+
+    it('schedules the merge, and finds its pull request behind a page of newer ones', async () => {
       await update(/^Opened /m);
       assert.equal(await isMergeScheduled(), true);
       for (const name of ['a', 'b', 'c']) unrelated.push(await gitea.openPull('shop', name));

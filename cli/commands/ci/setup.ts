@@ -50,6 +50,15 @@ const GITLAB_PIPELINE = '.gitlab-ci.yml';
 /** Gitea and Forgejo read only the first of these folders that exists, so adding one could turn off other workflows. */
 const GITEA_WORKFLOW_FOLDERS = ['.forgejo/workflows', '.gitea/workflows', '.github/workflows'];
 
+const HOST_TOKENS: Readonly<Record<HostKind, readonly string[]>> = {
+  github: ['CTX_UPDATE_TOKEN: optional, so that your workflows start on update pull requests'],
+  gitea: ['CTX_UPDATE_TOKEN: an access token for update pull requests'],
+  gitlab: [
+    'CTX_COMMENT_TOKEN: an access token for comments',
+    'CTX_UPDATE_TOKEN: an access token for update merge requests',
+  ],
+};
+
 const tryGit = (repository: string, args: readonly string[]): Promise<string | undefined> =>
   queryGit(repository, args).then(
     (output) => output.trim(),
@@ -137,12 +146,7 @@ function listNextSteps(host: HostKind, root: string, { origin, shares, shareSecr
     ...(shares ? [`${shareSecret}: a repository token from your hub`] : []),
     ...(sources.some(({ git }) => git === undefined) ? ['CTX_JOIN: a read-only token from your hub'] : []),
     ...(sources.some(({ git }) => git !== undefined) ? ['CTX_SOURCE_TOKEN: only for a private Git source'] : []),
-    ...(host !== 'gitlab'
-      ? ['CTX_UPDATE_TOKEN: optional, so that your workflows start on update pull requests']
-      : [
-          'CTX_COMMENT_TOKEN: an access token for comments',
-          'CTX_UPDATE_TOKEN: an access token for update merge requests',
-        ]),
+    ...HOST_TOKENS[host],
   ];
   return [
     `Next, commit the changes and set these ${host === 'gitlab' ? 'CI/CD variables' : 'secrets'}:`,
