@@ -914,8 +914,31 @@ export const mutants = [
     ['confuses combined patterns', 'createPatternFilter', 'simple[index]', 'simple[index + 1]'],
   ].map(([name, ...edit]) => ({ name: `rules: ${name}`, tests: ['test/unit/core/rules'], edits: [edit] })),
   ...[
-    ['treats an unstaged move as a new file', 'diffAgainst', 'moves?.get(file)', 'undefined'],
-    ['reads the working tree for --staged', 'diffAgainst', 'isStaged || !fs.existsSync', '!fs.existsSync'],
+    ['skips text with a NUL byte', 'coverage', 'NUL bytes', 'looksBinary', 'BINARY_SIGNATURE.test(sample)', 'true'],
+    ['excuses a file that moves into scope', 'coverage', 'moves into', 'findEnteredRules', '!ids.has(id)', 'false'],
+    [
+      'misses a changed rule',
+      'weakening',
+      'lowers a severity',
+      'areRulesCommitted',
+      'isSameOnDisk(repository, entry)',
+      'true',
+    ],
+    ['accepts an imitated update', 'weakening', 'only imitates', 'agreesWithSource', '!differing.has(id)', 'true'],
+  ].map(([name, file, grep, ...edit]) => ({
+    name: `rules: check ${name}`,
+    tests: [`test/integration/cli/check-${file}.test.ts`],
+    grep,
+    edits: [edit],
+  })),
+  ...[
+    ['treats an unstaged move as a new file', 'addUntracked', '[...moves, ...deleted]', 'deleted'],
+    [
+      'reads the working tree for --staged',
+      'listChangedFiles',
+      "selection.staged === true ? '--cached'",
+      "false ? '--cached'",
+    ],
     ['ignores the index of a pre-commit hook', 'buildGitEnvironment', 'findHookIndex(repository, env)', 'undefined'],
     ['passes when Git fails', 'streamGit', 'reason !== undefined', 'false'],
     ['passes with an invalid rule', 'checkRepository', '...rules.problems,', ''],
