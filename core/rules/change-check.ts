@@ -16,7 +16,7 @@ export interface CheckedChange {
   readonly branch: ReadonlyMap<string, PathChange['type']>;
 }
 
-export interface ChangeFinding {
+interface ChangeFinding {
   /** The changes that cause the violation. It is reported at the first one. */
   readonly changes: readonly [PathChange, ...PathChange[]];
   readonly detail: string;

@@ -44,7 +44,7 @@ export interface CommitViolation {
 }
 
 /** A `ctx-ignore` in a commit message. */
-export interface CommitIgnore extends Pick<RuleIgnore, 'reference' | 'reason' | 'state'> {
+interface CommitIgnore extends Pick<RuleIgnore, 'reference' | 'reason' | 'state'> {
   readonly commit: BranchCommit;
 }
 

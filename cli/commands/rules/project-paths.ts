@@ -17,7 +17,7 @@ import { toRelativePath } from '../../../core/machine/files/relative-path';
  * Converts an argument to a project-relative path. The path doesn't need to exist. Returns '' for the project root.
  * @throws HubError `usage` if the path is outside the project
  */
-export function toProjectPath(root: string, cwd: string, argument: string): string {
+function toProjectPath(root: string, cwd: string, argument: string): string {
   const absolute = path.resolve(cwd, argument);
   const direct = toRelativePath(root, absolute);
   // An absolute path may reach the project through a symbolic link, such as /tmp on macOS.

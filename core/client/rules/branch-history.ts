@@ -14,7 +14,7 @@ export interface LoggedCommit extends BranchCommit {
   readonly authorTime: number;
 }
 
-export interface Branch {
+interface Branch {
   readonly selection: FileSelection;
   readonly commits: readonly LoggedCommit[];
 }

@@ -14,7 +14,7 @@ import type { ChangedFile } from './git-changes';
 import { createRelativizer, type ProjectChanges, toProjectChanges } from './project-changes';
 
 /** A possible violation that never affects the exit code. */
-export interface ChangeNotice extends FileViolation {
+interface ChangeNotice extends FileViolation {
   /** Why it doesn't count. */
   readonly reason: string;
 }

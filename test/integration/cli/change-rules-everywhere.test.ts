@@ -71,7 +71,7 @@ describe('rules about changes and commits', () => {
       await editor.replace(uri, '3\n4\n', '');
       assert.deepEqual(await editor.summaries(uri), []);
     } finally {
-      await editor.stop();
+      editor.stop();
     }
   });
 
