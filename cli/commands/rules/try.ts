@@ -44,14 +44,9 @@ async function printTrial(project: ProjectRules, request: TrialRequest, context:
     const exception = findRuleException(project.set, rule);
     return exception === undefined ? [] : [`${rule.id}: ${describeRuleException(exception)}`];
   });
+  const format = { json: request.json === true };
   const lines = [...formatTrials(result, request.style, rebase), ...turnedOff, ...request.closingLines];
-  printResult(
-    { json: request.json === true },
-    io,
-    'rules_tried',
-    toTrialsJson({ ...result, problems }),
-    toSafeLines(lines),
-  );
+  printResult(format, io, 'rules_tried', toTrialsJson({ ...result, problems }), toSafeLines(lines));
 }
 
 /** Tries rules that the project doesn't have yet. */
