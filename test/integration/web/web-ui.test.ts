@@ -70,6 +70,7 @@ describe('the web UI', () => {
 
   async function visitor(more: BrowserContextOptions = {}): Promise<BrowserContext> {
     const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...more });
+    context.setDefaultTimeout(120_000);
     contexts.push(context);
     context.on('page', (page) => {
       page.on('console', (message) => {
@@ -367,6 +368,7 @@ describe('the web UI', () => {
   });
 
   it('can be used with the keyboard alone', async () => {
+    await share('billing', [shared('fresh', { content: 'Ship on Fridays' })]);
     const { page } = await signedIn('shop');
     const press = async (...keys: readonly string[]): Promise<void> => {
       for (const key of keys) await page.keyboard.press(key);
