@@ -44,7 +44,7 @@ const STEPS = `## Steps
    narrowest globs. A guideline in a nested file applies only to that folder. Never make a rule stricter than its
    guideline: keep the stated exceptions, and don't turn "consider" or "where it helps" into a ban.
 3. **Try** the rules. "ctx rules --try" prints one line for each rule. For each one that has matches, run
-   "ctx rules --try <name>" and read them, opening the file if the line alone doesn't settle it. Existing code is
+   "ctx rules --try <name>" and read them (--json has them all), opening the file if the line alone doesn't settle it. Existing code is
    mostly right, so many matches usually mean a wrong pattern or an exception that you missed. Judge a rule about changes
    or commits by the past commits that it flags. Refine the rule until at least nine in ten matches are ones that the
    guideline's author would ask to change. If you can't get there, narrow the rule to the part that is certain, or drop
@@ -59,9 +59,10 @@ const FORMAT = String.raw`## A rule file
 ~~~markdown
 ---
 globs: ['src/**/*.ts', '!src/cli/**']
-forbid:
-  pattern: '\bconsole\.log\('
-  skip: [tests, generated, comments, strings]
+checks:
+  forbid:
+    pattern: '\bconsole\.log\('
+    skip: [tests, generated, comments, strings]
 examples:
   pass: ['logger.info(message)']
   fail: ['console.log(message)']
@@ -76,6 +77,8 @@ A glob without a slash matches at any depth, "db/" matches a whole folder, and "
 which has no lookaround or backreferences. Put them in single quotes, and start one with (?i) to ignore case.
 
 ## Settings
+
+Put these under "checks", so that teammates with an older ctx see no errors.
 
 ~~~yaml
 forbid: '\bTIMESTAMP\b'           # no line may match; also a list, or a mapping:
@@ -95,7 +98,7 @@ requireCommit: '(?i)^signed-off-by:'  # each commit message must match; \A is th
 ~~~
 
 - Most false matches are in tests, generated files, comments and strings, so start with all four in "skip". Leave out
-  the ones that the guideline is about. Import paths are strings in many languages.
+  the ones that the guideline is about. A match is skipped if it starts inside a comment or a string.
 - "forbid" sees one line at a time. To ban everything except a few forms, match broadly and list those in "unless".
 - For a naming convention, use forbidChange: [add] with globs that match only the wrong names.
 - Don't use forbidChange for generated files that are meant to be regenerated and committed. Use requireChange to ask
