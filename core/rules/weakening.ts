@@ -14,7 +14,7 @@ export interface RuleSnapshot {
   readonly problems: readonly RuleProblem[];
 }
 
-export type WeakeningKind =
+type WeakeningKind =
   'removed' | 'invalid' | 'unfollowed' | 'replaced' | 'turned-off' | 'downgraded' | 'narrowed' | 'changed' | 'edited';
 
 export interface Weakening {

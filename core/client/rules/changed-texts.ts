@@ -13,7 +13,7 @@ import { type ChangedFile, type FileContent, readGitBlobs } from './git-changes'
 import type { ProjectChanges } from './project-changes';
 import { readWorkingTreeFile } from './working-tree';
 
-export interface TextVersion {
+interface TextVersion {
   /** Relative to the project. */
   readonly path: string;
   readonly text: string;

@@ -11,9 +11,9 @@ import { findRepositoryRoot } from '../project/project-directory';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { type ChangeSelection, explainPartialClone, resolveBaselines } from './git-baselines';
 
-export type ChangeStatus = 'added' | 'edited' | 'deleted' | 'renamed';
+type ChangeStatus = 'added' | 'edited' | 'deleted' | 'renamed';
 
-export interface PreviousFile {
+interface PreviousFile {
   readonly path: string;
   /** Undefined for a symbolic link. */
   readonly blob: string | undefined;
