@@ -81,8 +81,9 @@ export function createGiteaHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal
     createPullRequest: (head, base, text) =>
       common.createPullRequest(head, base, text).catch(
         onHubError((cause) => {
+          if (!cause.fact.includes("Can't read pulls")) throw cause;
           throw new HubError('forbidden', cause.fact, { cause, advice: CREATE_ADVICE });
-        }, 'forbidden'),
+        }),
       ),
 
     async enableAutoMerge(number, commit) {
