@@ -19,7 +19,10 @@ async function resolveRealPath(file: string): Promise<string> {
   } catch (error) {
     const parent = path.dirname(file);
     if (getErrno(error) !== 'ENOENT' || parent === file) throw toFileError(error, 'read', file);
-    return path.join(await resolveRealPath(parent), path.basename(file));
+    // A link such as `.claude/skills` may point to a folder that hasn't been created yet.
+    const target = await fsp.readlink(parent).catch(() => undefined);
+    const folder = target === undefined ? parent : path.resolve(await resolveRealPath(path.dirname(parent)), target);
+    return path.join(await resolveRealPath(folder), path.basename(file));
   }
 }
 

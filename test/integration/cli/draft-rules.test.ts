@@ -57,6 +57,14 @@ describe('drafting rules from guidelines', () => {
     await run(project, 'agent', 'uninstall');
     assert.deepEqual(fs.readdirSync(project.dir), ['.context']);
   });
+
+  it('is installed through a link to a folder that is missing', async function () {
+    if (process.platform === 'win32') this.skip();
+    const project = createRuleProject({ '.claude/settings.json': '{}' });
+    fs.symlinkSync('../.agents/skills', path.join(project.dir, '.claude/skills'));
+    await run(project, 'agent', 'install', '--client', 'claude');
+    assert.match(read(project, '.claude/skills/draft-rules/SKILL.md'), /ctx rules --draft/);
+  });
 });
 
 describe('importing guidelines', () => {
