@@ -19,7 +19,7 @@ export class RemovalCheck {
     private readonly machine: Pick<StateMachine, 'now'>,
     crash: (error: unknown) => void,
   ) {
-    this.timer = setInterval(() => this.askPeers().catch(crash), CHECK_INTERVAL_MS).unref();
+    this.timer = setInterval(() => void this.askPeers().catch(crash), CHECK_INTERVAL_MS).unref();
   }
 
   get isRemoved(): boolean {

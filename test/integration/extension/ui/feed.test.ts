@@ -7,6 +7,7 @@ import { startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';
 import { connect, projectAt } from '../../../support/projects';
 import { scaled } from '../../../support/scale';
+import { story } from '../../../support/story';
 import { Driver, isIn } from '../support/driver';
 import { makeProject } from '../support/fixture';
 import { freePort } from '../support/hub';
@@ -62,10 +63,8 @@ const bodyOf = (title: string): string =>
     '**Consequence**: New services follow it, old ones when they are touched',
   ].join('\n');
 
-describe('a feed with many projects', function () {
+story('a feed with many projects', function () {
   this.timeout(STEP_DEADLINE_MS);
-  // Each step depends on the previous one.
-  this.bail(true);
 
   let hub: HubProcess;
   let bench: Workbench;
