@@ -113,14 +113,8 @@ async function checkPullRequest(options: CheckJobOptions, job: CiJob): Promise<v
   const report = await buildCheckReport(paths.root, { base, paths: [] }, io);
   job.exit.code = getCheckExitCode(report, options);
   const rebase = createPathRebaser(paths.root, checkout.root);
-  // GitHub keeps only ten annotations per level, and its log omits their files and lines. So the text always follows.
-  if (host.hasAnnotations)
-    job.printEscaped(
-      formatCheckAnnotations(report, rebase)
-        .match(/^::.*\n/gm)
-        ?.join('') ?? '',
-    );
-  job.printEscaped(formatCheckText(report, { rebase, base, color: false }));
+  if (host.hasAnnotations) job.printEscaped(formatCheckAnnotations(report, { rebase, base }));
+  else job.printEscaped(formatCheckText(report, { rebase, base, color: false }));
   if (related !== '') io.stdout(`\n${related}\n`);
 
   const markdown = [formatFindings(report, rebase), related].filter((part) => part !== '').join('\n\n');

@@ -204,7 +204,8 @@ export function formatCheckText(report: CheckReport, style: CheckReportStyle): s
 }
 
 /** Formats a report as annotations. See "Workflow commands for GitHub Actions" in GitHub's documentation. */
-export function formatCheckAnnotations(report: CheckReport, rebase: CheckReportStyle['rebase']): string {
+export function formatCheckAnnotations(report: CheckReport, style: Omit<CheckReportStyle, 'color'>): string {
+  const { rebase } = style;
   const escapeData = (text: string): string =>
     escapeInvisible(text)
       .replaceAll(/[%\n]/g, encodeURIComponent)
@@ -226,7 +227,8 @@ export function formatCheckAnnotations(report: CheckReport, rebase: CheckReportS
     const list = Object.entries(properties).map(([name, value]) => `${name}=${escapeProperty(String(value))}`);
     return `::${level} ${list.join(',')}::${escapeData(details.filter((text) => text !== '').join('\n\n'))}\n`;
   });
-  return `${annotations.join('')}${formatSummary(report)}\n`;
+  // GitHub keeps only ten annotations per level, and its log omits their files and lines. So the text always follows.
+  return annotations.join('') + formatCheckText(report, { ...style, color: false });
 }
 
 function toViolationJson(violation: FileViolation): object {

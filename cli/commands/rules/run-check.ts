@@ -71,7 +71,7 @@ function formatReport(
   if (json === true || format === 'json') return formatJsonOutput('check', { ...toCheckJson(report), ...fixes });
   // GitHub resolves annotation paths relative to the repository root.
   if (format === 'github')
-    return formatCheckAnnotations(report, createPathRebaser(root, findRepositoryRoot(root) ?? root));
+    return formatCheckAnnotations(report, { rebase: createPathRebaser(root, findRepositoryRoot(root) ?? root), base });
   const color = io.stdoutIsTty && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';
   const text = formatCheckText(report, {
     rebase: createPathRebaser(root, io.cwd),
