@@ -73,11 +73,13 @@ async function searchIn(
   return best.filter((result) => seen.size < seen.add(keyOf(result)).size);
 }
 
-/** Previews the highlighted result, and closes the preview if the user cancels. */
+/** Previews the highlighted result, and returns to the previous editor if the user cancels. */
 class Preview {
   private timer: NodeJS.Timeout | undefined;
   private shown: vscode.Uri | undefined;
-  private showing: Promise<void> = Promise.resolve();
+  private showing: Promise<void> | undefined;
+  private readonly editor = vscode.window.activeTextEditor;
+  private readonly selection = this.editor?.selection;
 
   later({ uri, show }: HitItem): void {
     clearTimeout(this.timer);
@@ -93,7 +95,15 @@ class Preview {
     await this.showing;
     const tab = this.shown?.toString() === chosen?.uri.toString() ? undefined : this.shown && findTab(this.shown);
     if (tab?.isPreview === true) await vscode.window.tabGroups.close(tab);
-    await chosen?.show(false);
+    if (chosen !== undefined) await chosen.show(false);
+    else if (this.showing !== undefined) await this.restoreEditor();
+  }
+
+  /** A preview can replace the editor's tab or move its cursor. */
+  private async restoreEditor(): Promise<void> {
+    const { editor, selection } = this;
+    if (editor === undefined || selection === undefined) return;
+    await vscode.window.showTextDocument(editor.document.uri, { selection, preview: true });
   }
 }
 
