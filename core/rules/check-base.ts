@@ -1,8 +1,15 @@
-/** The fields that every check has, whatever it looks at. */
+/** The fields that every check has, whatever it looks at, and the plain data that it is written as. */
 import type { SkipTarget } from './skip';
 
 /** A setting's value as plain data. Every scalar is a string. */
 export type SettingValue = string | readonly SettingValue[] | { readonly [key: string]: SettingValue };
+
+/** Returns the strings of a value that is one string or a list of them. */
+export const listValues = (value: SettingValue | undefined): string[] =>
+  [value].flat().filter((item) => typeof item === 'string');
+
+export const isSubset = (items: readonly string[], all: readonly string[]): boolean =>
+  items.every((item) => all.includes(item));
 
 /** A check as plain data, from which rule files, pinned files and hub entries are written. */
 export interface CheckDefinition {

@@ -1,6 +1,6 @@
 /** The interface that every kind of check implements. The kinds are listed in `check-kinds.ts`. */
 import type { ChangeCheck } from './change-check';
-import type { CheckBase } from './check-base';
+import type { CheckBase, SettingValue } from './check-base';
 import type { CommitCheck } from './commit-check';
 import type { RuleSetting } from './front-matter';
 import type { PathMatcher } from './globs';
@@ -73,4 +73,9 @@ export interface CheckKind {
   readonly snippet: string;
   /** Validates the setting. @throws HubError `bad_data`, which is reported with the setting's file and line */
   readonly read: (setting: RuleSetting, compiler: CheckCompiler) => readonly Check[];
+  /**
+   * Whether a check with the value `after` finds all that one with the value `before` does. Without this function, any
+   * change to the value is reported as weakening the rule.
+   */
+  readonly isAtLeastAsStrict?: (after: SettingValue, before: SettingValue) => boolean;
 }

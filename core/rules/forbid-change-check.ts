@@ -1,6 +1,7 @@
 /** `forbidChange`: files that must not be added, edited or deleted. */
 import { HubError } from '../base/errors';
 import type { ChangeCheck, PathChange } from './change-check';
+import { isSubset, listValues } from './check-base';
 import type { CheckKind } from './check-kind';
 import { readSettingText, readSettingYaml, type RuleSetting } from './front-matter';
 
@@ -49,4 +50,5 @@ export const FORBID_CHANGE_KIND: CheckKind = {
   summary: 'The changes that are not allowed for these files: add, edit or delete.',
   snippet: '[${1:edit, delete}]',
   read: (setting) => [createForbidChangeCheck(readTypes(setting))],
+  isAtLeastAsStrict: (after, before) => isSubset(listValues(before), listValues(after)),
 };

@@ -1,7 +1,7 @@
 /** Reads the value of `forbid` and `require`: a pattern, a mapping with a pattern and its options, or a list of both. */
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
-import type { SettingValue } from './check-base';
+import { isSubset, listValues, type SettingValue } from './check-base';
 import type { CheckCompiler, ScannedFile } from './check-kind';
 import {
   readSettingPatterns,
@@ -143,6 +143,22 @@ export function describePatternCheck(verb: string, settings: PatternSettings, fi
     skip,
     size: [pattern, ...when, ...unless].reduce((sum, { size }) => sum + size, 0),
   };
+}
+
+/** Reads one field from the value that {@link describePatternCheck} returns. */
+export function listFieldValues(value: SettingValue, field: PatternField): string[] {
+  const fields = typeof value === 'string' ? { pattern: value } : value;
+  return listValues(Object.entries(fields).find(([name]) => name === field)?.[1]);
+}
+
+/** Compares all that decides what a check finds, except `skip`. Patterns can't be compared, so they have to be equal. */
+export function hasAtLeastAsStrictPatterns(after: SettingValue, before: SettingValue): boolean {
+  const [when, previousWhen] = [listFieldValues(after, 'when'), listFieldValues(before, 'when')];
+  return (
+    isSubset(listFieldValues(after, 'pattern'), listFieldValues(before, 'pattern')) &&
+    isSubset(listFieldValues(after, 'unless'), listFieldValues(before, 'unless')) &&
+    (when.length === 0 || (previousWhen.length > 0 && isSubset(previousWhen, when)))
+  );
 }
 
 /** Whether a file has a match of a pattern outside the skipped spans. */

@@ -2,6 +2,7 @@
 import { HubError } from '../base/errors';
 import { pluralize } from '../base/units';
 import type { ChangeCheck, CheckedChange } from './change-check';
+import { isSubset, listValues, type SettingValue } from './check-base';
 import type { CheckCompiler, CheckKind } from './check-kind';
 import { readSettingGlobs } from './front-matter';
 
@@ -31,9 +32,17 @@ function createCheck(globs: readonly string[], { compileGlobs }: CheckCompiler):
   };
 }
 
+/** Fewer globs leave fewer ways to meet the check, unless a dropped one is an exclusion. */
+function isAtLeastAsStrict(after: SettingValue, before: SettingValue): boolean {
+  const [globs, previous] = [listValues(after), listValues(before)];
+  const exclusions = previous.filter((glob) => glob.startsWith('!'));
+  return isSubset(globs, previous) && isSubset(exclusions, globs);
+}
+
 export const REQUIRE_CHANGE_KIND: CheckKind = {
   name: 'requireChange',
   summary: 'Globs. If a file that the rule applies to changes, one of these files must be added or edited too.',
   snippet: "'${1:CHANGELOG.md}'",
   read: (setting, compiler) => [createCheck(readSettingGlobs(setting), compiler)],
+  isAtLeastAsStrict,
 };

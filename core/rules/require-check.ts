@@ -1,10 +1,13 @@
 /** `require`: a pattern that each file must contain. */
 import { HubError } from '../base/errors';
+import { isSubset, type SettingValue } from './check-base';
 import type { CheckKind, FileCheck, ScannedFile, WholeFileFinding } from './check-kind';
 import { withSettingLine } from './front-matter';
 import {
   describePatternCheck,
+  hasAtLeastAsStrictPatterns,
   hasUnskippedMatch,
+  listFieldValues,
   meetsCondition,
   type PatternSettings,
   readPatternSettings,
@@ -36,9 +39,23 @@ function createCheck(settings: PatternSettings): FileCheck {
   };
 }
 
+/** Skipping comments or strings makes this check stricter, because a match in them no longer meets it. */
+function isAtLeastAsStrict(after: SettingValue, before: SettingValue): boolean {
+  const [skip, previousSkip] = [listFieldValues(after, 'skip'), listFieldValues(before, 'skip')];
+  const isInText = (target: string): boolean => target === 'comments' || target === 'strings';
+  // It also keeps `when` from matching in them, which exempts more files.
+  const exempting = listFieldValues(after, 'when').length > 0 ? skip : skip.filter((target) => !isInText(target));
+  return (
+    hasAtLeastAsStrictPatterns(after, before) &&
+    isSubset(exempting, previousSkip) &&
+    isSubset(previousSkip.filter(isInText), skip)
+  );
+}
+
 export const REQUIRE_KIND: CheckKind = {
   name: 'require',
   summary: 'An RE2 pattern that each file must contain.',
   snippet: "'${1:pattern}'",
   read: (setting, compiler) => readPatternSettings(setting, compiler, 'text').map(createCheck),
+  isAtLeastAsStrict,
 };

@@ -1,6 +1,7 @@
 /** Compares a project's rules before and after a change, to find the ways in which the change weakens its own check. */
 import { toSingleLine } from '../entry/untrusted-text';
-import type { CheckDefinition, SettingValue } from './check-base';
+import type { CheckDefinition } from './check-base';
+import { CHECK_KINDS } from './check-kinds';
 import type { RuleException, RulesConfig } from './config';
 import { getFollowedFile } from './followed-file';
 import { expandBraces } from './globs';
@@ -30,29 +31,15 @@ export interface Weakening {
 
 type Location = Pick<Weakening, 'file' | 'line'>;
 
-/** The fields of a check that don't affect what it finds. */
-const COSMETIC_FIELDS = ['message', 'fix'];
 const MAX_QUOTE_LENGTH = 120;
 
 const quote = (text: string): string => toSingleLine(text, MAX_QUOTE_LENGTH);
-const isList = (value: SettingValue): value is readonly SettingValue[] => Array.isArray(value);
 const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-function toFields(value: SettingValue): Map<string, SettingValue> {
-  const fields = typeof value === 'string' || isList(value) ? { pattern: value } : value;
-  return new Map(Object.entries(fields).filter(([name]) => !COSMETIC_FIELDS.includes(name)));
-}
-
-/** Whether `after` certainly finds all that `before` does. Patterns can't be compared, so they have to be equal. */
+/** Whether `after` certainly finds all that `before` does. */
 function isAtLeastAsStrict(after: CheckDefinition, before: CheckDefinition): boolean {
-  if (after.kind !== before.kind) return false;
-  const [next, previous] = [after.value, before.value];
-  if (after.kind.startsWith('max') && Number(next) <= Number(previous)) return true;
-  if (after.kind.startsWith('forbid') && isList(next) && isList(previous))
-    return previous.every((item) => next.includes(item));
-  // The optional fields, such as `unless`, can only allow more. Dropping one makes the check stricter.
-  const fields = toFields(previous);
-  return [...toFields(next)].every(([name, value]) => isSame(value, fields.get(name)));
+  const compare = CHECK_KINDS.find(({ name }) => name === after.kind)?.isAtLeastAsStrict ?? isSame;
+  return after.kind === before.kind && compare(after.value, before.value);
 }
 
 const listLostChecks = (before: Rule, after: Rule) =>

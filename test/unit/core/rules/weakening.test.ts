@@ -25,6 +25,7 @@ function createSnapshot(setup: Setup): RuleSnapshot {
 }
 
 const UNLESS = 'forbid:\n  pattern: bad\n  unless: fine';
+const skipping = (kind: string, skip: string): Setup => ({ check: `${kind}:\n  pattern: bad\n  skip: [${skip}]` });
 const CASES: Record<string, readonly [before: Setup, after: Setup, ...kinds: string[]]> = {
   'a new title': [{}, { title: 'Never bad' }],
   'a new name': [{}, { name: 'other' }],
@@ -49,6 +50,13 @@ const CASES: Record<string, readonly [before: Setup, after: Setup, ...kinds: str
   'a new unless': [{}, { check: UNLESS }, 'changed'],
   'a dropped unless': [{ check: UNLESS }, {}],
   'a new skip': [{}, { check: 'forbid:\n  pattern: bad\n  skip: [tests]' }, 'changed'],
+  'fewer skipped places': [skipping('forbid', 'tests, comments'), skipping('forbid', 'tests')],
+  'fewer alternatives in unless': [{ check: 'forbid:\n  pattern: bad\n  unless: [fine, good]' }, { check: UNLESS }],
+  'a required pattern that a comment can now meet': [skipping('require', 'comments'), { check: 'require: bad' }, 'changed'],
+  'a required pattern that a comment can no longer meet': [{ check: 'require: bad' }, skipping('require', 'comments')],
+  'a required pattern that now skips tests': [{ check: 'require: bad' }, skipping('require', 'tests'), 'changed'],
+  'fewer ways to meet a rule': [{ check: 'requireChange: [a, b]' }, { check: 'requireChange: a' }],
+  'a dropped exclusion from the ways to meet a rule': [{ check: "requireChange: [a, '!a/b']" }, { check: 'requireChange: a' }, 'changed'],
   'a lower limit': [{ check: 'maxLines: 500' }, { check: 'maxLines: 90' }],
   'a higher limit': [{ check: 'maxLines: 90' }, { check: 'maxLines: 500' }, 'changed'],
   'more forbidden changes': [{ check: 'forbidChange: [edit]' }, { check: 'forbidChange: [edit, delete]' }],
