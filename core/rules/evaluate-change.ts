@@ -34,6 +34,8 @@ export interface ChangeEvidence {
   /** Limits the report, but not the evidence. */
   readonly isSelected?: ((file: string) => boolean) | undefined;
   readonly isRuleFile?: (file: string) => boolean;
+  /** Whether an update of followed rules may write a file. */
+  readonly isUpdateFile?: (file: string) => boolean;
 }
 
 export interface CommitViolation {
@@ -76,7 +78,9 @@ export const compareLocations = (
 export const acceptsCommitIgnore = ({ subject, kind }: Check): boolean =>
   subject !== 'file' || kind === MAX_LINES_KIND.name;
 
-const isUpdateCommit = ({ authorEmail }: CheckedCommit): boolean => authorEmail === UPDATE_AUTHOR.email;
+/** The author isn't enough: anyone can choose it, and it stays when someone amends the commit. */
+const isUpdateCommit = ({ authorEmail, files }: BranchCommit, { isUpdateFile }: ChangeEvidence): boolean =>
+  authorEmail === UPDATE_AUTHOR.email && files.every((file) => isUpdateFile?.(file) === true);
 
 const readIgnores = (commit: BranchCommit): MessageIgnore[] =>
   findIgnoreComments(commit.message.split('\n')).map(({ rule: reference, reason, start }) => ({
@@ -111,9 +115,10 @@ const appliesToCommit = (set: RuleSet, rule: Rule, { files }: BranchCommit): boo
     : files.some((file) => appliesToFile(set, rule, file));
 
 /** Lists the files that only ctx's own update commits change. Nobody can add a release note to those. */
-function findUpdatedFiles(commits: readonly BranchCommit[]): Set<string> {
-  const files = new Set(commits.filter(isUpdateCommit).flatMap((commit) => commit.files));
-  for (const commit of commits) if (!isUpdateCommit(commit)) for (const file of commit.files) files.delete(file);
+function findUpdatedFiles(evidence: ChangeEvidence): Set<string> {
+  const updates = new Set(evidence.commits.filter((commit) => isUpdateCommit(commit, evidence)));
+  const files = new Set([...updates].flatMap((commit) => commit.files));
+  for (const commit of evidence.commits) if (!updates.has(commit)) for (const file of commit.files) files.delete(file);
   return files;
 }
 
@@ -133,7 +138,7 @@ function checkFiles(
   // Ask every commit, so that each one's ignore counts as used.
   const isIgnored = (rule: Rule, file: string): boolean =>
     (commitsByFile.get(file) ?? []).filter(({ commit }) => excuses(commit, rule)).length > 0;
-  const updated = findUpdatedFiles(evidence.commits);
+  const updated = findUpdatedFiles(evidence);
   const selected = files
     .filter(({ path }) => isSelected(path) && !updated.has(path))
     .sort((a, b) => (a.path < b.path ? -1 : 1));
@@ -165,11 +170,9 @@ function checkCommits(set: RuleSet, commits: readonly BranchCommit[], excuses: I
   const checks = set.rules.flatMap((rule) =>
     rule.checks.flatMap((check) => (check.subject === 'commit' ? [{ rule, check }] : [])),
   );
-  const targets = commits
-    .filter((commit) => !isUpdateCommit(commit))
-    .flatMap((commit) =>
-      checks.filter(({ rule }) => appliesToCommit(set, rule, commit)).map((item) => ({ ...item, commit })),
-    );
+  const targets = commits.flatMap((commit) =>
+    checks.filter(({ rule }) => appliesToCommit(set, rule, commit)).map((item) => ({ ...item, commit })),
+  );
   const commitViolations = targets
     .flatMap((target) => target.check.findViolations(target.commit).map(({ detail }) => ({ ...target, detail })))
     .filter(({ commit, rule }) => !excuses(commit, rule));
@@ -184,7 +187,11 @@ export function evaluateChange(set: RuleSet, evidence: ChangeEvidence): ChangeFi
   const ignores = [...allCommits.values()].flatMap(readIgnores);
   const excuses = createIgnoreLookup(ignores);
   const inFiles = checkFiles(set, evidence, new Set(ignores.map(({ commit }) => commit)), excuses);
-  const inCommits = checkCommits(set, commits, excuses);
+  const inCommits = checkCommits(
+    set,
+    commits.filter((commit) => !isUpdateCommit(commit, evidence)),
+    excuses,
+  );
 
   // An ignore may be meant for a file that isn't selected, or for another project. So a name that isn't a rule here is
   // worth a warning only if it could be a misspelling that left a violation standing.

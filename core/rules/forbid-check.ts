@@ -3,7 +3,14 @@ import { isSubset } from './check-base';
 import type { CheckKind, FileCheck, LineEdit, LineMatch, ScannedFile } from './check-kind';
 import { type FixTemplate, readFixTemplate } from './fix-template';
 import { withSettingLine } from './front-matter';
-import { describePatternCheck, hasAtLeastAsStrictPatterns, listFieldValues, meetsCondition, type PatternSettings, readPatternSettings } from './pattern-settings';
+import {
+  describePatternCheck,
+  hasAtLeastAsStrictPatterns,
+  listFieldValues,
+  meetsCondition,
+  type PatternSettings,
+  readPatternSettings,
+} from './pattern-settings';
 import type { Pattern } from './patterns';
 import type { RegexMatch } from './regex';
 import { findUnskippedMatch, MAX_SEARCHES } from './skip';
@@ -91,5 +98,6 @@ export const FORBID_KIND: CheckKind = {
   snippet: "'${1:pattern}'",
   read: (setting, compiler) => readPatternSettings(setting, compiler, 'line').map(createCheck),
   isAtLeastAsStrict: (after, before) =>
-    hasAtLeastAsStrictPatterns(after, before) && isSubset(listFieldValues(after, 'skip'), listFieldValues(before, 'skip')),
+    hasAtLeastAsStrictPatterns(after, before) &&
+    isSubset(listFieldValues(after, 'skip'), listFieldValues(before, 'skip')),
 };

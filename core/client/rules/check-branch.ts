@@ -1,4 +1,5 @@
 /** Applies the rules about changes and commits to a project. `evaluateChange` decides, and this file feeds it. */
+import { groupBy } from '../../base/group-by';
 import type { PathChange } from '../../rules/change-check';
 import {
   acceptsCommitIgnore,
@@ -10,6 +11,7 @@ import {
 } from '../../rules/evaluate-change';
 import type { RuleSet } from '../../rules/rule-set';
 import type { BranchEvidence } from './branch-history';
+import { isUpdateFile } from './checked-files';
 import type { ChangedFile } from './git-changes';
 import { createRelativizer, type ProjectChanges, toProjectChanges } from './project-changes';
 
@@ -36,14 +38,20 @@ const NO_MERGE_BASE =
 
 const isInProject = (file: string): boolean => !file.startsWith('../');
 
-function toPathChanges({ path, status, previous }: ChangedFile): PathChange[] {
+function toPathChanges({ path, status, previous, isEdited }: ChangedFile): PathChange[] {
   if (status !== 'renamed')
     return [{ path, type: ({ added: 'add', edited: 'edit', deleted: 'delete' } as const)[status] }];
   const before = previous[0]?.path ?? path;
-  // The file has only moved along with its project.
-  if (before === path) return [];
+  // The file has moved along with its project.
+  if (before === path) return isEdited === true ? [{ path, type: 'edit' }] : [];
   return [...(isInProject(before) ? [{ path: before, type: 'delete' } as const] : []), { path, type: 'add' }];
 }
+
+/** If a file is rewritten while its project moves, Git sees a deletion and an addition. To the project, it is an edit. */
+const listPathChanges = (files: readonly ChangedFile[]): PathChange[] =>
+  [...groupBy(files.flatMap(toPathChanges), ({ path }) => path)].flatMap(([path, changes]) =>
+    new Set(changes.map(({ type }) => type)).size > 1 ? { path, type: 'edit' } : changes,
+  );
 
 /** Keeps the commits that change the project. A commit without files belongs to the project at the repository root. */
 function toProjectCommits(commits: readonly BranchCommit[], folder: string): BranchCommit[] {
@@ -64,14 +72,19 @@ export async function checkBranch(
     return { ...nothing, violations: options.textViolations };
   }
   const commits = toProjectCommits(await history.readCommits(), folder);
-  const evidence: ChangeEvidence = { ...options, files: files.flatMap(toPathChanges), commits };
+  const evidence: ChangeEvidence = {
+    ...options,
+    files: listPathChanges(files),
+    commits,
+    isUpdateFile: (file) => isUpdateFile(root, file),
+  };
   const alone = evaluateChange(set, evidence);
   // The branch can only excuse, so most checks don't need to read it.
   if (!alone.violations.some(({ check }) => acceptsCommitIgnore(check))) return { ...alone, notices: [] };
 
   const found = await history.readBranch();
   const branch = found && {
-    files: toProjectChanges(root, found.selection).files.flatMap(toPathChanges),
+    files: listPathChanges(toProjectChanges(root, found.selection).files),
     commits: toProjectCommits(found.commits, folder),
   };
   const findings = evaluateChange(set, { ...evidence, branch });

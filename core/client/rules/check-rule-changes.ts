@@ -4,13 +4,12 @@
  */
 import fs from 'node:fs';
 import { groupBy } from '../../base/group-by';
-import { isInstructionFile } from '../../rules/agent-block';
 import type { RuleSource } from '../../rules/config';
 import { describeSourceSettings, getFollowedFile } from '../../rules/followed-file';
-import { FOLLOWED_RULES_DIR, type Rule } from '../../rules/model';
+import type { Rule } from '../../rules/model';
 import { createSuccessorLookup, findWeakenings, type Weakening } from '../../rules/weakening';
 import { checkProject, type ProjectCheck, type ProjectCheckOptions } from './check-project';
-import { resolveInstructionFile } from './checked-files';
+import { isUpdateFile } from './checked-files';
 import { areRulesCommitted, type CommittedRules, listRuleFolders, loadCommittedRules } from './committed-rules';
 import { findFollowedFileEdits } from './followed-file-edits';
 import { explainPartialClone } from './git-baselines';
@@ -114,10 +113,7 @@ async function findUpdates(
   weakened: readonly WeakenedRule[],
   confirmUpdate: NonNullable<ChangeCheckOptions['confirmUpdate']>,
 ): Promise<Weakening[]> {
-  const linkedInstructions = resolveInstructionFile(root);
-  const isUpdateFile = (file: string): boolean =>
-    file.startsWith(`${FOLLOWED_RULES_DIR}/`) || isInstructionFile(file) || file === linkedInstructions;
-  if (!files.every(({ path }) => isUpdateFile(path)) || weakened.some((item) => countHidden(item) > 0)) return [];
+  if (!files.every(({ path }) => isUpdateFile(root, path)) || weakened.some((item) => countHidden(item) > 0)) return [];
   const previousSettings = new Set(before.config.sources.map(describeSourceSettings));
   const confirmed: Weakening[] = [];
   for (const source of after.config.sources.filter((item) => previousSettings.has(describeSourceSettings(item)))) {

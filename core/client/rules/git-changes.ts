@@ -22,8 +22,9 @@ interface PreviousFile {
 export interface ChangedFile {
   /** The file's path relative to the repository root, with forward slashes. */
   readonly path: string;
-  /** A renamed file may also have been edited. */
   readonly status: ChangeStatus;
+  /** Whether a renamed file's content has changed too. */
+  readonly isEdited?: boolean;
   /** False for a deleted file, and for a path that Git knows to be a symbolic link. */
   readonly hasContent: boolean;
   /** The ID of the file's blob in Git. If undefined, the content is read from the working tree. */
@@ -59,6 +60,7 @@ function parseRawDiff(output: string): DiffRecord[] {
     records.push({
       path: fields[index] ?? '',
       status,
+      ...(status === 'renamed' && { isEdited: letters !== 'R100' }),
       hasContent: newMode.startsWith('100'),
       // Git prints an all-zero blob ID if the file in the working tree differs from the index.
       blob: /^0+$/.test(newBlob ?? '') ? undefined : newBlob,
@@ -132,10 +134,11 @@ async function addUntracked(
   const moves = withUntracked.filter(({ status }) => status === 'renamed');
   // After `git rm --cached`, a path is both deleted and untracked.
   const origins = new Map([...moves, ...deleted].map(({ path: file, previous }) => [file, previous]));
+  const editedMoves = new Set(moves.filter(({ isEdited }) => isEdited === true).map((move) => move.path));
   const added = untracked.map((file): ChangedFile => {
     const previous = origins.get(file) ?? [];
     const status = previous[0] === undefined ? 'added' : previous[0].path === file ? 'edited' : 'renamed';
-    return { path: file, status, hasContent: true, previous };
+    return { path: file, status, hasContent: true, previous, ...(editedMoves.has(file) && { isEdited: true }) };
   });
   const stillPresent = new Set(added.map(({ previous }) => previous[0]?.path));
   // In a sparse checkout, a changed file may be missing from the working tree.

@@ -159,6 +159,40 @@ describe('ctx check with rules about changes and commits', () => {
     assert.deepEqual(await check(project), [0]);
   });
 
+  it("exempts a commit by the update job's author only if it changes nothing but an update's files", async () => {
+    const anyChange = { '.context/rules/note.md': rule("requireChange: 'changes/*.md'") };
+    const project = createBranch({ ...FROZEN, ...COMMITS, ...anyChange });
+    const commitAsJob = (files: Readonly<Record<string, string>>, message: string): void => {
+      writeFiles(project, files);
+      git(project, 'add', '-A');
+      git(project, 'commit', '-qm', message, '--author', 'ctx <ctx@noreply.invalid>');
+    };
+    commitAsJob({ 'pkg/.context/followed/team.md': 'Rules\n', 'pkg/AGENTS.md': 'Index\n' }, 'Update rules');
+    assert.deepEqual(await check(project, '--base', 'main'), [0]);
+    commitAsJob({ 'db/1.sql': 'changed\n' }, 'Tidy');
+    assert.deepEqual(await check(project, '--base', 'main'), [
+      1,
+      'violations frozen db/1.sql',
+      'violations note db/1.sql',
+      'commitViolations refs Tidy',
+    ]);
+  });
+
+  it('reports a file that is edited while its project moves', async () => {
+    const long = 'A line that stays the same.\n'.repeat(20);
+    const files = { ...FROZEN, 'db/1.sql': long, 'db/2.sql': 'two\n', 'db/3.sql': 'three\n' };
+    const project = createBranch(
+      Object.fromEntries(Object.entries(files).map(([file, text]) => [`old/${file}`, text])),
+    );
+    git(project, 'mv', 'old', 'new');
+    commitFiles(project, { 'new/db/1.sql': `${long}more\n`, 'new/db/2.sql': 'rewritten\n' });
+    assert.deepEqual(await check(project, '--base', 'main'), [
+      1,
+      'violations frozen new/db/1.sql',
+      'violations frozen new/db/2.sql',
+    ]);
+  });
+
   it('enforces followed rules, and their exceptions', async () => {
     const source = createBranch({ ...FROZEN, ...NOTE, ...SHORT, ...COMMITS });
     const project = createBranch({});

@@ -141,9 +141,17 @@ describe('rules about changes and commits', () => {
       assert.deepEqual([isFlagged(required, commit), isFlagged(forbidden, commit)], [false, true]);
     }
     const update = createCommit('Fix', { authorEmail: 'ctx@noreply.invalid' });
-    assert.deepEqual([isFlagged(required, update), isFlagged(forbidden, update)], [false, false]);
-    assert.deepEqual(listFiles(NOTE, 'edit src/a.ts', { commits: [update] }), []);
-    assert.deepEqual(listFiles(NOTE, 'edit src/a.ts', { commits: [update, createCommit('More')] }), ['src/a.ts']);
+    const isUpdateFile = (): boolean => true;
+    const inUpdate = evaluateChange(createSet(`${required}\n${forbidden}`), {
+      files: [],
+      commits: [update],
+      isUpdateFile,
+    });
+    assert.deepEqual(inUpdate.commitViolations, []);
+    assert.deepEqual([isFlagged(required, update), isFlagged(forbidden, update)], [true, true]);
+    const listAfter = (...commits: BranchCommit[]): string[] =>
+      listFiles(NOTE, 'edit src/a.ts', { commits, isUpdateFile });
+    assert.deepEqual([listAfter(update), listAfter(update, createCommit('More'))], [[], ['src/a.ts']]);
   });
 
   it('applies a commit rule with globs to the commits that change those files', () => {
