@@ -43,12 +43,13 @@ const STEPS = `## Steps
 2. **Write** one file for each statement, .context/rules/<name>.md, as shown below. Use the author's own reason and the
    narrowest globs. A guideline in a nested file applies only to that folder. Never make a rule stricter than its
    guideline: keep the stated exceptions, and don't turn "consider" or "where it helps" into a ban.
-3. **Try** the rules. "ctx rules --try" prints one line for each rule. For each one that has matches, run
-   "ctx rules --try <name>" and read them (--json has them all), opening the file if the line alone doesn't settle it. Existing code is
-   mostly right, so many matches usually mean a wrong pattern or an exception that you missed. Judge a rule about changes
-   or commits by the past commits that it flags. Refine the rule until at least nine in ten matches are ones that the
-   guideline's author would ask to change. If you can't get there, narrow the rule to the part that is certain, or drop
-   it. A rule with no matches is fine if its failing example is caught and its globs match files.
+3. **Try** the rules. "ctx rules --try" prints one line for each rule. For each one that has matches, run "ctx rules
+   --try <name>" and read them (--json has them all), opening the file if the line alone doesn't settle it. Existing
+   code is mostly right, so suspect a wrong pattern or a missed exception before you conclude that the code is old.
+   Judge a rule about changes or commits by the past commits that it flags. Refine the rule until at least nine in ten
+   matches are ones that the guideline's author would ask to change. If you can't get there, narrow the rule to the
+   part that is certain, or drop it. A rule with no matches is fine if its failing example is caught and its globs
+   match files.
 4. **Finish** with "ctx rules update --offline", which lists the rules for agents, and "ctx check". Leave every
    severity at warning, and don't fix existing violations: only new ones count. Tell the user which guidelines now have
    a check, which don't and why, and offer to remove the prose that the rules now repeat. Don't share or commit
@@ -73,8 +74,8 @@ examples:
 Console output never reaches the log service.
 ~~~
 
-A glob without a slash matches at any depth, "db/" matches a whole folder, and "!" excludes. Patterns use RE2 syntax,
-which has no lookaround or backreferences. Put them in single quotes, and start one with (?i) to ignore case.
+A bare name such as "*.sql" or "db/" matches at any depth, "/db/" only at the top, and "!" excludes. Patterns use RE2
+syntax, which has no lookaround or backreferences. Put them in single quotes, and start one with (?i) to ignore case.
 
 ## Settings
 

@@ -54,7 +54,7 @@ describe('rules about changes and commits', () => {
       assert.match(body, /^- \*\*Error\*\* in commit `[0-9a-f]{7} WIP for @\u200Bada`.*`no-wip`/m);
       assert.match(body, /^- Note in commit `[0-9a-f]{7} Correct a typo`: `Ignores frozen: only a typo`/m);
     } finally {
-      await host.stop();
+      host.stop();
     }
   });
 
@@ -71,7 +71,7 @@ describe('rules about changes and commits', () => {
       await editor.replace(uri, '3\n4\n', '');
       assert.deepEqual(await editor.summaries(uri), []);
     } finally {
-      editor.stop();
+      await editor.stop();
     }
   });
 

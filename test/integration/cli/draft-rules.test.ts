@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { createRuleProject, writeFiles } from '../../support/rule-project';
+import type { GuidelineSources } from '../../../core/agent/draft-procedure';
+import { createRuleProject, readCheck, writeFiles } from '../../support/rule-project';
 import type { CliProject } from '../../support/projects';
 
 const GUIDELINES =
@@ -36,7 +37,9 @@ describe('drafting rules from guidelines', () => {
     const files = ['AGENTS.md', 'web/claude.md', 'docs/AGENTS.md', 'CONTRIBUTING.md', 'web/.cursor/rules/forms.mdc'];
     const others = ['docs/agent.md', 'docs/agents.md', 'site/models/Claude.md', 'llm/gemini.md', 'fixtures/AGENTS.md'];
     const project = createRuleProject(Object.fromEntries([...files, ...others].map((file) => [file, GUIDELINES])));
-    const { instructionFiles, guides, ruleFolders } = JSON.parse(await run(project, 'rules', '--draft', '--json'));
+    const { instructionFiles, guides, ruleFolders } = JSON.parse(
+      await run(project, 'rules', '--draft', '--json'),
+    ) as GuidelineSources;
     assert.deepEqual(instructionFiles, ['AGENTS.md', 'docs/AGENTS.md', 'web/claude.md']);
     assert.deepEqual([guides, ruleFolders], [['CONTRIBUTING.md'], ['web/.cursor/rules']]);
   });
@@ -45,8 +48,8 @@ describe('drafting rules from guidelines', () => {
     const project = createRuleProject({ 'src/a.ts': '// console.log(1)\nconsole.log(2)\n' });
     const [, rule = ''] = /~~~markdown\n([^]*?)~~~/.exec(await run(project, 'rules', '--draft')) ?? [];
     writeFiles(project, { '.context/rules/no-console.md': rule });
-    const { violations, problems } = JSON.parse(await run(project, 'check', '--all', '--json'));
-    assert.deepEqual([violations.map(({ line }: { line: number }) => line), problems], [[2], []]);
+    const { violations, problems } = await readCheck(project, '--all');
+    assert.deepEqual([violations.map(({ line }) => line), problems], [[2], []]);
   });
 
   it('is installed as a skill, and removed again', async () => {
@@ -90,14 +93,14 @@ describe('importing guidelines', () => {
 
   it("reads an ADR's title and date whatever its number looks like", async () => {
     const numbers = ['ADR-XY-001:', 'PAY-ADR-002 -', '[ADR-OPS-3]', 'RFC_API_4.'];
-    const records = numbers.map((number, index) => [
+    const records = numbers.map((number, index): [string, string] => [
       `docs/adr/${index}.md`,
       `# ${number} Keep ${index} logs\n\nDate accepted: 2023-11-17\n\n## Context\n\nLost.\n\n## Decision\n\nKeep ${index}.\n`,
     ]);
     const { entries } = JSON.parse(
       await run(createRuleProject(Object.fromEntries(records)), 'import', 'docs/adr', '--json'),
-    );
-    const found = entries.map(({ title, date }: { title: string; date: string }) => `${date.slice(0, 10)} ${title}`);
+    ) as { entries: { title: string; date: string }[] };
+    const found = entries.map(({ title, date }) => `${date.slice(0, 10)} ${title}`);
     assert.deepEqual(
       found.sort(),
       numbers.map((_, index) => `2023-11-17 Keep ${index} logs`),

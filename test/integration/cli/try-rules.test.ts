@@ -22,6 +22,15 @@ async function run(project: CliProject, ...args: string[]): Promise<string> {
   return stdout;
 }
 
+interface ListedRule {
+  readonly id: string;
+  readonly files: readonly string[];
+  readonly flaggedCommits: readonly { readonly subject: string }[];
+}
+
+const readRules = async (project: CliProject, ...args: string[]): Promise<ListedRule[]> =>
+  (JSON.parse(await run(project, 'rules', ...args, '--json')) as { rules: ListedRule[] }).rules;
+
 /** Three commits on main. The last merges a branch whose second commit meets `requireChange`. */
 function createHistory(): CliProject {
   const project = createRuleProject({ ...RULES, 'NOTES.txt': '', 'src/a.ts': '"TODO"\n', 'a.test.ts': 'TODO\n' });
@@ -53,10 +62,8 @@ describe('trying rules', () => {
   });
 
   it('judges a merged branch as one change, and each of its commit messages', async () => {
-    const { rules } = JSON.parse(await run(project, 'rules', '--try', 'notes', 'no-wip', '--json'));
-    const subjects = rules.map(({ flaggedCommits }: { flaggedCommits: { subject: string }[] }) =>
-      flaggedCommits.map(({ subject }) => subject),
-    );
+    const rules = await readRules(project, '--try', 'notes', 'no-wip');
+    const subjects = rules.map(({ flaggedCommits }) => flaggedCommits.map(({ subject }) => subject));
     assert.deepEqual(subjects, [['Add b'], ['Merge c']]);
   });
 
@@ -107,8 +114,8 @@ describe('trying rules', () => {
   });
 
   it('lists the rules without a check for the changed files', async () => {
-    const { rules } = JSON.parse(await run(project, 'rules', '--changed', '--base', 'HEAD^', '--json'));
-    const items = rules.map(({ id, files }: { id: string; files: string[] }) => [id, files]);
+    const rules = await readRules(project, '--changed', '--base', 'HEAD^');
+    const items = rules.map(({ id, files }) => [id, files]);
     assert.deepEqual(items.sort(), [
       ['money', ['src/c.zig']],
       ['reviews', ['NOTES.txt', 'src/c.zig']],
