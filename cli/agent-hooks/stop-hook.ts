@@ -53,9 +53,7 @@ export async function runStopHook({ input, paths, state, io, warn }: HookContext
   const folder = fs.existsSync(paths.root) ? fs.realpathSync.native(paths.root) : paths.root;
   const settled = await Promise.all(turn.roots.map((root) => checkTurn(root, turn, { folder, home }).catch(warn)));
   const results = settled.filter((result) => result !== undefined);
-  const [problem, ...others] = results
-    .flatMap((result) => result.problems)
-    .filter(({ severity }) => severity === 'error');
+  const [problem, ...others] = results.flatMap((result) => result.problems);
   const more = others.length === 0 ? '' : ` Run "ctx check" to see ${others.length} more.`;
   if (problem !== undefined) warn(`${problem.file}:${problem.line}: ${problem.message}${more}`);
   const violations = results.flatMap((result) => result.violations);

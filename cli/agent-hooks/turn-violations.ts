@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
 import { type LoggedCommit, readCommitLog } from '../../core/client/rules/branch-history';
+import { isUncheckedFile } from '../../core/client/rules/check-project';
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
 import type { WeakenedRule } from '../../core/client/rules/check-rule-changes';
 import { rebaseCheck, rebaseWeakenedRule } from '../../core/client/rules/merge-checks';
@@ -76,7 +77,7 @@ async function selectAgentCommits(
 export interface TurnFindings {
   readonly violations: readonly (FileViolation | CommitViolation)[];
   readonly weakenedRules: readonly WeakenedRule[];
-  /** Invalid rules, and files that couldn't be checked. */
+  /** Errors such as invalid rules, and the agent's files that couldn't be checked. */
   readonly problems: readonly RuleProblem[];
   /** The checkout's baseline, with these findings added. */
   readonly baseline: CheckoutBaseline;
@@ -107,6 +108,7 @@ export async function checkTurn(
   const { violations, commitViolations, problems } = rebaseCheck(
     {
       ...all,
+      problems: all.problems.filter((item) => item.severity === 'error' || (isUncheckedFile(item) && isTouched(item))),
       violations: toViolations(selectUnknown(root, findings, known).filter(isTouched)),
       commitViolations: await selectAgentCommits(root, unreported, baselines ?? [], startedAt),
     },

@@ -1,11 +1,12 @@
 /** Builds the part of the stop hook's message that says how an agent's changes weaken the rules. No I/O. */
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
+import { describeCommit } from '../rules/commit-check';
+import type { CommitViolation, FileViolation } from '../rules/evaluate-change';
 import type { Weakening } from '../rules/weakening';
 
-interface HiddenViolation {
-  readonly file: string;
-  readonly line: number;
-  readonly message: string;
+interface HidingWeakening extends Weakening {
+  readonly hidden: readonly FileViolation[];
+  readonly hiddenCommits: readonly CommitViolation[];
 }
 
 export const WEAKENING_HEAD = "Your changes weaken this project's rules. Unless the user asked for that, undo it";
@@ -14,19 +15,22 @@ const MAX_WEAKENINGS = 5;
 const MAX_HIDDEN = 3;
 const MAX_LINE_LENGTH = 160;
 
-export function formatWeakeningMessage(
-  weakenings: readonly (Weakening & { readonly hidden: readonly HiddenViolation[] })[],
-): string {
+const describeHidden = ({ hidden, hiddenCommits }: HidingWeakening): string[] => [
+  ...hidden.map(({ file, line, message }) => `${file}:${line}: ${message}`),
+  ...hiddenCommits.map(({ commit, rule }) => `commit ${describeCommit(commit)}: ${rule.title}`),
+];
+
+export function formatWeakeningMessage(weakenings: readonly HidingWeakening[]): string {
   if (weakenings.length === 0) return '';
-  const sorted = weakenings.toSorted((a, b) => b.hidden.length - a.hidden.length);
+  const sorted = weakenings
+    .map((weakening) => ({ ...weakening, hidden: describeHidden(weakening) }))
+    .sort((a, b) => b.hidden.length - a.hidden.length);
   const lines = sorted
     .slice(0, MAX_WEAKENINGS)
     .flatMap(({ file, message, hidden }) => [
       toSingleLine(`${file}: ${message}`, MAX_LINE_LENGTH),
-      ...hidden
-        .slice(0, MAX_HIDDEN)
-        .map((item) => `  ${toSingleLine(`Hides ${item.file}:${item.line}: ${item.message}`, MAX_LINE_LENGTH)}`),
+      ...hidden.slice(0, MAX_HIDDEN).map((item) => `  ${toSingleLine(`Hides ${item}`, MAX_LINE_LENGTH)}`),
     ]);
-  const isCut = weakenings.length > MAX_WEAKENINGS || weakenings.some(({ hidden }) => hidden.length > MAX_HIDDEN);
+  const isCut = sorted.length > MAX_WEAKENINGS || sorted.some(({ hidden }) => hidden.length > MAX_HIDDEN);
   return `${ADVICE}\n${wrapInFence(lines.join('\n'))}\n${isCut ? 'Run `ctx check` to see the rest.\n' : ''}`;
 }

@@ -63,6 +63,11 @@ export interface ProjectCheck extends BranchCheck {
   readonly uncheckedRules: ReadonlyMap<Rule, readonly string[]>;
 }
 
+const NOT_CHECKED = 'Not checked.';
+
+/** Whether a problem is about a file that couldn't be checked, and not about a rule. */
+export const isUncheckedFile = ({ message }: RuleProblem): boolean => message.startsWith(NOT_CHECKED);
+
 /**
  * Selects the new findings. Each affected line is copied once, because a string slice would keep the whole file's text
  * in memory.
@@ -130,7 +135,7 @@ async function checkChanges(
   for await (const [target, content] of readChangedTexts(changes, targets)) {
     const { path: file, rules } = target;
     const skip = (severity: RuleSeverity, reason: string): void =>
-      void problems.push({ file, line: 1, severity, message: `Not checked. ${reason}` });
+      void problems.push({ file, line: 1, severity, message: `${NOT_CHECKED} ${reason}` });
     if (violations.length >= MAX_VIOLATIONS) {
       const message = `Stopped after ${violations.length} violations. This file and later ones were not checked.`;
       problems.push({ file, line: 1, severity: 'error', message });

@@ -136,7 +136,8 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
     ...merged,
     ignores: merged.ignores.filter(({ reference }) => isRelevant(reference)),
     commitIgnores: merged.commitIgnores.filter(({ reference }) => isRelevant(reference)),
-    weakenedRules: weakenedRules.filter(({ id }) => isRelevant(id)),
+    // An edit to a followed file can affect any of its rules.
+    weakenedRules: weakenedRules.filter(({ id, kind }) => kind === 'edited' || isRelevant(id)),
     isWholeFiles: selection.isWholeFiles,
     selectedFiles: selection.files.filter((file) => file.hasContent && isSelected(file.path)).length,
     problems: [...unreachable, ...merged.problems],

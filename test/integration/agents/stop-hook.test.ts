@@ -58,6 +58,15 @@ function createSession(files: Readonly<Record<string, string>> = RULE, hasGit = 
 describe('ctx agent --hook --stop', () => {
   after(removeTempDirs);
 
+  it("names a file that the agent changed and that can't be checked, without sending the agent back", async () => {
+    const { project, write, prompt } = createSession();
+    await prompt();
+    write({ 'db/a.sql': `${'\0\u0001\u0002'.repeat(100)}${BAD}` });
+    const { stdout, stderr } = await project.ctx(['agent', '--hook', '--stop'], '{"session_id":"one"}');
+    assert.equal(stdout, '');
+    assert.match(stderr, /db\/a\.sql:1: Not checked\. The file looks binary/);
+  });
+
   it("sends a violation back in each agent's format, with the rule and its reason", async () => {
     const { write, hook } = createSession();
     write({ 'db/a.sql': BAD });

@@ -112,6 +112,21 @@ describe('ctx check, when a change weakens the rules', () => {
     });
   }
 
+  it('reports an edited followed file with --rule too, because that option applies its fixes', async () => {
+    forgeFollowedFile(project);
+    assert.deepEqual(await listWeakenings(project, '--rule', 'std/b'), ['edited std']);
+  });
+
+  it('tells an agent which commits its change to a rule hides', async () => {
+    const repository = createRepository({ '.context/rules/wip.md': '---\nforbidCommit: WIP\n---\n# Finished\n' });
+    const hook = async (flag: string): Promise<string> =>
+      succeeded(await repository.ctx(['agent', '--hook', flag, '--format', 'text'], '{"session_id":"one"}')).stdout;
+    await hook('--prompt');
+    remove(repository, '.context/rules/wip.md');
+    commit(repository, 'WIP');
+    assert.match(await hook('--stop'), /Removes wip\n {2}Hides commit \w{7} WIP: Finished/);
+  });
+
   it("prints notices that don't affect the exit code, also if only the violation is staged", async () => {
     writeFiles(project, { 'b.sql': 'own\n' });
     git(project, 'add', 'b.sql');
