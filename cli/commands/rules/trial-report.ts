@@ -85,10 +85,13 @@ function formatFlaggedCommit({ commit, violations, commitViolations }: ReplayedC
 
 const countExamples = ({ rule: { examples } }: RuleTrial): number => examples.pass.length + examples.fail.length;
 
-function describeUnknownTypes({ unknownFileTypes: types }: RuleTrial): string[] {
-  const names = [...types.slice(0, MAX_SHOWN_TYPES), ...(types.length > MAX_SHOWN_TYPES ? ['…'] : [])].join(', ');
-  return types.length === 0 ? [] : [`  Comments and strings aren't skipped in these unknown languages: ${names}`];
-}
+const nameUnknownTypes = ({ unknownFileTypes: types }: RuleTrial): string =>
+  [...types.slice(0, MAX_SHOWN_TYPES), ...(types.length > MAX_SHOWN_TYPES ? ['…'] : [])].join(', ');
+
+const describeUnknownTypes = (trial: RuleTrial): string[] =>
+  trial.unknownFileTypes.length === 0
+    ? []
+    : [`  Comments and strings aren't skipped in these unknown languages: ${nameUnknownTypes(trial)}`];
 
 function formatDetails(trial: RuleTrial, replayedCommits: number, rebase: Rebase): string[] {
   const { rule, failedExamples, matches = [], flaggedCommits } = trial;
@@ -119,8 +122,8 @@ function formatOverview({ trials, replayedCommits }: TrialResult): string[] {
     const parts = [
       describeToday(trial),
       describeHistory(trial, replayedCommits),
-      ...(failed > 0 ? [pluralize(failed, 'failing example')] : []),
-      ...(trial.unknownFileTypes.length > 0 ? ["can't skip comments or strings in some files"] : []),
+      ...(failed > 0 ? [pluralize(failed, 'failing example')] : countExamples(trial) > 0 ? ['examples pass'] : []),
+      ...(trial.unknownFileTypes.length > 0 ? [`can't skip comments or strings in ${nameUnknownTypes(trial)}`] : []),
     ];
     return `${trial.rule.id.padEnd(width)}  ${hasChecks(trial.rule) ? parts.join('; ') : 'no check'}`;
   });
