@@ -4,7 +4,7 @@ import { pluralize } from '../../core/base/units';
 import { loadProjectRules } from '../../core/client/rules/load-rules';
 import { hasChecks, RULES_CONFIG_FILE } from '../../core/rules/model';
 import { sanitizeLine } from '../common/output';
-import { findGuidelineSources } from './guideline-sources';
+import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 
 const MAX_NAMED = 3;
 

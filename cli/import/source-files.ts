@@ -2,10 +2,11 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { listGitFiles, listIgnoredPaths } from '../../core/client/project/git-history';
+import { listIgnoredPaths } from '../../core/client/project/git-history';
 import { readContextFile } from '../../core/client/project/context-file';
 import type { ImportHistory } from '../../core/client/project/import-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { listFilesRecursively, listSearchedFiles, searchFolder } from '../../core/client/project/searched-files';
 import { followTextLinks } from '../../core/client/rules/instruction-source';
 import { findHiddenTextProblems } from '../../core/markdown/diagnose';
 import { compareStrings } from '../../core/markdown/fields';
@@ -21,7 +22,7 @@ import {
   isImportable,
   isNumbered,
 } from '../../core/import/source-locations';
-import { rethrowFileError, getErrno, toFileError } from '../../core/machine/files/file-errors';
+import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 
 interface FoundFile {
@@ -43,21 +44,6 @@ export interface SourceFile extends FoundFile {
   readonly source: string;
   /** Whether this is a handwritten `.context` file, which the import moves to `source`. */
   readonly moves?: boolean;
-}
-
-/** Lists a folder's files recursively, with `/` separators. */
-async function filesIn(root: string, skipped: RegExp, limit = Infinity, folder = ''): Promise<string[]> {
-  const items = await fsp.readdir(path.join(root, folder), { withFileTypes: true }).catch((error: unknown) => {
-    if (folder !== '' && ['EACCES', 'ENOENT', 'EPERM'].includes(getErrno(error) ?? '')) return [];
-    throw toFileError(error, 'read', path.join(root, folder));
-  });
-  const files: string[] = [];
-  for (const item of items.sort((a, b) => compareStrings(a.name, b.name))) {
-    const name = folder === '' ? item.name : `${folder}/${item.name}`;
-    if (!item.isDirectory()) files.push(name);
-    else if (limit > 0 && !skipped.test(item.name)) files.push(...(await filesIn(root, skipped, limit - 1, name)));
-  }
-  return files;
 }
 
 /**
@@ -89,15 +75,11 @@ async function resolveLinks(named: string, root: string): Promise<Pick<FoundFile
 async function filesOf(named: string, root: string): Promise<readonly FoundFile[]> {
   const stats = await fsp.stat(named).catch(rethrowFileError('read', named));
   if (!stats.isDirectory()) return [{ ...(await resolveLinks(named, root)), isNamed: true }];
-  const all = await filesIn(named, /^(?:\..*|node_modules)$/);
+  const all = await listFilesRecursively(named, /^(?:\..*|node_modules)$/);
   if (!all.some(isImportable)) throw new HubError('bad_data', `${named} contains no Markdown files.`);
   const files = all.filter((file) => isImportable(file) || isUnsupportedFormat(file));
   return files.map((file) => ({ file: path.join(named, file), isNamed: false }));
 }
-
-/** The maximum search depth in projects that don't use Git. */
-const MAX_DEPTH = 6;
-const SKIPPED = /^(?:node_modules|\.git|\.context|\.?venv|target|dist|build|vendor)$/;
 
 /** Finds ignored files in well-known locations, without searching large folders such as build output. */
 async function findIgnoredFiles(root: string): Promise<readonly string[]> {
@@ -107,16 +89,12 @@ async function findIgnoredFiles(root: string): Promise<readonly string[]> {
     for (const name of names.map((each) => ignored + each)) {
       if (isDefaultLocation(name)) found.push(name);
       if (!isDefaultLocation(`${name}/any.md`)) continue;
-      const files = await filesIn(path.join(root, name), SKIPPED, MAX_DEPTH).catch(() => []);
+      const files = await searchFolder(path.join(root, name)).catch(() => []);
       found.push(...files.map((file) => `${name}/${file}`).filter(isDefaultLocation));
     }
   }
   return found;
 }
-
-/** Lists the project's files, except for the ones that Git ignores. */
-export const listSearchedFiles = async (root: string): Promise<readonly string[]> =>
-  (await listGitFiles(root)) ?? (await filesIn(root, SKIPPED, MAX_DEPTH));
 
 /** Finds importable files in the project's well-known locations. */
 async function knownFiles({ root, files }: ProjectPaths): Promise<readonly FoundFile[]> {

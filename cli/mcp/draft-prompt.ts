@@ -5,7 +5,7 @@ import { onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findProject, findRepositoryRoot } from '../../core/client/project/project-directory';
 import { userHome } from '../../core/machine/files/platform';
-import { findGuidelineSources } from '../import/guideline-sources';
+import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 
 /** A plugin may start the server in the home directory, which must not be searched. */
 const WITHOUT_PROJECT = 'In the root folder of the repository, run "ctx rules --draft" and follow what it prints.';

@@ -4,7 +4,7 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { chooseProjectRoot, findProject } from '../../../core/client/project/project-directory';
 import { userHome } from '../../../core/machine/files/platform';
 import { type JsonFlag, printResult, sanitizeBlock } from '../../common/output';
-import { findGuidelineSources } from '../../import/guideline-sources';
+import { findGuidelineSources } from '../../../core/client/project/guideline-sources';
 
 export async function printDraftProcedure(options: JsonFlag, io: ProgramIo): Promise<void> {
   const root = findProject(io.cwd, userHome(io.env))?.root ?? chooseProjectRoot(io.cwd);
