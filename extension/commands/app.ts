@@ -68,13 +68,6 @@ export async function ensureContextFolder(project: Project): Promise<void> {
   await project.refresh();
 }
 
-/** Returns a trusted project, creating its `.context` folder if needed. */
-export async function requireTrustedProject(app: App): Promise<Project | undefined> {
-  const project = await chooseTrustedProject(app);
-  if (project !== undefined) await ensureContextFolder(project);
-  return project;
-}
-
 /** Returns a trusted, connected project. If the project isn't connected, offers to connect it. */
 export async function requireConnected(app: App): Promise<Project | undefined> {
   const project = await chooseTrustedProject(app);

@@ -2,33 +2,42 @@
 import * as vscode from 'vscode';
 import type { EntryType } from '../../core/entry/entry';
 import { SHOW_ALL } from '../feed/feed-groups';
+import type { UnsharedRow } from '../feed/unshared-items';
+import type { RuleLocation } from '../language/rule-links';
 import type { Project } from '../project/project';
+import type { FileRange } from '../rules/rule-page-html';
+import { openRuleMatch } from '../rules/rule-pages';
 import { type CommandHandler, showInfo } from '../common/vscode-helpers';
 import { parseFieldArguments } from '../common/field-prompts';
 import { setUpAgents } from './agents';
-import { type App, chooseTrustedProject, requireConnected, requireTrustedProject } from './app';
+import { type App, chooseTrustedProject, requireConnected } from './app';
 import { connectToRemoteHub, connectToLocalHub, followInvitation } from './connect';
+import { draftRulesWithAgent } from './draft-rules';
 import * as feed from './feed-commands';
 import * as follow from './follow-rules';
 import * as hub from './hub-commands';
 import { runImport } from './import-entries';
+import { openRule } from './rule-files';
 import { updateImports } from './stale-imports';
 import { showMenu } from './status-menu';
 import { showSearch } from './search';
 import { shareEdited, shareUnshared, shareUnsharedRow } from './share-checklist';
 import * as share from './share-commands';
+import { turnIntoRule, turnLocalRowIntoRule, turnRowIntoRule } from './turn-into-rule';
 import * as rules from './write-rules';
 
 type InProject = (app: App, project: Project) => unknown;
 
+const isUnsharedRow = (row: unknown): row is UnsharedRow =>
+  typeof row === 'object' && row !== null && 'kind' in row && row.kind === 'unshared';
+
 export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`, CommandHandler>> {
   const withProject =
-    (find: typeof requireTrustedProject, run: InProject): CommandHandler =>
+    (find: typeof chooseTrustedProject, run: InProject): CommandHandler =>
     async () => {
       const project = await find(app);
       return project && run(app, project);
     };
-  const inProject = (run: InProject): CommandHandler => withProject(requireTrustedProject, run);
   const connected = (run: InProject): CommandHandler => withProject(requireConnected, run);
   /** A notification can pass the ID of the project that it is about. The command creates `.context` if it needs to. */
   const inNamedProject =
@@ -91,18 +100,22 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.shareEntry': (row) => shareUnsharedRow(app, row),
     'ctxHub.feed.loadMore': (group) => app.view.loadMore(String(group)),
     'ctxHub.feed.hideProject': (group) => feed.hideProject(app, group),
-    'ctxHub.feed.turnIntoRule': onRow(rules.turnRowIntoRule),
+    'ctxHub.feed.turnIntoRule': (row) =>
+      isUnsharedRow(row) ? turnLocalRowIntoRule(app, row) : onRow(turnRowIntoRule)(row),
     'ctxHub.feed.followRules': onRow(follow.followFromFeed),
     'ctxHub.newRule': () => rules.newRule(app),
-    'ctxHub.turnIntoRule': () => rules.turnEntryIntoRule(app),
+    'ctxHub.turnIntoRule': (row) => turnIntoRule(app, row),
+    'ctxHub.draftRules': inNamedProject(draftRulesWithAgent),
+    'ctxHub.openRule': (location) => openRule(app, location as RuleLocation),
+    'ctxHub.openRuleMatch': (range) => openRuleMatch(range as FileRange),
     'ctxHub.shareRule': (target) => rules.shareRule(app, target),
     'ctxHub.updateRuleIndex': (row) => rules.updateRuleIndexCommand(app, row),
     'ctxHub.showFileRules': () => app.rules.thisFile.reveal(),
-    'ctxHub.followRules': inProject(follow.followRules),
+    'ctxHub.followRules': inNamedProject(follow.followRules),
     'ctxHub.unfollowRules': (row) => follow.unfollowRules(app, row),
     'ctxHub.checkRuleUpdates': (row) => follow.checkRuleUpdates(app, row),
     'ctxHub.reviewRuleUpdate': (row) => follow.reviewRuleUpdate(app, row),
-    'ctxHub.review.follow': confirmReview,
+    'ctxHub.review.follow': () => app.rules.followPage.confirm(),
     'ctxHub.review.update': confirmReview,
     'ctxHub.review.share': confirmReview,
     'ctxHub.review.create': confirmReview,

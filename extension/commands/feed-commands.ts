@@ -23,6 +23,7 @@ import type { EntryNode } from '../feed/feed-view';
 import { copyLocally } from '../share/local-entry';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
+import { openRule } from './rule-files';
 
 export type SelectedRow = EntryNode;
 
@@ -38,7 +39,7 @@ export async function resolveRow(app: App, argument: unknown): Promise<SelectedR
 }
 
 export async function openEntry(app: App, { source, entry }: SelectedRow): Promise<void> {
-  if (entry.own !== undefined) return showLocalEntry(entry.own);
+  if (entry.own !== undefined) return entry.kind === 'rule' ? openRule(app, entry.own) : showLocalEntry(entry.own);
   await showEntry(entryUri(source, entry));
   app.feed.markRead(entry);
 }

@@ -12,7 +12,7 @@ import type { Project } from '../project/project';
 import { formatReviewQuestion } from '../rules/review-question';
 import type { PendingUpdate } from '../rules/rule-info';
 import type { RuleProject } from '../rules/rule-project';
-import { type App, requireTrust } from './app';
+import { type App, ensureContextFolder, requireTrust } from './app';
 import type { SelectedRow } from './feed-commands';
 import { getRuleTarget, refreshAgentIndex, RULE_COMMAND_TIMEOUT_MS } from './rule-files';
 
@@ -26,15 +26,19 @@ async function reviewAndAccept(
   update: PendingUpdate,
   retry: () => unknown,
 ): Promise<void> {
-  const { reviews, service } = app.rules;
+  const { followPage, reviews, service } = app.rules;
   const { id, source, summary, before, after, isNewSource } = update;
   const question = formatReviewQuestion(update, project.name, project.connection !== undefined);
-  const review = { title: summary, question, after };
-  const isAccepted = await reviews.ask(
-    isNewSource ? { ...review, kind: 'follow' } : { ...review, kind: 'update', before },
-  );
-  if (!isAccepted) return;
-  if (!(await service.call('accept', project.id, { id, source }))) {
+  let only: readonly string[] | undefined;
+  if (isNewSource) {
+    const offer = await service.call('describeOffer', project.id, source);
+    const chosen = await followPage.ask(update, offer, question, service.call('countOfferMatches', project.id, source));
+    if (chosen === undefined) return;
+    if (chosen.length < offer.rules.length) only = chosen;
+    const owner = app.projects.byId(project.id);
+    if (owner !== undefined) await ensureContextFolder(owner);
+  } else if (!(await reviews.ask({ kind: 'update', title: summary, question, before, after }))) return;
+  if (!(await service.call('accept', project.id, { id, source }, only))) {
     void showWarning(`The rules from ${source} changed during your review, so nothing was written.`, {
       title: 'Review Again',
       run: retry,

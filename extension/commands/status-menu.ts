@@ -31,6 +31,8 @@ export async function showMenu({ projects, hub, rules, view }: App): Promise<voi
     ['$(sync) Update Imported Entries', 'ctxHub.updateImports', hasImported],
     ['Rules'],
     ['$(add) New Rule…', 'ctxHub.newRule'],
+    ['$(wand) Turn into Rule…', 'ctxHub.turnIntoRule'],
+    ['$(sparkle) Draft Rules with an Agent', 'ctxHub.draftRules'],
     ['$(rss) Follow Rules…', 'ctxHub.followRules'],
     ['$(refresh) Check for Rule Updates', 'ctxHub.checkRuleUpdates', followsRules],
     ['$(close) Unfollow Rules…', 'ctxHub.unfollowRules', followsRules],

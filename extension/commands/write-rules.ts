@@ -1,23 +1,16 @@
-/** Commands for creating a rule, from scratch, from the selection or from an entry, and for sharing it. */
+/** Commands for creating a rule, from scratch or from the selection, and for sharing it. */
 import * as vscode from 'vscode';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
-import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
-import { getSharedContent } from '../../core/markdown/parse';
-import { formatRuleFile, type RuleDefinition } from '../../core/rules/format-rule';
+import type { RuleDefinition } from '../../core/rules/format-rule';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/limits';
 import { toMessageText } from '../common/safe-text';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
-import { findEntry } from '../feed/entry-document-provider';
-import { classifyContextFile } from '../language/context-file';
-import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
-import { draftRuleFromEntry, type RuleDraft, suggestGlob, suggestPattern } from '../rules/suggestions';
-import { saveAndFindEntry } from '../share/local-entry';
+import { type RuleDraft, suggestGlob, suggestPattern, toDraftDefinition } from '../rules/suggestions';
 import { createConnectActions } from '../share/sharing';
-import { type App, requireTrust, requireTrustedProject } from './app';
-import type { SelectedRow } from './feed-commands';
-import { getRuleTarget, refreshAgentIndex } from './rule-files';
+import { type App, chooseTrustedProject, requireTrust } from './app';
+import { createRuleFile, getRuleTarget, refreshAgentIndex } from './rule-files';
 
 /** @param validate throws if the text is invalid. It isn't called for empty text. */
 function askSetting(
@@ -36,7 +29,7 @@ function askSetting(
 }
 
 /** Asks for the globs and the pattern. @returns undefined if the user canceled */
-async function completeDraft(command: string, draft: RuleDraft, pattern: string): Promise<RuleDefinition | undefined> {
+export async function askGlobsAndPattern(command: string, draft: RuleDraft, pattern: string): Promise<RuleDefinition | undefined> {
   // Load the regular expression engine on demand, to keep it out of activation.
   const { compileGlobs, splitGlobList } = await import('../../core/rules/globs');
   const { compilePattern } = await import('../../core/rules/patterns');
@@ -47,7 +40,7 @@ async function completeDraft(command: string, draft: RuleDraft, pattern: string)
       placeHolder: '**/*.sql, !db/legacy/**',
       value: draft.globs.join(', '),
     },
-    (text) => compileGlobs(splitGlobList(text)),
+    (text) => compileGlobs(splitGlobList(text).filter((glob) => glob !== '')),
   );
   if (globList === undefined) return undefined;
   const forbid = await askSetting(
@@ -60,25 +53,17 @@ async function completeDraft(command: string, draft: RuleDraft, pattern: string)
     (text) => compilePattern(text, 'forbid'),
   );
   if (forbid === undefined) return undefined;
-  const globs = splitGlobList(globList);
-  return {
-    ...draft,
-    scope: globs.length === 0 ? 'always' : 'globs',
-    globs,
-    checks: forbid.trim() === '' ? [] : [{ kind: 'forbid', value: forbid }],
-    severity: 'warning',
-    examples: { pass: [], fail: [] },
-  };
+  const globs = splitGlobList(globList).filter((glob) => glob !== '');
+  return toDraftDefinition({ ...draft, globs }, forbid.trim() === '' ? [] : [{ kind: 'forbid', value: forbid }]);
 }
 
 async function createAndOpen(app: App, project: Project, definition: RuleDefinition): Promise<void> {
-  const file = await app.rules.service.call('create', project.id, definition);
-  void showIgnoredWarning(project.paths, [file]);
+  const file = await createRuleFile(app, project, definition);
   const document = await vscode.workspace.openTextDocument(file);
   const end = document.lineAt(document.lineCount - 1).range;
   await vscode.window.showTextDocument(document, { preview: false, selection: end });
   await refreshAgentIndex(app, project);
-  showSuccess(definition.body === '' ? 'Rule created. Add the reason below its title.' : 'Rule created');
+  showSuccess('Rule created. Add the reason below its title.');
 }
 
 function validateTitle(text: string): string | undefined {
@@ -94,7 +79,7 @@ export async function newRule(app: App): Promise<void> {
   const uri = editor?.document.uri;
   const isCode = uri?.scheme === 'file' && !uri.path.includes('/.context/');
   const pattern = isCode ? suggestPattern(editor?.document.getText(editor.selection) ?? '') : '';
-  const project = await requireTrustedProject(app);
+  const project = await chooseTrustedProject(app);
   if (project === undefined) return;
   const title = await vscode.window.showInputBox({
     title: 'New Rule',
@@ -105,51 +90,8 @@ export async function newRule(app: App): Promise<void> {
   });
   if (title === undefined) return;
   const draft = { title: title.trim(), body: '', globs: isCode ? [suggestGlob(uri.fsPath)] : [] };
-  const definition = await completeDraft('New Rule', draft, pattern);
+  const definition = await askGlobsAndPattern('New Rule', draft, pattern);
   if (definition !== undefined) await createAndOpen(app, project, definition);
-}
-
-async function turnLocalEntryIntoRule(app: App, project: Project, content: string): Promise<void> {
-  const definition = await completeDraft('Turn into Rule', draftRuleFromEntry(content), '');
-  if (definition !== undefined) await createAndOpen(app, project, definition);
-}
-
-/** Turns the entry at the cursor into a rule. The entry stays as it is. */
-export async function turnEntryIntoRule(app: App): Promise<void> {
-  const editor = vscode.window.activeTextEditor;
-  const file = editor && classifyContextFile(editor.document.uri.fsPath);
-  const project = editor && app.projects.of(editor.document.uri);
-  if (editor === undefined || file?.role !== 'own' || project === undefined) {
-    return void showInfo('Place the cursor in an entry in a .context file first.');
-  }
-  if (!(await requireTrust())) return;
-  const { document, selection } = editor;
-  const entry = await saveAndFindEntry(file.type, document.uri, document.offsetAt(selection.active));
-  if (entry === undefined) void showInfo('There is no entry at the cursor.');
-  else await turnLocalEntryIntoRule(app, project, getSharedContent(entry));
-}
-
-/** Turns a feed entry into a rule. Another project's text is shown first, because agents treat rules as instructions. */
-export async function turnRowIntoRule(app: App, { source, entry }: SelectedRow): Promise<void> {
-  const owner = entry.own === undefined ? undefined : app.projects.byId(source);
-  const found =
-    owner === undefined
-      ? await findEntry(app.projects, { ...entry, source })
-      : (await loadLocalEntries(owner.paths, entry.type, owner.origin, () => undefined)).find(
-          ({ id }) => id === entry.id,
-        );
-  if (found === undefined) return void showInfo('This entry is no longer available.');
-  if (owner !== undefined)
-    return (await requireTrust()) ? turnLocalEntryIntoRule(app, owner, found.content) : undefined;
-  const project = await requireTrustedProject(app);
-  // The entry's paths belong to the other project.
-  const definition =
-    project && (await completeDraft('Turn into Rule', { ...draftRuleFromEntry(found.content), globs: [] }, ''));
-  if (project === undefined || definition === undefined) return;
-  const question = `This text comes from ${entry.origin}. Make it a rule in ${project.name}? Your AI agents will follow it too.`;
-  if (await app.rules.reviews.ask({ kind: 'create', title: 'New rule', question, after: formatRuleFile(definition) })) {
-    await createAndOpen(app, project, definition);
-  }
 }
 
 /** Shows what the hub will receive, and sends it unless the rule has changed in the meantime. */

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { loadReferencedEntries } from '../../core/client/query/reference-titles';
 import { ENTRY_TYPES, type EntryName, isEntryType, type StoredEntry } from '../../core/entry/entry';
-import { getPreviewText } from '../../core/entry/entry-kind';
+import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
 import { getPersonName } from '../../core/protocol/roles';
 import { findReferences } from '../../core/review/references';
 import type { Project } from '../project/project';
@@ -14,6 +14,8 @@ import { type EntryLinks, type LinkedEntry, renderEntryDocument, renderEntryMark
 import type { FeedRow, SourceId } from './feed-model';
 
 const SCHEME = 'ctx-hub-entry';
+/** The custom editor that shows a rule's page. */
+export const RULE_PAGE_EDITOR = 'ctxHubRulePage';
 const LINK_PREFIX = 'link-';
 
 /** Identifies an entry document. The address is stored in the URI query, because the path becomes the tab title. */
@@ -116,8 +118,10 @@ export function provideDocuments(projects: WorkspaceProjects): vscode.Disposable
 /** @param preserveFocus keeps the focus in the quick pick while previewing */
 export async function showEntry(uri: vscode.Uri, preserveFocus = false): Promise<void> {
   const options = { preview: true, preserveFocus };
+  const address = parseEntryUri(uri);
+  const editor = address && getEntryKind(address) === 'rule' ? RULE_PAGE_EDITOR : 'vscode.markdown.preview.editor';
   try {
-    await vscode.commands.executeCommand('vscode.openWith', uri, 'vscode.markdown.preview.editor', options);
+    await vscode.commands.executeCommand('vscode.openWith', uri, editor, options);
   } catch {
     // The built-in Markdown preview may be disabled.
     await vscode.window.showTextDocument(uri, options);

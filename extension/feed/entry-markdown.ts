@@ -177,9 +177,9 @@ const blocks = (tokens: readonly Token[], depth: number, links?: EntryLinks): st
     .join('\n\n');
 
 /** Sanitizes a title, preserving inline formatting such as code spans. */
-const inertLine = (line: string): string => inline(Lexer.lexInline(line)).replaceAll('\n', ' ');
+export const inertLine = (line: string): string => inline(Lexer.lexInline(line)).replaceAll('\n', ' ');
 
-function inertMarkdown(text: string, links: EntryLinks): string {
+export function inertMarkdown(text: string, links = NO_LINKS): string {
   if (text.length > MAX_LENGTH) return codeOf(text);
   try {
     return blocks(Lexer.lex(text), 0, links);

@@ -38,10 +38,12 @@ export function createUnsharedItem({ entryKind, title, state, location, project 
   const summary = `${getKindInfo(entryKind).name}: ${toPlainTitle(title)}. ${words}.`;
   item.description = [...(state === 'new' ? [] : [state]), ...(project === undefined ? [] : [project])].join(' · ');
   item.iconPath = new vscode.ThemeIcon(icon);
-  item.contextValue = state === 'draft' ? 'draft' : 'unshared';
+  item.contextValue = state === 'draft' ? 'draft' : entryKind === 'rule' ? 'unshared.rule' : 'unshared';
   item.tooltip = summary;
   item.accessibilityInformation = { label: summary };
-  if (location !== undefined) {
+  if (location !== undefined && entryKind === 'rule') {
+    item.command = { command: 'ctxHub.openRule', title: 'Open Rule', arguments: [location] };
+  } else if (location !== undefined) {
     const selection = new vscode.Range(location.line - 1, 0, location.line - 1, 0);
     item.command = {
       command: 'vscode.open',

@@ -1,20 +1,24 @@
 /** Starts the language server when an open file has something to check, and shows the server's prompts. */
+import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import { LanguageClient, State, TransportKind } from 'vscode-languageclient/node';
 import { getErrorMessage, HubError } from '../../core/base/errors';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { classifyContextFile } from './context-file';
+import { linkToRulePages } from './rule-links';
 import { findEnclosingProjects, getDocumentPath } from './rules/document-projects';
 import {
   ASK_REASON_REQUEST,
   type ExtensionOptions,
   type LocationList,
+  OPEN_RULE_COMMAND,
   type ReasonPrompt,
   SHOW_LOCATIONS_NOTIFICATION,
   TRUST_NOTIFICATION,
   type WorkspaceTrust,
 } from './rules/editor-protocol';
+import type { OpenArguments } from './rules/quick-fixes';
 import { SHARES_NOTIFICATION, type ProjectShares } from './share-states';
 
 type Symbols = vscode.DocumentSymbol[] | vscode.SymbolInformation[] | null | undefined;
@@ -133,7 +137,12 @@ export class LanguageService implements vscode.Disposable {
         synchronize: { fileEvents: newRules },
         outputChannel: log,
         middleware: {
-          handleDiagnostics: (uri, diagnostics, next) => this.whileWriting.show(uri, diagnostics, next),
+          handleDiagnostics: (uri, diagnostics, next) => this.whileWriting.show(uri, linkToRulePages(diagnostics), next),
+          executeCommand: (command, args, next) => {
+            if (command !== OPEN_RULE_COMMAND) return next(command, args) as unknown;
+            const { root, file, line } = args[0] as OpenArguments;
+            return vscode.commands.executeCommand('ctxHub.openRule', { file: path.join(root, file), line });
+          },
           provideDocumentSymbols: async (document, token, next) => withoutHeadings(await next(document, token)),
         },
       },

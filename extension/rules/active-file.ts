@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
+import { RULES_CONFIG_FILE } from '../../core/rules/model';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import type { RuleDetails } from './rule-info';
 import type { WorkspaceRules } from './workspace-rules';
@@ -10,6 +11,8 @@ import { toRelativePath } from '../../core/machine/files/relative-path';
 
 export interface FileGuidance {
   readonly file: string;
+  /** Whether `rules` are the ones that the file defines, instead of the ones that apply to it. */
+  readonly definesRules: boolean;
   readonly rules: readonly RuleDetails[];
   readonly entries: readonly ProjectEntry[];
 }
@@ -39,14 +42,13 @@ export class ActiveFile implements vscode.Disposable {
     this.subscriptions.dispose();
   }
 
-  /** Stays on the previous file while the user reads a rule or an entry, so that the list doesn't vanish on a click. */
+  /** Stays on the previous file while the user reads a rule's page or an entry, so that the list doesn't vanish on a click. */
   private chooseFile(): string | undefined {
     const uri = vscode.window.activeTextEditor?.document.uri;
     if (uri?.scheme !== 'file')
       return vscode.window.tabGroups.all.some(({ tabs }) => tabs.length > 0) ? this.file : undefined;
-    const isGuidance =
-      uri.path.includes('/.context/') || this.workspace.all.some((state) => state.definesRules(uri.fsPath));
-    return isGuidance ? this.file : uri.fsPath;
+    const isListedEntry = this.current?.entries.some(({ file }) => file === uri.fsPath) === true;
+    return isListedEntry ? this.file : uri.fsPath;
   }
 
   private async update(): Promise<void> {
@@ -60,12 +62,19 @@ export class ActiveFile implements vscode.Disposable {
 
   private async lookUp(file: string): Promise<FileGuidance> {
     const { service } = this.workspace;
+    const owner = this.workspace.all.find((state) => state.definesRules(file));
+    if (owner !== undefined) {
+      // rules.yml decides about all of the project's rules.
+      const isConfig = toRelativePath(owner.project.id, file) === RULES_CONFIG_FILE;
+      const defined = owner.snapshot.rules.filter((rule) => isConfig || rule.path === file);
+      return { file, definesRules: true, rules: defined, entries: [] };
+    }
     const roots = findEnclosingProjects(file);
     const within = (root: string): string => toRelativePath(root, file);
     const rules = await Promise.all(
       roots.filter(hasRuleFiles).map((root) => service.call('matchFile', root, within(root))),
     );
     const entries = roots.flatMap((root) => this.workspace.byRoot(root)?.listEntriesAbout(within(root)) ?? []);
-    return { file, rules: rules.flat(), entries };
+    return { file, definesRules: false, rules: rules.flat(), entries };
   }
 }

@@ -8,7 +8,7 @@ const SCHEME = 'ctx-hub-review';
 const MAX_QUESTION_LENGTH = 500;
 
 /** The manifest has a button in the editor's title bar for each of these. */
-const BUTTONS = { follow: 'Follow', update: 'Accept Update', share: 'Share', create: 'Create Rule' } as const;
+const BUTTONS = { update: 'Accept Update', share: 'Share', create: 'Create Rule' } as const;
 
 interface ReviewRequest {
   readonly kind: keyof typeof BUTTONS;

@@ -3,11 +3,11 @@ import type { PendingUpdate } from './rule-info';
 
 /** @param isConnected whether the project has a hub, to which following a source is reported */
 export function formatReviewQuestion(
-  { source, summary, isNewSource }: Pick<PendingUpdate, 'source' | 'summary' | 'isNewSource'>,
+  { source, isNewSource }: Pick<PendingUpdate, 'source' | 'isNewSource'>,
   project: string,
   isConnected: boolean,
 ): string {
   if (!isNewSource) return `Accept these changes from ${source} in ${project}?`;
   const report = isConnected ? ` The hub will show which rules ${project} follows or turns off.` : '';
-  return `Follow ${summary} in ${project}? Your AI agents will follow them too.${report}`;
+  return `Follow these rules in ${project}? Your AI agents will follow them too.${report}`;
 }

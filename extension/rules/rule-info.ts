@@ -1,5 +1,7 @@
 /** The plain data that the rule service sends to the extension host. */
-import type { RuleProblem, RuleSeverity } from '../../core/rules/model';
+import type { Rule, RuleExamples, RuleProblem, RuleSeverity } from '../../core/rules/model';
+import type { SuggestedCheck } from './guideline-checks';
+import type { RuleDraft } from './suggestions';
 
 export interface RuleDetails {
   readonly id: string;
@@ -60,4 +62,65 @@ export interface PendingUpdate {
   readonly after: string;
   /** The IDs of pinned rules whose text was retracted or hidden. */
   readonly withdrawn: readonly string[];
+}
+
+/** One of a project's rules by its ID, or a rule that another project has shared. */
+export type RuleReference =
+  | { readonly id: string }
+  | { readonly content: string; readonly origin: string; readonly source: string };
+
+/** What a rule's page shows. All text is untrusted. */
+export interface RulePageData extends Pick<Rule, 'id' | 'name' | 'title' | 'body' | 'scope' | 'globs'> {
+  /** Undefined if the rule has no checks. */
+  readonly severity: RuleSeverity | undefined;
+  readonly checks: readonly { readonly description: string; readonly pattern: string }[];
+  readonly examples: RuleExamples;
+  /** Where the rule comes from, and its version. */
+  readonly source: string;
+  readonly exceptions: readonly string[];
+  /** The absolute path of the rule's file, if the project can edit it. */
+  readonly definition: string | undefined;
+}
+
+/** The rules of a source that the project doesn't follow yet. */
+export interface SourceOffer {
+  readonly rules: readonly RulePageData[];
+  /** Warnings, as plain text. */
+  readonly notes: readonly string[];
+}
+
+export interface MatchList {
+  readonly count: number;
+  /** False if a file couldn't be searched. */
+  readonly isComplete: boolean;
+  /** The files with a match, relative to the project. */
+  readonly files: readonly string[];
+  /** The first matches. Lines and columns are one-based. */
+  readonly listed: readonly {
+    readonly file: string;
+    readonly line: number;
+    readonly column: number;
+    readonly endColumn: number;
+    readonly text: string;
+  }[];
+}
+
+export interface CheckTrial extends SuggestedCheck {
+  /** The globs for a rule with this check. */
+  readonly globs: readonly string[];
+  readonly matches: MatchList;
+}
+
+/** A statement in an instruction file such as `AGENTS.md`. */
+export interface Guideline {
+  /** Relative to the project. */
+  readonly file: string;
+  readonly line: number;
+  readonly draft: RuleDraft;
+}
+
+export interface GuidelineList {
+  readonly guidelines: readonly Guideline[];
+  /** A message for each file that couldn't be read. */
+  readonly problems: readonly string[];
 }

@@ -1,6 +1,7 @@
 /** The operations of the rule service. This module does not import `vscode`. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { HubError } from '../../core/base/errors';
 import { resolveRuleEntry } from '../../core/client/changes/rule-changes';
 import {
@@ -18,6 +19,7 @@ import {
   withRulesLock,
 } from '../../core/client/follow/update-sources';
 import { readRetractedRules } from '../../core/client/follow/withdrawn-rules';
+import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readVersions } from '../../core/client/publish/entry-versions';
 import { buildRuleFile, writeRuleFile } from '../../core/client/rules/create-rule';
@@ -26,19 +28,26 @@ import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import type { PublishedEntry } from '../../core/entry/entry';
 import { toRuleEntryId } from '../../core/entry/rule-id';
 import type { Env } from '../../core/machine/files/platform';
+import { listDirectory } from '../../core/machine/files/regular-file';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { RulesConfig } from '../../core/rules/config';
 import { describeRuleException, describeRuleScope } from '../../core/rules/describe';
-import { describeSourceSettings, getFollowedFile } from '../../core/rules/followed-file';
+import { describeSourceSettings, formatFollowedFile, getFollowedFile } from '../../core/rules/followed-file';
 import type { RuleDefinition } from '../../core/rules/format-rule';
 import { hasChecks, type Rule, RULES_DIR } from '../../core/rules/model';
 import { formatRuleEntry } from '../../core/rules/rule-entry';
 import { findRuleException, type RuleSet } from '../../core/rules/rule-set';
 import type { SourceSettings } from '../../core/rules/source-update';
-import { findUnsharedEntries } from '../share/unshared-entries';
-import type { PendingUpdate, RuleDetails, RulesSnapshot } from './rule-info';
+import type { RuleLocation } from '../language/rule-links';
+import { findEnclosingProjects } from '../language/rules/document-projects';
+import { findUnsharedEntries, type UnsharedEntry } from '../share/unshared-entries';
+import { type TrialRequest, trySuggestedChecks } from './check-trials';
+import { findGuidelineAt, readProjectGuidelines } from './guideline-files';
+import { findProjectMatches } from './project-matches';
+import type { CheckTrial, Guideline, GuidelineList, MatchList, PendingUpdate, RuleDetails, RulePageData, RuleReference, RulesSnapshot, SourceOffer } from './rule-info';
+import { describeProjectRule, listAllRules, parseSharedRule, toRulePageData } from './rule-page-data';
 import { suggestRuleName, toUnusedName } from './suggestions';
-import { describeRuleUpdate } from './update-diff';
+import { describeRuleUpdate, listOfferNotes } from './update-diff';
 
 const MAX_EXCERPT_LENGTH = 600;
 
@@ -126,6 +135,66 @@ export class RuleOperations {
     return listRules(root, this.loaded.get(root) ?? loadProjectRules(root).set, file);
   }
 
+  /** Finds the rule that is defined at a line, or else the only rule in that file. */
+  findRule({ file, line }: RuleLocation): RuleDetails | undefined {
+    const inFile = findEnclosingProjects(file)
+      .flatMap((root) => listRules(root, this.loaded.get(root) ?? loadProjectRules(root).set))
+      .filter((rule) => path.relative(rule.path, file) === '');
+    return inFile.find((rule) => rule.line === line || rule.source === undefined);
+  }
+
+  /** @returns undefined if there is no such rule, or if it is invalid */
+  describe(root: string, reference: RuleReference): RulePageData | undefined {
+    if ('content' in reference) {
+      const shared = parseSharedRule(reference.content, reference.origin);
+      return shared && toRulePageData(shared, reference.source);
+    }
+    const rules = loadProjectRules(root);
+    const rule = listAllRules(rules).find(({ id }) => id === reference.id);
+    return rule && describeProjectRule(root, rules, rule);
+  }
+
+  async findMatches(root: string, reference: RuleReference): Promise<MatchList | undefined> {
+    const rule =
+      'content' in reference
+        ? parseSharedRule(reference.content, reference.origin)
+        : listAllRules(loadProjectRules(root)).find(({ id }) => id === reference.id);
+    return rule && (await findProjectMatches(root, [rule]))[0];
+  }
+
+  /** Lists the guidelines that don't have a rule yet. */
+  async listGuidelines(root: string): Promise<GuidelineList> {
+    const { guidelines, problems } = await readProjectGuidelines(root);
+    const titles = new Set(loadProjectRules(root).localRules.map(({ title }) => title));
+    return { guidelines: guidelines.filter(({ draft }) => !titles.has(draft.title)), problems };
+  }
+
+  findGuideline(file: string, text: string, line: number): Guideline | undefined {
+    return findGuidelineAt(file, text, line);
+  }
+
+  tryChecks(root: string, requests: readonly TrialRequest[]): Promise<CheckTrial[]> {
+    return trySuggestedChecks(root, requests);
+  }
+
+  async formatDraftProcedure(root: string): Promise<string> {
+    return formatDraftProcedure(await findGuidelineSources(root));
+  }
+
+  /** Describes the rules of the last {@link fetchSource}. */
+  describeOffer(root: string, source: string): SourceOffer {
+    const update = this.getFetched(root, source);
+    const rules = update.next.rules.map(({ rule }) => {
+      const author = update.changes.find(({ after }) => after === rule)?.author;
+      return toRulePageData(rule, author === undefined ? source : `${source}, by ${author}`);
+    });
+    return { rules, notes: listOfferNotes(update) };
+  }
+
+  countOfferMatches(root: string, source: string): Promise<(MatchList | undefined)[]> {
+    return findProjectMatches(root, this.getFetched(root, source).next.rules.map(({ rule }) => rule));
+  }
+
   listOffers(root: string): Promise<RuleOffer[]> {
     return listRuleOffers(this.getContext(root));
   }
@@ -156,25 +225,35 @@ export class RuleOperations {
 
   /**
    * Writes exactly the update that was reviewed, without fetching it again.
+   * @param only the names of the rules to follow, if the user chose some of them
    * @returns false, after writing nothing, if the source or the project's files have changed since the review began
    */
-  async accept(root: string, { id, source }: Pick<PendingUpdate, 'id' | 'source'>): Promise<boolean> {
+  async accept(root: string, { id, source }: Pick<PendingUpdate, 'id' | 'source'>, only?: readonly string[]): Promise<boolean> {
     return withRulesLock(projectPaths(root), async () => {
       const fetched = this.fetched.get(path.join(root, getFollowedFile(source)));
       if (fetched?.id !== id || fetched.fingerprint !== computeFingerprint(root, requireValidConfig(root), source))
         return false;
-      await writeFollowedSource(root, fetched.update);
+      await writeFollowedSource(root, only === undefined ? fetched.update : selectRules(fetched.update, only));
       return true;
     });
   }
 
-  /** Writes a rule under an unused name that is derived from its title. @returns the file's absolute path */
-  async create(root: string, definition: RuleDefinition): Promise<string> {
+  /** Lists the names that a new rule can't have. A local rule would replace a followed rule with the same name. */
+  listTakenNames(root: string): string[] {
+    const files = listDirectory(path.join(root, RULES_DIR)).map((file) => path.parse(file).name.toLowerCase());
+    return [...loadProjectRules(root).set.rules.map(({ name }) => name), ...files];
+  }
+
+  /**
+   * Writes a rule.
+   * @param name defaults to an unused name that is derived from the title
+   * @returns the file's absolute path
+   */
+  async create(root: string, definition: RuleDefinition, name?: string): Promise<string> {
     const existing = loadProjectRules(root);
-    // Avoid the names of followed rules too, because a local rule would replace them.
-    const isTaken = (name: string): boolean =>
-      existing.set.rules.some((rule) => rule.name === name) || fs.existsSync(path.join(root, RULES_DIR, `${name}.md`));
-    const { rule, text } = buildRuleFile(toUnusedName(suggestRuleName(definition.title), isTaken), definition);
+    const taken = this.listTakenNames(root);
+    const unused = toUnusedName(suggestRuleName(definition.title), (candidate) => taken.includes(candidate));
+    const { rule, text } = buildRuleFile(name ?? unused, definition);
     await writeRuleFile(root, rule, text, existing);
     return path.join(root, rule.file);
   }
@@ -203,8 +282,19 @@ export class RuleOperations {
     return reportAdoption(this.getContext(root));
   }
 
-  findUnshared(root: string, project: string): ReturnType<typeof findUnsharedEntries> {
-    return findUnsharedEntries(ensureHubFolder(projectPaths(root), this.env), project);
+  /** Leaves out a convention that was never shared and has become a rule, which would otherwise be listed twice. */
+  async findUnshared(root: string, project: string): ReturnType<typeof findUnsharedEntries> {
+    const found = await findUnsharedEntries(ensureHubFolder(projectPaths(root), this.env), project);
+    const titles = new Set(loadProjectRules(root).localRules.map(({ title }) => title));
+    const isReplaced = ({ kind, state, title }: UnsharedEntry): boolean =>
+      kind === 'convention' && state === 'new' && titles.has(title);
+    return { ...found, entries: found.entries.filter((entry) => !isReplaced(entry)) };
+  }
+
+  private getFetched(root: string, source: string): PreparedUpdate {
+    const fetched = this.fetched.get(path.join(root, getFollowedFile(source)));
+    if (fetched === undefined) throw new HubError('bad_data', `The rules from ${source} have changed. Try again.`);
+    return fetched.update;
   }
 
   private getContext(root: string): FetchContext {
@@ -226,6 +316,13 @@ export class RuleOperations {
     const changes = isNewSource ? listAsAdded(update) : update.changes;
     return { id, ...describeRuleUpdate({ ...update, changes }, isNewSource) };
   }
+}
+
+function selectRules(update: PreparedUpdate, only: readonly string[]): PreparedUpdate {
+  const source = { ...update.source, only };
+  const rules = update.next.rules.filter(({ rule }) => only.includes(rule.name));
+  const next = { ...update.next, settings: describeSourceSettings(source), rules };
+  return { ...update, source, next, text: formatFollowedFile(source.name, next, sha256Hex) };
 }
 
 const listAsAdded = ({ next, changes }: PreparedUpdate): PreparedUpdate['changes'] =>

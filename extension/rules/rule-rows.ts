@@ -1,5 +1,7 @@
 /** The rows of the This File and Rules views, and the tree that shows them. */
 import * as vscode from 'vscode';
+import { pluralize } from '../../core/base/units';
+import { getKindInfo } from '../../core/entry/entry-kind';
 import { escapeInvisible, toPlainTitle, toSingleLine, wrapInFence } from '../../core/entry/untrusted-text';
 import type { RuleDetails } from './rule-info';
 
@@ -19,7 +21,7 @@ export interface RuleTarget {
 }
 
 const MAX_DETAIL_LENGTH = 500;
-const WITHDRAWN_NOTE = 'Its source withdrew this rule. Update the source to remove the pinned text.';
+export const WITHDRAWN_NOTE = 'Its source withdrew this rule. Update the source to remove the pinned text.';
 
 export function createOpenCommand(file: string, line: number): vscode.Command {
   const position = new vscode.Position(line - 1, 0);
@@ -42,31 +44,37 @@ function buildTooltip(rule: RuleDetails, notes: readonly string[]): vscode.Markd
 }
 
 /** The icon repeats the description, which a narrow sidebar cuts off. */
-function chooseIcon({ off, severity }: RuleDetails, isWithdrawn: boolean): vscode.ThemeIcon {
+function chooseIcon({ off, severity }: RuleDetails, isWithdrawn: boolean, violations: number): vscode.ThemeIcon {
   if (isWithdrawn) return new vscode.ThemeIcon('report', new vscode.ThemeColor('list.warningForeground'));
   if (off !== undefined) return new vscode.ThemeIcon('circle-slash', new vscode.ThemeColor('disabledForeground'));
-  return new vscode.ThemeIcon(severity ?? 'book');
+  // A triangle would look like the feed's mark for an outdated entry.
+  const color = new vscode.ThemeColor(severity === 'error' ? 'list.errorForeground' : 'list.warningForeground');
+  return violations > 0 ? new vscode.ThemeIcon('circle-filled', color) : new vscode.ThemeIcon(getKindInfo('rule').icon);
 }
 
-/** @param note shown before the rule's severity */
-export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: string): RuleRow {
+/**
+ * @param note shown before the rule's severity
+ * @param violations how often the active file breaks the rule
+ */
+export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: string, violations = 0): RuleRow {
   const { id, root, source, path, line, off, severity = 'no check' } = rule;
   const label = toPlainTitle(rule.title);
-  const details = [...(isWithdrawn ? ['withdrawn'] : []), ...(note === undefined ? [] : [note]), off ?? severity];
+  const count = violations > 0 ? pluralize(violations, 'violation') : undefined;
+  const details = [isWithdrawn ? 'withdrawn' : undefined, note, count, off ?? severity].filter(Boolean);
   const description = toSingleLine(details.join(' · '), MAX_DETAIL_LENGTH);
   return {
     id: `rule:${root}:${id}`,
     label,
     description,
-    iconPath: chooseIcon(rule, isWithdrawn),
+    iconPath: chooseIcon(rule, isWithdrawn, violations),
     getTooltip: () =>
       buildTooltip(
         rule,
-        [isWithdrawn ? WITHDRAWN_NOTE : undefined, off, note].filter((text) => text !== undefined),
+        [isWithdrawn ? WITHDRAWN_NOTE : undefined, off, note, count].filter((text) => text !== undefined),
       ),
     contextValue: source === undefined ? 'rule.own' : 'rule.followed',
     accessibilityInformation: { label: `Rule from ${source ?? 'this project'}, ${description}: ${label}` },
-    command: createOpenCommand(path, line),
+    command: { command: 'ctxHub.openRule', title: 'Open Rule', arguments: [{ file: path, line }] },
     target: { root, source, path },
   };
 }

@@ -6,7 +6,11 @@ import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { findUnsharedEntries } from '../share/unshared-entries';
 import { ActiveFile } from './active-file';
+import { FollowPage } from './follow-page';
+import { GuidelinesView } from './guidelines-view';
 import { ReviewEditor } from './review-editor';
+import { provideRuleHover } from './rule-hover';
+import { RulePages } from './rule-pages';
 import { RulesView } from './rules-view';
 import { RuleServiceClient } from './service-client';
 import { provideShareLens, trackActiveRuleFile } from './share-lens';
@@ -18,6 +22,7 @@ export interface RulesFeature {
   readonly workspace: WorkspaceRules;
   readonly service: RuleServiceClient;
   readonly reviews: ReviewEditor;
+  readonly followPage: FollowPage;
   readonly thisFile: ThisFileView;
   readonly overview: RulesView;
   /** Lists a project's unshared entries. If that involves compiling rules, the service does it. */
@@ -39,7 +44,12 @@ export function createRulesFeature(
     new ThisFileView(workspace, active),
     new RulesView(workspace),
   ];
+  const followPage = new FollowPage();
   subscriptions.push(
+    followPage,
+    new GuidelinesView(projects, workspace, log),
+    new RulePages(projects, workspace).register(),
+    provideRuleHover(service),
     workspace,
     active,
     reviews,
@@ -51,5 +61,5 @@ export function createRulesFeature(
   );
   const findUnshared: RulesFeature['findUnshared'] = ({ id, folder, origin }) =>
     hasRuleFiles(id) ? service.call('findUnshared', id, origin) : findUnsharedEntries(folder, origin);
-  return { workspace, service, reviews, thisFile, overview, findUnshared };
+  return { workspace, service, reviews, followPage, thisFile, overview, findUnshared };
 }

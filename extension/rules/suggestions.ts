@@ -2,7 +2,10 @@
 import path from 'node:path';
 import { getTitle } from '../../core/entry/entry';
 import { toSingleLine, withoutInvisible } from '../../core/entry/untrusted-text';
+import { withoutHeadings } from '../../core/import/guideline-headings';
 import { withoutMetadataField } from '../../core/markdown/metadata-fields';
+import type { CheckDefinition } from '../../core/rules/check-base';
+import type { RuleDefinition } from '../../core/rules/format-rule';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/limits';
 import { toRuleName } from '../../core/rules/model';
 import { listAboutPaths } from './about-paths';
@@ -14,10 +17,14 @@ const MAX_LITERAL_LENGTH = 200;
 /** Windows can't create files with these names, and `README.md` isn't read as a rule. */
 const RESERVED_NAME = /^(?:con|prn|aux|nul|com\d|lpt\d|readme)$/;
 
+/** Matches the words that start a new phrase, and that a name shouldn't end with. */
+const LINKING_WORD = /^(?:a|an|and|as|at|by|for|from|in|instead|of|on|or|over|the|to|when|with)$/;
+
 /** Uses the title's first clause, so "Use TIMESTAMPTZ, never TIMESTAMP" gives `use-timestamptz`. */
 export function suggestRuleName(title: string): string {
-  const [clause = ''] = title.split(/[,;:]\s/);
+  const [clause = ''] = title.split(/[,;.]\s|(?<=\s\S+):\s/);
   const words = toRuleName(clause.replaceAll(/['’]/g, '')).split(/[-.]/).slice(0, MAX_NAME_WORDS);
+  while (words.length > 1 && LINKING_WORD.test(words.at(-1) ?? '')) words.pop();
   const name = toRuleName(words.join('-').slice(0, MAX_NAME_LENGTH));
   return name === '' || RESERVED_NAME.test(name) ? toRuleName(`${name} rule`) : name;
 }
@@ -53,15 +60,41 @@ export interface RuleDraft {
   readonly globs: readonly string[];
 }
 
-/** Keeps an entry's text, and drops the fields that describe the entry itself. Its `About` paths become the globs. */
+export const toDraftDefinition = (draft: RuleDraft, checks: readonly CheckDefinition[]): RuleDefinition => ({
+  ...draft,
+  scope: draft.globs.length === 0 ? 'always' : 'globs',
+  checks,
+  severity: 'warning',
+  examples: { pass: [], fail: [] },
+});
+
+/** The paragraph in which an imported guideline keeps the globs of its file. */
+const APPLIES_TO = /^Applies to: `/;
+
+/** Finds the folder in "Never use X in src/", but not in "Use X only in src/". */
+function findNamedFolder(title: string): string[] {
+  if (/\b(?:only|except|outside|unless|but|allowed|fine)\b/i.test(title)) return [];
+  const [, folder] = /\b(?:in|inside|under) `?((?:\w[\w.-]*\/)+)(?![\w*])/.exec(title) ?? [];
+  return folder === undefined ? [] : [`${folder}**`];
+}
+
+/** Keeps an entry's text, and drops the parts that describe the entry itself. The paths that it names become the globs. */
 export function draftRuleFromEntry(content: string): RuleDraft {
   const text = withoutInvisible(content);
   const title = getTitle(text);
   const fields = ['questions', 'about', 'replaces', 'confirmed', 'not confirmed', 'status'] as const;
-  const paragraphs = fields.reduce(withoutMetadataField, text.slice(title.length)).trim().split('\n\n');
+  const rest = fields.reduce(withoutMetadataField, text.slice(title.length)).trim();
+  const paragraphs = withoutHeadings(`\n\n${rest}`).trim().split('\n\n');
+  const appliesTo = paragraphs.find((paragraph) => APPLIES_TO.test(paragraph));
+  const globs = [
+    ...listAboutPaths(text).map((about) => (about.includes('*') ? about : toLiteralGlob(about))),
+    ...[...(appliesTo ?? '').matchAll(/`([^`]+)`/g)].map(([, glob = '']) => glob),
+  ];
+  const body = paragraphs.filter((paragraph) => paragraph !== `**Decision**: ${title}` && paragraph !== appliesTo);
   return {
     title: toSingleLine(title, MAX_RULE_TITLE_LENGTH),
-    body: paragraphs.filter((paragraph) => paragraph !== `**Decision**: ${title}`).join('\n\n'),
-    globs: listAboutPaths(text).map((about) => (about.includes('*') ? about : toLiteralGlob(about))),
+    // A title that is cut off is kept whole in the body.
+    body: [...(title.length > MAX_RULE_TITLE_LENGTH ? [title] : []), ...body].join('\n\n').trim(),
+    globs: globs.length > 0 ? globs : findNamedFolder(title),
   };
 }

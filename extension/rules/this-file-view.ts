@@ -7,6 +7,7 @@ import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
 import { setContext } from '../common/vscode-helpers';
+import { getLinkedRule } from '../language/rule-links';
 import type { ActiveFile } from './active-file';
 import type { RuleDetails } from './rule-info';
 import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow, RuleTree } from './rule-rows';
@@ -23,12 +24,19 @@ const createEntryRow = ({ type, title, file, line }: ProjectEntry): RuleRow => (
   command: createOpenCommand(file, line),
 });
 
+/** Lists the ID of the violated rule for each violation that the editor shows in a file. */
+const listViolatedRules = (file: string | undefined): string[] =>
+  (file === undefined ? [] : vscode.languages.getDiagnostics(vscode.Uri.file(file)))
+    .filter((diagnostic) => getLinkedRule(diagnostic) !== undefined)
+    .map(({ code }) => (typeof code === 'object' ? String(code.value) : ''));
+
 export class ThisFileView implements vscode.Disposable {
   readonly tree = new RuleTree('ctxHub.thisFile', () => this.buildRows());
   private readonly item = vscode.window.createStatusBarItem('ctxHub.fileRules', vscode.StatusBarAlignment.Left, 9);
   private readonly subscriptions: vscode.Disposable;
   /** Whether a rule has applied to a file in this window, possibly in a nested project. */
   private hasShownRules = false;
+  private violated: readonly string[] = [];
 
   constructor(
     private readonly workspace: WorkspaceRules,
@@ -40,6 +48,12 @@ export class ThisFileView implements vscode.Disposable {
       this.tree,
       this.item,
       active.onDidChange(() => this.draw()),
+      // Diagnostics change with every edit, but the counts rarely do.
+      vscode.languages.onDidChangeDiagnostics(({ uris }) => {
+        const file = active.current?.file;
+        if (uris.some(({ fsPath }) => fsPath === file) && listViolatedRules(file).join() !== this.violated.join())
+          this.draw();
+      }),
     );
   }
 
@@ -57,14 +71,17 @@ export class ThisFileView implements vscode.Disposable {
   }
 
   private buildRows(): RuleRow[] {
-    const { rules = [], entries = [] } = this.active.current ?? {};
+    const { rules = [], entries = [], definesRules = false } = this.active.current ?? {};
     const isNested = new Set(rules.map(({ root }) => root)).size > 1;
     const getGroup = ({ root, source }: RuleDetails): string =>
-      source ?? (isNested ? path.basename(root) : 'This project');
+      definesRules ? 'Defined here' : (source ?? (isNested ? path.basename(root) : 'This project'));
+    const count = ({ id }: RuleDetails): number => this.violated.filter((violated) => violated === id).length;
+    const compare = (a: RuleDetails, b: RuleDetails): number =>
+      Math.sign(count(b)) - Math.sign(count(a)) || rank(a) - rank(b);
     const toRow = (rule: RuleDetails): RuleRow =>
-      createRuleRow(rule, this.workspace.byRoot(rule.root)?.isWithdrawn(rule) === true);
+      createRuleRow(rule, this.workspace.byRoot(rule.root)?.isWithdrawn(rule) === true, undefined, count(rule));
     const groups = [...groupBy(rules, getGroup)].map(([name, group]) =>
-      createGroupRow(`source:${name}`, name, group.toSorted((a, b) => rank(a) - rank(b)).map(toRow)),
+      createGroupRow(`source:${name}`, name, group.toSorted(compare).map(toRow)),
     );
     return entries.length === 0
       ? groups
@@ -72,19 +89,22 @@ export class ThisFileView implements vscode.Disposable {
   }
 
   private draw(): void {
-    const { file, rules = [], entries = [] } = this.active.current ?? {};
+    const { file, rules = [], entries = [], definesRules = false } = this.active.current ?? {};
+    this.violated = listViolatedRules(file);
     this.hasShownRules ||= rules.length > 0;
     // The view depends on the workspace instead of the file, so that the sidebar doesn't jump between tabs.
     const isUseful = this.workspace.all.some((state) => state.hasRules || state.hasEntriesAboutFiles);
     setContext('ctxHub.hasFileGuidance', isUseful || this.hasShownRules);
     const { view } = this.tree;
-    view.description = file === undefined ? '' : toSingleLine(path.basename(file));
-    const empty = file === undefined ? 'Open a file to see its rules.' : 'No rules apply to this file.';
+    const total = this.violated.length === 0 ? '' : `${pluralize(this.violated.length, 'violation')} in `;
+    view.description = file === undefined ? '' : total + toSingleLine(path.basename(file));
+    const none = definesRules ? "This file doesn't define a valid rule." : 'No rules apply to this file.';
+    const empty = file === undefined ? 'Open a file to see its rules.' : none;
     view.message = rules.length + entries.length === 0 ? empty : '';
     this.tree.refresh();
 
     const isActive = vscode.window.activeTextEditor?.document.uri.fsPath === file;
-    this.drawStatus(isActive ? rules.filter(({ off }) => off === undefined) : []);
+    this.drawStatus(isActive && !definesRules ? rules.filter(({ off }) => off === undefined) : []);
   }
 
   private drawStatus(rules: readonly RuleDetails[]): void {

@@ -35,6 +35,14 @@ function formatHeading({ kind, before, after, author, reason = 'deleted' }: Rule
 const formatText = (rule: Rule | undefined): string[] =>
   rule === undefined ? [] : [wrapInFence(formatPinnedRule(rule), 'text')];
 
+/** Lists what to know before following a source, as plain text. */
+export const listOfferNotes = (update: SourceUpdate): string[] =>
+  [
+    ...(update.next.reviewed ? [] : [UNREVIEWED_NOTE]),
+    ...update.flags.map(({ rule, flag }) => `${rule.name} was flagged: ${formatFlag(flag)}`),
+    ...listUpdateWarnings(update),
+  ].map((note) => toSingleLine(note, MAX_NOTE_LENGTH));
+
 export function describeRuleUpdate(update: SourceUpdate, isNewSource: boolean): Omit<PendingUpdate, 'id'> {
   const { source, changes, flags } = update;
   const summary = summarize(update, isNewSource);

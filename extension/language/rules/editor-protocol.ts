@@ -3,6 +3,9 @@ import type { Location } from 'vscode-languageserver';
 
 export const DIAGNOSTIC_SOURCE = 'ctx Hub';
 
+/** The server's command that opens a rule's file. The extension opens the rule's page instead. */
+export const OPEN_RULE_COMMAND = 'ctx.rules.open';
+
 export interface WorkspaceTrust {
   /** The server runs Git and writes files only in the projects of these folders. Empty in Restricted Mode. */
   readonly trustedFolders: readonly string[];

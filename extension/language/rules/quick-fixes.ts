@@ -9,6 +9,7 @@ import { selectLineEdits } from '../../../core/rules/apply-fixes';
 import type { RuleViolation } from '../../../core/rules/check';
 import { type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
 import type { ConnectedEditor } from './editor';
+import { OPEN_RULE_COMMAND } from './editor-protocol';
 import { createIgnoreEdit } from './ignore-edit';
 import type { ProjectFindings } from './open-file';
 import { createFindingLocator } from './positions';
@@ -18,7 +19,7 @@ import { mergeViolations, type ProjectViolation } from './violation-diagnostics'
 export const RULE_COMMANDS = {
   ignore: 'ctx.rules.ignore',
   turnOff: 'ctx.rules.turnOff',
-  open: 'ctx.rules.open',
+  open: OPEN_RULE_COMMAND,
   showMatches: 'ctx.rules.showMatches',
 } as const;
 

@@ -3,7 +3,7 @@ import { type Diagnostic, DiagnosticSeverity, DiagnosticTag } from 'vscode-langu
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { groupBy } from '../../../core/base/group-by';
 import { pluralize } from '../../../core/base/units';
-import { toPlainTitle, toSingleLine } from '../../../core/entry/untrusted-text';
+import { stripInlineMarkdown, toSingleLine } from '../../../core/entry/untrusted-text';
 import { describeIgnoreProblem, type RuleIgnore, type RuleViolation } from '../../../core/rules/check';
 import type { Rule, RuleSeverity } from '../../../core/rules/model';
 import { DIAGNOSTIC_SOURCE } from './editor-protocol';
@@ -47,12 +47,16 @@ function listIgnoreProblems(results: readonly ProjectFindings[]): RuleIgnore[] {
   );
 }
 
+/** Removes emphasis, but keeps the backticks, which are the only way to mark code in a diagnostic. */
+const toDiagnosticText = (markdown: string, maxLength: number): string =>
+  toSingleLine(markdown.split(/(`[^`\n]+`)/).map((part, index) => (index % 2 === 0 ? stripInlineMarkdown(part) : part)).join(''), maxLength);
+
 /** Returns the first paragraph of prose. Diagnostics are plain text, so the link leads to the rest. */
 function summarizeReason({ body, title }: Rule): string {
   const prose = body.split(/^[ \t]*(?:```|~~~)/m, 1).join('');
   const paragraph = prose.split(/\n[ \t]*\n/).find((text) => /^[^#<|]/.test(text.trim()));
-  const reason = toPlainTitle((paragraph ?? '').slice(0, 4 * MAX_REASON_LENGTH), MAX_REASON_LENGTH);
-  return reason === toPlainTitle(title, MAX_REASON_LENGTH) ? '' : reason;
+  const reason = toDiagnosticText((paragraph ?? '').slice(0, 4 * MAX_REASON_LENGTH), MAX_REASON_LENGTH);
+  return reason === toDiagnosticText(title, MAX_REASON_LENGTH) ? '' : reason;
 }
 
 function describeRule(rule: Rule, root: string) {
@@ -68,7 +72,8 @@ function selectNewFirst<T>(items: readonly T[], isNew: (item: T) => boolean, lim
   return [...items.filter(isNew), ...items.filter((item) => !isNew(item))].slice(0, limit);
 }
 
-export function getViolationDiagnostics(document: TextDocument, results: readonly ProjectFindings[]): Diagnostic[] {
+/** @param showsReason false if the editor adds the rule's formatted reason to the hover */
+export function getViolationDiagnostics(document: TextDocument, results: readonly ProjectFindings[], showsReason: boolean): Diagnostic[] {
   const locate = createFindingLocator(document);
   const descriptions = new Map<Rule, ReturnType<typeof describeRule>>();
   const toDiagnostic = ({ violation, findings }: ProjectViolation): Diagnostic => {
@@ -83,9 +88,9 @@ export function getViolationDiagnostics(document: TextDocument, results: readonl
       codeDescription: { href },
       source: DIAGNOSTIC_SOURCE,
       message: [
-        toPlainTitle(message, MAX_TITLE_LENGTH),
+        toDiagnosticText(message, MAX_TITLE_LENGTH),
         toSingleLine(detail),
-        reason,
+        showsReason ? reason : '',
         isNew ? origin : `${origin} This violation isn't new.`,
       ]
         .filter((line) => line !== '')

@@ -58,7 +58,7 @@ const code = fs
 const inCode = (pattern: RegExp): string[] => sorted([...code.matchAll(pattern)].map(([, name = '']) => name));
 const MAX_PALETTE_COMMANDS = 20;
 const FEED_VIEW = 'ctxHub.feed';
-const VIEWS = [FEED_VIEW, 'ctxHub.thisFile', 'ctxHub.rules'];
+const VIEWS = ['ctxHub.guidelines', FEED_VIEW, 'ctxHub.thisFile', 'ctxHub.rules'];
 const STATUS_ITEMS = inCode(/createStatusBarItem\(\s*'(.+?)'/g);
 /** The keys of the command table. */
 const known = inCode(/^ {4}'(ctxHub\.[\w.]+)': /gm);
@@ -124,7 +124,7 @@ describe('manifest and code', () => {
   });
 
   it('commands that the palette hides are in a menu, unless another command does their job', () => {
-    const merged = ['ctxHub.publishPending', 'ctxHub.publishChanged'];
+    const merged = ['ctxHub.publishPending', 'ctxHub.publishChanged', 'ctxHub.review.follow'];
     const { commandPalette = [], ...menus } = contributes.menus;
     const offered = new Set(Object.values(menus).flatMap((items) => items.map(({ command }) => command)));
     const hidden = commandPalette.flatMap(({ command = '', when }) => (when === 'false' ? [command] : []));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { formatReviewQuestion } from '../../../../extension/rules/review-question';
 
 describe('the Follow question', () => {
-  const update = { source: 'platform', summary: '2 rules from platform', isNewSource: true };
+  const update = { source: 'platform', isNewSource: true };
 
   it('mentions the report to the hub only if the project has a hub', () => {
     assert.match(formatReviewQuestion(update, 'shop', true), /hub will show which rules shop follows/);

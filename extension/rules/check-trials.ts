@@ -1,0 +1,48 @@
+/** Tries the checks that guidelines suggest against a project's code. Does not import `vscode`. */
+import { listProjectFiles } from '../../core/client/rules/check-project';
+import { buildRuleFile } from '../../core/client/rules/create-rule';
+import type { SuggestedCheck } from './guideline-checks';
+import { findProjectMatches } from './project-matches';
+import type { CheckTrial } from './rule-info';
+import { suggestGlob, toDraftDefinition } from './suggestions';
+
+/** Documents quote the code that they forbid, starting with the guideline itself. */
+const NOT_DOCUMENTS = '!**/*.{md,mdc,mdx,rst,adoc,txt}';
+const NOT_INSTRUCTIONS = '!**/.*rules';
+const MAX_FILE_TYPES = 8;
+/** File types that a guideline means together, even if only one of them has a match today. */
+const FAMILIES = [/\.[cm]?[jt]sx?$|\.vue$|\.svelte$/, /\.(?:c|cc|cpp|h|hpp)$/, /\.ya?ml$/, /\.s?css$/, /\.kts?$/];
+
+export interface TrialRequest {
+  readonly suggestion: SuggestedCheck;
+  /** The files that the guideline is limited to. Empty if it applies to the whole project. */
+  readonly globs: readonly string[];
+}
+
+const toSearchedGlobs = (globs: readonly string[]): string[] =>
+  globs.some((glob) => /\b(?:md|mdc|mdx|rst|adoc|txt)\b/.test(glob))
+    ? [...globs]
+    : [...globs, NOT_DOCUMENTS, NOT_INSTRUCTIONS];
+
+/** @returns undefined if the matches don't point to a few file types */
+function narrowToFileTypes(matched: readonly string[], projectGlobs: readonly string[]): string[] | undefined {
+  const globs = [...new Set(matched.map(suggestGlob))];
+  const families = FAMILIES.filter((family) => globs.some((glob) => family.test(glob)));
+  const related = projectGlobs.filter((glob) => families.some((family) => family.test(glob)));
+  return globs.length === 0 || globs.length > MAX_FILE_TYPES ? undefined : [...new Set([...globs, ...related])].sort();
+}
+
+/** Counts each check's matches, and suggests its globs. The project is read once. */
+export async function trySuggestedChecks(root: string, requests: readonly TrialRequest[]): Promise<CheckTrial[]> {
+  const rules = requests.map(({ suggestion, globs }, index) => {
+    const draft = { title: 'Draft', body: '', globs: toSearchedGlobs(globs) };
+    return buildRuleFile(`draft-${index}`, toDraftDefinition(draft, [suggestion.check])).rule;
+  });
+  const results = await findProjectMatches(root, rules);
+  const projectGlobs = [...new Set((await listProjectFiles(root, [])).map(suggestGlob))];
+  return requests.map(({ suggestion, globs }, index) => {
+    const matches = results[index] ?? { count: 0, isComplete: true, files: [], listed: [] };
+    const narrowed = globs.length === 0 ? narrowToFileTypes(matches.files, projectGlobs) : undefined;
+    return { ...suggestion, matches, globs: narrowed ?? toSearchedGlobs(globs) };
+  });
+}

@@ -1,0 +1,124 @@
+/** Suggests checks from the code that a guideline quotes. This module has no side effects. */
+import { findCodeSpans } from '../../core/markdown/code-spans';
+import type { CheckDefinition } from '../../core/rules/check-base';
+import { suggestPattern } from './suggestions';
+
+const MAX_QUOTES = 8;
+const MAX_QUOTE_LENGTH = 80;
+const MAX_GUIDELINE_LENGTH = 2_000;
+
+export interface SuggestedCheck {
+  /** The code to forbid, as the guideline writes it. */
+  readonly code: string;
+  /** The code that the fix inserts, if the guideline names one replacement. */
+  readonly replacement: string | undefined;
+  /** Whether the guideline's wording is against this code. Otherwise, the guideline only mentions the code. */
+  readonly isDiscouraged: boolean;
+  readonly check: CheckDefinition;
+}
+
+type Stance = 'against' | 'for' | 'neutral';
+
+interface Quote {
+  readonly code: string;
+  readonly stance: Stance;
+}
+
+/** Matches words that are clearly code, for guidelines without backticks: `a.b`, `f()`, `SNAKE_CASE`, `camelCase`. */
+const BARE_CODE =
+  /(?<![\w./:@-])(?:[A-Za-z_]\w+(?:\.[A-Za-z_]\w+)+(?:\(\))?|\w+\(\)|[A-Z][A-Z\d_]{4,}|[a-z]{2,}[A-Z]\w+)(?![\w/])/g;
+const SHOUTED_WORD = /^(?:NEVER|ALWAYS|AVOID|IMPORTANT|CRITICAL|SHOULD|REQUIRED|WARNING|FORBIDDEN)$/;
+
+const CUES =
+  /(?<end>[.!?](?=\s|$))|(?<pause>[,;(—–]|\s-+\s|\bbut\b)|(?<against>\b(?:never|don['’]?t|not|no|avoid\w*|instead of|rather than|over|ban|forbid|stop|remove)\b|❌)|(?<replace>\breplace\b)|(?<with>\bwith\b|→|->)|(?<for>\b(?:use|prefer|always|call|write)\b|✅)|(?<except>\b(?:in|inside|under|outside|except|unless|without|when|because|from)\b)/gi;
+const TRAILING_BAN = /^\s*(?:is|are)\s+(?:\w+ly\s+)?(?:forbidden|banned|prohibited|deprecated|not allowed)/i;
+
+function findQuoteSpans(text: string): readonly { readonly start: number; readonly end: number }[] {
+  const spans = findCodeSpans(text);
+  if (spans.length > 0) return spans;
+  return [...text.matchAll(BARE_CODE)]
+    .filter(([word]) => !SHOUTED_WORD.test(word))
+    .map(({ index, 0: word }) => ({ start: index, end: index + word.length }));
+}
+
+/** Reads the English around each quote. A wrong guess only changes the order in which the checks are offered. */
+function listQuotes(text: string): Quote[] {
+  let stance: Stance = 'neutral';
+  // "Never use" is against its object, but "never X, use" is for it.
+  let isNegatedClause = false;
+  let isReplacing = false;
+  let position = 0;
+  return findQuoteSpans(text).map(({ start, end }) => {
+    for (const { groups = {} } of text.slice(position, start).matchAll(CUES)) {
+      const cue = Object.keys(groups).find((name) => groups[name] !== undefined);
+      if (cue === 'end') [stance, isNegatedClause, isReplacing] = ['neutral', false, false];
+      else if (cue === 'pause') isNegatedClause = false;
+      else if (cue === 'against') [stance, isNegatedClause] = ['against', true];
+      else if (cue === 'replace') [stance, isReplacing] = ['against', true];
+      else if (cue === 'except') stance = 'neutral';
+      else if (cue === 'with' ? isReplacing : !isNegatedClause) stance = 'for';
+    }
+    position = end;
+    const code = text
+      .slice(start, end)
+      .replaceAll(/^`+|`+$/g, '')
+      .trim();
+    return { code, stance: TRAILING_BAN.test(text.slice(end)) ? 'against' : stance };
+  });
+}
+
+const EMPTY_CALL = /\((?:\.\.\.|…)?\)$/;
+const OPERATOR = /^[-=!<>&|+*?]+$/;
+const NAME = /^[.@]?[\w$]+(?:(?:\.|::|-)[\w$]+)*!?$/;
+/** Matches text that belongs in a comment, where a check would otherwise not look. */
+const DIRECTIVE = /^(?:\/\/|\/\*|#|-- )|ts-(?:ignore|nocheck|expect)|lint|noqa|type:\s*ignore|TODO|FIXME|XXX|HACK/;
+/** Matches keywords that are also English words, and so are common in strings. */
+const KEYWORD = /^(?:any|as|class|delete|enum|float|let|new|null|print|unknown|unsafe|var|with)$/;
+
+const withoutCall = (code: string): string => code.replace(EMPTY_CALL, '');
+
+/** Returns a pattern that finds the code as a whole. `print()` finds any call, and `==` doesn't find `===`. */
+function toPattern(code: string): string {
+  if (OPERATOR.test(code)) return `(^|[^-=!<>&|+*?])${suggestPattern(code)}($|[^-=!<>&|+*?])`;
+  return suggestPattern(code.replace(EMPTY_CALL, '('));
+}
+
+/** @returns undefined unless one piece of code can simply stand in for the other */
+function toFix(code: string, replacement: string): string | undefined {
+  if (OPERATOR.test(code)) return OPERATOR.test(replacement) ? `\${1}${replacement}\${2}` : undefined;
+  const [from, to] = [withoutCall(code), withoutCall(replacement)];
+  if (!NAME.test(from) || !NAME.test(to) || from.startsWith('.') !== to.startsWith('.')) return undefined;
+  return to.replaceAll('$', '$$$$') + (from === code ? '' : '(');
+}
+
+/** Builds a check that forbids a piece of code. @param preferred the code that the guideline asks for instead */
+export function createCodeCheck(code: string, preferred: readonly string[] = [], fix?: string): CheckDefinition {
+  const pattern = toPattern(code);
+  const skipsStrings = KEYWORD.test(code) || /^\.|\w\.\w|\(/.test(code);
+  const skip = ['generated', ...(DIRECTIVE.test(code) ? [] : ['comments', ...(skipsStrings ? ['strings'] : [])])];
+  // In "use `api.fetch`, never `fetch`", the pattern also matches the preferred code.
+  const unless = preferred.filter((other) => new RegExp(pattern).test(`${withoutCall(other)}(`)).map(toPattern);
+  const value = { pattern, ...(unless.length > 0 && { unless }), skip, ...(fix !== undefined && { fix }) };
+  return { kind: 'forbid', value };
+}
+
+const isSearchable = ({ code }: Quote): boolean =>
+  code !== '' && code.length <= MAX_QUOTE_LENGTH && !/\n|\/$|\*\*\/|\*\.\w/.test(code) && withoutCall(code) !== '';
+
+/** Lists a check for each piece of code in a guideline, starting with the code that the guideline is against. */
+export function suggestChecks(guideline: string): SuggestedCheck[] {
+  const quotes = listQuotes(guideline.slice(0, MAX_GUIDELINE_LENGTH)).filter(isSearchable);
+  const select = (stance: Stance): string[] => [
+    ...new Set(quotes.filter((quote) => quote.stance === stance).map(({ code }) => code)),
+  ];
+  const discouraged = select('against');
+  const preferred = select('for').filter((code) => !discouraged.includes(code));
+  const [replacement] = preferred.length === 1 ? preferred : [];
+  return [...new Set([...discouraged, ...select('neutral'), ...preferred])].slice(0, MAX_QUOTES).flatMap((code) => {
+    const isDiscouraged = discouraged.includes(code);
+    const others = isDiscouraged ? preferred : [];
+    const plain = { code, replacement: undefined, isDiscouraged, check: createCodeCheck(code, others) };
+    const fix = isDiscouraged && replacement !== undefined ? toFix(code, replacement) : undefined;
+    return fix === undefined ? [plain] : [{ ...plain, replacement, check: createCodeCheck(code, others, fix) }, plain];
+  });
+}

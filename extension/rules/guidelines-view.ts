@@ -1,0 +1,95 @@
+/** The Guidelines view, which welcomes a project that has written guidelines, but no rules and no hub yet. */
+import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { listGuidelineFiles } from '../../core/client/project/guideline-sources';
+import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
+import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+import { setContext } from '../common/vscode-helpers';
+import type { Project } from '../project/project';
+import type { WorkspaceProjects } from '../project/projects';
+import { countGuidelineMatches, describeGuidelines, type RankedGuideline, rankGuidelines } from './guideline-ranking';
+import { formatMatchTotal } from './rule-page-html';
+import { type RuleRow, RuleTree } from './rule-rows';
+import type { WorkspaceRules } from './workspace-rules';
+
+const MAX_TOOLTIP_LENGTH = 300;
+
+function createGuidelineRow(root: string, { guideline, isCheckable, matches }: RankedGuideline): RuleRow {
+  const { draft, file, line } = guideline;
+  const total = matches && formatMatchTotal(matches);
+  const hasMatches = matches !== undefined && matches.count > 0;
+  return {
+    id: `${file}:${line}:${draft.title}:${draft.globs.join()}`,
+    label: toPlainTitle(draft.title),
+    description: total ?? '',
+    tooltip: [toPlainTitle(draft.title, MAX_TOOLTIP_LENGTH), `${toSingleLine(file)}:${line}`, total ?? []].flat().join('\n'),
+    iconPath: hasMatches
+      ? new vscode.ThemeIcon('circle-filled', new vscode.ThemeColor('list.warningForeground'))
+      : new vscode.ThemeIcon(isCheckable ? 'code' : 'book'),
+    command: { command: 'ctxHub.turnIntoRule', title: 'Turn into Rule', arguments: [{ root, guideline }] },
+  };
+}
+
+export class GuidelinesView implements vscode.Disposable {
+  private rows: RuleRow[] = [];
+  private readonly tree = new RuleTree('ctxHub.guidelines', () => this.rows);
+  private project: Project | undefined;
+  private loads = 0;
+  private readonly subscriptions: vscode.Disposable;
+
+  constructor(
+    private readonly projects: WorkspaceProjects,
+    private readonly workspace: WorkspaceRules,
+    private readonly log: vscode.LogOutputChannel,
+  ) {
+    this.subscriptions = vscode.Disposable.from(
+      this.tree,
+      projects.onDidChange(() => this.chooseProject()),
+      workspace.onDidChange(() => this.chooseProject()),
+      this.tree.view.onDidChangeVisibility(({ visible }) => visible && this.reload()),
+      vscode.workspace.onDidSaveTextDocument(
+        ({ uri }) => this.project !== undefined && /\.mdc?$|rules$/i.test(uri.path) && this.reload(),
+      ),
+    );
+  }
+
+  dispose(): void {
+    this.subscriptions.dispose();
+  }
+
+  private chooseProject(): void {
+    const isNew = ({ id, status }: Project): boolean =>
+      (status.kind === 'noContext' || status.kind === 'notConnected') && !hasRuleFiles(id);
+    // Finding the guidelines runs Git.
+    const project = vscode.workspace.isTrusted && this.projects.all.every(isNew) ? this.projects.all[0] : undefined;
+    if (project === this.project) return;
+    this.project = project;
+    this.reload();
+  }
+
+  private reload(): void {
+    this.load().catch((error: unknown) => this.log.error(`Guidelines: ${getErrorMessage(error)}`));
+  }
+
+  private async load(): Promise<void> {
+    const load = ++this.loads;
+    const root = this.project?.id;
+    const { service } = this.workspace;
+    // A project without guidelines or rules never starts the service.
+    const hasFiles = root !== undefined && (await listGuidelineFiles(root)).length > 0;
+    const { guidelines = [], problems = [] } = hasFiles ? await service.call('listGuidelines', root) : {};
+    if (load !== this.loads) return;
+    setContext('ctxHub.offersGuidelines', guidelines.length + problems.length > 0);
+    if (root === undefined) return;
+    const draw = (ranked: readonly RankedGuideline[]): void => {
+      if (load !== this.loads) return;
+      this.rows = ranked.map((item) => createGuidelineRow(root, item));
+      this.tree.refresh();
+    };
+    const summary = `${describeGuidelines(guidelines)}. Select one to check your code against it.`;
+    this.tree.view.message = [...(guidelines.length === 0 ? [] : [summary]), ...problems].join(' ');
+    // Counting reads the whole project, so it waits until the user looks.
+    if (this.rows.length === 0 || !this.tree.view.visible) draw(rankGuidelines(guidelines));
+    if (this.tree.view.visible) draw(await countGuidelineMatches(service, root, guidelines));
+  }
+}

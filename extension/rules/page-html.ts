@@ -1,0 +1,73 @@
+/** The frame, style and escaping that the extension's pages share. Does not import `vscode`. */
+import { randomUUID } from 'node:crypto';
+import { Marked } from 'marked';
+import { escapeInvisible, escapeLine } from '../../core/entry/untrusted-text';
+import { inertLine, inertMarkdown } from '../feed/entry-markdown';
+
+const escapeHtml = (text: string): string => text.replaceAll(/[&<>"']/g, (mark) => `&#${mark.charCodeAt(0)};`);
+
+/** Renders one line of untrusted text exactly as it is written. */
+export const textToHtml = (text: string): string => escapeHtml(escapeLine(text.replaceAll('\t', ' ')));
+export const codeToHtml = (text: string): string => `<code>${textToHtml(text)}</code>`;
+
+/** The Markdown is already sanitized. These renderers are a second line of defense. */
+const marked = new Marked({
+  renderer: { html: ({ text }) => escapeHtml(text), image: ({ text }) => escapeHtml(text) },
+});
+
+export const titleToHtml = (title: string): string =>
+  marked.parseInline(inertLine(escapeLine(title)), { async: false });
+
+/** Renders untrusted Markdown. Images and HTML become text, and links show their destination. */
+export const markdownToHtml = (markdown: string): string =>
+  marked.parse(inertMarkdown(escapeInvisible(markdown)), { async: false });
+
+export const toCommandHref = (command: string, ...args: readonly unknown[]): string =>
+  escapeHtml(`command:${command}?${encodeURIComponent(encodeURIComponent(JSON.stringify(args)))}`);
+
+const STYLE = `
+body { max-width: 760px; padding: 12px 24px 32px; line-height: 1.5; overflow-wrap: anywhere; }
+h1 { font-size: 1.6em; font-weight: 600; line-height: 1.35; margin: 8px 0 4px; }
+h2, h3 { font-size: 1.1em; font-weight: 600; margin: 20px 0 6px; }
+p, ul { margin: 8px 0; }
+a { text-decoration: none; }
+a:hover { text-decoration: underline; }
+code { font-family: var(--vscode-editor-font-family); font-size: 0.92em; color: inherit; }
+pre { padding: 8px 12px; overflow-x: auto; border-radius: 4px; background: var(--vscode-textCodeBlock-background); }
+pre code { padding: 0; background: none; }
+.muted, dt { color: var(--vscode-descriptionForeground); }
+.note { padding: 6px 12px; border-left: 3px solid var(--vscode-editorWarning-foreground); background: var(--vscode-textBlockQuote-background); }
+dl { display: grid; grid-template-columns: max-content 1fr; gap: 6px 20px; margin: 16px 0; }
+dd { margin: 0; }
+.matches { list-style: none; padding: 0; margin: 2px 0 10px; }
+.matches a { display: flex; gap: 12px; align-items: baseline; padding: 1px 4px; color: inherit; text-decoration: none; }
+.matches a:hover { background: var(--vscode-list-hoverBackground); }
+.matches .muted { flex: none; min-width: 3ch; text-align: right; }
+.matches code { padding: 0; background: none; white-space: pre; overflow: hidden; text-overflow: ellipsis; }
+.actions { position: sticky; top: 0; display: flex; gap: 16px; align-items: center; padding: 10px 0; background: var(--vscode-editor-background); }
+.offer { display: flex; gap: 8px; align-items: baseline; padding: 8px 0; border-top: 1px solid var(--vscode-panel-border); }
+.offer details { flex: 1; min-width: 0; }
+.offer .count { float: right; margin-left: 16px; }
+summary, label, button, input { cursor: pointer; }
+input { margin: 0 4px 0 0; position: relative; top: 2px; accent-color: var(--vscode-button-background); }
+button { padding: 5px 14px; font: inherit; border: 1px solid var(--vscode-button-border, transparent); border-radius: 4px; color: var(--vscode-button-foreground); background: var(--vscode-button-background); }
+button:hover { background: var(--vscode-button-hoverBackground); }
+button:disabled { opacity: 0.5; cursor: default; }
+`;
+
+/** Wraps HTML in a document that can't load anything, or run any script but the given one. */
+export function toHtmlDocument(body: string, script?: string): string {
+  const nonce = randomUUID();
+  return `<!DOCTYPE html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}'">
+<style nonce="${nonce}">${STYLE}</style>
+</head>
+<body>
+${body}
+${script === undefined ? '' : `<script nonce="${nonce}">${script}</script>`}
+</body>
+</html>`;
+}

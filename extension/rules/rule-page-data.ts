@@ -1,0 +1,55 @@
+/** Collects what a rule's page shows. Does not import `vscode`. */
+import path from 'node:path';
+import { readFollowedFile } from '../../core/client/rules/followed-rules';
+import type { ProjectRules } from '../../core/client/rules/load-rules';
+import { describeRuleException } from '../../core/rules/describe';
+import { hasChecks, type Rule } from '../../core/rules/model';
+import { parseRuleEntry } from '../../core/rules/rule-entry';
+import { parseRuleFolders } from '../../core/rules/rule-folder';
+import type { RulePageData } from './rule-info';
+
+const SHORT_COMMIT_LENGTH = 7;
+
+/** @param source where the rule comes from, and its version */
+export function toRulePageData(rule: Rule, source: string): RulePageData {
+  const { id, name, title, body, scope, globs } = rule;
+  return {
+    ...{ id, name, title, body, scope, globs, source },
+    severity: hasChecks(rule) ? rule.severity : undefined,
+    checks: rule.checks.map(({ description, pattern }) => ({ description, pattern })),
+    examples: { pass: rule.examples.pass, fail: rule.examples.fail },
+    exceptions: [],
+    definition: undefined,
+  };
+}
+
+function describeSource(root: string, { config }: ProjectRules, { source: name, file }: Rule): string {
+  const source = config.sources.find((candidate) => candidate.name === name);
+  if (source === undefined) return `This project, in ${file}`;
+  const version = readFollowedFile(root, source.name).pinned?.version ?? '';
+  return source.git === undefined
+    ? `Hub project ${source.project ?? source.name}, pinned at version ${version.replace('#', '')}`
+    : `Git repository ${source.git}, pinned at commit ${version.slice(0, SHORT_COMMIT_LENGTH)}`;
+}
+
+export const listAllRules = ({ set }: ProjectRules): Rule[] => [...set.rules, ...set.shadowed.map(({ rule }) => rule)];
+
+export function describeProjectRule(root: string, rules: ProjectRules, rule: Rule): RulePageData {
+  const replacement = rules.set.shadowed.find((shadowed) => shadowed.rule === rule)?.by;
+  return {
+    ...toRulePageData(rule, describeSource(root, rules, rule)),
+    exceptions: [
+      ...(replacement === undefined ? [] : [`Off: replaced by ${replacement.file}`]),
+      ...(rules.set.exceptions.get(rule.id) ?? []).map(describeRuleException),
+    ],
+    definition: rule.source === undefined ? path.join(root, rule.file) : undefined,
+  };
+}
+
+/** @returns undefined if the entry isn't a valid rule, as when it only announces that a rule was deleted */
+export function parseSharedRule(content: string, origin: string): Rule | undefined {
+  const entry = parseRuleEntry(content);
+  if (entry === undefined) return undefined;
+  const file = { file: `${entry.name}.md`, pathInFolder: `${entry.name}.md`, read: () => Buffer.from(entry.text) };
+  return parseRuleFolders([file], origin).rules[0];
+}

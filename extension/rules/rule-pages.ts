@@ -1,0 +1,130 @@
+/** Shows the page of one of a project's rules, or of a rule in the feed, and keeps it up to date. */
+import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { tryParseJson } from '../../core/base/try-parse-json';
+import { getWarnings } from '../../core/entry/entry-warnings';
+import { getPersonName } from '../../core/protocol/roles';
+import { toTabName } from '../common/safe-text';
+import { findEntry, parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-document-provider';
+import type { WorkspaceProjects } from '../project/projects';
+import { markdownToHtml, textToHtml, toHtmlDocument } from './page-html';
+import type { RuleDetails, RuleReference } from './rule-info';
+import { type FileRange, OPEN_MATCH_COMMAND, renderRulePage, type RulePageContent } from './rule-page-html';
+import { WITHDRAWN_NOTE } from './rule-rows';
+import type { WorkspaceRules } from './workspace-rules';
+
+const SCHEME = 'ctx-hub-rule';
+
+interface PageSubject extends Pick<RulePageContent, 'root' | 'warnings'> {
+  readonly reference: RuleReference;
+  /** What to show if the rule can't be read. */
+  readonly fallback: string;
+}
+
+export async function showRulePage(
+  { root, id }: Pick<RuleDetails, 'root' | 'id'>,
+  options: vscode.TextDocumentShowOptions = { preview: true },
+): Promise<void> {
+  const uri = vscode.Uri.from({ scheme: SCHEME, path: `/${toTabName(id)}`, query: JSON.stringify({ root, id }) });
+  await vscode.commands.executeCommand('vscode.openWith', uri, RULE_PAGE_EDITOR, options);
+}
+
+/** Opens a match next to the rule's page, so that the list stays in view. */
+export async function openRuleMatch({ file, line, column }: FileRange): Promise<void> {
+  const { activeTabGroup, all } = vscode.window.tabGroups;
+  const input = activeTabGroup.activeTab?.input;
+  const isOnPage = input instanceof vscode.TabInputCustom && input.viewType === RULE_PAGE_EDITOR;
+  const beside = all.find((group) => group !== activeTabGroup)?.viewColumn ?? vscode.ViewColumn.Beside;
+  const selection = new vscode.Range(line - 1, column - 1, line - 1, column - 1);
+  const viewColumn = isOnPage ? beside : vscode.ViewColumn.Active;
+  await vscode.window.showTextDocument(vscode.Uri.file(file), { selection, viewColumn });
+}
+
+export class RulePages implements vscode.CustomReadonlyEditorProvider {
+  constructor(
+    private readonly projects: WorkspaceProjects,
+    private readonly workspace: WorkspaceRules,
+  ) {}
+
+  register(): vscode.Disposable {
+    return vscode.window.registerCustomEditorProvider(RULE_PAGE_EDITOR, this, {
+      supportsMultipleEditorsPerDocument: true,
+      webviewOptions: { enableFindWidget: true },
+    });
+  }
+
+  openCustomDocument(uri: vscode.Uri): vscode.CustomDocument {
+    return { uri, dispose: () => undefined };
+  }
+
+  resolveCustomEditor({ uri }: vscode.CustomDocument, panel: vscode.WebviewPanel): void {
+    const { webview } = panel;
+    webview.options = { enableCommandUris: [OPEN_MATCH_COMMAND], localResourceRoots: [] };
+    let shown = '';
+    let draws = 0;
+    let searched: { readonly key: string; readonly matches: RulePageContent['matches'] } | undefined;
+    const draw = async (hasCodeChanged = false): Promise<void> => {
+      const current = ++draws;
+      const show = (body: string): void => {
+        if (current === draws && body !== shown) webview.html = toHtmlDocument((shown = body));
+      };
+      // Searching reads the whole project, so it is repeated only if the rule or the code has changed.
+      if (hasCodeChanged) searched &&= { ...searched, key: '' };
+      try {
+        const subject = await this.findSubject(uri);
+        const rule = subject && (await this.workspace.service.call('describe', subject.root, subject.reference));
+        if (subject === undefined || rule === undefined)
+          return show(markdownToHtml(subject?.fallback ?? 'This rule is no longer available.'));
+        const key = JSON.stringify([rule.checks, rule.globs, vscode.workspace.isTrusted]);
+        const pending = rule.checks.length === 0 ? undefined : 'Searching this project…';
+        show(renderRulePage({ ...subject, rule, matches: searched === undefined ? pending : searched.matches }));
+        if (searched?.key === key || !panel.visible) return;
+        searched = { key, matches: searched?.matches ?? pending };
+        const matches = await this.search(subject);
+        if (searched.key === key) searched = { key, matches };
+        await draw();
+      } catch (error) {
+        show(`<p>Couldn't show the rule. ${textToHtml(getErrorMessage(error))}</p>`);
+      }
+    };
+    const listeners = vscode.Disposable.from(
+      this.workspace.onDidChange(() => draw()),
+      this.projects.onFeedEvent(([, { kind }]) => kind === 'marked' && draw()),
+      vscode.workspace.onDidSaveTextDocument(() => draw(true)),
+      panel.onDidChangeViewState(() => draw()),
+    );
+    panel.onDidDispose(() => {
+      listeners.dispose();
+      draws = Number.NaN;
+    });
+    void draw();
+  }
+
+  private async search({ root, reference }: PageSubject): Promise<RulePageContent['matches']> {
+    // Listing the project's files runs Git.
+    if (!vscode.workspace.isTrusted) return "Matches aren't listed in Restricted Mode.";
+    return this.workspace.service
+      .call('findMatches', root, reference)
+      .catch((error: unknown) => `Couldn't search this project. ${getErrorMessage(error)}`);
+  }
+
+  private async findSubject(uri: vscode.Uri): Promise<PageSubject | undefined> {
+    if (uri.scheme === SCHEME) {
+      const { root, id } = (tryParseJson(uri.query) ?? {}) as Readonly<Record<string, unknown>>;
+      if (typeof root !== 'string' || typeof id !== 'string') return undefined;
+      const state = this.workspace.byRoot(root);
+      const isWithdrawn = state?.snapshot.rules.some((rule) => rule.id === id && state.isWithdrawn(rule)) === true;
+      const fallback = 'This rule no longer exists, or its file has an error.';
+      return { root, reference: { id }, warnings: isWithdrawn ? [WITHDRAWN_NOTE] : [], fallback };
+    }
+    const address = parseEntryUri(uri);
+    const project = address && this.projects.byId(address.source);
+    const entry = address && (await findEntry(this.projects, address));
+    if (project === undefined || entry === undefined) return undefined;
+    const { content, origin, client, received_at: received } = entry;
+    const day = new Date(received).toLocaleDateString('en-US', { dateStyle: 'medium' });
+    const source = `Hub project ${origin}, shared by ${getPersonName(client)} on ${day}`;
+    const warnings = getWarnings(project.reportsOf(entry)).map(({ text }) => text);
+    return { root: project.id, reference: { content, origin, source }, warnings, fallback: content };
+  }
+}
