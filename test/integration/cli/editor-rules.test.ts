@@ -4,9 +4,11 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { createIgnoredCheck } from '../../../extension/project/ignored-check';
+import { suggestChecks } from '../../../extension/rules/guideline-checks';
 import { RuleOperations } from '../../../extension/rules/rule-operations';
 import { RuleServiceClient } from '../../../extension/rules/service-client';
 import { SourceChecks } from '../../../extension/rules/source-checks';
+import { toDraftDefinition } from '../../../extension/rules/suggestions';
 import { matchPickedEntries } from '../../../extension/share/unshared-entries';
 import {
   listRuleTitles,
@@ -20,7 +22,7 @@ import {
 import { commit } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { CTX, hasGit, removeTempDirs, tempDir, until } from '../../support/processes';
-import { type CliProject, connect, logOf, newProject, succeeded } from '../../support/projects';
+import { type CliProject, connect, logOf, newProject, projectAt, succeeded } from '../../support/projects';
 import { story } from '../../support/story';
 
 const operationsFor = ({ env }: CliProject): RuleOperations => new RuleOperations(env, new AbortController().signal);
@@ -164,6 +166,49 @@ describe('rules in the editor', function () {
       assert.equal(await operations.fetchSource(shop.dir, source.dir, 'sql'), undefined);
     }
     assert.deepEqual(await listRuleTitles(shop), { 'standards/a': 'One', 'standards-2/a': 'Two' });
+  });
+
+  it('follows only the chosen rules, and writes nothing to a new project before that', async function () {
+    if (!hasGit) this.skip();
+    const source = await newRepository('standards');
+    writeRule(source, 'timestamptz', TIMESTAMP_RULE);
+    writeRule(source, 'brief', '# Be brief\n');
+    commit(source);
+    const shop = projectAt(tempDir(), tempDir());
+    writeProjectFile(shop, 'a.sql', 'at TIMESTAMP\n');
+    const operations = operationsFor(shop);
+    await assert.rejects(operations.listOffers(shop.dir), { code: 'config' });
+    const update = await operations.fetchSource(shop.dir, source.dir);
+    assert.ok(update);
+    const counts = (await operations.countOfferMatches(shop.dir, 'standards')).map((matches) => matches?.count);
+    const names = operations.describeOffer(shop.dir, 'standards').rules.map(({ name }) => name);
+    assert.deepEqual([names, counts], [['brief', 'timestamptz'], [undefined, 1]]);
+    assert.deepEqual(fs.readdirSync(shop.dir), ['a.sql']);
+    succeeded(await shop.ctx(['init']));
+    assert.ok(await operations.accept(shop.dir, update, ['timestamptz']));
+    assert.deepEqual(Object.keys(await listRuleTitles(shop)), ['standards/timestamptz']);
+    assert.equal(await operations.checkSource(shop.dir, 'standards'), undefined, 'no update is pending');
+  });
+
+  it('tries a guideline against the code, and lists it once after it has become a rule', async () => {
+    const shop = await newProject('shop');
+    const guideline = '## Logging\n\n- Never use `console.log`\n';
+    const files = { 'AGENTS.md': guideline, 'CLAUDE.md': guideline, 'a.ts': 'console.log(1)\n', 'b.tsx': '', 'c.py': '' };
+    for (const [file, text] of Object.entries(files)) writeProjectFile(shop, file, text);
+    const operations = operationsFor(shop);
+    const [found, ...others] = (await operations.listGuidelines(shop.dir)).guidelines;
+    assert.ok(found);
+    assert.deepEqual([found.file, found.line, others], ['AGENTS.md', 3, []]);
+    const requests = suggestChecks(found.draft.title).map((suggestion) => ({ suggestion, globs: [] }));
+    const [trial] = await operations.tryChecks(shop.dir, requests);
+    assert.ok(trial);
+    assert.deepEqual([trial.matches.files, trial.globs], [['a.ts'], ['**/*.ts', '**/*.tsx']]);
+
+    succeeded(await shop.ctx(['import', 'AGENTS.md']));
+    await operations.create(shop.dir, toDraftDefinition({ ...found.draft, globs: trial.globs }, [trial.check]), 'log');
+    assert.deepEqual((await operations.listGuidelines(shop.dir)).guidelines, []);
+    const { entries } = await operations.findUnshared(shop.dir, 'shop');
+    assert.deepEqual(entries.map(({ kind }) => kind), ['rule']);
   });
 
   it('warns once about a pattern that makes Git ignore the written files', async function () {

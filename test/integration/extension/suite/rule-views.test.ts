@@ -74,11 +74,12 @@ story('the rule views', () => {
     await expectRows('thisFile', ['This project (1)', 'Slugs are unique (no check)']);
   });
 
-  it('stay on the file while one of its rules is edited', async () => {
+  it('show the rule that a rule file defines, whichever file was open before', async () => {
+    await show(path.join(dir, 'shop/orders.sql'));
     const editor = await show(path.join(dir, 'blog/.context/rules/slug.md'));
     await editor.edit((edit) => edit.insert(editor.document.lineAt(3).range.end, ' per blog'));
     await editor.document.save();
-    await expectRows('thisFile', ['This project (1)', 'Slugs are unique per blog (no check)']);
+    await expectRows('thisFile', ['Defined here (1)', 'Slugs are unique per blog (no check)']);
     assert.equal(rules.thisFile.statusText, '');
   });
 

@@ -1,7 +1,7 @@
 /** Simulates a user who types, clicks and reads the screen in a VS Code window. */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Locator, Page } from 'playwright-core';
+import type { FrameLocator, Locator, Page } from 'playwright-core';
 import { until } from '../../../support/processes';
 import { fullScale } from '../../../support/scale';
 
@@ -62,11 +62,11 @@ export class Driver {
    * Takes a screenshot in the default theme, or in every theme at full scale.
    * @param show brings up the subject, which a theme change may have closed
    */
-  async screenshotThemes(name: string, show?: () => Promise<unknown>): Promise<void> {
+  async screenshotThemes(name: string, show?: (theme: string) => Promise<unknown>): Promise<void> {
     for (const [theme, media, selector] of fullScale ? THEMES : THEMES.slice(-1)) {
       await this.page.emulateMedia(media);
       await this.page.locator(`.monaco-workbench${selector}`).waitFor();
-      await show?.();
+      await show?.(theme);
       await this.screenshot(`${name}-${theme}`);
     }
   }
@@ -147,6 +147,16 @@ export class Driver {
     await this.page.keyboard.press('Enter');
     await this.page.locator('.tab.active', { hasText: name }).waitFor();
     await this.page.locator('.editor-instance .monaco-editor.focused').first().waitFor();
+  }
+
+  /** The content of the visible page or Markdown preview. */
+  get webview(): FrameLocator {
+    return this.page.frameLocator('iframe.webview:visible').frameLocator('#active-frame');
+  }
+
+  /** A page takes longer than the workbench to switch themes. */
+  async webviewHasTheme(theme: string): Promise<void> {
+    await this.webview.locator(`body.vscode-${theme}`).waitFor();
   }
 
   /** A modal dialog. */

@@ -14,7 +14,7 @@ import {
 describe('suggestions for a new rule', () => {
   it('derive a short, valid name from any title', () => {
     assert.equal(suggestRuleName('Use TIMESTAMPTZ, never TIMESTAMP'), 'use-timestamptz');
-    assert.equal(suggestRuleName("Don't call `console.log` in a request handler"), 'dont-call-console-log-in');
+    assert.equal(suggestRuleName("Don't call `console.log` in a request handler"), 'dont-call-console-log');
     assert.deepEqual(['!!!', 'README', 'nul'].map(suggestRuleName), ['rule', 'readme-rule', 'nul-rule']);
     for (const title of ['Größe', '日本語'.repeat(60), '../../x', `a${'𐐨'.repeat(40)}`])
       assert.ok(isRuleName(suggestRuleName(title)), title);
@@ -38,6 +38,16 @@ describe('suggestions for a new rule', () => {
       assert.ok(matches(text, text) && !matches(text, 'é x'), text);
     }
     assert.deepEqual([' \n', 'x'.repeat(201)].map(suggestPattern), ['', '']);
+  });
+
+  it("turn an imported guideline's scope into globs, and drop its heading", () => {
+    assert.deepEqual(draftRuleFromEntry('No `eval`\n\nApplies to: `*.{js,ts}`, `bin/**`\n\nSection: Safety'), {
+      title: 'No `eval`',
+      body: '',
+      globs: ['*.{js,ts}', 'bin/**'],
+    });
+    const titles = ['No `eval` in `src/api/`.', 'Use `eval` only in tools/', 'Log in and/or out'];
+    assert.deepEqual(titles.map((title) => draftRuleFromEntry(title).globs), [['src/api/**'], [], []]);
   });
 
   it("keep an entry's reasons and drop its metadata", () => {

@@ -1,0 +1,39 @@
+/** A rule's page is readable, and other people's text stays text on it. */
+import assert from 'node:assert/strict';
+import type { RulePageData } from '../../../../extension/rules/rule-info';
+import { renderRulePage } from '../../../../extension/rules/rule-page-html';
+
+const createRule = (text: string): RulePageData => ({
+  ...{ id: text, name: text, title: text, body: text, source: text, definition: undefined },
+  ...{ scope: 'globs', globs: [text, `!${text}`], severity: 'error', exceptions: [text] },
+  checks: [{ description: `Forbids: ${text} (the fix is ${text})`, pattern: text }],
+  examples: { pass: [text], fail: [text] },
+});
+
+describe("a rule's page", () => {
+  it('shows a plain pattern as the text that it finds', () => {
+    const render = (pattern: string): string =>
+      renderRulePage({ root: '/', rule: createRule(pattern), warnings: [], matches: undefined });
+    assert.match(render(String.raw`\bconsole\.log\(`), /Forbids <code>console\.log\(<\/code>/);
+    assert.match(render(String.raw`\bTODO\d+`), /Forbids <code>\\bTODO\\d\+<\/code>/);
+  });
+
+  it('has no element or link that the rule supplied', () => {
+    const texts = [
+      '<img src=x onerror=alert(1)>',
+      '"><script>alert(1)</script>',
+      '![x](https://example.org/x.png)',
+      '[x](command:ctxHub.openRuleMatch?1)',
+      '<command:ctxHub.openRuleMatch>',
+      '[x][y]\n\n[y]: command:ctxHub.openRuleMatch',
+      '```"><img>\n</code><img>\n```',
+    ];
+    for (const text of texts) {
+      const listed = [{ file: text, line: 1, column: 1, endColumn: 1, text }];
+      const matches = { count: 1, isComplete: true, files: [text], listed };
+      const html = renderRulePage({ root: '/', rule: createRule(text), warnings: [text], matches });
+      assert.doesNotMatch(html, /<(?:img|script)/, text);
+      assert.equal(html.match(/href="command:/g)?.length, 1, text);
+    }
+  });
+});
