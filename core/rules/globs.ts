@@ -30,7 +30,12 @@ const PICOMATCH_OPTIONS = {
  * The lookaheads to remove, because RE2 doesn't support them. These lookaheads only reject empty, `.` and `..`
  * segments, which never occur in normalized paths.
  */
-const LOOKAHEADS = [String.raw`(?!(?:^|\/)\.{1,2}(?:\/|$))`, String.raw`(?!\.{1,2}(?:\/|$))`, '(?=.)'];
+const LOOKAHEADS = [
+  String.raw`(?!(?:^|\/)\.{1,2}(?:\/|$))`,
+  String.raw`(?!\.{1,2}(?:\/|$))`,
+  String.raw`(?!\.{0,1}(?:\/|$))`,
+  '(?=.)',
+];
 
 const invalidGlob = (glob: string, reason: string): HubError =>
   new HubError('bad_data', `Invalid glob "${toSingleLine(glob, 60)}": ${reason}.`);

@@ -132,7 +132,11 @@ export async function chooseCheck({ rules }: App, root: string, draft: RuleDraft
 }
 
 /** The last prompt, which says what will be written. @returns undefined if canceled */
-export async function askRuleName(app: App, root: string, { definition, trial }: ChosenCheck): Promise<string | undefined> {
+export async function askRuleName(
+  app: App,
+  root: string,
+  { definition, trial }: ChosenCheck,
+): Promise<string | undefined> {
   const taken = await app.rules.service.call('listTakenNames', root);
   const codeName = toRuleName(trial?.code ?? '').replaceAll(/[._]/g, '-');
   const suggested = suggestRuleName(codeName === '' ? definition.title : `no ${codeName}`);

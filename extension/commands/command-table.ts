@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { EntryType } from '../../core/entry/entry';
 import { SHOW_ALL } from '../feed/feed-groups';
 import type { UnsharedRow } from '../feed/unshared-items';
-import type { RuleLocation } from '../language/rule-links';
+import type { RuleAddress } from '../language/rule-links';
 import type { Project } from '../project/project';
 import type { FileRange } from '../rules/rule-page-html';
 import { openRuleMatch } from '../rules/rule-pages';
@@ -106,7 +106,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.newRule': () => rules.newRule(app),
     'ctxHub.turnIntoRule': (row) => turnIntoRule(app, row),
     'ctxHub.draftRules': inNamedProject(draftRulesWithAgent),
-    'ctxHub.openRule': (location) => openRule(app, location as RuleLocation),
+    'ctxHub.openRule': (location) => openRule(app, location as RuleAddress),
     'ctxHub.openRuleMatch': (range) => openRuleMatch(range as FileRange),
     'ctxHub.shareRule': (target) => rules.shareRule(app, target),
     'ctxHub.updateRuleIndex': (row) => rules.updateRuleIndexCommand(app, row),

@@ -10,12 +10,15 @@ export async function draftRulesWithAgent({ rules }: App, project: Project): Pro
   const procedure = await rules.service.call('formatDraftProcedure', project.id);
   const isDisabled = vscode.workspace.getConfiguration('chat').get('disableAIFeatures') === true;
   // Other editors may have the command, but not its arguments.
-  const hasChat = vscode.env.uriScheme.startsWith('vscode') && (await vscode.commands.getCommands()).includes(OPEN_CHAT);
+  const hasChat =
+    vscode.env.uriScheme.startsWith('vscode') && (await vscode.commands.getCommands()).includes(OPEN_CHAT);
   if (hasChat && !isDisabled) {
     // The user reads the request and sends it.
     await vscode.commands.executeCommand(OPEN_CHAT, { query: procedure, isPartialQuery: true, mode: 'agent' });
     return;
   }
   await vscode.env.clipboard.writeText(procedure);
-  void showInfo(`Copied the instructions for drafting rules. Paste them into an AI agent that works in ${project.name}.`);
+  void showInfo(
+    `Copied the instructions for drafting rules. Paste them into an AI agent that works in ${project.name}.`,
+  );
 }

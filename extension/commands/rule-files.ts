@@ -3,7 +3,7 @@ import { getErrorMessage } from '../../core/base/errors';
 import type { RuleDefinition } from '../../core/rules/format-rule';
 import { showWarning } from '../common/vscode-helpers';
 import { showLocalEntry } from '../feed/entry-document-provider';
-import type { RuleLocation } from '../language/rule-links';
+import type { RuleAddress } from '../language/rule-links';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { showRulePage } from '../rules/rule-pages';
@@ -29,7 +29,12 @@ export async function refreshAgentIndex({ hub, rules }: App, { id }: RuleProject
 }
 
 /** Writes a rule, and the project's `.context` folder if it has none. @returns the file's absolute path */
-export async function createRuleFile(app: App, project: Project, definition: RuleDefinition, name?: string): Promise<string> {
+export async function createRuleFile(
+  app: App,
+  project: Project,
+  definition: RuleDefinition,
+  name?: string,
+): Promise<string> {
   await ensureContextFolder(project);
   const file = await app.rules.service.call('create', project.id, definition, name);
   void showIgnoredWarning(project.paths, [file]);
@@ -37,7 +42,7 @@ export async function createRuleFile(app: App, project: Project, definition: Rul
 }
 
 /** Opens the page of the rule that is defined at a location, or the file itself if there is no valid rule. */
-export async function openRule({ rules }: App, location: RuleLocation): Promise<void> {
+export async function openRule({ rules }: App, location: RuleAddress): Promise<void> {
   const rule = await rules.service.call('findRule', location);
   await (rule === undefined ? showLocalEntry(location) : showRulePage(rule));
 }

@@ -15,7 +15,12 @@ import type { UnsharedRow } from '../feed/unshared-items';
 import { classifyContextFile } from '../language/context-file';
 import { revealExistingViolations } from '../language/rule-links';
 import type { Project } from '../project/project';
-import { countGuidelineMatches, describeGuidelines, type RankedGuideline, rankGuidelines } from '../rules/guideline-ranking';
+import {
+  countGuidelineMatches,
+  describeGuidelines,
+  type RankedGuideline,
+  rankGuidelines,
+} from '../rules/guideline-ranking';
 import type { Guideline } from '../rules/rule-info';
 import { formatMatchTotal } from '../rules/rule-page-html';
 import { openRuleMatch, showRulePage } from '../rules/rule-pages';

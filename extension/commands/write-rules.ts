@@ -29,7 +29,11 @@ function askSetting(
 }
 
 /** Asks for the globs and the pattern. @returns undefined if the user canceled */
-export async function askGlobsAndPattern(command: string, draft: RuleDraft, pattern: string): Promise<RuleDefinition | undefined> {
+export async function askGlobsAndPattern(
+  command: string,
+  draft: RuleDraft,
+  pattern: string,
+): Promise<RuleDefinition | undefined> {
   // Load the regular expression engine on demand, to keep it out of activation.
   const { compileGlobs, splitGlobList } = await import('../../core/rules/globs');
   const { compilePattern } = await import('../../core/rules/patterns');

@@ -137,7 +137,8 @@ export class LanguageService implements vscode.Disposable {
         synchronize: { fileEvents: newRules },
         outputChannel: log,
         middleware: {
-          handleDiagnostics: (uri, diagnostics, next) => this.whileWriting.show(uri, linkToRulePages(diagnostics), next),
+          handleDiagnostics: (uri, diagnostics, next) =>
+            this.whileWriting.show(uri, linkToRulePages(diagnostics), next),
           executeCommand: (command, args, next) => {
             if (command !== OPEN_RULE_COMMAND) return next(command, args) as unknown;
             const { root, file, line } = args[0] as OpenArguments;

@@ -3,13 +3,13 @@ import * as vscode from 'vscode';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';
 
 /** Where a rule is defined. */
-export interface RuleLocation {
+export interface RuleAddress {
   /** An absolute path. */
   readonly file: string;
   readonly line: number;
 }
 
-const locations = new WeakMap<vscode.Uri, RuleLocation>();
+const locations = new WeakMap<vscode.Uri, RuleAddress>();
 const newRules = new Set<string>();
 
 /**
@@ -20,7 +20,7 @@ const newRules = new Set<string>();
 export const revealExistingViolations = (file: string): void => void newRules.add(vscode.Uri.file(file).fsPath);
 
 /** Returns the rule that a diagnostic is a violation of, if there is one. */
-export const getLinkedRule = ({ code }: vscode.Diagnostic): RuleLocation | undefined =>
+export const getLinkedRule = ({ code }: vscode.Diagnostic): RuleAddress | undefined =>
   typeof code === 'object' ? locations.get(code.target) : undefined;
 
 function createLink({ fsPath: file, fragment }: vscode.Uri): vscode.Uri {

@@ -8,7 +8,7 @@ import { suggestGlob, toDraftDefinition } from './suggestions';
 
 /** Documents quote the code that they forbid, starting with the guideline itself. */
 const NOT_DOCUMENTS = '!**/*.{md,mdc,mdx,rst,adoc,txt}';
-const NOT_INSTRUCTIONS = '!**/.*rules';
+const NOT_INSTRUCTIONS = '!.*rules';
 const MAX_FILE_TYPES = 8;
 /** File types that a guideline means together, even if only one of them has a match today. */
 const FAMILIES = [/\.[cm]?[jt]sx?$|\.vue$|\.svelte$/, /\.(?:c|cc|cpp|h|hpp)$/, /\.ya?ml$/, /\.s?css$/, /\.kts?$/];

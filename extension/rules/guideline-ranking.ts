@@ -46,7 +46,10 @@ export async function countGuidelineMatches(
     })
     .slice(0, MAX_COUNTED_GUIDELINES);
   const trials = await service.call('tryChecks', root, counted);
-  return rankGuidelines(guidelines, new Map(counted.map(({ guideline }, index) => [guideline, trials[index]?.matches])));
+  return rankGuidelines(
+    guidelines,
+    new Map(counted.map(({ guideline }, index) => [guideline, trials[index]?.matches])),
+  );
 }
 
 /** For example, "AGENTS.md has 23 guidelines". */

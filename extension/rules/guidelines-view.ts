@@ -22,7 +22,9 @@ function createGuidelineRow(root: string, { guideline, isCheckable, matches }: R
     id: `${file}:${line}:${draft.title}:${draft.globs.join()}`,
     label: toPlainTitle(draft.title),
     description: total ?? '',
-    tooltip: [toPlainTitle(draft.title, MAX_TOOLTIP_LENGTH), `${toSingleLine(file)}:${line}`, total ?? []].flat().join('\n'),
+    tooltip: [toPlainTitle(draft.title, MAX_TOOLTIP_LENGTH), `${toSingleLine(file)}:${line}`, total ?? []]
+      .flat()
+      .join('\n'),
     iconPath: hasMatches
       ? new vscode.ThemeIcon('circle-filled', new vscode.ThemeColor('list.warningForeground'))
       : new vscode.ThemeIcon(isCheckable ? 'code' : 'book'),

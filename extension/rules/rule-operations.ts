@@ -38,13 +38,24 @@ import { hasChecks, type Rule, RULES_DIR } from '../../core/rules/model';
 import { formatRuleEntry } from '../../core/rules/rule-entry';
 import { findRuleException, type RuleSet } from '../../core/rules/rule-set';
 import type { SourceSettings } from '../../core/rules/source-update';
-import type { RuleLocation } from '../language/rule-links';
+import type { RuleAddress } from '../language/rule-links';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import { findUnsharedEntries, type UnsharedEntry } from '../share/unshared-entries';
 import { type TrialRequest, trySuggestedChecks } from './check-trials';
 import { findGuidelineAt, readProjectGuidelines } from './guideline-files';
 import { findProjectMatches } from './project-matches';
-import type { CheckTrial, Guideline, GuidelineList, MatchList, PendingUpdate, RuleDetails, RulePageData, RuleReference, RulesSnapshot, SourceOffer } from './rule-info';
+import type {
+  CheckTrial,
+  Guideline,
+  GuidelineList,
+  MatchList,
+  PendingUpdate,
+  RuleDetails,
+  RulePageData,
+  RuleReference,
+  RulesSnapshot,
+  SourceOffer,
+} from './rule-info';
 import { describeProjectRule, listAllRules, parseSharedRule, toRulePageData } from './rule-page-data';
 import { suggestRuleName, toUnusedName } from './suggestions';
 import { describeRuleUpdate, listOfferNotes } from './update-diff';
@@ -136,7 +147,7 @@ export class RuleOperations {
   }
 
   /** Finds the rule that is defined at a line, or else the only rule in that file. */
-  findRule({ file, line }: RuleLocation): RuleDetails | undefined {
+  findRule({ file, line }: RuleAddress): RuleDetails | undefined {
     const inFile = findEnclosingProjects(file)
       .flatMap((root) => listRules(root, this.loaded.get(root) ?? loadProjectRules(root).set))
       .filter((rule) => path.relative(rule.path, file) === '');
@@ -192,7 +203,10 @@ export class RuleOperations {
   }
 
   countOfferMatches(root: string, source: string): Promise<(MatchList | undefined)[]> {
-    return findProjectMatches(root, this.getFetched(root, source).next.rules.map(({ rule }) => rule));
+    return findProjectMatches(
+      root,
+      this.getFetched(root, source).next.rules.map(({ rule }) => rule),
+    );
   }
 
   listOffers(root: string): Promise<RuleOffer[]> {
@@ -228,7 +242,11 @@ export class RuleOperations {
    * @param only the names of the rules to follow, if the user chose some of them
    * @returns false, after writing nothing, if the source or the project's files have changed since the review began
    */
-  async accept(root: string, { id, source }: Pick<PendingUpdate, 'id' | 'source'>, only?: readonly string[]): Promise<boolean> {
+  async accept(
+    root: string,
+    { id, source }: Pick<PendingUpdate, 'id' | 'source'>,
+    only?: readonly string[],
+  ): Promise<boolean> {
     return withRulesLock(projectPaths(root), async () => {
       const fetched = this.fetched.get(path.join(root, getFollowedFile(source)));
       if (fetched?.id !== id || fetched.fingerprint !== computeFingerprint(root, requireValidConfig(root), source))

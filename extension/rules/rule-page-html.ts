@@ -34,7 +34,8 @@ function renderCheck({ description, pattern }: RulePageData['checks'][number]): 
   if (start === -1) return textToHtml(description);
   const notes = description.slice(start + 2 + pattern.length).trim();
   const [first = '', ...rest] = notes.replace(/^\((.*)\)$/, '$1.');
-  const details = notes === '' ? '' : `<br><span class="muted">${textToHtml(first.toUpperCase() + rest.join(''))}</span>`;
+  const details =
+    notes === '' ? '' : `<br><span class="muted">${textToHtml(first.toUpperCase() + rest.join(''))}</span>`;
   return `${textToHtml(description.slice(0, start))} ${codeToHtml(toLiteral(pattern))}${details}`;
 }
 
@@ -51,7 +52,10 @@ const SEVERITIES = { error: 'Error', warning: 'Warning' } as const;
 export function renderRuleDetails(rule: RulePageData): string {
   const { body, checks, severity, examples, exceptions, source } = rule;
   const rows: readonly (readonly [name: string, lines: readonly string[]])[] = [
-    ['Checks', checks.length > 0 ? checks.map(renderCheck) : ['None. Agents read the rule, but nothing is underlined.']],
+    [
+      'Checks',
+      checks.length > 0 ? checks.map(renderCheck) : ['None. Agents read the rule, but nothing is underlined.'],
+    ],
     ['Files', [renderFiles(rule)]],
     ['Severity', severity === undefined ? [] : [SEVERITIES[severity]]],
     ['Wrong', examples.fail.map(codeToHtml)],
@@ -74,7 +78,8 @@ function renderMatches(root: string, matches: MatchList): string {
     return `<div>${textToHtml(file)}</div><ul class="matches">${rows.join('')}</ul>`;
   });
   const hidden = matches.count - matches.listed.length;
-  const more = hidden > 0 ? `<p class="muted">${hidden} more. To list them all, run <code>ctx check --all</code>.</p>` : '';
+  const more =
+    hidden > 0 ? `<p class="muted">${hidden} more. To list them all, run <code>ctx check --all</code>.</p>` : '';
   const total = formatMatchTotal(matches).replace(/^./, (letter) => letter.toUpperCase());
   return `<h2>${total} in this project</h2>${groups.join('')}${more}`;
 }

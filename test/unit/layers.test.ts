@@ -39,6 +39,7 @@ const RULES: readonly Rule[] = [
   { folder: 'cli', packages: /^(node:|commander$|zod$|uuid$|jsonc-parser$|smol-toml$)/ },
   { folder: 'extension/language', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
   { folder: 'extension/feed', packages: /^(node:|vscode$|marked$)/ },
+  { folder: 'extension/rules', packages: /^(node:|vscode$|marked$)/ },
   { folder: 'extension', packages: /^(node:|vscode$|vscode-languageclient|uuid$)/ },
 ];
 

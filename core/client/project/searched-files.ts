@@ -10,7 +10,12 @@ const MAX_DEPTH = 6;
 const SKIPPED = /^(?:node_modules|\.git|\.context|\.?venv|target|dist|build|vendor)$/;
 
 /** Lists a folder's files recursively, with `/` separators. */
-export async function listFilesRecursively(root: string, skipped: RegExp, limit = Infinity, folder = ''): Promise<string[]> {
+export async function listFilesRecursively(
+  root: string,
+  skipped: RegExp,
+  limit = Infinity,
+  folder = '',
+): Promise<string[]> {
   const items = await fsp.readdir(path.join(root, folder), { withFileTypes: true }).catch((error: unknown) => {
     if (folder !== '' && ['EACCES', 'ENOENT', 'EPERM'].includes(getErrno(error) ?? '')) return [];
     throw toFileError(error, 'read', path.join(root, folder));
@@ -19,7 +24,8 @@ export async function listFilesRecursively(root: string, skipped: RegExp, limit 
   for (const item of items.sort((a, b) => compareStrings(a.name, b.name))) {
     const name = folder === '' ? item.name : `${folder}/${item.name}`;
     if (!item.isDirectory()) files.push(name);
-    else if (limit > 0 && !skipped.test(item.name)) files.push(...(await listFilesRecursively(root, skipped, limit - 1, name)));
+    else if (limit > 0 && !skipped.test(item.name))
+      files.push(...(await listFilesRecursively(root, skipped, limit - 1, name)));
   }
   return files;
 }

@@ -100,7 +100,10 @@ export class RuleFeatures {
     // If the file was closed in the meantime, don't load its projects again.
     if (this.files.get(uri) !== file) return [];
     const problems = file.projects.flatMap((project) => findRuleProblems(file.document, project, file.path));
-    return [...getProblemDiagnostics(file.document, problems), ...getViolationDiagnostics(file.document, results, !this.getEditor().isExtension)];
+    return [
+      ...getProblemDiagnostics(file.document, problems),
+      ...getViolationDiagnostics(file.document, results, !this.getEditor().isExtension),
+    ];
   }
 
   async getCodeActions(params: CodeActionParams): Promise<CodeAction[]> {

@@ -49,7 +49,13 @@ function listIgnoreProblems(results: readonly ProjectFindings[]): RuleIgnore[] {
 
 /** Removes emphasis, but keeps the backticks, which are the only way to mark code in a diagnostic. */
 const toDiagnosticText = (markdown: string, maxLength: number): string =>
-  toSingleLine(markdown.split(/(`[^`\n]+`)/).map((part, index) => (index % 2 === 0 ? stripInlineMarkdown(part) : part)).join(''), maxLength);
+  toSingleLine(
+    markdown
+      .split(/(`[^`\n]+`)/)
+      .map((part, index) => (index % 2 === 0 ? stripInlineMarkdown(part) : part))
+      .join(''),
+    maxLength,
+  );
 
 /** Returns the first paragraph of prose. Diagnostics are plain text, so the link leads to the rest. */
 function summarizeReason({ body, title }: Rule): string {
@@ -73,7 +79,11 @@ function selectNewFirst<T>(items: readonly T[], isNew: (item: T) => boolean, lim
 }
 
 /** @param showsReason false if the editor adds the rule's formatted reason to the hover */
-export function getViolationDiagnostics(document: TextDocument, results: readonly ProjectFindings[], showsReason: boolean): Diagnostic[] {
+export function getViolationDiagnostics(
+  document: TextDocument,
+  results: readonly ProjectFindings[],
+  showsReason: boolean,
+): Diagnostic[] {
   const locate = createFindingLocator(document);
   const descriptions = new Map<Rule, ReturnType<typeof describeRule>>();
   const toDiagnostic = ({ violation, findings }: ProjectViolation): Diagnostic => {

@@ -182,7 +182,13 @@ describe('rules in the editor', function () {
     assert.ok(update);
     const counts = (await operations.countOfferMatches(shop.dir, 'standards')).map((matches) => matches?.count);
     const names = operations.describeOffer(shop.dir, 'standards').rules.map(({ name }) => name);
-    assert.deepEqual([names, counts], [['brief', 'timestamptz'], [undefined, 1]]);
+    assert.deepEqual(
+      [names, counts],
+      [
+        ['brief', 'timestamptz'],
+        [undefined, 1],
+      ],
+    );
     assert.deepEqual(fs.readdirSync(shop.dir), ['a.sql']);
     succeeded(await shop.ctx(['init']));
     assert.ok(await operations.accept(shop.dir, update, ['timestamptz']));
@@ -193,7 +199,13 @@ describe('rules in the editor', function () {
   it('tries a guideline against the code, and lists it once after it has become a rule', async () => {
     const shop = await newProject('shop');
     const guideline = '## Logging\n\n- Never use `console.log`\n';
-    const files = { 'AGENTS.md': guideline, 'CLAUDE.md': guideline, 'a.ts': 'console.log(1)\n', 'b.tsx': '', 'c.py': '' };
+    const files = {
+      'AGENTS.md': guideline,
+      'CLAUDE.md': guideline,
+      'a.ts': 'console.log(1)\n',
+      'b.tsx': '',
+      'c.py': '',
+    };
     for (const [file, text] of Object.entries(files)) writeProjectFile(shop, file, text);
     const operations = operationsFor(shop);
     const [found, ...others] = (await operations.listGuidelines(shop.dir)).guidelines;
@@ -208,7 +220,10 @@ describe('rules in the editor', function () {
     await operations.create(shop.dir, toDraftDefinition({ ...found.draft, globs: trial.globs }, [trial.check]), 'log');
     assert.deepEqual((await operations.listGuidelines(shop.dir)).guidelines, []);
     const { entries } = await operations.findUnshared(shop.dir, 'shop');
-    assert.deepEqual(entries.map(({ kind }) => kind), ['rule']);
+    assert.deepEqual(
+      entries.map(({ kind }) => kind),
+      ['rule'],
+    );
   });
 
   it('warns once about a pattern that makes Git ignore the written files', async function () {

@@ -240,10 +240,11 @@ describe('rules in the language server', () => {
     });
 
     it("prefers the quick fix that applies the rule's fix", async () => {
-      const rule = "---\nforbid: { pattern: 'os\\.(\\w+)', skip: strings, fix: 't.$1', message: Use t }\n---\n# Title";
+      const rule =
+        "---\nforbid: { pattern: 'os\\.(\\w+)', skip: strings, fix: 't.$1', message: 'Use **only** `t`' }\n---\n# Title";
       const project = createRepository({ '.context/rules/env.md': rule });
       const uri = await editor.open(at(project, 'a.go'), '\r\nf("😀 os.A", os.Setenv)\r\n');
-      assert.match(messagesOf(await editor.diagnostics(uri)).join(), /^Use t\n/);
+      assert.match(messagesOf(await editor.diagnostics(uri)).join(), /^Use only `t`\n/);
       const preferred = (await editor.fixes(uri)).filter(({ isPreferred }) => isPreferred);
       assert.deepEqual(
         preferred.map(({ title }) => title),

@@ -213,7 +213,7 @@ async function captureRuleViolation(window: Camera, hub: HubProcess, folder: str
   await page.mouse.click(box.x + 2, box.y + box.height / 2);
   const isReady = async (): Promise<void> => {
     for (const key of ['Escape', 'Control+K', 'Control+I']) await page.keyboard.press(key);
-    await page.locator('.monaco-hover:visible', { hasText: 'Quick Fix' }).waitFor();
+    await page.locator('.monaco-hover:visible', { hasText: /Two regions[^]*Quick Fix/ }).waitFor();
   };
   await window.capture({ name: 'rules', frame: 'window', isReady });
   await window.capture({ name: 'violation', frame: 'editor', isReady });

@@ -105,7 +105,9 @@ story('the first run', function () {
     const hover = window.page.locator('.monaco-hover:visible', { hasText: 'never `console.log`' });
     const reason = hover.locator('code', { hasText: /^logger$/ });
     await window.screenshotThemes('first-run-hover', () => pressUntil(['Escape', 'Control+K', 'Control+I'], reason));
-    const fix = window.page.locator('.action-widget .monaco-list-row.focused', { hasText: 'Replace with "logger.info"' });
+    const fix = window.page.locator('.action-widget .monaco-list-row.focused', {
+      hasText: 'Replace with "logger.info"',
+    });
     await pressUntil(['Escape', 'Control+.'], fix);
     await window.page.keyboard.press('Enter');
     await line(/logger\.info\('added'/).waitFor();
@@ -125,7 +127,12 @@ story('the first run', function () {
 
   it('turns the bullet under the pointer into a rule, and writes nothing if canceled', async () => {
     await window.openFile('AGENTS.md');
-    await window.contextMenu(line(/parseFloat/).locator('span span').last(), 'Turn into Rule');
+    await window.contextMenu(
+      line(/parseFloat/)
+        .locator('span span')
+        .last(),
+      'Turn into Rule',
+    );
     await choice(/Forbid parseFloat\(\).*1 match in 1 file/).click();
     await prompt('Name the Rule').waitFor();
     await window.page.keyboard.press('Escape');

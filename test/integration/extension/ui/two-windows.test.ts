@@ -240,7 +240,7 @@ story('two windows', function () {
       beta.page.locator('.tab', { hasText: '1 rule from alpha' }).isVisible(),
     );
     assert.ok(!fs.existsSync(path.join(bench.dir, 'beta/.context/rules.yml')), 'nothing is written before the review');
-    await beta.clickEditorAction('Follow');
+    await beta.webview.getByRole('button', { name: 'Follow 1 Rule' }).click();
     await beta.status(/Following alpha/);
     await beta.unreadRow('Use TIMESTAMPTZ').waitFor({ state: 'detached' });
     assert.match(textOf('beta', '../AGENTS.md'), /`\*\*\/\*\.sql`: 1 rule/);
@@ -249,7 +249,14 @@ story('two windows', function () {
     await beta.page.locator('.squiggly-warning').waitFor();
     await beta.page.locator('.statusbar-item[aria-label^="1 rule for this file"]').click();
     await beta.viewRow('This File', 'Use TIMESTAMPTZ').click();
-    await beta.page.locator('.tab.active', { hasText: 'alpha.md' }).waitFor();
+    await beta.webview.getByText(/Hub project alpha, pinned at version \d+/).waitFor();
+  });
+
+  it('opens a rule in the feed on the same page', async () => {
+    await beta.viewRow('Shared Feed', 'Use TIMESTAMPTZ').click();
+    await beta.webview.getByText(/Hub project alpha, shared by/).waitFor();
+    await beta.webview.getByText(/match(es)? in this project/).waitFor();
+    await beta.screenshotThemes('12-feed-rule', (theme) => beta.webviewHasTheme(theme));
   });
 
   it('shows a changed rule as a pending update, and writes it on one click', async () => {
@@ -271,17 +278,20 @@ story('two windows', function () {
   });
 
   it("turns another project's entry into a rule after a preview", async () => {
-    const prompt = beta.page.locator('.quick-input-widget:visible', { hasText: 'Which files' });
+    const prompt = beta.page.locator('.quick-input-widget:visible', { hasText: 'No Check' });
     // The update may still be refreshing the feed, and VS Code drops a menu's row while its tree is being refreshed.
     const choose = async (): Promise<boolean> => {
       await beta.contextMenu(beta.row('Prefer boring technology'), 'Turn into Rule');
       return isIn(prompt, 'visible', 15_000);
     };
-    await until('Turn into Rule asks for the files', choose, 60_000);
+    await until('Turn into Rule offers its checks', choose, 60_000);
+    await beta.choose('Enter Files');
     await beta.answer([
       ['Which files', 'services/'],
       ['Which text', ''],
     ]);
+    await beta.page.locator('.quick-input-widget:visible', { hasText: 'Name the Rule' }).waitFor();
+    await beta.page.keyboard.press('Enter');
     await beta.page.locator('.view-line', { hasText: 'three databases' }).waitFor();
     await beta.clickEditorAction('Create Rule');
     await beta.status(/Rule created/);

@@ -99,3 +99,11 @@ describe('rule globs', () => {
     );
   });
 });
+
+describe('a glob for dotfiles', () => {
+  it('may have a wildcard right after the dot', () => {
+    const files = ['.npmrc', 'a/.bashrc', 'a/npmrc', '.env'];
+    assert.deepEqual(files.filter(compileGlobs(['.*rc'])), ['.npmrc', 'a/.bashrc']);
+    assert.deepEqual(files.filter(compileGlobs(['**/.*'])), ['.npmrc', 'a/.bashrc', '.env']);
+  });
+});

@@ -71,7 +71,21 @@ describe('the checks that a guideline suggests', () => {
 });
 
 describe('the guideline at the cursor', () => {
-  const lines = ['# API', '', '## Python', '', '- Use `a`, never', '  `b`.', '', '  It is slow.', '- Be brief', '', "## Don't", '', '1. Call `eval`'];
+  const lines = [
+    '# API',
+    '',
+    '## Python',
+    '',
+    '- Use `a`, never',
+    '  `b`.',
+    '',
+    '  It is slow.',
+    '- Be brief',
+    '',
+    "## Don't",
+    '',
+    '1. Call `eval`',
+  ];
   const find = (line: number) => findGuidelineAt('api/AGENTS.md', lines.join('\r\n'), line)?.draft;
 
   it('is found on each of its lines, and keeps its reason and its folder', () => {

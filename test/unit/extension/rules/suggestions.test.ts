@@ -47,7 +47,10 @@ describe('suggestions for a new rule', () => {
       globs: ['*.{js,ts}', 'bin/**'],
     });
     const titles = ['No `eval` in `src/api/`.', 'Use `eval` only in tools/', 'Log in and/or out'];
-    assert.deepEqual(titles.map((title) => draftRuleFromEntry(title).globs), [['src/api/**'], [], []]);
+    assert.deepEqual(
+      titles.map((title) => draftRuleFromEntry(title).globs),
+      [['src/api/**'], [], []],
+    );
   });
 
   it("keep an entry's reasons and drop its metadata", () => {
