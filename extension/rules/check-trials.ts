@@ -1,6 +1,8 @@
 /** Tries the checks that guidelines suggest against a project's code. Does not import `vscode`. */
+import { HubError } from '../../core/base/errors';
 import { listProjectFiles } from '../../core/client/rules/check-project';
 import { buildRuleFile } from '../../core/client/rules/create-rule';
+import type { Rule } from '../../core/rules/model';
 import type { SuggestedCheck } from './guideline-checks';
 import { findProjectMatches } from './project-matches';
 import type { CheckTrial } from './rule-info';
@@ -32,16 +34,25 @@ function narrowToFileTypes(matched: readonly string[], projectGlobs: readonly st
   return globs.length === 0 || globs.length > MAX_FILE_TYPES ? undefined : [...new Set([...globs, ...related])].sort();
 }
 
+/** @returns undefined if a glob is invalid. That is reported if the user creates the rule, and doesn't hold up the others. */
+function buildTrialRule({ suggestion, globs }: TrialRequest, index: number): Rule | undefined {
+  const draft = { title: 'Draft', body: '', globs: toSearchedGlobs(globs) };
+  try {
+    return buildRuleFile(`draft-${index}`, toDraftDefinition(draft, [suggestion.check])).rule;
+  } catch (error) {
+    if (error instanceof HubError) return undefined;
+    throw error;
+  }
+}
+
 /** Counts each check's matches, and suggests its globs. The project is read once. */
 export async function trySuggestedChecks(root: string, requests: readonly TrialRequest[]): Promise<CheckTrial[]> {
-  const rules = requests.map(({ suggestion, globs }, index) => {
-    const draft = { title: 'Draft', body: '', globs: toSearchedGlobs(globs) };
-    return buildRuleFile(`draft-${index}`, toDraftDefinition(draft, [suggestion.check])).rule;
-  });
+  const built = requests.map(buildTrialRule);
+  const rules = built.filter((rule) => rule !== undefined);
   const results = await findProjectMatches(root, rules);
   const projectGlobs = [...new Set((await listProjectFiles(root, [])).map(suggestGlob))];
   return requests.map(({ suggestion, globs }, index) => {
-    const matches = results[index] ?? { count: 0, isComplete: true, files: [], listed: [] };
+    const matches = results[rules.findIndex((rule) => rule === built[index])] ?? { count: 0, isComplete: false, files: [], listed: [] };
     const narrowed = globs.length === 0 ? narrowToFileTypes(matches.files, projectGlobs) : undefined;
     return { ...suggestion, matches, globs: narrowed ?? toSearchedGlobs(globs) };
   });

@@ -61,7 +61,7 @@ function listQuotes(text: string): Quote[] {
     position = end;
     const code = text
       .slice(start, end)
-      .replaceAll(/^`+|`+$/g, '')
+      .replaceAll(/^`+|(?<!`)`+$/g, '')
       .trim();
     return { code, stance: TRAILING_BAN.test(text.slice(end)) ? 'against' : stance };
   });

@@ -13,7 +13,7 @@ export function provideRuleHover(service: RuleServiceClient): vscode.Disposable 
         .filter(({ range }) => range.contains(position))
         .flatMap((diagnostic) => getLinkedRule(diagnostic) ?? []);
       const rules = await Promise.all(locations.map((location) => service.call('findRule', location)));
-      const reasons = [...new Set(rules.flatMap((rule) => rule?.excerpt || []))];
+      const reasons = [...new Set(rules.map((rule) => rule?.excerpt ?? ''))].filter((text) => text !== '');
       const contents = reasons.map((text) => new vscode.MarkdownString(inertMarkdown(escapeInvisible(text))));
       return contents.length === 0 ? undefined : new vscode.Hover(contents);
     },

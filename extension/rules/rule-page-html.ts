@@ -18,7 +18,7 @@ export interface FileRange {
 }
 
 export function formatMatchTotal({ count, isComplete }: MatchList): string {
-  if (count === 0) return isComplete ? 'no matches' : 'no matches in the files that could be read';
+  if (count === 0) return isComplete ? 'no matches' : 'no matches (incomplete search)';
   return `${isComplete ? '' : 'at least '}${pluralize(count, 'match', 'matches')}`;
 }
 

@@ -22,7 +22,7 @@ const LINKING_WORD = /^(?:a|an|and|as|at|by|for|from|in|instead|of|on|or|over|th
 
 /** Uses the title's first clause, so "Use TIMESTAMPTZ, never TIMESTAMP" gives `use-timestamptz`. */
 export function suggestRuleName(title: string): string {
-  const [clause = ''] = title.split(/[,;.]\s|(?<=\s\S+):\s/);
+  const [clause = ''] = title.replace(/^(\S+):/, '$1').split(/[,;:.]\s/);
   const words = toRuleName(clause.replaceAll(/['’]/g, '')).split(/[-.]/).slice(0, MAX_NAME_WORDS);
   while (words.length > 1 && LINKING_WORD.test(words.at(-1) ?? '')) words.pop();
   const name = toRuleName(words.join('-').slice(0, MAX_NAME_LENGTH));
@@ -69,7 +69,7 @@ export const toDraftDefinition = (draft: RuleDraft, checks: readonly CheckDefini
 });
 
 /** The paragraph in which an imported guideline keeps the globs of its file. */
-const APPLIES_TO = /^Applies to: `/;
+const APPLIES_TO = 'Applies to: `';
 
 /** Finds the folder in "Never use X in src/", but not in "Use X only in src/". */
 function findNamedFolder(title: string): string[] {
@@ -85,7 +85,7 @@ export function draftRuleFromEntry(content: string): RuleDraft {
   const fields = ['questions', 'about', 'replaces', 'confirmed', 'not confirmed', 'status'] as const;
   const rest = fields.reduce(withoutMetadataField, text.slice(title.length)).trim();
   const paragraphs = withoutHeadings(`\n\n${rest}`).trim().split('\n\n');
-  const appliesTo = paragraphs.find((paragraph) => APPLIES_TO.test(paragraph));
+  const appliesTo = paragraphs.find((paragraph) => paragraph.startsWith(APPLIES_TO));
   const globs = [
     ...listAboutPaths(text).map((about) => (about.includes('*') ? about : toLiteralGlob(about))),
     ...[...(appliesTo ?? '').matchAll(/`([^`]+)`/g)].map(([, glob = '']) => glob),
