@@ -1,4 +1,5 @@
 /** The Guidelines view, which welcomes a project that has written guidelines, but no rules and no hub yet. */
+import fs from 'node:fs';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { listGuidelineFiles } from '../../core/client/project/guideline-sources';
@@ -60,8 +61,9 @@ export class GuidelinesView implements vscode.Disposable {
   }
 
   private chooseProject(): void {
-    const isNew = ({ id, status }: Project): boolean =>
-      (status.kind === 'noContext' || status.kind === 'notConnected') && !hasRuleFiles(id);
+    // Every project's status is `noContext` until it has loaded.
+    const isNew = ({ id, status, paths }: Project): boolean =>
+      status.kind === 'notConnected' ? !hasRuleFiles(id) : !fs.existsSync(paths.contextDir);
     // Finding the guidelines runs Git.
     const project = vscode.workspace.isTrusted && this.projects.all.every(isNew) ? this.projects.all[0] : undefined;
     if (project === this.project) return;
