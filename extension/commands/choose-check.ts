@@ -26,7 +26,7 @@ interface CheckItem extends vscode.QuickPickItem {
   readonly choose?: () => Promise<ChosenCheck | undefined>;
 }
 
-export const createSeparator = (label: string): vscode.QuickPickItem => ({
+const createSeparator = (label: string): vscode.QuickPickItem => ({
   label,
   kind: vscode.QuickPickItemKind.Separator,
 });
