@@ -146,7 +146,7 @@ export async function askRuleName(
   };
   const name = await vscode.window.showInputBox({
     title: 'Name the Rule',
-    prompt: `This creates a file in ${RULES_DIR}, and lists the rule for agents in AGENTS.md.`,
+    prompt: `This saves the rule in ${RULES_DIR}, sets up .context if needed, and lists the rule in AGENTS.md.`,
     value: toUnusedName(suggested, (candidate) => taken.includes(candidate)),
     validateInput,
     ignoreFocusOut: true,

@@ -52,7 +52,12 @@ export async function trySuggestedChecks(root: string, requests: readonly TrialR
   const results = await findProjectMatches(root, rules);
   const projectGlobs = [...new Set((await listProjectFiles(root, [])).map(suggestGlob))];
   return requests.map(({ suggestion, globs }, index) => {
-    const matches = results[rules.findIndex((rule) => rule === built[index])] ?? { count: 0, isComplete: false, files: [], listed: [] };
+    const matches = results[rules.findIndex((rule) => rule === built[index])] ?? {
+      count: 0,
+      isComplete: false,
+      files: [],
+      listed: [],
+    };
     const narrowed = globs.length === 0 ? narrowToFileTypes(matches.files, projectGlobs) : undefined;
     return { ...suggestion, matches, globs: narrowed ?? toSearchedGlobs(globs) };
   });

@@ -88,10 +88,13 @@ export class GuidelinesView implements vscode.Disposable {
     const draw = (ranked: readonly RankedGuideline[]): void => {
       if (load !== this.loads) return;
       this.rows = ranked.map((item) => createGuidelineRow(root, item));
+      // A narrow side bar cuts off the rows' counts.
+      const broken = ranked.filter(({ matches }) => matches !== undefined && matches.count > 0).length;
+      const found = broken === 0 ? '' : `, and your code seems to break ${broken}`;
+      const summary = `${describeGuidelines(guidelines)}${found}. Select one to turn it into a rule.`;
+      this.tree.view.message = [...(guidelines.length === 0 ? [] : [summary]), ...problems].join(' ');
       this.tree.refresh();
     };
-    const summary = `${describeGuidelines(guidelines)}. Select one to check your code against it.`;
-    this.tree.view.message = [...(guidelines.length === 0 ? [] : [summary]), ...problems].join(' ');
     // Counting reads the whole project, so it waits until the user looks.
     if (this.rows.length === 0 || !this.tree.view.visible) draw(rankGuidelines(guidelines));
     if (this.tree.view.visible) draw(await countGuidelineMatches(service, root, guidelines));

@@ -74,9 +74,9 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
         const subject = await this.findSubject(uri);
         const rule = subject && (await this.workspace.service.call('describe', subject.root, subject.reference));
         if (subject === undefined || rule === undefined) {
- show(markdownToHtml(subject?.fallback ?? 'This rule is no longer available.'));
-return;
-}
+          show(markdownToHtml(subject?.fallback ?? 'This rule is no longer available.'));
+          return;
+        }
         const key = JSON.stringify([rule.checks, rule.globs, vscode.workspace.isTrusted]);
         const pending = rule.checks.length === 0 ? undefined : 'Searching this project…';
         show(renderRulePage({ ...subject, rule, matches: searched === undefined ? pending : searched.matches }));

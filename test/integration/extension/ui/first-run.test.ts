@@ -78,6 +78,7 @@ story('the first run', function () {
     await window.page.locator('.sidebar', { hasText: 'AGENTS.md has 4 guidelines' }).waitFor();
     const guideline = window.viewRow('Guidelines', '2 matches');
     await guideline.waitFor();
+    await window.welcome("follow your team's rules").waitFor();
     await window.screenshotThemes('first-run-welcome');
 
     await guideline.click();
