@@ -1,13 +1,13 @@
 // `npm run campaign [-- --only part,part]`: runs all scalable tests at full size, which takes hours. Run the whole
 // campaign before a release, and run the relevant parts after changing the store, the consensus code or the client.
 // Some parts require root on Linux. Test counts and measurements are written to test-output/reliability.json.
-import { installMissing } from './debian.mjs';
+import { installMissing, TEST_PROGRAMS } from './debian.mjs';
 import { build, checkNode, ensureTools, isStrict, root } from './prepare.mjs';
 import { testRealAgents } from './real-agents.mjs';
 import { testRealForge } from './real-forge.mjs';
 import { beginReliability, figuresOf, reliabilityEnv, writeReliability } from './reliability.mjs';
-import { runStages } from './scheduler.mjs';
-import { counted, failure, mocha } from './suites.mjs';
+import { failure, runStages } from './scheduler.mjs';
+import { counted, mocha } from './suites.mjs';
 import { close } from './summary.mjs';
 import { ensureChrome } from './vscode-server.mjs';
 
@@ -59,12 +59,9 @@ const STAGES = [
 ];
 
 const PROGRAMS = {
-  jq: 'jq',
+  ...TEST_PROGRAMS,
   cc: 'gcc',
   'mkfs.ext4': 'e2fsprogs',
-  ip: 'iproute2',
-  nvim: 'neovim',
-  pg_ctlcluster: 'postgresql',
   'firefox-esr': 'firefox-esr',
 };
 

@@ -2,8 +2,8 @@
 import { installFromCondaForge } from './conda.mjs';
 import { CHECKS, CI, listUnscheduledTests } from './plan.mjs';
 import { checkNode, ensureTools, isStrict } from './prepare.mjs';
-import { print, runStage, runStages, startInBackground } from './scheduler.mjs';
-import { check, failure, install, prepare } from './suites.mjs';
+import { failure, print, runStage, runStages, startInBackground } from './scheduler.mjs';
+import { check, install, prepare } from './suites.mjs';
 import { close, NOTHING, total } from './summary.mjs';
 
 /** The tour (`npm start`) also builds dist/. */

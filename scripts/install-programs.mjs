@@ -1,7 +1,7 @@
 // Installs one group of the programs that tests need. The test runners start this script in the background, so that
 // downloads overlap with other work. Tests that lack a program are reported as not run.
 import os from 'node:os';
-import { installMissing } from './debian.mjs';
+import { installMissing, TEST_PROGRAMS } from './debian.mjs';
 import { isStrict } from './prepare.mjs';
 import { canIsolate, installAgentPrograms } from './real-agents.mjs';
 import { canRunForge, installForgePrograms } from './real-forge.mjs';
@@ -9,7 +9,7 @@ import { CURRENT_VERSION, ensureChrome, ensureServer, serverObstacle } from './v
 
 const GROUPS = {
   debian() {
-    const problem = installMissing({ jq: 'jq', nvim: 'neovim', pg_ctlcluster: 'postgresql', ip: 'iproute2' });
+    const problem = installMissing(TEST_PROGRAMS);
     if (problem !== undefined) throw new Error(problem);
     ensureChrome();
   },

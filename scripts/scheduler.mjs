@@ -2,7 +2,7 @@
 // counts. Jobs with the same name form a suite.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import os from 'node:os';
-import { createOutputScanner, stageResults, total } from './summary.mjs';
+import { createOutputScanner, NOTHING, stageResults, total } from './summary.mjs';
 
 export const CORES = os.availableParallelism();
 
@@ -20,6 +20,12 @@ export function print(text) {
   if (job !== undefined) return job.write(text);
   scanOutsideJobs(text);
   return void process.stdout.write(text);
+}
+
+/** Reports a failure that didn't come from a test. The summary recognizes the printed line by its first word. */
+export function failure(why) {
+  print(`FAILED  ${why}\n`);
+  return { ...NOTHING, failed: 1 };
 }
 
 export function addCpuTime(seconds) {
@@ -44,7 +50,14 @@ async function runJob({ name, run }, isAlone) {
   };
   const job = { write, cpuSeconds: 0 };
   const startedAt = performance.now();
-  const counts = await currentJob.run(job, run);
+  const counts = await currentJob.run(job, async () => {
+    try {
+      return await run();
+    } catch (error) {
+      // For example, a program couldn't be installed. The other jobs' results are still useful.
+      return failure(`${name}: ${error.stack}`);
+    }
+  });
   process.stdout.write(output);
   return { name, ...counts, seconds: (performance.now() - startedAt) / 1_000, cpuSeconds: job.cpuSeconds };
 }

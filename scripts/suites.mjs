@@ -5,14 +5,8 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { root } from './prepare.mjs';
-import { addCpuTime, print } from './scheduler.mjs';
+import { addCpuTime, failure, print } from './scheduler.mjs';
 import { fileResults, formatCounts, NOTHING, total } from './summary.mjs';
-
-/** Reports a failure that didn't come from a test. The summary recognizes the printed line by its first word. */
-export function failure(why) {
-  print(`FAILED  ${why}\n`);
-  return { ...NOTHING, failed: 1 };
-}
 
 const TICKS_PER_SECOND = 100;
 let countedTicks = 0;
@@ -103,7 +97,7 @@ async function runMocha(name, patterns, env, node) {
   const [command, ...args] = [
     ...node,
     'node_modules/mocha/bin/mocha.js',
-    ...['--config', 'test/support/mocha.json', '--reporter', 'test/support/reporter.cjs'],
+    ...['--config', 'test/support/mocha.json', '--reporter', 'test/support/reporter.cjs', '--forbid-only'],
     ...(env.CTX_TEST_GREP ? ['--grep', env.CTX_TEST_GREP] : []),
     ...patterns.map((pattern) => `dist-test/${pattern}`),
   ];
@@ -122,6 +116,16 @@ async function runMocha(name, patterns, env, node) {
   return [...(files ?? []), { file: '', ...failure(`${name}: ${problem} (${end}) in ${patterns.join(' ')}`) }];
 }
 
+/** Like `runMocha`, but also runs the files that Mocha didn't finish because of another file's error. */
+async function runEveryFile(name, patterns, env, node) {
+  const results = [];
+  for (const result of await runMocha(name, patterns, env, node)) {
+    if (result.isUnfinished && result.failed === 0) results.push(...(await runMocha(name, [result.file], env, node)));
+    else results.push(result);
+  }
+  return results;
+}
+
 /**
  * Runs Mocha on bundled test files in dist-test/ and returns the test counts. A file of process tests that fails is run
  * once more, alone in a fresh process. If it passes then, it is reported as flaky.
@@ -130,7 +134,7 @@ async function runMocha(name, patterns, env, node) {
 export async function mocha(name, patterns, env = {}, node = [process.execPath]) {
   print(`\n=== ${name}\n`);
   const results = [];
-  for (const first of await runMocha(name, patterns, env, node)) {
+  for (const first of await runEveryFile(name, patterns, env, node)) {
     const source = `test/${first.file.replace(/\.js$/, '.ts')}`;
     let result = first;
     // At full size, the tests search for rare faults, so every failure counts.

@@ -48,6 +48,9 @@ module.exports = class CountingReporter extends Mocha.reporters.Spec {
     };
     const skipped = [];
     let clocks = readClocks();
+    // Mocha stops early if a test throws after it has passed.
+    const unstarted = new Set(runner.suite.suites.filter((suite) => runner.grepTotal(suite) > 0));
+    runner.on('suite', (suite) => unstarted.delete(suite));
     runner.on('pass', (test) => (resultOf(test).passed += 1));
     runner.on('pending', (test) => {
       resultOf(test).skipped += 1;
@@ -67,6 +70,7 @@ module.exports = class CountingReporter extends Mocha.reporters.Spec {
       result.cpuSeconds += clocks.cpuSeconds - before.cpuSeconds;
     });
     runner.once('end', () => {
+      for (const suite of unstarted) resultOf(suite).isUnfinished = true;
       for (const title of skipped) console.log(`  not run: ${title}`);
       if (process.env.CTX_TEST_RESULT)
         fs.writeFileSync(process.env.CTX_TEST_RESULT, JSON.stringify([...files.values()]));

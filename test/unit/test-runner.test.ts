@@ -4,11 +4,12 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { type Finished, run } from '../support/processes';
 
-const RUNNER = `
+const formatRunner = (firstJob: string): string => `
   import { runStage } from './scripts/scheduler.mjs';
   import { mocha } from './scripts/suites.mjs';
   import { close } from './scripts/summary.mjs';
-  close(await runStage({ name: 'stage', jobs: [{ name: 'suite', run: () => mocha('suite', process.argv.slice(1)) }] }));`;
+  const jobs = [${firstJob} { name: 'suite', run: () => mocha('suite', process.argv.slice(1)) }];
+  close(await runStage({ name: 'stage', jobs }));`;
 
 /** Defines `isFirstRun` in a test file. */
 const PRELUDE = `
@@ -26,7 +27,7 @@ describe('the test runner', () => {
 
   async function runTests(
     tests: readonly string[],
-    { parent = 'dist-test', strict = '' } = {},
+    { parent = 'dist-test', strict = '', firstJob = '' } = {},
   ): Promise<Finished & { readonly runCounts: number[] }> {
     const folder = fs.mkdtempSync(path.join(parent, 'runner-'));
     folders.push(folder);
@@ -36,7 +37,7 @@ describe('the test runner', () => {
       return file;
     });
     const patterns = files.map((file) => path.relative('dist-test', file));
-    const finished = await run([process.execPath, '--input-type=module', '--eval', RUNNER, ...patterns], {
+    const finished = await run([process.execPath, '--input-type=module', '--eval', formatRunner(firstJob), ...patterns], {
       cwd: process.cwd(),
       env: { ...process.env, CTX_TEST_STRICT: strict },
     }).finished;
@@ -57,6 +58,29 @@ describe('the test runner', () => {
     ]);
     assert.deepEqual([code, runCounts], [1, [2, 2]], stdout);
     assert.match(stdout, /No flaky files\.\n\n0 passed, 2 failed\n$/);
+  });
+
+  it('runs the files that an uncaught error kept Mocha from starting', async () => {
+    const throwsLate = `it('throws after it has passed', (done) => {
+      setImmediate(() => { done(); if (isFirstRun) throw new Error('late'); });
+    });`;
+    const { code, stdout } = await runTests([throwsLate, `it('is broken', () => { throw new Error('wrong'); });`]);
+    assert.equal(code, 1, stdout);
+    assert.match(stdout, /\n1 passed, 1 failed\n$/);
+  });
+
+  it('fails if a test has .only, which would leave out the other files', async () => {
+    const { code, stdout } = await runTests([PASSES, `it.only('is being debugged', () => {});`]);
+    assert.equal(code, 1, stdout);
+  });
+
+  it('runs the remaining jobs and fails, if a job throws', async () => {
+    const { code, stdout } = await runTests([PASSES], {
+      firstJob: `{ name: 'setup', run: () => { throw new Error('no browser'); } },`,
+    });
+    assert.equal(code, 1, stdout);
+    assert.match(stdout, /^\| FAILED {2}setup: Error: no browser$/m);
+    assert.match(stdout, /\n1 passed, 1 failed\n$/);
   });
 
   it('never reruns a unit test', async () => {
