@@ -1,9 +1,9 @@
 // `node scripts/real-forge.mjs [test name…]`: runs the tests in test/real-forge. Installs the pinned programs, and runs
 // Mocha in namespaces that have no network except loopback, and that no process outlives.
-import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { ensureCondaEnvironment } from './conda.mjs';
+import { isolate, succeeds } from './isolate.mjs';
 import { ensureTestPackages, installLocked, loadBundler, root } from './prepare.mjs';
 import { mocha } from './suites.mjs';
 import { close } from './summary.mjs';
@@ -12,15 +12,9 @@ const FOLDER = path.join(root, '.forge-programs');
 /** gitlab-ci-local needs rsync, and a newer Node.js than ctx does. */
 const CONDA_PACKAGES = ['gitea=1.25.5', 'act=0.2.87', 'rsync=3.4.4', 'nodejs=24.16.0'];
 
-const ISOLATE = [
-  // Gitea refuses to run as root, so other users keep their own ID.
-  ...['unshare', ...(process.getuid?.() === 0 ? [] : ['--map-current-user', '--keep-caps'])],
-  ...['--net', '--pid', '--fork', '--kill-child', '--mount-proc'],
-  // The shell stays as PID 1, and reaps orphaned processes.
-  ...['sh', '-c', 'PATH="$PATH:/usr/sbin:/sbin" ip link set lo up && "$@"; exit $?', 'sh'],
-];
+/** Gitea refuses to run as root, so other users keep their own ID. */
+const ISOLATE = isolate('--map-current-user', '--keep-caps');
 
-const succeeds = (command, ...args) => spawnSync(command, args).status === 0;
 export const canRunForge = () =>
   succeeds(...ISOLATE, 'true') && ['micromamba', 'curl', 'jq'].every((program) => succeeds(program, '--version'));
 

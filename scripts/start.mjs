@@ -164,7 +164,7 @@ function printNextSteps(running) {
   console.log(`
 Next steps
   npm start -- --keep         Run this tour, and keep the hub and both projects running
-  npm test                    Run the tests (about five minutes)
+  npm test                    Run the tests (a few minutes)
   npm run package             Build the VS Code extension, ctx-hub.vsix
   npm run package:cli         Build the CLI package, then run: npm install -g ./ctx-hub-*.tgz
   README.md                   Read the overview`);
