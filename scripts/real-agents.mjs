@@ -21,10 +21,7 @@ const PROGRAMS = {
 
 const ISOLATE = isolate('--map-root-user');
 
-export const canIsolate = () =>
-  process.platform === 'linux' &&
-  process.arch === 'x64' &&
-  succeeds(...ISOLATE, 'true');
+export const canIsolate = () => process.platform === 'linux' && process.arch === 'x64' && succeeds(...ISOLATE, 'true');
 
 /** @returns the folder that contains the programs */
 export async function installAgentPrograms() {

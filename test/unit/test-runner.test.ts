@@ -37,10 +37,13 @@ describe('the test runner', () => {
       return file;
     });
     const patterns = files.map((file) => path.relative('dist-test', file));
-    const finished = await run([process.execPath, '--input-type=module', '--eval', formatRunner(firstJob), ...patterns], {
-      cwd: process.cwd(),
-      env: { ...process.env, CTX_TEST_STRICT: strict },
-    }).finished;
+    const finished = await run(
+      [process.execPath, '--input-type=module', '--eval', formatRunner(firstJob), ...patterns],
+      {
+        cwd: process.cwd(),
+        env: { ...process.env, CTX_TEST_STRICT: strict },
+      },
+    ).finished;
     return { ...finished, runCounts: files.map((file) => fs.statSync(`${file}.ran`).size) };
   }
 
