@@ -45,6 +45,7 @@ const MAX_EXCERPT_LENGTH = 120;
 const MAX_ANNOTATION_BODY_LENGTH = 1000;
 const COMMIT_IGNORE_ADVICE = 'To make an exception, add the line "ctx-ignore <rule>: <reason>" to the commit message.';
 const PRE_COMMIT_ADVICE = `A pre-commit hook can't see the message, so skip the hook with "git commit --no-verify".`;
+const WHOLE_FILES_NOTE = 'A check of whole files skips any rules about changes and commits.';
 const COLORS = { error: 31, warning: 33, notice: 36, dim: 2 };
 const WIDE_CHARACTER = /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFF00-\uFF60\p{Emoji_Presentation}]/gu;
 
@@ -152,7 +153,9 @@ function formatSummary(report: CheckReport, base?: string): string {
   if (counts.length > 0) result = `${counts.join(', ')}.`;
   else if (!hasRules) result = 'This project has no rules. Add one with "ctx add rule".';
   else if (checked.length === 0 && selectedFiles > 0)
-    result = `No checks apply to the ${pluralize(selectedFiles, 'selected file')}.`;
+    result = isWholeFiles
+      ? `No checks apply to the ${pluralize(selectedFiles, 'file')}. ${WHOLE_FILES_NOTE}`
+      : `No checks apply to the ${pluralize(selectedFiles, 'changed file')}.`;
   else if (isWholeFiles) result = `No violations in ${pluralize(checkedFiles, 'file')}.`;
   else if (checked.length > 0) result = `No new violations in ${checked.join(' and ')}.`;
   else result = 'No changes to check. Use --base to check commits, or --all to check whole files.';

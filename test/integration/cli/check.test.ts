@@ -316,7 +316,8 @@ describe('ctx check', () => {
     const summarize = async (): Promise<string> => (await project.ctx(['check'])).stdout;
     assert.match(await summarize(), /^No changes/);
     writeFiles(project, { 'a.txt': 'bad' });
-    assert.match(await summarize(), /^No checks apply/);
+    assert.match(await summarize(), /^No checks apply to the 1 changed file\./);
+    assert.match((await project.ctx(['check', '--all', 'a.txt'])).stdout, /^No checks apply to the 1 file\. .* skips /);
     writeFiles(project, { 'a.sql': 'fine' });
     assert.match(await summarize(), /^No new violations in 1 /);
   });
