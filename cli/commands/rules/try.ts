@@ -1,13 +1,20 @@
 /** Implements `ctx rules --try`, and the `--dry-run` option of `ctx add rule` and `ctx rules follow`. */
+import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
+import type { ProgramIo } from '../../../core/base/program-io';
+import { hasRuleFiles } from '../../../core/client/rules/has-rule-files';
 import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
+import { listEnclosingProjects, listNestedProjects, requireRuleRoot } from '../../../core/client/rules/rule-projects';
 import { tryRules } from '../../../core/client/rules/try-rules';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { userHome } from '../../../core/machine/files/platform';
+import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { describeRuleException } from '../../../core/rules/describe';
 import { refersToRule, type Rule, type RuleProblem } from '../../../core/rules/model';
+import { getRuleNameFromPath } from '../../../core/rules/rule-file';
 import { createRuleSet, findRuleException } from '../../../core/rules/rule-set';
-import { type JsonFlag, printResult } from '../../common/output';
+import { createNoticePrinter, type JsonFlag, printResult } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { formatRuleProblem } from './check-report';
 import { createPathRebaser } from './project-paths';
@@ -15,6 +22,8 @@ import { formatTrials, toTrialsJson } from './trial-report';
 import { toSafeLines } from './update-report';
 
 interface TrialRequest {
+  /** The project that the rules belong to. */
+  readonly root: string;
   readonly json: boolean | undefined;
   /** The rules to try, which need not be part of the project yet. */
   readonly rules: readonly Rule[];
@@ -27,7 +36,7 @@ interface TrialRequest {
 /** Exceptions for some paths apply. A rule that is off everywhere is still tried, to see whether to turn it on. */
 async function printTrial(project: ProjectRules, request: TrialRequest, context: CommandContext): Promise<void> {
   const { io } = context;
-  const { root } = requireCurrentProject(context);
+  const { root } = request;
   const exceptions = [...new Set([...project.set.exceptions.values()].flat())].filter(({ paths }) => paths.length > 0);
   const set = createRuleSet(request.rules, exceptions, '');
   const isRuleFile = (file: string): boolean =>
@@ -51,30 +60,59 @@ async function printTrial(project: ProjectRules, request: TrialRequest, context:
 
 /** Tries rules that the project doesn't have yet. */
 export function printDryRun(rules: readonly Rule[], { json }: JsonFlag, context: CommandContext): Promise<void> {
-  const project = loadProjectRules(requireCurrentProject(context).root);
-  const style = rules.length === 1 ? 'details' : 'overview';
-  return printTrial(project, { json, rules, style, closingLines: ['Nothing was written.'] }, context);
-}
-
-/** @param names rule names, IDs or files. If there are none, all rules are tried. */
-export async function tryProjectRules(names: readonly string[], { json }: JsonFlag, context: CommandContext) {
-  const { io } = context;
   const { root } = requireCurrentProject(context);
   const project = loadProjectRules(root);
+  const style = rules.length === 1 ? 'details' : 'overview';
+  return printTrial(project, { root, json, rules, style, closingLines: ['Nothing was written.'] }, context);
+}
+
+/** Returns the nearest project, then the others whose rules `ctx check` applies from there. */
+async function listProjectRoots({ cwd, env }: ProgramIo): Promise<[string, ...string[]]> {
+  const nearest = await requireRuleRoot(cwd, userHome(env));
+  const others = [...listEnclosingProjects(nearest, userHome(env)), ...(await listNestedProjects(nearest))];
+  return [nearest, ...others.filter((root) => root !== nearest && hasRuleFiles(root))];
+}
+
+/** Tries rules of the first project that has them all. */
+async function tryNamedRules(names: readonly string[], { json }: JsonFlag, context: CommandContext): Promise<void> {
+  const { io } = context;
+  const errors: string[] = [];
+  const unknown = new Set(names);
+  for (const root of await listProjectRoots(io)) {
+    const project = loadProjectRules(root);
+    const rebase = createPathRebaser(root, io.cwd);
+    const found = names.map((name) => {
+      const rules = project.set.rules.filter((rule) => refersToRule(name.toLowerCase(), rule) || rebase(rule.file) === name);
+      if (rules.length > 0) unknown.delete(name);
+      return rules;
+    });
+    if (found.every((rules) => rules.length > 0)) {
+      const rules = [...new Set(found.flat())];
+      const problems = project.problems.filter(({ file }) => rules.some((rule) => rule.file === file));
+      return printTrial(project, { root, json, rules, problems, style: 'details', closingLines: [] }, context);
+    }
+    const invalid = project.problems.filter(({ severity }) => severity === 'error');
+    errors.push(...invalid.map((problem) => formatRuleProblem(problem, rebase)));
+    // Another project's rule of the same name must not stand in for one that has an error.
+    if (invalid.some(({ file }) => names.includes(getRuleNameFromPath(path.posix.basename(file)) ?? ''))) break;
+  }
+  const [name] = unknown;
+  if (name === undefined) throw new HubError('usage', 'These rules belong to different projects. Try them one by one.');
+  for (const error of errors) io.stderr(error);
+  const advice = errors.length > 0 ? 'Fix the errors above, or check the name.' : 'To list them, run "ctx rules".';
+  throw new HubError('bad_data', `This project has no valid rule named "${toSingleLine(name)}".`, { advice });
+}
+
+/** @param names rule names, IDs or files. If there are none, all rules of the nearest project are tried. */
+export async function tryProjectRules(names: readonly string[], { json }: JsonFlag, context: CommandContext) {
+  if (names.length > 0) return tryNamedRules(names, { json }, context);
+  const { io } = context;
+  const [root, ...others] = await listProjectRoots(io);
+  const project = loadProjectRules(root);
   const { set } = project;
-  const rebase = createPathRebaser(root, io.cwd);
-  const named = names.flatMap((name) => {
-    const found = set.rules.filter((rule) => refersToRule(name.toLowerCase(), rule) || rebase(rule.file) === name);
-    if (found.length > 0) return found;
-    const errors = project.problems.filter(({ severity }) => severity === 'error');
-    for (const problem of errors) io.stderr(formatRuleProblem(problem, rebase));
-    const advice = errors.length > 0 ? 'Fix the errors above, or check the name.' : 'To list them, run "ctx rules".';
-    throw new HubError('bad_data', `This project has no valid rule named "${toSingleLine(name)}".`, { advice });
-  });
-  if (named.length > 0) {
-    const problems = project.problems.filter(({ file }) => named.some((rule) => rule.file === file));
-    const rules = [...new Set(named)];
-    return printTrial(project, { json, rules, problems, style: 'details', closingLines: [] }, context);
+  if (others.length > 0) {
+    const folders = others.map((other) => toRelativePath(io.cwd, other) || '.').join(', ');
+    createNoticePrinter(io)(`Didn't try the rules in ${folders}. Name a rule, or run this command in its project.`);
   }
   const closingLine =
     set.rules.length === 0
@@ -83,5 +121,5 @@ export async function tryProjectRules(names: readonly string[], { json }: JsonFl
   // The index in AGENTS.md is out of date whenever a rule is being drafted, so only problems in rule files are shown.
   const problems = project.problems.filter(({ file, severity }) => severity === 'error' || project.isRuleFile(file));
   const request = { rules: set.rules, problems, style: 'overview', closingLines: [closingLine] } as const;
-  return printTrial(project, { json, ...request }, context);
+  return printTrial(project, { root, json, ...request }, context);
 }

@@ -46,6 +46,20 @@ async function listRuleFiles(project: CliProject, ...args: string[]): Promise<st
 describe('rules in a monorepo', () => {
   after(removeTempDirs);
 
+  it("tries another project's rule by name, and names the projects that it didn't try", async () => {
+    const project = createMonorepo({ ...RULES, ...CHANGES });
+    const tryRules = async (folder: string, ...names: string[]) =>
+      succeeded(await inFolder(project, folder).ctx(['rules', '--try', ...names]));
+    assert.match((await tryRules('', 'logger')).stdout, /1 match in .*\n +services\/api\/src\/a\.js:2 /);
+    assert.match((await tryRules('services/web', 'no-todo')).stdout, /4 matches/);
+    assert.match((await tryRules('')).stderr, /Didn't try .* services\/api, services\/api\/src\/jobs, services\/web\./);
+    assert.match((await project.ctx(['rules', '--try', 'logger', 'no-alert'])).stderr, /different projects/);
+    writeFiles(project, { 'services/web/.context/rules/no-todo.md': rule('forbid: (') });
+    assert.equal((await inFolder(project, 'services/web').ctx(['rules', '--try', 'no-todo'])).code, 65);
+    fs.rmSync(path.join(project.dir, '.context'), { recursive: true });
+    assert.match((await tryRules('', 'no-alert')).stdout, /1 match/);
+  });
+
   it('applies the rules of every project around a file, in every mode', async () => {
     const project = createMonorepo();
     git(project, 'switch', '-qc', 'feature');
