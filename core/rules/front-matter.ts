@@ -169,6 +169,11 @@ export function readSettingText(setting: RuleSetting): string {
   return typeof parsed === 'string' ? parsed.trim() : getContentLines(setting).join(' ');
 }
 
+/** `[A-Z]` is a list in YAML, but its author means a character class. */
+const CHARACTER_RANGES = /^\[\^?(?:(?:\\x[\da-f]{2}|[^\s,'"\\-])-(?:\\x[\da-f]{2}|[^\s,'"\\-])_?)+\]$/iu;
+/** The quotes of word processors, Markdown and Python, which would become part of the pattern. */
+const FOREIGN_QUOTES = /^(?:[`‘’“”„].+[`‘’“”]|r'.+'|r".+")$/s;
+
 /** Reads one pattern or a list of patterns. @throws HubError `bad_data` */
 export function readSettingPatterns(setting: RuleSetting): string[] {
   const lines = getContentLines(setting);
@@ -177,7 +182,8 @@ export function readSettingPatterns(setting: RuleSetting): string[] {
   let patterns: string[];
   if (lines.length > 0 && items?.every((item) => !/^[|>]/.test(item)) === true)
     patterns = items.map(readUnquotedPattern);
-  else if (isStringList(parsed)) patterns = parsed;
+  else if (CHARACTER_RANGES.test(lines.join())) patterns = lines;
+  else if (isStringList(parsed)) patterns = /['"|>]/.test(lines.join()) ? parsed : parsed.map(rejectForeignQuotes);
   else if (typeof parsed === 'string' && /^["'|>]/.test(lines[0] ?? '')) patterns = [parsed];
   else if (lines.length === 1 && !/^\[\s*(?:'[^']*'|"[^"]*")\s*(?:,|\]?$)/.test(lines.join())) {
     patterns = lines.map(readUnquotedPattern);
@@ -188,8 +194,13 @@ export function readSettingPatterns(setting: RuleSetting): string[] {
   return patterns.map((pattern) => pattern.replaceAll('\b', '\\b').replace(/\n$/, ''));
 }
 
+function rejectForeignQuotes(text: string): string {
+  if (!FOREIGN_QUOTES.test(text)) return text;
+  throw new HubError('bad_data', "Put the pattern in straight single quotes ('…'), in place of any other quotes.");
+}
+
 function readUnquotedPattern(text: string): string {
-  if (/^["']/.test(text) || !/(?:^|\s)#/.test(text)) return readScalar(text);
+  if (/^["']/.test(text) || !/(?:^|\s)#/.test(text)) return readScalar(rejectForeignQuotes(text));
   throw new HubError('bad_data', 'Put the pattern in single quotes: YAML reads "#" as the start of a comment.');
 }
 
@@ -215,5 +226,10 @@ export function readSettingGlobs(setting: RuleSetting): string[] {
     if (text.includes(': ')) throw new HubError('bad_data', 'Expected a glob or a list of globs.');
     globs = splitGlobList(/^\[(.*)\]$/s.exec(text)?.[1] ?? text).flatMap((glob) => splitGlobList(readScalar(glob)));
   }
-  return globs.flatMap(splitSpacedGlobs).filter((glob) => glob !== '');
+  // Quotes are left if they come from a word processor or Markdown, or from cmd.exe, which passes single quotes on.
+  const removeQuotes = (glob: string): string => glob.replaceAll(/^['`‘’“”„]|['`‘’“”]$/g, '');
+  return globs
+    .map(removeQuotes)
+    .flatMap(splitSpacedGlobs)
+    .filter((glob) => glob !== '');
 }

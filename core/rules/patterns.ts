@@ -115,6 +115,12 @@ function findWarning(
     return `${subject} also matches its slashes. Remove them, or start it with \\/ if you mean a slash.`;
   if (tokens.some((token) => token === '\\r' || token === '\r'))
     return `${subject} contains \\r, which never matches, because ctx reads every line ending as \\n.`;
+  if (tokens.some((token, index) => token === '$' && /^(?:\w$|\{|\\w)/.test(tokens[index + 1] ?? '')))
+    return `${subject} has text after $, which means the end of a line. For a dollar sign, write \\$.`;
+  if (/^(?:\(\?i\))?\\\\b\w|\w\\\\\.\w/.test(source))
+    return `${subject} matches a backslash. Backslashes are doubled only in double quotes. If you mean one, write \\x5c.`;
+  if (/\\b(?!\p{ASCII})\p{L}|(?!\p{ASCII})\p{L}\\b/u.test(source))
+    return `${subject} has \\b next to a letter outside ASCII, where it finds no word boundary. Use (?:^|\\PL) or (?:\\PL|$).`;
   const spansLines = /(?<!\\)\(\?[imU]*s[imU-]*[:)]|\[\\s\\S\]|\[\\S\\s\]|(?<![\\^])\\x0a/i.test(source);
   return scope === 'line' && spansLines
     ? `${subject} can't span lines, because ${setting} matches one line at a time.`

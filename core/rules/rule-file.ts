@@ -13,7 +13,8 @@ import {
   type RuleSetting,
   splitRuleFrontMatter,
 } from './front-matter';
-import { compileGlobs, mayBeTwoGlobs, measureGlobs, prefixGlob } from './globs';
+import { describeGlobMistake } from './glob-mistakes';
+import { compileGlobs, measureGlobs, prefixGlob } from './globs';
 import {
   MAX_FRONT_MATTER_LENGTH,
   MAX_PATTERN_SIZE,
@@ -218,10 +219,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     report(problem.line, problem.message, problem.severity);
   const readGlobs = (setting: RuleSetting): string[] => {
     const list = attempt(setting, () => readSettingGlobs(setting)) ?? [];
-    for (const glob of list.filter(mayBeTwoGlobs)) {
-      const advice = 'Separate globs with commas, or write "\\ " for a space in a name.';
-      warn(setting.line, `"${toSingleLine(glob, 60)}" is read as one glob. ${advice}`);
-    }
+    for (const message of list.flatMap((glob) => describeGlobMistake(glob) ?? [])) warn(setting.line, message);
     return list;
   };
   const globSettings = findAll(...GLOB_KEYS, ...EXCLUDE_KEYS);

@@ -52,13 +52,30 @@ export function resolveAliases(settings: readonly RuleSetting[], isForCtx: boole
   return settings.map((setting) => ({ ...setting, key: lookUp(ALIASES, setting.key) ?? setting.key }));
 }
 
+/** Finds a check that is indented under another setting, where it would never run. */
+function findNestedCheck({ key, line, lines }: RuleSetting): SettingProblem | undefined {
+  const isFreeText = /^[|>"']/.test(lines[0] ?? '');
+  if (isFreeText || hasKey([...CHECK_KEYS, CHECKS_KEY, 'examples'], key)) return undefined;
+  const names = lines.map((text, index) => (index === 0 ? '' : (/^[ -]+(\w[\w-]*):/.exec(text)?.[1] ?? '')));
+  const index = names.findIndex((name) => hasKey(CHECK_KEYS, name));
+  if (index === -1) return undefined;
+  const message = `"${names[index]}" has no effect inside "${key}". Move it to the start of its line.`;
+  return { line: line + index, severity: 'warning', message };
+}
+
+const turnsRuleOff = ({ key, lines }: RuleSetting): boolean =>
+  /^(?:(?:enabled?|active):(?:false|no|off)|disabled?:(?:true|yes|on))\b/i.test(`${key}:${lines[0]}`);
+
 /** @param isForCtx false for another tool's rule, whose settings may mean something to that tool */
 export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: boolean): SettingProblem[] {
   const hasPattern = settings.some(({ key }) => hasKey(['forbid', 'require'], key));
   const hasCheck = settings.some(({ key }) => hasKey(CHECK_KEYS, key));
-  return settings.flatMap((setting): SettingProblem[] => {
+  const nested = isForCtx || hasCheck ? settings.flatMap((setting) => findNestedCheck(setting) ?? []) : [];
+  const unknown = settings.flatMap((setting): SettingProblem[] => {
     const { key, line } = setting;
     if (isKnownSetting(setting)) return [];
+    if (isForCtx && turnsRuleOff(setting))
+      return [{ line, severity: 'warning', message: `"${key}" has no effect. To turn a rule off, run "ctx rules off".` }];
     if (hasPattern && hasKey(PATTERN_FIELDS, key)) {
       const message = `"${key}" belongs inside forbid or require. Indent it, next to "pattern: '…'".`;
       return [{ line, severity: hasKey(NARROWING_FIELDS, key) ? 'error' : 'warning', message }];
@@ -75,6 +92,7 @@ export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: 
       ? []
       : [{ line, severity: 'warning', message: `Unknown setting "${key}". Did you mean "${known}"?` }];
   });
+  return [...nested, ...unknown];
 }
 
 /**

@@ -96,8 +96,55 @@ describe('settings that ctx could misread', () => {
     assert.ok(makeRule('a', 'globs: Screenshot\\ *.png').matchesPath('Screenshot 1.png'));
   });
 
+  it('reads an unquoted range of characters as a pattern instead of a list', () => {
+    for (const pattern of ['[A-Z]', '[^\\x00-\\x7F]', '[а-яА-Я]', '[a-z0-9_]'])
+      assert.deepEqual(listValues(`forbid: ${pattern}`), [pattern]);
+    assert.deepEqual(listValues('forbid: [e-mail]'), ['e-mail']);
+  });
+
+  it('removes the quotes of a word processor, Markdown or cmd.exe from globs', () => {
+    for (const globs of ['“*.a, *.b”', '[‘*.a’, ‘*.b’]', '`*.a`, `*.b`', `"'*.a,*.b'"`, '\n- `*.a`\n- „*.b“'])
+      assert.deepEqual(makeRule('a', `globs: ${globs}`).globs, ['*.a', '*.b'], globs);
+  });
+
+  it('accepts quoted patterns and unusual globs that only resemble a mistake', () => {
+    for (const settings of [
+      "forbid: ['`npm`', '“a”']",
+      'forbid: [“”]',
+      String.raw`require: ['a$|\$b', '[$]a', 'a$\nb', '\Q$a\E', 'App\\Models', '"(?:\\.|b)"', '\bcafés\b']`,
+      "globs: ['.env', '.github', '.*', '*.[ch]', 'app/(auth)/**', 'routes/$', 'a/\\*.md']",
+      'description: |\n  require: a test\nforbid: a',
+      'forbid: a\nenabled: true\nexamples:\n  pass:\n  - |\n    require: b',
+    ])
+      assert.equal(listProblems(withSettings(settings)), '', settings);
+  });
+
   it('reports the rest with their lines', () => {
     const cases = [
+      ['forbid: `a`', /^2 error .*straight single quotes/],
+      ['forbid: “a”', /^2 error .*straight single quotes/],
+      ['forbid: [‘a’, ‘b’]', /^2 error .*straight single quotes/],
+      ["forbidCommit:\n- r'a'", /^2 error .*straight single quotes/],
+      ['require:\n  pattern: a\n  when: ‘b’', /^4 error .*straight single quotes/],
+      ["forbid: '$_GET'", /^2 warning .*dollar sign/],
+      ["require: 'a|${b}'", /^2 warning .*dollar sign/],
+      ["forbid: 'console\\\\.log'", /^2 warning .*backslash/],
+      ["forbid: '\\\\bany\\\\b'", /^2 warning .*backslash/],
+      ["forbid: '\\bcafé\\b'", /^2 warning .*outside ASCII/],
+      ['globs: .ts', /^2 warning .*Write "\*\.ts"/],
+      ['exclude: .md', /^2 warning .*Write "\*\.md"/],
+      ['globs: src\\*.ts', /^2 warning .*forward slashes/],
+      ["globs: '*.(ts|tsx)'", /^2 warning .*\{a,b\}/],
+      ["globs: '*.{ts|tsx}'", /^2 warning .*\{a,b\}/],
+      ["globs: '*.[ts,tsx]'", /^2 warning .*\{a,b\}/],
+      ["globs: '.*\\.ts'", /^2 warning .*regular expression/],
+      ["globs: '^src/'", /^2 warning .*regular expression/],
+      ['check:\n  forbid: a', /^3 warning "forbid" has no effect inside "check"/],
+      ['rules:\n- maxLines: 5', /^3 warning "maxLines" has no effect inside "rules"/],
+      ['description: b\n  forbid: a', /^3 warning "forbid" has no effect inside "description"/],
+      ['globs: b\n  forbid: a', /^3 warning "forbid" has no effect inside "globs"/],
+      ['forbid: a\nenabled: false', /^3 warning .*ctx rules off/],
+      ['forbid: a\ndisabled: true', /^3 warning .*ctx rules off/],
       ['exlude: a', /^2 warning .*"exclude"/],
       ['checks:\n- forbid: a', /^2 warning .*no effect/],
       ['checks:\n  forbd: a', /^3 warning .*"forbid"/],
