@@ -75,7 +75,9 @@ export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: 
     const { key, line } = setting;
     if (isKnownSetting(setting)) return [];
     if (isForCtx && turnsRuleOff(setting))
-      return [{ line, severity: 'warning', message: `"${key}" has no effect. To turn a rule off, run "ctx rules off".` }];
+      return [
+        { line, severity: 'warning', message: `"${key}" has no effect. To turn a rule off, run "ctx rules off".` },
+      ];
     if (hasPattern && hasKey(PATTERN_FIELDS, key)) {
       const message = `"${key}" belongs inside forbid or require. Indent it, next to "pattern: '…'".`;
       return [{ line, severity: hasKey(NARROWING_FIELDS, key) ? 'error' : 'warning', message }];

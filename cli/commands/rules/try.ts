@@ -82,7 +82,9 @@ async function tryNamedRules(names: readonly string[], { json }: JsonFlag, conte
     const project = loadProjectRules(root);
     const rebase = createPathRebaser(root, io.cwd);
     const found = names.map((name) => {
-      const rules = project.set.rules.filter((rule) => refersToRule(name.toLowerCase(), rule) || rebase(rule.file) === name);
+      const rules = project.set.rules.filter(
+        (rule) => refersToRule(name.toLowerCase(), rule) || rebase(rule.file) === name,
+      );
       if (rules.length > 0) unknown.delete(name);
       return rules;
     });

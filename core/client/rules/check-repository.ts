@@ -8,6 +8,7 @@ import { createBranchHistory } from './branch-history';
 import type { ProjectCheck } from './check-project';
 import { type ChangeCheckOptions, checkProjectChange, type WeakenedRule } from './check-rule-changes';
 import { isFolderIgnored } from './git-changes';
+import type { ChangedFile } from './git-changes';
 import { hasRuleFiles } from './has-rule-files';
 import { loadProjectRules, type ProjectRules } from './load-rules';
 import { mergeChecks, rebaseCheck, rebaseWeakenedRule } from './merge-checks';
@@ -132,6 +133,8 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
   }));
   const merged = mergeChecks(checks);
   const isSelected = createPathFilter(targets.map((target) => toRelativePath(selection.top, target)));
+  // A deleted file or a link has no text to check, but it is a change.
+  const isCounted = (file: ChangedFile): boolean => file.hasContent || !selection.isWholeFiles;
   return {
     ...merged,
     ignores: merged.ignores.filter(({ reference }) => isRelevant(reference)),
@@ -139,7 +142,7 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
     // An edit to a followed file can affect any of its rules.
     weakenedRules: weakenedRules.filter(({ id, kind }) => kind === 'edited' || isRelevant(id)),
     isWholeFiles: selection.isWholeFiles,
-    selectedFiles: selection.files.filter((file) => file.hasContent && isSelected(file.path)).length,
+    selectedFiles: selection.files.filter((file) => isCounted(file) && isSelected(file.path)).length,
     problems: [...unreachable, ...merged.problems],
     hasRules: hasRules || (await listNestedProjects(root)).length > 0,
   };

@@ -46,6 +46,13 @@ async function check(project: CliProject, ...args: string[]): Promise<unknown[]>
 describe('ctx check with rules about changes and commits', () => {
   after(removeTempDirs);
 
+  it('counts a deletion as a change, even if no rule covers it', async () => {
+    const project = createBranch(FROZEN);
+    git(project, 'rm', '-q', 'src/a.ts');
+    assert.match((await project.ctx(['check'])).stdout, /^No checks apply to the 1 changed file/);
+    assert.match((await project.ctx(['rules', '--changed'])).stdout, /in 1 changed file/);
+  });
+
   it('reports forbidden edits, deletions and renames, but not in files that the branch added', async () => {
     const project = createBranch(FROZEN);
     commitFiles(project, { 'db/3.sql': 'three\n' });
