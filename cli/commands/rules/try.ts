@@ -106,8 +106,8 @@ async function tryNamedRules(names: readonly string[], { json }: JsonFlag, conte
 }
 
 /** @param names rule names, IDs or files. If there are none, all rules of the nearest project are tried. */
-export async function tryProjectRules(names: readonly string[], { json }: JsonFlag, context: CommandContext) {
-  if (names.length > 0) return tryNamedRules(names, { json }, context);
+export async function tryProjectRules(names: readonly string[], options: JsonFlag, context: CommandContext) {
+  if (names.length > 0) return tryNamedRules(names, options, context);
   const { io } = context;
   const [root, ...others] = await listProjectRoots(io);
   const project = loadProjectRules(root);
@@ -123,5 +123,5 @@ export async function tryProjectRules(names: readonly string[], { json }: JsonFl
   // The index in AGENTS.md is out of date whenever a rule is being drafted, so only problems in rule files are shown.
   const problems = project.problems.filter(({ file, severity }) => severity === 'error' || project.isRuleFile(file));
   const request = { rules: set.rules, problems, style: 'overview', closingLines: [closingLine] } as const;
-  return printTrial(project, { root, json, ...request }, context);
+  return printTrial(project, { root, json: options.json, ...request }, context);
 }
