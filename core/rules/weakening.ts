@@ -97,12 +97,12 @@ function compareSettings(before: Rule, after: Rule, paths: readonly string[]): [
     found.push(['narrowed', `Narrows ${id} from ${describeScope(before)} to ${describeScope(after)}`]);
   const lost = listLostChecks(before, after);
   if (lost.length > 0) {
-    const verb = after.checks.some(({ kind }) => kind === lost[0]?.kind)
-      ? 'Replaces a check of'
-      : 'Removes a check from';
+    const isReplaced = after.checks.some(({ kind }) => kind === lost[0]?.kind);
     // A source may have retracted the old version because it contains a secret, so only a local rule is quoted.
     const details = lost.map(({ kind, description }) => (before.source === undefined ? description : kind));
-    found.push(['changed', `${verb} ${id} (${quote([...new Set(details)].join('; '))})`]);
+    const previous = quote([...new Set(details)].join('; '));
+    const label = isReplaced && before.source === undefined ? 'previously: ' : '';
+    found.push(['changed', `${isReplaced ? 'Changes a check of' : 'Removes a check from'} ${id} (${label}${previous})`]);
   }
   return found;
 }

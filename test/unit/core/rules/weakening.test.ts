@@ -95,4 +95,9 @@ describe('weakened rules', () => {
       );
     });
   }
+
+  it('says that the check in its message is the previous one', () => {
+    const [weakening] = findWeakenings(createSnapshot({}), createSnapshot({ check: 'forbid: worse' }), []);
+    assert.equal(weakening?.message, 'Changes a check of sql (previously: Forbids: bad)');
+  });
 });
