@@ -102,7 +102,10 @@ function compareSettings(before: Rule, after: Rule, paths: readonly string[]): [
     const details = lost.map(({ kind, description }) => (before.source === undefined ? description : kind));
     const previous = quote([...new Set(details)].join('; '));
     const label = isReplaced && before.source === undefined ? 'previously: ' : '';
-    found.push(['changed', `${isReplaced ? 'Changes a check of' : 'Removes a check from'} ${id} (${label}${previous})`]);
+    found.push([
+      'changed',
+      `${isReplaced ? 'Changes a check of' : 'Removes a check from'} ${id} (${label}${previous})`,
+    ]);
   }
   return found;
 }
