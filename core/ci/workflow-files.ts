@@ -58,10 +58,20 @@ const toFlowYaml = (value: unknown): string =>
   stringify(value, { collectionStyle: 'flow', flowCollectionPadding: false, lineWidth: 0 }).trim();
 
 /** Returns a setting of the current file as one line of YAML, or undefined if the file doesn't have it. */
-function readSetting(current: string, keys: readonly string[]): string | undefined {
+function readSetting(current: string, keys: readonly (string | number)[]): string | undefined {
   const document = parseDocument(current);
   const node = document.errors.length === 0 ? document.getIn(keys, true) : undefined;
   return isNode(node) ? toFlowYaml(node.toJS(document)) : undefined;
+}
+
+/** Returns which optional features an existing workflow or GitLab include file has turned on. */
+export function readEnabledFeatures(current: string): Pick<WorkflowOptions, 'shares' | 'autoMerge'> {
+  return {
+    shares:
+      readSetting(current, ['jobs', 'share']) !== undefined ||
+      readSetting(current, ['include', 0, 'inputs', 'share']) === 'true',
+    autoMerge: /^[^#\n]*\bauto-merge: *['"]?true\b/m.test(current),
+  };
 }
 
 /** @param current the workflow file that this one replaces, or '' if there is none */

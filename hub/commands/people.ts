@@ -130,8 +130,9 @@ async function inviteRepository(run: CommandRun<InviteFlags>, repository: string
   run.answer('hub_repository', { project, client, line }, `ctx join ${line}\n`);
   if (run.flags.json === true) return;
   run.io.stderr(
-    `\nIn CI jobs for ${project}, run this command and then: ctx share --merged. The token works until you create a new one, ` +
-      `and can only share as this project. To revoke it: ctx hub remove ${client}\n`,
+    `\nSave the text after "ctx join" as the CTX_SHARE secret that "ctx ci setup" names. In another CI system, run this ` +
+      `command and then: ctx share --merged. The token works until you create a new one, ` +
+      `and can only share as ${project}. To revoke it: ctx hub remove ${client}\n`,
   );
   if (only_here && named === undefined) run.io.stderr(ONLY_HERE);
 }

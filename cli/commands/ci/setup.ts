@@ -10,6 +10,7 @@ import {
   formatActionsWorkflow,
   formatGitLabInclude,
   parseCtxOrigin,
+  readEnabledFeatures,
   type WorkflowOptions,
 } from '../../../core/ci/workflow-files';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
@@ -120,10 +121,13 @@ function getWorkflowFolder(repository: string, host: HostKind): string {
   return GITEA_WORKFLOW_FOLDERS.find((folder) => fs.existsSync(path.join(repository, folder))) ?? '.gitea/workflows';
 }
 
+const getWorkflowFile = (repository: string, host: HostKind, name: string): string =>
+  `${getWorkflowFolder(repository, host)}/${name}.yml`;
+
 /** Lists the files that need to change. @throws HubError `cannot_create` instead of replacing someone's edits */
 function planFiles(repository: string, host: HostKind, workflow: WorkflowOptions, force: boolean): PlannedFile[] {
   const read = (file: string): string => readRepositoryFile(repository, file);
-  const file = `${getWorkflowFolder(repository, host)}/${workflow.name}.yml`;
+  const file = getWorkflowFile(repository, host, workflow.name);
   const pipeline = host === 'gitlab' ? read(GITLAB_PIPELINE) : '';
   const existing = read(file).replaceAll('\r\n', '\n');
   const text =
@@ -140,11 +144,15 @@ function planFiles(repository: string, host: HostKind, workflow: WorkflowOptions
   ];
 }
 
-function listNextSteps(host: HostKind, root: string, { origin, shares, shareSecret }: WorkflowOptions): string[] {
+/** @param project the project's name on the hub, if this clone is connected */
+function listNextSteps(host: HostKind, root: string, workflow: WorkflowOptions, project = '<project>'): string[] {
+  const { origin, shares, shareSecret, runnerLabels } = workflow;
   const { sources } = requireValidConfig(root);
   const secrets = [
-    ...(shares ? [`${shareSecret}: a repository token from your hub`] : []),
-    ...(sources.some(({ git }) => git === undefined) ? ['CTX_JOIN: a read-only token from your hub'] : []),
+    ...(shares ? [`${shareSecret}: a repository token, from "ctx hub invite --repository ${project}"`] : []),
+    ...(sources.some(({ git }) => git === undefined)
+      ? ['CTX_JOIN: a read-only token, from "ctx hub invite ci --agent"']
+      : []),
     ...(sources.some(({ git }) => git !== undefined) ? ['CTX_SOURCE_TOKEN: only for a private Git source'] : []),
     ...HOST_TOKENS[host],
   ];
@@ -152,7 +160,9 @@ function listNextSteps(host: HostKind, root: string, { origin, shares, shareSecr
     `Next, commit the changes and set these ${host === 'gitlab' ? 'CI/CD variables' : 'secrets'}:`,
     ...secrets.map((secret) => `  ${secret}`),
     ...(host === 'gitlab' ? ['To get rule updates, add a pipeline schedule for the default branch.'] : []),
-    ...(shares ? ['The runners must be able to reach your hub. To choose them, add --runs-on <labels>.'] : []),
+    ...(shares && runnerLabels === undefined
+      ? ['The runners must be able to reach your hub. To choose them, add --runs-on <labels>.']
+      : []),
     ...(host === 'gitea' && origin.server === undefined
       ? [
           `Warning: Gitea loads ${origin.path} from github.com, unless its DEFAULT_ACTIONS_URL is "self".`,
@@ -177,12 +187,15 @@ export async function setUpCi(
   const isConnected = fs.existsSync(root) && (await readConnection(projectPaths(root), io.env)) !== undefined;
   const defaultBranch = await detectDefaultBranch(repository);
   const suffix = getProjectSuffix(folder, sha256Hex);
+  const name = `ctx${suffix}`;
+  const previous = readEnabledFeatures(readRepositoryFile(repository, getWorkflowFile(repository, host, name)));
   const workflow: WorkflowOptions = {
     origin: resolveOrigin(options.from, context.version),
     folder,
-    name: `ctx${suffix}`,
+    name,
     defaultBranch,
-    shares: isConnected || options.connect === true,
+    // A connection belongs to one clone, so a fresh clone must not remove the repository's share job.
+    shares: isConnected || options.connect === true || previous.shares,
     shareSecret: getShareSecretName(suffix),
     autoMerge: options.autoMerge === true,
     minute: Number.parseInt(sha256Hex(path.basename(root)).slice(0, 6), 16) % 60,
@@ -218,5 +231,10 @@ export async function setUpCi(
   const files = planned.map(({ file }) => file);
   const summary = files.length === 0 ? 'The CI configuration is up to date' : `Wrote ${sanitizeLine(files.join(', '))}`;
   printResult(options, io, 'ci_setup', { project: root, host, files }, `${summary}\n`);
-  if (options.json !== true && files.length > 0) io.stderr(`${listNextSteps(host, root, workflow).join('\n')}\n`);
+  if (options.json !== true && files.length > 0) {
+    const connection = await readConnection(projectPaths(root), io.env);
+    io.stderr(`${listNextSteps(host, root, workflow, connection?.project).join('\n')}\n`);
+  }
+  if (previous.autoMerge && !workflow.autoMerge)
+    io.stderr('Warning: Updates no longer merge automatically. To undo this, run again with --auto-merge --force.\n');
 }

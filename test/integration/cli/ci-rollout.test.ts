@@ -134,7 +134,10 @@ story(`rolling out to ${REPOSITORIES} repositories`, function () {
   });
 
   it('gives a project in a subfolder its own repository token', async () => {
-    assert.match(succeeded(await platform.ctx([...SETUP, 'services/api'])).stderr, /^ {2}CTX_SHARE_SERVICES_API:/m);
+    assert.match(
+      succeeded(await platform.ctx([...SETUP, 'services/api'])).stderr,
+      /^ {2}CTX_SHARE_SERVICES_API: .*ctx hub invite --repository api\b/m,
+    );
     const workflow = fs.readFileSync(path.join(platform.dir, '.github/workflows/ctx-services-api.yml'), 'utf8');
     assert.deepEqual(workflow.match(/CTX_SHARE\w*/g), ['CTX_SHARE_SERVICES_API']);
   });

@@ -53,6 +53,20 @@ describe('ctx ci setup', () => {
     assert.ok(fs.existsSync(path.join(shop.dir, 'services/api/.context/entries')));
   });
 
+  for (const [host, file, current, shareJob] of [
+    ['github', WORKFLOW, 'jobs: { share: {}, update: { steps: [{}, { with: { auto-merge: true } }] } }', /job: share/],
+    ['gitlab', '.gitlab/ctx.yml', 'include: [{ inputs: { share: true, auto-merge: true } }]', /share: true/],
+  ] as const) {
+    it(`on ${host}, keeps the share job in a clone that isn't connected, and says that auto-merge is off`, async () => {
+      const shop = createRepository({ [file]: current });
+      const upgrade = [...SETUP, '--host', host, '--force'];
+      assert.match(succeeded(await shop.ctx(upgrade)).stderr, /no longer merge automatically/);
+      assert.match(readFile(shop, file), shareJob);
+      const { stderr } = succeeded(await shop.ctx([...upgrade, '--runs-on', 'linux']));
+      assert.doesNotMatch(stderr, /automatically|add --runs-on/);
+    });
+  }
+
   it("writes no workflow if the host is unknown or a source can't be followed", async () => {
     const shop = createRepository({}, 'https://git.example/acme/github-tools.git');
     assert.match((await shop.ctx(SETUP)).stderr, /Add --host github, gitea or gitlab/);
