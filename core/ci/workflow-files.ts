@@ -70,7 +70,7 @@ export function readEnabledFeatures(current: string): Pick<WorkflowOptions, 'sha
     shares:
       readSetting(current, ['jobs', 'share']) !== undefined ||
       readSetting(current, ['include', 0, 'inputs', 'share']) === 'true',
-    autoMerge: /^[^#\n]*\bauto-merge: *['"]?true\b/m.test(current),
+    autoMerge: current.split('\n').some((line) => /^[^#]*\bauto-merge: *['"]?true\b/.test(line)),
   };
 }
 
