@@ -31,12 +31,12 @@ export async function showRulePage(
 
 /** Opens a match next to the rule's page, so that the list stays in view. */
 export async function openRuleMatch({ file, line, column }: FileRange): Promise<void> {
+  // Don't go by the active group, which changes only some time after a click on the page.
+  const showsPage = ({ activeTab }: vscode.TabGroup): boolean =>
+    activeTab?.input instanceof vscode.TabInputCustom && activeTab.input.viewType === RULE_PAGE_EDITOR;
   const { activeTabGroup, all } = vscode.window.tabGroups;
-  const input = activeTabGroup.activeTab?.input;
-  const isOnPage = input instanceof vscode.TabInputCustom && input.viewType === RULE_PAGE_EDITOR;
-  const beside = all.find((group) => group !== activeTabGroup)?.viewColumn ?? vscode.ViewColumn.Beside;
+  const viewColumn = [activeTabGroup, ...all].find((group) => !showsPage(group))?.viewColumn ?? vscode.ViewColumn.Beside;
   const selection = new vscode.Range(line - 1, column - 1, line - 1, column - 1);
-  const viewColumn = isOnPage ? beside : vscode.ViewColumn.Active;
   await vscode.window.showTextDocument(vscode.Uri.file(file), { selection, viewColumn });
 }
 

@@ -142,6 +142,8 @@ story('two windows', function () {
     await alpha.palette('Share Task');
     await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What needs to be done?' }).waitFor();
     assert.equal(await alpha.input.inputValue(), 'Look at the hub #priority:high');
+    // Selecting a row defers new entries for a minute, which a busy machine may already have used up.
+    for (let clicks = 0; clicks < 2; clicks++) await beta.row('Needs review').click();
     await alpha.page.keyboard.press('Enter');
     // The user is browsing the feed, so new entries are announced but not shown until requested.
     await beta.title(/1 new/).waitFor();
