@@ -48,6 +48,7 @@ dd { margin: 0; }
 .offer { display: flex; gap: 8px; align-items: baseline; padding: 8px 0; border-top: 1px solid var(--vscode-panel-border); }
 .offer details { flex: 1; min-width: 0; }
 .offer .count { float: right; margin-left: 16px; }
+.vscode-dark input, .vscode-high-contrast:not(.vscode-high-contrast-light) input { color-scheme: dark; }
 summary, label, button, input { cursor: pointer; }
 input { margin: 0 4px 0 0; position: relative; top: 2px; accent-color: var(--vscode-button-background); }
 button { padding: 5px 14px; font: inherit; border: 1px solid var(--vscode-button-border, transparent); border-radius: 4px; color: var(--vscode-button-foreground); background: var(--vscode-button-background); }

@@ -36,7 +36,9 @@ function renderCheck({ description, pattern }: RulePageData['checks'][number]): 
   const [first = '', ...rest] = notes.replace(/^\((.*)\)$/, '$1.');
   const details =
     notes === '' ? '' : `<br><span class="muted">${textToHtml(first.toUpperCase() + rest.join(''))}</span>`;
-  return `${textToHtml(description.slice(0, start))} ${codeToHtml(toLiteral(pattern))}${details}`;
+  const source = pattern.replace(/^\(\?i\)/, '');
+  const code = codeToHtml(toLiteral(source)) + (source === pattern ? '' : ' in any letter case');
+  return `${textToHtml(description.slice(0, start))} ${code}${details}`;
 }
 
 function renderFiles({ scope, globs }: RulePageData): string {

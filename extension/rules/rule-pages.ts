@@ -35,7 +35,8 @@ export async function openRuleMatch({ file, line, column }: FileRange): Promise<
   const showsPage = ({ activeTab }: vscode.TabGroup): boolean =>
     activeTab?.input instanceof vscode.TabInputCustom && activeTab.input.viewType === RULE_PAGE_EDITOR;
   const { activeTabGroup, all } = vscode.window.tabGroups;
-  const viewColumn = [activeTabGroup, ...all].find((group) => !showsPage(group))?.viewColumn ?? vscode.ViewColumn.Beside;
+  const viewColumn =
+    [activeTabGroup, ...all].find((group) => !showsPage(group))?.viewColumn ?? vscode.ViewColumn.Beside;
   const selection = new vscode.Range(line - 1, column - 1, line - 1, column - 1);
   await vscode.window.showTextDocument(vscode.Uri.file(file), { selection, viewColumn });
 }

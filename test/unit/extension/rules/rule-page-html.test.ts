@@ -15,6 +15,7 @@ describe("a rule's page", () => {
     const render = (pattern: string): string =>
       renderRulePage({ root: '/', rule: createRule(pattern), warnings: [], matches: undefined });
     assert.match(render(String.raw`\bconsole\.log\(`), /Forbids <code>console\.log\(<\/code>/);
+    assert.match(render(String.raw`(?i)\bFLOAT\b`), /Forbids <code>FLOAT<\/code> in any letter case/);
     assert.match(render(String.raw`\bTODO\d+`), /Forbids <code>\\bTODO\\d\+<\/code>/);
   });
 
