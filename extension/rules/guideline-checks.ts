@@ -30,7 +30,7 @@ const BARE_CODE =
 const SHOUTED_WORD = /^(?:NEVER|ALWAYS|AVOID|IMPORTANT|CRITICAL|SHOULD|REQUIRED|WARNING|FORBIDDEN)$/;
 
 const CUES =
-  /(?<end>[.!?](?=\s|$))|(?<pause>[,;(—–]|\s-+\s|\bbut\b)|(?<against>\b(?:never|don['’]?t|not|no|avoid\w*|instead of|rather than|over|ban|forbid|stop|remove)\b|❌)|(?<replace>\breplace\b)|(?<with>\bwith\b|→|->)|(?<for>\b(?:use|prefer|always|call|write)\b|✅)|(?<except>\b(?:in|inside|under|outside|except|unless|without|when|because|from)\b)/gi;
+  /(?<end>[.!?](?=\s|$))|(?<pause>[,;(—–]|\s-+\s|\bbut\b)|(?<against>\b(?:never|don['’]?t|not|no|avoid\w*|instead of|rather than|over|ban|forbid|stop)\b|❌)|(?<remove>\bremove\b)|(?<handle>\b(?:forget|skip|omit|drop|bypass|edit|modify|change)\b)|(?<run>\brun\b)|(?<replace>\breplace\b)|(?<with>\bwith\b|→|->)|(?<for>\b(?:use|prefer|always|call|write)\b|✅)|(?<except>\b(?:in|inside|under|outside|except|unless|without|when|because|from)\b)/gi;
 const TRAILING_BAN = /^\s*(?:is|are)\s+(?:\w+ly\s+)?(?:forbidden|banned|prohibited|deprecated|not allowed)/i;
 
 function findQuoteSpans(text: string): readonly { readonly start: number; readonly end: number }[] {
@@ -53,7 +53,10 @@ function listQuotes(text: string): Quote[] {
       const cue = Object.keys(groups).find((name) => groups[name] !== undefined);
       if (cue === 'end') [stance, isNegatedClause, isReplacing] = ['neutral', false, false];
       else if (cue === 'pause') isNegatedClause = false;
-      else if (cue === 'against') [stance, isNegatedClause] = ['against', true];
+      // "Never remove X" and "don't forget X" aren't against X.
+      else if (cue === 'handle' || (cue === 'remove' && isNegatedClause)) stance = 'neutral';
+      else if (cue === 'run') stance = isNegatedClause ? stance : 'neutral';
+      else if (cue === 'against' || cue === 'remove') [stance, isNegatedClause] = ['against', true];
       else if (cue === 'replace') [stance, isReplacing] = ['against', true];
       else if (cue === 'except') stance = 'neutral';
       else if (cue === 'with' ? isReplacing : !isNegatedClause) stance = 'for';

@@ -71,11 +71,14 @@ export const toDraftDefinition = (draft: RuleDraft, checks: readonly CheckDefini
 /** The paragraph in which an imported guideline keeps the globs of its file. */
 const APPLIES_TO = 'Applies to: `';
 
-/** Finds the folder in "Never use X in src/", but not in "Use X only in src/". */
-function findNamedFolder(title: string): string[] {
+const FOLDER = String.raw`(?:\w[\w.-]*/)+(?![\w*])`;
+const FOLDER_LIST = new RegExp(`\\b(?:in|inside|under) \`?${FOLDER}(?:\`?(?:,? (?:and|or)|,) \`?${FOLDER})*`);
+
+/** Finds the folders in "Never use X in src/ or lib/", but not in "Use X only in src/". */
+function findNamedFolders(title: string): string[] {
   if (/\b(?:only|except|outside|unless|but|allowed|fine)\b/i.test(title)) return [];
-  const [, folder] = /\b(?:in|inside|under) `?((?:\w[\w.-]*\/)+)(?![\w*])/.exec(title) ?? [];
-  return folder === undefined ? [] : [`${folder}**`];
+  const [list = ''] = FOLDER_LIST.exec(title) ?? [];
+  return [...list.matchAll(new RegExp(FOLDER, 'g'))].map(([folder]) => `${folder}**`);
 }
 
 /** Keeps an entry's text, and drops the parts that describe the entry itself. The paths that it names become the globs. */
@@ -95,6 +98,6 @@ export function draftRuleFromEntry(content: string): RuleDraft {
     title: toSingleLine(title, MAX_RULE_TITLE_LENGTH),
     // A title that is cut off is kept whole in the body.
     body: [...(title.length > MAX_RULE_TITLE_LENGTH ? [title] : []), ...body].join('\n\n').trim(),
-    globs: globs.length > 0 ? globs : findNamedFolder(title),
+    globs: globs.length > 0 ? globs : findNamedFolders(title),
   };
 }

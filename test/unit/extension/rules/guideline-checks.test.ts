@@ -26,6 +26,13 @@ describe('the checks that a guideline suggests', () => {
     ['Use `npm ci`, not `npm install`', 'npm install'],
     ['NEVER use console.log, e.g. in handlers', 'console.log'],
     ['Run `npm test` before committing', ''],
+    ["Don't forget to call `close()`", ''],
+    ['Do not remove `use strict`', ''],
+    ['Never skip `await`', ''],
+    ['Remove `debugger`', 'debugger'],
+    ["Don't edit `package-lock.json`; run `npm install`", ''],
+    ["Don't use `yarn`, run `npm ci`", 'yarn'],
+    ['Never run `sudo`', 'sudo'],
     ['Keep pull requests small', ''],
   ];
   for (const [guideline, expected] of cases) {

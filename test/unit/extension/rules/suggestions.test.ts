@@ -94,3 +94,14 @@ describe('the About field', () => {
       assert.ok(!names(about, 'src/a.ts'), about);
   });
 });
+
+describe('the folders that a guideline names', () => {
+  const cases = [
+    ['Never use `fetch` in src/', ['src/**']],
+    ['Never use `fetch` in src/ or lib/', ['src/**', 'lib/**']],
+    ['Never use `fetch` in `src/api/`, `src/ui/`, and `lib/`.', ['src/api/**', 'src/ui/**', 'lib/**']],
+    ['Never use `fetch` in src/, use lib/http.ts', ['src/**']],
+    ['Use `fetch` only in src/', []],
+  ] as const;
+  for (const [title, globs] of cases) it(title, () => assert.deepEqual(draftRuleFromEntry(title).globs, globs));
+});
