@@ -44,7 +44,7 @@ const STEPS = `## Steps
    narrowest globs. A guideline in a nested file applies only to that folder. Never make a rule stricter than its
    guideline: keep the stated exceptions, and don't turn "consider" or "where it helps" into a ban.
 3. **Try** the rules. "ctx rules --try" prints one line for each rule. For each one that has matches, run "ctx rules
-   --try <name>" and read them (--json has them all), opening the file if the line alone doesn't settle it. Existing
+   --try <name>" and read them (it prints a sample), opening the file if the line alone doesn't settle it. Existing
    code is mostly right, so suspect a wrong pattern or a missed exception before you conclude that the code is old.
    Judge a rule about changes or commits by the past commits that it flags. Refine the rule until at least nine in ten
    matches are ones that the guideline's author would ask to change. If you can't get there, narrow the rule to the

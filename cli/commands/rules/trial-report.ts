@@ -100,7 +100,6 @@ function formatDetails(trial: RuleTrial, replayedCommits: number, rebase: Rebase
   const examples = countExamples(trial);
   const sample = sampleMatches(matches);
   const [moreMatches, moreCommits] = [matches.length - sample.length, flaggedCommits.length - MAX_SHOWN_COMMITS];
-  const seeAll = 'To see them all, add --json.';
   return [
     heading,
     ...(examples === 0 ? [] : [`Examples: ${examples - failedExamples.length} of ${examples} as expected`]),
@@ -108,10 +107,12 @@ function formatDetails(trial: RuleTrial, replayedCommits: number, rebase: Rebase
     `Today: ${describeToday(trial)}${describeSkipped(trial)}`,
     ...describeUnknownTypes(trial),
     ...sample.map((match) => `  ${formatMatch(match, rebase)}`),
-    ...(moreMatches > 0 ? [`  … and ${moreMatches.toLocaleString('en-US')} more. ${seeAll}`] : []),
+    ...(moreMatches > 0
+      ? [`  … and ${moreMatches.toLocaleString('en-US')} more. To see them all: ctx check --all --rule ${rule.id}`]
+      : []),
     `History: ${describeHistory(trial, replayedCommits)}`,
     ...flaggedCommits.slice(0, MAX_SHOWN_COMMITS).flatMap((commit) => formatFlaggedCommit(commit, rebase)),
-    ...(moreCommits > 0 ? [`  … and ${moreCommits} more. ${seeAll}`] : []),
+    ...(moreCommits > 0 ? [`  … and ${moreCommits} more. To see them all, add --json.`] : []),
   ];
 }
 
