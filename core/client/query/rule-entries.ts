@@ -1,5 +1,6 @@
 /** Presents the rules in effect as entries, so that agents find them like any other entry. */
 import type { RuleProvenance } from '../../agent/precedence';
+import { groupBy } from '../../base/group-by';
 import { getTitle } from '../../entry/entry';
 import { getRuleEntryId, isRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -12,6 +13,8 @@ interface EntryOrRule extends ProjectEntry {
 }
 
 export interface RuleEntries {
+  /** The project's name on the hub. */
+  readonly project: string;
   /** The project's own and followed rules, except those that are turned off everywhere. */
   readonly entries: readonly EntryOrRule[];
   /**
@@ -43,7 +46,7 @@ function toEntry(rule: Rule, origin: string | undefined): EntryOrRule {
 
 export async function loadRuleEntries(root: string, project: string): Promise<RuleEntries> {
   const isOwnCopy: RuleEntries['isCopy'] = ({ id, origin }) => origin === project && isRuleEntryId(id);
-  if (!hasRuleFiles(root)) return { entries: [], isCopy: isOwnCopy };
+  if (!hasRuleFiles(root)) return { project, entries: [], isCopy: isOwnCopy };
   const { config, set } = (await import('../rules/load-rules')).loadProjectRules(root);
   const { findRuleException } = await import('../../rules/rule-set');
   const origins = new Map(config.sources.map((source) => [source.name, source.project ?? source.name]));
@@ -53,6 +56,7 @@ export async function loadRuleEntries(root: string, project: string): Promise<Ru
   // A Git source can have another name on the hub, so also recognize a rule by its name and title.
   const titles = new Set(all.map(({ id, title }) => `${id} ${title}`));
   return {
+    project,
     entries: set.rules.filter((rule) => findRuleException(set, rule) === undefined).map(convert),
     isCopy(entry) {
       const id = getRuleEntryId(entry.id);
@@ -73,8 +77,13 @@ export function withUnlistedRules(
   rules: RuleEntries,
   isLocalOnly: boolean,
 ): readonly ProjectEntry[] {
-  const listed = new Set(entries.filter(rules.isCopy).map(({ id }) => getRuleEntryId(id)));
-  const unlisted = rules.entries.filter(({ id, origin }) => !listed.has(id) && (!isLocalOnly || origin === undefined));
+  const copies = groupBy(entries.filter(rules.isCopy), ({ id }) => getRuleEntryId(id));
+  // Rules from different projects can have the same name, and a Git source can have another name on the hub.
+  const isListed = ({ id, origin, title }: ProjectEntry): boolean =>
+    (copies.get(id) ?? []).some((copy) =>
+      origin === undefined ? copy.origin === rules.project : copy.origin === origin || copy.title === title,
+    );
+  const unlisted = rules.entries.filter((rule) => !isListed(rule) && (!isLocalOnly || rule.origin === undefined));
   return [...unlisted, ...entries];
 }
 
