@@ -16,7 +16,7 @@ export function toRulePageData(rule: Rule, source: string): RulePageData {
   return {
     ...{ id, name, title, body, scope, globs, source },
     severity: hasChecks(rule) ? rule.severity : undefined,
-    checks: rule.checks.map(({ description, pattern }) => ({ description, pattern })),
+    checks: rule.checks.map(({ description, pattern, message }) => ({ description, pattern, message })),
     examples: { pass: rule.examples.pass, fail: rule.examples.fail },
     exceptions: [],
     definition: undefined,

@@ -41,6 +41,13 @@ function renderCheck({ description, pattern }: RulePageData['checks'][number]): 
   return `${textToHtml(description.slice(0, start))} ${code}${details}`;
 }
 
+/** Agents read a check's message, so the user must be able to read it before following the rule. */
+const renderMessage = ({ message }: RulePageData['checks'][number]): string =>
+  message === undefined ? '' : `<br><span class="muted">Message: ${textToHtml(message)}</span>`;
+
+/** An example can have several lines. */
+const renderExample = (example: string): string => example.trimEnd().split(/\r?\n/).map(codeToHtml).join('<br>');
+
 function renderFiles({ scope, globs }: RulePageData): string {
   if (scope !== 'globs') return scope === 'always' ? 'All files' : 'None. Agents read the rule when it seems relevant.';
   const included = globs.filter((glob) => !glob.startsWith('!')).map(codeToHtml);
@@ -56,12 +63,12 @@ export function renderRuleDetails(rule: RulePageData): string {
   const rows: readonly (readonly [name: string, lines: readonly string[]])[] = [
     [
       'Checks',
-      checks.length > 0 ? checks.map(renderCheck) : ['None. Agents read the rule, but nothing is underlined.'],
+      checks.length > 0 ? checks.map((check) => renderCheck(check) + renderMessage(check)) : ['None. Agents read the rule, but nothing is underlined.'],
     ],
     ['Files', [renderFiles(rule)]],
     ['Severity', severity === undefined ? [] : [SEVERITIES[severity]]],
-    ['Wrong', examples.fail.map(codeToHtml)],
-    ['Right', examples.pass.map(codeToHtml)],
+    ['Not allowed', examples.fail.map(renderExample)],
+    ['Allowed', examples.pass.map(renderExample)],
     ['Source', [textToHtml(source)]],
     ['Exceptions', exceptions.map(textToHtml)],
   ];

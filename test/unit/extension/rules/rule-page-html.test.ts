@@ -6,7 +6,7 @@ import { renderRulePage } from '../../../../extension/rules/rule-page-html';
 const createRule = (text: string): RulePageData => ({
   ...{ id: text, name: text, title: text, body: text, source: text, definition: undefined },
   ...{ scope: 'globs', globs: [text, `!${text}`], severity: 'error', exceptions: [text] },
-  checks: [{ description: `Forbids: ${text} (the fix is ${text})`, pattern: text }],
+  checks: [{ description: `Forbids: ${text} (the fix is ${text})`, pattern: text, message: text }],
   examples: { pass: [text], fail: [text] },
 });
 
@@ -17,6 +17,13 @@ describe("a rule's page", () => {
     assert.match(render(String.raw`\bconsole\.log\(`), /Forbids <code>console\.log\(<\/code>/);
     assert.match(render(String.raw`(?i)\bFLOAT\b`), /Forbids <code>FLOAT<\/code> in any letter case/);
     assert.match(render(String.raw`\bTODO\d+`), /Forbids <code>\\bTODO\\d\+<\/code>/);
+  });
+
+  it("shows a check's message, and each line of an example", () => {
+    const rule = { ...createRule('Ask first'), examples: { pass: [], fail: ['a\r\nb\n'] } };
+    const html = renderRulePage({ root: '/', rule, warnings: [], matches: undefined });
+    assert.match(html, /Message: Ask first/);
+    assert.ok(html.includes('<dt>Not allowed</dt><dd><div><code>a</code><br><code>b</code></div>'));
   });
 
   it('has no element or link that the rule supplied', () => {
