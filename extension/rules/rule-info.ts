@@ -72,7 +72,11 @@ export type RuleReference =
 export interface RulePageData extends Pick<Rule, 'id' | 'name' | 'title' | 'body' | 'scope' | 'globs'> {
   /** Undefined if the rule has no checks. */
   readonly severity: RuleSeverity | undefined;
-  readonly checks: readonly { readonly description: string; readonly pattern: string; readonly message?: string | undefined }[];
+  readonly checks: readonly {
+    readonly description: string;
+    readonly pattern: string;
+    readonly message?: string | undefined;
+  }[];
   readonly examples: RuleExamples;
   /** Where the rule comes from, and its version. */
   readonly source: string;

@@ -63,7 +63,9 @@ export function renderRuleDetails(rule: RulePageData): string {
   const rows: readonly (readonly [name: string, lines: readonly string[]])[] = [
     [
       'Checks',
-      checks.length > 0 ? checks.map((check) => renderCheck(check) + renderMessage(check)) : ['None. Agents read the rule, but nothing is underlined.'],
+      checks.length > 0
+        ? checks.map((check) => renderCheck(check) + renderMessage(check))
+        : ['None. Agents read the rule, but nothing is underlined.'],
     ],
     ['Files', [renderFiles(rule)]],
     ['Severity', severity === undefined ? [] : [SEVERITIES[severity]]],

@@ -1,6 +1,6 @@
 /**
- * Quick fixes for a violation: apply the rule's fix, ignore it, turn the rule off, or open the rule. In VS Code ignoring and turning off ask for a
- * reason. In other editors they make the edit and leave the reason for the user to type.
+ * Quick fixes for a violation: apply the rule's fix, ignore it, turn the rule off, or open the rule. In VS Code,
+ * ignoring and turning off ask for a reason. In other editors, they leave the reason for the user to type.
  */
 import { type CodeAction, CodeActionKind, type CodeActionParams, Command, TextEdit } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
