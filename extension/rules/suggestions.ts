@@ -78,7 +78,7 @@ const FOLDER_LIST = new RegExp(`\\b(?:in|inside|under) \`?${FOLDER}(?:\`?(?:,? (
 function findNamedFolders(title: string): string[] {
   if (/\b(?:only|except|outside|unless|but|allowed|fine)\b/i.test(title)) return [];
   const [list = ''] = FOLDER_LIST.exec(title) ?? [];
-  return [...list.matchAll(new RegExp(FOLDER, 'g'))].map(([folder]) => `${folder}**`);
+  return list.split(/[ `,]/).flatMap((word) => (word.endsWith('/') ? `${word}**` : []));
 }
 
 /** Keeps an entry's text, and drops the parts that describe the entry itself. The paths that it names become the globs. */
