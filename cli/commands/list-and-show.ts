@@ -12,7 +12,7 @@ import { ENTRY_TYPES, isEntryType } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind, toEntryType } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { formatFlag, renderUntrustedEntry } from '../../core/entry/untrusted-text';
-import { addSourceOptions, type BrowseOptions, parseKind } from '../common/entry-options';
+import { addSourceOptions, type BrowseOptions, parseKind, toKindFilter } from '../common/entry-options';
 import { formatEntryLines, toEntryJson } from '../common/entry-output';
 import {
   addCommand,
@@ -60,7 +60,7 @@ async function list(kind: EntryKind | undefined, options: BrowseOptions, { io }:
   const context = { io: { ...io, stderr } };
   const types = kind === undefined ? ENTRY_TYPES : [toEntryType(kind)];
   const { entries, isPartial } = await collectListing(types, options, options.all === true, context);
-  const matching = entries.filter((entry) => entry.kind === (kind ?? entry.kind));
+  const matching = entries.filter((entry) => entry.kind === (toKindFilter(kind, options) ?? entry.kind));
   const found = kind === 'rule' ? await addProjectRules(matching, options, context) : matching;
   if (options.hub === true) await warnIfNeverConnected(requireCurrentProject(context), context.io);
   else warnAboutEntryFiles(entries, context);

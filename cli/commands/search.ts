@@ -11,7 +11,7 @@ import { ENTRY_KINDS, toEntryType } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { parseAllWordsQuery, parseQuery } from '../../core/search/search';
-import { addSourceOptions, type BrowseOptions, parseKind, parseLimit } from '../common/entry-options';
+import { addSourceOptions, type BrowseOptions, parseKind, parseLimit, toKindFilter } from '../common/entry-options';
 import { formatEntryLines, toEntryJson } from '../common/entry-output';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
 import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
@@ -78,7 +78,7 @@ async function search(text: string, options: SearchOptions, context: CommandCont
   };
   const found = await searchEntries(paths, (options.allWords === true ? parseAllWordsQuery : parseQuery)(text), scope, {
     project: wanted === project ? undefined : wanted,
-    kind,
+    kind: toKindFilter(kind, options),
     since: since === undefined ? undefined : parseSince(since),
     superseded: options.all,
     // Fetch one extra result to find out whether there are more.

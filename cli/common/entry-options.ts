@@ -37,3 +37,7 @@ export const addSourceOptions = (command: Command): Command =>
     .addOption(new Option('--local', 'Only entries from this project').conflicts('hub'))
     .option('--hub', 'Only entries from other projects')
     .option('--all', 'Include archived entries and older versions');
+
+/** Returns the kind to filter by. In JSON, a rule still has the type `convention`, and programs select it that way. */
+export const toKindFilter = (kind: EntryKind | undefined, { json }: JsonFlag): EntryKind | undefined =>
+  json === true && kind === 'convention' ? undefined : kind;

@@ -58,6 +58,14 @@ describe('rules among entries', () => {
     ]);
   });
 
+  it('still returns shared rules to a program that asks for conventions', async () => {
+    for (const args of [
+      ['list', 'convention'],
+      ['search', 'timestamptz', '--type', 'convention'],
+    ])
+      assert.ok((await listIds(shop, ...args)).includes('rule:timestamptz'), args[0]);
+  });
+
   it("filters a search by kind, and doesn't preview a rule's settings", async () => {
     assert.deepEqual(await listIds(shop, 'search', 'timestamp', '--type', 'rule'), ['rule:timestamptz', 'rule:utc']);
     assert.doesNotMatch(await print(shop, 'search', 'timestamp', '--type', 'convention'), /rule:/);
