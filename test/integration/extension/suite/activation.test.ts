@@ -24,8 +24,7 @@ describe('activation', () => {
     const registered = (await vscode.commands.getCommands(true)).filter((name) => name.startsWith('ctxHub.'));
     // VS Code adds its own commands for views (focus, open, …).
     const ours = registered.filter(
-      (name) =>
-        !/^ctxHub(\.feed|\.thisFile|\.rules)?\.(focus|open|removeView|resetViewLocation|toggleVisibility)$/.test(name),
+      (name) => !/^ctxHub(\.\w+)?\.(focus|open|removeView|resetViewLocation|toggleVisibility)$/.test(name),
     );
     assert.deepEqual(ours.sort(), [...declared].sort());
   });

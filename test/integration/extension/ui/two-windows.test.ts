@@ -142,11 +142,15 @@ story('two windows', function () {
     await alpha.palette('Share Task');
     await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What needs to be done?' }).waitFor();
     assert.equal(await alpha.input.inputValue(), 'Look at the hub #priority:high');
-    // Selecting a row defers new entries for a minute, which a busy machine may already have used up.
-    for (let clicks = 0; clicks < 2; clicks++) await beta.row('Needs review').click();
+    // Each new selection defers entries for a minute, so keep browsing for as long as the hub takes to restart.
+    const browse = async (): Promise<boolean> => {
+      for (const title of ['Needs review', 'Needs review', 'Prefer boring technology']) await beta.row(title).click();
+      return beta.title(/1 new/).isVisible();
+    };
+    await browse();
     await alpha.page.keyboard.press('Enter');
     // The user is browsing the feed, so new entries are announced but not shown until requested.
-    await beta.title(/1 new/).waitFor();
+    await until('the feed announces the entry', browse, STEP_DEADLINE_MS);
     assert.equal(await beta.row('Look at the hub').count(), 0);
     await beta.screenshot('06-held');
     await beta.page.locator('.sidebar .action-label[aria-label*="Show New Entries"]').first().click();
