@@ -132,7 +132,7 @@ export function describePatternCheck(verb: string, settings: PatternSettings, fi
   const notes = [
     when.length > 0 && `in files that match ${listSources(when).join(' or ')}`,
     unless.length > 0 && `unless ${listSources(unless).join(' or ')} matches`,
-    skip.length > 0 && `skips ${skip.join(', ')}`,
+    skip.length > 0 && `skips ${skip.join(', ').replace('generated', 'generated files')}`,
     fix !== undefined && (fix === '' ? 'the fix removes it' : `the fix is ${fix}`),
   ].filter(Boolean);
   return {
