@@ -181,7 +181,8 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     this.subscriptions = vscode.Disposable.from(
       ...[this.tree, this.changeEmitter, provideUnreadDecorations()],
       vscode.window.onDidChangeWindowState(() => this.changed()),
-      this.tree.onDidChangeSelection(({ selection }) => this.hold(selection.length > 0)),
+      // VS Code reports an empty selection for a click during a redraw, so that doesn't mean that the user is done.
+      this.tree.onDidChangeSelection(({ selection }) => selection.length > 0 && this.hold(true)),
       this.tree.onDidChangeVisibility(({ visible }) => {
         if (visible) this.changed();
         else this.hold(false);

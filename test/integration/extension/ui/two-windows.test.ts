@@ -150,7 +150,7 @@ story('two windows', function () {
     await browse();
     await alpha.page.keyboard.press('Enter');
     // The user is browsing the feed, so new entries are announced but not shown until requested.
-    await until('the feed announces the entry', browse, STEP_DEADLINE_MS);
+    await until('the feed announces the entry', browse, STEP_DEADLINE_MS / 2);
     assert.equal(await beta.row('Look at the hub').count(), 0);
     await beta.screenshot('06-held');
     await beta.page.locator('.sidebar .action-label[aria-label*="Show New Entries"]').first().click();
