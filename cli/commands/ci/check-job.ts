@@ -15,6 +15,7 @@ import {
   countCheckFindings,
   formatCheckAnnotations,
   formatCheckText,
+  formatCommitIgnoreAdvice,
   listCheckDiagnostics,
   listCommitDiagnostics,
   needsCommitIgnore,
@@ -30,8 +31,6 @@ export interface CheckJobOptions {
 }
 
 const TOKEN_VARIABLE = 'CTX_COMMENT_TOKEN';
-const COMMIT_IGNORE_ADVICE =
-  'To make an exception, add `ctx-ignore <rule>: <reason>` to the message of the commit that needs it.';
 const MAX_CHECKLIST_FILES = 5;
 const LEVELS = ['error', 'warning', 'notice'] as const;
 const LABELS = { error: '**Error**', warning: 'Warning', notice: 'Note' };
@@ -57,7 +56,7 @@ function formatFindings(report: CheckReport, rebase: (file: string) => string): 
       return `${LABELS[level]} in ${location}: ${quoteForHost(message)}${rule}${detail}`;
     },
   );
-  const advice = needsCommitIgnore(report) ? `\n\n${COMMIT_IGNORE_ADVICE}` : '';
+  const advice = needsCommitIgnore(report) ? `\n\n${formatCommitIgnoreAdvice('`')}` : '';
   const counts = `${pluralize(errors, 'error')}, ${pluralize(warnings, 'warning')}`;
   return `**Rule check: ${counts}**${summarizeWeakenings(report.weakenedRules)}\n\n${formatHostList(items)}${advice}`;
 }

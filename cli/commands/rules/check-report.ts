@@ -43,7 +43,6 @@ interface CommitDiagnostic {
 
 const MAX_EXCERPT_LENGTH = 120;
 const MAX_ANNOTATION_BODY_LENGTH = 1000;
-const COMMIT_IGNORE_ADVICE = 'To make an exception, add the line "ctx-ignore <rule>: <reason>" to the commit message.';
 const PRE_COMMIT_ADVICE = `A pre-commit hook can't see the message, so skip the hook with "git commit --no-verify".`;
 const WHOLE_FILES_NOTE = 'A check of whole files skips any rules about changes and commits.';
 const COLORS = { error: 31, warning: 33, notice: 36, dim: 2 };
@@ -114,6 +113,9 @@ export function countCheckFindings(report: CheckReport): { errors: number; warni
 /** Whether a violation has no line for an ignore comment, so that the exception goes in a commit message. */
 export const needsCommitIgnore = ({ violations, commitViolations }: CheckReport): boolean =>
   commitViolations.length > 0 || violations.some(({ check }) => check.subject === 'change');
+
+export const formatCommitIgnoreAdvice = (quote: '"' | '`'): string =>
+  `To make an exception, add the line ${quote}ctx-ignore <rule>: <reason>${quote} to the commit message.`;
 
 /** Returns the width of escaped text in terminal columns. */
 const measureWidth = (text: string): number => text.replaceAll(/\p{M}/gu, '').replaceAll(WIDE_CHARACTER, '  ').length;
@@ -202,7 +204,7 @@ export function formatCheckText(report: CheckReport, style: CheckReportStyle): s
     formatDiagnostic(diagnostic, style),
   );
   const hookAdvice = style.isStaged === true ? `${PRE_COMMIT_ADVICE}\n` : '';
-  const advice = needsCommitIgnore(report) ? `${COMMIT_IGNORE_ADVICE}\n${hookAdvice}` : '';
+  const advice = needsCommitIgnore(report) ? `${formatCommitIgnoreAdvice('"')}\n${hookAdvice}` : '';
   return `${diagnostics.join('')}${advice}${formatSummary(report, style.base)}\n`;
 }
 

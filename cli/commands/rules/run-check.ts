@@ -70,8 +70,10 @@ function formatReport(
   const fixes = fixed && { fixed: fixed.map(({ file, line, rule }) => ({ file, line, rule: rule.id })) };
   if (json === true || format === 'json') return formatJsonOutput('check', { ...toCheckJson(report), ...fixes });
   // GitHub resolves annotation paths relative to the repository root.
-  if (format === 'github')
-    return formatCheckAnnotations(report, { rebase: createPathRebaser(root, findRepositoryRoot(root) ?? root), base });
+  if (format === 'github') {
+    const rebase = createPathRebaser(root, findRepositoryRoot(root) ?? root);
+    return formatFixed(fixed ?? []) + formatCheckAnnotations(report, { rebase, base });
+  }
   const color = io.stdoutIsTty && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';
   const text = formatCheckText(report, {
     rebase: createPathRebaser(root, io.cwd),
