@@ -5,13 +5,15 @@ import type { CheckBase } from './check-base';
 export interface PathChange {
   readonly path: string;
   readonly type: 'add' | 'edit' | 'delete';
+  /** Whether an edit changes only the file's mode. */
+  readonly isModeOnly?: boolean;
 }
 
 export interface CheckedChange {
   /** The changed files to report on: those that the rule applies to, and that no `ctx-ignore` excuses. */
   readonly files: readonly PathChange[];
-  /** The whole change, by path. */
-  readonly change: ReadonlyMap<string, PathChange['type']>;
+  /** Everything in the change and in its branch, except for changes of mode alone. */
+  readonly contentChanges: readonly PathChange[];
   /** The net effect of the branch, including this change. It can excuse a change, but never causes a violation. */
   readonly branch: ReadonlyMap<string, PathChange['type']>;
 }

@@ -82,8 +82,12 @@ export const acceptsCommitIgnore = ({ subject, kind }: Check): boolean =>
 const isUpdateCommit = ({ authorEmail, files }: BranchCommit, { isUpdateFile }: ChangeEvidence): boolean =>
   authorEmail === UPDATE_AUTHOR.email && files.every((file) => isUpdateFile?.(file) === true);
 
+/** Git's trailer syntax puts a colon after the marker. A subject is never a trailer. */
+const normalizeTrailer = (line: string, index: number): string =>
+  index === 0 ? line : line.replace(/^ctx-ignore[ \t]*:/i, 'ctx-ignore ');
+
 const readIgnores = (commit: BranchCommit): MessageIgnore[] =>
-  findIgnoreComments(commit.message.split('\n')).map(({ rule: reference, reason, start }) => ({
+  findIgnoreComments(commit.message.split('\n').map(normalizeTrailer)).map(({ rule: reference, reason, start }) => ({
     commit,
     reference,
     reason,
@@ -130,7 +134,10 @@ function checkFiles(
 ) {
   const { files, branch = evidence, textViolations = [], isSelected = () => true, isRuleFile = () => false } = evidence;
   const byPath = (changes: readonly PathChange[]) => new Map(changes.map(({ path, type }) => [path, type]));
-  const context: Omit<CheckedChange, 'files'> = { change: byPath(files), branch: byPath(branch.files) };
+  const context: Omit<CheckedChange, 'files'> = {
+    contentChanges: [...files, ...branch.files].filter(({ isModeOnly }) => isModeOnly !== true),
+    branch: byPath(branch.files),
+  };
   const commitsByFile = groupBy(
     [...ignoring].flatMap((commit) => commit.files.map((file) => ({ file, commit }))),
     ({ file }) => file,

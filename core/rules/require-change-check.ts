@@ -13,8 +13,8 @@ function createCheck(globs: readonly string[], { compileGlobs }: CheckCompiler):
   }
   const { matches, size } = compileGlobs(globs);
   const pattern = globs.join(', ');
-  const isMetBy = (changes: CheckedChange['branch']): boolean =>
-    [...changes].some(([path, type]) => type !== 'delete' && matches(path.normalize('NFC')));
+  const isMetBy = (changes: CheckedChange['contentChanges']): boolean =>
+    changes.some(({ path, type }) => type !== 'delete' && matches(path.normalize('NFC')));
   return {
     subject: 'change',
     kind: 'requireChange',
@@ -23,9 +23,9 @@ function createCheck(globs: readonly string[], { compileGlobs }: CheckCompiler):
     pattern,
     size,
     canBeMetLater: true,
-    findViolations: ({ files, change, branch }) => {
+    findViolations: ({ files, contentChanges, branch }) => {
       const [first, ...others] = files.filter(({ path }) => branch.has(path));
-      if (first === undefined || isMetBy(change) || isMetBy(branch)) return [];
+      if (first === undefined || isMetBy(contentChanges)) return [];
       const changed = others.length === 0 ? 'This file' : `This file and ${pluralize(others.length, 'other')}`;
       return [{ changes: [first, ...others], detail: `${changed} changed, so also add or edit: ${pattern}` }];
     },

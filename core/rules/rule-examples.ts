@@ -38,9 +38,9 @@ function violatesCheck(rule: Rule, check: Check, example: string): boolean {
   // A path without a type stands for any change that the rule is about.
   return CHANGE_TYPES.filter((type) => type !== 'delete' || check.canBeMetLater !== true).some((defaultType) => {
     const all = listed.map(({ path, type = defaultType }) => ({ path, type }));
-    const change = new Map(all.map(({ path, type }) => [path, type]));
+    const branch = new Map(all.map(({ path, type }) => [path, type]));
     const files = all.filter(({ path }) => rule.matchesPath(path));
-    return check.findViolations({ files, change, branch: change }).length > 0;
+    return check.findViolations({ files, contentChanges: all, branch }).length > 0;
   });
 }
 

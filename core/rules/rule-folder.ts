@@ -1,8 +1,9 @@
 /** Parses the files in rule folders. Each file produces a rule or a problem, or is skipped with a reason. */
 import { HubError } from '../base/errors';
 import { decodeTextFile, findConflictMarkerLine } from './decode';
+import { hasBinaryExtension } from './lfs';
 import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from './limits';
-import { hasChecks, type Rule, type RuleProblem } from './model';
+import { hasChecks, type Rule, type RuleProblem, RULES_DIR } from './model';
 import { getRuleNameFromPath, parseRuleFile, type RuleLocation } from './rule-file';
 
 export interface RuleFolderFile extends Pick<RuleLocation, 'hasFolderScope'> {
@@ -23,6 +24,21 @@ export interface ParsedRuleFolders {
   readonly problems: RuleProblem[];
   readonly skipped: SkippedRuleFile[];
 }
+
+const README_REASON = 'a README';
+
+/** Warns about skipped files that may be meant as rules. Other tools' folders can hold anything. */
+export const listSkippedFileProblems = (skipped: readonly SkippedRuleFile[]): RuleProblem[] =>
+  skipped
+    .filter(
+      ({ file, reason }) => file.startsWith(`${RULES_DIR}/`) && reason !== README_REASON && !hasBinaryExtension(file),
+    )
+    .map(({ file, reason }) => ({
+      file,
+      line: 1,
+      severity: 'warning',
+      message: `Not read as a rule: ${reason}. Make it a rule in a .md file, or move it out of ${RULES_DIR}.`,
+    }));
 
 function readRule({ file, read, hasFolderScope }: RuleFolderFile, name: string, source: string | undefined) {
   const fail = (message: string, line = 1) => ({
@@ -53,7 +69,7 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
     const name = getRuleNameFromPath(entry.pathInFolder);
     if (name === undefined) skipped.push({ file: entry.file, reason: 'not a Markdown file' });
     else if (/(?:^|\/)readme\.(?:md|mdc)$/i.test(entry.pathInFolder))
-      skipped.push({ file: entry.file, reason: 'a README' });
+      skipped.push({ file: entry.file, reason: README_REASON });
     else return [{ entry, name }];
     return [];
   });

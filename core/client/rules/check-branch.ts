@@ -38,7 +38,8 @@ const NO_MERGE_BASE =
 
 const isInProject = (file: string): boolean => !file.startsWith('../');
 
-function toPathChanges({ path, status, previous, isEdited }: ChangedFile): PathChange[] {
+function toPathChanges({ path, status, previous, isEdited, isModeOnly }: ChangedFile): PathChange[] {
+  if (status === 'edited' && isModeOnly === true) return [{ path, type: 'edit', isModeOnly }];
   if (status !== 'renamed')
     return [{ path, type: ({ added: 'add', edited: 'edit', deleted: 'delete' } as const)[status] }];
   const before = previous[0]?.path ?? path;

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { checkRuleExamples } from '../../rules/rule-examples';
+import { listSkippedFileProblems } from '../../rules/rule-folder';
 import { findRepositoryRoot } from '../project/project-directory';
 import { createBranchHistory } from './branch-history';
 import type { ProjectCheck } from './check-project';
@@ -118,6 +119,7 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
     const check = await checkProjectChange(project, rules, { ...options, paths: selected, selection, history });
     const problems = [
       ...rules.problems,
+      ...listSkippedFileProblems(rules.skipped),
       ...rules.localRules.filter((rule) => isNamedRule(rule, ruleNames)).flatMap(checkRuleExamples),
       ...check.problems,
     ];

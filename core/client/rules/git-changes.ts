@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
 import { withoutFilters } from '../project/git';
 import { readGit, splitNul, streamGit, tryGit, withTemporaryIndex } from '../project/git-stream';
 import { findRepositoryRoot } from '../project/project-directory';
@@ -25,6 +25,8 @@ export interface ChangedFile {
   readonly status: ChangeStatus;
   /** Whether a renamed file's content has changed too. */
   readonly isEdited?: boolean;
+  /** Whether an edited file has a new mode, but the same content. */
+  readonly isModeOnly?: boolean;
   /** False for a deleted file, and for a path that Git knows to be a symbolic link. */
   readonly hasContent: boolean;
   /** The ID of the file's blob in Git. If undefined, the content is read from the working tree. */
@@ -41,6 +43,7 @@ export interface GitChanges {
 
 interface DiffRecord extends ChangedFile {
   readonly isUnmerged: boolean;
+  readonly hasNewMode: boolean;
 }
 
 const STATUSES: Readonly<Record<string, ChangeStatus>> = { A: 'added', D: 'deleted', R: 'renamed' };
@@ -66,9 +69,31 @@ function parseRawDiff(output: string): DiffRecord[] {
       blob: /^0+$/.test(newBlob ?? '') ? undefined : newBlob,
       previous: status === 'added' ? [] : [{ path: oldPath, blob: oldMode.startsWith('100') ? oldBlob : undefined }],
       isUnmerged: letters === 'U',
+      hasNewMode: letters === 'M' && oldMode !== newMode,
     });
   }
   return records;
+}
+
+/** Git's diff has no blob ID for a file in the working tree, so those with a new mode have to be hashed. */
+async function markModeChanges(
+  repository: string,
+  settings: readonly string[],
+  records: readonly DiffRecord[],
+): Promise<DiffRecord[]> {
+  const unhashed = records.filter(
+    ({ hasNewMode, blob, path: file }) => hasNewMode && blob === undefined && !file.includes('\n'),
+  );
+  const input = unhashed.map(({ path: file }) => `./${file}\n`).join('');
+  const hash = [...settings, 'hash-object', '--stdin-paths'];
+  // An unreadable file is reported when its text is checked.
+  const output = input === '' ? '' : await readGit(repository, hash, { input }).catch(onHubError(() => ''));
+  const hashes = new Map(output.split('\n').map((id, index) => [unhashed[index], id]));
+  return records.map((record) =>
+    record.hasNewMode && (record.blob ?? hashes.get(record)) === record.previous[0]?.blob
+      ? { ...record, isModeOnly: true }
+      : record,
+  );
 }
 
 const toPathspec = (folder: string): string[] => (folder === '' ? [] : ['--', `:(literal)${folder}`]);
@@ -187,7 +212,7 @@ export async function listChangedFiles(
   ]);
   const diffAgainst = async (baseline: string): Promise<ChangedFile[]> => {
     const diff = [...settings, ...RAW_DIFF, ...DIFF_OPTIONS, baseline, ...(target === undefined ? [] : [target]), '--'];
-    const records = parseRawDiff(await readGit(repository, diff));
+    const records = await markModeChanges(repository, settings, parseRawDiff(await readGit(repository, diff)));
     if (target === undefined) return addUntracked(repository, diff, records, untracked);
     const unmerged = records.find(({ isUnmerged }) => isUnmerged);
     if (unmerged === undefined) return records;

@@ -53,6 +53,27 @@ describe('ctx check with rules about changes and commits', () => {
     assert.match((await project.ctx(['rules', '--changed'])).stdout, /in 1 changed file/);
   });
 
+  it("doesn't let a change of mode meet requireChange", async function () {
+    if (process.platform === 'win32') this.skip();
+    const project = createBranch({ ...NOTE, 'changes/old.md': 'old\n' });
+    const unmet = [1, 'violations note src/a.ts'];
+    commitFiles(project, { 'src/a.ts': 'b\n' });
+    fs.chmodSync(path.join(project.dir, 'changes/old.md'), 0o755);
+    assert.deepEqual(await check(project, '--base', 'main'), unmet);
+    commit(project);
+    assert.deepEqual(await check(project, '--base', 'main'), unmet);
+    writeFiles(project, { 'changes/old.md': 'new\n' });
+    assert.deepEqual(await check(project, '--base', 'main'), [0]);
+  });
+
+  it("warns about skipped files in the rule folder that aren't a README or binary", async () => {
+    const names = ['README.md', 'diagram.png', 'x.md.txt', 'x.yml'];
+    const project = createBranch(Object.fromEntries(names.map((name) => [`.context/rules/${name}`, 'forbid: x\n'])));
+    const { stdout } = succeeded(await project.ctx(['check']));
+    assert.deepEqual(stdout.match(/[^/]+(?=:1 {2}warning {2}Not read as a rule)/g), ['x.md.txt', 'x.yml']);
+    assert.match(stdout, /^2 warnings/m);
+  });
+
   it('reports forbidden edits, deletions and renames, but not in files that the branch added', async () => {
     const project = createBranch(FROZEN);
     commitFiles(project, { 'db/3.sql': 'three\n' });

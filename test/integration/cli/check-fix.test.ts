@@ -37,6 +37,12 @@ describe('ctx check --fix', () => {
     assert.match(readProjectFile(project, 'a.go'), /^t\.Old/);
   });
 
+  it('says what it fixed in the GitHub format', async () => {
+    const project = createRuleProject({ ...FIX, 'a.go': 'os.A\n' });
+    const { stdout } = succeeded(await project.ctx(['check', '--fix', '--format', 'github']));
+    assert.match(stdout, /^Fixed 1 violation in 1 file/);
+  });
+
   it('keeps encodings, line endings and permissions', async () => {
     const encode = (name: string): Record<string, Buffer> => {
       const text = `${name}.A é\r\n\r${name}.B\n${name}.C`;

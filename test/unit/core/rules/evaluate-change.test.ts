@@ -120,6 +120,12 @@ describe('rules about changes and commits', () => {
       return [...found.violations.map((item) => item.file), ...found.commitIgnores.map(({ state }) => state)];
     };
     assert.deepEqual(evaluate('ctx-ignore test: a typo', 'db/1'), ['db/2', 'used']);
+    for (const trailer of ['Ctx-Ignore: test: a typo', 'ctx-ignore:test: a typo', 'CTX-IGNORE : other, test: a typo'])
+      assert.deepEqual(
+        evaluate(trailer, 'db/1').filter((item) => item !== 'unused'),
+        ['db/2', 'used'],
+      );
+    assert.deepEqual(evaluate('Ctx-Ignore: test', 'db/1'), ['db/1', 'db/2', 'no-reason']);
     assert.deepEqual(evaluate('ctx-ignore test', 'db/1'), ['db/1', 'db/2', 'no-reason']);
     assert.deepEqual(evaluate('ctx-ignore tset: a typo', 'db/1'), ['db/1', 'db/2', 'unused']);
     assert.deepEqual(evaluate('ctx-ignore test: a typo', 'other'), ['db/1', 'db/2', 'unused']);
