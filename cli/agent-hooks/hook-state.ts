@@ -28,6 +28,8 @@ const baselineSchema = z.object({
   known: z.array(findingSchema),
   /** The same for commits and weakened rules, which have no location in the files. */
   knownIds: z.array(z.string()),
+  /** The user's stashes, which the agent may restore. */
+  stashes: z.array(z.string().regex(/^[0-9a-f]+$/)).optional(),
 });
 
 /** The state of a checkout when the turn started. */

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
+import type { ProjectCheck } from '../../core/client/rules/check-project';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { PathChange } from '../../core/rules/change-check';
@@ -14,6 +15,13 @@ export interface FileFinding extends KnownFinding {
   readonly violation: FileViolation;
 }
 
+/** An ignore comment that hides a violation. */
+interface IgnoreFinding extends KnownFinding {
+  readonly ignore: ProjectCheck['ignores'][number];
+}
+
+type Finding = FileFinding | IgnoreFinding;
+
 /** Tells an edit from a later edit of the same file. An added or deleted file stays so, whatever happens to it. */
 function identifyChange(root: string, { path: file, type }: PathChange): string {
   if (type !== 'edit') return type === 'add' ? type : `${type} ${file}`;
@@ -21,7 +29,7 @@ function identifyChange(root: string, { path: file, type }: PathChange): string 
   return `${content?.size ?? 0} ${content?.bytes.toString('latin1') ?? ''}`;
 }
 
-export const toFileFindings = (root: string, violations: readonly FileViolation[]): FileFinding[] =>
+const toFileFindings = (root: string, violations: readonly FileViolation[]): FileFinding[] =>
   violations.flatMap((violation) => {
     const { file, rule, kind, pattern, detail, lineText, amount, changes } = violation;
     const toKey = (text: string): string => sha256Hex([rule.id, kind, text].join('\n')).slice(0, 12);
@@ -30,7 +38,17 @@ export const toFileFindings = (root: string, violations: readonly FileViolation[
     return { violation, file, amount, key: toKey(detail === undefined ? lineText.trim() : pattern) };
   });
 
-export const toKnownFindings = (findings: readonly FileFinding[]): KnownFinding[] =>
+export const listFindings = (root: string, { violations, ignores }: ProjectCheck): Finding[] => [
+  ...toFileFindings(root, violations),
+  ...ignores
+    .filter(({ state }) => state === 'used')
+    .map((ignore) => {
+      const key = sha256Hex([ignore.reference, 'ignore', ignore.reason].join('\n')).slice(0, 12);
+      return { ignore, file: ignore.file, key };
+    }),
+];
+
+export const toKnownFindings = (findings: readonly Finding[]): KnownFinding[] =>
   findings.map(({ file, key, amount }) => ({ file, key, amount }));
 
 const toPools = (
@@ -39,14 +57,9 @@ const toPools = (
 ): Map<string, KnownFinding[]> => new Map([...groupBy(known, getKey)].map(([key, group]) => [key, [...group]]));
 
 /** Returns the findings that aren't known. Each known one accounts for one finding, because a copy is new. */
-export function selectUnknown(
-  root: string,
-  findings: readonly FileFinding[],
-  known: readonly KnownFinding[],
-): FileFinding[] {
+export function selectUnknown(root: string, findings: readonly Finding[], known: readonly KnownFinding[]): Finding[] {
   const toLocatedKey = ({ file, key }: KnownFinding): string => `${key} ${file}`;
-  const hasGrown = (finding: FileFinding, before: KnownFinding): boolean =>
-    (finding.amount ?? 0) > (before.amount ?? 0);
+  const hasGrown = (finding: Finding, before: KnownFinding): boolean => (finding.amount ?? 0) > (before.amount ?? 0);
   const inPlace = toPools(known, toLocatedKey);
   const matches = findings.map((finding) => ({ finding, before: inPlace.get(toLocatedKey(finding))?.pop() }));
   // What is no longer in its file may have moved to another one. A whole file has moved only if its path is gone.
@@ -57,7 +70,8 @@ export function selectUnknown(
     ({ key }) => key,
   );
   return matches.flatMap(({ finding, before }) => {
-    const origin = before ?? (finding.violation.detail === undefined ? movedLines : movedFiles).get(finding.key)?.pop();
+    const isWholeFile = 'violation' in finding && finding.violation.detail !== undefined;
+    const origin = before ?? (isWholeFile ? movedFiles : movedLines).get(finding.key)?.pop();
     return origin === undefined || hasGrown(finding, origin) ? [finding] : [];
   });
 }

@@ -3,6 +3,7 @@
  * covers files that were written through the shell.
  */
 import fs from 'node:fs';
+import { formatBinaryMessage, formatIgnoreMessage } from '../../core/agent/notice-message';
 import { formatStopMessage } from '../../core/agent/stop-message';
 import { formatWeakeningMessage } from '../../core/agent/weakening-message';
 import { userHome } from '../../core/machine/files/platform';
@@ -57,11 +58,16 @@ export async function runStopHook({ input, paths, state, io, warn }: HookContext
   const more = others.length === 0 ? '' : ` Run "ctx check" to see ${others.length} more.`;
   if (problem !== undefined) warn(`${problem.file}:${problem.line}: ${problem.message}${more}`);
   const violations = results.flatMap((result) => result.violations);
-  const weakenedRules = results.flatMap((result) => result.weakenedRules);
-  if (violations.length + weakenedRules.length === 0) return '';
+  const message = [
+    violations.length === 0 ? '' : formatStopMessage(violations),
+    formatWeakeningMessage(results.flatMap((result) => result.weakenedRules)),
+    formatIgnoreMessage(results.flatMap((result) => result.ignores)),
+    formatBinaryMessage(results.flatMap((result) => result.binaryFiles)),
+  ].join('');
+  if (message === '') return '';
   const baselines = new Map(
     [...turn.baselines, ...results.map(({ baseline }) => baseline)].map((item) => [item.root, item]),
   );
   state.turn = { ...turn, baselines: [...baselines.values()], status: 'sent-back' };
-  return (violations.length === 0 ? '' : formatStopMessage(violations)) + formatWeakeningMessage(weakenedRules);
+  return message;
 }

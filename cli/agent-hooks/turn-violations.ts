@@ -1,19 +1,22 @@
 /** Finds the rule violations that an agent added during its turn, whether or not it has committed them. */
 import fs from 'node:fs';
 import path from 'node:path';
+import type { AddedIgnore } from '../../core/agent/notice-message';
 import { groupBy } from '../../core/base/group-by';
 import { type LoggedCommit, readCommitLog } from '../../core/client/rules/branch-history';
+import { LOOKS_BINARY } from '../../core/client/rules/changed-texts';
 import { isUncheckedFile } from '../../core/client/rules/check-project';
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
 import type { WeakenedRule } from '../../core/client/rules/check-rule-changes';
 import { rebaseCheck, rebaseWeakenedRule } from '../../core/client/rules/merge-checks';
-import { findBaselinesSince, findCommitAt, readHeadCommit } from '../../core/client/rules/recent-commits';
+import { findBaselinesSince, findCommitAt, listStashes, readHeadCommit } from '../../core/client/rules/recent-commits';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { CommitViolation, FileViolation } from '../../core/rules/evaluate-change';
 import type { RuleProblem } from '../../core/rules/model';
 import type { AgentTurn, CheckoutBaseline } from './hook-state';
-import { type FileFinding, selectUnknown, toFileFindings, toKnownFindings } from './known-findings';
+import { type FileFinding, listFindings, selectUnknown, toKnownFindings } from './known-findings';
+import { findRestoredWork } from './restored-work';
 
 /** File times come from a coarser clock than `Date.now`, and some file systems round them to two seconds. */
 const CLOCK_TOLERANCE_MS = 20;
@@ -24,15 +27,19 @@ const MAX_REPLACED_COMMITS = 500;
 const toWeakeningId = ({ file, id, message }: WeakenedRule): string =>
   sha256Hex([file, id, message].join('\n')).slice(0, 12);
 
-const listIds = ({ commitViolations, weakenedRules }: RepositoryCheck): string[] => [
-  ...commitViolations.map(({ commit }) => commit.id),
+const listIds = ({ commitViolations, commitIgnores, weakenedRules }: RepositoryCheck): string[] => [
+  ...[...commitViolations, ...commitIgnores].map(({ commit }) => commit.id),
   ...weakenedRules.map(toWeakeningId),
 ];
 
 /** Records the violations in a checkout's uncommitted work. */
 export async function recordBaseline(root: string, home: string): Promise<CheckoutBaseline> {
-  const [head, check] = await Promise.all([readHeadCommit(root), checkRepository(root, { home, isComplete: true })]);
-  return { root, head, known: toKnownFindings(toFileFindings(root, check.violations)), knownIds: listIds(check) };
+  const [head, stashes, check] = await Promise.all([
+    readHeadCommit(root),
+    listStashes(root),
+    checkRepository(root, { home, isComplete: true }),
+  ]);
+  return { root, head, stashes, known: toKnownFindings(listFindings(root, check)), knownIds: listIds(check) };
 }
 
 /** Whether a file changed after the given time. For a deleted file, its folder shows that. */
@@ -49,14 +56,14 @@ const toViolations = (findings: readonly FileFinding[]): FileViolation[] =>
     file: first?.file ?? violation.file,
   }));
 
-/** Keeps the violations in messages that the agent wrote and can still change, because they aren't pushed. */
-async function selectAgentCommits(
+/** Keeps the findings in messages that the agent wrote and can still change, because they aren't pushed. */
+async function selectAgentCommits<T extends Pick<CommitViolation, 'commit'>>(
   root: string,
-  violations: readonly CommitViolation[],
+  findings: readonly T[],
   baselines: readonly string[],
   startedAt: number,
-): Promise<CommitViolation[]> {
-  if (violations.length === 0) return [];
+): Promise<T[]> {
+  if (findings.length === 0) return [];
   const [unpushed, replaced] = await Promise.all([
     readCommitLog(root, ['HEAD', '--not', ...baselines, '--remotes']),
     baselines.length === 0
@@ -70,14 +77,17 @@ async function selectAgentCommits(
     return originals.every((commit) => commit.message !== message);
   };
   const ids = new Set(unpushed.filter(isAgents).map(({ id }) => id));
-  return violations.filter(({ commit, check }) => ids.has(commit.id) && check.needsPerson !== true);
+  return findings.filter(({ commit }) => ids.has(commit.id));
 }
 
 /** What the agent did in one checkout and hasn't been told about. */
 export interface TurnFindings {
   readonly violations: readonly (FileViolation | CommitViolation)[];
   readonly weakenedRules: readonly WeakenedRule[];
-  /** Errors such as invalid rules, and the agent's files that couldn't be checked. */
+  readonly ignores: readonly AddedIgnore[];
+  /** Files that a rule covers and that should be text. */
+  readonly binaryFiles: readonly RuleProblem[];
+  /** Errors such as invalid rules, and the agent's other files that couldn't be checked. */
   readonly problems: readonly RuleProblem[];
   /** The checkout's baseline, with these findings added. */
   readonly baseline: CheckoutBaseline;
@@ -96,30 +106,60 @@ export async function checkTurn(
   const head = start === undefined ? await findCommitAt(root, startedAt) : start.head;
   const baselines = startedAt === 0 ? undefined : await findBaselinesSince(root, head, startedAt);
   const all = await checkRepository(root, { home, baselines, isComplete: true });
-  const findings = toFileFindings(root, all.violations);
+  const findings = listFindings(root, all);
   // The agent may have brought the user's uncommitted files along to a new worktree.
   const files = new Set(findings.map(({ file }) => file));
   const known = start?.known ?? recorded[0]?.known.filter(({ file }) => files.has(file)) ?? [];
   const knownIds = new Set((start ?? recorded[0])?.knownIds);
   // The baseline doesn't cover a rule that was added during the turn, so also skip files that the turn didn't touch.
   const isTouched = ({ file }: { readonly file: string }): boolean => isChangedSince(path.join(root, file), startedAt);
-  const unreported = all.commitViolations.filter(({ commit }) => !knownIds.has(commit.id));
+  const problems = all.problems.filter(
+    (item) => item.severity === 'error' || (isUncheckedFile(item) && isTouched(item)),
+  );
+  const isBinary = ({ message }: RuleProblem): boolean => message.endsWith(LOOKS_BINARY);
+  const weakenedRules = all.weakenedRules.filter(
+    (weakened) => !knownIds.has(toWeakeningId(weakened)) && (start !== undefined || isTouched(weakened)),
+  );
+
+  const suspects = [...selectUnknown(root, findings, known), ...weakenedRules, ...problems.filter(isBinary)];
+  // All worktrees share the stashes.
+  const stashes = (start ?? recorded[0])?.stashes ?? [];
+  const restored = await findRestoredWork(root, new Set(suspects.map(({ file }) => file)), {
+    stashes,
+    startedAt,
+    home,
+  });
+  const restoredFindings = restored.flatMap((work) =>
+    listFindings(root, work.check).filter(({ file }) => work.files.has(file)),
+  );
+  const isAgentFile = ({ file }: { readonly file: string }): boolean => !restored.some((work) => work.files.has(file));
+  const added = selectUnknown(root, findings, [...known, ...restoredFindings]).filter(isTouched);
+  const selectCommits = <T extends Pick<CommitViolation, 'commit'>>(items: readonly T[]): Promise<T[]> =>
+    selectAgentCommits(
+      root,
+      items.filter(({ commit }) => !knownIds.has(commit.id)),
+      baselines ?? [],
+      startedAt,
+    );
+
   const rebase = (file: string): string => toRelativePath(folder, path.join(root, file));
-  const { violations, commitViolations, problems } = rebaseCheck(
+  const own = rebaseCheck(
     {
       ...all,
-      problems: all.problems.filter((item) => item.severity === 'error' || (isUncheckedFile(item) && isTouched(item))),
-      violations: toViolations(selectUnknown(root, findings, known).filter(isTouched)),
-      commitViolations: await selectAgentCommits(root, unreported, baselines ?? [], startedAt),
+      problems: problems.filter((item) => !isBinary(item) || isAgentFile(item)),
+      violations: toViolations(added.filter((finding) => 'violation' in finding)),
+      ignores: added.flatMap((finding) => ('ignore' in finding ? [finding.ignore] : [])),
+      commitViolations: await selectCommits(all.commitViolations.filter(({ check }) => check.needsPerson !== true)),
+      commitIgnores: await selectCommits(all.commitIgnores.filter(({ state }) => state === 'used')),
     },
     rebase,
   );
   return {
-    violations: [...violations, ...commitViolations],
-    problems,
-    weakenedRules: all.weakenedRules
-      .filter((weakened) => !knownIds.has(toWeakeningId(weakened)) && (start !== undefined || isTouched(weakened)))
-      .map((weakened) => rebaseWeakenedRule(weakened, rebase)),
-    baseline: { root, head, known: toKnownFindings(findings), knownIds: listIds(all) },
+    violations: [...own.violations, ...own.commitViolations],
+    ignores: [...own.ignores, ...own.commitIgnores],
+    binaryFiles: own.problems.filter(isBinary),
+    problems: own.problems.filter((item) => !isBinary(item)),
+    weakenedRules: weakenedRules.filter(isAgentFile).map((weakened) => rebaseWeakenedRule(weakened, rebase)),
+    baseline: { root, head, stashes, known: toKnownFindings(findings), knownIds: listIds(all) },
   };
 }

@@ -4,6 +4,7 @@ import { utf8Length } from '../entry/entry';
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
 import { describeCommit } from '../rules/commit-check';
 import type { CommitViolation, FileViolation } from '../rules/evaluate-change';
+import { BINARY_HEAD, IGNORE_HEAD } from './notice-message';
 import { WEAKENING_HEAD } from './weakening-message';
 
 type Violation = FileViolation | CommitViolation;
@@ -55,4 +56,4 @@ export function formatStopMessage(violations: readonly Violation[]): string {
 }
 
 export const isStopMessage = (prompt: string): boolean =>
-  prompt.includes(`${HEAD} Fix these violations`) || prompt.includes(WEAKENING_HEAD);
+  [`${HEAD} Fix these violations`, WEAKENING_HEAD, IGNORE_HEAD, BINARY_HEAD].some((head) => prompt.includes(head));

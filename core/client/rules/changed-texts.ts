@@ -39,6 +39,7 @@ interface StoredVersion {
   readonly attributes: FileAttributes;
 }
 
+export const LOOKS_BINARY = 'The file looks binary. Save it as text, or exclude it from the rules.';
 const NOTHING: ChangedText = { kind: 'nothing' };
 const warn = (reason: string): ChangedText => ({ kind: 'unreadable', severity: 'warning', reason });
 
@@ -71,7 +72,7 @@ function decodeChange(root: string, blob: StoredVersion, stored: readonly Stored
     const wasText = ({ content: old }: StoredVersion): boolean =>
       old !== undefined && old.size > 0 && !looksBinary(old.bytes) && !isLfsPointer(old.bytes.toString('latin1'));
     const shouldBeText = getLanguageName(file) !== undefined || (!hasBinaryExtension(file) && stored.some(wasText));
-    return shouldBeText ? warn('The file looks binary. Save it as text, or exclude it from the rules.') : NOTHING;
+    return shouldBeText ? warn(LOOKS_BINARY) : NOTHING;
   }
   if (isGeneratedFile(file, current.text)) return NOTHING;
   if (filter === 'lfs' && isLfsPointer(current.text)) return describeLfsPointer(root, file);

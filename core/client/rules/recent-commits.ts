@@ -3,6 +3,8 @@ import { findRepositoryRoot } from '../project/project-directory';
 import { tryGit } from '../project/git-stream';
 
 const MAX_REFLOG_ENTRIES = 500;
+const MAX_STASHES = 20;
+const PICKS_COMMIT = /^(?:cherry-pick|commit \(cherry-pick\)|am):/;
 /** Matches the reflog messages of operations that create a commit. Git doesn't translate these messages. */
 const CREATES_COMMIT =
   /^(?:commit|cherry-pick|revert|am)\b|^[^:]*\((?:pick|reword|edit|squash|fixup|continue)\):|: Merge made by /;
@@ -27,8 +29,33 @@ async function readReflog(repository: string, sinceMs: number) {
         parents: parents === '' ? [] : parents.split(' '),
         isRecent,
         isCreated: CREATES_COMMIT.test(message),
+        isPicked: PICKS_COMMIT.test(message),
       };
     });
+}
+
+/** Lists the IDs of the newest stashes. */
+export async function listStashes(root: string): Promise<string[]> {
+  const repository = findRepositoryRoot(root);
+  const args = ['rev-list', '--walk-reflogs', `--max-count=${MAX_STASHES}`, 'refs/stash', '--'];
+  return (repository && (await tryGit(repository, args)))?.match(/^\w+$/gm) ?? [];
+}
+
+/** Lists the commits that were cherry-picked since `sinceMs`, and were written before then or by someone else. */
+export async function listPickedCommits(repository: string, sinceMs: number): Promise<string[]> {
+  const [reflog, unfinished] = await Promise.all([
+    readReflog(repository, sinceMs),
+    tryGit(repository, ['rev-parse', '--quiet', '--verify', 'CHERRY_PICK_HEAD']),
+  ]);
+  const picked = reflog.filter(({ isRecent, isPicked }) => isRecent && isPicked).map(({ commit }) => commit);
+  if (unfinished !== undefined) picked.push(unfinished);
+  if (picked.length === 0) return [];
+  const format = ['--no-walk', '--no-show-signature', '--format=%H%x00%at%x00%ae%x00%ce'];
+  const log = await tryGit(repository, ['log', ...format, ...picked, '--']);
+  return (log?.split('\n') ?? []).flatMap((line) => {
+    const [commit = '', time, author, committer] = line.split('\0');
+    return Number(time) < Math.floor(sinceMs / 1000) || author !== committer ? [commit] : [];
+  });
 }
 
 /** Returns the commit that was checked out at the given time, or the first commit of a worktree that is newer. */

@@ -58,13 +58,15 @@ function createSession(files: Readonly<Record<string, string>> = RULE, hasGit = 
 describe('ctx agent --hook --stop', () => {
   after(removeTempDirs);
 
-  it("names a file that the agent changed and that can't be checked, without sending the agent back", async () => {
-    const { project, write, prompt } = createSession();
+  it("names each source file that the agent filled with binary content, but not the user's", async () => {
+    const { write, prompt, hook } = createSession();
+    const binary = `${'\0\u0001\u0002'.repeat(100)}${BAD}`;
+    write({ 'user.sql': binary });
     await prompt();
-    write({ 'db/a.sql': `${'\0\u0001\u0002'.repeat(100)}${BAD}` });
-    const { stdout, stderr } = await project.ctx(['agent', '--hook', '--stop'], '{"session_id":"one"}');
-    assert.equal(stdout, '');
-    assert.match(stderr, /db\/a\.sql:1: Not checked\. The file looks binary/);
+    write({ 'db/a.sql': binary, 'db/b.sql': binary });
+    const message = await hook(['--stop', '--format', 'text']);
+    assert.match(message, /they look binary.*\n.*\ndb\/a\.sql\ndb\/b\.sql\n/);
+    assert.doesNotMatch(message, /user\.sql/);
   });
 
   it("sends a violation back in each agent's format, with the rule and its reason", async () => {
@@ -169,6 +171,71 @@ describe('ctx agent --hook --stop', () => {
     write({ 'agent.sql': BAD });
     commit();
     assert.deepEqual(await stop(), ['agent.sql:1', 'amended.sql:1']);
+  });
+
+  for (const command of ['pop', 'apply']) {
+    it(`skips the user's stashed work after git stash ${command}`, async () => {
+      const { write, git, prompt, hook } = createSession({
+        ...RULE,
+        '.context/rules/frozen.md': '---\nglobs: db/\nforbidChange: edit\n---\n# Frozen\n',
+        '.context/rules/old.md': '---\nforbid: old\n---\n# Old\n',
+        ...Object.fromEntries(['a.sql', 'db/1', 'db/2'].map((file) => [file, 'one\n'])),
+      });
+      write({ 'db/2': 'never restored\n', 'abandoned.sql': BAD });
+      git('stash', '--include-untracked');
+      write({ 'a.sql': BAD, 'db/1': 'user\n', '.context/rules/old.md': '# Old\n' });
+      write({ 'new.sql': `${BAD}TIMESTAMP -- ctx-ignore timestamptz: by the user\n` });
+      git('stash', '--include-untracked');
+      await prompt();
+      git('stash', command);
+      write({ 'a.sql': `${BAD}and ${BAD}`, 'agent.sql': BAD, 'db/2': 'agent\n' });
+      const message = await hook(['--stop', '--format', 'text']);
+      assert.deepEqual(message.match(/(?<=^ {2})\S+(?=:)/gm), ['a.sql:2', 'agent.sql:1', 'db/2']);
+      assert.doesNotMatch(message, /weaken|by the user/);
+    });
+  }
+
+  it("skips other people's commits that the agent cherry-picks, but not its own", async () => {
+    const { write, git, commit, prompt, stop } = createSession();
+    git('switch', '-c', 'other');
+    write({ 'old.sql': BAD });
+    commit('--date', '2020-01-01T00:00:00Z');
+    git('switch', 'main');
+    await prompt();
+    git('switch', 'other');
+    write({ 'colleague.sql': BAD });
+    commit('--author', 'Grace <grace@example.org>');
+    write({ 'agent.sql': BAD });
+    commit();
+    git('switch', 'main');
+    write({ 'before.sql': BAD });
+    commit();
+    git('cherry-pick', 'main..other');
+    write({ 'old.sql': `${BAD}and ${BAD}` });
+    assert.deepEqual(await stop(), ['agent.sql:1', 'before.sql:1', 'old.sql:2']);
+  });
+
+  it("lists the agent's own ignore comments once, but not the user's", async () => {
+    const { write, git, prompt, hook } = createSession({
+      ...RULE,
+      '.context/rules/no-wip.md': '---\nforbidCommit: WIP\n---\n# Finish your work\n',
+    });
+    const stop = (): Promise<string> => hook(['--stop', '--format', 'text']);
+    write({ 'a.sql': 'TIMESTAMP -- ctx-ignore timestamptz: by the user\n' });
+    await prompt();
+    write({ 'b.sql': 'TIMESTAMP -- ctx-ignore timestamptz: by the agent\n' });
+    git('commit', '--allow-empty', '-m', 'WIP', '-m', 'ctx-ignore no-wip: a draft');
+    const message = await stop();
+    assert.match(
+      message,
+      /tell the user\.\n.*\nb\.sql:1: Ignores timestamptz: by the agent\ncommit \w+ WIP: Ignores no-wip/,
+    );
+    assert.doesNotMatch(message, /by the user/);
+    assert.equal(await prompt(message), '');
+    write({ 'c.sql': BAD });
+    assert.equal(await stop(), '');
+    await prompt();
+    assert.equal(await stop(), '');
   });
 
   it("applies every project's rules, wherever the agent starts and stops", async () => {

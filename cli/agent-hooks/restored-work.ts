@@ -1,0 +1,78 @@
+/** Finds the work that an agent brought into a checkout but didn't write: the user's stashes and cherry-picked commits. */
+import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
+import { splitNul, tryGit } from '../../core/client/project/git-stream';
+import { findRepositoryRoot } from '../../core/client/project/project-directory';
+import { listPickedCommits, listStashes } from '../../core/client/rules/recent-commits';
+import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
+import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/limits';
+
+export interface RestoredWork {
+  /** The check of the stash or commit alone. */
+  readonly check: RepositoryCheck;
+  /** The files whose changes are now in the checkout. */
+  readonly files: ReadonlySet<string>;
+}
+
+interface Candidate {
+  readonly commit: string;
+  /** Undefined for the commit that holds a stash's untracked files. */
+  readonly parent: string | undefined;
+  /** True for a stash that is still listed. Git doesn't record whether it was applied. */
+  readonly isUncertain: boolean;
+}
+
+const toLines = (text = ''): Set<string> => new Set(text.split('\n').map((line) => line.trim()));
+
+/** Whether a file has most of a commit's changes to it. The agent may have edited the rest since. */
+async function isApplied(root: string, { commit, parent }: Candidate, file: string): Promise<boolean> {
+  const read = async (id: string | undefined): Promise<Set<string>> =>
+    toLines(id && (await tryGit(root, ['cat-file', 'blob', `${id}:${file}`])));
+  const [before, after] = await Promise.all([read(parent), read(commit)]);
+  const current = toLines(readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES)?.bytes.toString());
+  const added = [...after].filter((line) => line !== '' && !before.has(line));
+  const changed = added.length > 0 ? added : [...before].filter((line) => line !== '' && !after.has(line));
+  return 2 * changed.filter((line) => current.has(line) === after.has(line)).length >= changed.length;
+}
+
+async function listCandidates(root: string, stashes: readonly string[], startedAt: number): Promise<Candidate[]> {
+  const resolve = (name: string) => tryGit(root, ['rev-parse', '--quiet', '--verify', name]);
+  const [picked, remaining] = await Promise.all([listPickedCommits(root, startedAt), listStashes(root)]);
+  const candidates: Candidate[] = [];
+  // Git keeps the commits of a popped stash until it collects garbage.
+  for (const commit of [...picked, ...stashes]) {
+    const isUncertain = remaining.includes(commit);
+    candidates.push({ commit, parent: await resolve(`${commit}^`), isUncertain });
+    const untracked = stashes.includes(commit) ? await resolve(`${commit}^3`) : undefined;
+    if (untracked !== undefined) candidates.push({ commit: untracked, parent: undefined, isUncertain });
+  }
+  return candidates;
+}
+
+/**
+ * @param stashes the stashes from the start of the turn
+ * @param suspects the files that the agent is about to be blamed for
+ */
+export async function findRestoredWork(
+  root: string,
+  suspects: ReadonlySet<string>,
+  {
+    stashes,
+    startedAt,
+    home,
+  }: { readonly stashes: readonly string[]; readonly startedAt: number; readonly home: string },
+): Promise<RestoredWork[]> {
+  if (suspects.size === 0 || findRepositoryRoot(root) !== root) return [];
+  const restored: RestoredWork[] = [];
+  for (const candidate of await listCandidates(root, stashes, startedAt)) {
+    const { commit, parent, isUncertain } = candidate;
+    const baselines = parent === undefined ? [] : [parent];
+    const diff = ['diff-tree', '-r', '-z', '--root', '--name-only', '--no-commit-id', ...baselines, commit];
+    const files = new Set<string>();
+    for (const file of splitNul((await tryGit(root, diff)) ?? '')) {
+      if (!isUncertain || (suspects.has(file) && (await isApplied(root, candidate, file)))) files.add(file);
+    }
+    if (files.size === 0) continue;
+    restored.push({ files, check: await checkRepository(root, { home, commit, baselines }) });
+  }
+  return restored;
+}
