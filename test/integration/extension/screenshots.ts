@@ -27,7 +27,7 @@ const FEATURED_FIELDS = `**Context**: Invoices were off by a cent after conversi
 **Decision**: Every amount is an integer with a currency:
 
 \`\`\`ts
-const fee = { cents: 99, currency: 'USD' };
+const price = { cents: 1999, currency: 'USD' };
 \`\`\`
 
 **Consequence**: Only \`format()\` divides by 100.`;
