@@ -1,6 +1,9 @@
 /** Makes the language server's links to a rule open the rule's page. Other editors open the rule's file. */
 import * as vscode from 'vscode';
+import { toTabName } from '../common/safe-text';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';
+
+export const RULE_PAGE_SCHEME = 'ctx-hub-rule';
 
 /** Where a rule is defined. */
 export interface RuleAddress {
@@ -8,6 +11,10 @@ export interface RuleAddress {
   readonly file: string;
   readonly line: number;
 }
+
+/** The URI of a rule's page. The manifest makes the page the default editor for this scheme. */
+export const createRulePageUri = (id: string, query: RuleAddress | { root: string; id: string }): vscode.Uri =>
+  vscode.Uri.from({ scheme: RULE_PAGE_SCHEME, path: `/${toTabName(id)}`, query: JSON.stringify(query) });
 
 const locations = new WeakMap<vscode.Uri, RuleAddress>();
 const newRules = new Set<string>();
@@ -23,10 +30,10 @@ export const revealExistingViolations = (file: string): void => void newRules.ad
 export const getLinkedRule = ({ code }: vscode.Diagnostic): RuleAddress | undefined =>
   typeof code === 'object' ? locations.get(code.target) : undefined;
 
-function createLink({ fsPath: file, fragment }: vscode.Uri): vscode.Uri {
+/** Links straight to the page, because VS Code ignores a click on a `command:` link in a diagnostic. */
+function createLink(id: string, { fsPath: file, fragment }: vscode.Uri): vscode.Uri {
   const location = { file, line: Number(fragment.slice(1)) };
-  const query = encodeURIComponent(JSON.stringify([location]));
-  const link = vscode.Uri.from({ scheme: 'command', path: 'ctxHub.openRule', query });
+  const link = createRulePageUri(id, location);
   locations.set(link, location);
   return link;
 }
@@ -38,7 +45,7 @@ export function linkToRulePages(diagnostics: vscode.Diagnostic[]): vscode.Diagno
     const { code, source, severity } = diagnostic;
     if (source !== DIAGNOSTIC_SOURCE || typeof code !== 'object') continue;
     const key = code.target.path + code.target.fragment;
-    const target = links.get(key) ?? createLink(code.target);
+    const target = links.get(key) ?? createLink(String(code.value), code.target);
     links.set(key, target);
     diagnostic.code = { value: code.value, target };
     if (severity === vscode.DiagnosticSeverity.Hint && newRules.has(locations.get(target)?.file ?? ''))

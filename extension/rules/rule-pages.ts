@@ -4,16 +4,14 @@ import { getErrorMessage } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { getWarnings } from '../../core/entry/entry-warnings';
 import { getPersonName } from '../../core/protocol/roles';
-import { toTabName } from '../common/safe-text';
 import { findEntry, parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-document-provider';
+import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import type { WorkspaceProjects } from '../project/projects';
 import { markdownToHtml, textToHtml, toHtmlDocument } from './page-html';
 import type { RuleDetails, RuleReference } from './rule-info';
 import { type FileRange, OPEN_MATCH_COMMAND, renderRulePage, type RulePageContent } from './rule-page-html';
 import { WITHDRAWN_NOTE } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
-
-const SCHEME = 'ctx-hub-rule';
 
 interface PageSubject extends Pick<RulePageContent, 'root' | 'warnings'> {
   readonly reference: RuleReference;
@@ -25,7 +23,7 @@ export async function showRulePage(
   { root, id }: Pick<RuleDetails, 'root' | 'id'>,
   options: vscode.TextDocumentShowOptions = { preview: true },
 ): Promise<void> {
-  const uri = vscode.Uri.from({ scheme: SCHEME, path: `/${toTabName(id)}`, query: JSON.stringify({ root, id }) });
+  const uri = createRulePageUri(id, { root, id });
   await vscode.commands.executeCommand('vscode.openWith', uri, RULE_PAGE_EDITOR, options);
 }
 
@@ -112,8 +110,13 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
   }
 
   private async findSubject(uri: vscode.Uri): Promise<PageSubject | undefined> {
-    if (uri.scheme === SCHEME) {
-      const { root, id } = (tryParseJson(uri.query) ?? {}) as Readonly<Record<string, unknown>>;
+    if (uri.scheme === RULE_PAGE_SCHEME) {
+      const query = (tryParseJson(uri.query) ?? {}) as Readonly<Record<string, unknown>>;
+      // A diagnostic's link says only where the rule is defined.
+      const { file, line } = query;
+      const isLink = typeof file === 'string' && typeof line === 'number';
+      const { root, id } =
+        (isLink ? await this.workspace.service.call('findRule', { file, line }) : undefined) ?? query;
       if (typeof root !== 'string' || typeof id !== 'string') return undefined;
       const state = this.workspace.byRoot(root);
       const isWithdrawn = state?.snapshot.rules.some((rule) => rule.id === id && state.isWithdrawn(rule)) === true;
