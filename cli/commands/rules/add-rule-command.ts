@@ -6,9 +6,9 @@ import type { AddRuleOptions } from './add-rule';
 
 const HELP = `
 Writes .context/rules/<name>.md. Without --globs, the rule applies to every
-change. Patterns use RE2 syntax; start one with (?i) to ignore case. Options that
-take a pattern, a glob or an example can be repeated. --when, --unless, --skip,
---message and --fix apply to each --forbid and --require pattern.
+change. Patterns use RE2 syntax; start one with (?i) to ignore case. Options
+that take a pattern, a glob or an example can be repeated. --when, --unless,
+--skip, --message and --fix apply to each --forbid and --require pattern.
 
 Examples:
   $ ctx add rule changelog "Describe every change in CHANGELOG.md"
