@@ -32,7 +32,7 @@ const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ['needs the machine of the hub or an invitation', /^connection register$/],
   ['needs a Git repository', /^check --(?:base|staged)/],
   ['needs a Git host or a CI runner', /^ci\b/],
-  ['is prose', /^(?:cannot|won't) /],
+  ['is prose', /^(?:cannot|can't|won't) /],
   ['ends the connection', /^connection (?:unregister|move)/],
 ];
 
