@@ -118,8 +118,8 @@ describe('T12: worst-case input', function () {
           () => work(text),
           () => work(plain),
           // Add a baseline that scales with the input, because tens of thousands of entries take a while on a slow
-          // machine. Quadratic work would take eight times as long as this baseline.
-          () => [1, 2].map(() => work(worst(BYTES / 4))),
+          // machine. Linear work takes a third longer than this baseline, and quadratic work five times as long.
+          () => [1, 2, 3].map(() => work(worst(BYTES / 4))),
         );
       }
     });
