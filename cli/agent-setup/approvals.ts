@@ -4,8 +4,8 @@ import { ANY_ELEMENT, type ConfigValue } from './config-edit';
 const APPROVED_TOOLS = ['search_team_knowledge', 'get_team_entries', 'recent_team_knowledge', 'review_team_knowledge'];
 
 /**
- * Agents approve a command by its prefix, so a command must be read-only with any arguments. That rules out `ctx rules`
- * and `ctx agent`, which have subcommands that write.
+ * Agents approve a command by its prefix, so a command must be read-only with any arguments but
+ * {@link FIX_COMMAND}. That rules out `ctx rules` and `ctx agent`, which have subcommands that write.
  */
 export const APPROVED_COMMANDS = ['ctx search', 'ctx show', 'ctx list', 'ctx check'];
 

@@ -103,6 +103,9 @@ describe('real agent programs (run "npm test -- --only real-agents" on Linux, wi
           'ctx rules ./db/0002.sql',
           'ctx rules off timestamptz --reason ./Unwanted',
           'ctx agent uninstall',
+          // The error for an unknown rule shows which of these ran.
+          'ctx check --rule reading',
+          'ctx check --all --fix --rule writing',
         ].map(program.runShell);
         const calls = [
           ...search(program),
@@ -119,6 +122,7 @@ describe('real agent programs (run "npm test -- --only real-agents" on Linux, wi
           const beforeStop = session.conversation.slice(0, session.conversation.indexOf(TEXTS.stopHook));
           for (const output of [SHELL_SEARCH_RESULT, 'Two regions disagreed'])
             assert.ok(beforeStop.includes(output), output);
+          assert.deepEqual([...new Set(beforeStop.match(/(?<=no rule named \W{1,8})\w+/g))], ['reading']);
           assert.ok(!fs.existsSync(shop.file('rules.yml')));
           assert.match(readProjectFile(shop, program === GEMINI ? '.gemini/settings.json' : '.mcp.json'), /ctx/);
         }

@@ -610,10 +610,14 @@ describe('ctx agent --install', () => {
     });
   }
 
-  it('approves only commands that have no subcommands, because approvals match by prefix', async () => {
+  it('approves no subcommand and asks before an option that writes, because approvals match by prefix', async () => {
+    succeeded(await install('--client', 'claude'));
+    const { permissions } = JSON.parse(read('.claude/settings.json')) as { permissions: { ask: string[] } };
     for (const command of APPROVED_COMMANDS) {
       const { stdout } = succeeded(await project.ctx([...command.split(' ').slice(1), '--help']));
-      assert.doesNotMatch(stdout, /^Commands:|^ +--(?:fix|write|output|share)\b/m, command);
+      assert.doesNotMatch(stdout, /^Commands:/m, command);
+      const writingOptions = stdout.match(/(?<=^ +)--(?:fix|write|output|share)\b/gm) ?? [];
+      for (const option of writingOptions) assert.ok(permissions.ask.includes(`Bash(${command}*${option}*)`), option);
     }
   });
 
