@@ -34,14 +34,14 @@ function testFiles(folder = 'test'): string[] {
 }
 
 /**
- * Returns the titles of the `describe` and `it` calls in a source file. The file is parsed, so comments and other
+ * Returns the titles of the `describe`, `story` and `it` calls in a file. The file is parsed, so comments and other
  * strings are ignored.
  */
 function titlesIn(code: string): string[] {
   const source = ts.createSourceFile('test.ts', code, ts.ScriptTarget.Latest);
   const titles: string[] = [];
   const visit = (node: ts.Node): void => {
-    if (ts.isCallExpression(node) && ['describe', 'it'].includes(node.expression.getText(source))) {
+    if (ts.isCallExpression(node) && ['describe', 'story', 'it'].includes(node.expression.getText(source))) {
       titles.push(node.arguments[0]?.getText(source) ?? '');
     }
     ts.forEachChild(node, visit);

@@ -40,8 +40,8 @@ story('rule diagnostics', () => {
     );
     // The severity isn't checked: it is a hint until VS Code confirms that the new folder is part of the workspace.
     assert.ok(typeof violation.code === 'object');
-    const [location] = JSON.parse(decodeURIComponent(violation.code.target.query)) as { file: string }[];
-    assert.equal(location?.file, path.join(dir, '.context/rules/timestamptz.md'));
+    const location = JSON.parse(violation.code.target.query) as { file: string };
+    assert.equal(location.file, path.join(dir, '.context/rules/timestamptz.md'));
   });
 
   it('follow the typing in a file that was never saved', async () => {
