@@ -33,6 +33,11 @@ export const failedResult = (message: string, advice: string, code: ErrorCode): 
   exitCode: ERROR_CODE_INFO[code].exit,
 });
 
+export const describeFailure = (error: HubError): string => sanitizeLine(error.fact.replace(/\.$/, ''));
+
+export const errorResult = (error: HubError): CheckResult =>
+  failedResult(describeFailure(error), error.advice ?? 'Try again.', error.code);
+
 /** Creates the result for a check that couldn't read a required file. */
 export const unreadableResult = ({ message, code }: HubError): CheckResult =>
   failedResult(sanitizeLine(message), 'Fix that file, then run "ctx doctor" again.', code);

@@ -22,6 +22,7 @@ import {
   checkUserFolder,
   checkVersion,
 } from './local-checks';
+import { checkSignIn } from './sign-in-checks';
 import { type PublicAddress, requirePublicAddress } from '../../core/protocol/public-address';
 
 const catchUnreadable = (result: Promise<CheckResult>): Promise<CheckResult> =>
@@ -42,7 +43,7 @@ async function runChecks(
     'key file': await checkKeyFile(io),
   };
   const hub = requestedHub ?? (await findHubToCheck(connection, io));
-  const signInResults = hub && (await (await import('./sign-in-checks')).checkSignIn(hub, hub === requestedHub, io));
+  const signInResults = hub && (await checkSignIn(hub, hub === requestedHub, io));
   if (paths === undefined) {
     const project = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or its parents`, 'Create it: ctx init');
     return { ...machineResults, ...signInResults, project, command: checkCommand(io) };

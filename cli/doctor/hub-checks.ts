@@ -25,6 +25,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { parseStatus } from '../../core/protocol/responses';
 import { isClockSkewed, sanitizeLine } from '../common/output';
 import {
+  describeFailure,
   failedResult,
   type CheckResult,
   type CheckResults,
@@ -38,8 +39,6 @@ import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
 import type { PublicAddress } from '../../core/protocol/public-address';
 
 /** Returns an error's message without the suggested fix, which is printed on a separate line. */
-const describeFailure = (error: HubError): string => sanitizeLine(error.fact.replace(/\.$/, ''));
-
 export async function checkConnection(
   connection: Connection | HubError | undefined,
   paths: ProjectPaths,

@@ -16,7 +16,7 @@ import type { Request } from '../../core/protocol/requests';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
 import type { HubResponse, AuditLine, PersonInfo } from '../../core/protocol/responses';
 import { parseDuration } from '../config/cluster-config';
-import { mintToken } from '../server/authenticator';
+import { mintToken } from '../../core/machine/mint-token';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 import { addHubCommand, type HubCommandContext, type CommandRun, formatTable } from './command-helpers';
 import { parseInviteFile } from './invite-file';

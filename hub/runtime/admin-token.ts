@@ -9,7 +9,8 @@ import { sha256Hex } from '../../core/machine/files/sha256';
 import { parseToken, splitTrust, type Trust, withTrust } from '../../core/protocol/token';
 import { readSecret, writeSecret } from '../network/tls-certificate';
 import { dataFiles } from '../data-dir/data-directory';
-import { type StoredToken, mintToken } from '../server/authenticator';
+import type { StoredToken } from '../server/authenticator';
+import { mintToken } from '../../core/machine/mint-token';
 
 /** How often to check whether another process has replaced the admin token. */
 const CHECK_INTERVAL_MS = 500;

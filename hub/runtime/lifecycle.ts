@@ -19,7 +19,7 @@ import { nodeDisk } from '../data-dir/disk';
 import { DiskReserve } from '../data-dir/disk-reserve';
 import { readWholeFile } from '../data-dir/durable-file';
 import { recordAccess } from '../engine/access-recorder';
-import { mintToken } from '../server/authenticator';
+import { mintToken } from '../../core/machine/mint-token';
 import { openAdminToken, watchAdminToken } from './admin-token';
 import { createBootstrapView } from './bootstrap-server';
 import { watchCertificate, watchDisk } from './health-checks';

@@ -1,9 +1,9 @@
 /** Resolves an `Authorization` header to an identity, without ever logging or returning the token. */
-import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { timingSafeEqual } from 'node:crypto';
 import { type ClientAccess, NO_ACCESS, type ReadFilter, toReadFilter } from '../../core/protocol/read-access';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { Role } from '../../core/protocol/roles';
-import { formatToken, parseToken, splitTrust, type Token, type TokenKind } from '../../core/protocol/token';
+import { parseToken, splitTrust, type Token, type TokenKind } from '../../core/protocol/token';
 import type { ClientDirectory } from '../state/client-directory';
 import { JOB_TOKEN_KINDS } from '../../core/protocol/sign-in';
 
@@ -204,13 +204,6 @@ export class Authenticator {
       }
     }
   }
-}
-
-/** Creates a token. Only `text` contains the secret. A client that re-registers can keep its old ID. */
-export function mintToken(kind: TokenKind) {
-  const id = randomBytes(8).toString('hex');
-  const secret = randomBytes(32).toString('hex');
-  return { id, digest: sha256Hex(secret), text: (tokenId = id): string => formatToken({ kind, id: tokenId, secret }) };
 }
 
 /** Compares two 64-digit hex digests in constant time. */

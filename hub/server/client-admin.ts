@@ -7,7 +7,8 @@ import { executeCommand } from '../engine/log-engine';
 import { withGranted } from '../state/client-table';
 import { type AccessChange, PER_CLIENT_APPROVAL_VERSION } from '../state/commands';
 import type { ClientRecord } from '../state/records';
-import { type MachineIdentity, mintToken } from './authenticator';
+import type { MachineIdentity } from './authenticator';
+import { mintToken } from '../../core/machine/mint-token';
 import type { HubContext } from './hub-context';
 import { checkNotRepositoryName } from './repository-tokens';
 

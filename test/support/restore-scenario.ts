@@ -11,7 +11,7 @@ import { requestLocalHub } from '../../core/machine/local-hub/control-client';
 import type { HubResponse } from '../../core/protocol/responses';
 import { includesRole, type Role, ROLES } from '../../core/protocol/roles';
 import { formatToken, splitTrust, withTrust } from '../../core/protocol/token';
-import { mintToken } from '../../hub/server/authenticator';
+import { mintToken } from '../../core/machine/mint-token';
 import { hubCommand, published } from './hub-log';
 import type { HubProcess } from './hub-process';
 import { tempDir } from './processes';

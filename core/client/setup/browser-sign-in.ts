@@ -2,22 +2,16 @@
  * Joins a hub by signing in with the company's OpenID provider, using the authorization code flow with PKCE. The ID
  * token takes the place of an invitation, and the machine still generates its own secret.
  */
-import { randomBytes } from 'node:crypto';
 import * as openid from 'openid-client';
 import { HubError } from '../../base/errors';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
+import { mintToken } from '../../machine/mint-token';
 import { describeProviderError, discoverProvider, isSecureUrl } from '../../machine/openid-provider';
 import { deriveNonce, formatPublicAddress, type PublicAddress } from '../../protocol/public-address';
-import {
-  type ProviderSettings,
-  SIGN_IN_PATH,
-  signedInSchema,
-  type SignInSettings,
-  signInSettingsSchema,
-} from '../../protocol/sign-in';
-import { CERTIFICATE_AUTHORITY, formatToken, parseToken } from '../../protocol/token';
+import { type ProviderSettings, SIGN_IN_PATH, signedInSchema, type SignInSettings } from '../../protocol/sign-in';
+import { CERTIFICATE_AUTHORITY, parseToken } from '../../protocol/token';
 import { getMachineName } from '../project/client-name';
 import { type JoinedHub, type KnownHub, readJoinedHubs, updateKnownHubs } from '../state/joined-hubs';
 import { filterUsableAddresses } from '../transport/address-failover';
@@ -42,10 +36,6 @@ interface SignInOptions {
   readonly signal?: AbortSignal | undefined;
   /** Opens the page, and lets the user paste the address that it leads to. A rejection ends the sign-in. */
   readonly showBrowser: (request: BrowserRequest) => Promise<void>;
-}
-
-export async function fetchSignInSettings(hub: PublicAddress, signal?: AbortSignal): Promise<SignInSettings> {
-  return (await sendSignInRequest(hub, { path: SIGN_IN_PATH, responseSchema: signInSettingsSchema, signal })).response;
 }
 
 /** @throws HubError if people can't sign in to the hub now */
@@ -130,8 +120,8 @@ export async function signInWithBrowser(
   const { env, signal } = options;
   const provider = requireProvider(settings);
   const previousToken = (await readJoinedHubs(env)).findLast((joinedHub) => isSameHub(joinedHub, hub))?.token;
-  const [id, secret] = [randomBytes(8).toString('hex'), randomBytes(32).toString('hex')];
-  const machine = { id, name: getMachineName(), token_digest: sha256Hex(secret) };
+  const newToken = mintToken('mac');
+  const machine = { id: newToken.id, name: getMachineName(), token_digest: newToken.digest };
   const enroll = { machine, address: formatPublicAddress(hub), challenge: provider.challenge };
   const nonce = deriveNonce({ ...enroll, token_digest: machine.token_digest }, sha256Hex);
   const { id_token, refresh_token, scope } = await getProviderTokens(
@@ -154,7 +144,7 @@ export async function signInWithBrowser(
     addresses: [...new Set([...hub.addresses, ...filterUsableAddresses(response.cluster)])],
     trust: hub.trust,
     client: response.client,
-    token: isRenewed ? previousToken : formatToken({ kind: 'mac', id, secret }),
+    token: isRenewed ? previousToken : newToken.text(),
     sign_in: { issuer, client_id, client_secret, refresh_token, scope, ...scheduleRenewal(response) },
   };
   await withRenewalLock(env, LOCK_TIMEOUT_MS, () =>

@@ -1,10 +1,8 @@
 /** Exchanges a CI job's ID token for a hub token that lasts 15 minutes. */
-import { randomBytes } from 'node:crypto';
-import { sha256Hex } from '../../machine/files/sha256';
+import { mintToken } from '../../machine/mint-token';
 import type { AccessString } from '../../protocol/invitation';
 import type { PublicAddress } from '../../protocol/public-address';
 import { JOB_SIGN_IN_PATH, JOB_TOKEN_KINDS, jobSignedInSchema, type JobSignInRequest } from '../../protocol/sign-in';
-import { formatToken } from '../../protocol/token';
 import { sendSignInRequest, SIGN_IN_RETRY_MS } from '../transport/sign-in-request';
 
 /** @returns the token, in the same form as one that an operator created @throws HubError */
@@ -13,15 +11,15 @@ export async function exchangeJobToken(
   request: Omit<JobSignInRequest, 'token'>,
   signal?: AbortSignal,
 ): Promise<AccessString> {
-  const [id, secret] = [randomBytes(8).toString('hex'), randomBytes(32).toString('hex')];
+  const token = mintToken(JOB_TOKEN_KINDS[request.purpose]);
   const { address } = await sendSignInRequest(hub, {
     path: JOB_SIGN_IN_PATH,
-    body: { ...request, token: { id, token_digest: sha256Hex(secret) } },
+    body: { ...request, token: { id: token.id, token_digest: token.digest } },
     responseSchema: jobSignedInSchema,
     retryMs: SIGN_IN_RETRY_MS,
     signal,
   });
   // The node that responded already knows the token. The others may take a moment.
   const addresses = [...new Set([address, ...hub.addresses])];
-  return { addresses, trust: hub.trust, token: formatToken({ kind: JOB_TOKEN_KINDS[request.purpose], id, secret }) };
+  return { addresses, trust: hub.trust, token: token.text() };
 }

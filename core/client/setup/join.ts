@@ -2,7 +2,6 @@
  * Joins a hub with an invitation. The machine generates its own secret, verifies the hub's identity, and sends only a
  * digest of the secret.
  */
-import { randomBytes } from 'node:crypto';
 import { HubError, onHubError } from '../../base/errors';
 import { type AccessString, type Invitation, deriveInvitationToken } from '../../protocol/invitation';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
@@ -11,6 +10,7 @@ import { type Env, userHome } from '../../machine/files/platform';
 import { writeConnection } from '../state/connection-file';
 import { requireProject } from '../project/project-directory';
 import { sha256Hex } from '../../machine/files/sha256';
+import { mintToken } from '../../machine/mint-token';
 import { getMachineName } from '../project/client-name';
 import { type HubSession, withSession } from '../transport/hub-session';
 import { type JoinedHub, readJoinedHubs, type KnownHub, updateKnownHubs } from '../state/joined-hubs';
@@ -60,8 +60,7 @@ const saveAddresses = ({ token }: JoinedHub, addresses: string[], env: Env): Pro
 
 /** Saves the new secret before using it, so that the request can be repeated if its response is lost. */
 async function prepareKnownHub(invitation: Invitation, invitationToken: Token, env: Env): Promise<KnownHub> {
-  const id = randomBytes(8).toString('hex');
-  const token = formatToken({ kind: 'mac', id, secret: randomBytes(32).toString('hex') });
+  const token = mintToken('mac').text();
   const { addresses, trust } = invitation;
   let hub: KnownHub = { invitation: invitationToken.id, addresses: [...addresses], trust, token };
   await updateKnownHubs(env, (knownHubs) => {

@@ -9,6 +9,7 @@ import { parseHubAddress } from '../../protocol/hub-address';
 import type { PublicAddress } from '../../protocol/public-address';
 import { fromWireError, wireErrorSchema } from '../../protocol/responses';
 import { parseWithSchema } from '../../protocol/schemas';
+import { SIGN_IN_PATH, type SignInSettings, signInSettingsSchema } from '../../protocol/sign-in';
 import { createConnectError, createConnectTimeoutError, describeSocketError, dialHub } from './connect';
 
 const CONNECT_TIMEOUT_MS = 5_000;
@@ -96,4 +97,8 @@ export async function sendSignInRequest<T>(
     if (!mayPass || performance.now() + retryDelayMs > deadline) throw failure;
     await delay(retryDelayMs, undefined, { signal: call.signal });
   }
+}
+
+export async function fetchSignInSettings(hub: PublicAddress, signal?: AbortSignal): Promise<SignInSettings> {
+  return (await sendSignInRequest(hub, { path: SIGN_IN_PATH, responseSchema: signInSettingsSchema, signal })).response;
 }

@@ -3,9 +3,9 @@ import { sha256Hex } from '../../../core/machine/files/sha256';
 import { deriveNonce, requirePublicAddress } from '../../../core/protocol/public-address';
 import type { RepositoryLink } from '../../../core/protocol/repository-link';
 import { JOB_TOKEN_KINDS, type JobPurpose } from '../../../core/protocol/sign-in';
-import { mintToken } from '../../../hub/server/authenticator';
+import { mintToken } from '../../../core/machine/mint-token';
 import type { Claims, TestIssuer } from './issuer';
-import { fetchSignInSettings } from '../../../core/client/setup/browser-sign-in';
+import { fetchSignInSettings } from '../../../core/client/transport/sign-in-request';
 import { createChallenge } from '../../../hub/sign-in/challenge';
 
 export const CLIENT_ID = 'ctx';

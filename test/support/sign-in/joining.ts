@@ -1,7 +1,7 @@
 /** Runs `ctx join` with a hub's public address, and moves the wall clock so that sign-ins expire without a wait. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { fetchSignInSettings } from '../../../core/client/setup/browser-sign-in';
+import { fetchSignInSettings } from '../../../core/client/transport/sign-in-request';
 import { formatPublicAddress } from '../../../core/protocol/public-address';
 import type { HubProcess } from '../hub-process';
 import { CTX, type Finished, preloading, run, type Running, tempDir, until } from '../processes';

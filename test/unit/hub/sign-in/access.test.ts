@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { canRead } from '../../../../core/protocol/read-access';
 import { executeCommand } from '../../../../hub/engine/log-engine';
-import { mintToken } from '../../../../hub/server/authenticator';
+import { mintToken } from '../../../../core/machine/mint-token';
 import { hasPermission } from '../../../../hub/server/permissions';
 import { indexRowsById } from '../../../../hub/state/access-rows';
 import { getCommandVersion, getMinNodeVersion } from '../../../../hub/state/commands';
