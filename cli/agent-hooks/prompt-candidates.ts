@@ -1,7 +1,7 @@
 /** Collects what the prompt hook may offer: local entries, rules, guidelines and other projects' entries. */
 import path from 'node:path';
 import { GUIDELINE_FILES, splitGuidelines } from '../../core/agent/guideline-passages';
-import { formatPractice, isOtherPractice } from '../../core/agent/precedence';
+import { formatPractice, isOtherProjectConvention } from '../../core/agent/precedence';
 import type { PromptCandidate } from '../../core/agent/prompt-matching';
 import { HubError } from '../../core/base/errors';
 import { readProjectCache } from '../../core/client/cache/project-cache';
@@ -76,7 +76,7 @@ export async function findPromptCandidates(
       const key = entryKey(entry);
       const isCurrent = newestVersion === undefined && getEntryStatus({ ...entry, standing }) === 'holds';
       if (!isCurrent || flags[key] !== undefined || isCopy(entry)) return [];
-      const location = `${sequence}  ${type}  ${isOtherPractice(entry) ? formatPractice(origin) : origin}`;
+      const location = `${sequence}  ${type}  ${isOtherProjectConvention(entry) ? formatPractice(origin) : origin}`;
       const isImported = [entry.id, entry.supersedes ?? ''].some(isDerivedId);
       return [{ key, location, type, origin, title: getTitle(content), content, isImported }];
     });

@@ -72,7 +72,7 @@ function packetToJson({
   };
 }
 
-type EntrySelection = Pick<PacketRequest, 'local' | 'matchingCount' | 'shared' | 'forTask'>;
+type EntrySelection = Pick<PacketRequest, 'local' | 'matchingCount' | 'shared' | 'isForTask'>;
 
 /** Selects the newest entries of every type. Used when no task was specified. */
 async function selectNewestEntries(
@@ -82,7 +82,7 @@ async function selectNewestEntries(
 ): Promise<EntrySelection> {
   const activeEntries = (await loadEntries(paths, scope)).filter(isActiveEntry);
   const localEntries = activeEntries.filter(({ source }) => source === 'local').map(toPacketEntry);
-  if (!includeHub) return { local: rankLocalEntries(localEntries), shared: undefined, forTask: false };
+  if (!includeHub) return { local: rankLocalEntries(localEntries), shared: undefined, isForTask: false };
   const hubEntries = activeEntries.filter(({ source }) => source === 'hub');
   const sharedEntries = withoutRuleCopies(hubEntries, await loadRuleEntries(paths.root, scope.project)).map(
     toPacketEntry,
@@ -90,7 +90,7 @@ async function selectNewestEntries(
   return {
     local: rankLocalEntries(localEntries),
     shared: rankSharedEntries(sharedEntries, localEntries, Date.now()),
-    forTask: false,
+    isForTask: false,
   };
 }
 
@@ -128,7 +128,7 @@ async function selectRelevantEntries(paths: ProjectPaths, scope: EntryScope, que
     local: localPacketEntries,
     matchingCount: guaranteedMatches.length,
     shared: sharedPacketEntries,
-    forTask: true,
+    isForTask: true,
   };
 }
 

@@ -16,7 +16,7 @@ import { readFileOrStdin } from './add-input';
 const LAYOUT: SheetLayout = {
   keyHeaders: ['entryid', 'id', 'entry'],
   valueHeader: /^(?:(?:search|first|second|third)?questions?|q|answers?|fragen?)\d*$/,
-  expected: '"id" and "question"',
+  expectedColumns: '"id" and "question"',
   isKey: isEntryId,
 };
 

@@ -17,10 +17,10 @@ import { listDirectory } from '../../core/machine/files/regular-file';
 import {
   getAgentRuleFolder,
   isDefaultLocation,
-  isGuidelines,
+  isGuidelineFile,
   isUnsupportedFormat,
   isImportable,
-  isNumbered,
+  isNumberedName,
 } from '../../core/import/source-locations';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { toRelativePath } from '../../core/machine/files/relative-path';
@@ -58,7 +58,7 @@ async function resolveSymlink(requestedPath: string, root: string): Promise<stri
 /** Resolves a symlink that Git checked out as text, if it leads to a document in the project. */
 function resolveTextLink(requestedPath: string, root: string): string {
   const name = toRelativePath(root, requestedPath);
-  const target = isGuidelines(name) ? followTextLinks(root, name) : name;
+  const target = isGuidelineFile(name) ? followTextLinks(root, name) : name;
   const file = path.join(root, target);
   return !target.startsWith('../') && isImportable(target) && fs.existsSync(file) ? file : requestedPath;
 }
@@ -69,8 +69,8 @@ async function resolveLinks(requestedPath: string, root: string): Promise<Pick<F
   // Require a document, because a repository could link AGENTS.md to a file such as `.env`.
   const keepsName =
     isImportable(file) &&
-    isGuidelines(toRelativePath(root, requestedPath)) &&
-    !isGuidelines(toRelativePath(root, file));
+    isGuidelineFile(toRelativePath(root, requestedPath)) &&
+    !isGuidelineFile(toRelativePath(root, file));
   return keepsName ? { file, link: requestedPath } : { file };
 }
 
@@ -146,10 +146,10 @@ const compareNaturally = (a: string, b: string): number => a.localeCompare(b, 'e
 /** Lists the numbered records that come after the last imported one. Earlier ones may have been left out on purpose. */
 function listNewRecords(root: string, folder: string, importedSources: readonly string[]): readonly string[] {
   const names = importedSources.map((source) => path.posix.basename(source));
-  const lastRecord = names.filter(isNumbered).sort(compareNaturally).at(-1);
+  const lastRecord = names.filter(isNumberedName).sort(compareNaturally).at(-1);
   if (lastRecord === undefined) return [];
   return listDirectory(path.join(root, folder))
-    .filter((name) => isNumbered(name) && isImportable(name) && compareNaturally(name, lastRecord) > 0)
+    .filter((name) => isNumberedName(name) && isImportable(name) && compareNaturally(name, lastRecord) > 0)
     .map((name) => path.posix.join(folder, name));
 }
 

@@ -49,8 +49,8 @@ import { isRuleReference } from '../../core/entry/rule-id';
 declare const CTX_VERSION: string;
 
 const ENTRY_FIELDS = [...new Set(ENTRY_TYPES.flatMap((type) => getTypeInfo(type).fields))];
-const requiredFieldHints = ENTRY_TYPES.filter((type) => getTypeInfo(type).required.length > 0).map(
-  (type) => `a ${type} needs ${getTypeInfo(type).required.join(', ')}`,
+const requiredFieldHints = ENTRY_TYPES.filter((type) => getTypeInfo(type).requiredFields.length > 0).map(
+  (type) => `a ${type} needs ${getTypeInfo(type).requiredFields.join(', ')}`,
 );
 
 const getDateDaysAgo = (days: number): string => new Date(Date.now() - days * DAY_MS).toISOString().slice(0, 10);

@@ -9,7 +9,7 @@ import { wrapInFence, renderUntrustedEntry, toSingleLine, escapeInvisible } from
 import { DAY_MS } from '../base/units';
 import type { Searchable } from '../search/search';
 import { toCodeSpan } from '../rules/inline-markdown';
-import { formatPractice, isOtherPractice, PRACTICE_NOTE, type RuleProvenance } from './precedence';
+import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE, type RuleProvenance } from './precedence';
 import { compareNewestFirst } from '../entry/entry-time';
 
 export interface PacketEntry extends Searchable {
@@ -55,15 +55,23 @@ function fenceIfUnclosed(text: string): string {
   return hasUnclosedBlock ? wrapInFence(text, 'markdown') : text;
 }
 
-function renderLocal(entry: PacketEntry): string {
+function renderLocalEntry(entry: PacketEntry): string {
   const body = escapeInvisible(entry.content.slice(entry.title.length)).trim();
-  const day = entry.date === undefined ? '' : `[${entry.date.slice(0, 10)}] `;
-  const source = entry.rule === undefined ? '' : ` (${toCodeSpan(entry.rule.file)})`;
-  const title = `### ${day}${escapeInvisible(entry.title)}${source}`;
-  return body === '' ? `${title}\n\n` : `${title}\n\n${fenceIfUnclosed(body)}\n\n`;
+  const datePrefix = entry.date === undefined ? '' : `[${entry.date.slice(0, 10)}] `;
+  const sourceSuffix = entry.rule === undefined ? '' : ` (${toCodeSpan(entry.rule.file)})`;
+  const heading = `### ${datePrefix}${escapeInvisible(entry.title)}${sourceSuffix}`;
+  return body === '' ? `${heading}\n\n` : `${heading}\n\n${fenceIfUnclosed(body)}\n\n`;
 }
 
-function renderShared({ type, content, date = '', origin = '', client = '', sequence = 0, flag }: PacketEntry): string {
+function renderSharedEntry({
+  type,
+  content,
+  date = '',
+  origin = '',
+  client = '',
+  sequence = 0,
+  flag,
+}: PacketEntry): string {
   return renderUntrustedEntry({ type, content, timestamp: date, origin, client, sequence, flag });
 }
 
@@ -86,7 +94,6 @@ function formatFooter(omittedLocalCount: number, omittedSharedCount: number): st
   return `---\n\nLeft out to stay within the budget: ${omittedLocalCount} local, ${omittedSharedCount} shared. See "ctx list" and "ctx show <id>".\n`;
 }
 
-/** The maximum length of the footer. */
 const MAX_FOOTER_BYTES = utf8Length(formatFooter(99_999_999, 99_999_999));
 
 export interface PacketRequest {
@@ -98,7 +105,7 @@ export interface PacketRequest {
   /** Shared entries, highest ranked first, or `undefined` if they weren't requested. */
   readonly shared: readonly ScoredEntry[] | undefined;
   /** Whether the entries are search results for a task, in which case only the top results are shown in full. */
-  readonly forTask: boolean;
+  readonly isForTask: boolean;
   readonly budgetBytes: number;
 }
 
@@ -120,7 +127,7 @@ const TITLES_HEADER = '## All results, most relevant first\n\n`ctx show <id>` pr
 
 function formatTitleLine({ entry }: ScoredEntry): string {
   const { id, name = id, type, origin = '', date = '', title, flag } = entry;
-  const source = isOtherPractice(entry) ? formatPractice(origin) : origin;
+  const source = isOtherProjectConvention(entry) ? formatPractice(origin) : origin;
   const fields = [
     name,
     type,
@@ -160,7 +167,7 @@ const formatTypeHeading = (type: EntryType): string =>
   `## ${type === 'task' ? 'Open tasks' : getTypeInfo(type).plural}\n\n`;
 const OWN_RULES_HEADING = '## Rules\n\n';
 const FOLLOWED_RULES_HEADING = '## Rules that this project follows\n\n';
-const HEADINGS = [OWN_RULES_HEADING, ...TYPE_ORDER.map(formatTypeHeading), FOLLOWED_RULES_HEADING];
+const SECTION_HEADINGS = [OWN_RULES_HEADING, ...TYPE_ORDER.map(formatTypeHeading), FOLLOWED_RULES_HEADING];
 
 function getHeading({ type, rule }: PacketEntry): string {
   if (rule === undefined) return formatTypeHeading(type);
@@ -169,37 +176,37 @@ function getHeading({ type, rule }: PacketEntry): string {
 
 function measureLocalEntry(entry: PacketEntry, selectedEntries: readonly PacketEntry[]): number {
   const heading = getHeading(entry);
-  const isFirst = !selectedEntries.some((otherEntry) => getHeading(otherEntry) === heading);
-  return utf8Length(renderLocal(entry)) + (isFirst ? utf8Length(heading) : 0);
+  const startsSection = !selectedEntries.some((otherEntry) => getHeading(otherEntry) === heading);
+  return utf8Length(renderLocalEntry(entry)) + (startsSection ? utf8Length(heading) : 0);
 }
 
 function formatLocalSection(selectedEntries: readonly PacketEntry[]): string {
-  return HEADINGS.flatMap((heading) => {
+  return SECTION_HEADINGS.flatMap((heading) => {
     const entries = selectedEntries.filter((entry) => getHeading(entry) === heading);
-    return entries.length === 0 ? [] : [heading, ...entries.map(renderLocal)];
+    return entries.length === 0 ? [] : [heading, ...entries.map(renderLocalEntry)];
   }).join('');
 }
 
 function buildSharedSection(
   scoredEntries: readonly ScoredEntry[],
   availableBytes: number,
-  { maxFullEntries: limit, maxExtraTitles: extraTitleCount }: SharedLayout,
+  { maxFullEntries, maxExtraTitles }: SharedLayout,
   renderEntry: (scoredEntry: ScoredEntry) => string,
 ) {
   const bodyBytes = availableBytes - utf8Length(SHARED_HEADER);
-  const titleCandidates = extraTitleCount === 0 ? [] : scoredEntries.slice(0, limit + extraTitleCount);
-  const titleBytes = Math.min(utf8Length(formatTitlesSection(titleCandidates)), Math.floor(bodyBytes / 2));
+  const titleCandidates = maxExtraTitles === 0 ? [] : scoredEntries.slice(0, maxFullEntries + maxExtraTitles);
+  const reservedTitleBytes = Math.min(utf8Length(formatTitlesSection(titleCandidates)), Math.floor(bodyBytes / 2));
   const [fullEntries, remainingBytes] = selectWithinBudget(
     scoredEntries,
-    bodyBytes - titleBytes,
-    limit,
+    bodyBytes - reservedTitleBytes,
+    maxFullEntries,
     (scoredEntry) => utf8Length(renderEntry(scoredEntry)),
   );
-  const frameBytes =
+  const titlesOverheadBytes =
     utf8Length(formatTitlesSection(titleCandidates)) - utf8Length(titleCandidates.map(formatTitleLine).join(''));
   const [titles] = selectWithinBudget(
     titleCandidates,
-    remainingBytes + titleBytes - frameBytes,
+    remainingBytes + reservedTitleBytes - titlesOverheadBytes,
     Infinity,
     (scoredEntry) => utf8Length(formatTitleLine(scoredEntry)),
   );
@@ -214,14 +221,14 @@ export function buildAgentPacket(request: PacketRequest): Packet {
     local: localCandidates,
     matchingCount = 0,
     shared: sharedCandidates = [],
-    forTask,
+    isForTask,
     budgetBytes,
   } = request;
   const availableBytes = budgetBytes - utf8Length(formatHeader(project)) - MAX_FOOTER_BYTES;
-  const layout = forTask ? TASK_LAYOUT : DEFAULT_LAYOUT;
+  const layout = isForTask ? TASK_LAYOUT : DEFAULT_LAYOUT;
   const renderedTexts = new Map<ScoredEntry, string>();
   const renderEntry = (scoredEntry: ScoredEntry): string => {
-    const text = renderedTexts.get(scoredEntry) ?? renderShared(scoredEntry.entry);
+    const text = renderedTexts.get(scoredEntry) ?? renderSharedEntry(scoredEntry.entry);
     renderedTexts.set(scoredEntry, text);
     return text;
   };
@@ -268,7 +275,7 @@ export function buildAgentPacket(request: PacketRequest): Packet {
 const HALF_LIFE_DAYS = 30;
 
 /** The score multiplier for projects that are mentioned in local entries. */
-const RELATED_WEIGHT = 1.5;
+const MENTIONED_PROJECT_BOOST = 1.5;
 
 /** Ranks local entries, most useful first. */
 export function rankLocalEntries(entries: readonly PacketEntry[]): PacketEntry[] {
@@ -295,8 +302,8 @@ const collectWords = (entries: readonly PacketEntry[]): ReadonlySet<string> =>
 function computeAgeFactor(entry: PacketEntry, nowMs: number): number {
   const receivedMs = Date.parse(entry.received_at ?? '');
   // Clamp the age to zero in case the hub's clock is ahead of ours.
-  const days = Number.isNaN(receivedMs) ? Infinity : Math.max(0, (nowMs - receivedMs) / DAY_MS);
-  return 2 ** (-days / HALF_LIFE_DAYS);
+  const ageDays = Number.isNaN(receivedMs) ? Infinity : Math.max(0, (nowMs - receivedMs) / DAY_MS);
+  return 2 ** (-ageDays / HALF_LIFE_DAYS);
 }
 
 /**
@@ -313,14 +320,14 @@ export function rankSharedEntries(
   const nextRoundByProject = new Map<string, number>();
   return entries
     .map((entry) => {
-      const weight = mentionedWords.has(entry.origin ?? '') ? RELATED_WEIGHT : 1;
-      return { entry, score: getTypeInfo(entry.type).weight * computeAgeFactor(entry, nowMs) * weight };
+      const mentionBoost = mentionedWords.has(entry.origin ?? '') ? MENTIONED_PROJECT_BOOST : 1;
+      return { entry, score: getTypeInfo(entry.type).weight * computeAgeFactor(entry, nowMs) * mentionBoost };
     })
     .toSorted((a, b) => b.score - a.score || (b.entry.sequence ?? 0) - (a.entry.sequence ?? 0))
     .map((scoredEntry) => {
       const round = nextRoundByProject.get(scoredEntry.entry.origin ?? '') ?? 0;
       nextRoundByProject.set(scoredEntry.entry.origin ?? '', round + 1);
-      return { ...scoredEntry, turn: round };
+      return { ...scoredEntry, round };
     })
-    .toSorted((a, b) => Number(a.entry.flag !== undefined) - Number(b.entry.flag !== undefined) || a.turn - b.turn);
+    .toSorted((a, b) => Number(a.entry.flag !== undefined) - Number(b.entry.flag !== undefined) || a.round - b.round);
 }

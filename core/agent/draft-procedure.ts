@@ -33,7 +33,7 @@ export interface GuidelineSources {
   readonly ruleFolders: readonly string[];
 }
 
-const STEPS = `## Steps
+const DRAFT_STEPS = `## Steps
 
 1. **Read** those files and the guides that they link to. Run "ctx rules" to see the rules that already exist, and
    "ctx init" if there is no .context folder. List every statement that a setting below can verify, in whole or in
@@ -110,7 +110,7 @@ requireCommit: '(?i)^signed-off-by:'  # each commit message must match; \A is th
 
 const MAX_LISTED_PATHS = 40;
 
-function listSources({ instructionFiles, guides, ruleFolders }: GuidelineSources): string {
+function formatSourceList({ instructionFiles, guides, ruleFolders }: GuidelineSources): string {
   const paths = [...instructionFiles, ...ruleFolders.map((folder) => `${folder}/`), ...guides];
   if (paths.length === 0) return 'ctx found no instruction files here. Ask the user where the guidelines are.';
   const lines = paths.slice(0, MAX_LISTED_PATHS).map((path) => `- ${JSON.stringify(path)}`);
@@ -120,4 +120,4 @@ function listSources({ instructionFiles, guides, ruleFolders }: GuidelineSources
 }
 
 export const formatDraftProcedure = (sources: GuidelineSources): string =>
-  [`# ${DRAFT_SUMMARY}`, listSources(sources), STEPS, RULE_FORMAT].join('\n\n') + '\n';
+  [`# ${DRAFT_SUMMARY}`, formatSourceList(sources), DRAFT_STEPS, RULE_FORMAT].join('\n\n') + '\n';

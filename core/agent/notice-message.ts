@@ -10,8 +10,9 @@ export type AddedIgnore = { readonly reference: string; readonly reason: string 
   | { readonly commit: BranchCommit }
 );
 
-export const IGNORE_HEAD = "Your changes add exceptions to this project's rules. Unless the user agreed, remove them";
-export const BINARY_HEAD = "This project's rules cover these files, but they look binary. Save them as text";
+export const IGNORE_OPENING =
+  "Your changes add exceptions to this project's rules. Unless the user agreed, remove them";
+export const BINARY_OPENING = "This project's rules cover these files, but they look binary. Save them as text";
 const MAX_ITEMS = 5;
 const MAX_LINE_LENGTH = 200;
 
@@ -24,7 +25,7 @@ function formatList(advice: string, items: readonly string[]): string {
 
 export const formatIgnoreMessage = (ignores: readonly AddedIgnore[]): string =>
   formatList(
-    `${IGNORE_HEAD} and fix the violations. Either way, tell the user.`,
+    `${IGNORE_OPENING} and fix the violations. Either way, tell the user.`,
     ignores.map((ignore) => {
       const location = 'commit' in ignore ? `commit ${describeCommit(ignore.commit)}` : `${ignore.file}:${ignore.line}`;
       return `${location}: Ignores ${ignore.reference}: ${ignore.reason}`;
@@ -33,6 +34,6 @@ export const formatIgnoreMessage = (ignores: readonly AddedIgnore[]): string =>
 
 export const formatBinaryMessage = (files: readonly RuleProblem[]): string =>
   formatList(
-    `${BINARY_HEAD}, or tell the user that they weren't checked.`,
+    `${BINARY_OPENING}, or tell the user that they weren't checked.`,
     files.map(({ file }) => file),
   );

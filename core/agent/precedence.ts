@@ -20,7 +20,7 @@ export function getPrecedence({ origin, rule }: Pick<RankedEntry, 'origin' | 'ru
 }
 
 /** Whether an entry is another project's convention, which this project hasn't agreed to follow. */
-export const isOtherPractice = (entry: Pick<RankedEntry, 'type' | 'origin' | 'rule'>): boolean =>
+export const isOtherProjectConvention = (entry: Pick<RankedEntry, 'type' | 'origin' | 'rule'>): boolean =>
   entry.type === 'convention' && getPrecedence(entry) === OTHER_PRECEDENCE;
 
 export const formatPractice = (origin: string): string => `${origin}'s practice`;
@@ -28,7 +28,7 @@ export const formatPractice = (origin: string): string => `${origin}'s practice`
 export const PRACTICE_NOTE = "A convention is its own project's practice, not a rule for other projects.";
 
 /** A local entry or rule takes the place of a better match if it has at least this fraction of the best score. */
-const MIN_SCORE_SHARE = 0.4;
+const MIN_SCORE_FRACTION = 0.4;
 
 /**
  * Selects search results and orders them by precedence. Obsolete and flagged entries get no precedence.
@@ -37,7 +37,7 @@ const MIN_SCORE_SHARE = 0.4;
 export function orderByPrecedence<E extends RankedEntry>(hits: readonly Hit<E>[], limit: number): Hit<E>[] {
   const getHitPrecedence = ({ entry }: Hit<E>): number =>
     entry.flag === undefined && getEntryStatus(entry) !== 'past' ? getPrecedence(entry) : OTHER_PRECEDENCE;
-  const minScore = MIN_SCORE_SHARE * (hits[0]?.score ?? 0);
+  const minScore = MIN_SCORE_FRACTION * (hits[0]?.score ?? 0);
   const preferredHits = hits.filter((hit) => getHitPrecedence(hit) !== OTHER_PRECEDENCE && hit.score >= minScore);
   // Leave half of the list to the best matches, so that a project with many entries still learns from the others.
   const selectedHits = new Set([...preferredHits.slice(0, Math.ceil(limit / 2)), ...hits]);

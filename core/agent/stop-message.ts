@@ -4,20 +4,20 @@ import { utf8Length } from '../entry/entry';
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
 import { describeCommit } from '../rules/commit-check';
 import type { CommitViolation, FileViolation } from '../rules/evaluate-change';
-import { BINARY_HEAD, IGNORE_HEAD } from './notice-message';
-import { WEAKENING_HEAD } from './weakening-message';
+import { BINARY_OPENING, IGNORE_OPENING } from './notice-message';
+import { WEAKENING_OPENING } from './weakening-message';
 
 type Violation = FileViolation | CommitViolation;
 
 const MESSAGE_OPENING = "Your changes break this project's rules.";
-const ADVICE = [
+const FIX_ADVICE = [
   'Fix these violations, then finish. If one is a false match or the user asked for it, leave it and tell the user.',
   "Don't edit or turn off a rule, or add a ctx-ignore comment, unless the user agrees.",
 ].join(' ');
 const COMMIT_ADVICE = "The listed commits aren't pushed, so you can reword them.";
 /** Agents move longer hook output to a file. */
 const MAX_LIST_BYTES = 6_000;
-const MAX_PER_RULE = 10;
+const MAX_VIOLATIONS_PER_RULE = 10;
 const MAX_REASON_LENGTH = 300;
 const MAX_EXCERPT_LENGTH = 120;
 
@@ -27,8 +27,8 @@ function formatViolation(violation: Violation): string {
   const { file, line, column, detail, lineText } = violation;
   const path = toSingleLine(file, 200);
   if (detail !== undefined) return `  ${path}: ${toSingleLine(detail, MAX_REASON_LENGTH)}`;
-  const start = lineText.length > MAX_EXCERPT_LENGTH ? Math.max(0, column - MAX_EXCERPT_LENGTH / 3) : 0;
-  const excerpt = lineText.slice(start, start + 2 * MAX_EXCERPT_LENGTH).toWellFormed();
+  const excerptStart = lineText.length > MAX_EXCERPT_LENGTH ? Math.max(0, column - MAX_EXCERPT_LENGTH / 3) : 0;
+  const excerpt = lineText.slice(excerptStart, excerptStart + 2 * MAX_EXCERPT_LENGTH).toWellFormed();
   return `  ${path}:${line}: ${toSingleLine(excerpt.trim(), MAX_EXCERPT_LENGTH)}`;
 }
 
@@ -40,7 +40,7 @@ export function formatStopMessage(violations: readonly Violation[]): string {
   const sections: string[] = [];
   let listedCount = 0;
   for (const [{ id, severity, title, body, file }, ruleViolations] of groups) {
-    const shownViolations = ruleViolations.slice(0, MAX_PER_RULE);
+    const shownViolations = ruleViolations.slice(0, MAX_VIOLATIONS_PER_RULE);
     const section = [
       `${id} (${severity}, in ${toSingleLine(file, 200)}): ${toSingleLine(title, MAX_REASON_LENGTH)}`,
       ...(body === '' ? [] : [toSingleLine(body, MAX_REASON_LENGTH)]),
@@ -52,11 +52,11 @@ export function formatStopMessage(violations: readonly Violation[]): string {
   }
   const moreHint =
     listedCount === violations.length ? '' : `Run \`ctx check\` to see ${violations.length - listedCount} more.\n`;
-  const advice = violations.some((violation) => 'commit' in violation) ? `${ADVICE} ${COMMIT_ADVICE}` : ADVICE;
+  const advice = violations.some((violation) => 'commit' in violation) ? `${FIX_ADVICE} ${COMMIT_ADVICE}` : FIX_ADVICE;
   return `${MESSAGE_OPENING} ${advice}\n${wrapInFence(sections.join('\n\n'))}\n${moreHint}`;
 }
 
 export const isStopMessage = (prompt: string): boolean =>
-  [`${MESSAGE_OPENING} Fix these violations`, WEAKENING_HEAD, IGNORE_HEAD, BINARY_HEAD].some((opening) =>
+  [`${MESSAGE_OPENING} Fix these violations`, WEAKENING_OPENING, IGNORE_OPENING, BINARY_OPENING].some((opening) =>
     prompt.includes(opening),
   );

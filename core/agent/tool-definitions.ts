@@ -34,7 +34,7 @@ export const READ_INPUT = { ids: z.array(z.string().min(1).max(200)).min(1).max(
  */
 export function toInputSchema<Shape extends z.ZodRawShape>(shape: Shape): Pick<z.ZodObject<Shape>, '~standard'> {
   const { jsonSchema, validate, vendor } = z.object(shape)['~standard'];
-  const input: typeof jsonSchema.input = (options) =>
+  const buildInputSchema: typeof jsonSchema.input = (options) =>
     Object.fromEntries(Object.entries(jsonSchema.input(options)).filter(([name]) => name !== '$schema'));
-  return { '~standard': { version: 1, vendor, validate, jsonSchema: { ...jsonSchema, input } } };
+  return { '~standard': { version: 1, vendor, validate, jsonSchema: { ...jsonSchema, input: buildInputSchema } } };
 }

@@ -4,37 +4,37 @@ import { describeCommit } from '../rules/commit-check';
 import type { CommitViolation, FileViolation } from '../rules/evaluate-change';
 import type { Weakening } from '../rules/weakening';
 
-interface HidingWeakening extends Weakening {
+interface WeakeningWithViolations extends Weakening {
   readonly hiddenViolations: readonly FileViolation[];
   readonly hiddenCommits: readonly CommitViolation[];
 }
 
-export const WEAKENING_HEAD = "Your changes weaken this project's rules. Unless the user asked for that, undo it";
-const ADVICE = `${WEAKENING_HEAD} and fix the violations that it hides. Either way, tell the user.`;
+export const WEAKENING_OPENING = "Your changes weaken this project's rules. Unless the user asked for that, undo it";
+const ADVICE = `${WEAKENING_OPENING} and fix the violations that it hides. Either way, tell the user.`;
 const MAX_WEAKENINGS = 5;
 const MAX_HIDDEN_VIOLATIONS = 3;
 const MAX_LINE_LENGTH = 160;
 
-const describeHidden = ({ hiddenViolations, hiddenCommits }: HidingWeakening): string[] => [
+const describeHiddenViolations = ({ hiddenViolations, hiddenCommits }: WeakeningWithViolations): string[] => [
   ...hiddenViolations.map(({ file, line, message }) => `${file}:${line}: ${message}`),
   ...hiddenCommits.map(({ commit, rule }) => `commit ${describeCommit(commit)}: ${rule.title}`),
 ];
 
-export function formatWeakeningMessage(weakenings: readonly HidingWeakening[]): string {
+export function formatWeakeningMessage(weakenings: readonly WeakeningWithViolations[]): string {
   if (weakenings.length === 0) return '';
   const sortedWeakenings = weakenings
-    .map((weakening) => ({ ...weakening, hidden: describeHidden(weakening) }))
-    .sort((a, b) => b.hidden.length - a.hidden.length);
+    .map((weakening) => ({ ...weakening, descriptions: describeHiddenViolations(weakening) }))
+    .sort((a, b) => b.descriptions.length - a.descriptions.length);
   const lines = sortedWeakenings
     .slice(0, MAX_WEAKENINGS)
-    .flatMap(({ file, message, hidden: hiddenViolations }) => [
+    .flatMap(({ file, message, descriptions }) => [
       toSingleLine(`${file}: ${message}`, MAX_LINE_LENGTH),
-      ...hiddenViolations
+      ...descriptions
         .slice(0, MAX_HIDDEN_VIOLATIONS)
         .map((description) => `  ${toSingleLine(`Hides ${description}`, MAX_LINE_LENGTH)}`),
     ]);
   const isTruncated =
     sortedWeakenings.length > MAX_WEAKENINGS ||
-    sortedWeakenings.some(({ hidden: hiddenViolations }) => hiddenViolations.length > MAX_HIDDEN_VIOLATIONS);
+    sortedWeakenings.some(({ descriptions }) => descriptions.length > MAX_HIDDEN_VIOLATIONS);
   return `${ADVICE}\n${wrapInFence(lines.join('\n'))}\n${isTruncated ? 'Run `ctx check` to see the rest.\n' : ''}`;
 }

@@ -153,9 +153,9 @@ export const getErrorMessage = (error: unknown): string => (error instanceof Err
  * Creates a `catch` handler for `HubError`s, optionally limited to certain codes. The handler rethrows other errors.
  */
 export const onHubError =
-  <T>(handle: (hubError: HubError) => T, ...codes: readonly ErrorCode[]) =>
+  <T>(handler: (hubError: HubError) => T, ...codes: readonly ErrorCode[]) =>
   (error: unknown): T => {
-    if (error instanceof HubError && (codes.length === 0 || codes.includes(error.code))) return handle(error);
+    if (error instanceof HubError && (codes.length === 0 || codes.includes(error.code))) return handler(error);
     throw error;
   };
 

@@ -5,7 +5,7 @@ export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 
 /** Formats a timestamp as `2026-12-17 18:02 UTC`. */
-export const formatUtcTime = (time: string): string => `${time.slice(0, 16).replace('T', ' ')} UTC`;
+export const formatUtcTime = (timestamp: string): string => `${timestamp.slice(0, 16).replace('T', ' ')} UTC`;
 
 /** Formats a count with its noun: `1 entry`, `2 entries`. */
 export const pluralize = (count: number, singular: string, plural = `${singular}s`): string =>

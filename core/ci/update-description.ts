@@ -50,21 +50,21 @@ export function formatRuleChanges({ sources }: Pick<ProposedUpdate, 'sources'>):
     .flatMap(({ changes }) => changes)
     .map(({ kind, rule, previous_rule: previousRule, title, author, reason }) => {
       const verb = `${kind.charAt(0).toUpperCase()}${kind.slice(1)}`;
-      const name = `${previousRule === null ? '' : `${quoteForHost(previousRule)} to `}${quoteForHost(rule)}`;
+      const ruleLabel = `${previousRule === null ? '' : `${quoteForHost(previousRule)} to `}${quoteForHost(rule)}`;
       return [
-        `${verb} ${name}${title === null ? '' : `: ${quoteForHost(title)}`}`,
+        `${verb} ${ruleLabel}${title === null ? '' : `: ${quoteForHost(title)}`}`,
         ...(author === null ? [] : [`by ${quoteForHost(author)}`]),
         ...(reason === null || reason === 'deleted' ? [] : [`(${quoteForHost(reason)})`]),
       ].join(' ');
     });
 }
 
-const isGenerated = (file: string): boolean => file.startsWith(`${FOLLOWED_RULES_DIR}/`) || isInstructionFile(file);
+const isGeneratedFile = (file: string): boolean => file.startsWith(`${FOLLOWED_RULES_DIR}/`) || isInstructionFile(file);
 
 /** Lists the reasons why a person should review the update. An update without any may merge automatically. */
 export function listReviewReasons({ sources, files }: ProposedUpdate): string[] {
   return [
-    ...files.filter((file) => !isGenerated(file)).map((file) => `${quoteForHost(file)} isn't a generated file.`),
+    ...files.filter((file) => !isGeneratedFile(file)).map((file) => `${quoteForHost(file)} isn't a generated file.`),
     ...sources.flatMap(({ name, reviewed, flags, changes }) => [
       ...changes
         .filter((change) => change.changes_fix)
@@ -81,13 +81,13 @@ export function listReviewReasons({ sources, files }: ProposedUpdate): string[] 
 export function formatUpdateDescription(update: ProposedUpdate): string {
   const { folder, sources, fingerprint } = update;
   const changes = formatRuleChanges(update);
-  const project = folder === '' ? 'this repository' : quoteForHost(folder);
+  const projectLabel = folder === '' ? 'this repository' : quoteForHost(folder);
   const formatSection = (heading: string, items: readonly string[]): string[] =>
     items.length === 0 ? [] : [`**${heading}**`, formatHostList(items, 10)];
   const paragraphs = [
     ...(changes.length === 0
-      ? [`The generated rule files in ${project} are out of date. No rule has changed.`]
-      : [`The rules that ${project} follows have changed:`, formatHostList(changes)]),
+      ? [`The generated rule files in ${projectLabel} are out of date. No rule has changed.`]
+      : [`The rules that ${projectLabel} follows have changed:`, formatHostList(changes)]),
     ...formatSection('Needs review', listReviewReasons(update)),
     ...formatSection('Warnings', sources.flatMap(({ warnings }) => warnings).map(quoteForHost)),
     'After you merge, these rules apply to your AI agents and to `ctx check`. To skip this update, close it. ' +

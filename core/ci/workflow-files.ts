@@ -20,14 +20,14 @@ export interface WorkflowOptions {
   readonly name: string;
   readonly defaultBranch: string;
   /** Whether the project shares its entries, which requires a hub. */
-  readonly shares: boolean;
+  readonly sharesEntries: boolean;
   /** The name of the secret that holds the project's repository token. */
-  readonly shareSecret: string;
+  readonly shareSecretName: string;
   /** The hub's public address, if the jobs sign in with ID tokens instead of secrets. */
   readonly hubAddress?: string | undefined;
   readonly autoMerge: boolean;
   /** The minute of the weekly update. It varies, so that an organization's jobs don't all start together. */
-  readonly minute: number;
+  readonly scheduleMinute: number;
   /** The labels that a runner must have. If undefined, the jobs keep the runners that they have in the current file. */
   readonly runnerLabels: readonly string[] | undefined;
 }
@@ -43,7 +43,7 @@ export function parseCtxOrigin(text: string, defaultRef: string): CtxOrigin {
 }
 
 /** Formats a YAML string. The hosts expand `$` inside strings, so text that contains one is rejected. */
-function toScalar(text: string): string {
+function toYamlString(text: string): string {
   if (!/[$\p{Cc}]/u.test(text)) return `'${text.replaceAll("'", "''")}'`;
   throw new HubError('usage', `The name "${toSingleLine(text)}" can't be used in a CI configuration.`);
 }
@@ -80,13 +80,15 @@ function readHubInput(currentText: string): string | undefined {
 
 /** An address never contains `$`, so one that does is a variable from the current file. */
 const formatHubAddress = (address: string): string =>
-  address.includes('$') ? JSON.stringify(address) : toScalar(address);
+  address.includes('$') ? JSON.stringify(address) : toYamlString(address);
 
 /** Returns which optional features an existing workflow or GitLab include file has turned on. */
-export function readEnabledFeatures(currentText: string): Pick<WorkflowOptions, 'shares' | 'autoMerge' | 'hubAddress'> {
+export function readEnabledFeatures(
+  currentText: string,
+): Pick<WorkflowOptions, 'sharesEntries' | 'autoMerge' | 'hubAddress'> {
   return {
     hubAddress: readHubInput(currentText),
-    shares:
+    sharesEntries:
       readSetting(currentText, ['jobs', 'share']) !== undefined ||
       readSetting(currentText, ['include', 0, 'inputs', 'share']) === 'true',
     autoMerge: currentText.split('\n').some((line) => /^[^#]*\bauto-merge: *['"]?true\b/.test(line)),
@@ -95,9 +97,19 @@ export function readEnabledFeatures(currentText: string): Pick<WorkflowOptions, 
 
 /** @param currentText the workflow file that this one replaces, or '' if there is none */
 export function formatActionsWorkflow(host: 'github' | 'gitea', options: WorkflowOptions, currentText: string): string {
-  const { origin, folder, name, defaultBranch, shares, shareSecret, autoMerge, minute, runnerLabels } = options;
+  const {
+    origin,
+    folder,
+    name,
+    defaultBranch,
+    sharesEntries,
+    shareSecretName,
+    autoMerge,
+    scheduleMinute,
+    runnerLabels,
+  } = options;
   if (host === 'github') requireGitHubOrOwnHost(origin);
-  const server = host === 'gitea' && origin.server !== undefined ? `${origin.server}/` : '';
+  const serverPrefix = host === 'gitea' && origin.server !== undefined ? `${origin.server}/` : '';
   // A required check that doesn't run in the merge queue would block every merge.
   const checkEvents = host === 'github' ? ['pull_request', 'merge_group'] : ['pull_request'];
   const formatEventCondition = (events: readonly string[]): string =>
@@ -108,7 +120,7 @@ export function formatActionsWorkflow(host: 'github' | 'gitea', options: Workflo
         readSetting(currentText, ['jobs', 'check', 'runs-on']) ??
         'ubuntu-latest')
       : toFlowYaml(runnerLabels.length === 1 ? runnerLabels[0] : runnerLabels);
-  const formatSecret = (key: string): string => `\${{ secrets.${key} }}`;
+  const formatSecretReference = (key: string): string => `\${{ secrets.${key} }}`;
   const formatJob = (job: string, condition: string, permissions: string, inputs: readonly string[]): string[] => [
     `  ${job}:`,
     `    if: ${condition}`,
@@ -118,30 +130,30 @@ export function formatActionsWorkflow(host: 'github' | 'gitea', options: Workflo
     '    steps:',
     '      - uses: actions/checkout@v6',
     '        with: { persist-credentials: false }',
-    `      - uses: ${server}${origin.path}@${origin.ref}`,
+    `      - uses: ${serverPrefix}${origin.path}@${origin.ref}`,
     '        with:',
-    ...[`job: ${job}`, ...(folder === '' ? [] : [`directory: ${toScalar(folder)}`]), ...inputs].map(
+    ...[`job: ${job}`, ...(folder === '' ? [] : [`directory: ${toYamlString(folder)}`]), ...inputs].map(
       (input) => `          ${input}`,
     ),
   ];
   const formatHubInput = (secretName: string): string =>
     options.hubAddress === undefined
-      ? `hub-token: ${formatSecret(secretName)}`
+      ? `hub-token: ${formatSecretReference(secretName)}`
       : `hub: ${formatHubAddress(options.hubAddress)}`;
   const readTokenInput = formatHubInput('CTX_JOIN');
   return joinLines([
     `name: ${name}`,
     'on:',
     ...checkEvents.map((event) => `  ${event}:`),
-    ...(shares ? [`  push: { branches: [${toScalar(defaultBranch)}] }`] : []),
-    `  schedule: [{ cron: '${minute} 5 * * 1' }]`,
+    ...(sharesEntries ? [`  push: { branches: [${toYamlString(defaultBranch)}] }`] : []),
+    `  schedule: [{ cron: '${scheduleMinute} 5 * * 1' }]`,
     '  workflow_dispatch:',
     'jobs:',
     ...formatJob('check', formatEventCondition(checkEvents), 'contents: read, pull-requests: write', [readTokenInput]),
     // The scheduled run also shares, because a merge by the workflow's own token doesn't trigger a push event.
-    ...(shares
+    ...(sharesEntries
       ? formatJob('share', formatEventCondition(['push', 'schedule', 'workflow_dispatch']), 'contents: read', [
-          formatHubInput(shareSecret),
+          formatHubInput(shareSecretName),
         ])
       : []),
     ...formatJob(
@@ -149,9 +161,9 @@ export function formatActionsWorkflow(host: 'github' | 'gitea', options: Workflo
       formatEventCondition(['schedule', 'workflow_dispatch']),
       'contents: write, pull-requests: write',
       [
-        `token: ${formatSecret('CTX_UPDATE_TOKEN || github.token')}`,
+        `token: ${formatSecretReference('CTX_UPDATE_TOKEN || github.token')}`,
         readTokenInput,
-        `source-token: ${formatSecret('CTX_SOURCE_TOKEN')}`,
+        `source-token: ${formatSecretReference('CTX_SOURCE_TOKEN')}`,
         ...(autoMerge ? ['auto-merge: true'] : []),
       ],
     ),
@@ -167,34 +179,34 @@ function parsePipeline(text: string) {
 }
 
 /**
- * @param pipeline the project's current `.gitlab-ci.yml`, or '' if there is none
+ * @param pipelineText the project's current `.gitlab-ci.yml`, or '' if there is none
  * @param currentText the file that this one replaces, or '' if there is none
  */
-export function formatGitLabInclude(options: WorkflowOptions, pipeline: string, currentText: string): string {
-  const { origin, folder, name, shares, autoMerge, runnerLabels } = options;
+export function formatGitLabInclude(options: WorkflowOptions, pipelineText: string, currentText: string): string {
+  const { origin, folder, name, sharesEntries, autoMerge, runnerLabels } = options;
   requireGitHubOrOwnHost(origin);
   const { path, ref, server } = origin;
   const tags =
     runnerLabels === undefined ? readSetting(currentText, [`.${name}-job`, 'tags']) : toFlowYaml(runnerLabels);
-  const stageList = parsePipeline(pipeline)?.get('stages', true);
-  const stages = (isSeq(stageList) ? stageList.items : []).flatMap((item) =>
+  const stagesNode = parsePipeline(pipelineText)?.get('stages', true);
+  const stages = (isSeq(stagesNode) ? stagesNode.items : []).flatMap((item) =>
     isScalar(item) && typeof item.value === 'string' && !item.value.startsWith('.') ? [item.value] : [],
   );
   const stage = stages.includes('test') ? undefined : stages[0];
   const inputs = [
     `repository: ${server ?? '$CI_SERVER_URL'}/${path}.git`,
-    `ref: ${toScalar(ref)}`,
-    ...(folder === '' ? [] : [`name: ${name}`, `directory: ${toScalar(folder)}`]),
-    ...(stage === undefined ? [] : [`stage: ${toScalar(stage)}`]),
+    `ref: ${toYamlString(ref)}`,
+    ...(folder === '' ? [] : [`name: ${name}`, `directory: ${toYamlString(folder)}`]),
+    ...(stage === undefined ? [] : [`stage: ${toYamlString(stage)}`]),
     ...(options.hubAddress === undefined ? [] : [`hub: ${formatHubAddress(options.hubAddress)}`]),
-    ...(shares ? ['share: true'] : []),
+    ...(sharesEntries ? ['share: true'] : []),
     ...(autoMerge ? ['auto-merge: true'] : []),
   ];
   return joinLines([
     'include:',
     ...(server === GITHUB_URL
       ? [`  - remote: https://raw.githubusercontent.com/${path}/${ref}/templates/ctx.yml`]
-      : [`  - project: ${path}`, `    ref: ${toScalar(ref)}`, '    file: /templates/ctx.yml']),
+      : [`  - project: ${path}`, `    ref: ${toYamlString(ref)}`, '    file: /templates/ctx.yml']),
     '    inputs:',
     ...inputs.map((input) => `      ${input}`),
     ...(tags === undefined ? [] : [`.${name}-job:`, `  tags: ${tags}`]),
@@ -205,9 +217,9 @@ export function formatGitLabInclude(options: WorkflowOptions, pipeline: string, 
  * Returns a `.gitlab-ci.yml` that includes a local file. Edits the text instead of serializing it again, so that the
  * rest of the file keeps its formatting.
  */
-export function addGitLabInclude(pipeline: string, file: string, name: string): string {
+export function addGitLabInclude(pipelineText: string, file: string, name: string): string {
   const includeItem = `local: /${file}`;
-  if (pipeline.trim() === '') {
+  if (pipelineText.trim() === '') {
     return joinLines([
       'include:',
       `  - ${includeItem}`,
@@ -219,19 +231,23 @@ export function addGitLabInclude(pipeline: string, file: string, name: string): 
       '    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH',
     ]);
   }
-  const newline = pipeline.includes('\r\n') ? '\r\n' : '\n';
-  const include = parsePipeline(pipeline)?.get('include', true);
-  if (!isNode(include) || !include.range) {
-    return [pipeline.trimEnd(), '', 'include:', `  - ${includeItem}`, ''].join(newline);
+  const newline = pipelineText.includes('\r\n') ? '\r\n' : '\n';
+  const includeNode = parsePipeline(pipelineText)?.get('include', true);
+  if (!isNode(includeNode) || !includeNode.range) {
+    return [pipelineText.trimEnd(), '', 'include:', `  - ${includeItem}`, ''].join(newline);
   }
-  const [start, end] = include.range;
-  const [textBefore, value, textAfter] = [pipeline.slice(0, start), pipeline.slice(start, end), pipeline.slice(end)];
-  if (JSON.stringify(include).includes(`${file}"`)) return pipeline;
+  const [start, end] = includeNode.range;
+  const [textBefore, value, textAfter] = [
+    pipelineText.slice(0, start),
+    pipelineText.slice(start, end),
+    pipelineText.slice(end),
+  ];
+  if (JSON.stringify(includeNode).includes(`${file}"`)) return pipelineText;
   const indent = textBefore.slice(textBefore.lastIndexOf('\n') + 1);
-  if (isSeq(include) && include.flow !== true)
+  if (isSeq(includeNode) && includeNode.flow !== true)
     return `${textBefore}- ${includeItem}${newline}${indent}${value}${textAfter}`;
-  if (isSeq(include)) return `${textBefore}[{ ${includeItem} }, ${value.slice(1)}${textAfter}`;
-  if (isMap(include) && include.flow !== true) {
+  if (isSeq(includeNode)) return `${textBefore}[{ ${includeItem} }, ${value.slice(1)}${textAfter}`;
+  if (isMap(includeNode) && includeNode.flow !== true) {
     const indentedValue = value.replaceAll(/\n(?=[^\r\n])/g, '\n  ');
     return `${textBefore}- ${includeItem}${newline}${indent}- ${indentedValue}${textAfter}`;
   }

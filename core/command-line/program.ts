@@ -26,7 +26,7 @@ class CompactHelp extends Help {
 
 /** A command whose usage errors point to its own `--help`, unless it has a custom hint. */
 class HelpfulCommand extends Command {
-  private hasHint = false;
+  private hasCustomHint = false;
 
   override createCommand(name?: string): Command {
     return new HelpfulCommand(name);
@@ -36,14 +36,15 @@ class HelpfulCommand extends Command {
     return Object.assign(new CompactHelp(), this.configureHelp());
   }
   override showHelpAfterError(hint?: boolean | string): this {
-    this.hasHint = true;
+    this.hasCustomHint = true;
     return super.showHelpAfterError(hint);
   }
 
   override error(...[message, options]: Parameters<Command['error']>): never {
-    const names = [this.name()];
-    for (let ancestor = this.parent; ancestor !== null; ancestor = ancestor.parent) names.unshift(ancestor.name());
-    if (!this.hasHint) super.showHelpAfterError(`For usage, run ${names.join(' ')} --help.`);
+    const commandPath = [this.name()];
+    for (let ancestor = this.parent; ancestor !== null; ancestor = ancestor.parent)
+      commandPath.unshift(ancestor.name());
+    if (!this.hasCustomHint) super.showHelpAfterError(`For usage, run ${commandPath.join(' ')} --help.`);
     return super.error(message, options);
   }
 }
@@ -83,9 +84,9 @@ export function groupCommands(parent: Command, groups: CommandGroups): void {
   });
 }
 
-/** Adds a subcommand. @param help details and examples to show below the options, wrapped at 80 columns */
-export const addCommand = (program: Command, name: string, description: string, help: string): Command =>
-  program.command(name).description(description).addHelpText('after', help.trimEnd());
+/** Adds a subcommand. @param extraHelp details and examples to show below the options, wrapped at 80 columns */
+export const addCommand = (program: Command, name: string, description: string, extraHelp: string): Command =>
+  program.command(name).description(description).addHelpText('after', extraHelp.trimEnd());
 
 /** The `--json` option, which is accepted by every command that prints a result. */
 export interface JsonFlag {
@@ -124,10 +125,9 @@ export function printError(error: unknown, io: ProgramIo): number {
     io.stderr(`ctx: ${escapeInvisible(error.message)}\n`);
     return error.codeInfo.exit;
   }
-  const { code: escapeCharacter, exitCode } = (error ?? {}) as { readonly code?: unknown; readonly exitCode?: unknown };
+  const { code, exitCode } = (error ?? {}) as { readonly code?: unknown; readonly exitCode?: unknown };
   // Commander has already printed the usage error or the help.
-  if (typeof escapeCharacter === 'string' && escapeCharacter.startsWith('commander.'))
-    return exitCode === 0 ? 0 : EXIT_USAGE;
+  if (typeof code === 'string' && code.startsWith('commander.')) return exitCode === 0 ? 0 : EXIT_USAGE;
   if (io.signal.aborted) return EXIT_INTERRUPTED;
   const details = error instanceof Error ? (error.stack ?? error.message) : String(error);
   io.stderr(`ctx: this is a bug, please report it: ${details}\n`);

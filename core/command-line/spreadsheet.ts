@@ -10,7 +10,7 @@ export interface SheetLayout {
   /** Matches the header of a value column, in lowercase and without spaces. */
   readonly valueHeader: RegExp;
   /** The headers to suggest in error messages. */
-  readonly expected: string;
+  readonly expectedColumns: string;
   readonly isKey: (cell: string) => boolean;
   /** Recognizes a value by its content, so that its column is found under any header. */
   readonly isValue?: (cell: string) => boolean;
@@ -42,13 +42,13 @@ export function decodeSpreadsheet(bytes: Uint8Array): string {
   );
 }
 
-const toHeader = (cell: string): string => cell.toLowerCase().replaceAll(/\(.{0,40}\)|[^\p{L}\p{N}]/gu, '');
+const normalizeHeader = (cell: string): string => cell.toLowerCase().replaceAll(/\(.{0,40}\)|[^\p{L}\p{N}]/gu, '');
 
 /** Matches a comment, or the code fence around a table that was copied from a chat. `#12` is an entry's number. */
 const isComment = (text: string): boolean => /^#(?!\d+(?:[\t;,]|$))/.test(text) || text.startsWith(BACKTICK_FENCE);
 
-/** @param limit the maximum number of rows. A limited read is a trial, so it skips malformed rows. */
-function parseRows(text: string, delimiter: string, limit?: number): readonly SheetRow[] {
+/** @param maxRows the maximum number of rows. A limited read is a trial, so it skips malformed rows. */
+function parseRows(text: string, delimiter: string, maxRows?: number): readonly SheetRow[] {
   const rows: SheetRow[] = [];
   let line = 1;
   try {
@@ -59,10 +59,10 @@ function parseRows(text: string, delimiter: string, limit?: number): readonly Sh
       // Handwritten files have quotes inside unquoted cells.
       relax_quotes: true,
       ltrim: true,
-      ...(limit === undefined ? {} : { to_line: limit, skip_records_with_error: true }),
+      ...(maxRows === undefined ? {} : { to_line: maxRows, skip_records_with_error: true }),
       on_record: (record: string[], { lines }) => {
         // A stray quote makes a cell swallow the rows below it, up to the next quote.
-        if (limit === undefined && record.some((cell) => /^"[^"\n]*\n|\n\S+\t/.test(cell)))
+        if (maxRows === undefined && record.some((cell) => /^"[^"\n]*\n|\n\S+\t/.test(cell)))
           throw createUnclosedQuoteError(line);
         const cells = record.map((cell) => cell.replaceAll(/[\s\u200B]+/g, ' ').trim());
         if (cells.some((cell) => cell !== '')) rows.push({ line, cells });
@@ -84,16 +84,16 @@ function findHeader(rows: readonly SheetRow[], layout: SheetLayout) {
   const { keyHeaders, valueHeader, isKey, isValue = () => false } = layout;
   let isBelowKey = false;
   for (const [index, { line, cells }] of rows.entries()) {
-    const names = cells.map(toHeader);
+    const names = cells.map(normalizeHeader);
     const key = keyHeaders.find((name) => names.includes(name));
     const score = Number(key !== undefined) + Number(names.some((name) => valueHeader.test(name)));
     const [firstCell = '', ...otherCells] = cells.filter((cell) => cell !== '');
     if (cells.some(isValue)) return undefined;
     // A lone match may be a title, a comment, or a user who is named "user".
     const isAboveValue = isValue(rows[index + 1]?.cells[0] ?? '');
-    const isPlausible =
+    const isPlausibleHeader =
       !isBelowKey && !isComment(firstCell) && (key !== undefined || otherCells.length > 0 || isAboveValue);
-    if (score === 2 || (score === 1 && isPlausible)) return { line, names, key, score };
+    if (score === 2 || (score === 1 && isPlausibleHeader)) return { line, names, key, score };
     if (isKey(firstCell) && otherCells.length > 0) return undefined;
     isBelowKey ||= isKey(firstCell);
   }
@@ -115,9 +115,9 @@ function detectFormat(text: string, layout: SheetLayout) {
 }
 
 /** Returns the value columns: those with a matching header, and unnamed ones that follow those or the key. */
-function findValueColumns(names: readonly string[], keyColumn: number, { valueHeader }: SheetLayout): number[] {
+function findValueColumns(columnHeaders: readonly string[], keyColumn: number, { valueHeader }: SheetLayout): number[] {
   let isValueColumn = false;
-  return names.flatMap((name, column) => {
+  return columnHeaders.flatMap((name, column) => {
     if (column === keyColumn || name !== '') isValueColumn = column === keyColumn || valueHeader.test(name);
     return isValueColumn && column !== keyColumn ? [column] : [];
   });
@@ -138,15 +138,15 @@ function readRecords(text: string, layout: SheetLayout): readonly SheetRecord[] 
   const rows = parseRows(text, delimiter)
     .filter(({ line, cells }) => line > headerLine && !isComment(cells[0] ?? ''))
     // Files that were joined together repeat the header.
-    .filter(({ cells }) => header === undefined || cells.map(toHeader).join() !== headers.join())
+    .filter(({ cells }) => header === undefined || cells.map(normalizeHeader).join() !== headers.join())
     // A line that was added by hand may use a different delimiter.
     .map(({ line, cells }) => ({ line, cells: cells.length > 1 ? cells : cells.join().split(/ ?[;,] ?/) }));
-  const width = rows.reduce((maxWidth, { cells }) => Math.max(maxWidth, cells.length), headers.length);
-  const names = Array.from({ length: width }, (_, column) => headers[column] ?? '');
+  const columnCount = rows.reduce((maxCount, { cells }) => Math.max(maxCount, cells.length), headers.length);
+  const columnHeaders = Array.from({ length: columnCount }, (_, column) => headers[column] ?? '');
   const findColumn = (isMatch: (cell: string) => boolean): number =>
     rows.reduce(
       (minColumn, { cells }) => (cells.some(isMatch) ? Math.min(minColumn, cells.findIndex(isMatch)) : minColumn),
-      width,
+      columnCount,
     );
 
   const keyColumn =
@@ -156,22 +156,24 @@ function readRecords(text: string, layout: SheetLayout): readonly SheetRecord[] 
           findColumn((cell) => cell !== ''),
           layout,
         )
-      : names.indexOf(keyHeader);
+      : columnHeaders.indexOf(keyHeader);
   const createHeaderError = (problem: string): HubError =>
-    new HubError('bad_data', `line ${headerLine} is a header ${problem}. Name the columns ${layout.expected}.`);
+    new HubError('bad_data', `line ${headerLine} is a header ${problem}. Name the columns ${layout.expectedColumns}.`);
   if (header !== undefined && keyHeader === '') throw createHeaderError('that lacks a required column');
-  if (header !== undefined && names.lastIndexOf(keyHeader) !== keyColumn)
+  if (header !== undefined && columnHeaders.lastIndexOf(keyHeader) !== keyColumn)
     throw createHeaderError(`with "${keyHeader}" twice`);
-  const contentColumn = header?.score === 2 || layout.isValue === undefined ? width : findColumn(layout.isValue);
-  const columns = new Set(
-    contentColumn < width && contentColumn !== keyColumn ? [contentColumn] : findValueColumns(names, keyColumn, layout),
+  const contentColumn = header?.score === 2 || layout.isValue === undefined ? columnCount : findColumn(layout.isValue);
+  const valueColumns = new Set(
+    contentColumn < columnCount && contentColumn !== keyColumn
+      ? [contentColumn]
+      : findValueColumns(columnHeaders, keyColumn, layout),
   );
-  if (header !== undefined && columns.size === 0 && layout.isValue === undefined)
+  if (header !== undefined && valueColumns.size === 0 && layout.isValue === undefined)
     throw createHeaderError('that lacks a required column');
 
   return rows.map(({ line, cells }) => {
     const key = cells[keyColumn] ?? '';
-    const values = cells.filter((cell, column) => cell !== '' && columns.has(column));
+    const values = cells.filter((cell, column) => cell !== '' && valueColumns.has(column));
     if ([key, ...values].some((cell) => cell.includes('\uFFFD')))
       throw new HubError('bad_data', `line ${line} is not UTF-8 text. Save the file as "CSV UTF-8".`);
     // The parser keeps the quotes if a space follows the closing one.
@@ -182,21 +184,23 @@ function readRecords(text: string, layout: SheetLayout): readonly SheetRecord[] 
 /**
  * Reads a table separated by commas, semicolons or tabs. With a header, columns may be in any order, and unknown ones
  * are ignored. Without a header, the key comes first.
- * @param source the file's name, for error messages
+ * @param fileName the file's name, for error messages
  * @throws HubError `bad_data`
  */
-export function parseSpreadsheet(text: string, source: string, layout: SheetLayout): readonly SheetRecord[] {
+export function parseSpreadsheet(text: string, fileName: string, layout: SheetLayout): readonly SheetRecord[] {
   if (text.includes('\0')) {
     const problem = /^\uFFFD{2}.?\0/s.test(text)
       ? 'is UTF-16 text. Pass the file by name, or convert it to UTF-8.'
       : 'is not a text file. If it is a workbook, such as an .xlsx file, save it as CSV.';
-    throw new HubError('bad_data', `${source} ${problem}`);
+    throw new HubError('bad_data', `${fileName} ${problem}`);
   }
   // Excel may name the delimiter on the first line.
   const normalizedText = text.replace(/^\uFEFF*(?:"?sep=."?(?=[\r\n]))?/i, '').replaceAll(/\r\n?/g, '\n');
   try {
     return readRecords(normalizedText, layout);
   } catch (error) {
-    throw error instanceof HubError ? new HubError('bad_data', `${source}: ${error.message}`, { cause: error }) : error;
+    throw error instanceof HubError
+      ? new HubError('bad_data', `${fileName}: ${error.message}`, { cause: error })
+      : error;
   }
 }

@@ -31,10 +31,10 @@ export function getEntryTime({ id, date = '' }: DatedEntry): number | undefined 
   const localTime = `${day}T${hour ?? '00'}:${minute}:${second}`;
   const utcMs = Date.parse(`${localTime}Z`);
   if (Number.isNaN(utcMs)) return undefined;
-  const difference = utcMs - (getIdTime(id) ?? NaN);
-  const offset = Math.round(difference / OFFSET_STEP_MS) * OFFSET_STEP_MS;
-  const isOffset = Math.abs(offset) <= MAX_OFFSET_MS && Math.abs(difference - offset) < MINUTE_MS;
-  return hour !== undefined && isOffset ? utcMs - offset : Date.parse(localTime);
+  const differenceMs = utcMs - (getIdTime(id) ?? NaN);
+  const offsetMs = Math.round(differenceMs / OFFSET_STEP_MS) * OFFSET_STEP_MS;
+  const isValidOffset = Math.abs(offsetMs) <= MAX_OFFSET_MS && Math.abs(differenceMs - offsetMs) < MINUTE_MS;
+  return hour !== undefined && isValidOffset ? utcMs - offsetMs : Date.parse(localTime);
 }
 
 /**
@@ -42,15 +42,15 @@ export function getEntryTime({ id, date = '' }: DatedEntry): number | undefined 
  * a time becomes noon UTC, which is also the same day in nearly every time zone.
  */
 export function toEntryTimestamp(entry: DatedEntry, now: Date): string {
-  const time = getEntryTime(entry) ?? now.getTime();
-  const midnight = Date.parse(`${entry.date ?? ''}T00:00:00Z`);
-  if (Number.isNaN(midnight)) return new Date(time).toISOString();
+  const timeMs = getEntryTime(entry) ?? now.getTime();
+  const midnightMs = Date.parse(`${entry.date ?? ''}T00:00:00Z`);
+  if (Number.isNaN(midnightMs)) return new Date(timeMs).toISOString();
   // A timestamp in the future would be reported as a wrong clock.
-  const cappedTime = Math.max(time, Math.min(midnight + DAY_MS / 2, now.getTime()));
-  if (cappedTime >= midnight) return new Date(cappedTime).toISOString();
+  const cappedMs = Math.max(timeMs, Math.min(midnightMs + DAY_MS / 2, now.getTime()));
+  if (cappedMs >= midnightMs) return new Date(cappedMs).toISOString();
   // East of UTC, the author's day starts before the UTC day does.
-  const offset = new Date(midnight - time).toISOString().slice(11, 16);
-  return new Date(midnight).toISOString().replace('Z', `+${offset}`);
+  const utcOffset = new Date(midnightMs - timeMs).toISOString().slice(11, 16);
+  return new Date(midnightMs).toISOString().replace('Z', `+${utcOffset}`);
 }
 
 /** Sorts entries newest first. Dates in other formats are compared as text, so undated entries come last. */

@@ -16,7 +16,7 @@ interface EntryTypeInfo {
   readonly sectionLevel: number;
   /** The field names, in the order they appear in the file. */
   readonly fields: readonly string[];
-  readonly required: readonly string[];
+  readonly requiredFields: readonly string[];
   /** The relative usefulness of this type to an agent when there is no search query. */
   readonly weight: number;
   /** A VS Code product icon ID. */
@@ -31,7 +31,7 @@ const TYPE_TABLE = {
     form: 'heading',
     sectionLevel: 2,
     fields: ['status', 'context', 'decision', 'rationale', 'consequence'],
-    required: ['context', 'rationale', 'consequence'],
+    requiredFields: ['context', 'rationale', 'consequence'],
     weight: 1,
     icon: 'law',
   },
@@ -42,7 +42,7 @@ const TYPE_TABLE = {
     form: 'heading',
     sectionLevel: 2,
     fields: ['context', 'lesson', 'application'],
-    required: ['context', 'lesson', 'application'],
+    requiredFields: ['context', 'lesson', 'application'],
     weight: 0.8,
     icon: 'lightbulb',
   },
@@ -53,7 +53,7 @@ const TYPE_TABLE = {
     form: 'item',
     sectionLevel: 2,
     fields: [],
-    required: [],
+    requiredFields: [],
     weight: 0.9,
     icon: 'book',
   },
@@ -64,7 +64,7 @@ const TYPE_TABLE = {
     form: 'item',
     sectionLevel: 3,
     fields: [],
-    required: [],
+    requiredFields: [],
     weight: 0.3,
     icon: 'checklist',
   },

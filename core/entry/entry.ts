@@ -136,7 +136,7 @@ export function isProjectName(value: string): boolean {
 }
 
 /** Sanitizes text so that it contains only the characters allowed in project and client names. */
-export const sanitizeName = (text: string, length: number): string =>
+export const sanitizeName = (text: string, maxLength: number): string =>
   text
     .normalize('NFKD')
     .replaceAll(/\p{Mark}/gu, '')
@@ -144,7 +144,7 @@ export const sanitizeName = (text: string, length: number): string =>
     .replaceAll(/[^a-z0-9._-]+/g, '-')
     .replaceAll(/\.{2,}/g, '.')
     .replace(/^[^a-z0-9]+/, '')
-    .slice(0, length)
+    .slice(0, maxLength)
     .replace(/(?<![^a-z0-9])[^a-z0-9]+$/, '');
 
 /** Derives a valid project name from a folder name or a name from another system. */
@@ -157,7 +157,7 @@ export function isClientName(value: string): boolean {
   return value.length <= MAX_CLIENT_LENGTH && CLIENT_NAME_PATTERN.test(value) && !value.includes('..');
 }
 
-const MONTH_DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+const DAYS_IN_MONTH = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /**
  * Whether the date exists in the calendar. This check is needed because `Date` parses September 31 as October 1.
@@ -166,7 +166,7 @@ const MONTH_DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 export function isCalendarDay(text: string): boolean {
   const [year, month, day] = [Number(text.slice(0, 4)), Number(text.slice(5, 7)), Number(text.slice(8, 10))];
   const isLeapDay = month === 2 && day === 29 && year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
-  return isLeapDay || (day >= 1 && day <= (MONTH_DAYS[month - 1] ?? 0));
+  return isLeapDay || (day >= 1 && day <= (DAYS_IN_MONTH[month - 1] ?? 0));
 }
 
 export const isTimestamp = (value: string): boolean =>

@@ -14,7 +14,7 @@ export type EntryStatus = 'holds' | 'proposed' | 'past';
 const buildWordPattern = (phrases: string): string => `${buildPhrasePattern(phrases)}(?![a-z'])`;
 /** A lookahead that ensures a status word describes the entry itself, rather than modifying a following noun. */
 const STANDALONE_LOOKAHEAD = String.raw`(?= *$| +(?:[\d#]|(?!only)[a-z]+ly(?![a-z])|${buildWordPattern(words.TRAILING_WORDS)}))`;
-const buildPrefixPattern = (phrases: string): RegExp =>
+const buildLeadingStatusPattern = (phrases: string): RegExp =>
   new RegExp(`^${buildWordPattern(phrases)}${STANDALONE_LOOKAHEAD}`);
 
 const getLatinPatterns = lazy((): readonly (readonly [RegExp, EntryStatus])[] => [
@@ -32,9 +32,9 @@ const getLatinPatterns = lazy((): readonly (readonly [RegExp, EntryStatus])[] =>
     ),
     'holds',
   ],
-  [buildPrefixPattern(words.OBSOLETE_WORDS), 'past'],
-  [buildPrefixPattern(words.PROPOSED_WORDS), 'proposed'],
-  [buildPrefixPattern(words.CURRENT_WORDS), 'holds'],
+  [buildLeadingStatusPattern(words.OBSOLETE_WORDS), 'past'],
+  [buildLeadingStatusPattern(words.PROPOSED_WORDS), 'proposed'],
+  [buildLeadingStatusPattern(words.CURRENT_WORDS), 'holds'],
   // German and Dutch put the participle last: "durch 12 ersetzt".
   [new RegExp(`^(?:durch|von|door) [^,]{1,60} ${buildWordPattern(words.OBSOLETE_WORDS)} *$`), 'past'],
   [
@@ -117,16 +117,19 @@ const DATE =
   /(?:(?<!\p{L})(?:on|am|vom|le|el|em|il|op|dnia|per) )?(?:(\d{4})[-‑/.年](\d{1,2})[-‑/.月](\d{1,2})日?|(\d{1,2})[./-](\d{1,2})[./-](\d{4}))/u;
 
 function parseStatusStep(line: string) {
-  const [, year, month = '', dayOfMonth = '', dayFirst = '', monthSecond = '', yearLast = ''] = DATE.exec(line) ?? [];
-  const parts = year === undefined ? [yearLast, monthSecond, dayFirst] : [year, month, dayOfMonth];
-  const day = parts.map((part) => part.padStart(2, '0')).join('');
+  const [, year, month = '', dayOfMonth = '', leadingDay = '', middleMonth = '', trailingYear = ''] =
+    DATE.exec(line) ?? [];
+  const dateParts = year === undefined ? [trailingYear, middleMonth, leadingDay] : [year, month, dayOfMonth];
+  const day = dateParts.map((part) => part.padStart(2, '0')).join('');
   const stages = line.replace(new RegExp(DATE, 'gu'), ' ').split(ARROW);
   const statuses = stages.map(classifyStage);
   const status = statuses.findLast((stageStatus) => stageStatus !== undefined);
   // An unfilled template lists every possible status.
   const isTemplate = stages.length === 1 && /[|/].*[|/]/.test(line) && !/\d/.test(line);
-  const choices = isTemplate ? new Set(line.split(/[|/]/).map(classifyClause)) : undefined;
-  return status === undefined || (choices?.has('proposed') === true && choices.has('past')) ? [] : [{ day, status }];
+  const listedStatuses = isTemplate ? new Set(line.split(/[|/]/).map(classifyClause)) : undefined;
+  return status === undefined || (listedStatuses?.has('proposed') === true && listedStatuses.has('past'))
+    ? []
+    : [{ day, status }];
 }
 
 const EMOJI_PATTERNS: readonly (readonly [RegExp, EntryStatus])[] = [
@@ -152,41 +155,41 @@ const classifyWords = memoize((text) => (text === '' ? undefined : classifyClaus
 const readStatusCached = memoize(readStatus);
 
 /** Classifies free-form status text, such as a dated list. @returns `undefined` if no status word is recognized */
-const classifyStatusText = (status: string): EntryStatus | undefined =>
-  readStatusCached(status.slice(0, MAX_SCAN_LENGTH));
+const classifyStatusText = (statusText: string): EntryStatus | undefined =>
+  readStatusCached(statusText.slice(0, MAX_SCAN_LENGTH));
 
 const STRIKETHROUGH = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;
 const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
 
-function readStatus(status: string): EntryStatus | undefined {
+function readStatus(statusText: string): EntryStatus | undefined {
   // Fast path for the status that ctx itself writes. The patterns for other status words are slow to compile.
-  if (status === 'Accepted') return 'holds';
-  const textWithoutBadges = status.replaceAll(BADGE, (_, words: string) => words.replaceAll('%20', ' '));
+  if (statusText === 'Accepted') return 'holds';
+  const textWithoutBadges = statusText.replaceAll(BADGE, (_, badgeText: string) => badgeText.replaceAll('%20', ' '));
   const visibleText = textWithoutBadges.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ');
   const unstruckText = visibleText.replaceAll(STRIKETHROUGH, ' ');
   if (unstruckText !== visibleText && !/[\p{L}\p{N}]/u.test(unstruckText))
     return classifyClause(foldText(visibleText)) === 'past' ? 'holds' : 'past';
-  const checkedText = /\[x\]/i.test(unstruckText)
+  const selectedText = /\[x\]/i.test(unstruckText)
     ? [...unstruckText.matchAll(/\[x\]([^[\n]*)/gi)].map(([, text = '']) => text).join('\n')
     : unstruckText;
-  const plainText = checkedText.replaceAll(/\]\([^()\s]*\)/g, ']').replaceAll(/^[ \t]*>+|[*_`]+|&\w+;/gm, ' ');
-  const steps = foldText(plainText)
+  const plainText = selectedText.replaceAll(/\]\([^()\s]*\)/g, ']').replaceAll(/^[ \t]*>+|[*_`]+|&\w+;/gm, ' ');
+  const statusSteps = foldText(plainText)
     .split(/[\n;;]|<br ?\/? ?/)
     .map((line) => line.replaceAll(/(?<=\p{L})[-_]+(?=\p{L})|\s+/gu, ' ').trim())
     .flatMap(parseStatusStep);
-  const isDated = steps.length > 1 && steps.every(({ day }) => day !== '000000');
-  const orderedSteps = isDated ? steps.toSorted((a, b) => a.day.localeCompare(b.day)) : steps;
+  const areAllDated = statusSteps.length > 1 && statusSteps.every(({ day }) => day !== '000000');
+  const orderedSteps = areAllDated ? statusSteps.toSorted((a, b) => a.day.localeCompare(b.day)) : statusSteps;
   const statuses = orderedSteps.map((step) => step.status);
-  if (isDated) return statuses.at(-1);
+  if (areAllDated) return statuses.at(-1);
   const [emojiStatus] = EMOJI_PATTERNS.flatMap(([pattern, stepStatus]) =>
     pattern.test(visibleText) ? [stepStatus] : [],
   );
-  const isStruck = [...visibleText.matchAll(STRIKETHROUGH)].some(
+  const isCurrentStatusStruck = [...visibleText.matchAll(STRIKETHROUGH)].some(
     ([, markdownText, htmlText]) => classifyWords(markdownText ?? htmlText ?? '') === 'holds',
   );
   return (
     (['past', 'holds', 'proposed'] as const).find((candidate) => statuses.includes(candidate)) ??
-    (isStruck ? 'past' : emojiStatus)
+    (isCurrentStatusStruck ? 'past' : emojiStatus)
   );
 }
 
@@ -207,14 +210,14 @@ function classifyFields(text: string): EntryStatus | undefined {
   const fields = [...text.matchAll(FIELD)];
   let status: EntryStatus | undefined;
   for (const [fieldIndex, { 0: label, 1: name = '', index }] of fields.entries()) {
-    const isStatus = STATUS_FIELD_NAME.test(name);
+    const isStatusField = STATUS_FIELD_NAME.test(name);
     if (
-      (!isStatus && !(SUCCESSOR_FIELD_NAME.test(name) && classifyWords(name) === 'past')) ||
+      (!isStatusField && !(SUCCESSOR_FIELD_NAME.test(name) && classifyWords(name) === 'past')) ||
       endsInCodeBlock(text.slice(0, index))
     )
       continue;
     const value = text.slice(index + label.length, fields[fieldIndex + 1]?.index).trim();
-    if (isStatus) status ??= classifyStatusText(value);
+    if (isStatusField) status ??= classifyStatusText(value);
     else if (!EMPTY_VALUE.test((value.split('\n', 1)[0] ?? '').replaceAll(/\W/g, ''))) return 'past';
   }
   return status;
@@ -289,8 +292,8 @@ export function getEntryStatus({ content, superseded_by, type, standing }: Statu
   const [title = '', ...bodyLines] = content.split('\n', 4);
   const fieldStatus = classifyFields(content);
   const markerStatus = fieldStatus === 'past' ? fieldStatus : classifyTitle(title);
-  const notice = bodyLines.find((line) => line.trim() !== '');
-  return markerStatus === 'past' || (notice !== undefined && isObsoleteNotice(notice, title))
+  const firstBodyLine = bodyLines.find((line) => line.trim() !== '');
+  return markerStatus === 'past' || (firstBodyLine !== undefined && isObsoleteNotice(firstBodyLine, title))
     ? 'past'
     : (fieldStatus ?? markerStatus ?? 'holds');
 }

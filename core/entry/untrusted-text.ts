@@ -52,7 +52,7 @@ export function escapeInvisible(text: string): string {
 }
 
 /** Removes invisible characters from text that is being copied into the project. */
-export function withoutInvisible(text: string): string {
+export function removeInvisible(text: string): string {
   return !UNUSUAL_CHARACTER.test(text)
     ? text
     : text.replaceAll(ESCAPE_CANDIDATE, (match) => (match.length > 2 ? match : ''));
@@ -62,9 +62,9 @@ const INVISIBLE_RUNS = new RegExp(`${INVISIBLE_CHARACTER.source}+`, 'gv');
 
 /**
  * Removes all invisible characters, even those within emoji. This is several times faster than
- * {@link withoutInvisible}, so use it for text that isn't displayed.
+ * {@link removeInvisible}, so use it for text that isn't displayed.
  */
-export function withoutAnyInvisible(text: string): string {
+export function removeAllInvisible(text: string): string {
   return UNUSUAL_CHARACTER.test(text) ? text.replaceAll(INVISIBLE_RUNS, '') : text;
 }
 
@@ -90,8 +90,8 @@ const MIN_FENCE_LENGTH = 4;
 const KIB = 1024;
 
 /** Truncates text without splitting a character or leaving a trailing joiner. */
-const truncateText = (text: string, length: number): string =>
-  escapeInvisible(text.slice(0, length).replace(/\u200D?[\uD800-\uDBFF]?$/, ''));
+const truncateText = (text: string, maxLength: number): string =>
+  escapeInvisible(text.slice(0, maxLength).replace(/\u200D?[\uD800-\uDBFF]?$/, ''));
 
 /** Converts text to one escaped, truncated line for use in a list. */
 export function toSingleLine(text: string, maxLength = MAX_TITLE_LENGTH): string {
@@ -131,8 +131,8 @@ function formatAttribution(entry: UntrustedEntry): string {
 
 /** Returns a code fence longer than any backtick run in the text, so that the text can't close the fence. */
 export function chooseFence(text: string): string {
-  const runs = text.match(/`+/g) ?? [];
-  return '`'.repeat(runs.reduce((fenceLength, run) => Math.max(fenceLength, run.length + 1), MIN_FENCE_LENGTH));
+  const backtickRuns = text.match(/`+/g) ?? [];
+  return '`'.repeat(backtickRuns.reduce((fenceLength, run) => Math.max(fenceLength, run.length + 1), MIN_FENCE_LENGTH));
 }
 
 export function wrapInFence(text: string, language = 'text'): string {

@@ -19,7 +19,7 @@ import {
 } from './decision-record';
 import { type Section, buildSectionTree } from './section-tree';
 import { isLogTable, readLogTable, findTables } from './tables';
-import { isOnlyNumber, extractLead, removeTitleNumber } from './titles';
+import { isOnlyNumber, extractLeadingPhrase, removeTitleNumber } from './titles';
 
 /** Matches a numbering prefix such as `D-001 — `, `ADR 7: ` or `[DEC-12] `. */
 const NUMBER_PREFIX = /^\[?([A-Z][A-Za-z]{0,11})[-_ #]?(\d{1,5})\]?(?:[ \t]*[.:)–—-]+[ \t]*|[ \t]+)(?=\S)/;
@@ -30,20 +30,24 @@ const NUMBERED_TITLE = /^\W*\d+(?:[.):-]|\W+\p{L})/u;
 /** Parses decisions written as list items, such as `- Use Redis, because …`. */
 function readListDecisions(text: string) {
   const entries: ParsedEntry[] = [];
-  let rest = '';
+  let remainingText = '';
   let offset = 0;
   const blocks = scanBlocks(text);
   for (const item of blocks) {
     if (item.kind !== 'item' || item.depth > 0) continue;
     const itemText = text.slice(item.contentStart, item.end).trim();
     const decision = itemText.replaceAll(/^ {1,4}/gm, '');
-    const title = extractLead(decision);
+    const title = extractLeadingPhrase(decision);
     if (title === undefined || LINK_TO_FILE.test(decision)) continue;
-    rest += text.slice(offset, item.start);
+    remainingText += text.slice(offset, item.start);
     offset = item.end;
     entries.push({ type: 'decision', key: title, title, fields: omitRepeatedTitle({ decision }, title) });
   }
-  return { entries, rest: (rest + text.slice(offset)).trim(), isBelowText: blocks[0]?.kind === 'paragraph' };
+  return {
+    entries,
+    rest: (remainingText + text.slice(offset)).trim(),
+    startsWithParagraph: blocks[0]?.kind === 'paragraph',
+  };
 }
 
 /** Omits the decision field if it only repeats the title. */
@@ -58,9 +62,9 @@ function omitRepeatedTitle(
 function removeNumberPrefixes(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
   const entriesByLabel = groupBy(entries, ({ title }) => NUMBER_PREFIX.exec(title)?.[1]);
   return entries.map((entry) => {
-    const [prefix = '', label, number = ''] = NUMBER_PREFIX.exec(entry.title) ?? [];
-    if (label === undefined || ((entriesByLabel.get(label)?.length ?? 0) < 2 && number.length < 2)) return entry;
-    return { ...entry, key: `${label}-${number}`, title: entry.title.slice(prefix.length) };
+    const [prefix = '', label, digits = ''] = NUMBER_PREFIX.exec(entry.title) ?? [];
+    if (label === undefined || ((entriesByLabel.get(label)?.length ?? 0) < 2 && digits.length < 2)) return entry;
+    return { ...entry, key: `${label}-${digits}`, title: entry.title.slice(prefix.length) };
   });
 }
 
@@ -70,22 +74,24 @@ function removeDate(title: string): string {
   if (date === undefined || !title.includes(date.text)) return title;
   const [textBefore = '', textAfter = ''] = title.split(date.text, 2);
   // Remove the separator along with the date.
-  const [start = ''] = /^.*[^\s([–—:-]/su.exec(textBefore) ?? [];
-  const undatedTitle = `${start} ${textAfter.replace(/^[\s)\]–—:-]+/, '')}`.trim();
+  const [trimmedPrefix = ''] = /^.*[^\s([–—:-]/su.exec(textBefore) ?? [];
+  const undatedTitle = `${trimmedPrefix} ${textAfter.replace(/^[\s)\]–—:-]+/, '')}`.trim();
   return /\p{L}/u.test(undatedTitle) ? undatedTitle : title;
 }
 
 /** Extracts labeled parts from a "Decision" section, where decision logs often use labels instead of subheadings. */
 function expandLabeledParts(record: RecordParts): RecordParts {
   const parts = record.parts.flatMap((part) => {
-    const { values, rest } =
-      classifyFieldName(part.name) === 'decision' ? findLabeledParts(part.text) : { values: [], rest: '' };
-    return values.some(({ name }) => isStandardFieldName(name)) ? [{ name: part.name, text: rest }, ...values] : [part];
+    const { parts: labeledParts, remainingText } =
+      classifyFieldName(part.name) === 'decision' ? findLabeledParts(part.text) : { parts: [], remainingText: '' };
+    return labeledParts.some(({ name }) => isStandardFieldName(name))
+      ? [{ name: part.name, text: remainingText }, ...labeledParts]
+      : [part];
   });
   return { ...record, parts };
 }
 
-class LogReader {
+class DecisionLogReader {
   readonly entries: ParsedEntry[] = [];
   readonly skippedTexts: SkippedText[] = [];
   /** The file's top-level section, if there is exactly one. That section's heading is the file's title. */
@@ -124,29 +130,29 @@ class LogReader {
   /** Reads the decisions in a section's text, excluding its subsections. @returns the remaining text */
   private readText(section: Section, date: FoundDate | undefined, hasDecisionSibling: boolean): string {
     const { title, text, sections } = section;
-    const { tables, rest } = findTables(text);
+    const { tables, remainingText } = findTables(text);
     const logTables = tables.filter(isLogTable);
     for (const { entries, skippedTexts } of logTables.map(readLogTable)) {
       this.entries.push(...entries);
       this.skippedTexts.push(...skippedTexts);
     }
     if (logTables.length < tables.length) return text.trim();
-    if (!this.isNamedAsLog || sections.length > 0 || rest === '') return rest;
+    if (!this.isNamedAsLog || sections.length > 0 || remainingText === '') return remainingText;
     const isMeantAsDecision =
       this.decisionSections.size === 0 ||
       findDate(title) !== undefined ||
       (hasDecisionSibling && !isStandardFieldName(title));
-    const items = readListDecisions(rest);
+    const decisionItems = readListDecisions(remainingText);
     // An unnumbered heading above a list is usually a topic, not a decision.
     const isSingleDecision =
-      items.entries.length === 0 ||
-      (section !== this.titleSection && (NUMBERED_TITLE.test(title) || items.isBelowText));
+      decisionItems.entries.length === 0 ||
+      (section !== this.titleSection && (NUMBERED_TITLE.test(title) || decisionItems.startsWithParagraph));
     if (title !== '' && !isLogTitle(title) && isMeantAsDecision && isSingleDecision && logTables.length === 0) {
       this.addDecision(section, date);
       return '';
     }
-    this.entries.push(...items.entries.map((entry) => ({ ...entry, date })));
-    return items.rest;
+    this.entries.push(...decisionItems.entries.map((entry) => ({ ...entry, date })));
+    return decisionItems.rest;
   }
 
   private addDecision({ title: heading, fullText }: Section, inheritedDate: FoundDate | undefined): void {
@@ -158,7 +164,7 @@ class LogReader {
     const decision = convertRecordToDecision(record, []);
     const date = decision.date ?? inheritedDate;
     if (heading === '') {
-      const title = extractLead(decision.fields['decision'] ?? '') ?? decision.title;
+      const title = extractLeadingPhrase(decision.fields['decision'] ?? '') ?? decision.title;
       this.entries.push({ ...decision, key: title, title, fields: omitRepeatedTitle(decision.fields, title), date });
     } else {
       const title = isOnlyNumber(heading) ? decision.title : removeDate(heading);
@@ -175,13 +181,13 @@ class LogReader {
  * a single decision
  */
 export function readDecisionLog(text: string, isNamedAsLog: boolean, isNumbered = false): ParsedEntries | undefined {
-  const hasParts = countStandardFields(splitRecord(text)) > 0;
+  const hasStandardFields = countStandardFields(splitRecord(text)) > 0;
   const root = groupDecisionParts(
-    buildSectionTree(hasParts && (!isNamedAsLog || isNumbered) ? text : addDecisionHeadings(text)),
+    buildSectionTree(hasStandardFields && (!isNamedAsLog || isNumbered) ? text : addDecisionHeadings(text)),
   );
   const decisionSections = findDecisionSections(root);
-  if (decisionSections.length === 0 && hasParts) return undefined;
-  const reader = new LogReader(
+  if (decisionSections.length === 0 && hasStandardFields) return undefined;
+  const reader = new DecisionLogReader(
     new Set(decisionSections.length === 0 && isNamedAsLog ? findParallelSections(root) : decisionSections),
     isNamedAsLog,
   );
@@ -207,10 +213,13 @@ const findDecisionChapter = ({ sections }: Section): Section | undefined => {
 /** Parses the decisions chapter of a longer document, such as chapter 9 of arc42. */
 export function readDecisionChapter(text: string): ParsedEntries | undefined {
   const chapter = findDecisionChapter(buildSectionTree(text));
-  const log = chapter && readDecisionLog(chapter.fullText, true);
-  if (log === undefined) return undefined;
+  const chapterLog = chapter && readDecisionLog(chapter.fullText, true);
+  if (chapterLog === undefined) return undefined;
   const otherChapters = text.replace(chapter?.fullText ?? '', () => '').trim();
   return otherChapters === ''
-    ? log
-    : { ...log, skippedTexts: [...log.skippedTexts, { description: 'the other chapters', text: otherChapters }] };
+    ? chapterLog
+    : {
+        ...chapterLog,
+        skippedTexts: [...chapterLog.skippedTexts, { description: 'the other chapters', text: otherChapters }],
+      };
 }

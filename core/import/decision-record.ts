@@ -8,33 +8,33 @@ import { capitalize, toDraftFieldName, isPlaceholder } from '../markdown/fields'
 import {
   isKindOfConsequence,
   isStandardFieldName,
-  isSummary,
+  isSummaryHeading,
   isTranslatedFieldName,
   classifyFieldName,
   normalizeFieldName,
 } from './field-names';
 import type { ParsedEntry } from './parsed-entries';
 import { findLabeledParts, type LabeledPart } from './labels';
-import { isLogTitle, isNumbered } from './source-locations';
+import { isLogTitle, isNumberedName } from './source-locations';
 import { findHeadings } from './section-tree';
-import { isOnlyNumber, extractLead, convertFileNameToTitle, removeTitleNumber } from './titles';
+import { isOnlyNumber, extractLeadingPhrase, convertFileNameToTitle, removeTitleNumber } from './titles';
 
 /** Matches MADR's combined decision and rationale: `Chosen option: "X", because Y`. */
 const CHOSEN_OPTION =
   /^(?:chosen option|gewählte option|option (?:retenue|choisie)|opción elegida|opção escolhida|gekozen optie):/i;
-const BECAUSE = /(?<!\p{L})(?:because|weil|parce que|porque|omdat)(?!\p{L})/iu;
+const BECAUSE_WORD = /(?<!\p{L})(?:because|weil|parce que|porque|omdat)(?!\p{L})/iu;
 
-function splitReason(fields: Record<string, string>): void {
+function splitOffRationale(fields: Record<string, string>): void {
   const { decision = '', rationale } = fields;
   const [sentence = ''] = decision.split('\n', 1);
-  const becauseMatch = rationale === undefined && CHOSEN_OPTION.test(sentence) ? BECAUSE.exec(sentence) : null;
+  const becauseMatch = rationale === undefined && CHOSEN_OPTION.test(sentence) ? BECAUSE_WORD.exec(sentence) : null;
   if (becauseMatch === null) return;
-  const [word] = becauseMatch;
-  const reason = decision.slice(becauseMatch.index + word.length).trim();
+  const [conjunction] = becauseMatch;
+  const reason = decision.slice(becauseMatch.index + conjunction.length).trim();
   if (reason === '') return;
   fields['decision'] = sentence.slice(0, becauseMatch.index).trimEnd().replace(/,$/, '');
   // Don't add a word such as "Because" in front of a rationale that is written as a list.
-  fields['rationale'] = /^(?:[-*+]|\d+[.)])\s/.test(reason) ? reason : `${capitalize(word)} ${reason}`;
+  fields['rationale'] = /^(?:[-*+]|\d+[.)])\s/.test(reason) ? reason : `${capitalize(conjunction)} ${reason}`;
 }
 
 /** The fallback field for sections whose heading isn't a valid field name. */
@@ -45,15 +45,15 @@ const FALLBACK_FIELD = 'notes';
  * was lossless.
  */
 function toFieldName(heading: string) {
-  if (isKindOfConsequence(heading)) return { field: 'consequence', isSaid: false };
-  if (isStandardFieldName(heading)) return { field: classifyFieldName(heading) ?? FALLBACK_FIELD, isSaid: true };
-  const words = heading
+  if (isKindOfConsequence(heading)) return { field: 'consequence', isLossless: false };
+  if (isStandardFieldName(heading)) return { field: classifyFieldName(heading) ?? FALLBACK_FIELD, isLossless: true };
+  const plainHeading = heading
     .replaceAll(/[*`:]/g, '')
     .replaceAll(/[_\s]+/g, ' ')
     .trim();
-  const name = words.replace(/^\d{1,3}[.) ]\s*/, '');
-  const canBeField = /^\p{L}[\p{L}\p{M}\p{N} &-]{0,40}$/u.test(name);
-  return { field: canBeField ? toDraftFieldName(name) : FALLBACK_FIELD, isSaid: canBeField };
+  const name = plainHeading.replace(/^\d{1,3}[.) ]\s*/, '');
+  const isValidFieldName = /^\p{L}[\p{L}\p{M}\p{N} &-]{0,40}$/u.test(name);
+  return { field: isValidFieldName ? toDraftFieldName(name) : FALLBACK_FIELD, isLossless: isValidFieldName };
 }
 
 function buildFields(parts: readonly LabeledPart[]): Record<string, string> {
@@ -62,15 +62,13 @@ function buildFields(parts: readonly LabeledPart[]): Record<string, string> {
     // Labels with one-word values, like `Issue: #12` and `Impact: high`, aren't equivalent to sections with the same
     // names.
     const isOneWordLabel = /^(?:issue|impact)$/i.test(name) && /^\s*\S+\s*$/.test(text);
-    const { field, isSaid: isLossless } = isOneWordLabel
-      ? { field: name.toLowerCase(), isSaid: true }
-      : toFieldName(name);
+    const { field, isLossless } = isOneWordLabel ? { field: name.toLowerCase(), isLossless: true } : toFieldName(name);
     const value = isLossless ? text.trim() : `### ${name}\n\n${text.trim()}`;
     const existingValue = fields[field];
     if (text.trim() !== '') fields[field] = existingValue === undefined ? value : `${existingValue}\n\n${value}`;
   }
   if (fields['status'] !== undefined) fields['status'] = capitalize(fields['status']);
-  splitReason(fields);
+  splitOffRationale(fields);
   return fields;
 }
 
@@ -119,12 +117,13 @@ function startsWithSection(headings: readonly HeadingBlock[], text: string, sett
   const hasSibling = otherHeadings.some(({ level }) => level <= firstHeading.level);
   // A title such as `状態管理 (State)` can look like a field name in two languages.
   if (isTranslatedFieldName(name) && !hasSibling) return false;
-  if (isStandardFieldName(name) || isSummary(name)) return true;
+  if (isStandardFieldName(name) || isSummaryHeading(name)) return true;
   if (!hasSibling) return false;
-  const part = classifyFieldName(name);
+  const fieldName = classifyFieldName(name);
   const textBelow = text.slice(firstHeading.end, otherHeadings[0]?.start).trim();
-  if (part === 'title') return /^[^\n]+$/.test(textBelow) && findLabeledParts(textBelow).values.length === 0;
-  if (part === 'date' || part === 'updated') return findDate(textBelow) !== undefined && !textBelow.includes('\n');
+  if (fieldName === 'title') return /^[^\n]+$/.test(textBelow) && findLabeledParts(textBelow).parts.length === 0;
+  if (fieldName === 'date' || fieldName === 'updated')
+    return findDate(textBelow) !== undefined && !textBelow.includes('\n');
   const title = settings.find((setting) => classifyFieldName(setting.name) === 'title')?.text;
   if (title === undefined || isOnlyNumber(title) || firstHeading.level === 1 || removeTitleNumber(name) !== name)
     return false;
@@ -134,19 +133,21 @@ function startsWithSection(headings: readonly HeadingBlock[], text: string, sett
 export function splitRecord(text: string, settings: readonly LabeledPart[] = []): RecordParts {
   const headings = findHeadings(text);
   const [firstHeading] = headings;
-  const name = firstHeading === undefined ? '' : readHeading(text, firstHeading);
-  const title = startsWithSection(headings, text, settings) ? undefined : firstHeading;
-  const sections = selectSectionHeadings(title === undefined ? headings : headings.slice(1), text);
-  const { values, rest } = findLabeledParts(text.slice(title?.end ?? 0, sections[0]?.start));
-  const textAboveTitle = title === undefined ? '' : text.slice(0, title.start).trim();
-  const sectionParts = sections.map((heading, index) => ({
+  const firstHeadingText = firstHeading === undefined ? '' : readHeading(text, firstHeading);
+  const titleHeading = startsWithSection(headings, text, settings) ? undefined : firstHeading;
+  const sectionHeadings = selectSectionHeadings(titleHeading === undefined ? headings : headings.slice(1), text);
+  const { parts: labeledParts, remainingText } = findLabeledParts(
+    text.slice(titleHeading?.end ?? 0, sectionHeadings[0]?.start),
+  );
+  const textAboveTitle = titleHeading === undefined ? '' : text.slice(0, titleHeading.start).trim();
+  const sectionParts = sectionHeadings.map((heading, index) => ({
     name: readHeading(text, heading),
-    text: text.slice(heading.end, sections[index + 1]?.start),
+    text: text.slice(heading.end, sectionHeadings[index + 1]?.start),
   }));
   return {
-    title: title && name,
-    parts: [...settings, ...values, ...sectionParts],
-    body: `${textAboveTitle}\n\n${rest}`.trim(),
+    title: titleHeading && firstHeadingText,
+    parts: [...settings, ...labeledParts, ...sectionParts],
+    body: `${textAboveTitle}\n\n${remainingText}`.trim(),
   };
 }
 
@@ -162,40 +163,41 @@ const listShortLines = (body: string): readonly string[] =>
 
 /**
  * Finds a decision's date. If the part that holds the date contains nothing else, also returns that part.
- * @param names the file and folder names, which may contain the date
+ * @param pathNames the file and folder names, which may contain the date
  */
-function findDecisionDate({ title = '', parts, body }: RecordParts, names: readonly string[]) {
+function findDecisionDate({ title = '', parts, body }: RecordParts, pathNames: readonly string[]) {
   const findParts = (fieldName: string): readonly LabeledPart[] =>
     parts.filter(({ name }) => classifyFieldName(name) === fieldName);
   for (const part of ['date', 'status', 'history'].flatMap(findParts)) {
     const date = findDate(part.text);
     if (date !== undefined) return { date, part: isOnlyDate(part.text, date) ? part : undefined };
   }
-  const texts = [title, ...names, ...listShortLines(body), ...findParts('updated').map(({ text }) => text)];
+  const texts = [title, ...pathNames, ...listShortLines(body), ...findParts('updated').map(({ text }) => text)];
   const dates = texts.map(findDate).filter((date) => date !== undefined);
-  return { date: dates.find(({ isMonth }) => isMonth !== true) ?? dates[0] };
+  return { date: dates.find(({ isMonthOnly }) => isMonthOnly !== true) ?? dates[0] };
 }
 
 const Y_STATEMENT = /\bin the context of\b[\s\S]*\b(?:decided|chose|choose)\b/i;
 
 /** Whether a front matter field only controls website navigation. */
-export const isNavigation = ({ name }: LabeledPart): boolean =>
+export const isNavigationField = ({ name }: LabeledPart): boolean =>
   /^(?:layout|(?:grand_)?parent|nav_order|has_children|permalink|sidebar_\w+|slug)$/.test(name);
 
-export function convertRecordToDecision(record: RecordParts, names: readonly string[]): ParsedEntry {
+export function convertRecordToDecision(record: RecordParts, pathNames: readonly string[]): ParsedEntry {
   const { title = '', parts, body } = record;
-  const [file = ''] = names;
-  const { date, part: datePart } = findDecisionDate(record, names);
+  const [file = ''] = pathNames;
+  const { date, part: datePart } = findDecisionDate(record, pathNames);
   const titlePart = parts.find(({ name }) => classifyFieldName(name) === 'title');
-  const isTitle = title !== '' && !hasNoTitle(title) && !isOnlyNumber(title);
-  const hasTitle = isTitle && (isNumbered(file) || removeTitleNumber(title) !== title || !isLogTitle(title));
+  const isMeaningfulTitle = title !== '' && !isPlaceholderTitle(title) && !isOnlyNumber(title);
+  const hasTitle =
+    isMeaningfulTitle && (isNumberedName(file) || removeTitleNumber(title) !== title || !isLogTitle(title));
   // Front matter often repeats the title.
   const isTitleRepeated =
     titlePart !== undefined && (!hasTitle || normalizeFieldName(title).includes(normalizeFieldName(titlePart.text)));
   const fields = buildFields(
-    parts.filter((part) => part !== datePart && !(isTitleRepeated && part === titlePart) && !isNavigation(part)),
+    parts.filter((part) => part !== datePart && !(isTitleRepeated && part === titlePart) && !isNavigationField(part)),
   );
-  const isStatement = fields['decision'] === undefined && Y_STATEMENT.test(body);
+  const isYStatement = fields['decision'] === undefined && Y_STATEMENT.test(body);
   // The decision may start with a date, as in `[2025-05-02 09:12] - Use Redis`, and may be a list item.
   const datedText = parseDatedText((fields['decision'] ?? '').replace(/^[-*+][ \t]+/, ''));
   const leadingDate = date === undefined && datedText?.isSeparated === true ? datedText : undefined;
@@ -208,17 +210,19 @@ export function convertRecordToDecision(record: RecordParts, names: readonly str
         ? convertFileNameToTitle(declaredTitle)
         : removeTitleNumber(declaredTitle);
     // In a log with a single decision, the heading names the log, not the decision.
-    const isNameless = file === '' || isLogTitle(title) || isOnlyNumber(title);
-    const lead = isNameless ? extractLead((fields['decision'] ?? '').replace(/^[-*+\s]+/, '')) : undefined;
-    return lead ?? convertFileNameToTitle(file);
+    const hasNoUsableName = file === '' || isLogTitle(title) || isOnlyNumber(title);
+    const leadingPhrase = hasNoUsableName
+      ? extractLeadingPhrase((fields['decision'] ?? '').replace(/^[-*+\s]+/, ''))
+      : undefined;
+    return leadingPhrase ?? convertFileNameToTitle(file);
   };
   return {
     type: 'decision',
     key: '',
     title: hasTitle ? removeTitleNumber(title) : findFallbackTitle(),
     date: date ?? leadingDate?.date,
-    fields: isStatement ? { ...fields, decision: body } : fields,
-    body: body === '' || isStatement ? undefined : body,
+    fields: isYStatement ? { ...fields, decision: body } : fields,
+    body: body === '' || isYStatement ? undefined : body,
   };
 }
 
@@ -232,7 +236,7 @@ const TEMPLATE_WORD = /^(?:template|vorlage|modele|plantilla|modelo|modello|sjab
 const PLACEHOLDER_TITLE =
   /^(?:(?:short|adr|decision|number|nnnn?|xxxx?) )*(?:title|titel|titre|titulo|titolo|tytul|タイトル|标题)(?: of .*)?$/;
 
-const hasNoTitle = (title: string): boolean =>
+const isPlaceholderTitle = (title: string): boolean =>
   PLACEHOLDER_TITLE.test(normalizeFieldName(title)) || isPlaceholder(removeTitleNumber(title));
 
 export function isTemplateName(fileName: string): boolean {
@@ -252,7 +256,7 @@ export function isTemplate(fileName: string, { title: heading, parts }: RecordPa
   if (standardParts.length > 1 && standardParts.every(({ text }) => isPlaceholder(text))) return true;
   return (
     title !== '' &&
-    hasNoTitle(title) &&
-    (!isNumbered(fileName) || standardParts.some(({ text }) => isPlaceholder(text)))
+    isPlaceholderTitle(title) &&
+    (!isNumberedName(fileName) || standardParts.some(({ text }) => isPlaceholder(text)))
   );
 }

@@ -6,7 +6,7 @@ import type { Section } from './section-tree';
 
 /** Returns the standard fields directly within a section, whether written as labels or subheadings. */
 function listStandardFields({ text, sections }: Section): ReadonlySet<string> {
-  const partNames = [...findLabeledParts(text).values.map(({ name }) => name), ...sections.map(({ title }) => title)];
+  const partNames = [...findLabeledParts(text).parts.map(({ name }) => name), ...sections.map(({ title }) => title)];
   return new Set(partNames.filter(isStandardFieldName).map((name) => classifyFieldName(name) ?? 'consequence'));
 }
 
@@ -17,9 +17,9 @@ const DECISION_HEADING =
 /** Drops unfilled parts, such as a blank template at the top of a log, but keeps their subsections. */
 const dropEmptySections = (sections: readonly Section[]): readonly Section[] =>
   sections.flatMap((subsection) => {
-    const isFieldToFill =
+    const isFillablePart =
       subsection.text.trim() !== '' || (subsection.sections.length === 0 && isStandardFieldName(subsection.title));
-    return isFieldToFill && !/[\p{L}\p{N}]/u.test(subsection.text)
+    return isFillablePart && !/[\p{L}\p{N}]/u.test(subsection.text)
       ? dropEmptySections(subsection.sections)
       : [subsection];
   });
@@ -28,9 +28,9 @@ const dropEmptySections = (sections: readonly Section[]): readonly Section[] =>
 export function groupDecisionParts(section: Section): Section {
   const sections = dropEmptySections(section.sections);
   const startIndex = sections.findIndex(({ title }) => isStandardFieldName(title) || DECISION_HEADING.test(title));
-  const firstPart = classifyFieldName(sections[startIndex]?.title ?? '');
+  const firstFieldName = classifyFieldName(sections[startIndex]?.title ?? '');
   const startsDecision = ({ title }: Section): boolean =>
-    DECISION_HEADING.test(title) || (isStandardFieldName(title) && classifyFieldName(title) === firstPart);
+    DECISION_HEADING.test(title) || (isStandardFieldName(title) && classifyFieldName(title) === firstFieldName);
   const isFlat =
     sections.some(({ title }) => isStandardFieldName(title)) &&
     (sections.filter(startsDecision).length > 1 || sections.some(({ title }) => DECISION_HEADING.test(title)));
@@ -80,6 +80,6 @@ export function findDecisionSections(root: Section): readonly Section[] {
       : [];
   // A single decision may group its parts under headings such as Summary and Details, but in that case each part
   // appears only once.
-  const parts = decisionSections.flatMap((decisionSection) => [...listStandardFields(decisionSection)]);
-  return new Set(parts).size < parts.length ? decisionSections : [];
+  const fieldNames = decisionSections.flatMap((decisionSection) => [...listStandardFields(decisionSection)]);
+  return new Set(fieldNames).size < fieldNames.length ? decisionSections : [];
 }

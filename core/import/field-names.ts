@@ -3,8 +3,8 @@ import { getTypeInfo } from '../entry/entry-types';
 
 /** Normalizes a name for comparison: lowercase, with no accents, punctuation or leading numbers. */
 export function normalizeFieldName(name: string): string {
-  const words = name.normalize('NFKD').replaceAll(/\p{M}/gu, '').toLowerCase();
-  return words
+  const unaccentedName = name.normalize('NFKD').replaceAll(/\p{M}/gu, '').toLowerCase();
+  return unaccentedName
     .replaceAll('&', ' and ')
     .replaceAll(/[^\p{L}\p{N}]+/gu, ' ')
     .trim()
@@ -72,7 +72,7 @@ function splitTranslations(name: string): readonly string[] {
 const isSummaryName = (name: string): boolean => SUMMARY_NAMES.has(normalizeFieldName(name));
 
 /** Whether a heading introduces a summary, as in many RFCs. Such a heading can't be the document's title. */
-export const isSummary = (name: string): boolean =>
+export const isSummaryHeading = (name: string): boolean =>
   [[name], splitTranslations(name)].some((names) => names.length > 0 && names.every(isSummaryName));
 
 /** Matches compound names: `Context and Problem Statement`, `Kontext und Problemstellung`, `背景と課題`. */
@@ -80,7 +80,7 @@ const COMPOUND_NAME = /^(\S+) (?:and|und|et|y|e|en|i|и) .+$/;
 const UNSPACED_COMPOUND_NAME = /^[\p{Script=Han}\p{Script=Katakana}]+(?=[とおの和与與及])/u;
 
 const FIELDS_BY_NAME = new Map(
-  Object.entries(NAMES_BY_FIELD).flatMap(([part, names]) => [...names].map((name) => [name, part] as const)),
+  Object.entries(NAMES_BY_FIELD).flatMap(([field, names]) => [...names].map((name) => [name, field] as const)),
 );
 
 function classifyPlainName(name: string): string | undefined {
@@ -102,17 +102,17 @@ const ENGLISH_NAME = /^(?:status|context(?: and problem statement)?|decision(?: 
  */
 function classifyTranslatedName(name: string): string | undefined {
   const names = splitTranslations(name);
-  const parts = names.map(classifyPlainName);
-  if (parts.every((part) => part === parts[0])) return parts[0];
+  const fields = names.map(classifyPlainName);
+  if (fields.every((field) => field === fields[0])) return fields[0];
   const [firstName = '', secondName = ''] = names;
-  const isShort = names.every(
+  const areAllShort = names.every(
     (translation) => /^\P{Script=Han}*$|^.{1,10}$/u.test(translation) && translation.split(' ').length <= 4,
   );
-  if (names.length > 2 || !isShort || !/[(（[/／|｜]/.test(name)) return undefined;
-  if (isLatin(firstName) !== isLatin(secondName)) return parts[isLatin(firstName) ? 0 : 1];
+  if (names.length > 2 || !areAllShort || !/[(（[/／|｜]/.test(name)) return undefined;
+  if (isLatin(firstName) !== isLatin(secondName)) return fields[isLatin(firstName) ? 0 : 1];
   const isOneWord = /^[\d. ]*(?!posit|negat|neutral)\p{L}+$/iu.test(firstName) && name.includes('(');
-  const isNonEnglish = parts[0] === undefined && (isOneWord || /[^\P{L}a-zA-Z]/u.test(firstName));
-  return isNonEnglish && ENGLISH_NAME.test(normalizeFieldName(secondName)) ? parts[1] : undefined;
+  const isNonEnglish = fields[0] === undefined && (isOneWord || /[^\P{L}a-zA-Z]/u.test(firstName));
+  return isNonEnglish && ENGLISH_NAME.test(normalizeFieldName(secondName)) ? fields[1] : undefined;
 }
 
 /** Whether a name refers to a field only because it is read as two languages. */
@@ -126,18 +126,18 @@ const classificationCache = new Map<string, string | undefined>();
 export function classifyFieldName(name: string): string | undefined {
   if (name.length > MAX_NAME_LENGTH) return undefined;
   if (classificationCache.has(name)) return classificationCache.get(name);
-  const part = classifyPlainName(name) ?? classifyTranslatedName(name);
+  const field = classifyPlainName(name) ?? classifyTranslatedName(name);
   if (classificationCache.size > 1_000) classificationCache.clear();
-  classificationCache.set(name, part);
-  return part;
+  classificationCache.set(name, field);
+  return field;
 }
 
 /** Whether a heading names a kind of consequence, such as `Positive Consequences` or `Conséquences négatives`. */
 export function isKindOfConsequence(name: string): boolean {
   const words = name.length > MAX_NAME_LENGTH || !/\P{L}/u.test(name) ? [] : normalizeFieldName(name).split(' ');
-  const isKind =
+  const mentionsConsequence =
     words.length > 1 && words.length <= 3 && words.some((word) => NAMES_BY_FIELD['consequence']?.has(word));
-  return isKind && !isTranslatedFieldName(name);
+  return mentionsConsequence && !isTranslatedFieldName(name);
 }
 
 /** Whether a name refers to one of the standard decision fields. */

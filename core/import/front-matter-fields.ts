@@ -30,18 +30,18 @@ function quoteValue(line: string): string {
 const MAX_DEPTH = 300;
 
 /** Returns an upper bound for the nesting depth. Each level takes a bracket, an indicator or more indentation. */
-function estimateDepth(source: string): number {
+function estimateDepth(frontMatterText: string): number {
   const estimateLineDepth = (line: string): number => line.search(/\S/) + line.split(/[-?:]\s/).length;
   return (
-    source.split(/[[{]/).length +
-    source.split('\n').reduce((maxDepth, line) => Math.max(maxDepth, estimateLineDepth(line)), 0)
+    frontMatterText.split(/[[{]/).length +
+    frontMatterText.split('\n').reduce((maxDepth, line) => Math.max(maxDepth, estimateLineDepth(line)), 0)
   );
 }
 
 /** @returns undefined if the text is invalid, and null if it is valid but isn't a list of settings */
-function parseSettings(source: string): readonly LabeledPart[] | null | undefined {
+function tryParseYamlSettings(frontMatterText: string): readonly LabeledPart[] | null | undefined {
   try {
-    const values: unknown = parseYaml(source, { logLevel: 'error' });
+    const values: unknown = parseYaml(frontMatterText, { logLevel: 'error' });
     if (typeof values !== 'object' || values === null || Array.isArray(values)) return null;
     return Object.entries(values as Readonly<Record<string, unknown>>)
       .filter(([, value]) => value !== null && value !== '')
@@ -55,8 +55,8 @@ const SETTING = /^\s*["']?([\p{L}_][\p{L}\p{N}_ -]{0,60})["']?[:=](.*)$/su;
 const SETTING_START = /\n(?=["']?[\p{L}_][\p{L}\p{N}_ -]{0,60}["']?[:=](?!\/\/))/u;
 
 /** Reads each setting separately, as in a rule file, so that one invalid value doesn't affect the others. */
-function readSettingsSeparately(source: string): readonly LabeledPart[] {
-  return source.split(SETTING_START).flatMap((block) => {
+function readSettingsSeparately(frontMatterText: string): readonly LabeledPart[] {
+  return frontMatterText.split(SETTING_START).flatMap((block) => {
     const [, key = 'notes', value = block] = SETTING.exec(block) ?? [];
     const name = key.trim();
     const setting = { key: name, line: 0, lines: value.replace(/^ +/, '').split('\n') };
@@ -72,17 +72,17 @@ function readSettingsSeparately(source: string): readonly LabeledPart[] {
   });
 }
 
-function readSettings(source: string, isToml: boolean): readonly LabeledPart[] | null {
-  if (estimateDepth(source) > MAX_DEPTH)
+function readSettings(frontMatterText: string, isToml: boolean): readonly LabeledPart[] | null {
+  if (estimateDepth(frontMatterText) > MAX_DEPTH)
     throw new HubError('bad_data', 'The front matter is nested too deeply or has too many brackets. Simplify it.');
-  const quotedSource = source.split('\n').map(quoteValue).join('\n');
+  const quotedText = frontMatterText.split('\n').map(quoteValue).join('\n');
   // YAML would cut off the title `Revert PR #31` as a comment.
-  const yaml = source.replace(/^title:.* #\d.*$/im, quoteValue);
-  for (const text of isToml ? [quotedSource] : [yaml, quotedSource]) {
-    const settings = parseSettings(text);
+  const yamlText = frontMatterText.replace(/^title:.* #\d.*$/im, quoteValue);
+  for (const text of isToml ? [quotedText] : [yamlText, quotedText]) {
+    const settings = tryParseYamlSettings(text);
     if (settings !== undefined) return settings;
   }
-  return readSettingsSeparately(expandIndentTabs(source));
+  return readSettingsSeparately(expandIndentTabs(frontMatterText));
 }
 
 /**

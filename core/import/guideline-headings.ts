@@ -20,13 +20,13 @@ export function addHeadingContext({
   headings = [],
 }: ParsedEntry): Pick<ParsedEntry, 'title' | 'body'> {
   const [, prohibition] = PROHIBITION_HEADING.exec(headings.at(-1) ?? '') ?? [];
-  const isReversed = prohibition !== undefined && !NEGATED_TITLE.test(title);
+  const needsProhibitionPrefix = prohibition !== undefined && !NEGATED_TITLE.test(title);
   const specificHeadings = headings.filter((heading) => !GENERIC_HEADING.test(heading));
   const headingPath = specificHeadings.join(' › ');
   const isRedundant = headingPath === '' || (headingPath === section && !SCOPE_HEADING.test(headingPath));
   const paragraphs = [body ?? '', isRedundant ? '' : `Section: ${headingPath}`];
   return {
-    title: isReversed ? `${prohibition}: ${title}` : title,
+    title: needsProhibitionPrefix ? `${prohibition}: ${title}` : title,
     body: paragraphs.filter((text) => text !== '').join('\n\n') || undefined,
   };
 }

@@ -10,7 +10,7 @@ import { isScopeField } from './front-matter-fields';
 import { isTableDelimiterRow, type LabeledPart } from './labels';
 import { getRulesScope, isGuide, isRuleFile } from './source-locations';
 import { splitTextLines, type Section, buildSectionTree } from './section-tree';
-import { extractLead } from './titles';
+import { extractLeadingPhrase } from './titles';
 
 const MAX_RULE_LENGTH = 300;
 
@@ -18,7 +18,7 @@ const MAX_RULE_LENGTH = 300;
  * Whether lines are separate rules rather than wrapped prose. The lines count as rules if they all end with sentence
  * punctuation, or if they all start with a capital letter and none ends with such punctuation.
  */
-function areRules(lines: readonly string[]): boolean {
+function areSeparateRules(lines: readonly string[]): boolean {
   const sentenceCount = lines.filter((line) => /[.!\u3002]\W{0,3}$/.test(line)).length;
   return (
     sentenceCount === lines.length || (sentenceCount === 0 && lines.every((line) => /^[\p{Lu}\p{Lo}`"]/u.test(line)))
@@ -41,7 +41,7 @@ function convertToRuleList(passages: readonly Passage[]): string | undefined {
   if (firstPassage === undefined || passages.some(({ paragraph, fullText }) => paragraph !== fullText))
     return undefined;
   const lines = firstPassage.fullText.split('\n');
-  const rules = passages.length === 1 && areRules(lines) ? lines : passages.map(({ fullText }) => fullText);
+  const rules = passages.length === 1 && areSeparateRules(lines) ? lines : passages.map(({ fullText }) => fullText);
   if (rules.length < 2 || rules.some((rule) => rule.length > MAX_RULE_LENGTH || /[:|]\s*$/.test(rule)))
     return undefined;
   return rules.map((rule) => `- ${rule.trim().replaceAll('\n', '\n  ')}\n`).join('');
@@ -76,16 +76,20 @@ function findItemPrefix(
   headingPath: string,
 ): string | undefined {
   const hasLeadIn = LEAD_IN_END.test(textAbove);
-  const topic = hasLeadIn ? `${headingPath} ${textAbove}` : headingPath;
-  if (isNumbered && (STEPS_HEADING.test(topic) || (hasLeadIn && !introducesRules(topic) && !RULES_HEADING.test(topic))))
+  const contextText = hasLeadIn ? `${headingPath} ${textAbove}` : headingPath;
+  if (
+    isNumbered &&
+    (STEPS_HEADING.test(contextText) ||
+      (hasLeadIn && !introducesRules(contextText) && !RULES_HEADING.test(contextText)))
+  )
     return undefined;
   // A single word can't stand alone as a rule. Chinese and Japanese don't use spaces, so count characters in those
   // languages.
   const areItemsSentences = items.every((item) => /\S\s+\S|\p{Lo}{4}/u.test(item));
   if (!areItemsSentences && (isNumbered || textAbove !== '')) return undefined;
   if (!hasLeadIn || isIntroduction(textAbove)) return '';
-  const [, lead] = LIST_HEADING.exec(textAbove) ?? [];
-  return lead && `${lead}: `;
+  const [, leadIn] = LIST_HEADING.exec(textAbove) ?? [];
+  return leadIn && `${leadIn}: `;
 }
 
 const isItem = (block: MarkdownBlock | undefined): block is ItemBlock => block?.kind === 'item' && block.depth === 0;
@@ -110,7 +114,7 @@ function groupBlocks(text: string): readonly (readonly [MarkdownBlock, ...Markdo
  */
 function extractRuleLists(text: string, headingPath: string) {
   const passages: { readonly paragraph: string; readonly start: number; end: number }[] = [];
-  let list = '';
+  let listText = '';
   let introduction = '';
   let isPassageOpen = false;
   for (const group of groupBlocks(text)) {
@@ -119,8 +123,8 @@ function extractRuleLists(text: string, headingPath: string) {
     const start = text.lastIndexOf('\n', firstBlock.start) + 1;
     // At this point, the only headings left are paragraphs that are directly followed by a horizontal rule.
     const end = firstBlock.kind === 'heading' ? firstBlock.textEnd : (group.at(-1) ?? firstBlock).end;
-    const isText = (firstBlock.kind === 'paragraph' || firstBlock.kind === 'heading') && firstBlock.depth === 0;
-    const isParagraph = isText && !isTableDelimiterRow(text.slice(start, end).split('\n', 2)[1] ?? '');
+    const isProse = (firstBlock.kind === 'paragraph' || firstBlock.kind === 'heading') && firstBlock.depth === 0;
+    const isParagraph = isProse && !isTableDelimiterRow(text.slice(start, end).split('\n', 2)[1] ?? '');
     const openPassage = isPassageOpen ? passages.at(-1) : undefined;
     // A paragraph can be a list's lead-in only if no code, table or steps are attached to it.
     const isPlainParagraph = openPassage?.paragraph.length === (openPassage?.end ?? 0) - (openPassage?.start ?? 0);
@@ -129,9 +133,11 @@ function extractRuleLists(text: string, headingPath: string) {
     const itemPrefix = items[0] && findItemPrefix(itemTexts, items[0].isOrdered, textAbove, headingPath);
     if (itemPrefix !== undefined) {
       for (const [index, item] of items.entries()) {
-        const width = item.contentStart - item.start;
-        const marker = item.isOrdered ? '-'.padEnd(Math.min(5, width)) : text.slice(item.start, item.contentStart);
-        list += `${marker}${itemPrefix}${itemTexts[index] ?? ''}\n`;
+        const markerWidth = item.contentStart - item.start;
+        const marker = item.isOrdered
+          ? '-'.padEnd(Math.min(5, markerWidth))
+          : text.slice(item.start, item.contentStart);
+        listText += `${marker}${itemPrefix}${itemTexts[index] ?? ''}\n`;
       }
       if (LEAD_IN_END.test(textAbove)) passages.pop();
       if (LEAD_IN_END.test(textAbove) && itemPrefix === '') introduction += `${textAbove}\n\n`;
@@ -145,7 +151,7 @@ function extractRuleLists(text: string, headingPath: string) {
     paragraph: passage.paragraph,
     fullText: text.slice(passage.start, passage.end),
   }));
-  return { list, texts: fullPassages, introduction: introduction.trim() };
+  return { listText, passages: fullPassages, introduction: introduction.trim() };
 }
 
 /** Infers headings for text that has none. */
@@ -164,14 +170,14 @@ const splitGlobs = (text: string): readonly string[] => text.match(/(?:[^,{}]|\{
 
 /** Builds the "Applies to" line that is appended to each rule. */
 function formatScopeLine(settings: readonly LabeledPart[], folder: string | undefined): string | undefined {
-  const patterns = settings
+  const globs = settings
     .filter(isScopeField)
     .flatMap(({ text }) => splitGlobs(text))
-    .map((pattern) => pattern.trim())
-    .filter((pattern) => !['', '*', '**', '**/*'].includes(pattern))
-    .map((pattern) => (folder === undefined ? pattern : `${folder}/${pattern}`));
-  if (patterns.length === 0 && folder !== undefined) patterns.push(`${folder}/**`);
-  return patterns.length === 0 ? undefined : `Applies to: ${patterns.map((pattern) => `\`${pattern}\``).join(', ')}`;
+    .map((glob) => glob.trim())
+    .filter((glob) => !['', '*', '**', '**/*'].includes(glob))
+    .map((glob) => (folder === undefined ? glob : `${folder}/${glob}`));
+  if (globs.length === 0 && folder !== undefined) globs.push(`${folder}/**`);
+  return globs.length === 0 ? undefined : `Applies to: ${globs.map((glob) => `\`${glob}\``).join(', ')}`;
 }
 
 /** Matches short headings such as `Build` or `Code style`, which are too vague to use as an entry title. */
@@ -196,66 +202,80 @@ export function readGuidelines(
 ): ParsedEntries {
   const entries: ParsedEntry[] = [];
   const skippedTexts: SkippedText[] = [];
-  const titles = new Set<string>();
-  const scope = formatScopeLine(settings, getRulesScope(file));
+  const seenTitles = new Set<string>();
+  const scopeLine = formatScopeLine(settings, getRulesScope(file));
 
   const addEntry = (key: string, entry: Pick<ParsedEntry, 'id' | 'title' | 'body' | 'section' | 'headings'>): void => {
-    const title = entry.title === '' ? (extractLead(entry.body ?? '') ?? fileName) : entry.title;
+    const title = entry.title === '' ? (extractLeadingPhrase(entry.body ?? '') ?? fileName) : entry.title;
     // A title taken from the body stays in the body, unless the body contains nothing else.
     const bodyText = entry.body?.replace(/[.:]$/, '') === title ? undefined : entry.body;
-    const body = [bodyText, scope].filter((part) => part !== undefined).join('\n\n') || undefined;
+    const body = [bodyText, scopeLine].filter((part) => part !== undefined).join('\n\n') || undefined;
     entries.push({ ...entry, type: 'convention', key, fields: {}, title, body });
   };
 
-  /** Turns each list item and short paragraph into a rule. @param parents the titles of the enclosing sections */
-  const addRules = (sectionText: string, title: string, parents: readonly string[] = [], isRepeated = false): void => {
+  /** Turns each list item and short paragraph into a rule. @param parentTitles the titles of the enclosing sections */
+  const addRules = (
+    sectionText: string,
+    title: string,
+    parentTitles: readonly string[] = [],
+    isRepeatedTitle = false,
+  ): void => {
     if (sectionText === '') return;
-    const parent = parents.at(-1);
+    const parentTitle = parentTitles.at(-1);
     if (isTableOfContents(sectionText)) {
       skippedTexts.push({ description: 'the table of contents', text: sectionText });
       return;
     }
-    const { list, texts: passages, introduction } = extractRuleLists(sectionText, `${parent ?? ''} ${title}`);
+    const { listText, passages, introduction } = extractRuleLists(sectionText, `${parentTitle ?? ''} ${title}`);
     if (introduction !== '') skippedTexts.push({ description: 'the introduction to a list', text: introduction });
-    const rules = convertToRuleList(passages);
-    if (rules === undefined && passages[0] !== undefined) {
+    const ruleListText = convertToRuleList(passages);
+    if (ruleListText === undefined && passages[0] !== undefined) {
       const [{ paragraph }] = passages;
       const fullText = passages.map((passage) => passage.fullText).join('\n\n');
-      const line = paragraph.replaceAll(/\s+/g, ' ').trim();
-      const isRule = paragraph !== '' && paragraph.length <= MAX_RULE_LENGTH && !LEAD_IN_END.test(paragraph);
-      const summary = TOPIC_HEADING.test(title) ? (isRule ? line : extractLead(line)) : undefined;
+      const paragraphLine = paragraph.replaceAll(/\s+/g, ' ').trim();
+      const isShortRule = paragraph !== '' && paragraph.length <= MAX_RULE_LENGTH && !LEAD_IN_END.test(paragraph);
+      const summary = TOPIC_HEADING.test(title)
+        ? isShortRule
+          ? paragraphLine
+          : extractLeadingPhrase(paragraphLine)
+        : undefined;
       const remainingText =
-        isRule && summary !== undefined ? fullText.slice(paragraph.length).replace(/^\s*\n/, '') : fullText;
+        isShortRule && summary !== undefined ? fullText.slice(paragraph.length).replace(/^\s*\n/, '') : fullText;
       const entryTitle = summary === undefined ? title : `${title}: ${summary}`;
       addEntry(title, {
         title: entryTitle,
         body: remainingText === '' ? undefined : remainingText,
-        section: parent,
-        headings: parents,
+        section: parentTitle,
+        headings: parentTitles,
       });
     }
     // Some section names are reserved in CONVENTIONS.md.
-    const name = isIndexSection(title) ? `${title} rules` : title;
-    const section = title === '' ? parent : isRepeated && parent !== undefined ? `${parent}: ${title}` : name;
-    for (const { content, id } of parseContext('convention', `${rules ?? ''}${list}`).entries) {
-      const { title: item, body } = parseContent('convention', content);
-      addEntry(`${title}\n${item}`, {
+    const sectionName = isIndexSection(title) ? `${title} rules` : title;
+    const section =
+      title === ''
+        ? parentTitle
+        : isRepeatedTitle && parentTitle !== undefined
+          ? `${parentTitle}: ${title}`
+          : sectionName;
+    for (const { content, id } of parseContext('convention', `${ruleListText ?? ''}${listText}`).entries) {
+      const { title: itemTitle, body } = parseContent('convention', content);
+      addEntry(`${title}\n${itemTitle}`, {
         id,
-        title: item,
+        title: itemTitle,
         body,
         section,
-        headings: title === '' ? parents : [...parents, title],
+        headings: title === '' ? parentTitles : [...parentTitles, title],
       });
     }
   };
 
-  const readSection = ({ title, text: rawText, sections }: Section, parents: readonly string[] = []): void => {
+  const readSection = ({ title, text: rawText, sections }: Section, parentTitles: readonly string[] = []): void => {
     const sectionText = rawText.trim();
     if (sectionText === '' && sections.length === 0)
       skippedTexts.push({ description: 'an empty section', text: title });
-    addRules(sectionText, title, parents, titles.has(title));
-    titles.add(title);
-    for (const subsection of sections) readSection(subsection, title === '' ? parents : [...parents, title]);
+    addRules(sectionText, title, parentTitles, seenTitles.has(title));
+    seenTitles.add(title);
+    for (const subsection of sections) readSection(subsection, title === '' ? parentTitles : [...parentTitles, title]);
   };
 
   const lines = splitTextLines(text).map(({ text: line, isCode }) => {
@@ -281,12 +301,12 @@ export function readGuidelines(
       addRules(sectionText, title);
       continue;
     }
-    const { list, texts: passages, introduction } = extractRuleLists(sectionText, title);
+    const { listText, passages, introduction } = extractRuleLists(sectionText, title);
     // In a file such as `CONVENTIONS.md`, several leading paragraphs are rules rather than an introduction.
-    const isRule = passages.length === 0 || (isGuide(file) && convertToRuleList(passages) !== undefined);
-    addRules(isRule ? sectionText : list, title);
-    const rest = [introduction, ...passages.map(({ fullText }) => fullText)].join('\n\n').trim();
-    if (!isRule) skippedTexts.push({ description: 'the text above the first section', text: rest });
+    const isRuleText = passages.length === 0 || (isGuide(file) && convertToRuleList(passages) !== undefined);
+    addRules(isRuleText ? sectionText : listText, title);
+    const skippedText = [introduction, ...passages.map(({ fullText }) => fullText)].join('\n\n').trim();
+    if (!isRuleText) skippedTexts.push({ description: 'the text above the first section', text: skippedText });
   }
   for (const subsection of (titleSection ?? root).sections) readSection(subsection);
   return { entries, skippedTexts };

@@ -2,7 +2,7 @@
 import { parseDatedText, type DatedText, findDate } from '../markdown/dates';
 import { classifyFieldName } from './field-names';
 import { splitTextLines } from './section-tree';
-import { extractLead } from './titles';
+import { extractLeadingPhrase } from './titles';
 
 const HEADING = /^(#{1,6})[ \t]+(\S.*)$/;
 const LIST_ITEM_MARKER = /^(?:[-*+]|\d{1,3}[.)])[ \t]+(?:\[[ xX]\][ \t]+)?/;
@@ -37,49 +37,58 @@ const classifyLines = (text: string): readonly Line[] =>
  * Whether a section's dated lines are separate decisions rather than events in one decision's history, such as status
  * changes.
  */
-function isLog(fieldName: string | undefined, section: readonly Line[]): boolean {
-  const datedLines = section.filter((line) => line.datedText !== undefined);
+function isDecisionLogSection(fieldName: string | undefined, sectionLines: readonly Line[]): boolean {
+  const datedLines = sectionLines.filter((line) => line.datedText !== undefined);
   const [firstDatedLine] = datedLines;
   if (firstDatedLine === undefined || (fieldName !== undefined && fieldName !== 'decision')) return false;
   if (datedLines.length > 1 || fieldName === 'decision') return datedLines.length > 1;
   // A single date at the end of a paragraph is the date the file was written.
-  const lineAbove = section[section.indexOf(firstDatedLine) - 1]?.text ?? '';
+  const lineAbove = sectionLines[sectionLines.indexOf(firstDatedLine) - 1]?.text ?? '';
   return firstDatedLine.marker !== '' || lineAbove.trim() === '' || /^\s|^[-*+]/.test(lineAbove);
 }
 
 /** Inserts a heading above each dated line or list item in a log, such as `[2025-05-02 09:12] - Use Redis`. */
 export function addDecisionHeadings(text: string): string {
   const lines = classifyLines(text);
-  const levels = lines.flatMap(({ heading }) => (heading?.fieldName === undefined ? [] : [heading.level]));
-  const partLevel = levels.reduce((minLevel, level) => Math.min(minLevel, level), 6);
+  const fieldLevels = lines.flatMap(({ heading }) => (heading?.fieldName === undefined ? [] : [heading.level]));
+  const fieldLevel = fieldLevels.reduce((minLevel, level) => Math.min(minLevel, level), 6);
   const outputLines: string[] = [];
   const sectionStarts = lines.flatMap(({ heading }, lineIndex) =>
     lineIndex === 0 || heading !== undefined ? [lineIndex] : [],
   );
   for (const [index, start] of sectionStarts.entries()) {
-    const section = lines.slice(start, sectionStarts[index + 1]);
-    const heading = section[0]?.heading;
-    const level = heading === undefined ? 2 : heading.level >= partLevel ? partLevel : Math.min(6, heading.level + 1);
-    const isDecisionLog = isLog(heading?.fieldName, section);
-    const title = section[0]?.text ?? '';
-    const linesAbove = section.slice(
+    const sectionLines = lines.slice(start, sectionStarts[index + 1]);
+    const heading = sectionLines[0]?.heading;
+    const level = heading === undefined ? 2 : heading.level >= fieldLevel ? fieldLevel : Math.min(6, heading.level + 1);
+    const isDecisionLog = isDecisionLogSection(heading?.fieldName, sectionLines);
+    const headingLine = sectionLines[0]?.text ?? '';
+    const linesAbove = sectionLines.slice(
       1,
-      section.findIndex(({ datedText }) => datedText !== undefined),
+      sectionLines.findIndex(({ datedText }) => datedText !== undefined),
     );
     // A heading with a date and text is itself a decision, so the dated lines below it become its siblings.
-    const isDated = heading !== undefined && /\p{L}/u.test(title.replace(findDate(title)?.text ?? title, ''));
-    const addsSiblings = isDated && linesAbove.some((line) => line.text.trim() !== '');
-    let indent = 0;
-    for (const { text: line, marker, datedText } of section) {
+    const isDatedHeading =
+      heading !== undefined && /\p{L}/u.test(headingLine.replace(findDate(headingLine)?.text ?? headingLine, ''));
+    const shouldAddSiblings = isDatedHeading && linesAbove.some((line) => line.text.trim() !== '');
+    let indentWidth = 0;
+    for (const { text: line, marker, datedText } of sectionLines) {
       // An undated item among dated items is also a decision.
-      if (isDecisionLog && (datedText !== undefined || (indent > 0 && marker !== '' && !LINK_TO_FILE.test(line)))) {
-        indent = marker.length;
-        const itemText = datedText?.remainder ?? line.slice(indent);
-        const day = datedText === undefined ? '' : `${datedText.date.text}: `;
-        if (addsSiblings)
-          outputLines.push('', `${'#'.repeat(heading.level)} ${day}${extractLead(itemText) ?? itemText}`, '', itemText);
-        else outputLines.push('', `${'#'.repeat(level)} Decision`, '', `${day}${itemText}`);
-      } else outputLines.push(line.slice(Math.min(indent, line.search(/\S|$/))));
+      if (
+        isDecisionLog &&
+        (datedText !== undefined || (indentWidth > 0 && marker !== '' && !LINK_TO_FILE.test(line)))
+      ) {
+        indentWidth = marker.length;
+        const itemText = datedText?.remainder ?? line.slice(indentWidth);
+        const datePrefix = datedText === undefined ? '' : `${datedText.date.text}: `;
+        if (shouldAddSiblings)
+          outputLines.push(
+            '',
+            `${'#'.repeat(heading.level)} ${datePrefix}${extractLeadingPhrase(itemText) ?? itemText}`,
+            '',
+            itemText,
+          );
+        else outputLines.push('', `${'#'.repeat(level)} Decision`, '', `${datePrefix}${itemText}`);
+      } else outputLines.push(line.slice(Math.min(indentWidth, line.search(/\S|$/))));
     }
   }
   return outputLines.join('\n');

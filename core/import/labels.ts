@@ -36,29 +36,33 @@ const ROW_LABEL = /^\|[ \t]*(?:\*\*)?(\p{L}[\p{L}\p{N} _-]{0,40})(?:\*\*)?:?(?:\
 /** Matches a label or a table row whose name may be in two languages: `- 日付 (Date): 2024-03-04`. */
 const TRANSLATED_LABEL =
   /^[ \t]*(?:[-*+][ \t]+)?(\p{L}[^:\uFF1A]{1,60})[:\uFF1A](?!\/\/)(.*)$|^\|([^|]{1,60})\|([^|]+)\|$/u;
-const ROW_RULE = /^\|[-:| \t]+\|[ \t]*$/;
+const TABLE_DELIMITER_ROW = /^\|[-:| \t]+\|[ \t]*$/;
 
 function parseLabel(line: string): Label | undefined {
-  const [, , boldName, dot, boldText = ''] = BOLD_LABEL.exec(line) ?? [];
+  const [, , boldName, trailingPeriod, boldText = ''] = BOLD_LABEL.exec(line) ?? [];
   // `**Decision.** Use Redis` has a label, but `**Use Redis.** It is fast` doesn't.
-  if (boldName !== undefined && (dot === undefined || classifyFieldName(boldName) !== undefined))
+  if (boldName !== undefined && (trailingPeriod === undefined || classifyFieldName(boldName) !== undefined))
     return { name: boldName.trim(), text: boldText.trim(), isBold: true };
   const [, name, text = ''] = PLAIN_LABEL.exec(line) ?? ROW_LABEL.exec(line) ?? [];
   if (name !== undefined) return { name: name.trim(), text: text.trim(), isBold: false };
-  const [, label, value, cell = label ?? '', cellValue = value ?? ''] = TRANSLATED_LABEL.exec(line) ?? [];
-  return isTranslatedFieldName(cell) ? { name: cell.trim(), text: cellValue.trim(), isBold: false } : undefined;
+  const [, label, value, cellLabel = label ?? '', cellValue = value ?? ''] = TRANSLATED_LABEL.exec(line) ?? [];
+  return isTranslatedFieldName(cellLabel)
+    ? { name: cellLabel.trim(), text: cellValue.trim(), isBold: false }
+    : undefined;
 }
 
 /** Reads a single-row table, using its header cells as labels. */
 function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
-  const [header = '', rule = '', row = ''] = lines;
-  const [names, cells] = [splitTableRow(header), splitTableRow(row)];
-  const isRow =
-    lines.length === 3 && ROW_RULE.test(rule) && names.some((name) => classifyFieldName(name) !== undefined);
+  const [header = '', delimiterRow = '', row = ''] = lines;
+  const [columnNames, cells] = [splitTableRow(header), splitTableRow(row)];
+  const isSingleRowTable =
+    lines.length === 3 &&
+    TABLE_DELIMITER_ROW.test(delimiterRow) &&
+    columnNames.some((name) => classifyFieldName(name) !== undefined);
   // A decision log can also have just one row.
-  const isLog = names.some((name) => classifyFieldName(name) === 'decision') || /\]\([^):]*\)/.test(row);
-  if (!isRow || isLog || classifyFieldName(cells[0] ?? '') !== undefined) return [];
-  return names.map((name, index) => ({ name: name.replaceAll('*', ''), text: cells[index] ?? '' }));
+  const isDecisionLog = columnNames.some((name) => classifyFieldName(name) === 'decision') || /\]\([^):]*\)/.test(row);
+  if (!isSingleRowTable || isDecisionLog || classifyFieldName(cells[0] ?? '') !== undefined) return [];
+  return columnNames.map((name, index) => ({ name: name.replaceAll('*', ''), text: cells[index] ?? '' }));
 }
 
 interface Paragraph {
@@ -94,42 +98,45 @@ const continuesInNextParagraph = ({ name, text, continuationLines }: OpenValue):
 /** Joins a value's lines, removing the common indentation from continuation lines. */
 function joinValueLines({ text, continuationLines }: OpenValue): string {
   const nonBlankLines = continuationLines.filter((line) => line.trim() !== '');
-  const margin = nonBlankLines.reduce((minIndent, line) => Math.min(minIndent, line.search(/\S/)), 4);
-  return [text, ...continuationLines.map((line) => line.slice(margin))].join('\n').trim();
+  const commonIndent = nonBlankLines.reduce((minIndent, line) => Math.min(minIndent, line.search(/\S/)), 4);
+  return [text, ...continuationLines.map((line) => line.slice(commonIndent))].join('\n').trim();
 }
 
 /**
  * Extracts labeled values. In a paragraph where every line has a label, all labels are recognized. In other paragraphs,
  * only bold labels and known field names are recognized.
  */
-export function findLabeledParts(text: string): { readonly values: readonly LabeledPart[]; readonly rest: string } {
-  const values: OpenValue[] = [];
-  const rest: string[] = [];
+export function findLabeledParts(text: string): {
+  readonly parts: readonly LabeledPart[];
+  readonly remainingText: string;
+} {
+  const labeledValues: OpenValue[] = [];
+  const remainingLines: string[] = [];
   let openValue: OpenValue | undefined;
   for (const { lines, isCode } of splitParagraphs(text)) {
-    const row = isCode ? [] : readSingleRowTable(lines);
-    if (row.length > 0) {
-      values.push(...row.map((part) => ({ ...part, continuationLines: [] })));
+    const tableParts = isCode ? [] : readSingleRowTable(lines);
+    if (tableParts.length > 0) {
+      labeledValues.push(...tableParts.map((part) => ({ ...part, continuationLines: [] })));
       continue;
     }
-    const labels = isCode ? [] : lines.map((line) => (ROW_RULE.test(line) ? 'rule' : parseLabel(line)));
-    const isList = !isCode && labels.every((label) => label !== undefined);
+    const labels = isCode ? [] : lines.map((line) => (TABLE_DELIMITER_ROW.test(line) ? 'rule' : parseLabel(line)));
+    const isLabelList = !isCode && labels.every((label) => label !== undefined);
     let targetLines =
-      openValue !== undefined && continuesInNextParagraph(openValue) ? openValue.continuationLines : rest;
+      openValue !== undefined && continuesInNextParagraph(openValue) ? openValue.continuationLines : remainingLines;
     targetLines.push('');
     for (const [index, line] of lines.entries()) {
       const label = labels[index];
-      if (label === 'rule' && isList) continue;
-      if (typeof label === 'object' && (isList || label.isBold || classifyFieldName(label.name) !== undefined)) {
+      if (label === 'rule' && isLabelList) continue;
+      if (typeof label === 'object' && (isLabelList || label.isBold || classifyFieldName(label.name) !== undefined)) {
         openValue = { ...label, continuationLines: [] };
-        values.push(openValue);
+        labeledValues.push(openValue);
         targetLines = openValue.continuationLines;
       } else targetLines.push(line);
     }
-    if (targetLines === rest) openValue = undefined;
+    if (targetLines === remainingLines) openValue = undefined;
   }
   return {
-    values: values.map((value) => ({ name: value.name, text: joinValueLines(value) })),
-    rest: rest.join('\n').trim(),
+    parts: labeledValues.map((value) => ({ name: value.name, text: joinValueLines(value) })),
+    remainingText: remainingLines.join('\n').trim(),
   };
 }

@@ -2,21 +2,21 @@
 
 /** Converts `== Title` headings, `:status: accepted` attributes and `----` code blocks. */
 function convertAsciiDoc(lines: readonly string[]): readonly string[] {
-  let fence: string | undefined;
+  let openDelimiter: string | undefined;
   let language = '';
   return lines.flatMap((line): string[] => {
-    if (fence !== undefined) {
-      if (line.trimEnd() !== fence) return [line];
-      fence = undefined;
+    if (openDelimiter !== undefined) {
+      if (line.trimEnd() !== openDelimiter) return [line];
+      openDelimiter = undefined;
       return ['```'];
     }
     if (/^(?:-{4,}|\.{4,})\s*$/.test(line)) {
-      fence = line.trimEnd();
+      openDelimiter = line.trimEnd();
       return [`\`\`\`${language}`];
     }
-    const source = /^\[source(?:,\s*([\w+-]+))?/.exec(line);
-    language = source?.[1] ?? '';
-    if (source !== null) return [];
+    const sourceMatch = /^\[source(?:,\s*([\w+-]+))?/.exec(line);
+    language = sourceMatch?.[1] ?? '';
+    if (sourceMatch !== null) return [];
     const [, headingMarker = '', title] = /^(={1,6})\s+(\S.*)$/.exec(line) ?? [];
     if (title !== undefined) return [`${'#'.repeat(headingMarker.length)} ${title}`];
     const [, name, value] = /^:(\w[\w-]*):\s+(\S.*)$/.exec(line) ?? [];
@@ -58,11 +58,11 @@ function convertReStructuredText(lines: readonly string[]): readonly string[] {
   return outputLines;
 }
 
-/** Converts a file to Markdown. @param name the file name, whose extension determines the markup language */
-export function convertToMarkdown(name: string, text: string): string {
+/** Converts a file to Markdown. @param fileName the file name, whose extension determines the markup language */
+export function convertToMarkdown(fileName: string, text: string): string {
   const lines = text.split('\n');
-  if (/\.(?:adoc|asciidoc|asc)$/i.test(name)) return convertAsciiDoc(lines).join('\n');
-  if (/\.(?:rst|rest)$/i.test(name)) return convertReStructuredText(lines).join('\n');
+  if (/\.(?:adoc|asciidoc|asc)$/i.test(fileName)) return convertAsciiDoc(lines).join('\n');
+  if (/\.(?:rst|rest)$/i.test(fileName)) return convertReStructuredText(lines).join('\n');
   // Turn MDX imports into comments, so that they are skipped and reported to the user.
-  return /\.mdx$/i.test(name) ? text.replaceAll(/^import .* from ['"].*$/gm, '<!-- $& -->') : text;
+  return /\.mdx$/i.test(fileName) ? text.replaceAll(/^import .* from ['"].*$/gm, '<!-- $& -->') : text;
 }

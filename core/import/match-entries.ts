@@ -37,8 +37,9 @@ const MAX_REWORDING_CANDIDATES = 200;
 
 /** A guideline's ID is derived from its text, so a reworded guideline has to be recognized by similarity. */
 function pairRewordings<E extends ExistingEntry>(drafts: readonly SourceDraft[], removedEntries: readonly E[]) {
-  const pairs = new Map<SourceDraft, E>();
-  if (drafts.length > MAX_REWORDING_CANDIDATES || removedEntries.length > MAX_REWORDING_CANDIDATES) return pairs;
+  const entriesByDraft = new Map<SourceDraft, E>();
+  if (drafts.length > MAX_REWORDING_CANDIDATES || removedEntries.length > MAX_REWORDING_CANDIDATES)
+    return entriesByDraft;
   const scoredPairs = drafts.flatMap((sourceDraft) =>
     removedEntries.map((entry) => ({
       sourceDraft,
@@ -48,11 +49,11 @@ function pairRewordings<E extends ExistingEntry>(drafts: readonly SourceDraft[],
   );
   const pairedEntries = new Set<E>();
   for (const { sourceDraft, entry, score } of scoredPairs.sort((a, b) => b.score - a.score)) {
-    if (score < MIN_SIMILARITY || pairs.has(sourceDraft) || pairedEntries.has(entry)) continue;
-    pairs.set(sourceDraft, entry);
+    if (score < MIN_SIMILARITY || entriesByDraft.has(sourceDraft) || pairedEntries.has(entry)) continue;
+    entriesByDraft.set(sourceDraft, entry);
     pairedEntries.add(entry);
   }
-  return pairs;
+  return entriesByDraft;
 }
 
 /**
@@ -111,21 +112,21 @@ export function matchDrafts<E extends ExistingEntry>(
     entries.filter((entry) => !claimedEntries.has(entry)),
     ({ source }) => source,
   );
-  const guidelines = listUnmatchedDrafts().filter(({ draft }) => draft.type === 'convention');
-  for (const [source, newDrafts] of groupBy(guidelines, (sourceDraft) => sourceDraft.source))
+  const guidelineDrafts = listUnmatchedDrafts().filter(({ draft }) => draft.type === 'convention');
+  for (const [source, newDrafts] of groupBy(guidelineDrafts, (sourceDraft) => sourceDraft.source))
     for (const [sourceDraft, entry] of pairRewordings(newDrafts, removedEntriesBySource.get(source) ?? []))
       replaceEntry(sourceDraft, entry);
 
-  const ids = new Set(entriesById.keys());
-  const firstCopies = new Map<string, Draft>();
+  const usedIds = new Set(entriesById.keys());
+  const firstDraftsByText = new Map<string, Draft>();
   for (const sourceDraft of listUnmatchedDrafts()) {
     let { id } = sourceDraft.draft;
-    for (let suffix = 2; entriesById.has(sourceDraft.draft.id) && ids.has(id); suffix++)
+    for (let suffix = 2; entriesById.has(sourceDraft.draft.id) && usedIds.has(id); suffix++)
       id = `${sourceDraft.draft.id}-${suffix}`;
-    ids.add(id);
+    usedIds.add(id);
     // Writing the first copy's draft again makes it count as a duplicate.
-    const draft = firstCopies.get(toLooseKey(sourceDraft)) ?? { ...sourceDraft.draft, id };
-    firstCopies.set(toLooseKey(sourceDraft), draft);
+    const draft = firstDraftsByText.get(toLooseKey(sourceDraft)) ?? { ...sourceDraft.draft, id };
+    firstDraftsByText.set(toLooseKey(sourceDraft), draft);
     matches.set(sourceDraft, { kind: 'write', sourceDraft, draft: { ...draft } });
   }
   return drafts.flatMap((sourceDraft) => matches.get(sourceDraft) ?? []);

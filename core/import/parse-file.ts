@@ -14,10 +14,10 @@ import { readGuidelines } from './guidelines';
 import type { LabeledPart } from './labels';
 import { convertToMarkdown } from './markup-to-markdown';
 import { addFieldHeadings } from './inferred-headings';
-import { isGuidelines, isIndexFile, isNumbered, isDecisionsName } from './source-locations';
+import { isGuidelineFile, isIndexFile, isNumberedName, isDecisionsName } from './source-locations';
 import {
   convertRecordToDecision,
-  isNavigation,
+  isNavigationField,
   isTemplate,
   isTemplateName,
   countStandardFields,
@@ -26,7 +26,7 @@ import {
 
 const NO_ENTRIES: ParsedEntries = { entries: [], skippedTexts: [] };
 
-const reportSkippedComments = (comments: readonly string[]): readonly SkippedText[] =>
+const toSkippedComments = (comments: readonly string[]): readonly SkippedText[] =>
   comments.length === 0 ? [] : [{ description: 'comments', text: comments.join('\n'), isForTools: true }];
 
 /** Reads entries in the `## [date] Title` format that `ctx` writes. */
@@ -44,52 +44,57 @@ function readContextEntries(type: EntryType, text: string): ParsedEntries {
   const textsBetween = contextEntries.map(({ span }, index) =>
     text.slice(contextEntries[index - 1]?.span.end ?? 0, span.start),
   );
-  const rest = [...textsBetween, text.slice(contextEntries.at(-1)?.span.end ?? 0)].join('\n');
-  const { text: visibleText, comments } = removeHtmlComments(rest, true);
+  const textOutsideEntries = [...textsBetween, text.slice(contextEntries.at(-1)?.span.end ?? 0)].join('\n');
+  const { text: visibleText, comments } = removeHtmlComments(textOutsideEntries, true);
   const leftoverText = visibleText.replaceAll(/^# .*$|^[-* \t]+$/gm, '').trim();
   const skippedTexts = leftoverText === '' ? [] : [{ description: 'the text between entries', text: leftoverText }];
-  return { entries, skippedTexts: [...skippedTexts, ...reportSkippedComments(comments)] };
+  return { entries, skippedTexts: [...skippedTexts, ...toSkippedComments(comments)] };
 }
 
 /** Reports front matter fields as skipped if they describe the file rather than a decision. */
-function reportSkippedSettings(settings: readonly LabeledPart[]): readonly SkippedText[] {
+function toSkippedSettings(settings: readonly LabeledPart[]): readonly SkippedText[] {
   const text = settings.map((setting) => `${setting.name}: ${setting.text}`).join('\n');
   return text === '' ? [] : [{ description: 'settings for other tools', text, isForTools: true }];
 }
 
 /** Some teams record a decision's status only by moving its file to a folder such as `deprecated/`. */
 function addFolderStatus(entry: ParsedEntry, folder: string): ParsedEntry {
-  const isStatus = /^(?:deprecated|superseded|rejected|obsolete|withdrawn|proposed)$/i.test(folder);
-  if (!isStatus || entry.fields['status'] !== undefined) return entry;
+  const isStatusFolder = /^(?:deprecated|superseded|rejected|obsolete|withdrawn|proposed)$/i.test(folder);
+  if (!isStatusFolder || entry.fields['status'] !== undefined) return entry;
   return { ...entry, fields: { status: capitalize(folder.toLowerCase()), ...entry.fields } };
 }
 
-function readDecisions(rawText: string, settings: readonly LabeledPart[], name: string, folder: string): ParsedEntries {
+function readDecisions(
+  rawText: string,
+  settings: readonly LabeledPart[],
+  fileName: string,
+  folder: string,
+): ParsedEntries {
   // Remove the section anchors used in Rust RFCs: `[summary]: #summary`.
   const text = addFieldHeadings(rawText.replaceAll(/^\[[\w -]+\]: #\S*$/gm, ''));
   const record = splitRecord(text, settings);
   if (record.title === undefined && record.parts.length === 0 && record.body === '') return NO_ENTRIES;
-  const isIndex = isIndexFile(name);
-  const isFolderRecord = isIndex && isNumbered(`${folder}-`);
-  const isNamedAsLog = !isIndex && isDecisionsName(name);
-  const isSingleDecision = isFolderRecord || (isNumbered(name) && !isNamedAsLog) || isTemplateName(name);
-  const log = isSingleDecision ? undefined : readDecisionLog(text, isNamedAsLog, isNumbered(name));
-  if (log === undefined && isTemplate(isFolderRecord ? folder : name, record))
+  const isIndex = isIndexFile(fileName);
+  const isFolderRecord = isIndex && isNumberedName(`${folder}-`);
+  const isNamedAsLog = !isIndex && isDecisionsName(fileName);
+  const isSingleDecision = isFolderRecord || (isNumberedName(fileName) && !isNamedAsLog) || isTemplateName(fileName);
+  const decisionLog = isSingleDecision ? undefined : readDecisionLog(text, isNamedAsLog, isNumberedName(fileName));
+  if (decisionLog === undefined && isTemplate(isFolderRecord ? folder : fileName, record))
     return { entries: [], skippedTexts: [{ description: 'a template', text }] };
-  const isRecord = isIndex
+  const isDecisionRecord = isIndex
     ? isFolderRecord || countStandardFields(record) > 2
-    : isNumbered(name) || record.parts.some((part) => isStandardFieldName(part.name));
-  if (log === undefined && isRecord) {
-    const entry = convertRecordToDecision(record, isFolderRecord ? [folder] : [name, folder]);
+    : isNumberedName(fileName) || record.parts.some((part) => isStandardFieldName(part.name));
+  if (decisionLog === undefined && isDecisionRecord) {
+    const entry = convertRecordToDecision(record, isFolderRecord ? [folder] : [fileName, folder]);
     return {
       entries: [addFolderStatus(entry, folder)],
-      skippedTexts: reportSkippedSettings(settings.filter(isNavigation)),
+      skippedTexts: toSkippedSettings(settings.filter(isNavigationField)),
     };
   }
-  const parsedLog = log ?? (isIndex ? undefined : readDecisionChapter(text));
+  const parsedLog = decisionLog ?? (isIndex ? undefined : readDecisionChapter(text));
   return parsedLog === undefined
     ? NO_ENTRIES
-    : { ...parsedLog, skippedTexts: [...parsedLog.skippedTexts, ...reportSkippedSettings(settings)] };
+    : { ...parsedLog, skippedTexts: [...parsedLog.skippedTexts, ...toSkippedSettings(settings)] };
 }
 
 /** Normalizes insignificant differences in how editors save text. */
@@ -105,10 +110,10 @@ function stripAgentBlock(text: string): string {
 
 /** Makes keys unique, since a file may contain identical entries. */
 function makeKeysUnique(entries: readonly ParsedEntry[]): readonly ParsedEntry[] {
-  const counts = new Map<string, number>();
+  const countsByKey = new Map<string, number>();
   return entries.map((entry) => {
-    const count = (counts.get(entry.key) ?? 0) + 1;
-    counts.set(entry.key, count);
+    const count = (countsByKey.get(entry.key) ?? 0) + 1;
+    countsByKey.set(entry.key, count);
     return count === 1 ? entry : { ...entry, key: `${entry.key}\n${count}` };
   });
 }
@@ -120,23 +125,23 @@ function makeKeysUnique(entries: readonly ParsedEntry[]): readonly ParsedEntry[]
  */
 export function parseImportFile(file: string, text: string): ParsedEntries {
   // Notion appends an ID to each file name.
-  const [name = '', folder = ''] = file
+  const [fileName = '', folder = ''] = file
     .split('/')
     .map((part) => part.replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, ''))
     .reverse();
-  const markdown = convertToMarkdown(name, normalizeText(isGuidelines(file) ? stripAgentBlock(text) : text));
-  const contextFile = readContextEntries(/learning/i.test(`${folder}/${name}`) ? 'learning' : 'decision', markdown);
+  const markdown = convertToMarkdown(fileName, normalizeText(isGuidelineFile(file) ? stripAgentBlock(text) : text));
+  const contextFile = readContextEntries(/learning/i.test(`${folder}/${fileName}`) ? 'learning' : 'decision', markdown);
   if (contextFile.entries.length > 0) return contextFile;
   const { settings, text: body } = readFrontMatter(markdown);
   const { text: visibleText, comments } = removeHtmlComments(body, true);
-  const { entries, skippedTexts } = isGuidelines(file)
-    ? readGuidelines(visibleText, settings, file, name)
-    : readDecisions(visibleText, settings, name, folder);
-  const skippedSettings = isGuidelines(file)
-    ? reportSkippedSettings(settings.filter((setting) => !isScopeField(setting)))
+  const { entries, skippedTexts } = isGuidelineFile(file)
+    ? readGuidelines(visibleText, settings, file, fileName)
+    : readDecisions(visibleText, settings, fileName, folder);
+  const skippedSettings = isGuidelineFile(file)
+    ? toSkippedSettings(settings.filter((setting) => !isScopeField(setting)))
     : [];
   return {
     entries: makeKeysUnique(entries),
-    skippedTexts: [...skippedTexts, ...skippedSettings, ...reportSkippedComments(comments)],
+    skippedTexts: [...skippedTexts, ...skippedSettings, ...toSkippedComments(comments)],
   };
 }

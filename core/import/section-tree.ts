@@ -35,7 +35,7 @@ export const findHeadings = (text: string): readonly HeadingBlock[] =>
 
 export function buildSectionTree(text: string): Section {
   const headings = findHeadings(text);
-  const ends = findSectionEnds(headings, text.length);
+  const sectionEnds = findSectionEnds(headings, text.length);
   let headingIndex = 0;
   const readSectionsUpTo = (end: number): readonly Section[] => {
     const sections: Section[] = [];
@@ -44,7 +44,7 @@ export function buildSectionTree(text: string): Section {
       heading !== undefined && heading.start < end;
       heading = headings[headingIndex]
     ) {
-      const sectionEnd = ends[headingIndex++] ?? end;
+      const sectionEnd = sectionEnds[headingIndex++] ?? end;
       sections.push({
         title: text.slice(heading.textStart, heading.textEnd).trim(),
         text: text.slice(heading.end, Math.min(headings[headingIndex]?.start ?? sectionEnd, sectionEnd)),

@@ -21,7 +21,7 @@ const GUIDELINE_FILE = new RegExp(
 
 export const isGuide = (file: string): boolean => new RegExp(`(?:^|/)(?:${GUIDE_NAMES})[^/]*$`, 'i').test(file);
 
-export const isGuidelines = (file: string): boolean => GUIDELINE_FILE.test(file);
+export const isGuidelineFile = (file: string): boolean => GUIDELINE_FILE.test(file);
 
 const RULE_FILE = new RegExp(`(?:^|/)(?:${RULE_PATHS})$`, 'i');
 
@@ -36,7 +36,8 @@ export const getRulesScope = (file: string): string | undefined =>
  * Whether a file name starts with a number or a date. A file named this way counts as a decision record even if its
  * sections are nonstandard.
  */
-export const isNumbered = (name: string): boolean => /^(?:(?:adr|rfc|tep|dr|decision)[-_ ]?)?\d{2,8}[-_ ]/i.test(name);
+export const isNumberedName = (name: string): boolean =>
+  /^(?:(?:adr|rfc|tep|dr|decision)[-_ ]?)?\d{2,8}[-_ ]/i.test(name);
 
 const DECISION_WORD =
   /decision|(?:^|[/_ .-])adrs?(?:[/_ .-]|$)|entscheid|décision|decisi[oó]n|decis[oõ]es|beslissing|decyzj|決定|决策/i;
@@ -120,10 +121,12 @@ export function isDefaultLocation(file: string): boolean {
   if (CTX_RULES.test(file) || isManualPage(file)) return false;
   // Inside a folder of rules or records, a subfolder such as `build` or `tests` is a topic.
   if (AGENT_FILE.test(file)) {
-    const parent = file.replace(/(?<=^|\/)\.[\w-]+\/rules\/.*/, '');
-    return !SAMPLE_FOLDER.test(parent) && !VENDORED_FOLDER.test(parent);
+    const parentPath = file.replace(/(?<=^|\/)\.[\w-]+\/rules\/.*/, '');
+    return !SAMPLE_FOLDER.test(parentPath) && !VENDORED_FOLDER.test(parentPath);
   }
-  const start = isImportable(file) ? file.search(DECISION_RECORD_PATH) : -1;
-  const parent = file.slice(0, start + 1);
-  return start !== -1 && !SAMPLE_FOLDER.test(file) && !VENDORED_FOLDER.test(parent) && !TEST_FOLDER.test(parent);
+  const matchStart = isImportable(file) ? file.search(DECISION_RECORD_PATH) : -1;
+  const parentPath = file.slice(0, matchStart + 1);
+  return (
+    matchStart !== -1 && !SAMPLE_FOLDER.test(file) && !VENDORED_FOLDER.test(parentPath) && !TEST_FOLDER.test(parentPath)
+  );
 }

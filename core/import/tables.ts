@@ -7,28 +7,28 @@ import { splitTextLines } from './section-tree';
 import { splitTableRow, isTableDelimiterRow } from './labels';
 
 interface Table {
-  readonly names: readonly string[];
+  readonly columnNames: readonly string[];
   readonly rows: (readonly string[])[];
 }
 
-export function findTables(text: string): { readonly tables: readonly Table[]; readonly rest: string } {
+export function findTables(text: string): { readonly tables: readonly Table[]; readonly remainingText: string } {
   const tables: Table[] = [];
-  const rest: string[] = [];
+  const remainingLines: string[] = [];
   let openTable: Table | undefined;
   for (const { text: line, isCode } of splitTextLines(text)) {
     const isRow = line.includes('|') && !isCode;
-    const lineAbove = rest.at(-1);
+    const lineAbove = remainingLines.at(-1);
     if (openTable !== undefined && isRow) openTable.rows.push(splitTableRow(line));
     else if (isRow && isTableDelimiterRow(line) && lineAbove?.includes('|') === true) {
-      rest.pop();
-      openTable = { names: splitTableRow(lineAbove), rows: [] };
+      remainingLines.pop();
+      openTable = { columnNames: splitTableRow(lineAbove), rows: [] };
       tables.push(openTable);
     } else {
       openTable = undefined;
-      rest.push(line);
+      remainingLines.push(line);
     }
   }
-  return { tables, rest: rest.join('\n').trim() };
+  return { tables, remainingText: remainingLines.join('\n').trim() };
 }
 
 const TITLE_COLUMN =
@@ -39,35 +39,38 @@ const classifyColumn = (name: string): string | undefined =>
   TITLE_COLUMN.test(normalizeFieldName(name)) ? 'title' : classifyFieldName(name);
 
 /** Whether a table has a decision column and isn't just an index of links to records. */
-export function isLogTable({ names, rows }: Table): boolean {
-  const columns = new Set(names.map(classifyColumn));
+export function isLogTable({ columnNames, rows }: Table): boolean {
+  const columnFields = new Set(columnNames.map(classifyColumn));
   const isIndex =
     rows.length > 0 && rows.every((cells) => cells.some((cell) => /\]\([^):]*\.(?:md|adoc|rst)[^)]*\)/.test(cell)));
-  return !isIndex && (columns.has('decision') || columns.has('title')) && columns.size > 2;
+  return !isIndex && (columnFields.has('decision') || columnFields.has('title')) && columnFields.size > 2;
 }
 
 /** Whether a cell is only a row number. */
 const isRowNumber = (name: string, text: string): boolean =>
   /^(?:no|nr|id|num|number)?$/.test(normalizeFieldName(name)) && /^[a-z]{0,8}[- #]?\d+\.?$/i.test(text);
 
-export function readLogTable({ names, rows }: Table): ParsedEntries {
-  const columns = names.map(classifyColumn);
-  const titleIndex = columns.indexOf(columns.includes('title') ? 'title' : 'decision');
+export function readLogTable({ columnNames, rows }: Table): ParsedEntries {
+  const columnFields = columnNames.map(classifyColumn);
+  const titleIndex = columnFields.indexOf(columnFields.includes('title') ? 'title' : 'decision');
   const skippedRows: string[] = [];
   const entries = rows.flatMap((cells) => {
-    const cell = cells[titleIndex] ?? '';
-    const cellText = cell.replaceAll(/\[([^[\]]*)\]\([^()]*\)/g, '$1').trim();
+    const titleCell = cells[titleIndex] ?? '';
+    const cellText = titleCell.replaceAll(/\[([^[\]]*)\]\([^()]*\)/g, '$1').trim();
     const title = cellText.replaceAll(/\s+/g, ' ');
     if (isPlaceholder(title)) {
       skippedRows.push(cells.join(' | '));
       return [];
     }
-    const labeledCells = names.map((name, index) => ({ name: name.replaceAll('*', ''), text: cells[index] ?? '' }));
+    const labeledCells = columnNames.map((name, index) => ({
+      name: name.replaceAll('*', ''),
+      text: cells[index] ?? '',
+    }));
     const parts = labeledCells.filter(
       ({ name, text }, index) => index !== titleIndex && text !== '' && !isRowNumber(name, text),
     );
     // Keep the original cell in the body to preserve its links.
-    const body = [...(cellText === cell ? [] : [cell]), ...cells.slice(names.length)].join('\n');
+    const body = [...(cellText === titleCell ? [] : [titleCell]), ...cells.slice(columnNames.length)].join('\n');
     return [{ ...convertRecordToDecision({ title, parts, body }, []), key: title }];
   });
   return {

@@ -19,8 +19,8 @@ export const isOnlyNumber = (title: string): boolean =>
 
 /** `0007-use-utc.md` and `2024-01-31-use-utc.md` become "Use utc". */
 export function convertFileNameToTitle(name: string): string {
-  const words = name.replace(/\.[a-z]+$/i, '').replace(/^(?:adr-?)?(?:\d{4}-?\d\d-?\d\d|\d+)[-_ ]+/i, '');
-  return capitalize(words.replaceAll(/[-_]+/g, ' ').trim());
+  const baseName = name.replace(/\.[a-z]+$/i, '').replace(/^(?:adr-?)?(?:\d{4}-?\d\d-?\d\d|\d+)[-_ ]+/i, '');
+  return capitalize(baseName.replaceAll(/[-_]+/g, ' ').trim());
 }
 
 const LEADING_PHRASE =
@@ -28,12 +28,14 @@ const LEADING_PHRASE =
 const MAX_TITLE_LENGTH = 100;
 
 /** Returns the leading bold text or the first sentence, or `undefined` for a table or code block. */
-export function extractLead(text: string): string | undefined {
+export function extractLeadingPhrase(text: string): string | undefined {
   const itemText = text.replace(/^\s*(?:[-*+]|\d+[.)])?\s+/, '').trim();
   const [, boldText, sentence] = LEADING_PHRASE.exec(itemText) ?? [];
   const [line = ''] = itemText.split('\n', 1);
   const truncatedLine =
     line.length > MAX_TITLE_LENGTH ? `${line.slice(0, MAX_TITLE_LENGTH).replace(/\s\S*$/, '')}…` : line;
-  const lead = (boldText ?? sentence ?? truncatedLine).replace(/[.:]$/, '').trim();
-  return !/[\p{L}\p{N}]/u.test(lead) || startsWithFence(lead) || /^[~|<]/.test(lead) ? undefined : lead;
+  const leadingPhrase = (boldText ?? sentence ?? truncatedLine).replace(/[.:]$/, '').trim();
+  return !/[\p{L}\p{N}]/u.test(leadingPhrase) || startsWithFence(leadingPhrase) || /^[~|<]/.test(leadingPhrase)
+    ? undefined
+    : leadingPhrase;
 }

@@ -62,9 +62,9 @@ function applyVerifiedSplices(
 ): ParsedText {
   const editedFile = parseText(type, applySplices(originalFile.text, splices));
   const { entries } = editedFile.document;
-  const titles = new Map(entries.map(({ id, title }) => [id, title]));
+  const titlesById = new Map(entries.map(({ id, title }) => [id, title]));
   const misparsedDraft = drafts.find(
-    (draft) => entries.length !== expectedCount || titles.get(draft.id) !== getParsedTitle(draft),
+    (draft) => entries.length !== expectedCount || titlesById.get(draft.id) !== getParsedTitle(draft),
   );
   if (misparsedDraft === undefined) return editedFile;
   throw new HubError(
@@ -96,17 +96,17 @@ function insertDrafts(originalFile: ParsedText, drafts: readonly Draft[], target
 function replaceEntries(originalFile: ParsedText, drafts: readonly Draft[], target: TargetFile): ParsedText {
   if (drafts.length === 0) return originalFile;
   const { text, document } = originalFile;
-  const spans = new Map(document.entries.map(({ id, span }) => [id, span]));
+  const spansById = new Map(document.entries.map(({ id, span }) => [id, span]));
   const splices = drafts.flatMap((draft) => {
-    const span = spans.get(draft.id);
+    const span = spansById.get(draft.id);
     return span === undefined ? [] : [{ span, text: renderDraft(draft).replaceAll('\n', detectLineEnding(text)) }];
   });
   return applyVerifiedSplices(originalFile, splices, drafts, document.entries.length, target);
 }
 
-function catchHubError<T>(work: () => T): T | HubError {
+function catchHubError<T>(action: () => T): T | HubError {
   try {
-    return work();
+    return action();
   } catch (error) {
     if (error instanceof HubError) return error;
     throw error;
@@ -150,9 +150,9 @@ function selectReplacingDrafts(
   drafts: readonly CheckedDraft[],
   { mayReplace }: TargetFile,
 ): Draft[] {
-  const contents = new Map(document.entries.map(({ id, content }) => [id, content]));
+  const contentsById = new Map(document.entries.map(({ id, content }) => [id, content]));
   return drafts.flatMap(({ draft, content }) => {
-    const existingContent = contents.get(draft.id);
+    const existingContent = contentsById.get(draft.id);
     const hasChanged = typeof content === 'string' && existingContent !== undefined && existingContent !== content;
     return hasChanged && mayReplace?.(draft.id, existingContent) === true ? [draft] : [];
   });
@@ -170,11 +170,11 @@ function createIdConflictError(file: string, line: number, id: string): HubError
 function addToFile(originalFile: ParsedText, checkedDrafts: readonly CheckedDraft[], target: TargetFile) {
   const { file, matchContent } = target;
   const replacements = selectReplacingDrafts(originalFile, checkedDrafts, target);
-  const afterReplacing = catchHubError(() => replaceEntries(originalFile, replacements, target));
-  const currentFile = afterReplacing instanceof HubError ? originalFile : afterReplacing;
+  const replaceResult = catchHubError(() => replaceEntries(originalFile, replacements, target));
+  const currentFile = replaceResult instanceof HubError ? originalFile : replaceResult;
   const newDrafts = selectNewDrafts(currentFile, checkedDrafts, target);
-  const afterAdding = catchHubError(() => insertDrafts(currentFile, newDrafts, target));
-  const finalFile = afterAdding instanceof HubError ? currentFile : afterAdding;
+  const insertResult = catchHubError(() => insertDrafts(currentFile, newDrafts, target));
+  const finalFile = insertResult instanceof HubError ? currentFile : insertResult;
 
   const getLineNumber = createLineCounter(finalFile.text);
   // If there are duplicates, the first one wins.
@@ -190,7 +190,7 @@ function addToFile(originalFile: ParsedText, checkedDrafts: readonly CheckedDraf
     if (content instanceof HubError) return content;
     const sameIdMatch = entriesById.get(draft.id);
     const match = sameIdMatch?.entry.content === content ? sameIdMatch : (entriesByContent.get(content) ?? sameIdMatch);
-    if (match === undefined) return afterAdding as HubError;
+    if (match === undefined) return insertResult as HubError;
     const id = match.entry.id ?? draft.id;
     if (match.entry.content !== content) return createIdConflictError(file, match.line, id);
     return { ...match, id, added: addedDrafts.has(draft), updated: updatedDrafts.has(draft) };
@@ -244,11 +244,11 @@ export function addDrafts(files: readonly ParsedFile[], drafts: readonly Draft[]
   const filesByPath = new Map(files.map((parsedFile) => [parsedFile.file, parsedFile]));
   const changes: FileChange[] = [];
   const outcomes = new Map<CheckedDraft, AddOutcome | undefined>();
-  for (const [file, group] of groupBy(checkedDrafts, chooseFile)) {
+  for (const [file, fileDrafts] of groupBy(checkedDrafts, chooseFile)) {
     const originalFile = filesByPath.get(file) ?? parseText(type, template);
-    const result = addToFile(originalFile, group, { ...options, file });
+    const result = addToFile(originalFile, fileDrafts, { ...options, file });
     if (result.text !== undefined) changes.push({ file, text: result.text });
-    for (const [index, checkedDraft] of group.entries()) outcomes.set(checkedDraft, result.outcomes[index]);
+    for (const [index, checkedDraft] of fileDrafts.entries()) outcomes.set(checkedDraft, result.outcomes[index]);
   }
   return { changes, outcomes: checkedDrafts.flatMap((checkedDraft) => outcomes.get(checkedDraft) ?? []) };
 }

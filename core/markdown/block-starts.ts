@@ -9,8 +9,8 @@ const SPACE = 0x20;
 /** The indentation that starts an indented code block. Also the tab stop width. */
 export const CODE_INDENT = 4;
 
-const advanceColumn = (code: number, column: number): number =>
-  code === TAB ? column + CODE_INDENT - (column % CODE_INDENT) : column + 1;
+const advanceColumn = (charCode: number, column: number): number =>
+  charCode === TAB ? column + CODE_INDENT - (column % CODE_INDENT) : column + 1;
 
 /** A position in a line, measured in both characters and columns. */
 export class LineCursor {
@@ -26,7 +26,7 @@ export class LineCursor {
 
   constructor(private readonly text: string) {}
 
-  open(start: number, end: number): void {
+  startLine(start: number, end: number): void {
     this.end = end;
     this.moveTo(start, 0);
   }
@@ -36,9 +36,9 @@ export class LineCursor {
     this.column = column;
     let textColumn = column;
     for (this.contentOffset = offset; this.contentOffset < this.end; this.contentOffset++) {
-      const code = this.text.charCodeAt(this.contentOffset);
-      if (code !== SPACE && code !== TAB) break;
-      textColumn = advanceColumn(code, textColumn);
+      const charCode = this.text.charCodeAt(this.contentOffset);
+      if (charCode !== SPACE && charCode !== TAB) break;
+      textColumn = advanceColumn(charCode, textColumn);
     }
     this.indent = textColumn - column;
   }
@@ -48,7 +48,7 @@ export class LineCursor {
   }
 
   /** The text from {@link contentOffset} to the end of the line. */
-  get rest(): string {
+  get remainingText(): string {
     return this.text.slice(this.contentOffset, this.end);
   }
 
@@ -76,7 +76,7 @@ export const SETEXT_UNDERLINE = /^(?:(=+)|-+)[ \t]*$/;
 export const THEMATIC_BREAK = /^(?:(?:\*[ \t]*){3,}|(?:_[ \t]*){3,}|(?:-[ \t]*){3,})$/;
 export const LIST_MARKER = /^(?:[*+-]|(\d{1,9})[.)])(?=[ \t]|$)/;
 
-const BLOCK_NAMES =
+const BLOCK_TAG_NAMES =
   'address|article|aside|base|basefont|blockquote|body|caption|center|col|colgroup|dd|details|dialog|dir|div|dl|dt|' +
   'fieldset|figcaption|figure|footer|form|frame|frameset|h[1-6]|head|header|hr|html|iframe|legend|li|link|main|menu|' +
   'menuitem|nav|noframes|ol|optgroup|option|p|param|search|section|summary|table|tbody|td|tfoot|th|thead|title|tr|' +
@@ -95,6 +95,6 @@ export const HTML_BLOCKS: readonly (readonly [start: RegExp, end?: RegExp])[] = 
   [/^<\?/, /\?>/],
   [/^<![A-Za-z]/, />/],
   [/^<!\[CDATA\[/, /\]\]>/],
-  [new RegExp(`^</?(?:${BLOCK_NAMES})(?:[ \\t]|/?>|$)`, 'i')],
+  [new RegExp(`^</?(?:${BLOCK_TAG_NAMES})(?:[ \\t]|/?>|$)`, 'i')],
   [SINGLE_HTML_TAG],
 ];

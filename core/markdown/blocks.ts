@@ -76,72 +76,73 @@ interface Leaf {
 const MAX_NESTING = 20;
 
 /** A fast path: most lines start with a letter or non-ASCII character and can't open a block. */
-const isLetter = (code: number): boolean => code >= 0x80 || ((code | 0x20) >= 0x61 && (code | 0x20) <= 0x7a);
+const isLetter = (charCode: number): boolean =>
+  charCode >= 0x80 || ((charCode | 0x20) >= 0x61 && (charCode | 0x20) <= 0x7a);
 
 class BlockScanner {
   readonly blocks: MarkdownBlock[] = [];
-  private readonly line: LineCursor;
+  private readonly cursor: LineCursor;
   private readonly containers: Container[] = [];
   private leaf: Leaf | undefined;
   /** The number of {@link containers} that the current line belongs to. */
   private matchedCount = 0;
 
   constructor(private readonly text: string) {
-    this.line = new LineCursor(text);
+    this.cursor = new LineCursor(text);
   }
 
   scanLine(start: number, end: number): void {
-    this.line.open(start, end);
+    this.cursor.startLine(start, end);
     this.matchContainers();
     if (!this.continueLeaf() && !this.openBlocks()) this.addText();
   }
 
-  private get areAllMatched(): boolean {
+  private get areAllContainersMatched(): boolean {
     return this.matchedCount === this.containers.length;
   }
 
-  private get isBelowText(): boolean {
+  private get isInParagraph(): boolean {
     return this.leaf?.block.kind === 'paragraph';
   }
 
   private matchContainers(): void {
-    const { line } = this;
+    const { cursor } = this;
     this.matchedCount = 0;
     for (const { item, isEmpty } of this.containers) {
       if (item === undefined) {
-        if (line.indent >= CODE_INDENT || this.text.charAt(line.contentOffset) !== '>') return;
+        if (cursor.indent >= CODE_INDENT || this.text.charAt(cursor.contentOffset) !== '>') return;
         this.skipQuoteMark();
-      } else if (line.isBlank) {
+      } else if (cursor.isBlank) {
         if (isEmpty) return;
-        line.skip(0);
-      } else if (line.indent >= item.indent) line.skipColumns(item.indent);
+        cursor.skip(0);
+      } else if (cursor.indent >= item.indent) cursor.skipColumns(item.indent);
       else return;
       this.matchedCount++;
     }
   }
 
   private skipQuoteMark(): void {
-    this.line.skip(1);
-    this.line.skipColumns(1);
+    this.cursor.skip(1);
+    this.cursor.skipColumns(1);
     this.extendItems(this.matchedCount);
   }
 
   /** Continues an open code or HTML block. @returns whether the line was consumed */
   private continueLeaf(): boolean {
-    const { leaf, line } = this;
+    const { leaf, cursor } = this;
     const block = leaf?.block;
     if (block === undefined || block.kind === 'paragraph') return false;
     const isIndented = block.kind === 'code' && !block.isFenced;
-    if (!this.areAllMatched || (isIndented && !line.isBlank && line.indent < CODE_INDENT)) {
+    if (!this.areAllContainersMatched || (isIndented && !cursor.isBlank && cursor.indent < CODE_INDENT)) {
       this.leaf = undefined;
       return false;
     }
-    if (line.isBlank && leaf?.isClosingLine === undefined) {
+    if (cursor.isBlank && leaf?.isClosingLine === undefined) {
       if (!isIndented) this.leaf = undefined;
       return true;
     }
     this.extendBlock(block);
-    if (leaf?.isClosingLine?.(line.rest) === true) {
+    if (leaf?.isClosingLine?.(cursor.remainingText) === true) {
       block.isClosed = true;
       this.leaf = undefined;
     }
@@ -150,33 +151,33 @@ class BlockScanner {
 
   /** Opens any blocks that start in the rest of the line. @returns whether the line was consumed */
   private openBlocks(): boolean {
-    const { line } = this;
+    const { cursor } = this;
     for (;;) {
-      if (line.isBlank) return false;
-      if (line.indent >= CODE_INDENT) {
-        if (this.isBelowText) return false;
+      if (cursor.isBlank) return false;
+      if (cursor.indent >= CODE_INDENT) {
+        if (this.isInParagraph) return false;
         this.leaf = { block: this.addBlock({ kind: 'code', isFenced: false, isClosed: true }) };
         return true;
       }
-      if (isLetter(this.text.charCodeAt(line.contentOffset)) || this.matchedCount > MAX_NESTING) return false;
-      const { rest } = line;
-      if (rest.startsWith('>')) {
-        this.closeUnmatched();
+      if (isLetter(this.text.charCodeAt(cursor.contentOffset)) || this.matchedCount > MAX_NESTING) return false;
+      const { remainingText: lineText } = cursor;
+      if (lineText.startsWith('>')) {
+        this.closeUnmatchedContainers();
         this.leaf = undefined;
         this.skipQuoteMark();
         this.enterContainer({ isEmpty: true });
-      } else if (this.openLeaf(rest)) return true;
-      else if (!this.openItem(rest)) return false;
+      } else if (this.openLeaf(lineText)) return true;
+      else if (!this.openItem(lineText)) return false;
     }
   }
 
-  private openLeaf(rest: string): boolean {
-    const { contentOffset } = this.line;
-    const [opening = '', hashes] = ATX_HEADING.exec(rest) ?? [];
-    const [fence] = OPENING_FENCE.exec(rest) ?? [];
+  private openLeaf(lineText: string): boolean {
+    const { contentOffset } = this.cursor;
+    const [headingPrefix = '', hashes] = ATX_HEADING.exec(lineText) ?? [];
+    const [fence] = OPENING_FENCE.exec(lineText) ?? [];
     if (hashes !== undefined) {
-      const text = rest.slice(opening.length).replace(ATX_CLOSING, '').trimEnd();
-      const textStart = contentOffset + opening.length;
+      const text = lineText.slice(headingPrefix.length).replace(ATX_CLOSING, '').trimEnd();
+      const textStart = contentOffset + headingPrefix.length;
       this.addBlock({
         kind: 'heading',
         level: hashes.length,
@@ -186,36 +187,36 @@ class BlockScanner {
       });
     } else if (fence !== undefined) {
       const isClosingLine = (line: string): boolean =>
-        this.line.indent < CODE_INDENT && line.startsWith(fence) && CLOSING_FENCE.test(line);
+        this.cursor.indent < CODE_INDENT && line.startsWith(fence) && CLOSING_FENCE.test(line);
       this.leaf = { block: this.addBlock({ kind: 'code', isFenced: true, isClosed: false }), isClosingLine };
-    } else if (!this.openHtml(rest) && !this.endSetext(rest)) {
-      if (!THEMATIC_BREAK.test(rest)) return false;
+    } else if (!this.openHtml(lineText) && !this.closeSetextHeading(lineText)) {
+      if (!THEMATIC_BREAK.test(lineText)) return false;
       this.addBlock({ kind: 'rule' });
     }
     return true;
   }
 
-  private openHtml(rest: string): boolean {
-    if (!rest.startsWith('<')) return false;
+  private openHtml(lineText: string): boolean {
+    if (!lineText.startsWith('<')) return false;
     const htmlBlockType = HTML_BLOCKS.find(
-      ([start]) => start.test(rest) && !(start === SINGLE_HTML_TAG && this.isBelowText),
+      ([startPattern]) => startPattern.test(lineText) && !(startPattern === SINGLE_HTML_TAG && this.isInParagraph),
     );
     if (htmlBlockType === undefined) return false;
-    const [start, end] = htmlBlockType;
-    const isComment = start === HTML_COMMENT;
+    const [startPattern, endPattern] = htmlBlockType;
+    const isComment = startPattern === HTML_COMMENT;
     // The end marker may overlap the start marker only in `<!-->` and `<!--->`, which are complete comments in
     // CommonMark.
-    const hasEndMarker = end?.test(isComment ? rest.slice(2) : rest) === true;
-    const block = this.addBlock({ kind: 'html', isComment, isClosed: hasEndMarker || end === undefined });
-    if (!hasEndMarker) this.leaf = { block, isClosingLine: end && ((line) => end.test(line)) };
+    const hasEndMarker = endPattern?.test(isComment ? lineText.slice(2) : lineText) === true;
+    const block = this.addBlock({ kind: 'html', isComment, isClosed: hasEndMarker || endPattern === undefined });
+    if (!hasEndMarker) this.leaf = { block, isClosingLine: endPattern && ((line) => endPattern.test(line)) };
     return true;
   }
 
   /** An underline turns the paragraph above it into a heading. */
-  private endSetext(rest: string): boolean {
-    const blockAbove = this.areAllMatched ? this.leaf?.block : undefined;
+  private closeSetextHeading(lineText: string): boolean {
+    const blockAbove = this.areAllContainersMatched ? this.leaf?.block : undefined;
     const isBelowParagraph = blockAbove?.kind === 'paragraph' && blockAbove.depth === this.matchedCount;
-    const underline = isBelowParagraph ? SETEXT_UNDERLINE.exec(rest) : null;
+    const underline = isBelowParagraph ? SETEXT_UNDERLINE.exec(lineText) : null;
     if (blockAbove === undefined || underline === null) return false;
     const { start, end } = blockAbove;
     this.blocks.splice(this.blocks.lastIndexOf(blockAbove), 1);
@@ -224,33 +225,33 @@ class BlockScanner {
     return true;
   }
 
-  private openItem(rest: string): boolean {
-    const [marker, number] = LIST_MARKER.exec(rest) ?? [];
+  private openItem(lineText: string): boolean {
+    const [marker, itemNumber] = LIST_MARKER.exec(lineText) ?? [];
     if (marker === undefined) return false;
     // An empty list item, or a numbered list that doesn't start at 1, can't interrupt a paragraph.
-    const cannotInterrupt = /^[ \t]*$/.test(rest.slice(marker.length)) || Number(number ?? 1) !== 1;
-    if (cannotInterrupt && this.areAllMatched && this.isBelowText) return false;
-    const { line } = this;
-    const { contentOffset, indent: offset } = line;
-    line.skip(marker.length);
+    const cannotInterruptParagraph = /^[ \t]*$/.test(lineText.slice(marker.length)) || Number(itemNumber ?? 1) !== 1;
+    if (cannotInterruptParagraph && this.areAllContainersMatched && this.isInParagraph) return false;
+    const { cursor } = this;
+    const { contentOffset, indent: markerIndent } = cursor;
+    cursor.skip(marker.length);
     // Five or more spaces after the marker count as one space plus indented code. An empty item is also treated as
     // having one space after the marker.
-    const isEmpty = line.isBlank;
-    const spaceWidth = isEmpty || line.indent > CODE_INDENT ? 1 : line.indent;
-    line.skipColumns(spaceWidth);
-    const info = {
-      isOrdered: number !== undefined,
-      contentStart: line.offset,
-      indent: offset + marker.length + spaceWidth,
+    const isEmpty = cursor.isBlank;
+    const spaceWidth = isEmpty || cursor.indent > CODE_INDENT ? 1 : cursor.indent;
+    cursor.skipColumns(spaceWidth);
+    const itemInfo = {
+      isOrdered: itemNumber !== undefined,
+      contentStart: cursor.offset,
+      indent: markerIndent + marker.length + spaceWidth,
     };
-    this.enterContainer({ item: this.addBlock({ kind: 'item', ...info }, contentOffset), isEmpty });
+    this.enterContainer({ item: this.addBlock({ kind: 'item', ...itemInfo }, contentOffset), isEmpty });
     return true;
   }
 
   private addText(): void {
     const openBlock = this.leaf?.block;
-    if (this.line.isBlank) {
-      this.closeUnmatched();
+    if (this.cursor.isBlank) {
+      this.closeUnmatchedContainers();
       this.leaf = undefined;
     } else if (openBlock?.kind === 'paragraph') {
       // A lazy continuation line keeps unmatched containers open.
@@ -259,12 +260,12 @@ class BlockScanner {
     } else this.leaf = { block: this.addBlock({ kind: 'paragraph' }) };
   }
 
-  private addBlock<T extends BlockInfo>(info: T, start = this.line.contentOffset): T & BlockPosition {
-    this.closeUnmatched();
+  private addBlock<T extends BlockInfo>(info: T, start = this.cursor.contentOffset): T & BlockPosition {
+    this.closeUnmatchedContainers();
     this.leaf = undefined;
     this.markInnermostNonEmpty();
     // Mutate the object instead of using spread syntax, which is six times slower when objects have this many shapes.
-    const block = Object.assign(info, { start, end: this.line.end, depth: this.matchedCount });
+    const block = Object.assign(info, { start, end: this.cursor.end, depth: this.matchedCount });
     this.blocks.push(block);
     this.extendItems();
     return block;
@@ -276,8 +277,8 @@ class BlockScanner {
     this.matchedCount++;
   }
 
-  private closeUnmatched(): void {
-    if (this.areAllMatched) return;
+  private closeUnmatchedContainers(): void {
+    if (this.areAllContainersMatched) return;
     this.containers.length = this.matchedCount;
     this.leaf = undefined;
   }
@@ -288,13 +289,13 @@ class BlockScanner {
   }
 
   private extendBlock(block: { end: number }): void {
-    block.end = this.line.end;
-    if (!this.line.isBlank) this.extendItems();
+    block.end = this.cursor.end;
+    if (!this.cursor.isBlank) this.extendItems();
   }
 
   /** Extends the list items among the outermost `count` containers to the end of this line. */
   private extendItems(count = this.containers.length): void {
-    for (const { item } of this.containers.slice(0, count)) if (item !== undefined) item.end = this.line.end;
+    for (const { item } of this.containers.slice(0, count)) if (item !== undefined) item.end = this.cursor.end;
   }
 }
 
@@ -304,11 +305,11 @@ export function* findLineSpans(
   startOffset = 0,
   endOffset = text.length,
 ): Generator<readonly [start: number, end: number]> {
-  const lineEnd = /\r\n?|\n/g;
+  const lineEndingPattern = /\r\n?|\n/g;
   let start = startOffset;
   while (start < endOffset) {
-    lineEnd.lastIndex = start;
-    const match = lineEnd.exec(text);
+    lineEndingPattern.lastIndex = start;
+    const match = lineEndingPattern.exec(text);
     const end = Math.min(match?.index ?? endOffset, endOffset);
     yield [start, end];
     start = match === null ? endOffset : end + match[0].length;

@@ -2,18 +2,18 @@
 import type { Span } from './model';
 
 export function findCodeSpans(text: string): readonly Span[] {
-  const runs = [...text.matchAll(/`+/g)];
-  const nextOfLength = new Map<number, RegExpExecArray>();
-  const closers = new Map<RegExpExecArray, RegExpExecArray | undefined>();
-  for (const run of runs.toReversed()) {
-    closers.set(run, nextOfLength.get(run[0].length));
-    nextOfLength.set(run[0].length, run);
+  const backtickRuns = [...text.matchAll(/`+/g)];
+  const nextRunByLength = new Map<number, RegExpExecArray>();
+  const closingRuns = new Map<RegExpExecArray, RegExpExecArray | undefined>();
+  for (const run of backtickRuns.toReversed()) {
+    closingRuns.set(run, nextRunByLength.get(run[0].length));
+    nextRunByLength.set(run[0].length, run);
   }
   const spans: Span[] = [];
-  for (const run of runs) {
-    const closer = closers.get(run);
-    if (closer === undefined || run.index < (spans.at(-1)?.end ?? 0)) continue;
-    spans.push({ start: run.index, end: closer.index + closer[0].length });
+  for (const run of backtickRuns) {
+    const closingRun = closingRuns.get(run);
+    if (closingRun === undefined || run.index < (spans.at(-1)?.end ?? 0)) continue;
+    spans.push({ start: run.index, end: closingRun.index + closingRun[0].length });
   }
   return spans;
 }

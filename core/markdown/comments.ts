@@ -16,14 +16,14 @@ function findCodeRanges(text: string): readonly Span[] {
 
 /**
  * Removes comments. An unclosed comment is treated as text.
- * @param keepsCode whether to preserve comments inside code
+ * @param preserveCode whether to preserve comments inside code
  */
 export function removeHtmlComments(
   text: string,
-  keepsCode = false,
+  preserveCode = false,
 ): { readonly text: string; readonly comments: readonly string[] } {
   if (!text.includes('<!--')) return { text, comments: [] };
-  const codeRanges = keepsCode ? findCodeRanges(text) : [];
+  const codeRanges = preserveCode ? findCodeRanges(text) : [];
   const comments: string[] = [];
   let output = '';
   let copiedOffset = 0;

@@ -15,8 +15,7 @@ export interface FoundDate {
   readonly order?: 'day' | 'month' | undefined;
   /** The alternative interpretation of an ambiguous date such as `05/02/2018`. */
   readonly alternativeDay?: string | undefined;
-  /** Whether only the month is known. */
-  readonly isMonth?: boolean;
+  readonly isMonthOnly?: boolean;
 }
 
 const LANGUAGES = ['en', 'de', 'de-AT', 'fr', 'es', 'pt', 'it', 'nl', 'pl'];
@@ -25,20 +24,20 @@ const normalizeWord = (word: string): string => removeAccents(word).replaceAll('
 
 /** Maps month names to numbers, covering long, short, standalone and inflected forms. */
 function buildMonthNumbers(): ReadonlyMap<string, number> {
-  const names = new Map<string, number>([['setiembre', 9]]);
+  const numbersByName = new Map<string, number>([['setiembre', 9]]);
   for (const language of LANGUAGES) {
-    for (const month of ['long', 'short'] as const) {
-      for (const day of [undefined, 'numeric'] as const) {
-        const format = new Intl.DateTimeFormat(language, { month, day, timeZone: 'UTC' });
+    for (const monthStyle of ['long', 'short'] as const) {
+      for (const dayStyle of [undefined, 'numeric'] as const) {
+        const formatter = new Intl.DateTimeFormat(language, { month: monthStyle, day: dayStyle, timeZone: 'UTC' });
         for (let monthNumber = 1; monthNumber <= 12; monthNumber++) {
-          const parts = format.formatToParts(Date.UTC(2024, monthNumber - 1, 1));
+          const parts = formatter.formatToParts(Date.UTC(2024, monthNumber - 1, 1));
           const name = parts.find(({ type }) => type === 'month')?.value ?? '';
-          if (/^\p{L}/u.test(name)) names.set(normalizeWord(name), monthNumber);
+          if (/^\p{L}/u.test(name)) numbersByName.set(normalizeWord(name), monthNumber);
         }
       }
     }
   }
-  return names;
+  return numbersByName;
 }
 
 const getMonthNumbers = lazy(buildMonthNumbers);
@@ -78,25 +77,28 @@ function interpretDate({
 }: Record<string, string>): DateReading {
   if (firstNumber === undefined) {
     const isoDay = formatValidDay(year, month, day);
-    return isoDay === undefined ? undefined : { day: isoDay, ...(day === undefined ? { isMonth: true } : {}) };
+    return isoDay === undefined ? undefined : { day: isoDay, ...(day === undefined ? { isMonthOnly: true } : {}) };
   }
   // `3/4/2024` is ambiguous, but dates written with periods always put the day first.
-  const dayFirst = formatValidDay(year, secondNumber, firstNumber);
-  const monthFirst = separator === '.' ? undefined : formatValidDay(year, firstNumber, secondNumber);
-  if (dayFirst === undefined) return monthFirst === undefined ? undefined : { day: monthFirst, order: 'month' };
-  if (monthFirst === undefined) return { day: dayFirst, order: 'day' };
-  return dayFirst === monthFirst ? { day: dayFirst } : { day: dayFirst, alternativeDay: monthFirst };
+  const dayFirstDate = formatValidDay(year, secondNumber, firstNumber);
+  const monthFirstDate = separator === '.' ? undefined : formatValidDay(year, firstNumber, secondNumber);
+  if (dayFirstDate === undefined)
+    return monthFirstDate === undefined ? undefined : { day: monthFirstDate, order: 'month' };
+  if (monthFirstDate === undefined) return { day: dayFirstDate, order: 'day' };
+  return dayFirstDate === monthFirstDate
+    ? { day: dayFirstDate }
+    : { day: dayFirstDate, alternativeDay: monthFirstDate };
 }
 
 /** Only the start of a long text is searched for a date. */
 const MAX_SEARCHED_LENGTH = 2_000;
 
 export function findDate(text: string): FoundDate | undefined {
-  const head = text.slice(0, MAX_SEARCHED_LENGTH).replaceAll(NO_BREAK_SPACES, ' ');
+  const leadingText = text.slice(0, MAX_SEARCHED_LENGTH).replaceAll(NO_BREAK_SPACES, ' ');
   let earliestIndex = Infinity;
   let earliestDate: FoundDate | undefined;
   for (const dateFormat of DATE_FORMATS) {
-    for (const match of head.matchAll(dateFormat)) {
+    for (const match of leadingText.matchAll(dateFormat)) {
       if (match.index >= earliestIndex) break;
       const date = interpretDate(match.groups ?? {});
       if (date === undefined) continue;
@@ -112,9 +114,9 @@ export function findDate(text: string): FoundDate | undefined {
 const TIME = String.raw`[T, ]{0,3}\d{1,2}:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?(?:[AP]M|Z|UTC|[+-]\d\d:?\d\d))?`;
 
 /** Whether the text contains only a date, making it redundant with the entry's date. */
-export function isOnlyDate(text: string, { text: date }: FoundDate): boolean {
-  const rest = text.replaceAll(NO_BREAK_SPACES, ' ').replace(date, '');
-  return !/[\p{L}\p{N}]/u.test(rest.replace(new RegExp(TIME, 'i'), ''));
+export function isOnlyDate(text: string, { text: dateText }: FoundDate): boolean {
+  const remainingText = text.replaceAll(NO_BREAK_SPACES, ' ').replace(dateText, '');
+  return !/[\p{L}\p{N}]/u.test(remainingText.replace(new RegExp(TIME, 'i'), ''));
 }
 
 /** Matches the time and punctuation after a date, but not the opening markers of any bold text that follows. */
@@ -135,13 +137,13 @@ const WEEKDAY = /^(?:(?:mon|tue|wed|thu|fri|sat|sun|mo|di|mi|do|fr|sa|so|lu|ma|m
 
 /** Reads `[2025-05-02 09:12] - Use Redis` and `2025-05-02: Use Redis`. */
 export function parseDatedText(text: string): DatedText | undefined {
-  const head = text.slice(0, 40);
-  const date = /\d/.test(head) ? findDate(head) : undefined;
+  const leadingText = text.slice(0, 40);
+  const date = /\d/.test(leadingText) ? findDate(leadingText) : undefined;
   const dateIndex = date === undefined ? -1 : text.indexOf(date.text);
   if (date === undefined || dateIndex === -1 || !WEEKDAY.test(text.slice(0, dateIndex).replaceAll(/[\s[(*_.,]/g, '')))
     return undefined;
-  const rest = text.slice(dateIndex + date.text.length);
-  const [afterDate = '', punctuation = ''] = AFTER_DATE.exec(rest) ?? [];
-  const remainder = rest.slice(afterDate.length);
+  const remainingText = text.slice(dateIndex + date.text.length);
+  const [dateSuffix = '', punctuation = ''] = AFTER_DATE.exec(remainingText) ?? [];
+  const remainder = remainingText.slice(dateSuffix.length);
   return remainder.trim() === '' ? undefined : { date, remainder, isSeparated: punctuation.trim() !== '' };
 }

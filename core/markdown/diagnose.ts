@@ -11,14 +11,14 @@ import { hasHeadingEntries } from './parse';
 function findEntryProblems({ type, title, titleSpan, fields }: ContextEntry): Problem[] {
   const fieldKeys = new Set(fields.map(({ name }) => toFieldKey(name)));
   // Don't require fields in imported records.
-  const requiredFields = fieldKeys.has('source') ? [] : getTypeInfo(type).required;
+  const requiredFields = fieldKeys.has('source') ? [] : getTypeInfo(type).requiredFields;
   const missingFields = requiredFields.filter((field) => !fieldKeys.has(field));
-  const texts = [
+  const labeledValues = [
     { label: 'The title', value: title, span: titleSpan },
     ...fields.map(({ name, value, span }) => ({ label: `**${name}**`, value, span })),
   ];
   return [
-    ...texts
+    ...labeledValues
       .filter(({ value }) => isPlaceholder(value))
       .map(({ label, value, span }) =>
         createProblem('placeholder', `${label} is ${value === '' ? 'empty' : `a placeholder ("${value}")`}.`, span),

@@ -2,7 +2,7 @@
 import { type EntryType, isEntryId, normalizeContent } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
 import { HubError } from '../base/errors';
-import { type UntrustedEntry, withoutInvisible } from '../entry/untrusted-text';
+import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
 import { MAX_ID_LENGTH } from '../base/limits';
 import { scanBlocks } from './blocks';
 import { removeHtmlComments } from './comments';
@@ -103,11 +103,11 @@ function checkText(textName: string, text: string, type: EntryType): void {
   throw createInvalidError(`The ${textName} has an unclosed ${blockName}. Close it.`);
 }
 
-function checkComplete(draft: Draft, formatLabel: FieldLabel): void {
+function checkCompleteness(draft: Draft, formatLabel: FieldLabel): void {
   const { type, title, fields, section } = draft;
   if (isPlaceholder(getParsedTitle(draft)))
     throw createInvalidError(`A ${type} needs a meaningful title, not "${title}".`);
-  const missingFields = getTypeInfo(type).required.filter((field) => fields[field] === undefined);
+  const missingFields = getTypeInfo(type).requiredFields.filter((field) => fields[field] === undefined);
   if (missingFields.length > 0) {
     throw createInvalidError(
       `A ${type} needs ${missingFields.map(formatLabel).join(', ')}. Write a sentence for each.`,
@@ -145,10 +145,12 @@ export function checkDraftStructure(draft: Draft, formatLabel = formatFieldLabel
   }
   if (body !== undefined) checkText('text', body, type);
   if (priority === undefined) return;
-  const tag =
+  const priorityTag =
     type === 'task' ? separateTags(title).tags.find((candidateTag) => candidateTag.startsWith('priority:')) : undefined;
-  if (tag !== undefined) {
-    throw createInvalidError(`The title already has #${tag}. Remove the tag or omit ${formatLabel('priority')}.`);
+  if (priorityTag !== undefined) {
+    throw createInvalidError(
+      `The title already has #${priorityTag}. Remove the tag or omit ${formatLabel('priority')}.`,
+    );
   }
   if (!/^[A-Za-z0-9_-]{1,32}$/.test(priority)) {
     throw createInvalidError(`${formatLabel('priority')} must be one word, such as high, medium or low.`);
@@ -157,7 +159,7 @@ export function checkDraftStructure(draft: Draft, formatLabel = formatFieldLabel
 
 /** Checks that a cleaned draft is well formed and complete. @throws HubError `invalid` */
 export function checkDraft(draft: Draft, formatLabel = formatFieldLabel): void {
-  checkComplete(draft, formatLabel);
+  checkCompleteness(draft, formatLabel);
   checkDraftStructure(draft, formatLabel);
 }
 
@@ -186,14 +188,14 @@ const stripAllComments = (text: string): string =>
  */
 export function copyEntryToDraft(entry: UntrustedEntry, localIdentity: Pick<Draft, 'id' | 'date'>): Draft {
   const { type, content, origin, client, sequence, timestamp } = entry;
-  const { title, fields, body = '' } = parseContent(type, stripAllComments(withoutInvisible(content)));
+  const { title, fields, body = '' } = parseContent(type, stripAllComments(removeInvisible(content)));
   const provenance = `${origin} #${sequence} (${client.replace(/@.*/, '')}, ${timestamp.slice(0, 10)})`;
   // Drop any existing "Copied from" field, which could be forged.
   const otherFields = Object.entries(fields).filter(([name]) => toFieldKey(name) !== COPIED_FROM_FIELD);
-  const text = hasHeadingEntries(type)
+  const copiedParts = hasHeadingEntries(type)
     ? { fields: { ...Object.fromEntries(otherFields), [COPIED_FROM_FIELD]: provenance }, body }
     : { fields, body: `**Copied from**: ${provenance}\n\n${body}` };
-  const draft = cleanDraft({ type, title, ...localIdentity, ...text });
+  const draft = cleanDraft({ type, title, ...localIdentity, ...copiedParts });
   checkDraftStructure(draft, (field) => field);
   return draft;
 }

@@ -67,14 +67,14 @@ function readLabelsBelow(
 export function findEntryHeadings(text: string, type: EntryType, outline: Outline): readonly EntryHeading[] {
   const { fields } = getTypeInfo(type);
   const { headings, managedRegions } = outline;
-  const ends = findSectionEnds(headings, text.length);
+  const sectionEnds = findSectionEnds(headings, text.length);
   const entryHeadings: EntryHeading[] = [];
   let currentEntryEnd = 0;
   let daySection: { readonly writtenDate: string; readonly level: number; readonly end: number } | undefined;
   for (const [index, heading] of headings.entries()) {
     if (isInside(heading.start, managedRegions)) continue;
     const title = getHeadingText(text, heading);
-    const end = ends[index] ?? text.length;
+    const end = sectionEnds[index] ?? text.length;
     const nextHeading = headings[index + 1];
     const subheading = nextHeading !== undefined && nextHeading.level > heading.level ? nextHeading : undefined;
     const hasFieldBelow = subheading !== undefined && fields.includes(toFieldKey(getHeadingText(text, subheading)));

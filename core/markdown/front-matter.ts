@@ -59,9 +59,9 @@ function skipComments(lines: readonly string[], startIndex: number): number {
  * or closed by YAML's `...`. The caller must decide from their content whether they are.
  */
 export function findLooseFrontMatter(lines: readonly string[], startIndex: number): LooseFrontMatterRange {
-  const firstLine = skipComments(lines, startIndex);
-  const hasOpeningLine = /^-{3,}$/.test(lines[firstLine]?.trim() ?? '');
-  const start = hasOpeningLine ? firstLine + 1 : firstLine;
+  const firstIndex = skipComments(lines, startIndex);
+  const hasOpeningLine = /^-{3,}$/.test(lines[firstIndex]?.trim() ?? '');
+  const start = hasOpeningLine ? firstIndex + 1 : firstIndex;
   const end = findLine(lines, start, (line) => /^(?:-{3,}|\.{3})$/.test(line));
   return { start, end, hasOpeningLine, isStandard: startIndex === 0 && findFrontMatter(lines)?.start === start };
 }

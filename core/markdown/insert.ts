@@ -80,11 +80,16 @@ const listUnmanagedHeadings = ({ headings, managedRegions }: Outline): HeadingBl
 const SEPARATOR = '\n\n---\n\n';
 
 /** Inserts after the oldest entry, preserving the separator before the next heading. */
-function insertBelowEntry(text: string, entry: HeadingBlock, markdown: string, { headings, blocks }: Outline): Splice {
-  const nextHeadingStart = headings.find(({ level, start }) => level <= 2 && start > entry.start)?.start;
+function insertBelowEntry(
+  text: string,
+  entryHeading: HeadingBlock,
+  markdown: string,
+  { headings, blocks }: Outline,
+): Splice {
+  const nextHeadingStart = headings.find(({ level, start }) => level <= 2 && start > entryHeading.start)?.start;
   if (nextHeadingStart === undefined) assertNoUnclosedBlock(text, blocks);
-  const end = findContentEnd(text, entry.end, nextHeadingStart ?? text.length);
-  return createInsertion(text, Math.max(end, entry.end), SEPARATOR + markdown);
+  const end = findContentEnd(text, entryHeading.end, nextHeadingStart ?? text.length);
+  return createInsertion(text, Math.max(end, entryHeading.end), SEPARATOR + markdown);
 }
 
 function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
@@ -130,15 +135,15 @@ function mapSectionsByTitle(
   headings: readonly HeadingBlock[],
 ): Map<string, HeadingBlock> {
   const { sectionLevel } = getTypeInfo(type);
-  const sections = new Map<string, HeadingBlock>();
+  const headingsByTitle = new Map<string, HeadingBlock>();
   for (const heading of headings.filter(({ level }) => level > 1)) {
     const key = toTitleKey(getHeadingText(text, heading));
-    const existingHeading = sections.get(key);
+    const existingHeading = headingsByTitle.get(key);
     if (existingHeading === undefined || (existingHeading.level !== sectionLevel && heading.level === sectionLevel)) {
-      sections.set(key, heading);
+      headingsByTitle.set(key, heading);
     }
   }
-  return sections;
+  return headingsByTitle;
 }
 
 function isLooseList(text: string, items: readonly ItemBlock[]): boolean {
@@ -184,9 +189,9 @@ function insertSections(
   sections: readonly (readonly Draft[])[],
   outline: Outline,
 ): Splice {
-  const hashes = '#'.repeat(getTypeInfo(type).sectionLevel);
+  const headingMarker = '#'.repeat(getTypeInfo(type).sectionLevel);
   const markdown = sections
-    .map((drafts) => `${hashes} ${drafts[0]?.section ?? DEFAULT_SECTION}\n\n${renderList(drafts)}`)
+    .map((drafts) => `${headingMarker} ${drafts[0]?.section ?? DEFAULT_SECTION}\n\n${renderList(drafts)}`)
     .join('\n\n');
   const indexHeading = listUnmanagedHeadings(outline).find(
     (heading) => heading.level === 2 && isIndexSection(getHeadingText(text, heading)),
@@ -196,7 +201,7 @@ function insertSections(
 }
 
 function insertBullets(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
-  const sections = groupBy(drafts, ({ section = DEFAULT_SECTION }) => {
+  const draftsBySection = groupBy(drafts, ({ section = DEFAULT_SECTION }) => {
     if (!isIndexSection(section)) return toTitleKey(section);
     throw new HubError('invalid', `"${section}" is the file's table of contents. Choose a different section.`);
   });
@@ -204,8 +209,8 @@ function insertBullets(text: string, type: EntryType, drafts: readonly Draft[], 
   const headingsByTitle = mapSectionsByTitle(text, type, headings);
   const splices: Splice[] = [];
   const newSections: (readonly Draft[])[] = [];
-  for (const [title, sectionDrafts] of sections) {
-    const heading = headingsByTitle.get(title);
+  for (const [titleKey, sectionDrafts] of draftsBySection) {
+    const heading = headingsByTitle.get(titleKey);
     if (heading === undefined) newSections.push(sectionDrafts);
     else {
       const end = headings[findFirstIndexFrom(headings, heading.start + 1)]?.start ?? text.length;
@@ -238,11 +243,11 @@ export function insertEntries(
   return splices.map((splice) => {
     const conflict = conflicts.find(({ start, end }) => start < splice.span.start && splice.span.start < end);
     if (conflict === undefined) return splice;
-    const entry = splice.text.slice(0, findContentEnd(splice.text, 0, splice.text.length));
+    const entryText = splice.text.slice(0, findContentEnd(splice.text, 0, splice.text.length));
     return createInsertion(
       text,
       conflict.start,
-      entry.replace(/^\s*(?:---\s)?\s*/, '') + (usesHeadings ? SEPARATOR : '\n'),
+      entryText.replace(/^\s*(?:---\s)?\s*/, '') + (usesHeadings ? SEPARATOR : '\n'),
     );
   });
 }
@@ -265,7 +270,7 @@ const MAX_LISTED_TASKS = 10;
  * Finds a task by full or partial ID or title. Prefers tasks that aren't already in the target state.
  * @throws HubError `bad_data` when no task matches, `usage` when several do
  */
-export function findTask<T extends IdentifiedTask>(tasks: readonly T[], query: string, state: TaskState): T {
+export function findTask<T extends IdentifiedTask>(tasks: readonly T[], query: string, targetState: TaskState): T {
   const normalizedQuery = query.trim().toLowerCase();
   const matchers: readonly ((task: IdentifiedTask) => boolean)[] = [
     ({ id }) => id === query,
@@ -276,7 +281,7 @@ export function findTask<T extends IdentifiedTask>(tasks: readonly T[], query: s
   ];
   for (const matcher of normalizedQuery === '' ? [] : matchers) {
     const matchingTasks = tasks.filter(matcher);
-    const tasksInOtherState = matchingTasks.filter(({ entry }) => entry.state !== state);
+    const tasksInOtherState = matchingTasks.filter(({ entry }) => entry.state !== targetState);
     const candidates = tasksInOtherState.length > 0 ? tasksInOtherState : matchingTasks;
     const [firstCandidate] = candidates;
     if (firstCandidate === undefined) continue;

@@ -111,11 +111,11 @@ function insertPiece(
 }
 
 /** Joins pieces. Newly adjacent pieces get the same gap that the file uses between other entries. */
-function joinPieces(pieces: readonly Piece[], ours: readonly Piece[], type: EntryType): string {
-  const existingGap = ours.find((piece, index) => piece.isEntry && ours[index + 1]?.isEntry === true)?.gap;
+function joinPieces(pieces: readonly Piece[], ourPieces: readonly Piece[], type: EntryType): string {
+  const existingGap = ourPieces.find((piece, index) => piece.isEntry && ourPieces[index + 1]?.isEntry === true)?.gap;
   const entryGap = existingGap ?? (hasHeadingEntries(type) ? '\n\n---\n\n' : '\n');
   const getGapAfter = (piece: Piece, nextPiece: Piece | undefined): string => {
-    if (nextPiece === undefined) return ours.at(-1)?.gap ?? '\n';
+    if (nextPiece === undefined) return ourPieces.at(-1)?.gap ?? '\n';
     if (piece.nextKey === nextPiece.key) return piece.gap;
     if (piece.isEntry !== nextPiece.isEntry) return '\n\n';
     return piece.isEntry ? entryGap : '\n';
@@ -132,41 +132,47 @@ export function mergeContext(
   versions: { readonly base: string; readonly ours: string; readonly theirs: string },
   mergeLines: MergeLines,
 ): MergeResult | undefined {
-  const readPieces = (text: string): ReadonlyMap<string, Piece> =>
+  const indexPieces = (text: string): ReadonlyMap<string, Piece> =>
     new Map(splitIntoPieces(type, toLf(text)).map((piece) => [piece.key, piece]));
-  const [base, ours, theirs] = [readPieces(versions.base), readPieces(versions.ours), readPieces(versions.theirs)];
-  const listNewTexts = (side: ReadonlyMap<string, Piece>): string =>
-    [...side.values()].flatMap(({ key, isEntry }) => (isEntry || base.has(key) ? [] : [key])).join('\n');
-  const isTextContested = [...base.values()].some(({ key, isEntry }) => !isEntry && !ours.has(key) && !theirs.has(key));
-  if (isTextContested && listNewTexts(ours) !== listNewTexts(theirs)) return undefined;
+  const [basePieces, ourPieces, theirPieces] = [
+    indexPieces(versions.base),
+    indexPieces(versions.ours),
+    indexPieces(versions.theirs),
+  ];
+  const joinAddedLineKeys = (side: ReadonlyMap<string, Piece>): string =>
+    [...side.values()].flatMap(({ key, isEntry }) => (isEntry || basePieces.has(key) ? [] : [key])).join('\n');
+  const isLineChangedOnBothSides = [...basePieces.values()].some(
+    ({ key, isEntry }) => !isEntry && !ourPieces.has(key) && !theirPieces.has(key),
+  );
+  if (isLineChangedOnBothSides && joinAddedLineKeys(ourPieces) !== joinAddedLineKeys(theirPieces)) return undefined;
 
   const pieces: Piece[] = [];
   let isClean = true;
-  for (const piece of ours.values()) {
-    const [basePiece, theirPiece] = [base.get(piece.key), theirs.get(piece.key)];
+  for (const piece of ourPieces.values()) {
+    const [basePiece, theirPiece] = [basePieces.get(piece.key), theirPieces.get(piece.key)];
     if (theirPiece === undefined) {
       // If one side deleted a piece and the other edited it, keep the edit.
       if (basePiece?.text !== piece.text) pieces.push(piece);
       continue;
     }
-    const threeTexts = [basePiece?.text ?? '', piece.text, theirPiece.text] as const;
-    let text = pickChangedSide(basePiece?.text, piece.text, theirPiece.text) ?? mergeTask(...threeTexts);
+    const versionTexts = [basePiece?.text ?? '', piece.text, theirPiece.text] as const;
+    let text = pickChangedSide(basePiece?.text, piece.text, theirPiece.text) ?? mergeTask(...versionTexts);
     if (text === undefined) {
-      const lineMerge = mergeLines(...threeTexts);
+      const lineMerge = mergeLines(...versionTexts);
       isClean &&= lineMerge.isClean;
       ({ text } = lineMerge);
     }
     pieces.push({ ...piece, text });
   }
-  const isOnlyOurs = ({ key }: Piece): boolean => !base.has(key) && !theirs.has(key);
+  const isOnlyOurs = ({ key }: Piece): boolean => !basePieces.has(key) && !theirPieces.has(key);
   const keptKeys = new Set(pieces.map(({ key }) => key));
   let previousKey: string | undefined;
-  for (const piece of theirs.values()) {
-    const isAdded = !ours.has(piece.key) && base.get(piece.key)?.text !== piece.text;
+  for (const piece of theirPieces.values()) {
+    const isAdded = !ourPieces.has(piece.key) && basePieces.get(piece.key)?.text !== piece.text;
     if (isAdded) insertPiece(pieces, piece, previousKey, isOnlyOurs);
     if (isAdded || keptKeys.has(piece.key)) previousKey = piece.key;
   }
-  const text = joinPieces(pieces, [...ours.values()], type);
+  const text = joinPieces(pieces, [...ourPieces.values()], type);
   const expectedEntries = pieces
     .filter(({ isEntry }) => isEntry)
     .flatMap((piece) => parseContext(type, piece.text).entries);

@@ -88,8 +88,8 @@ export function setMetadataFields(text: string, entry: ContextEntry, metadata: M
       continue;
     }
     const hasHistory = name === 'status' && /[\r\n]/.test(oldValue.trim());
-    const history = hasHistory ? `\n\n${indent}${oldValue}` : '';
-    splices.push({ span: { start, end }, text: indent + renderField(name, value) + history });
+    const statusHistory = hasHistory ? `\n\n${indent}${oldValue}` : '';
+    splices.push({ span: { start, end }, text: indent + renderField(name, value) + statusHistory });
   }
   if (appendedText !== '') splices.push({ span: { start: span.end, end: span.end }, text: appendedText });
   return splices.map((splice) => ({ ...splice, text: splice.text.replaceAll(/\r?\n/g, detectLineEnding(text)) }));

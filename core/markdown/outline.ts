@@ -27,8 +27,8 @@ export function parseRegionMarker(
   text: string,
 ): { readonly name: string; readonly isStart: boolean } | undefined {
   if (block.kind !== 'html' || !block.isComment || block.depth > 0) return undefined;
-  const [, name, end] = REGION_MARKER.exec(text.slice(block.start, block.end)) ?? [];
-  return name === undefined ? undefined : { name: name.toLowerCase(), isStart: end?.toUpperCase() === 'START' };
+  const [, name, boundary] = REGION_MARKER.exec(text.slice(block.start, block.end)) ?? [];
+  return name === undefined ? undefined : { name: name.toLowerCase(), isStart: boundary?.toUpperCase() === 'START' };
 }
 
 function findManagedRegions(blocks: readonly MarkdownBlock[], text: string): Span[] {
@@ -105,14 +105,14 @@ export function getHeadingText(text: string, { textStart, textEnd }: HeadingBloc
 
 /** Returns, for each heading, the offset of the next heading at the same or a higher level. */
 export function findSectionEnds(headings: readonly HeadingBlock[], end: number): readonly number[] {
-  const ends = new Array<number>(headings.length).fill(end);
+  const sectionEnds = new Array<number>(headings.length).fill(end);
   const openHeadingIndexes: number[] = [];
   for (const [index, { level, start }] of headings.entries()) {
     while ((headings[openHeadingIndexes.at(-1) ?? -1]?.level ?? 0) >= level)
-      ends[openHeadingIndexes.pop() ?? 0] = start;
+      sectionEnds[openHeadingIndexes.pop() ?? 0] = start;
     openHeadingIndexes.push(index);
   }
-  return ends;
+  return sectionEnds;
 }
 
 /** Builds the sections below the file's title, excluding entry headings. */
@@ -121,11 +121,11 @@ export function buildSections(
   headings: readonly HeadingBlock[],
   isEntry: (heading: HeadingBlock) => boolean,
 ): ContextSection[] {
-  const ends = findSectionEnds(headings, text.length);
+  const sectionEnds = findSectionEnds(headings, text.length);
   return headings.flatMap((heading, index): ContextSection[] => {
     const { level, start, textStart, textEnd } = heading;
     if (level === 1 || isEntry(heading)) return [];
-    const span = { start, end: start + text.slice(start, ends[index]).trimEnd().length };
+    const span = { start, end: start + text.slice(start, sectionEnds[index]).trimEnd().length };
     return [{ title: getHeadingText(text, heading), level, span, titleSpan: { start: textStart, end: textEnd } }];
   });
 }

@@ -25,14 +25,14 @@ export const parseContext = (type: EntryType, text: string): ContextDocument =>
 
 export function buildDocument(type: EntryType, text: string, outline: Outline): ContextDocument {
   const usesHeadings = hasHeadingEntries(type);
-  const headings = usesHeadings ? findEntryHeadings(text, type, outline) : [];
-  const entryHeadingBlocks = new Set(headings.map(({ heading }) => heading));
+  const entryHeadings = usesHeadings ? findEntryHeadings(text, type, outline) : [];
+  const entryHeadingBlocks = new Set(entryHeadings.map(({ heading }) => heading));
   const isExcludedFromSections = (heading: HeadingBlock): boolean =>
     entryHeadingBlocks.has(heading) || (usesHeadings && isInside(heading.start, outline.managedRegions));
   return {
     type,
     entries: usesHeadings
-      ? headings.map((entryHeading) => parseHeadingEntry(text, type, entryHeading, outline))
+      ? entryHeadings.map((entryHeading) => parseHeadingEntry(text, type, entryHeading, outline))
       : parseListEntries(text, type, outline),
     sections: buildSections(text, outline.headings, isExcludedFromSections),
     conflicts: findConflicts(text),
@@ -54,16 +54,16 @@ export function getSharedContent({
 
 const SEPARATOR = /^ {0,3}-[ \t]*-[ \t]*-[-\t ]*$/;
 
-const isLineEnd = (codeBlocks: number): boolean => codeBlocks === 0x0a || codeBlocks === 0x0d;
+const isLineEnding = (charCode: number): boolean => charCode === 0x0a || charCode === 0x0d;
 
 /** Returns the end of the content in a range, excluding trailing blank lines and the `---` separator. */
 export function findContentEnd(text: string, start: number, end: number): number {
   let offset = end;
   while (offset > start) {
     let lineStart = offset;
-    while (lineStart > start && !isLineEnd(text.charCodeAt(lineStart - 1))) lineStart--;
-    const content = text.slice(lineStart, offset);
-    if (content.trim() !== '' && !SEPARATOR.test(content)) return lineStart + content.trimEnd().length;
+    while (lineStart > start && !isLineEnding(text.charCodeAt(lineStart - 1))) lineStart--;
+    const lineText = text.slice(lineStart, offset);
+    if (lineText.trim() !== '' && !SEPARATOR.test(lineText)) return lineStart + lineText.trimEnd().length;
     offset = lineStart - 1;
   }
   return start;
@@ -72,7 +72,11 @@ export function findContentEnd(text: string, start: number, end: number): number
 const joinContent = (title: string, body: string): string => (body === '' ? title : `${title}\n\n${body}`);
 
 /** Finds the ID comment, either at the end of the heading or on its own line. */
-function findId(text: string, heading: HeadingBlock, opaqueBlocks: readonly OpaqueBlock[]): IdComment | undefined {
+function findIdComment(
+  text: string,
+  heading: HeadingBlock,
+  opaqueBlocks: readonly OpaqueBlock[],
+): IdComment | undefined {
   const headingComment = parseIdComment(getHeadingText(text, heading), heading.textStart);
   if (headingComment !== undefined) return headingComment;
   for (const { kind, depth, start, end } of opaqueBlocks) {
@@ -84,23 +88,24 @@ function findId(text: string, heading: HeadingBlock, opaqueBlocks: readonly Opaq
 
 /** Returns the ID that is stored in a decision or learning. */
 export function findHeadingEntryId(text: string, { heading, end }: EntryHeading, outline: Outline): string | undefined {
-  return findId(text, heading, filterWithinSpan(outline.opaqueBlocks, { start: heading.end, end }))?.id;
+  return findIdComment(text, heading, filterWithinSpan(outline.opaqueBlocks, { start: heading.end, end }))?.id;
 }
 
 /** Returns the text without the ID comment's line and one adjacent blank line. */
-function removeIdLine(text: string, { start, end }: Span, id: IdComment | undefined): string {
-  if (id === undefined || id.span.start < start) return text.slice(start, end);
-  const textAfterId = text.slice(id.span.end, end).replace(/^(?:\r\n?|\n)(?:[ \t]*(?:\r\n?|\n))?/, '');
-  return text.slice(start, id.span.start) + textAfterId;
+function removeIdLine(text: string, { start, end }: Span, idComment: IdComment | undefined): string {
+  if (idComment === undefined || idComment.span.start < start) return text.slice(start, end);
+  const textAfterId = text.slice(idComment.span.end, end).replace(/^(?:\r\n?|\n)(?:[ \t]*(?:\r\n?|\n))?/, '');
+  return text.slice(start, idComment.span.start) + textAfterId;
 }
 
 /** Parses a decision or learning: a heading and its text, up to the next heading at the same or a higher level. */
 function parseHeadingEntry(text: string, type: EntryType, entryHeading: EntryHeading, outline: Outline): ContextEntry {
   const { heading, end, date, titleStart } = entryHeading;
-  const body = { start: heading.end, end: Math.max(heading.end, findContentEnd(text, heading.end, end)) };
-  const opaqueBlocks = filterWithinSpan(outline.opaqueBlocks, body);
-  const id = findId(text, heading, opaqueBlocks);
-  const titleEnd = id !== undefined && id.span.start < heading.end ? id.span.start : heading.textEnd;
+  const bodySpan = { start: heading.end, end: Math.max(heading.end, findContentEnd(text, heading.end, end)) };
+  const opaqueBlocks = filterWithinSpan(outline.opaqueBlocks, bodySpan);
+  const idComment = findIdComment(text, heading, opaqueBlocks);
+  const titleEnd =
+    idComment !== undefined && idComment.span.start < heading.end ? idComment.span.start : heading.textEnd;
   const rawTitle = getHeadingText(text, heading).slice(titleStart - heading.textStart, titleEnd - heading.textStart);
   // A trailing `#` is escaped in the file, because Markdown would treat it as the heading's closing sequence.
   const title = rawTitle.trim().replace(/\\(#+)$/, '$1');
@@ -108,23 +113,28 @@ function parseHeadingEntry(text: string, type: EntryType, entryHeading: EntryHea
     type,
     title,
     date,
-    id: id?.id,
-    span: { start: heading.start, end: body.end },
+    id: idComment?.id,
+    span: { start: heading.start, end: bodySpan.end },
     titleSpan: { start: titleStart, end: titleEnd },
-    fields: findFields(text, body, opaqueBlocks),
+    fields: findFields(text, bodySpan, opaqueBlocks),
     section: undefined,
     state: undefined,
     tags: [],
-    content: joinContent(title, normalizeContent(toLf(removeIdLine(text, body, id)))),
+    content: joinContent(title, normalizeContent(toLf(removeIdLine(text, bodySpan, idComment)))),
   };
 }
 
 const CHECKBOX = /^\[([ \u00A0xX-])\](?:[ \t\u00A0]+|$)/;
 
-const toTaskState = (mark: string): TaskState => (mark.trim() === '' ? 'open' : mark === '-' ? 'skipped' : 'done');
+const toTaskState = (checkboxMark: string): TaskState =>
+  checkboxMark.trim() === '' ? 'open' : checkboxMark === '-' ? 'skipped' : 'done';
 
 /** Finds the first ID comment at the end of a line in a list item, ignoring comments inside code. */
-function findItemId(text: string, item: ItemBlock, innerBlocks: readonly MarkdownBlock[]): IdComment | undefined {
+function findItemIdComment(
+  text: string,
+  item: ItemBlock,
+  innerBlocks: readonly MarkdownBlock[],
+): IdComment | undefined {
   if (!text.slice(item.contentStart, item.end).includes('ctx:id=')) return undefined;
   const codeBlocks = innerBlocks.filter((block) => block.kind === 'code');
   for (const [start, end] of findLineSpans(text, item.contentStart, item.end)) {
@@ -141,19 +151,22 @@ function findItemId(text: string, item: ItemBlock, innerBlocks: readonly Markdow
 function getItemText(
   text: string,
   span: Span,
-  id: IdComment | undefined,
+  idComment: IdComment | undefined,
   indent: number,
   codeBlocks: readonly Span[],
 ): string {
   const { start, end } = span;
-  const idSpan = id !== undefined && id.span.start >= start && id.span.start < end ? id.span : { start: end, end };
+  const idSpan =
+    idComment !== undefined && idComment.span.start >= start && idComment.span.start < end
+      ? idComment.span
+      : { start: end, end };
   const rawText = text.slice(start, idSpan.start) + text.slice(idSpan.end, end);
-  const spaces = ' '.repeat(indent);
+  const indentSpaces = ' '.repeat(indent);
   const dedentedText = rawText.replaceAll(
     new RegExp(`^(?: {0,3}\\t| {1,${indent}})`, 'gm'),
     (indentation, index: number) => {
       const offset = start + index < idSpan.start ? start + index : start + index + idSpan.end - idSpan.start;
-      return indentation.startsWith(spaces) && isInside(offset, codeBlocks) ? indentation.slice(indent) : '';
+      return indentation.startsWith(indentSpaces) && isInside(offset, codeBlocks) ? indentation.slice(indent) : '';
     },
   );
   return toLf(dedentedText);
@@ -169,20 +182,20 @@ function parseItemEntry(
 ): ContextEntry | undefined {
   const { start, end, contentStart, indent } = item;
   const isTask = type === 'task';
-  const [checkbox = '', mark] = isTask ? (CHECKBOX.exec(text.slice(contentStart, end)) ?? []) : [];
-  if (isTask && mark === undefined) return undefined;
+  const [checkbox = '', checkboxMark] = isTask ? (CHECKBOX.exec(text.slice(contentStart, end)) ?? []) : [];
+  if (isTask && checkboxMark === undefined) return undefined;
   const textStart = contentStart + checkbox.length;
   const [firstBlock] = innerBlocks;
-  const [line = ''] = /^[^\r\n]*/.exec(text.slice(textStart, end)) ?? [];
+  const [firstLine = ''] = /^[^\r\n]*/.exec(text.slice(textStart, end)) ?? [];
   const isParagraph = firstBlock?.kind === 'paragraph' && firstBlock.depth === 1;
   const titleSpan = {
     start: textStart,
-    end: Math.max(textStart, isParagraph ? firstBlock.end : textStart + line.length),
+    end: Math.max(textStart, isParagraph ? firstBlock.end : textStart + firstLine.length),
   };
-  const id = findItemId(text, item, innerBlocks);
+  const idComment = findItemIdComment(text, item, innerBlocks);
   const codeBlocks = innerBlocks.filter((block) => block.kind === 'code');
   const readPart = (span: Span): TextWithTags => {
-    const rawText = getItemText(text, span, id, indent, codeBlocks);
+    const rawText = getItemText(text, span, idComment, indent, codeBlocks);
     return isTask ? separateTags(rawText) : { text: rawText, tags: [] };
   };
   const titlePart = readPart(titleSpan);
@@ -195,12 +208,12 @@ function parseItemEntry(
     type,
     title,
     date: date !== undefined && isEntryDate(date) ? date : undefined,
-    id: id?.id,
+    id: idComment?.id,
     span: { start, end },
     titleSpan,
     fields: [],
     section,
-    state: mark === undefined ? undefined : toTaskState(mark),
+    state: checkboxMark === undefined ? undefined : toTaskState(checkboxMark),
     tags,
     content: joinContent(title, normalizeContent(bodyPart.text)),
   };

@@ -33,9 +33,9 @@ function renderHeadingEntry({ type, title, date, id, body, fields: draftFields }
 
 function renderBullet({ type, title, date, id, body, priority }: Draft, bullet: string): string {
   const tags = [...(priority === undefined ? [] : [`#priority:${priority}`]), `#added:${date}`];
-  const words = type === 'task' ? [bullet, '[ ]', title, ...tags] : [bullet, title];
+  const lineParts = type === 'task' ? [bullet, '[ ]', title, ...tags] : [bullet, title];
   const indentedBody = body === undefined ? '' : `\n\n${body.replaceAll(/^(?=.)/gm, '  ')}`;
-  return [...words, renderIdComment(id)].join(' ') + indentedBody;
+  return [...lineParts, renderIdComment(id)].join(' ') + indentedBody;
 }
 
 /** Renders a draft. @param bullet the marker used by the target list */

@@ -17,7 +17,7 @@ const TAG = /^#[A-Za-z][A-Za-z0-9_-]*(?::\S*)?$/;
 /** Masks every `#` inside code spans, preserving offsets and lines. */
 function maskCode(text: string): string {
   const codeSpans = findCodeSpans(text);
-  return text.replaceAll('#', (mark, offset: number) => (isInside(offset, codeSpans) ? 'x' : mark));
+  return text.replaceAll('#', (hashSign, offset: number) => (isInside(offset, codeSpans) ? 'x' : hashSign));
 }
 
 interface Word {

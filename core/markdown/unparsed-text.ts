@@ -67,7 +67,7 @@ function findMalformedHeadings(
 }
 
 /** A run of adjacent blocks in one section that aren't part of any entry. */
-interface LooseText {
+interface UnparsedRun {
   readonly heading: HeadingBlock | undefined;
   readonly firstBlock: MarkdownBlock;
   /** The end of the last block. */
@@ -76,15 +76,15 @@ interface LooseText {
   nextBlock: MarkdownBlock | undefined;
 }
 
-function findLooseTexts(
+function findUnparsedRuns(
   { type, entries }: ContextDocument,
   text: string,
   { blocks, managedRegions }: Outline,
-): readonly LooseText[] {
-  const spans = entries.map(({ span }) => span);
-  const looseTexts: LooseText[] = [];
+): readonly UnparsedRun[] {
+  const entrySpans = entries.map(({ span }) => span);
+  const unparsedRuns: UnparsedRun[] = [];
   let heading: HeadingBlock | undefined;
-  let currentText: LooseText | undefined;
+  let currentRun: UnparsedRun | undefined;
   for (const block of blocks) {
     const isHidden = block.kind === 'html' || (block.kind === 'code' && !block.isClosed);
     if (block.depth > 0 || isHidden || isInside(block.start, managedRegions)) continue;
@@ -93,18 +93,18 @@ function findLooseTexts(
     if (!/[a-z\d]/i.test(blockText) && (/^[\0-\x7F]*$/.test(blockText) || !/[\p{L}\p{N}]/u.test(blockText))) continue;
     const isHeading = block.kind === 'heading' && !block.isSetext;
     // A list below a paragraph is part of an explanation. Any other list in the task file is assumed to contain tasks.
-    const startsNewRun = type === 'task' && currentText?.firstBlock.kind === 'item' && block.kind !== 'item';
-    if (isHeading || isInside(block.start, spans)) {
-      if (currentText !== undefined) currentText.nextBlock = block;
-      currentText = undefined;
+    const startsNewRun = type === 'task' && currentRun?.firstBlock.kind === 'item' && block.kind !== 'item';
+    if (isHeading || isInside(block.start, entrySpans)) {
+      if (currentRun !== undefined) currentRun.nextBlock = block;
+      currentRun = undefined;
       if (isHeading) heading = block;
-    } else if (currentText === undefined || startsNewRun) {
-      currentText = { heading, firstBlock: block, end: block.end, nextBlock: undefined };
-      looseTexts.push(currentText);
-    } else currentText.end = block.end;
+    } else if (currentRun === undefined || startsNewRun) {
+      currentRun = { heading, firstBlock: block, end: block.end, nextBlock: undefined };
+      unparsedRuns.push(currentRun);
+    } else currentRun.end = block.end;
   }
-  return looseTexts.filter((looseText) => {
-    const title = looseText.heading === undefined ? '' : getHeadingText(text, looseText.heading);
+  return unparsedRuns.filter((run) => {
+    const title = run.heading === undefined ? '' : getHeadingText(text, run.heading);
     return !isIndexSection(title) && (type === 'convention' || !isAboutFile(title));
   });
 }
@@ -117,7 +117,7 @@ export const introducesRules = (text: string): boolean =>
 
 /** Whether text was probably meant as an entry rather than an introduction. */
 function isMeantAsEntry(
-  { heading, firstBlock, end, nextBlock }: LooseText,
+  { heading, firstBlock, end, nextBlock }: UnparsedRun,
   { type, entries }: ContextDocument,
   text: string,
 ): boolean {
@@ -136,18 +136,18 @@ function isMeantAsEntry(
 function findIgnoredText(document: ContextDocument, text: string, outline: Outline): Problem[] {
   const { type, entries } = document;
   const { headings } = outline;
-  const spans = entries.map(({ span }) => span);
-  const ends = findSectionEnds(headings, text.length);
-  return findLooseTexts(document, text, outline).flatMap((looseText): Problem[] => {
-    if (!isMeantAsEntry(looseText, document, text)) return [];
-    const { heading, firstBlock, end } = looseText;
+  const entrySpans = entries.map(({ span }) => span);
+  const sectionEnds = findSectionEnds(headings, text.length);
+  return findUnparsedRuns(document, text, outline).flatMap((run): Problem[] => {
+    if (!isMeantAsEntry(run, document, text)) return [];
+    const { heading, firstBlock, end } = run;
     if (!hasHeadingEntries(type) || heading === undefined || heading.level === 1) {
       const message = `This text is ignored because it is not formatted as a ${type}. Use ${FORMAT_HINTS[type]}.`;
       return [createProblem('not-read', message, { start: firstBlock.start, end })];
     }
     // Skip a section that contains entries, because its other text is only an introduction to them.
-    const sectionEnd = ends[findFirstIndexFrom(headings, heading.start)] ?? text.length;
-    const hasEntry = (spans[findFirstIndexFrom(spans, heading.start)]?.start ?? Infinity) < sectionEnd;
+    const sectionEnd = sectionEnds[findFirstIndexFrom(headings, heading.start)] ?? text.length;
+    const hasEntry = (entrySpans[findFirstIndexFrom(entrySpans, heading.start)]?.start ?? Infinity) < sectionEnd;
     if (hasEntry || /^(?:\[|group:)/i.test(getHeadingText(text, heading))) return [];
     const message = `This section is ignored because its heading is not in the expected format. Use ${FORMAT_HINTS[type]}.`;
     return [createProblem('not-read', message, heading)];
@@ -159,10 +159,15 @@ const COLOR_CODES_MESSAGE =
   'This file contains terminal color codes, so its headings are not recognized. Save it as plain text.';
 
 export function findUnparsedText(document: ContextDocument, text: string, outline: Outline): Problem[] {
-  const start = text.indexOf(COLOR_CODE_START);
+  const colorCodeStart = text.indexOf(COLOR_CODE_START);
   // Report only the terminal color codes, because they are the cause of all the other problems in the file.
-  if (start !== -1)
-    return [createProblem('not-read', COLOR_CODES_MESSAGE, { start, end: start + COLOR_CODE_START.length })];
+  if (colorCodeStart !== -1)
+    return [
+      createProblem('not-read', COLOR_CODES_MESSAGE, {
+        start: colorCodeStart,
+        end: colorCodeStart + COLOR_CODE_START.length,
+      }),
+    ];
   const malformedHeadings = hasHeadingEntries(document.type) ? findMalformedHeadings(document, text, outline) : [];
   return [...findCommentedEntries(text, outline), ...malformedHeadings, ...findIgnoredText(document, text, outline)];
 }

@@ -4,7 +4,7 @@
  */
 import type { PublishedEntry } from '../entry/entry';
 import { HubError } from '../base/errors';
-import { withoutAnyInvisible } from '../entry/untrusted-text';
+import { removeAllInvisible } from '../entry/untrusted-text';
 import { INVITATION_CODE } from './invitation';
 import { parseToken, TOKEN_LENGTH } from './token';
 import { isTechnicalName } from './technical-name';
@@ -267,7 +267,7 @@ function findSecretValue(text: string): Finding | undefined {
 
 /** Returns one secret found in the text, preferring a secret that can't be shared even with `--allow-secret`. */
 export function findSecret(text: string): FoundSecret | undefined {
-  const visibleText = withoutAnyInvisible(text);
+  const visibleText = removeAllInvisible(text);
   // A token that contains invisible characters is still a leak, because those characters are trivial to remove.
   return (visibleText === text ? undefined : scanText(visibleText)) ?? scanText(text);
 }

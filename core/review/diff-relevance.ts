@@ -40,8 +40,8 @@ function countTextsPerTerm(texts: Texts): ReadonlyMap<string, number> {
 
 /** Whether the change is a version bump, meaning that the old and new lines differ only in their numbers. */
 function isVersionBump(lines: Texts): boolean {
-  const similarLines = groupBy(lines, (line) => line.replaceAll(/\bv\d[\d.]*|(?<!\d)\d+\.\d[\d.]*/g, ''));
-  return similarLines.size > 0 && [...similarLines.values()].every((group) => new Set(group).size > 1);
+  const linesByTemplate = groupBy(lines, (line) => line.replaceAll(/\bv\d[\d.]*|(?<!\d)\d+\.\d[\d.]*/g, ''));
+  return linesByTemplate.size > 0 && [...linesByTemplate.values()].every((group) => new Set(group).size > 1);
 }
 
 /**
@@ -49,8 +49,8 @@ function isVersionBump(lines: Texts): boolean {
  * @param allFiles every file in the repository, used to discount terms that appear in many file names and so describe the
  * project rather than the change
  */
-export function extractDiffTopic(files: Texts, lines: Texts, messages: string, allFiles: Texts): DiffTopic {
-  const messageText = messages.replaceAll(/https?:\S+|^[\w-]+-by:.*/gim, '');
+export function extractDiffTopic(files: Texts, lines: Texts, commitMessages: string, allFiles: Texts): DiffTopic {
+  const messageText = commitMessages.replaceAll(/https?:\S+|^[\w-]+-by:.*/gim, '');
   const messageTerms = new Set(extractQueryTerms(messageText));
   const [fileTermCounts, lineTermCounts, repositoryTermCounts] = [
     countTextsPerTerm(files),
@@ -102,7 +102,7 @@ export function findRelatedEntries<E extends Searchable>(
   const getCorpusWeight = (documentFrequency: number): number =>
     documentFrequency === 0 ? 0 : computeTermWeight(documentFrequency, corpusStats.entries);
   const weights = topic.terms.map(
-    (term, index) => (topic.termWeights.get(term) ?? 0) * getCorpusWeight(corpusStats.holding[index] ?? 0),
+    (term, index) => (topic.termWeights.get(term) ?? 0) * getCorpusWeight(corpusStats.documentFrequencies[index] ?? 0),
   );
   const sumWeights = (terms: ReadonlySet<string>): number =>
     sum(weights.filter((_, index) => terms.has(topic.terms[index] ?? '')));
@@ -112,7 +112,8 @@ export function findRelatedEntries<E extends Searchable>(
     const titleTerms = extractQueryTerms(getTitle(content)).filter(isWord);
     // Require two matching words on the same line. A single word can match by chance, and so can words scattered across
     // commit messages, code or bot boilerplate.
-    if (!topic.headlineTerms.some((line) => titleTerms.filter((term) => line.has(term)).length >= 2)) return 0;
+    if (!topic.headlineTerms.some((lineTerms) => titleTerms.filter((term) => lineTerms.has(term)).length >= 2))
+      return 0;
     if (topic.isVersionBump && !/version/i.test(content)) return 0;
     // In a title like "Guide: Section", the prefix matches many changes that are unrelated to the section.
     const prefixTerms = extractQueryTerms(/^.*: /.exec(getTitle(content))?.[0] ?? '');
@@ -128,12 +129,12 @@ export function findRelatedEntries<E extends Searchable>(
   const relevanceByEntry = new Map(entries.map((entry) => [entry, computeRelevance(entry)]));
   const getRelevance = (entry: E): number => relevanceByEntry.get(entry) ?? 0;
   const relevantEntries = entries.filter((entry) => getRelevance(entry) >= MIN_RELEVANCE);
-  const hits = searchInMemory(topic, relevantEntries, { floor: 0 }, corpusStats).toSorted(
+  const hits = searchInMemory(topic, relevantEntries, { minMatchFraction: 0 }, corpusStats).toSorted(
     (a, b) => getRelevance(b.entry) - getRelevance(a.entry),
   );
   // Results that score far below the top result usually have nothing in common with the change except vocabulary.
-  const threshold = Math.max(2 * MIN_RELEVANCE, ...hits.map(({ entry }) => (getRelevance(entry) * 2) / 3));
-  return hits.filter(({ entry }, index) => index === 0 || getRelevance(entry) >= threshold);
+  const minRelevance = Math.max(2 * MIN_RELEVANCE, ...hits.map(({ entry }) => (getRelevance(entry) * 2) / 3));
+  return hits.filter(({ entry }, index) => index === 0 || getRelevance(entry) >= minRelevance);
 }
 
 /** An entry to mention in the review. */

@@ -43,17 +43,16 @@ export interface ReviewFinding<E> {
 interface ReviewContext<E> {
   readonly history: FileHistory | undefined;
   /** Returns when the entry was written or last confirmed, in ms, if known. */
-  readonly since: (entry: E) => number | undefined;
-  readonly replacedBy: (entry: E) => readonly Replacement[];
-  /** Whether the entry has local edits that haven't been shared. */
-  readonly isUnsent: (entry: E) => boolean;
+  readonly getConfirmedMs: (entry: E) => number | undefined;
+  readonly getReplacements: (entry: E) => readonly Replacement[];
+  readonly hasUnsharedEdits: (entry: E) => boolean;
   readonly now: Date;
 }
 
 const OLD_TASK_DAYS = 183;
 
 const formatFileList = (files: readonly MissingFile[]): string =>
-  files.map(({ path, to: newPath }) => (newPath === undefined ? path : `${path}, now ${newPath}`)).join('; ');
+  files.map(({ path, newPath }) => (newPath === undefined ? path : `${path}, now ${newPath}`)).join('; ');
 
 const FILE_DELETED_PREFIX = 'Referenced file deleted';
 
@@ -63,7 +62,7 @@ function listFileReasons(
   history: FileHistory,
 ): readonly (readonly [number, string])[] {
   const missingFiles = findMissingFiles(content, sinceMs, history);
-  const deletedFiles = missingFiles.filter(({ to: newPath }) => newPath === undefined);
+  const deletedFiles = missingFiles.filter(({ newPath }) => newPath === undefined);
   const [firstDeletionDay] = deletedFiles.map(({ day }) => day).sort();
   if (firstDeletionDay !== undefined)
     return [[1, `${FILE_DELETED_PREFIX} on ${firstDeletionDay}: ${formatFileList(deletedFiles)}.`]];
@@ -76,13 +75,13 @@ function listReasons<E extends ReviewedEntry>(
   context: ReviewContext<E>,
 ): readonly (readonly [number, string])[] {
   const { type, content, flag } = entry;
-  const sinceMs = context.since(entry);
+  const sinceMs = context.getConfirmedMs(entry);
   const isOld = sinceMs !== undefined && context.now.getTime() - sinceMs > OLD_TASK_DAYS * DAY_MS;
   const confirmedDay = getMetadataField(content, 'confirmed') ?? '';
   return [
     ...(flag === undefined ? [] : [[0, `Flagged: ${formatFlag(flag)}.`] as const]),
     ...context
-      .replacedBy(entry)
+      .getReplacements(entry)
       .filter(({ origin, day }) => origin === undefined || day > confirmedDay)
       .map(({ origin, title, day }): readonly [number, string] =>
         origin === undefined
@@ -114,7 +113,7 @@ export function computeFindings<E extends ReviewedEntry>(
       const isInactive = getEntryStatus(entry) === 'past' || entry.state === 'done' || entry.state === 'skipped';
       const reasons = [
         ...(isInactive ? [] : listReasons(entry, context)),
-        ...(context.isUnsent(entry) ? [UNSHARED_EDIT_REASON] : []),
+        ...(context.hasUnsharedEdits(entry) ? [UNSHARED_EDIT_REASON] : []),
       ];
       return { entry, reasons: reasons.toSorted(([a], [b]) => a - b) };
     })
@@ -155,9 +154,9 @@ export function indexReplacements(
 /** Keeps the replacements that come from a project other than the entry's owner. */
 export const toProjectReplacements = (
   replacements: readonly Replacement[],
-  owner: string,
+  ownerProject: string,
   project = '',
 ): readonly ProjectReplacement[] =>
   replacements.flatMap(({ origin = project, day, id, type, title }) =>
-    origin === owner ? [] : [{ project: origin, date: day, id, type, title }],
+    origin === ownerProject ? [] : [{ project: origin, date: day, id, type, title }],
   );

@@ -11,32 +11,33 @@ export interface MissingFile {
   readonly path: string;
   /** The date of the deletion or rename, as `YYYY-MM-DD`. */
   readonly day: string;
-  /** The time of the deletion or rename, in ms. */
-  readonly at: number;
+  readonly removedAtMs: number;
   /** The new path, if the file was renamed. */
-  readonly to?: string | undefined;
+  readonly newPath?: string | undefined;
 }
 
 /** Looks up files by path suffix, because entries rarely contain full paths. */
 export class FileHistory {
-  private readonly currentByName: ReadonlyMap<string, readonly string[]>;
-  private readonly missingByName: ReadonlyMap<string, readonly MissingFile[]>;
+  private readonly currentFilesByName: ReadonlyMap<string, readonly string[]>;
+  private readonly missingFilesByName: ReadonlyMap<string, readonly MissingFile[]>;
 
   /** @param missingFiles deleted and renamed files, newest first */
   constructor(currentFiles: readonly string[], missingFiles: readonly MissingFile[]) {
-    this.currentByName = groupBy(currentFiles, getFileName);
-    this.missingByName = groupBy(missingFiles, ({ path }) => getFileName(path));
+    this.currentFilesByName = groupBy(currentFiles, getFileName);
+    this.missingFilesByName = groupBy(missingFiles, ({ path }) => getFileName(path));
   }
 
   has = (path: string): boolean =>
-    (this.currentByName.get(getFileName(path)) ?? []).some((currentPath) => hasPathSuffix(currentPath, path));
+    (this.currentFilesByName.get(getFileName(path)) ?? []).some((currentPath) => hasPathSuffix(currentPath, path));
 
   /**
    * Returns the most recently removed file with this path. Returns `undefined` if a file with this path still exists or
    * if the path is ambiguous.
    */
   findMissing(path: string): MissingFile | undefined {
-    const matches = (this.missingByName.get(getFileName(path)) ?? []).filter((file) => refersToFile(file.path, path));
+    const matches = (this.missingFilesByName.get(getFileName(path)) ?? []).filter((file) =>
+      refersToFile(file.path, path),
+    );
     return new Set(matches.map((file) => file.path)).size === 1
       ? matches[0] && this.followRenames(matches[0])
       : undefined;
@@ -44,8 +45,8 @@ export class FileHistory {
 
   /** Follows a chain of renames to its end. @param visitedFiles guards against cycles from renames on different branches */
   private followRenames(file: MissingFile, visitedFiles: readonly MissingFile[] = []): MissingFile {
-    const { path, to: newPath = '' } = file;
-    const nextRename = this.missingByName
+    const { path, newPath = '' } = file;
+    const nextRename = this.missingFilesByName
       .get(getFileName(newPath))
       ?.find((candidate) => candidate.path === newPath && !visitedFiles.includes(candidate));
     return nextRename === undefined || this.has(newPath)
@@ -114,7 +115,7 @@ export function findMissingFiles(content: string, sinceMs: number, history: File
   const files = findMentionedFiles(content);
   const missingFiles = files.flatMap((path) => {
     const file = history.has(path) ? undefined : history.findMissing(path);
-    return file !== undefined && file.at > sinceMs ? [file] : [];
+    return file !== undefined && file.removedAtMs > sinceMs ? [file] : [];
   });
   // If most of the referenced files still exist, the entry probably still applies.
   return missingFiles.length < files.filter(history.has).length ? [] : missingFiles;

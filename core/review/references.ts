@@ -46,35 +46,35 @@ const UNAVAILABLE_ENTRY = 'an unavailable entry';
  * @returns `undefined` if the field has no references
  */
 export function splitAtReferences<T extends { readonly title: string }>(
-  name: string,
+  fieldName: string,
   value: string,
   resolve: (reference: EntryReference) => T | undefined,
 ): readonly (string | T)[] | undefined {
-  if (name !== 'Replaces' && (name !== 'Status' || !value.startsWith(SUPERSEDED_BY))) return undefined;
+  if (fieldName !== 'Replaces' && (fieldName !== 'Status' || !value.startsWith(SUPERSEDED_BY))) return undefined;
   const parts: (string | T)[] = [];
-  let end = 0;
+  let consumedOffset = 0;
   for (const { 0: referenceText, 1: origin, 2: id = '', index } of [...value.matchAll(ANY_REFERENCE)].slice(
     0,
     MAX_RESOLVED_REFERENCES,
   )) {
-    const textBefore = value.slice(end, index);
+    const textBefore = value.slice(consumedOffset, index);
     const target = resolve({ origin, id });
     // Parentheses after other text may be part of a copied title.
     if (target === undefined && !['', '; ', SUPERSEDED_BY].includes(textBefore)) continue;
     const copiedTitleLength =
       target !== undefined && textBefore.endsWith(`${target.title} `) ? target.title.length + 1 : 0;
     parts.push(textBefore.slice(0, textBefore.length - copiedTitleLength), target ?? UNAVAILABLE_ENTRY);
-    end = index + referenceText.length;
+    consumedOffset = index + referenceText.length;
   }
-  return end === 0 ? undefined : [...parts, value.slice(end)].filter((part) => part !== '');
+  return consumedOffset === 0 ? undefined : [...parts, value.slice(consumedOffset)].filter((part) => part !== '');
 }
 
 /** The field values that hold references. */
 function listReferenceTexts(content: string): readonly string[] {
-  const replaces = content.includes('**Replaces') ? getMetadataField(content, 'replaces') : undefined;
+  const replacesValue = content.includes('**Replaces') ? getMetadataField(content, 'replaces') : undefined;
   // An entry can still contain an earlier status line below the current one.
-  const statuses = content.match(/(?<=Superseded by )[^\r\n]+/g) ?? [];
-  return replaces === undefined ? statuses : [replaces, ...statuses];
+  const statusValues = content.match(/(?<=Superseded by )[^\r\n]+/g) ?? [];
+  return replacesValue === undefined ? statusValues : [replacesValue, ...statusValues];
 }
 
 /** Returns all references, with or without a title. */
@@ -83,7 +83,7 @@ export const findReferences = (content: string): readonly EntryReference[] =>
     .flatMap((text) => parseReferences(text, ANY_REFERENCE))
     .slice(0, MAX_RESOLVED_REFERENCES);
 
-/** Returns the references that have no title. {@link withTitles} can add their titles. */
+/** Returns the references that have no title. {@link insertReferenceTitles} can add their titles. */
 export const findUntitledReferences = (content: string): readonly EntryReference[] =>
   listReferenceTexts(content)
     .flatMap((text) => parseReferences(text, BARE_REFERENCE))
@@ -93,14 +93,17 @@ export const findUntitledReferences = (content: string): readonly EntryReference
  * Adds titles to the references, for display only.
  * @param findTitle returns `undefined` for an entry that the reader may not see
  */
-export function withTitles(content: string, findTitle: (reference: EntryReference) => string | undefined): string {
-  const titles = new Map(
+export function insertReferenceTitles(
+  content: string,
+  findTitle: (reference: EntryReference) => string | undefined,
+): string {
+  const titlesByReference = new Map(
     findUntitledReferences(content).map((reference) => [formatReference(reference), findTitle(reference)]),
   );
-  if (titles.size === 0) return content;
+  if (titlesByReference.size === 0) return content;
   const addTitles = (text: string): string =>
     text.replaceAll(BARE_REFERENCE, (reference) => {
-      const title = titles.get(reference);
+      const title = titlesByReference.get(reference);
       return title === undefined ? reference : `${toSingleLine(title)} ${reference}`;
     });
   return content.replaceAll(/(?<=\*\*Replaces\*\*: |Superseded by )[^\r\n]+/g, addTitles);

@@ -36,22 +36,22 @@ const formatException = (exception: ReportedException): string =>
   `- ${toCodeSpan(exception.rule)} is ${describeExceptionScope(exception, toCodeSpan)}: ` +
   toCodeSpan(toSingleLine(exception.reason, MAX_ADOPTION_TEXT_LENGTH));
 
-/** @param name the source's name in `rules.yml` */
-export function formatAdoptionEntry(project: string, name: string, adoption: Adoption): string {
+/** @param sourceName the source's name in `rules.yml` */
+export function formatAdoptionEntry(project: string, sourceName: string, adoption: Adoption): string {
   const { source, version, rules, exceptions } = adoption;
-  const prose = [
-    `${project} follows the rules of ${name}`,
+  const paragraphs = [
+    `${project} follows the rules of ${sourceName}`,
     `This is a status report from ctx, not a convention. ${project} has pinned ${pluralize(rules.length, 'rule')} ` +
       `from ${toCodeSpan(source)} at version ${toCodeSpan(version)}, with ${pluralize(exceptions.length, 'exception')}.`,
     ...(exceptions.length === 0 ? [] : [exceptions.map(formatException).join('\n')]),
   ];
   // The secret scanner judges a value by the words before it on its line, so each value gets its own line.
-  const data = JSON.stringify(
+  const json = JSON.stringify(
     { adoption: ADOPTION_FORMAT_VERSION, ...adoption, rules: rules.map(encodePin) },
     undefined,
     1,
   );
-  return (prose.join('\n\n') + DATA_START + data + DATA_END).toWellFormed();
+  return (paragraphs.join('\n\n') + DATA_START + json + DATA_END).toWellFormed();
 }
 
 export const formatEndedAdoptionEntry = (project: string, key: string): string =>

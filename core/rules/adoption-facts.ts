@@ -12,10 +12,10 @@ const REMOTE_ADDRESS = /^(?:[a-z]+:\/\/(?:[^/]*@)?([^/@]+?)(?::\d+)?\/|(?:[^@/:]
 export function normalizeGitAddress(address: string): string {
   const [, urlHost, scpHost, path = address] = REMOTE_ADDRESS.exec(address) ?? [];
   const host = (urlHost ?? scpHost)?.toLowerCase();
-  const folder = path.replaceAll('\\', '/').replace(/(?<=.)(?:\/?\.git)?\/?$/, '');
-  if (host !== undefined) return `${host}/${folder}`;
+  const repositoryPath = path.replaceAll('\\', '/').replace(/(?<=.)(?:\/?\.git)?\/?$/, '');
+  if (host !== undefined) return `${host}/${repositoryPath}`;
   // The slash keeps a folder from being mistaken for a project on the hub.
-  return folder.includes('/') ? folder : `./${folder}`;
+  return repositoryPath.includes('/') ? repositoryPath : `./${repositoryPath}`;
 }
 
 /**

@@ -93,9 +93,9 @@ function readHubSource(project: string, versions: readonly StoredEntry[]): Omit<
       title: toPlainTitle(getTitle(currentVersion.content)),
       sequence: currentVersion.sequence,
     });
-    const text = toComparableText(currentVersion);
+    const currentText = toComparableText(currentVersion);
     for (const version of chains.get(ruleId) ?? []) {
-      pins.set(version.id, { rule: name, state: toComparableText(version) === text ? 'current' : 'behind' });
+      pins.set(version.id, { rule: name, state: toComparableText(version) === currentText ? 'current' : 'behind' });
     }
     // A pinned version may have been retracted, but its ID still identifies the rule.
     pins.set(`${ruleId}:`, { rule: name, state: 'behind' });
@@ -135,7 +135,7 @@ function listSources({ ruleVersions, adoptions }: AdoptionInput, selectedName: s
 }
 
 /** If a project follows a source under several names, the first of these states that applies to a rule wins. */
-const PRECEDENCE: readonly AdoptionState[] = ['behind', 'current', 'pinned', 'off'];
+const STATE_PRECEDENCE: readonly AdoptionState[] = ['behind', 'current', 'pinned', 'off'];
 
 interface Comparison {
   /** The state of each rule that the project follows. */
@@ -147,15 +147,15 @@ interface Comparison {
 function compareAdoption({ kind, rules, pins }: Source, adoption: Adoption, today: string): Comparison {
   const states = new Map<string, AdoptionState>();
   let outdatedCount = 0;
-  for (const id of adoption.rules) {
-    const pin = pins.get(id) ?? pins.get(`${id.split(':', 2).join(':')}:`);
+  for (const pinnedId of adoption.rules) {
+    const pin = pins.get(pinnedId) ?? pins.get(`${pinnedId.split(':', 2).join(':')}:`);
     if (pin !== undefined) states.set(pin.rule, pin.state);
     else if (kind === 'hub') outdatedCount++;
   }
   const selectedNames = new Set(adoption.only);
-  const prefix = (adoption.folder ?? '.') === '.' ? '' : `${adoption.folder ?? ''}/`;
+  const folderPrefix = (adoption.folder ?? '.') === '.' ? '' : `${adoption.folder ?? ''}/`;
   for (const { name, file } of kind === 'hub' ? rules : []) {
-    const isSelected = (selectedNames.size === 0 || selectedNames.has(name)) && file.startsWith(prefix);
+    const isSelected = (selectedNames.size === 0 || selectedNames.has(name)) && file.startsWith(folderPrefix);
     // An update would add a selected rule that isn't pinned, and remove a pinned rule that isn't selected.
     if (isSelected !== states.has(name)) states.set(name, 'behind');
     if (states.get(name) === 'behind') outdatedCount++;
@@ -168,7 +168,7 @@ function compareAdoption({ kind, rules, pins }: Source, adoption: Adoption, toda
 function mergeComparisons(a: Comparison, b: Comparison): Comparison {
   const states = new Map(a.states);
   for (const [rule, state] of b.states) {
-    if (PRECEDENCE.indexOf(state) <= PRECEDENCE.indexOf(states.get(rule) ?? state)) states.set(rule, state);
+    if (STATE_PRECEDENCE.indexOf(state) <= STATE_PRECEDENCE.indexOf(states.get(rule) ?? state)) states.set(rule, state);
   }
   return { states, outdatedCount: a.outdatedCount + b.outdatedCount, exceptions: [...a.exceptions, ...b.exceptions] };
 }
@@ -197,12 +197,12 @@ function compareFollowers(source: Source, today: string): Map<string, Comparison
   return new Map(comparisons.sort(([a], [b]) => compareStrings(a, b)));
 }
 
-function reportSource(source: Source, { projects, today }: AdoptionInput, query: AdoptionQuery): SourceAdoption {
+function buildSourceReport(source: Source, { projects, today }: AdoptionInput, query: AdoptionQuery): SourceAdoption {
   const comparisons = compareFollowers(source, today);
   const followers = [...comparisons.values()].map(({ follower }) => follower);
   const nonFollowers = [...projects].filter((project) => project !== source.name && !comparisons.has(project)).sort();
   const allProjects = [...comparisons.keys(), ...nonFollowers].sort();
-  const rules = source.rules
+  const ruleRows = source.rules
     .map(({ name, title, sequence }) => {
       const counts = { current: 0, behind: 0, pinned: 0, off: 0, not_following: nonFollowers.length };
       return { rule: name, title, sequence, counts, partly_off: 0 };
@@ -210,10 +210,10 @@ function reportSource(source: Source, { projects, today }: AdoptionInput, query:
     .sort((a, b) => compareStrings(a.rule, b.rule));
   for (const { states, exceptions } of comparisons.values()) {
     const exceptedRules = new Set(exceptions.map(({ rule }) => rule));
-    for (const row of rules) {
-      const state = states.get(row.rule) ?? 'not_following';
-      row.counts[state]++;
-      if (state !== 'off' && exceptedRules.has(row.rule)) row.partly_off++;
+    for (const ruleRow of ruleRows) {
+      const state = states.get(ruleRow.rule) ?? 'not_following';
+      ruleRow.counts[state]++;
+      if (state !== 'off' && exceptedRules.has(ruleRow.rule)) ruleRow.partly_off++;
     }
   }
 
@@ -223,7 +223,7 @@ function reportSource(source: Source, { projects, today }: AdoptionInput, query:
     return { project, rule, state, exceptions: exceptions.filter((exception) => exception.rule === rule) };
   };
   const listStatuses = (): RuleStatus[] => {
-    const selectedRules = rules.filter(({ rule }) => (query.rule ?? rule) === rule);
+    const selectedRules = ruleRows.filter(({ rule }) => (query.rule ?? rule) === rule);
     const selectedProjects = allProjects.filter((project) => (query.project ?? project) === project);
     return selectedProjects.flatMap((project) => selectedRules.map(({ rule }) => getStatus(project, rule)));
   };
@@ -240,14 +240,14 @@ function reportSource(source: Source, { projects, today }: AdoptionInput, query:
     },
     projects: followers,
     not_following: nonFollowers,
-    rules,
+    rules: ruleRows,
     ...((query.rule ?? query.project) === undefined ? {} : { statuses: listStatuses() }),
   };
 }
 
 /** Builds the report, with the most followed source first. */
 export function buildAdoptionReport(input: AdoptionInput, query: AdoptionQuery = {}): AdoptionReport {
-  const sources = listSources(input, query.source).map((source) => reportSource(source, input, query));
+  const sources = listSources(input, query.source).map((source) => buildSourceReport(source, input, query));
   return {
     sources: sources.sort((a, b) => b.projects.length - a.projects.length || compareStrings(a.source, b.source)),
   };

@@ -38,10 +38,10 @@ export interface AgentBlock {
 export function findAgentBlock(text: string): AgentBlock | undefined {
   const [start, end] = [text.indexOf(AGENT_BLOCK_BEGIN), text.indexOf(AGENT_BLOCK_END)];
   if (start === -1 && end === -1) return undefined;
-  const isUnique = start === text.lastIndexOf(AGENT_BLOCK_BEGIN) && end === text.lastIndexOf(AGENT_BLOCK_END);
-  if (start === -1 || start > end || !isUnique) {
-    const markers = `one "${AGENT_BLOCK_BEGIN}" followed by one "${AGENT_BLOCK_END}", or neither`;
-    throw new HubError('bad_data', `the ctx block is malformed. Edit the file so that it has ${markers}`);
+  const areMarkersUnique = start === text.lastIndexOf(AGENT_BLOCK_BEGIN) && end === text.lastIndexOf(AGENT_BLOCK_END);
+  if (start === -1 || start > end || !areMarkersUnique) {
+    const expectedMarkers = `one "${AGENT_BLOCK_BEGIN}" followed by one "${AGENT_BLOCK_END}", or neither`;
+    throw new HubError('bad_data', `the ctx block is malformed. Edit the file so that it has ${expectedMarkers}`);
   }
   const lines = text.slice(start + AGENT_BLOCK_BEGIN.length, end).split(/\r?\n/);
   if (lines[0] === '') lines.shift();
@@ -54,7 +54,7 @@ export function findAgentBlock(text: string): AgentBlock | undefined {
 }
 
 /** Returns the block's lines, including its markers. */
-export function formatAgentBlock(instructions: readonly string[], index: readonly string[]): string[] {
-  const gap = instructions.length > 0 && index.length > 0 ? [''] : [];
-  return [AGENT_BLOCK_BEGIN, ...instructions, ...gap, ...index, AGENT_BLOCK_END];
+export function formatAgentBlock(instructions: readonly string[], indexLines: readonly string[]): string[] {
+  const blankLines = instructions.length > 0 && indexLines.length > 0 ? [''] : [];
+  return [AGENT_BLOCK_BEGIN, ...instructions, ...blankLines, ...indexLines, AGENT_BLOCK_END];
 }

@@ -9,7 +9,7 @@ interface Codec {
   readonly decode: (bytes: Buffer) => string;
   readonly encode: (text: string) => Buffer;
   /** Whether a replacement can be written without knowing more about the file's encoding. */
-  readonly accepts?: (replacement: string, lineText: string) => boolean;
+  readonly canEncode?: (replacement: string, lineText: string) => boolean;
 }
 
 const createCodec = (encoding: BufferEncoding): Codec => ({
@@ -30,7 +30,8 @@ const CODECS: readonly Codec[] = [
   // This keeps the bytes of any legacy encoding, and those encodings all agree on ASCII.
   {
     ...createCodec('latin1'),
-    accepts: (replacement, lineText) => (replacement.match(/[^\t -~]/g) ?? []).every((char) => lineText.includes(char)),
+    canEncode: (replacement, lineText) =>
+      (replacement.match(/[^\t -~]/g) ?? []).every((char) => lineText.includes(char)),
   },
 ];
 
@@ -56,35 +57,35 @@ const applyEdits = (lineText: string, edits: readonly LineEdit[]): string =>
 function fixWithCodec<T extends FixableViolation>(
   bytes: Buffer,
   violations: readonly T[],
-  { decode, encode, accepts }: Codec,
+  { decode, encode, canEncode }: Codec,
 ) {
   const text = decode(bytes);
   if (!encode(text).equals(bytes)) return undefined;
   const byteOrderMark = /^(?:\uFEFF|\xEF\xBB\xBF)?/.exec(text)?.[0] ?? '';
   // Lines and their endings alternate.
-  const parts = text.slice(byteOrderMark.length).split(/(\r\n|[\n\r])/);
+  const linesAndEndings = text.slice(byteOrderMark.length).split(/(\r\n|[\n\r])/);
   const fixedViolations: T[] = [];
   for (const [line, lineViolations] of groupBy(violations, (violation) => violation.line)) {
-    const lineText = parts[2 * (line - 1)];
+    const lineText = linesAndEndings[2 * (line - 1)];
     if (lineText === undefined || lineViolations.some((violation) => violation.lineText !== lineText)) return undefined;
     const edits = selectLineEdits(
       lineText,
       lineViolations.flatMap((violation) => violation.edits ?? []),
     );
-    if (accepts !== undefined && !edits.every((edit) => accepts(edit.text, lineText))) return undefined;
-    parts[2 * (line - 1)] = applyEdits(lineText, edits);
+    if (canEncode !== undefined && !edits.every((edit) => canEncode(edit.text, lineText))) return undefined;
+    linesAndEndings[2 * (line - 1)] = applyEdits(lineText, edits);
     fixedViolations.push(
       ...lineViolations.filter((violation) => violation.edits?.some((edit) => edits.includes(edit))),
     );
   }
-  return { bytes: encode(byteOrderMark + parts.join('')), fixed: fixedViolations };
+  return { bytes: encode(byteOrderMark + linesAndEndings.join('')), fixedViolations };
 }
 
 /** @returns undefined if the file's encoding can't be preserved, or if its lines aren't the ones that were checked */
 export function applyFixes<T extends FixableViolation>(
   bytes: Buffer,
   violations: readonly T[],
-): { readonly bytes: Buffer; readonly fixed: readonly T[] } | undefined {
+): { readonly bytes: Buffer; readonly fixedViolations: readonly T[] } | undefined {
   for (const codec of CODECS) {
     const result = fixWithCodec(bytes, violations, codec);
     if (result !== undefined) return result;

@@ -151,7 +151,7 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
     for (const comment of matchingComments) usedComments.add(comment);
     return { ...finding, isIgnored: matchingComments.length > 0 };
   });
-  const ignores = comments.map((comment): Finding => {
+  const ignoreFindings = comments.map((comment): Finding => {
     const { rule: reference, reason, line, start, end } = comment;
     const state = reason === '' ? 'no-reason' : usedComments.has(comment) ? 'used' : 'unused';
     const position = { line, column: start + 1, endColumn: end + 1, lineText: lines[line - 1] ?? '' };
@@ -163,7 +163,7 @@ function applyIgnores(violations: readonly Finding[], lines: readonly string[]):
       isNew: true,
     };
   });
-  return [...markedViolations, ...ignores];
+  return [...markedViolations, ...ignoreFindings];
 }
 
 function scanText(
@@ -200,8 +200,8 @@ function scanText(
 function createFindingKeys(): (finding: Finding) => string {
   // Keys contain numeric IDs instead of line text. Otherwise, a long minified line would be copied once for every rule
   // that it violates.
-  const ids = new Map<string, number>();
-  const getId = (text: string): number => ids.get(text) ?? ids.set(text, ids.size).size - 1;
+  const idsByText = new Map<string, number>();
+  const getId = (text: string): number => idsByText.get(text) ?? idsByText.set(text, idsByText.size).size - 1;
   return (finding) => {
     if (isIgnore(finding)) return `${finding.state} ${finding.reference} ${getId(finding.reason)}`;
     const text = finding.detail === undefined ? finding.lineText.trim() : finding.pattern;
@@ -214,9 +214,11 @@ function createFindingKeys(): (finding: Finding) => string {
 function findGrownViolations(currentScan: Scan, previousScan: Scan, getKey: (finding: Finding) => string): Finding[] {
   const selectMeasuredFindings = ({ findings }: Scan): Finding[] =>
     findings.filter(({ amount }) => amount !== undefined);
-  const amounts = new Map(selectMeasuredFindings(previousScan).map((finding) => [getKey(finding), finding.amount]));
+  const previousAmounts = new Map(
+    selectMeasuredFindings(previousScan).map((finding) => [getKey(finding), finding.amount]),
+  );
   return selectMeasuredFindings(currentScan).filter(
-    (finding) => (finding.amount ?? 0) > (amounts.get(getKey(finding)) ?? 0),
+    (finding) => (finding.amount ?? 0) > (previousAmounts.get(getKey(finding)) ?? 0),
   );
 }
 
@@ -262,13 +264,13 @@ function isGeneratedCode({
  * @throws HubError `too_large` if the text has too many matches
  */
 export function checkText(
-  set: RuleSet,
+  ruleSet: RuleSet,
   file: CheckedText,
-  applicableRules: readonly Rule[] = getRulesForPath(set, file.path),
+  applicableRules: readonly Rule[] = getRulesForPath(ruleSet, file.path),
 ): TextCheck {
   const { path, text, previous: previousTexts = [], previousPaths = [] } = file;
   const rules = applicableRules.filter(hasPatterns);
-  const search = createPatternSearch(rules.flatMap(getFileChecks), set.filterPatterns);
+  const search = createPatternSearch(rules.flatMap(getFileChecks), ruleSet.filterPatterns);
   const isGenerated = lazy(() => isGeneratedCode(file));
   return compareScans(rules, scanText(rules, path, text, search, isGenerated), () =>
     previousTexts.map((version, index) => scanText(rules, previousPaths[index] ?? path, version, search, isGenerated)),
@@ -278,28 +280,32 @@ export function checkText(
 export type IncrementalCheck = (
   text: string,
   previousTexts: readonly string[],
-  history?: Pick<CheckedText, 'previousPaths' | 'hasGeneratedAttribute'>,
+  fileHistory?: Pick<CheckedText, 'previousPaths' | 'hasGeneratedAttribute'>,
 ) => TextCheck;
 
 /**
  * Returns a function that checks a file while it is being edited. The results are the same as with {@link checkText},
  * but line patterns run only on changed lines, and each previous version is scanned only once.
  */
-export function createIncrementalCheck(set: RuleSet, path: string, applicableRules: readonly Rule[]): IncrementalCheck {
+export function createIncrementalCheck(
+  ruleSet: RuleSet,
+  path: string,
+  applicableRules: readonly Rule[],
+): IncrementalCheck {
   const rules = applicableRules.filter(hasPatterns);
   const checks = rules.flatMap(getFileChecks);
-  const search = createIncrementalSearch(checks, set.filterPatterns);
+  const search = createIncrementalSearch(checks, ruleSet.filterPatterns);
   const skipsGenerated = checks.some(({ skip }) => skip?.includes('generated'));
   let cache: { readonly key: readonly unknown[]; readonly scans: readonly Scan[] } = { key: [], scans: [] };
-  return (text, previousTexts, history = {}) => {
-    const isGenerated = skipsGenerated && isGeneratedCode({ ...history, text, previous: previousTexts });
-    const scan = (version: string, versionPath = path): Scan =>
+  return (text, previousTexts, fileHistory = {}) => {
+    const isGenerated = skipsGenerated && isGeneratedCode({ ...fileHistory, text, previous: previousTexts });
+    const scanVersion = (version: string, versionPath = path): Scan =>
       scanText(rules, versionPath, version, search, () => isGenerated);
-    const { previousPaths = [] } = history;
-    return compareScans(rules, scan(text), () => {
+    const { previousPaths = [] } = fileHistory;
+    return compareScans(rules, scanVersion(text), () => {
       const key = [isGenerated, previousPaths.join('\0'), ...previousTexts];
       if (key.length !== cache.key.length || key.some((part, index) => part !== cache.key[index]))
-        cache = { key, scans: previousTexts.map((version, index) => scan(version, previousPaths[index])) };
+        cache = { key, scans: previousTexts.map((version, index) => scanVersion(version, previousPaths[index])) };
       return cache.scans;
     });
   };

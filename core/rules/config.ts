@@ -103,7 +103,7 @@ const readItems = (node: unknown): unknown[] =>
 
 const readTexts = (node: unknown): string[] => readItems(node).flatMap((item) => splitGlobList(readText(item) ?? ''));
 
-function toName(node: unknown, text: string): string {
+function toValidName(node: unknown, text: string): string {
   const name = text.normalize('NFC').toLowerCase();
   if (isRuleName(name)) return name;
   throw new ConfigError(node, `"${toSingleLine(text, 40)}" is not a valid name. Use letters, digits and hyphens.`);
@@ -127,14 +127,14 @@ function readSource(node: unknown, line: number): RuleSource {
   if (writtenName === undefined) throw new ConfigError(node, 'The source needs a name.');
   if (git !== undefined && project !== undefined) throw new ConfigError(node, 'Set either git or project, not both.');
   if (git === undefined && ref !== undefined) throw new ConfigError(node, 'Only a git source can have a ref.');
-  const sourceName = toName(node, writtenName);
+  const sourceName = toValidName(node, writtenName);
   return {
     name: sourceName,
     git,
     project: git === undefined ? (project ?? sourceName) : undefined,
     ref,
     folder: isEmptyNode(fields.get('folder')) ? undefined : readFolder(fields.get('folder')),
-    only: readTexts(fields.get('only')).map((text) => toName(fields.get('only'), text)),
+    only: readTexts(fields.get('only')).map((text) => toValidName(fields.get('only'), text)),
     line,
   };
 }
@@ -150,8 +150,8 @@ function createLimitedGlobCompiler(): typeof compileGlobs {
   return (globs) => {
     totalSize += measureGlobs(globs);
     if (totalSize <= MAX_TOTAL_EXCEPTION_SIZE) return compileGlobs(globs);
-    const limit = `${MAX_TOTAL_EXCEPTION_SIZE} characters, with braces expanded`;
-    throw new HubError('too_large', `The paths of all exceptions exceed ${limit}.`);
+    const limitText = `${MAX_TOTAL_EXCEPTION_SIZE} characters, with braces expanded`;
+    throw new HubError('too_large', `The paths of all exceptions exceed ${limitText}.`);
   };
 }
 
@@ -163,21 +163,21 @@ function readException(node: unknown, line: number, compilePaths: typeof compile
   if (until !== undefined && !isExceptionDate(until)) {
     throw new ConfigError(fields.get('until'), 'Expected a date such as 2030-01-31.');
   }
-  const id = rule.split('/').map((part) => toName(fields.get('rule'), part));
+  const idParts = rule.split('/').map((part) => toValidName(fields.get('rule'), part));
   const paths = readTexts(fields.get('paths'));
   try {
-    return { rule: id.join('/'), reason, paths, matchesPath: compilePaths(paths), until, line };
+    return { rule: idParts.join('/'), reason, paths, matchesPath: compilePaths(paths), until, line };
   } catch (error) {
     throw error instanceof HubError ? new ConfigError(fields.get('paths'), error.message) : error;
   }
 }
 
 function readIndexLines(node: unknown): number | undefined {
-  const lines = readFields(node, ['lines']).get('lines');
-  const text = readText(lines);
+  const linesNode = readFields(node, ['lines']).get('lines');
+  const text = readText(linesNode);
   if (text === undefined) return undefined;
   if (/^\d{1,4}$/.test(text) && Number(text) >= 10) return Number(text);
-  throw new ConfigError(lines, 'Expected a number of lines from 10 to 9999.');
+  throw new ConfigError(linesNode, 'Expected a number of lines from 10 to 9999.');
 }
 
 /** The YAML parser is recursive, and takes seconds to reject thousands of nested brackets. */
@@ -199,23 +199,25 @@ function isNestedTooDeeply(text: string): boolean {
  */
 export function parseRulesConfig(text: string): { readonly config: RulesConfig; readonly problems: RuleProblem[] } {
   const problems: RuleProblem[] = [];
-  const report = (line: number, message: string) => {
+  const reportProblem = (line: number, message: string) => {
     problems.push({ file: RULES_CONFIG_FILE, line, severity: 'error', message });
     return { config: EMPTY_RULES_CONFIG, problems };
   };
-  if (text.length > MAX_RULE_FILE_BYTES) return report(1, `The file is larger than ${MAX_RULE_FILE_BYTES / 1024} KiB.`);
-  const source = expandIndentTabs(normalizeNewlines(text));
-  const conflictLine = findConflictMarkerLine(source);
-  if (conflictLine !== undefined) return report(conflictLine, 'Resolve this merge conflict.');
-  if (isNestedTooDeeply(source)) return report(1, `Brackets are nested more than ${MAX_BRACKET_DEPTH} levels deep.`);
+  if (text.length > MAX_RULE_FILE_BYTES)
+    return reportProblem(1, `The file is larger than ${MAX_RULE_FILE_BYTES / 1024} KiB.`);
+  const yamlText = expandIndentTabs(normalizeNewlines(text));
+  const conflictLine = findConflictMarkerLine(yamlText);
+  if (conflictLine !== undefined) return reportProblem(conflictLine, 'Resolve this merge conflict.');
+  if (isNestedTooDeeply(yamlText))
+    return reportProblem(1, `Brackets are nested more than ${MAX_BRACKET_DEPTH} levels deep.`);
 
   const lineCounter = new LineCounter();
-  const document = parseDocument(source, { schema: 'failsafe', prettyErrors: false, uniqueKeys: false, lineCounter });
+  const document = parseDocument(yamlText, { schema: 'failsafe', prettyErrors: false, uniqueKeys: false, lineCounter });
   const getLine = (node: unknown): number => (isNode(node) ? lineCounter.linePos(node.range?.[0] ?? 0).line : 1);
   const [syntaxError] = [...document.errors, ...document.warnings];
   if (syntaxError !== undefined) {
     const advice = 'Check the indentation, and put globs and text with a colon in quotes.';
-    return report(
+    return reportProblem(
       lineCounter.linePos(syntaxError.pos[0]).line,
       `Invalid YAML: ${toSingleLine(syntaxError.message)}. ${advice}`,
     );
@@ -225,27 +227,27 @@ export function parseRulesConfig(text: string): { readonly config: RulesConfig; 
     Alias: (_key, alias) => Object.assign(document.createNode(`*${alias.source}`), { range: alias.range ?? null }),
   });
 
-  const reportError = (error: ConfigError): void => void report(getLine(error.node), error.message);
-  const attempt = <T>(read: () => T): T[] => {
+  const reportError = (error: ConfigError): void => void reportProblem(getLine(error.node), error.message);
+  const tryRead = <T>(readValue: () => T): T[] => {
     try {
-      return [read()];
+      return [readValue()];
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       reportError(error);
       return [];
     }
   };
-  const [fields] = attempt(() =>
+  const [fields] = tryRead(() =>
     readFields(document.contents, ['sources', 'folders', 'exceptions', 'index'], reportError),
   );
-  const readList = <T>(key: string, limit: number, read: (node: unknown, line: number) => T): T[] => {
+  const readList = <T>(key: string, limit: number, readValue: (node: unknown, line: number) => T): T[] => {
     const items = readItems(fields?.get(key));
-    if (items.length > limit) report(getLine(items[limit]), `Too many ${key}: the limit is ${limit}.`);
-    return items.slice(0, limit).flatMap((item) => attempt(() => read(item, getLine(item))));
+    if (items.length > limit) reportProblem(getLine(items[limit]), `Too many ${key}: the limit is ${limit}.`);
+    return items.slice(0, limit).flatMap((item) => tryRead(() => readValue(item, getLine(item))));
   };
   const sources = readList('sources', MAX_RULE_SOURCES, readSource).filter(({ name, line }, index, allSources) => {
     const isFirst = allSources.findIndex((otherSource) => otherSource.name === name) === index;
-    if (!isFirst) report(line, `Another source is already named "${name}".`);
+    if (!isFirst) reportProblem(line, `Another source is already named "${name}".`);
     return isFirst;
   });
   const folders = readList('folders', MAX_RULE_FOLDERS, (node, line) => ({ path: readFolder(node), line }));
@@ -253,6 +255,6 @@ export function parseRulesConfig(text: string): { readonly config: RulesConfig; 
   const exceptions = readList('exceptions', MAX_RULE_EXCEPTIONS, (node, line) =>
     readException(node, line, compilePaths),
   );
-  const [indexLines = EMPTY_RULES_CONFIG.indexLines] = attempt(() => readIndexLines(fields?.get('index')));
+  const [indexLines = EMPTY_RULES_CONFIG.indexLines] = tryRead(() => readIndexLines(fields?.get('index')));
   return { config: { sources, folders, exceptions, indexLines }, problems };
 }

@@ -68,16 +68,16 @@ function removeEmptyList({ contents }: Document, list: YAMLSeq): void {
  */
 export function editRulesConfig(
   text: string,
-  { list: key, remove: removedIndexes, add: newItem }: ConfigListEdit,
+  { list: listKey, remove: removedIndexes, add: newItem }: ConfigListEdit,
 ): string {
-  const source = expandIndentTabs(normalizeNewlines(text));
-  const document: Document = parseDocument(source, { schema: 'failsafe', uniqueKeys: false });
+  const yamlText = expandIndentTabs(normalizeNewlines(text));
+  const document: Document = parseDocument(yamlText, { schema: 'failsafe', uniqueKeys: false });
   // An unquoted glob such as `**/*.sql` parses as an alias.
   visit(document, {
     Alias: (_key, { source: name, comment = null, commentBefore = null }) =>
       Object.assign(document.createNode(`*${name}`), { comment, commentBefore }),
   });
-  const list = ensureList(document, key);
+  const list = ensureList(document, listKey);
   // Skip empty items, as the parser does.
   const items = list.items.filter((item) => isNode(item) && !(isScalar(item) && item.value === ''));
   const removedItems = removedIndexes.map((index) => items[index]);

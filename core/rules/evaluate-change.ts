@@ -99,10 +99,10 @@ const readIgnores = (commit: BranchCommit): MessageIgnore[] =>
 function createIgnoreLookup(ignores: readonly MessageIgnore[]): IgnoreLookup {
   const toKey = (commit: BranchCommit, reference: string): string => `${commit.id} ${reference}`;
   const effectiveIgnores = ignores.filter(({ reason }) => reason !== '');
-  const groups = groupBy(effectiveIgnores, ({ commit, reference }) => toKey(commit, reference));
+  const ignoresByKey = groupBy(effectiveIgnores, ({ commit, reference }) => toKey(commit, reference));
   return (commit, { id, name }) => {
     const matchingGroups = [id, name]
-      .map((reference) => groups.get(toKey(commit, reference)))
+      .map((reference) => ignoresByKey.get(toKey(commit, reference)))
       .filter((group) => group !== undefined);
     for (const group of matchingGroups)
       if (group[0]?.isUsed === false) for (const ignore of group) ignore.isUsed = true;
@@ -110,32 +110,33 @@ function createIgnoreLookup(ignores: readonly MessageIgnore[]): IgnoreLookup {
   };
 }
 
-const appliesToFile = (set: RuleSet, rule: Rule, file: string): boolean =>
-  rule.matchesPath(file.normalize('NFC')) && findRuleException(set, rule, file) === undefined;
+const appliesToFile = (ruleSet: RuleSet, rule: Rule, file: string): boolean =>
+  rule.matchesPath(file.normalize('NFC')) && findRuleException(ruleSet, rule, file) === undefined;
 
 /** A merge or an empty commit has no files, so only a rule without globs applies to it. */
-const appliesToCommit = (set: RuleSet, rule: Rule, { files }: BranchCommit): boolean =>
+const appliesToCommit = (ruleSet: RuleSet, rule: Rule, { files }: BranchCommit): boolean =>
   files.length === 0
-    ? rule.scope === 'always' && findRuleException(set, rule) === undefined
-    : files.some((file) => appliesToFile(set, rule, file));
+    ? rule.scope === 'always' && findRuleException(ruleSet, rule) === undefined
+    : files.some((file) => appliesToFile(ruleSet, rule, file));
 
 /** Lists the files that only ctx's own update commits change. Nobody can add a release note to those. */
 function findUpdatedFiles(evidence: ChangeEvidence): Set<string> {
-  const updates = new Set(evidence.commits.filter((commit) => isUpdateCommit(commit, evidence)));
-  const files = new Set([...updates].flatMap((commit) => commit.files));
-  for (const commit of evidence.commits) if (!updates.has(commit)) for (const file of commit.files) files.delete(file);
+  const updateCommits = new Set(evidence.commits.filter((commit) => isUpdateCommit(commit, evidence)));
+  const files = new Set([...updateCommits].flatMap((commit) => commit.files));
+  for (const commit of evidence.commits)
+    if (!updateCommits.has(commit)) for (const file of commit.files) files.delete(file);
   return files;
 }
 
 function checkFiles(
-  set: RuleSet,
+  ruleSet: RuleSet,
   evidence: ChangeEvidence,
   commitsWithIgnores: ReadonlySet<BranchCommit>,
   isExcused: IgnoreLookup,
 ) {
   const { files, branch = evidence, textViolations = [], isSelected = () => true, isRuleFile = () => false } = evidence;
   const indexByPath = (changes: readonly PathChange[]) => new Map(changes.map(({ path, type }) => [path, type]));
-  const context: Omit<CheckedChange, 'files'> = {
+  const changeContext: Omit<CheckedChange, 'files'> = {
     contentChanges: [...files, ...branch.files].filter(({ isModeOnly }) => isModeOnly !== true),
     branch: indexByPath(branch.files),
   };
@@ -152,23 +153,23 @@ function checkFiles(
     .sort((a, b) => (a.path < b.path ? -1 : 1));
   const checkedPaths = new Set<string>();
 
-  const evaluate = (rule: Rule, check: ChangeCheck): FileViolation[] => {
+  const evaluateCheck = (rule: Rule, check: ChangeCheck): FileViolation[] => {
     // As with patterns, a broad glob such as `*.md` isn't meant for the rule files.
     const isAboutRules = rule.globs.some((glob) => /^[^!]*\.context\b/.test(glob));
     const coveredChanges = selectedChanges.filter(
-      ({ path }) => (isAboutRules || !isRuleFile(path)) && appliesToFile(set, rule, path),
+      ({ path }) => (isAboutRules || !isRuleFile(path)) && appliesToFile(ruleSet, rule, path),
     );
     for (const { path } of coveredChanges) checkedPaths.add(path);
     // Evaluate twice, because an ignore counts as used only if there was a violation to excuse.
     const violatingChanges = check
-      .findViolations({ ...context, files: coveredChanges })
+      .findViolations({ ...changeContext, files: coveredChanges })
       .flatMap(({ changes }) => changes);
     return check
-      .findViolations({ ...context, files: violatingChanges.filter(({ path }) => !isIgnored(rule, path)) })
+      .findViolations({ ...changeContext, files: violatingChanges.filter(({ path }) => !isIgnored(rule, path)) })
       .map(({ changes, detail }) => ({ ...createFileViolation(rule, check, detail), file: changes[0].path, changes }));
   };
-  const changeViolations = set.rules.flatMap((rule) =>
-    rule.checks.flatMap((check) => (check.subject === 'change' ? evaluate(rule, check) : [])),
+  const changeViolations = ruleSet.rules.flatMap((rule) =>
+    rule.checks.flatMap((check) => (check.subject === 'change' ? evaluateCheck(rule, check) : [])),
   );
   const remainingTextViolations = textViolations.filter(
     ({ rule, check, file }) => !(acceptsCommitIgnore(check) && isIgnored(rule, file)),
@@ -179,29 +180,31 @@ function checkFiles(
   };
 }
 
-function checkCommits(set: RuleSet, commits: readonly BranchCommit[], isExcused: IgnoreLookup) {
-  const checks = set.rules.flatMap((rule) =>
+function checkCommits(ruleSet: RuleSet, commits: readonly BranchCommit[], isExcused: IgnoreLookup) {
+  const checks = ruleSet.rules.flatMap((rule) =>
     rule.checks.flatMap((check) => (check.subject === 'commit' ? [{ rule, check }] : [])),
   );
-  const targets = commits.flatMap((commit) =>
-    checks.filter(({ rule }) => appliesToCommit(set, rule, commit)).map((ruleCheck) => ({ ...ruleCheck, commit })),
+  const commitChecks = commits.flatMap((commit) =>
+    checks.filter(({ rule }) => appliesToCommit(ruleSet, rule, commit)).map((ruleCheck) => ({ ...ruleCheck, commit })),
   );
-  const commitViolations = targets
-    .flatMap((target) => target.check.findViolations(target.commit).map(({ detail }) => ({ ...target, detail })))
+  const commitViolations = commitChecks
+    .flatMap((commitCheck) =>
+      commitCheck.check.findViolations(commitCheck.commit).map(({ detail }) => ({ ...commitCheck, detail })),
+    )
     .filter(({ commit, rule }) => !isExcused(commit, rule));
-  return { commitViolations, checkedCommits: [...new Set(targets.map(({ commit }) => commit.id))] };
+  return { commitViolations, checkedCommits: [...new Set(commitChecks.map(({ commit }) => commit.id))] };
 }
 
 /** Finds the violations of `forbidChange`, `requireChange`, `forbidCommit` and `requireCommit`, in linear time. */
-export function evaluateChange(set: RuleSet, evidence: ChangeEvidence): ChangeFindings {
+export function evaluateChange(ruleSet: RuleSet, evidence: ChangeEvidence): ChangeFindings {
   const { isSelected, branch } = evidence;
   const commits = evidence.commits.filter(({ files }) => isSelected === undefined || files.some(isSelected));
   const allCommits = new Map([...(branch?.commits ?? []), ...evidence.commits].map((commit) => [commit.id, commit]));
   const ignores = [...allCommits.values()].flatMap(readIgnores);
   const isExcused = createIgnoreLookup(ignores);
-  const fileFindings = checkFiles(set, evidence, new Set(ignores.map(({ commit }) => commit)), isExcused);
+  const fileFindings = checkFiles(ruleSet, evidence, new Set(ignores.map(({ commit }) => commit)), isExcused);
   const commitFindings = checkCommits(
-    set,
+    ruleSet,
     commits.filter((commit) => !isUpdateCommit(commit, evidence)),
     isExcused,
   );
@@ -212,12 +215,12 @@ export function evaluateChange(set: RuleSet, evidence: ChangeEvidence): ChangeFi
     commits.filter(({ files }) => files.every(isSelected ?? (() => true))).map(({ id }) => id),
   );
   const hasViolations = fileFindings.violations.length + commitFindings.commitViolations.length > 0;
-  const isMistake = ({ commit, reference, startsLine }: MessageIgnore): boolean =>
+  const isLikelyMistake = ({ commit, reference, startsLine }: MessageIgnore): boolean =>
     startsLine &&
     judgedCommitIds.has(commit.id) &&
-    (hasViolations || set.rules.some((rule) => refersToRule(reference, rule)));
+    (hasViolations || ruleSet.rules.some((rule) => refersToRule(reference, rule)));
   const commitIgnores = ignores
-    .filter((ignore) => ignore.isUsed || isMistake(ignore))
+    .filter((ignore) => ignore.isUsed || isLikelyMistake(ignore))
     .map(({ commit, reference, reason, isUsed }): CommitIgnore => {
       const state = isUsed ? 'used' : reason === '' ? 'no-reason' : 'unused';
       return { commit, reference, reason, state };

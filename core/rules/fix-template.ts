@@ -21,14 +21,15 @@ export function readFixTemplate(setting: RuleSetting, pattern: Regex): FixTempla
   const sourceWithoutTabs = source.replaceAll('\t', ' ');
   if (escapeLine(sourceWithoutTabs) !== sourceWithoutTabs || !source.isWellFormed())
     throw createFixError("It can't contain a line break or an invisible character.");
-  const { count, names } = pattern.describeGroups();
+  const { count: groupCount, names: groupNames } = pattern.describeGroups();
   const toGroup = (reference: string): number | string => (/^\d+$/.test(reference) ? Number(reference) : reference);
-  for (const [text, digit, name = digit] of source.matchAll(GROUP_REFERENCE)) {
+  for (const [referenceText, digit, name = digit] of source.matchAll(GROUP_REFERENCE)) {
     const group = name === undefined ? 0 : toGroup(name);
-    if (typeof group === 'number' ? group > count : !names.includes(group))
-      throw createFixError(`The pattern has no group for ${text}. For a dollar sign, write $$.`);
+    if (typeof group === 'number' ? group > groupCount : !groupNames.includes(group))
+      throw createFixError(`The pattern has no group for ${referenceText}. For a dollar sign, write $$.`);
   }
-  if (count > 0 && /(?<!\\)\\[1-9]/.test(source)) throw createFixError('To insert a group, write $1 instead of \\1.');
+  if (groupCount > 0 && /(?<!\\)\\[1-9]/.test(source))
+    throw createFixError('To insert a group, write $1 instead of \\1.');
   const expand = ({ start, end, getGroup }: RegexMatch): string | undefined => {
     if (getGroup === undefined || end - start > MAX_FIX_LENGTH) return undefined;
     const text = source.replaceAll(GROUP_REFERENCE, (_text, digit?: string, name: string | undefined = digit) =>

@@ -47,7 +47,7 @@ export interface PinnedSource {
 
 type HexHash = (text: string) => string;
 
-export const getFollowedFile = (source: string): string => `${FOLLOWED_RULES_DIR}/${source}.md`;
+export const getFollowedFile = (sourceName: string): string => `${FOLLOWED_RULES_DIR}/${sourceName}.md`;
 
 export const describeSourceSettings = ({ git, project, ref, folder, only }: Omit<RuleSource, 'line'>): string =>
   escapeLine(JSON.stringify({ git, project, ref, folder, only: only.length === 0 ? undefined : only.toSorted() }));
@@ -69,8 +69,8 @@ export const formatPinnedRule = (rule: Rule): string => formatRuleFile(toPinnedD
  * Escapes conflict markers with a backslash. A rule may include conflict markers as an example, and those must not be
  * mistaken for a real conflict.
  */
-const escapeMarkers = (text: string): string => text.replaceAll(/^(?=\\*(?:<{7}|={7}|>{7}|\|{7}))/gm, '\\');
-const unescapeMarkers = (text: string): string => text.replaceAll(/^\\(?=\\*(?:<{7}|={7}|>{7}|\|{7}))/gm, '');
+const escapeConflictMarkers = (text: string): string => text.replaceAll(/^(?=\\*(?:<{7}|={7}|>{7}|\|{7}))/gm, '\\');
+const unescapeConflictMarkers = (text: string): string => text.replaceAll(/^\\(?=\\*(?:<{7}|={7}|>{7}|\|{7}))/gm, '');
 
 interface Block {
   readonly info: string;
@@ -104,8 +104,8 @@ function parseBlocks(text: string): (Block & { readonly line: number })[] {
   return blocks;
 }
 
-const computeChecksum = (header: readonly string[], blocks: readonly Block[], hash: HexHash): string =>
-  hash([...header, ...blocks.flatMap(({ info, text }) => [info, text])].join('\n')).slice(0, CHECKSUM_LENGTH);
+const computeChecksum = (headerLines: readonly string[], blocks: readonly Block[], hash: HexHash): string =>
+  hash([...headerLines, ...blocks.flatMap(({ info, text }) => [info, text])].join('\n')).slice(0, CHECKSUM_LENGTH);
 
 function getSectionTitle({ scope, globs }: Rule): string {
   if (scope === 'globs') return formatGlobs(globs);
@@ -114,12 +114,12 @@ function getSectionTitle({ scope, globs }: Rule): string {
 
 function toRuleBlocks({ rule, entryId }: PinnedRule): Block[] {
   const definition = toPinnedDefinition(rule);
-  const checks = selectLegacyChecks(definition.checks);
+  const legacyChecks = selectLegacyChecks(definition.checks);
   const block = {
     info: ['ctx-rule', rule.name, ...(entryId === undefined ? [] : [entryId])].join(' '),
-    text: escapeMarkers(formatRuleFile({ ...definition, checks }).trimEnd()),
+    text: escapeConflictMarkers(formatRuleFile({ ...definition, checks: legacyChecks }).trimEnd()),
   };
-  if (checks.length === definition.checks.length && rule.otherSettings.length === 0) return [block];
+  if (legacyChecks.length === definition.checks.length && rule.otherSettings.length === 0) return [block];
   return [block, { info: `${SETTINGS_BLOCK} ${rule.name}`, text: formatRuleSettings(definition, rule).join('\n') }];
 }
 
@@ -129,18 +129,18 @@ const isSettingsBlock = ({ info }: Block): boolean => info.startsWith(`${SETTING
 const computeSettingsChecksum = (blocks: readonly Block[], hash: HexHash): string =>
   blocks.some(isSettingsBlock) ? computeChecksum([], blocks.filter(isSettingsBlock), hash) : '';
 
-/** @param settings the text of the rule's settings block, which replaces its front matter */
-function parsePinnedRule(text: string, settings: string | undefined, location: RuleLocation): ParsedRuleFile {
-  const parse = (ruleText: string): ParsedRuleFile => {
+/** @param settingsText the text of the rule's settings block, which replaces its front matter */
+function parsePinnedRule(text: string, settingsText: string | undefined, location: RuleLocation): ParsedRuleFile {
+  const parseWithoutWarnings = (ruleText: string): ParsedRuleFile => {
     const parsedRule = parseRuleFile(ruleText, location);
     // Drop warnings, because only the source's maintainers can fix them.
     return { ...parsedRule, problems: parsedRule.problems.filter(({ severity }) => severity === 'error') };
   };
-  if (settings === undefined) return parse(text);
-  const fullResult = parse(formatFrontMatter([settings]) + (splitFrontMatter(text)?.body ?? text));
+  if (settingsText === undefined) return parseWithoutWarnings(text);
+  const fullResult = parseWithoutWarnings(formatFrontMatter([settingsText]) + (splitFrontMatter(text)?.body ?? text));
   if (fullResult.rule !== undefined) return fullResult;
   // The checksum is valid, so a newer version wrote these settings.
-  const legacyResult = parse(text);
+  const legacyResult = parseWithoutWarnings(text);
   const message = `Some checks of "${location.name}" are skipped, because they need a newer version of ctx. Upgrade ctx.`;
   return {
     rule: legacyResult.rule,
@@ -154,37 +154,40 @@ function parsePinnedRule(text: string, settings: string | undefined, location: R
 
 const SCOPE_ORDER = { always: 0, globs: 1, 'on-demand': 2 } as const;
 
-export function formatFollowedFile(source: string, pinnedSource: PinnedSource, hash: HexHash): string {
-  const items = pinnedSource.rules
+export function formatFollowedFile(sourceName: string, pinnedSource: PinnedSource, hash: HexHash): string {
+  const formattedRules = pinnedSource.rules
     .map(({ rule, entryId }) => ({
       name: rule.name,
       section: getSectionTitle(rule),
-      order: `${SCOPE_ORDER[rule.scope]} ${getSectionTitle(rule)}\n${rule.name}`,
+      sortKey: `${SCOPE_ORDER[rule.scope]} ${getSectionTitle(rule)}\n${rule.name}`,
       blocks: toRuleBlocks({ rule, entryId }),
     }))
-    .sort((a, b) => (a.order < b.order ? -1 : 1));
-  const blocks = items.flatMap((item) => item.blocks);
+    .sort((a, b) => (a.sortKey < b.sortKey ? -1 : 1));
+  const blocks = formattedRules.flatMap((formattedRule) => formattedRule.blocks);
   const settingsChecksum = computeSettingsChecksum(blocks, hash);
-  const header = [
+  const headerLines = [
     `format: ${FORMAT_VERSION}`,
     `source: ${pinnedSource.settings}`,
     `version: ${pinnedSource.version}`,
     `reviewed: ${pinnedSource.reviewed}`,
     ...(settingsChecksum === '' ? [] : [`settings: ${settingsChecksum}`]),
   ];
-  const checksum = `checksum: ${computeChecksum(
-    header,
+  const checksumLine = `checksum: ${computeChecksum(
+    headerLines,
     blocks.filter((block) => !isSettingsBlock(block)),
     hash,
   )}`;
-  const sections = [...groupBy(items, ({ section }) => section)].flatMap(([section, rules]) => [
+  const sections = [...groupBy(formattedRules, ({ section }) => section)].flatMap(([section, rules]) => [
     `## ${section}`,
-    ...rules.flatMap((item) => [`### ${toCodeSpan(`${source}/${item.name}`)}`, ...item.blocks.map(formatBlock)]),
+    ...rules.flatMap((formattedRule) => [
+      `### ${toCodeSpan(`${sourceName}/${formattedRule.name}`)}`,
+      ...formattedRule.blocks.map(formatBlock),
+    ]),
   ]);
   const parts = [
-    `# Rules from ${toCodeSpan(source)}`,
+    `# Rules from ${toCodeSpan(sourceName)}`,
     "Generated by `ctx rules update`. Don't edit this file. Exceptions are listed in `.context/rules.yml`.",
-    formatBlock({ info: 'ctx-source', text: [...header, checksum].join('\n') }),
+    formatBlock({ info: 'ctx-source', text: [...headerLines, checksumLine].join('\n') }),
     ...sections,
   ];
   return `${parts.join('\n\n')}\n`;
@@ -202,45 +205,53 @@ export interface ParsedFollowedFile {
  * Parses a pinned file and never throws. A missing or modified rule is reported as an error, because otherwise the rule
  * would silently stop applying.
  */
-export function parseFollowedFile(source: string, content: string, hash: HexHash): ParsedFollowedFile {
-  const file = getFollowedFile(source);
-  const fail = (line: number, message: string): ParsedFollowedFile => ({
+export function parseFollowedFile(sourceName: string, content: string, hash: HexHash): ParsedFollowedFile {
+  const file = getFollowedFile(sourceName);
+  const createFailure = (line: number, message: string): ParsedFollowedFile => ({
     pinned: undefined,
     problems: [{ file, line, severity: 'error', message }],
   });
-  const repairAdvice = `Run "ctx rules update ${source}" to regenerate it.`;
+  const repairAdvice = `Run "ctx rules update ${sourceName}" to regenerate it.`;
   const text = normalizeNewlines(content);
   const conflictLine = findConflictMarkerLine(text);
-  if (conflictLine !== undefined) return fail(conflictLine, `This file has a merge conflict. ${repairAdvice}`);
+  if (conflictLine !== undefined) return createFailure(conflictLine, `This file has a merge conflict. ${repairAdvice}`);
 
   const [headerBlock, ...allBlocks] = parseBlocks(text);
-  const blocks = allBlocks.filter((block) => !isSettingsBlock(block));
-  const header = headerBlock?.info === 'ctx-source' ? headerBlock.text.split('\n') : [];
+  const ruleBlocks = allBlocks.filter((block) => !isSettingsBlock(block));
+  const headerLines = headerBlock?.info === 'ctx-source' ? headerBlock.text.split('\n') : [];
   const readHeaderField = (key: string): string =>
-    header.find((line) => line.startsWith(`${key}: `))?.slice(key.length + 2) ?? '';
+    headerLines.find((line) => line.startsWith(`${key}: `))?.slice(key.length + 2) ?? '';
   if (Number(readHeaderField('format')) > Number(FORMAT_VERSION)) {
     return {
-      ...fail(headerBlock?.line ?? 1, 'A newer version of ctx wrote this file. Upgrade ctx.'),
+      ...createFailure(headerBlock?.line ?? 1, 'A newer version of ctx wrote this file. Upgrade ctx.'),
       isNewerFormat: true,
     };
   }
-  if (blocks.length > MAX_RULES) return fail(1, `The file has more than ${MAX_RULES} rules.`);
+  if (ruleBlocks.length > MAX_RULES) return createFailure(1, `The file has more than ${MAX_RULES} rules.`);
   if (
-    readHeaderField('checksum') !== computeChecksum(header.slice(0, -1), blocks, hash) ||
+    readHeaderField('checksum') !== computeChecksum(headerLines.slice(0, -1), ruleBlocks, hash) ||
     readHeaderField('settings') !== computeSettingsChecksum(allBlocks, hash)
   ) {
-    return fail(1, `This generated file was edited or is incomplete. ${repairAdvice}`);
+    return createFailure(1, `This generated file was edited or is incomplete. ${repairAdvice}`);
   }
 
   const problems: RuleProblem[] = [];
   const rules: PinnedRule[] = [];
-  const settings = new Map(allBlocks.filter(isSettingsBlock).map((block) => [block.info.split(' ')[1], block.text]));
+  const settingsByRule = new Map(
+    allBlocks.filter(isSettingsBlock).map((block) => [block.info.split(' ')[1], block.text]),
+  );
   let totalSize = 0;
-  for (const { info, text: ruleText, line } of blocks) {
+  for (const { info, text: ruleText, line } of ruleBlocks) {
     const [, name = '', entryId] = info.split(' ');
-    const parsedRule = parsePinnedRule(unescapeMarkers(ruleText), settings.get(name), { file, name, source, line });
+    const parsedRule = parsePinnedRule(unescapeConflictMarkers(ruleText), settingsByRule.get(name), {
+      file,
+      name,
+      source: sourceName,
+      line,
+    });
     totalSize += parsedRule.compiledSize;
-    if (totalSize > MAX_TOTAL_RULE_SIZE) return fail(line, 'The patterns and globs in this file are too large.');
+    if (totalSize > MAX_TOTAL_RULE_SIZE)
+      return createFailure(line, 'The patterns and globs in this file are too large.');
     problems.push(...parsedRule.problems);
     if (parsedRule.rule !== undefined) rules.push({ rule: parsedRule.rule, entryId });
   }

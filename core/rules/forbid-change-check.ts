@@ -8,27 +8,30 @@ import { readSettingText, readSettingYaml, type RuleSetting } from './rule-setti
 type ChangeType = PathChange['type'];
 
 const CHANGE_TYPES: readonly ChangeType[] = ['add', 'edit', 'delete'];
-const SPELLINGS: Readonly<Record<ChangeType, RegExp>> = {
+const CHANGE_TYPE_SPELLINGS: Readonly<Record<ChangeType, RegExp>> = {
   add: /^(?:add(?:ed)?|created?)$/i,
   edit: /^(?:edit(?:ed)?|modify|modified)$/i,
   delete: /^(?:deleted?|removed?)$/i,
 };
-const DETAILS: Readonly<Record<ChangeType, string>> = {
+const VIOLATION_DETAILS: Readonly<Record<ChangeType, string>> = {
   add: 'This file must not be added.',
   edit: 'This file must not be edited.',
   delete: 'This file must not be deleted or renamed.',
 };
 
-function readTypes(setting: RuleSetting): ChangeType[] {
+function readChangeTypes(setting: RuleSetting): ChangeType[] {
   const value = readSettingYaml(setting);
   const text = Array.isArray(value)
     ? value.map((item) => (typeof item === 'string' ? item : '?')).join()
     : readSettingText(setting);
   const words = text.split(/[\s,]+/).filter((word) => word !== '');
-  if (words.length === 0 || words.some((word) => !CHANGE_TYPES.some((type) => SPELLINGS[type].test(word)))) {
+  if (
+    words.length === 0 ||
+    words.some((word) => !CHANGE_TYPES.some((type) => CHANGE_TYPE_SPELLINGS[type].test(word)))
+  ) {
     throw new HubError('bad_data', 'Expected a list of add, edit and delete. A rename counts as a delete and an add.');
   }
-  return CHANGE_TYPES.filter((type) => words.some((word) => SPELLINGS[type].test(word)));
+  return CHANGE_TYPES.filter((type) => words.some((word) => CHANGE_TYPE_SPELLINGS[type].test(word)));
 }
 
 const createForbidChangeCheck = (types: readonly ChangeType[]): ChangeCheck => ({
@@ -42,13 +45,13 @@ const createForbidChangeCheck = (types: readonly ChangeType[]): ChangeCheck => (
   findViolations: ({ files, branch }) =>
     files
       .filter(({ path, type }) => types.includes(type) && branch.get(path) === type)
-      .map((change) => ({ changes: [change], detail: DETAILS[change.type] })),
+      .map((change) => ({ changes: [change], detail: VIOLATION_DETAILS[change.type] })),
 });
 
 export const FORBID_CHANGE_KIND: CheckKind = {
   name: 'forbidChange',
   summary: 'The changes that are not allowed for these files: add, edit or delete.',
   snippet: '[${1:edit, delete}]',
-  read: (setting) => [createForbidChangeCheck(readTypes(setting))],
+  read: (setting) => [createForbidChangeCheck(readChangeTypes(setting))],
   isAtLeastAsStrict: (newValue, oldValue) => isSubset(listValues(oldValue), listValues(newValue)),
 };

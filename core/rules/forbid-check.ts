@@ -44,9 +44,9 @@ function listEdits(
 ): LineEdit[] {
   const edits: LineEdit[] = [];
   let match: RegexMatch | undefined = firstMatch;
-  for (let count = 0; match !== undefined && count < MAX_SEARCHES; count++) {
+  for (let searchCount = 0; match !== undefined && searchCount < MAX_SEARCHES; searchCount++) {
     const { start, end }: RegexMatch = match;
-    const text = start === end && count > 0 ? undefined : fix.expand(match);
+    const text = start === end && searchCount > 0 ? undefined : fix.expand(match);
     if (text !== undefined) edits.push({ start, end, text });
     match = start === end ? undefined : findNext(end);
   }
@@ -61,22 +61,22 @@ function findForbiddenMatches(
   const { pattern, unless: unlessPatterns, skip } = settings;
   const matches = file.findLineMatches(pattern);
   if (matches.length === 0) return matches;
-  const fileReason = file.regions.skipsFile(skip);
-  if (!meetsCondition(file, fileReason === undefined ? settings : { ...settings, skip: [] })) return [];
-  if (fileReason !== undefined) return matches.map((match) => ({ ...match, skipped: fileReason }));
-  const spans = skip.map(file.regions.getSpans).filter((spanList) => spanList.length > 0);
+  const fileSkipReason = file.regions.skipsFile(skip);
+  if (!meetsCondition(file, fileSkipReason === undefined ? settings : { ...settings, skip: [] })) return [];
+  if (fileSkipReason !== undefined) return matches.map((match) => ({ ...match, skipped: fileSkipReason }));
+  const skippedSpanLists = skip.map(file.regions.getSpans).filter((spanList) => spanList.length > 0);
   const isAllowed = createUnlessTest(file, unlessPatterns);
   return matches.map((firstMatch): LineMatch => {
     const { line } = firstMatch;
-    if (spans.length === 0 && fix === undefined)
+    if (skippedSpanLists.length === 0 && fix === undefined)
       return isAllowed(line) ? { ...firstMatch, skipped: 'unless' } : firstMatch;
     const excerpt = { text: file.getLines()[line - 1] ?? '', offset: file.regions.getLineStart(line) };
-    const match = findUnskippedMatch(pattern, excerpt, spans, firstMatch.start);
+    const match = findUnskippedMatch(pattern, excerpt, skippedSpanLists, firstMatch.start);
     if (typeof match !== 'object') return { ...firstMatch, skipped: match };
     const { start, end } = match;
     if (isAllowed(line)) return { line, start, end, skipped: 'unless' };
     const findNext = (offset: number): RegexMatch | undefined => {
-      const nextMatch = findUnskippedMatch(pattern, excerpt, spans, offset);
+      const nextMatch = findUnskippedMatch(pattern, excerpt, skippedSpanLists, offset);
       return typeof nextMatch === 'object' ? nextMatch : undefined;
     };
     return { line, start, end, edits: fix && listEdits(fix, match, findNext) };

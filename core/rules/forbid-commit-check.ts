@@ -18,9 +18,9 @@ const createCheck = (pattern: Pattern): CommitCheck => ({
     const match = pattern.find(message);
     if (match === undefined) return [];
     const lineStart = message.slice(0, match.start).lastIndexOf('\n') + 1;
-    const start = Math.max(lineStart, match.start - MAX_QUOTE_LENGTH / 2);
-    const [line = ''] = message.slice(start).split('\n', 1);
-    return [{ detail: `The message contains: ${toSingleLine(line.toWellFormed(), MAX_QUOTE_LENGTH)}` }];
+    const quoteStart = Math.max(lineStart, match.start - MAX_QUOTE_LENGTH / 2);
+    const [quotedLine = ''] = message.slice(quoteStart).split('\n', 1);
+    return [{ detail: `The message contains: ${toSingleLine(quotedLine.toWellFormed(), MAX_QUOTE_LENGTH)}` }];
   },
 });
 

@@ -35,7 +35,7 @@ const escapeCodeUnit = (char: string): string => `\\u${char.charCodeAt(0).toStri
  * Quotes a value for YAML. Prefers single quotes, because backslashes inside them need no escaping. Invisible
  * characters are written as escape sequences.
  */
-const quote = (text: string): string =>
+const quoteYamlString = (text: string): string =>
   escapeLine(text) === text && text.isWellFormed()
     ? `'${text.replaceAll("'", "''")}'`
     : JSON.stringify(text).replaceAll(/[^ -~]/g, escapeCodeUnit);
@@ -47,9 +47,9 @@ const isMapping = (value: SettingValue): value is Readonly<Record<string, Settin
 
 /** Formats a value on one line. */
 function formatValue(value: SettingValue): string {
-  if (typeof value === 'string') return quote(value);
+  if (typeof value === 'string') return quoteYamlString(value);
   if (isList(value)) return `[${value.map(formatValue).join(', ')}]`;
-  const fields = Object.entries(value).map(([key, field]) => `${quote(key)}: ${formatValue(field)}`);
+  const fields = Object.entries(value).map(([key, field]) => `${quoteYamlString(key)}: ${formatValue(field)}`);
   return `{ ${fields.join(', ')} }`;
 }
 
@@ -58,16 +58,16 @@ function formatValue(value: SettingValue): string {
  * mistake a mapping on one line for a pattern.
  */
 function formatChecks(kind: string, checks: readonly CheckDefinition[]): string[] {
-  const items = checks.map(({ value }) =>
+  const linesPerCheck = checks.map(({ value }) =>
     isMapping(value)
       ? Object.entries(value).map(([key, field]) => `${key}: ${formatValue(field)}`)
       : [formatValue(value)],
   );
-  const [firstLines = []] = items;
-  if (items.length > 1) {
+  const [firstLines = []] = linesPerCheck;
+  if (linesPerCheck.length > 1) {
     return [
       `${kind}:`,
-      ...items.flatMap((lines) => lines.map((line, index) => (index === 0 ? '  - ' : '    ') + line)),
+      ...linesPerCheck.flatMap((lines) => lines.map((line, index) => (index === 0 ? '  - ' : '    ') + line)),
     ];
   }
   return firstLines.length === 1
@@ -90,32 +90,34 @@ export const selectLegacyChecks = (checks: readonly CheckDefinition[]): CheckDef
 export interface RuleFormatOptions {
   readonly otherSettings?: Rule['otherSettings'];
   /** Whether to put the checks under {@link CHECKS_KEY} if ctx 0.2.0 would reject one of them. */
-  readonly hidesMappings?: boolean;
+  readonly hideMappings?: boolean;
 }
 
 /** Returns the lines of the front matter. */
 export function formatRuleSettings(
   rule: RuleDefinition,
-  { otherSettings = [], hidesMappings = false }: RuleFormatOptions = {},
+  { otherSettings = [], hideMappings = false }: RuleFormatOptions = {},
 ): string[] {
-  const examples = (['pass', 'fail'] as const)
+  const exampleLines = (['pass', 'fail'] as const)
     .filter((kind) => rule.examples[kind].length > 0)
     .map((kind) => `  ${kind}: ${formatValue(rule.examples[kind])}`);
-  const checks = [...groupBy(rule.checks, ({ kind }) => kind)].flatMap(([kind, checksOfKind]) =>
+  const checkLines = [...groupBy(rule.checks, ({ kind }) => kind)].flatMap(([kind, checksOfKind]) =>
     formatChecks(kind, checksOfKind),
   );
   return [
     ...(rule.scope === 'on-demand' ? ['alwaysApply: false'] : []),
     ...(rule.globs.length > 0 ? [`globs: ${formatValue(rule.globs)}`] : []),
-    ...(hidesMappings && hasMapping(rule.checks) ? [`${CHECKS_KEY}:`, ...checks.map((line) => `  ${line}`)] : checks),
+    ...(hideMappings && hasMapping(rule.checks)
+      ? [`${CHECKS_KEY}:`, ...checkLines.map((line) => `  ${line}`)]
+      : checkLines),
     ...(rule.severity === 'error' ? ['severity: error'] : []),
-    ...(examples.length > 0 ? ['examples:', ...examples] : []),
+    ...(exampleLines.length > 0 ? ['examples:', ...exampleLines] : []),
     ...otherSettings.map(({ kind, value }) => `${kind}: ${formatValue(value)}`),
   ];
 }
 
 export function formatRuleFile(rule: RuleDefinition, options?: RuleFormatOptions): string {
-  const settings = formatRuleSettings(rule, options);
-  const frontMatter = settings.length > 0 ? [formatFrontMatter(settings).trimEnd()] : [];
+  const settingLines = formatRuleSettings(rule, options);
+  const frontMatter = settingLines.length > 0 ? [formatFrontMatter(settingLines).trimEnd()] : [];
   return `${[...frontMatter, `# ${rule.title}`, ...(rule.body === '' ? [] : [rule.body])].join('\n\n')}\n`;
 }

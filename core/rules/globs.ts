@@ -41,21 +41,21 @@ const createGlobError = (glob: string, reason: string): HubError =>
   new HubError('bad_data', `Invalid glob "${toSingleLine(glob, 60)}": ${reason}.`);
 
 /** Splits `*.ts, *.{js,jsx}` at the commas that are outside braces and brackets. */
-export function splitGlobList(list: string): string[] {
+export function splitGlobList(listText: string): string[] {
   const globs: string[] = [];
   let depth = 0;
   let start = 0;
-  for (let index = 0; index < list.length; index++) {
-    const char = list[index];
+  for (let index = 0; index < listText.length; index++) {
+    const char = listText[index];
     if (char === '\\') index++;
     else if (char === '{' || char === '[') depth++;
     else if (char === '}' || char === ']') depth = Math.max(0, depth - 1);
     else if (char === ',' && depth === 0) {
-      globs.push(list.slice(start, index));
+      globs.push(listText.slice(start, index));
       start = index + 1;
     }
   }
-  return [...globs, list.slice(start)].map((glob) => glob.trim());
+  return [...globs, listText.slice(start)].map((glob) => glob.trim());
 }
 
 /**
@@ -64,18 +64,22 @@ export function splitGlobList(list: string): string[] {
  */
 export function splitSpacedGlobs(text: string): string[] {
   if (text.length > MAX_TOTAL_GLOB_LENGTH) return [text];
-  const [firstPart = '', ...rest] = text.split(/([\s;|]+)/);
+  const [firstPart = '', ...remainingParts] = text.split(/([\s;|]+)/);
   const globs = [firstPart];
-  for (let index = 0; index < rest.length; index += 2) {
-    const [previousPart = '', separator = '', nextPart = ''] = [globs.pop(), rest[index], rest[index + 1]];
+  for (let index = 0; index < remainingParts.length; index += 2) {
+    const [previousPart = '', separator = '', nextPart = ''] = [
+      globs.pop(),
+      remainingParts[index],
+      remainingParts[index + 1],
+    ];
     const isInBrackets =
       previousPart.lastIndexOf('[') > previousPart.lastIndexOf(']') ||
       previousPart.lastIndexOf('{') > previousPart.lastIndexOf('}');
-    const hasEnded =
+    const endsGlob =
       /(?:\*\*|\/|\})$/.test(previousPart) || (previousPart.includes('*') && /\.\w+$/.test(previousPart));
     const startsGlob = separator.includes('\n') || /^(?:!|\*\*\/)/.test(nextPart);
     globs.push(
-      ...(!isInBrackets && (hasEnded || startsGlob) ? [previousPart, nextPart] : [previousPart + separator + nextPart]),
+      ...(!isInBrackets && (endsGlob || startsGlob) ? [previousPart, nextPart] : [previousPart + separator + nextPart]),
     );
   }
   return globs;
@@ -111,16 +115,16 @@ function expandFirstBraces(glob: string): string[] | undefined {
 export function expandBraces(globs: readonly string[]): string[] {
   const pendingGlobs = [...globs];
   const expandedGlobs: string[] = [];
-  let length = 0;
+  let totalLength = 0;
   for (let glob = pendingGlobs.pop(); glob !== undefined; glob = pendingGlobs.pop()) {
     const alternatives = expandFirstBraces(glob);
     if (alternatives === undefined) {
       expandedGlobs.push(glob);
-      length += glob.length;
+      totalLength += glob.length;
     } else pendingGlobs.push(...alternatives);
-    if (expandedGlobs.length + pendingGlobs.length > MAX_GLOBS || length > MAX_TOTAL_GLOB_LENGTH) {
-      const limits = `${MAX_GLOBS} globs and ${MAX_TOTAL_GLOB_LENGTH} characters`;
-      throw new HubError('bad_data', `Too many globs: the limit is ${limits}, with braces expanded.`);
+    if (expandedGlobs.length + pendingGlobs.length > MAX_GLOBS || totalLength > MAX_TOTAL_GLOB_LENGTH) {
+      const limitText = `${MAX_GLOBS} globs and ${MAX_TOTAL_GLOB_LENGTH} characters`;
+      throw new HubError('bad_data', `Too many globs: the limit is ${limitText}, with braces expanded.`);
     }
   }
   return expandedGlobs;
@@ -147,7 +151,7 @@ function toRegexSource(glob: string): string {
   // real folder name.
   const escapedGlob = fullGlob.replaceAll(/\\.|[()|+]/g, (text) => (text.length === 1 ? `\\${text}` : text));
   const { output } = picomatch.parse(escapedGlob, PICOMATCH_OPTIONS);
-  const plainSource = LOOKAHEADS.reduce((rest, lookahead) => rest.replaceAll(lookahead, ''), output);
+  const plainSource = LOOKAHEADS.reduce((partialSource, lookahead) => partialSource.replaceAll(lookahead, ''), output);
   // picomatch lets `/**/` match the end of the path and relies on a lookahead to reject that match. We removed the
   // lookaheads, so remove this alternative too.
   const source = plainSource.replaceAll(String.raw`|\/|$)`, String.raw`|\/)`);

@@ -41,16 +41,16 @@ export function resolveHubRules(
   const rules = new Map<string, HubRule>();
   for (const [ruleId, versions] of groupRuleVersions(log.versions)) {
     const newestVersion = versions.at(-1);
-    const countedVersion = isReviewRequired ? versions.findLast(isReviewedVersion) : newestVersion;
-    const isDeleted = countedVersion?.content === formatDeletedRuleEntry(ruleId);
+    const effectiveVersion = isReviewRequired ? versions.findLast(isReviewedVersion) : newestVersion;
+    const isDeleted = effectiveVersion?.content === formatDeletedRuleEntry(ruleId);
     // A flag still applies if the flagged text is published again.
     const flags = versions.flatMap((version) =>
-      version.content === countedVersion?.content ? (log.flags[entryKey(version)] ?? []) : [],
+      version.content === effectiveVersion?.content ? (log.flags[entryKey(version)] ?? []) : [],
     );
     rules.set(ruleId, {
-      current: isDeleted ? undefined : countedVersion,
-      deletion: isDeleted ? countedVersion : undefined,
-      draftAuthor: newestVersion?.content === countedVersion?.content ? undefined : newestVersion?.client,
+      current: isDeleted ? undefined : effectiveVersion,
+      deletion: isDeleted ? effectiveVersion : undefined,
+      draftAuthor: newestVersion?.content === effectiveVersion?.content ? undefined : newestVersion?.client,
       flag: flags.at(-1),
     });
   }

@@ -19,22 +19,22 @@ export interface IgnoreComment {
 
 export const IGNORE_MARKER = /ctx-ignore/i;
 
-const COMMENT =
+const IGNORE_COMMENT =
   /^ctx-ignore[ \t]+([\p{L}\p{N}][\p{L}\p{M}\p{N}._/-]*(?:, ?[\p{L}\p{N}][\p{L}\p{M}\p{N}._/-]*){0,19})(?:[ \t]*:(.*))?/isu;
 const COMMENT_END = /\*\/|-->|--\}\}|#\}|%>/;
 
 export function findIgnoreComments(lines: readonly string[]): IgnoreComment[] {
-  return lines.flatMap((text, index) => {
-    const start = text.search(IGNORE_MARKER);
-    const [, names, rest = ''] = (start === -1 ? null : COMMENT.exec(text.slice(start))) ?? [];
-    if (names === undefined) return [];
-    const [comment = ''] = rest.split(COMMENT_END, 1);
-    const reason = comment.trim();
+  return lines.flatMap((lineText, index) => {
+    const start = lineText.search(IGNORE_MARKER);
+    const [, ruleList, textAfterNames = ''] = (start === -1 ? null : IGNORE_COMMENT.exec(lineText.slice(start))) ?? [];
+    if (ruleList === undefined) return [];
+    const [reasonText = ''] = textAfterNames.split(COMMENT_END, 1);
+    const reason = reasonText.trim();
     const isBesideCode = /[\p{L}\p{N}]/u.test(
-      text.slice(0, start).replace(/\brem\b/i, '') + rest.slice(comment.length),
+      lineText.slice(0, start).replace(/\brem\b/i, '') + textAfterNames.slice(reasonText.length),
     );
-    const end = text.indexOf(names, start + IGNORE_MARKER.source.length) + names.length;
-    const rules = names.split(',').map((id) => id.split('/').map(toRuleName).join('/'));
-    return rules.map((rule) => ({ rule, reason, line: index + 1, start, end, isBesideCode }));
+    const end = lineText.indexOf(ruleList, start + IGNORE_MARKER.source.length) + ruleList.length;
+    const ruleReferences = ruleList.split(',').map((id) => id.split('/').map(toRuleName).join('/'));
+    return ruleReferences.map((rule) => ({ rule, reason, line: index + 1, start, end, isBesideCode }));
   });
 }

@@ -8,7 +8,7 @@ import { escapeLine } from '../entry/untrusted-text';
  * Neutralizes comment markers and `@path`, which tools search for without parsing Markdown. Comment markers delimit the
  * ctx block, and `@path` imports a file.
  */
-const defuse = (text: string): string =>
+const neutralizeMarkers = (text: string): string =>
   escapeLine(text)
     .replaceAll('<!--', '<! --')
     .replaceAll('-->', '-- >')
@@ -19,16 +19,16 @@ export const measureBacktickRun = (text: string): number =>
 
 export function toCodeSpan(text: string): string {
   const delimiter = '`'.repeat(measureBacktickRun(text) + 1);
-  const safeText = /^`|`$/.test(text) ? defuse(` ${text} `) : defuse(text);
+  const safeText = /^`|`$/.test(text) ? neutralizeMarkers(` ${text} `) : neutralizeMarkers(text);
   return delimiter + safeText + delimiter;
 }
 
 /** Escapes anything that could start HTML, a link, an import or a block. Simple code spans are preserved. */
 export function toInlineText(text: string): string {
-  const parts = defuse(text).split(/((?<![`\\])`[^`]+`(?!`))/);
-  const escape = (part: string): string => part.replaceAll(/\\@|[\\`<[@]/g, (match) => `\\${match.slice(-1)}`);
+  const parts = neutralizeMarkers(text).split(/((?<![`\\])`[^`]+`(?!`))/);
+  const escapePart = (part: string): string => part.replaceAll(/\\@|[\\`<[@]/g, (match) => `\\${match.slice(-1)}`);
   return parts
-    .map((part, index) => (index % 2 === 0 ? escape(part) : part))
+    .map((part, index) => (index % 2 === 0 ? escapePart(part) : part))
     .join('')
     .replace(/^(\d*)((?<=\d)[.)](?= )|(?<!\d)(?:[#>~+=|-]|[*_](?=[ *_]*$| )))/, '$1\\$2');
 }

@@ -1,7 +1,7 @@
 /** Recognizes the pointers that Git stores in place of the files in Git LFS. */
 
 const MAX_POINTER_LENGTH = 1024;
-const POINTER =
+const LFS_POINTER =
   /^version https:\/\/git-lfs\.github\.com\/spec\/v1\r?\n(?:ext-\S+ sha256:[\da-f]{64}\r?\n)*oid sha256:([\da-f]{64})\r?\nsize \d+\s*$/;
 
 /** A pointer doesn't say whether its file is text, so the name has to. */
@@ -18,7 +18,7 @@ const BINARY_EXTENSIONS = new Set(
 
 /** Returns the SHA-256 hash of the content that a pointer stands for, or undefined if the text is anything else. */
 export const readLfsHash = (text: string): string | undefined =>
-  text.length < MAX_POINTER_LENGTH ? POINTER.exec(text)?.[1] : undefined;
+  text.length < MAX_POINTER_LENGTH ? LFS_POINTER.exec(text)?.[1] : undefined;
 
 export const isLfsPointer = (text: string): boolean => readLfsHash(text) !== undefined;
 

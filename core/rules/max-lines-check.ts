@@ -25,8 +25,10 @@ const createCheck = (limit: number): FileCheck => ({
   pattern: String(limit),
   size: 0,
   findViolations: ({ text }) => {
-    const amount = countLines(text);
-    return amount > limit ? [{ detail: `This file has ${amount} lines, and the limit is ${limit}.`, amount }] : [];
+    const lineCount = countLines(text);
+    return lineCount > limit
+      ? [{ detail: `This file has ${lineCount} lines, and the limit is ${limit}.`, amount: lineCount }]
+      : [];
   },
 });
 

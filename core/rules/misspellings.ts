@@ -5,17 +5,19 @@ export const normalizeSettingKey = (key: string): string => key.toLowerCase().re
 
 /** Whether two words differ by a single inserted, deleted or replaced character, or by two swapped characters. */
 function isTypoOf(word: string, knownWord: string): boolean {
-  let start = 0;
-  while (start < word.length && word[start] === knownWord[start]) start++;
-  const [wordRest, knownRest] = [word.slice(start), knownWord.slice(start)];
+  let commonPrefixLength = 0;
+  while (commonPrefixLength < word.length && word[commonPrefixLength] === knownWord[commonPrefixLength])
+    commonPrefixLength++;
+  const [wordSuffix, knownSuffix] = [word.slice(commonPrefixLength), knownWord.slice(commonPrefixLength)];
   const isSwap =
-    wordRest.startsWith(knownRest.charAt(1) + knownRest.charAt(0)) && wordRest.slice(2) === knownRest.slice(2);
+    wordSuffix.startsWith(knownSuffix.charAt(1) + knownSuffix.charAt(0)) &&
+    wordSuffix.slice(2) === knownSuffix.slice(2);
   return (
     word !== knownWord &&
     (isSwap ||
-      wordRest.slice(1) === knownRest ||
-      wordRest === knownRest.slice(1) ||
-      wordRest.slice(1) === knownRest.slice(1))
+      wordSuffix.slice(1) === knownSuffix ||
+      wordSuffix === knownSuffix.slice(1) ||
+      wordSuffix.slice(1) === knownSuffix.slice(1))
   );
 }
 

@@ -68,12 +68,12 @@ export const hasPatterns = (rule: Rule): boolean => rule.checks.some(({ subject 
  * empty.
  */
 export function toRuleName(text: string): string {
-  const words = text
+  const joinedWords = text
     .normalize('NFC')
     .toLowerCase()
     .replaceAll(/\p{Default_Ignorable_Code_Point}/gu, '')
     .replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, (separator) => (separator === '.' || separator === '_' ? separator : '-'));
-  return words.replace(/^[._-]/, '').replace(/[._-]$/, '');
+  return joinedWords.replace(/^[._-]/, '').replace(/[._-]$/, '');
 }
 
 /** Whether a rule or source name is valid. Valid names are safe to use in file names, Markdown and terminal output. */

@@ -23,18 +23,23 @@ export function splitSettingItems(setting: RuleSetting): RuleSetting[] | undefin
     if (!/^\[\s*\{\s*["']?pattern["']?\s*:/i.test(lines.join('').trim())) return undefined;
     throw new HubError('bad_data', 'Expected a list of mappings, with each value in single quotes.');
   }
-  const [firstLine = '', ...rest] = lines;
-  const dash = /^ *-(?= |$)/.exec(rest.find((text) => !isBlankOrComment(text)) ?? '')?.[0];
-  if (!isBlankOrComment(firstLine) || dash === undefined) return undefined;
-  const items: string[][] = [];
+  const [firstLine = '', ...continuationLines] = lines;
+  const itemPrefix = /^ *-(?= |$)/.exec(continuationLines.find((text) => !isBlankOrComment(text)) ?? '')?.[0];
+  if (!isBlankOrComment(firstLine) || itemPrefix === undefined) return undefined;
+  const linesPerItem: string[][] = [];
   const startLines: number[] = [];
-  for (const [index, text] of rest.entries()) {
-    if (text.startsWith(dash)) {
-      items.push([' '.repeat(dash.length) + text.slice(dash.length)]);
+  for (const [index, text] of continuationLines.entries()) {
+    if (text.startsWith(itemPrefix)) {
+      linesPerItem.push([' '.repeat(itemPrefix.length) + text.slice(itemPrefix.length)]);
       startLines.push(line + index + 1);
-    } else items.at(-1)?.push(text);
+    } else linesPerItem.at(-1)?.push(text);
   }
-  return items.map((item, index) => ({ key, line: startLines[index] ?? line, lines: item, isItem: true }));
+  return linesPerItem.map((itemLines, index) => ({
+    key,
+    line: startLines[index] ?? line,
+    lines: itemLines,
+    isItem: true,
+  }));
 }
 
 /** Returns undefined if the value isn't a mapping. @throws HubError `bad_data` for a malformed mapping */

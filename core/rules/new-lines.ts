@@ -8,11 +8,11 @@ export interface FileFindings<T> {
 }
 
 /** How many lines above and below a finding must match in both versions, ordered from strictest to loosest. */
-const CONTEXTS = [32, 16, 8, 4, 2, 1]
-  .flatMap((size) => [
-    [size, size],
-    [size, 0],
-    [0, size],
+const CONTEXT_WINDOWS = [32, 16, 8, 4, 2, 1]
+  .flatMap((lineCount) => [
+    [lineCount, lineCount],
+    [lineCount, 0],
+    [0, lineCount],
   ])
   .concat([[0, 0]]);
 
@@ -42,21 +42,21 @@ export function findAddedFindings<T extends { readonly line: number }>(
     let addedFindings: T[] = [...group];
     let unmatchedFindings: readonly T[] = previousByKey.get(key) ?? [];
     if (addedFindings.length <= unmatchedFindings.length) return [];
-    for (const [linesAbove = 0, linesBelow = 0] of CONTEXTS) {
+    for (const [linesAbove = 0, linesBelow = 0] of CONTEXT_WINDOWS) {
       if (unmatchedFindings.length === 0) break;
-      const describeContext = (getId: (index: number) => number, { line }: T): string =>
+      const toContextKey = (getId: (index: number) => number, { line }: T): string =>
         Array.from({ length: linesAbove + linesBelow + 1 }, (_, offset) =>
           offset === linesAbove ? 0 : getId(line - 1 - linesAbove + offset),
         ).join();
-      const candidates = new Map(
-        [...groupBy(unmatchedFindings, (finding) => describeContext(getPreviousId, finding))].map(
+      const candidatesByContext = new Map(
+        [...groupBy(unmatchedFindings, (finding) => toContextKey(getPreviousId, finding))].map(
           ([context, findings]) => [context, [...findings]],
         ),
       );
       addedFindings = addedFindings.filter(
-        (finding) => candidates.get(describeContext(getCurrentId, finding))?.pop() === undefined,
+        (finding) => candidatesByContext.get(toContextKey(getCurrentId, finding))?.pop() === undefined,
       );
-      unmatchedFindings = [...candidates.values()].flat();
+      unmatchedFindings = [...candidatesByContext.values()].flat();
     }
     return addedFindings;
   });

@@ -19,9 +19,9 @@ const MAX_LITERAL_SCANS = 40;
 /** Collects matches, and gives up before they use too much memory. */
 function createMatchCollector(): { matches: LineMatches; add: (pattern: Pattern, match: LineMatch) => void } {
   const matches = new Map<Pattern, LineMatch[]>();
-  let count = 0;
+  let matchCount = 0;
   const addMatch = (pattern: Pattern, match: LineMatch): void => {
-    if (++count > MAX_VIOLATIONS) {
+    if (++matchCount > MAX_VIOLATIONS) {
       const advice = 'Exclude it from the rules, or narrow their patterns.';
       throw new HubError('too_large', `The file has more than ${MAX_VIOLATIONS} matches. ${advice}`);
     }
@@ -31,33 +31,35 @@ function createMatchCollector(): { matches: LineMatches; add: (pattern: Pattern,
 }
 
 /** Lists the zero-based numbers of the lines in which an expression finds something. */
-function listLinesWith(literals: RegExp, text: string): number[] {
-  const lines: number[] = [];
-  let [line, lineStart] = [0, 0];
-  for (literals.lastIndex = 0; literals.test(text); literals.lastIndex = lineStart) {
+function listMatchingLineIndexes(literalsRegex: RegExp, text: string): number[] {
+  const lineIndexes: number[] = [];
+  let [lineIndex, lineStart] = [0, 0];
+  for (literalsRegex.lastIndex = 0; literalsRegex.test(text); literalsRegex.lastIndex = lineStart) {
     do {
       lineStart = text.indexOf('\n', lineStart) + 1 || text.length;
-      line++;
-    } while (lineStart < literals.lastIndex);
-    lines.push(line - 1);
+      lineIndex++;
+    } while (lineStart < literalsRegex.lastIndex);
+    lineIndexes.push(lineIndex - 1);
   }
-  return lines;
+  return lineIndexes;
 }
 
 /** Selects the patterns to search for. A few scans for literals are faster than the filter's single pass. */
 function selectCandidates(text: string, patterns: readonly Pattern[], filterPatterns: PatternFilter): Pattern[] {
   const hasFewPatterns = patterns.length <= MAX_LITERAL_SCANS;
-  const isScanned = (pattern: Pattern): boolean =>
+  const usesLiteralScan = (pattern: Pattern): boolean =>
     (hasFewPatterns || !pattern.isSimple) && pattern.requiredLiterals !== undefined;
-  const unscannedPatterns = patterns.filter((pattern) => !isScanned(pattern));
-  return [...patterns.filter(isScanned), ...filterPatterns(text, unscannedPatterns)];
+  const remainingPatterns = patterns.filter((pattern) => !usesLiteralScan(pattern));
+  return [...patterns.filter(usesLiteralScan), ...filterPatterns(text, remainingPatterns)];
 }
 
 function searchLines(text: string, getLines: () => readonly string[], candidates: readonly Pattern[]): LineMatches {
   const { matches, add: addMatch } = createMatchCollector();
   for (const pattern of candidates) {
-    const literals = pattern.requiredLiterals;
-    for (const index of literals === undefined ? getLines().keys() : listLinesWith(literals, text)) {
+    const literalsRegex = pattern.requiredLiterals;
+    for (const index of literalsRegex === undefined
+      ? getLines().keys()
+      : listMatchingLineIndexes(literalsRegex, text)) {
       const match = pattern.find(getLines()[index] ?? '');
       if (match !== undefined) addMatch(pattern, { line: index + 1, start: match.start, end: match.end });
     }
@@ -81,24 +83,25 @@ export function createIncrementalSearch(checks: readonly FileCheck[], filterPatt
   const linePatterns = listLinePatterns(checks);
   const textPatterns = checks.flatMap((check) => check.textPatterns ?? []);
   const filterTextPatterns = createPatternFilter(textPatterns);
-  let cache = new Map<string, (readonly [Pattern, LineMatch])[]>();
+  let matchesByLine = new Map<string, (readonly [Pattern, LineMatch])[]>();
   return (text, getLines) => {
-    const unseenLines = [...new Set(getLines().filter((line) => !cache.has(line)))];
+    const unseenLines = [...new Set(getLines().filter((line) => !matchesByLine.has(line)))];
     const unseenText = unseenLines.join('\n');
     const newMatches = searchLines(
       unseenText,
       () => unseenLines,
       selectCandidates(unseenText, linePatterns, filterPatterns),
     );
-    for (const line of unseenLines) cache.set(line, []);
+    for (const line of unseenLines) matchesByLine.set(line, []);
     for (const [pattern, matches] of newMatches) {
-      for (const match of matches) cache.get(unseenLines[match.line - 1] ?? '')?.push([pattern, match]);
+      for (const match of matches) matchesByLine.get(unseenLines[match.line - 1] ?? '')?.push([pattern, match]);
     }
     // Build a new cache, because a line is a slice of its text and would keep that whole version in memory.
-    cache = new Map(getLines().map((line) => [line, cache.get(line) ?? []]));
+    matchesByLine = new Map(getLines().map((line) => [line, matchesByLine.get(line) ?? []]));
     const { matches, add: addMatch } = createMatchCollector();
     for (const [index, lineText] of getLines().entries()) {
-      for (const [pattern, match] of cache.get(lineText) ?? []) addMatch(pattern, { ...match, line: index + 1 });
+      for (const [pattern, match] of matchesByLine.get(lineText) ?? [])
+        addMatch(pattern, { ...match, line: index + 1 });
     }
     // Text patterns can span lines, so every edit needs a scan of the whole text.
     const getCandidates = lazy(() => new Set(filterTextPatterns(text, textPatterns)));

@@ -36,9 +36,9 @@ const isField = (key: string): key is PatternField => PATTERN_FIELDS.some((field
 /** `TODO: x` is a mapping in YAML, but its author means a pattern. */
 function findMappingFields(item: RuleSetting): readonly RuleSetting[] | undefined {
   const fields = splitSettingFields(item) ?? [];
-  const isKnown = ({ key }: RuleSetting): boolean =>
+  const isKnownField = ({ key }: RuleSetting): boolean =>
     isField(normalizeSettingKey(key)) || findTypoOf(key, ['pattern']) !== undefined;
-  return fields.length > 1 || fields.some(isKnown) ? fields : undefined;
+  return fields.length > 1 || fields.some(isKnownField) ? fields : undefined;
 }
 
 function indexFields(fields: readonly RuleSetting[]): Partial<Record<PatternField, RuleSetting>> {
@@ -59,7 +59,7 @@ function indexFields(fields: readonly RuleSetting[]): Partial<Record<PatternFiel
   return fieldsByName;
 }
 
-function readSkip(setting: RuleSetting): SkipTarget[] {
+function readSkipTargets(setting: RuleSetting): SkipTarget[] {
   const items: unknown[] = [readSettingYaml(setting) ?? readSettingText(setting)].flat();
   const words = items.flatMap((item) => (typeof item === 'string' ? item.split(/[\s,]+/) : JSON.stringify(item)));
   const targets = words.filter(Boolean).map((word) => {
@@ -84,14 +84,14 @@ export function readPatternSettings(
   scope: PatternScope,
 ): PatternSettings[] {
   const kind = normalizeSettingKey(setting.key);
-  const compile = (field: RuleSetting | undefined, name: string, fieldScope: PatternScope): Pattern[] =>
+  const compileField = (field: RuleSetting | undefined, name: string, fieldScope: PatternScope): Pattern[] =>
     field === undefined
       ? []
       : withSettingLine(field, () =>
           readSettingPatterns(field).map((source) => compiler.compilePattern(source, name, fieldScope)),
         );
   const readItem = (item: RuleSetting): PatternSettings[] => {
-    const mapping = findMappingFields(item);
+    const mappingFields = findMappingFields(item);
     const {
       pattern,
       when: whenSetting,
@@ -99,16 +99,16 @@ export function readPatternSettings(
       skip,
       message,
       fix,
-    } = mapping === undefined ? { pattern: item } : indexFields(mapping);
+    } = mappingFields === undefined ? { pattern: item } : indexFields(mappingFields);
     if (pattern === undefined) throw new HubError('bad_data', 'The "pattern" setting is missing.');
     const options = {
-      when: compile(whenSetting, 'when', 'text'),
-      unless: compile(unlessSetting, 'unless', scope),
-      skip: skip === undefined ? [] : withSettingLine(skip, () => readSkip(skip)),
+      when: compileField(whenSetting, 'when', 'text'),
+      unless: compileField(unlessSetting, 'unless', scope),
+      skip: skip === undefined ? [] : withSettingLine(skip, () => readSkipTargets(skip)),
       message: message && readMessage(message),
       fix,
     };
-    return compile(pattern, kind, scope).map((compiledPattern) => ({ ...options, pattern: compiledPattern }));
+    return compileField(pattern, kind, scope).map((compiledPattern) => ({ ...options, pattern: compiledPattern }));
   };
   const items = splitSettingItems(setting) ?? [];
   const settings: PatternSettings[] = [];
@@ -178,8 +178,11 @@ export function hasAtLeastAsStrictPatterns(newValue: SettingValue, oldValue: Set
 /** Whether a file has a match of a pattern outside the skipped spans. */
 export function hasUnskippedMatch(file: ScannedFile, pattern: Pattern, skip: readonly SkipTarget[]): boolean {
   if (!file.contains(pattern)) return false;
-  const spans = skip.map(file.regions.getSpans).filter((spanList) => spanList.length > 0);
-  return spans.length === 0 || typeof findUnskippedMatch(pattern, { text: file.text, offset: 0 }, spans) === 'object';
+  const skippedSpanLists = skip.map(file.regions.getSpans).filter((spanList) => spanList.length > 0);
+  return (
+    skippedSpanLists.length === 0 ||
+    typeof findUnskippedMatch(pattern, { text: file.text, offset: 0 }, skippedSpanLists) === 'object'
+  );
 }
 
 export const meetsCondition = (file: ScannedFile, { when: whenPatterns, skip }: PatternSettings): boolean =>

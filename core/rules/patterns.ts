@@ -35,21 +35,21 @@ const TOKEN =
 function estimateSize(tokens: readonly string[]): number {
   const outerSizes: number[] = [];
   let size = 0;
-  let lastSize = 0;
+  let lastAtomSize = 0;
   for (const token of tokens) {
     if (token === '(') {
       outerSizes.push(size);
-      size = lastSize = 0;
+      size = lastAtomSize = 0;
     } else if (token === ')') {
-      lastSize = size;
+      lastAtomSize = size;
       size += outerSizes.pop() ?? 0;
     } else if (/^\{\d/.test(token)) {
-      const count = Math.max(1, ...token.slice(1, -1).split(',').map(Number));
-      size += lastSize * (count - 1);
-      lastSize *= count;
+      const repeatCount = Math.max(1, ...token.slice(1, -1).split(',').map(Number));
+      size += lastAtomSize * (repeatCount - 1);
+      lastAtomSize *= repeatCount;
     } else {
-      lastSize = token.startsWith('\\Q') ? token.length : 1;
-      size += lastSize;
+      lastAtomSize = token.startsWith('\\Q') ? token.length : 1;
+      size += lastAtomSize;
     }
     if (size > MAX_PATTERN_SIZE) break;
   }
@@ -81,9 +81,9 @@ function countRangeCodePoints(characterClass: string): number {
  */
 function estimateClassCost(source: string, tokens: readonly string[]): number {
   const foldedClasses = /\(\?[msU]*i/.test(source) ? tokens.filter((token) => token.startsWith('[')) : [];
-  const codePoints = foldedClasses.reduce((count, token) => count + countRangeCodePoints(token), 0);
-  const unicodeClasses = source.match(/\\p/gi)?.length ?? 0;
-  return Math.floor(codePoints * FOLDED_CODE_POINT_COST) + unicodeClasses * UNICODE_CLASS_COST;
+  const codePointCount = foldedClasses.reduce((count, token) => count + countRangeCodePoints(token), 0);
+  const unicodeClassCount = source.match(/\\p/gi)?.length ?? 0;
+  return Math.floor(codePointCount * FOLDED_CODE_POINT_COST) + unicodeClassCount * UNICODE_CLASS_COST;
 }
 
 function explainSyntaxError(error: RE2JSException, source: string): string {
@@ -95,35 +95,35 @@ function explainSyntaxError(error: RE2JSException, source: string): string {
 /** A pattern between slashes, as JavaScript writes it. */
 const SLASHED_PATTERN = /^\/((?:[^/\\]|\\.)+)\/([gimsux]{0,4})$/s;
 /** The flags that show that the slashes are delimiters. `/assets/img` and `/internal/` may well be paths. */
-const CLEAR_FLAGS = ['i', 'g', 'm', 'gi', 'ig', 'gm', 'im', 'gim'];
+const UNAMBIGUOUS_FLAGS = ['i', 'g', 'm', 'gi', 'ig', 'gm', 'im', 'gim'];
 
 function removeDelimiters(writtenSource: string): string {
   const [, body, flags = ''] = SLASHED_PATTERN.exec(writtenSource) ?? [];
-  if (body === undefined || !CLEAR_FLAGS.includes(flags)) return writtenSource;
+  if (body === undefined || !UNAMBIGUOUS_FLAGS.includes(flags)) return writtenSource;
   return flags.includes('i') ? `(?i)${body}` : body;
 }
 
 function findWarning(
   source: string,
   tokens: readonly string[],
-  setting: string,
+  settingName: string,
   scope: PatternScope,
 ): string | undefined {
-  const subject = `The ${setting} pattern "${toSingleLine(source, 60)}"`;
+  const messagePrefix = `The ${settingName} pattern "${toSingleLine(source, 60)}"`;
   const [, body = '', flags] = SLASHED_PATTERN.exec(source) ?? [];
   if (flags === '' || (flags !== undefined && /\W/.test(body)))
-    return `${subject} also matches its slashes. Remove them, or start it with \\/ if you mean a slash.`;
+    return `${messagePrefix} also matches its slashes. Remove them, or start it with \\/ if you mean a slash.`;
   if (tokens.some((token) => token === '\\r' || token === '\r'))
-    return `${subject} contains \\r, which never matches, because ctx reads every line ending as \\n.`;
+    return `${messagePrefix} contains \\r, which never matches, because ctx reads every line ending as \\n.`;
   if (tokens.some((token, index) => token === '$' && /^(?:\w$|\{|\\w)/.test(tokens[index + 1] ?? '')))
-    return `${subject} has text after $, which means the end of a line. For a dollar sign, write \\$.`;
+    return `${messagePrefix} has text after $, which means the end of a line. For a dollar sign, write \\$.`;
   if (/^(?:\(\?i\))?\\\\b\w|\w\\\\\.\w/.test(source))
-    return `${subject} matches a backslash. Backslashes are doubled only in double quotes. If you mean one, write \\x5c.`;
+    return `${messagePrefix} matches a backslash. Backslashes are doubled only in double quotes. If you mean one, write \\x5c.`;
   if (/\\b(?!\p{ASCII})\p{L}|(?!\p{ASCII})\p{L}\\b/u.test(source))
-    return `${subject} has \\b next to a letter outside ASCII, where it finds no word boundary. Use (?:^|\\PL) or (?:\\PL|$).`;
+    return `${messagePrefix} has \\b next to a letter outside ASCII, where it finds no word boundary. Use (?:^|\\PL) or (?:\\PL|$).`;
   const spansLines = /(?<!\\)\(\?[imU]*s[imU-]*[:)]|\[\\s\\S\]|\[\\S\\s\]|(?<![\\^])\\x0a/i.test(source);
   return scope === 'line' && spansLines
-    ? `${subject} can't span lines, because ${setting} matches one line at a time.`
+    ? `${messagePrefix} can't span lines, because ${settingName} matches one line at a time.`
     : undefined;
 }
 
@@ -131,9 +131,9 @@ function findWarning(
  * Compiles a pattern.
  * @throws HubError `bad_data` if the pattern is invalid, too large, or unsuitable for its setting
  */
-export function compilePattern(writtenSource: string, setting: string, scope: PatternScope = 'line'): Pattern {
+export function compilePattern(writtenSource: string, settingName: string, scope: PatternScope = 'line'): Pattern {
   const createPatternError = (reason: string): HubError =>
-    new HubError('bad_data', `Invalid ${setting} pattern "${toSingleLine(writtenSource, 60)}": ${reason}.`);
+    new HubError('bad_data', `Invalid ${settingName} pattern "${toSingleLine(writtenSource, 60)}": ${reason}.`);
   if (writtenSource.length > MAX_PATTERN_LENGTH)
     throw createPatternError(`it is longer than ${MAX_PATTERN_LENGTH} characters`);
   const source = removeDelimiters(writtenSource);
@@ -145,7 +145,7 @@ export function compilePattern(writtenSource: string, setting: string, scope: Pa
   const size = expandedSize + estimateClassCost(source, tokens);
   if (size > MAX_PATTERN_SIZE) throw createPatternError('it has too many large Unicode classes or ranges');
   if (scope === 'line' && (tokens.includes('\\n') || tokens.includes('\n'))) {
-    throw createPatternError(`${setting} matches one line at a time, so it can't contain a line break`);
+    throw createPatternError(`${settingName} matches one line at a time, so it can't contain a line break`);
   }
   let regex: Regex;
   try {
@@ -158,7 +158,7 @@ export function compilePattern(writtenSource: string, setting: string, scope: Pa
     ...regex,
     source,
     size,
-    warning: findWarning(source, tokens, setting, scope),
+    warning: findWarning(source, tokens, settingName, scope),
     requiredLiterals: compileRequiredLiterals(tokens),
     hasTextAnchors: /\\[Az]|-[isU]{0,3}m/.test(source),
     isSimple: !tokens.some((token) => /^(?:\.|\{\d|\[\^|\\[DPSW])/.test(token)),
@@ -189,9 +189,9 @@ export function createPatternFilter(allPatterns: readonly Pattern[]): PatternFil
   const combinablePatterns = new Set(simplePatterns);
   let scannedCharacters = 0;
   return (text, patterns) => {
-    const count = patterns.filter((pattern) => combinablePatterns.has(pattern)).length;
-    scannedCharacters += count * text.length;
-    const shouldCombine = count >= MIN_COMBINED_PATTERNS && scannedCharacters > COMBINE_AFTER_CHARACTERS;
+    const combinableCount = patterns.filter((pattern) => combinablePatterns.has(pattern)).length;
+    scannedCharacters += combinableCount * text.length;
+    const shouldCombine = combinableCount >= MIN_COMBINED_PATTERNS && scannedCharacters > COMBINE_AFTER_CHARACTERS;
     const matchingPatterns = shouldCombine
       ? new Set(
           getCombinedSet()

@@ -24,16 +24,16 @@ export interface Regex {
 }
 
 /** The automata that have cached states. The references are weak, so that unloaded rules can be garbage collected. */
-const caches = new Set<WeakRef<Automaton>>();
+const cachedAutomata = new Set<WeakRef<Automaton>>();
 let cachedBytes = 0;
 
-const measureCache = (automaton: Automaton | null): number =>
+const measureCacheBytes = (automaton: Automaton | null): number =>
   automaton === null ? 0 : automaton.stateBudget - automaton.memBudget;
 
 /** Clears the cached states. Clearing affects only speed, because states are rebuilt as needed during matching. */
 function clearCaches(): void {
-  for (const cache of caches) cache.deref()?.clearCache();
-  caches.clear();
+  for (const automatonRef of cachedAutomata) automatonRef.deref()?.clearCache();
+  cachedAutomata.clear();
   cachedBytes = 0;
 }
 
@@ -41,14 +41,14 @@ function clearCaches(): void {
 export function compileRegex(source: string, flags: number): Regex {
   const regex = RE2JS.compile(source, flags);
   const engine = regex.re2();
-  let cache: WeakRef<Automaton> | undefined;
+  let automatonRef: WeakRef<Automaton> | undefined;
   const test = (text: string): boolean => {
-    const initialBytes = measureCache(engine.lazyDFA);
+    const initialBytes = measureCacheBytes(engine.lazyDFA);
     const isMatch = regex.test(text);
-    const growth = measureCache(engine.lazyDFA) - initialBytes;
-    if (growth !== 0) {
-      caches.add((cache ??= new WeakRef(engine.lazyDFA)));
-      cachedBytes += growth;
+    const addedBytes = measureCacheBytes(engine.lazyDFA) - initialBytes;
+    if (addedBytes !== 0) {
+      cachedAutomata.add((automatonRef ??= new WeakRef(engine.lazyDFA)));
+      cachedBytes += addedBytes;
       if (cachedBytes > MAX_REGEX_CACHE_BYTES) clearCaches();
     }
     return isMatch;

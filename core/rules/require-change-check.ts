@@ -37,9 +37,9 @@ function createCheck(globs: readonly string[], { compileGlobs }: CheckCompiler):
 
 /** Fewer globs leave fewer ways to meet the check, unless a dropped one is an exclusion. */
 function isAtLeastAsStrict(newValue: SettingValue, oldValue: SettingValue): boolean {
-  const [globs, previousGlobs] = [listValues(newValue), listValues(oldValue)];
-  const exclusions = previousGlobs.filter((glob) => glob.startsWith('!'));
-  return isSubset(globs, previousGlobs) && isSubset(exclusions, globs);
+  const [newGlobs, oldGlobs] = [listValues(newValue), listValues(oldValue)];
+  const exclusions = oldGlobs.filter((glob) => glob.startsWith('!'));
+  return isSubset(newGlobs, oldGlobs) && isSubset(exclusions, newGlobs);
 }
 
 export const REQUIRE_CHANGE_KIND: CheckKind = {

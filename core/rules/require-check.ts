@@ -15,10 +15,10 @@ import {
 
 function findMissingPattern(file: ScannedFile, settings: PatternSettings): WholeFileFinding[] {
   const { pattern, unless: unlessPatterns, skip } = settings;
-  const fileReason = file.regions.skipsFile(skip);
-  const effectiveSettings = fileReason === undefined ? settings : { ...settings, skip: [] };
+  const fileSkipReason = file.regions.skipsFile(skip);
+  const effectiveSettings = fileSkipReason === undefined ? settings : { ...settings, skip: [] };
   if (!meetsCondition(file, effectiveSettings) || hasUnskippedMatch(file, pattern, effectiveSettings.skip)) return [];
-  const skipReason = fileReason ?? (unlessPatterns.some(file.contains) ? 'unless' : undefined);
+  const skipReason = fileSkipReason ?? (unlessPatterns.some(file.contains) ? 'unless' : undefined);
   const skipNote = file.contains(pattern) ? ` (not counting ${skip.join(', ')})` : '';
   return [{ detail: `Nothing in this file matches: ${pattern.source}${skipNote}`, skipped: skipReason }];
 }
@@ -41,15 +41,17 @@ function createCheck(settings: PatternSettings): FileCheck {
 
 /** Skipping comments or strings makes this check stricter, because a match in them no longer meets it. */
 function isAtLeastAsStrict(newValue: SettingValue, oldValue: SettingValue): boolean {
-  const [skip, previousSkip] = [listFieldValues(newValue, 'skip'), listFieldValues(oldValue, 'skip')];
-  const isInText = (target: string): boolean => target === 'comments' || target === 'strings';
+  const [newSkipTargets, oldSkipTargets] = [listFieldValues(newValue, 'skip'), listFieldValues(oldValue, 'skip')];
+  const isCommentsOrStrings = (target: string): boolean => target === 'comments' || target === 'strings';
   // It also keeps `when` from matching in them, which exempts more files.
   const exemptingTargets =
-    listFieldValues(newValue, 'when').length > 0 ? skip : skip.filter((target) => !isInText(target));
+    listFieldValues(newValue, 'when').length > 0
+      ? newSkipTargets
+      : newSkipTargets.filter((target) => !isCommentsOrStrings(target));
   return (
     hasAtLeastAsStrictPatterns(newValue, oldValue) &&
-    isSubset(exemptingTargets, previousSkip) &&
-    isSubset(previousSkip.filter(isInText), skip)
+    isSubset(exemptingTargets, oldSkipTargets) &&
+    isSubset(oldSkipTargets.filter(isCommentsOrStrings), newSkipTargets)
   );
 }
 

@@ -12,7 +12,7 @@ const BOT_EMAIL = /\[bot\]@|^(?:project|group)_?\d+_bot|^service_account_|(?:^|[
 const SIGN_OFF = /igned.{0,8}ff|(?:eviewed|cked|pproved|ested).{1,6}y\b/i;
 
 /** Whether a person chose the message, and it will stay in the history. */
-const hasOwnMessage = ({ message, isMerge, authorName, authorEmail }: CheckedCommit): boolean =>
+const hasAuthoredMessage = ({ message, isMerge, authorName, authorEmail }: CheckedCommit): boolean =>
   !isMerge && !FIXUP_SUBJECT.test(message) && !/\[bot\]$/i.test(authorName) && !BOT_EMAIL.test(authorEmail);
 
 const createCheck = (pattern: Pattern): CommitCheck => ({
@@ -24,7 +24,7 @@ const createCheck = (pattern: Pattern): CommitCheck => ({
   size: pattern.size,
   needsPerson: SIGN_OFF.test(pattern.source),
   findViolations: (commit) =>
-    hasOwnMessage(commit) && !pattern.test(commit.message)
+    hasAuthoredMessage(commit) && !pattern.test(commit.message)
       ? [{ detail: `Nothing in the message matches: ${pattern.source}` }]
       : [],
 });

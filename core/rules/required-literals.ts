@@ -4,9 +4,9 @@
  */
 
 /** Shorter text occurs in too many lines to save time. */
-const MIN_LENGTH = 3;
+const MIN_LITERAL_LENGTH = 3;
 /** These limits bound the work for each character of the searched text. */
-const MAX_LENGTH = 16;
+const MAX_LITERAL_LENGTH = 16;
 const MAX_LITERALS = 16;
 
 /** The escapes that continue in the following tokens, such as `\x41`, and quoted text. */
@@ -28,13 +28,13 @@ interface PatternItem {
 const getShortestLength = (literals: Literals): number =>
   literals.length === 0 ? 0 : Math.min(...literals.map(({ length }) => length));
 
-function selectLongest(items: readonly PatternItem[]): Literals {
+function selectLongestLiterals(items: readonly PatternItem[]): Literals {
   const candidates: Literals[] = [];
-  let run = '';
+  let literalRun = '';
   for (const { character, literals, isRepeated } of items) {
-    run += character ?? '';
-    candidates.push(literals, [run]);
-    if (character === undefined || isRepeated === true) run = '';
+    literalRun += character ?? '';
+    candidates.push(literals, [literalRun]);
+    if (character === undefined || isRepeated === true) literalRun = '';
   }
   return candidates.reduce(
     (bestLiterals, candidate) =>
@@ -44,7 +44,7 @@ function selectLongest(items: readonly PatternItem[]): Literals {
 }
 
 /** Removes what follows an opening parenthesis, as in `(?:` or `(?P<name>`. Returns false for flags such as `(?i)`. */
-function openGroup(tokens: string[]): boolean {
+function consumeGroupPrefix(tokens: string[]): boolean {
   if (tokens[0] !== '?') return true;
   const end = tokens.findIndex((token) => ':>)'.includes(token));
   return tokens.splice(0, end + 1).at(-1) !== ')';
@@ -56,21 +56,21 @@ function readAlternatives(tokens: string[]): Literals {
   let items: PatternItem[] = [];
   for (let token = tokens.shift(); token !== undefined && token !== ')'; token = tokens.shift()) {
     if (token === '|') {
-      branches.push(selectLongest(items));
+      branches.push(selectLongestLiterals(items));
       items = [];
     } else if (token === '(') {
-      if (openGroup(tokens)) items.push({ literals: readAlternatives(tokens) });
+      if (consumeGroupPrefix(tokens)) items.push({ literals: readAlternatives(tokens) });
     } else if (QUANTIFIER.test(token)) {
       const item = items.pop();
       items.push(
         item === undefined || OPTIONAL_QUANTIFIER.test(token) ? { literals: [] } : { ...item, isRepeated: true },
       );
     } else {
-      const isPlain = LITERAL.test(token) && /^[ -~]+$/.test(token);
-      items.push({ literals: [], ...(isPlain && { character: token.slice(-1) }) });
+      const isPlainCharacter = LITERAL.test(token) && /^[ -~]+$/.test(token);
+      items.push({ literals: [], ...(isPlainCharacter && { character: token.slice(-1) }) });
     }
   }
-  branches.push(selectLongest(items));
+  branches.push(selectLongestLiterals(items));
   return branches.some((branch) => getShortestLength(branch) === 0) ? [] : branches.flat();
 }
 
@@ -81,8 +81,8 @@ function readAlternatives(tokens: string[]): Literals {
  */
 export function compileRequiredLiterals(tokens: readonly string[]): RegExp | undefined {
   if (tokens.some((token) => UNSUPPORTED_TOKEN.test(token))) return undefined;
-  const literals = [...new Set(readAlternatives([...tokens]).map((literal) => literal.slice(0, MAX_LENGTH)))];
-  if (getShortestLength(literals) < MIN_LENGTH || literals.length > MAX_LITERALS) return undefined;
+  const literals = [...new Set(readAlternatives([...tokens]).map((literal) => literal.slice(0, MAX_LITERAL_LENGTH)))];
+  if (getShortestLength(literals) < MIN_LITERAL_LENGTH || literals.length > MAX_LITERALS) return undefined;
   const source = literals.map((literal) => literal.replaceAll(/\W/g, '\\$&')).join('|');
   if (!/\(\?[msU]*i/.test(tokens.join(''))) return new RegExp(source, 'g');
   // In RE2, the Kelvin sign and the long s are other cases of two ASCII letters.

@@ -11,12 +11,12 @@ const SETTINGS_END = '\n```';
 
 export function formatRuleEntry(rule: Rule): string {
   const text = normalizeContent(`${rule.title}\n\n${rule.body}`.toWellFormed().replaceAll('\0', ''));
-  const settings = [
+  const settingLines = [
     rule.name,
     `file: ${JSON.stringify(rule.file)}`,
     ...formatRuleSettings(toRuleDefinition(rule), rule),
   ];
-  return text + RULE_SETTINGS_START + settings.join('\n') + SETTINGS_END;
+  return text + RULE_SETTINGS_START + settingLines.join('\n') + SETTINGS_END;
 }
 
 export interface RuleEntry {
@@ -33,10 +33,12 @@ export function parseRuleEntry(content: string): RuleEntry | undefined {
   const start = content.lastIndexOf(RULE_SETTINGS_START);
   const end = content.lastIndexOf(SETTINGS_END);
   if (start === -1 || end < start + RULE_SETTINGS_START.length) return undefined;
-  const [name = '', fileLine = '', ...settings] = content.slice(start + RULE_SETTINGS_START.length, end).split('\n');
+  const [name = '', fileLine = '', ...settingLines] = content
+    .slice(start + RULE_SETTINGS_START.length, end)
+    .split('\n');
   const file = tryParseJson(fileLine.replace(/^file: /, ''));
   if (typeof file !== 'string') return undefined;
-  return { name, file, text: `${formatFrontMatter(settings)}# ${content.slice(0, start)}` };
+  return { name, file, text: `${formatFrontMatter(settingLines)}# ${content.slice(0, start)}` };
 }
 
 /** Formats the entry that notifies followers of a rule's deletion. The entry contains none of the rule's text. */

@@ -32,7 +32,7 @@ function violatesCheck(rule: Rule, check: Check, example: string): boolean {
     return check.findViolations({ message: text, authorName: '', authorEmail: '', isMerge: false }).length > 0;
   if (check.subject !== 'change') return false;
   const listedChanges = text.split(/[\n,]/).map((item) => {
-    const type = CHANGE_TYPES.find((name) => item.trim().toLowerCase().startsWith(`${name} `));
+    const type = CHANGE_TYPES.find((changeType) => item.trim().toLowerCase().startsWith(`${changeType} `));
     return { path: item.trim().slice(type?.length).trim().normalize('NFC'), type };
   });
   // A path without a type stands for any change that the rule is about.
@@ -45,19 +45,20 @@ function violatesCheck(rule: Rule, check: Check, example: string): boolean {
 }
 
 /** Returns a function that tests whether an example can give a result. A snippet may be in any of the rule's languages. */
-function createExampleTest(rule: Rule): (example: string, isViolation: boolean) => boolean {
+function createExampleTest(rule: Rule): (example: string, expectsViolation: boolean) => boolean {
   if (!hasPatterns(rule)) {
     const commitChecks = rule.checks.filter(({ subject }) => subject === 'commit');
     const checks = commitChecks.length > 0 ? commitChecks : rule.checks;
-    return (example, isViolation) => checks.some((check) => violatesCheck(rule, check, example)) === isViolation;
+    return (example, expectsViolation) =>
+      checks.some((check) => violatesCheck(rule, check, example)) === expectsViolation;
   }
-  const set = createRuleSet([rule], [], '');
+  const ruleSet = createRuleSet([rule], [], '');
   const paths = listExamplePaths(rule.globs);
-  return (text, isViolation) =>
+  return (text, expectsViolation) =>
     paths.some((path) => {
-      const { violations, ignores } = checkText(set, { path, text }, [rule]);
+      const { violations, ignores } = checkText(ruleSet, { path, text }, [rule]);
       // An ignore comment hides a violation, but the example still has it.
-      return (violations.length > 0 || ignores.some(({ state }) => state === 'used')) === isViolation;
+      return (violations.length > 0 || ignores.some(({ state }) => state === 'used')) === expectsViolation;
     });
 }
 
@@ -65,13 +66,13 @@ function createExampleTest(rule: Rule): (example: string, isViolation: boolean) 
 export function checkRuleExamples(rule: Rule): RuleProblem[] {
   const { pass, fail, line } = rule.examples;
   if (pass.length + fail.length === 0) return [];
-  const canGiveResult = createExampleTest(rule);
+  const matchesExpectation = createExampleTest(rule);
   return [
     ...pass
-      .filter((text) => !canGiveResult(text, false))
+      .filter((text) => !matchesExpectation(text, false))
       .map((text) => `The pass example "${toSingleLine(text, 60)}" breaks the rule.`),
     ...fail
-      .filter((text) => !canGiveResult(text, true))
+      .filter((text) => !matchesExpectation(text, true))
       .map((text) => `The fail example "${toSingleLine(text, 60)}" doesn't break the rule.`),
   ].map((message) => ({ file: rule.file, line, severity: 'error', message }));
 }

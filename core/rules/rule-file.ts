@@ -161,13 +161,13 @@ const isMarkup = (line: string): boolean => ['<', BACKTICK_FENCE].some((start) =
  * first line is used.
  */
 function splitTitle(text: string, description: string): { readonly title: string; readonly body: string } {
-  const [firstLine = '', ...rest] = text.split('\n');
+  const [firstLine = '', ...remainingLines] = text.split('\n');
   const heading = /^#{1,6}[ \t](.*)/s.exec(firstLine)?.[1]?.trim() ?? '';
-  if (heading !== '') return { title: heading, body: rest.join('\n').replace(/^\n+/, '') };
+  if (heading !== '') return { title: heading, body: remainingLines.join('\n').replace(/^\n+/, '') };
   if (description !== '') return { title: description, body: text };
   const line = text.split('\n').find((candidate) => /[\p{L}\p{N}]/u.test(candidate) && !isMarkup(candidate));
   const title = (line ?? firstLine).trim().replace(/^(?:#{1,6}|[-*>])\s/, '');
-  return { title, body: rest.length === 0 && title.length <= MAX_RULE_TITLE_LENGTH ? '' : text };
+  return { title, body: remainingLines.length === 0 && title.length <= MAX_RULE_TITLE_LENGTH ? '' : text };
 }
 
 /** Parses a rule file and never throws. Every error is returned as a problem with a file and line number. */
@@ -175,57 +175,58 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const { file, name, source, line: firstLine = 1 } = location;
   const problems: RuleProblem[] = [];
   let compiledSize = 0;
-  const report = (line: number, message: string, severity: RuleSeverity = 'error'): ParsedRuleFile => {
+  const reportProblem = (line: number, message: string, severity: RuleSeverity = 'error'): ParsedRuleFile => {
     problems.push({ file, line: firstLine + line - 1, severity, message });
     return { rule: undefined, problems, compiledSize };
   };
-  if (!isRuleName(name)) return report(1, `A rule name needs 1 to ${MAX_RULE_NAME_LENGTH} letters or digits.`);
-  if (text.length > MAX_RULE_FILE_BYTES) return report(1, `The rule is larger than ${MAX_RULE_FILE_BYTES / 1024} KiB.`);
+  if (!isRuleName(name)) return reportProblem(1, `A rule name needs 1 to ${MAX_RULE_NAME_LENGTH} letters or digits.`);
+  if (text.length > MAX_RULE_FILE_BYTES)
+    return reportProblem(1, `The rule is larger than ${MAX_RULE_FILE_BYTES / 1024} KiB.`);
 
   const lines = normalizeNewlines(text).split(/[\n\r]/);
   const { settings: topLevelSettings, strayLines, bodyStart } = splitRuleFrontMatter(lines, RULE_KEYS);
-  if (bodyStart === undefined) return report(1, 'The front matter has no closing "---" line.');
+  if (bodyStart === undefined) return reportProblem(1, 'The front matter has no closing "---" line.');
   const frontMatter = lines.slice(0, bodyStart);
   if (frontMatter.join('\n').length > MAX_FRONT_MATTER_LENGTH) {
-    return report(1, `The front matter is larger than ${MAX_FRONT_MATTER_LENGTH / 1024} KiB.`);
+    return reportProblem(1, `The front matter is larger than ${MAX_FRONT_MATTER_LENGTH / 1024} KiB.`);
   }
   const [strayLine] = strayLines;
-  if (strayLine !== undefined) return report(strayLine, 'Expected "name: value" in the front matter.');
+  if (strayLine !== undefined) return reportProblem(strayLine, 'Expected "name: value" in the front matter.');
 
   /** Runs a step that may reject a setting, and reports the error at the setting's line. */
-  const attempt = <T>(setting: RuleSetting | undefined, step: () => T): T | undefined => {
+  const tryStep = <T>(setting: RuleSetting | undefined, step: () => T): T | undefined => {
     try {
       return step();
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       const prefix = setting === undefined || error.message.startsWith('Invalid') ? '' : `Invalid ${setting.key}. `;
-      report(getSettingErrorLine(error) ?? setting?.line ?? 1, prefix + error.message);
+      reportProblem(getSettingErrorLine(error) ?? setting?.line ?? 1, prefix + error.message);
       return undefined;
     }
   };
-  const isForCtx = file.includes(`${RULES_DIR}/`);
-  const unwrappedSettings = topLevelSettings.flatMap((setting) => attempt(setting, () => unwrapChecks(setting)) ?? []);
-  const settings = resolveAliases(unwrappedSettings, isForCtx);
+  const isCtxRule = file.includes(`${RULES_DIR}/`);
+  const unwrappedSettings = topLevelSettings.flatMap((setting) => tryStep(setting, () => unwrapChecks(setting)) ?? []);
+  const settings = resolveAliases(unwrappedSettings, isCtxRule);
   const findSettings = (...keys: string[]): RuleSetting[] =>
     settings.filter(({ key }) => keys.some((name) => name.toLowerCase() === normalizeSettingKey(key)));
   const readSetting = <T>(key: string, reader: (setting: RuleSetting) => T): T | undefined => {
-    const [setting, duplicate] = findSettings(key);
-    if (duplicate !== undefined) report(duplicate.line, `"${duplicate.key}" is set twice.`);
-    return setting === undefined ? undefined : attempt(setting, () => reader(setting));
+    const [setting, duplicateSetting] = findSettings(key);
+    if (duplicateSetting !== undefined) reportProblem(duplicateSetting.line, `"${duplicateSetting.key}" is set twice.`);
+    return setting === undefined ? undefined : tryStep(setting, () => reader(setting));
   };
 
-  const warn = (line: number, message: string): void => void report(line, message, 'warning');
+  const warn = (line: number, message: string): void => void reportProblem(line, message, 'warning');
 
   const misplacedSetting = findMisplacedSetting(lines, bodyStart);
   for (const problem of [
-    ...findUnknownSettings(settings, isForCtx),
+    ...findUnknownSettings(settings, isCtxRule),
     ...(misplacedSetting === undefined ? [] : [misplacedSetting]),
   ])
-    report(problem.line, problem.message, problem.severity);
+    reportProblem(problem.line, problem.message, problem.severity);
   const readGlobs = (setting: RuleSetting): string[] => {
-    const list = attempt(setting, () => readSettingGlobs(setting)) ?? [];
-    for (const message of list.flatMap((glob) => describeGlobMistake(glob) ?? [])) warn(setting.line, message);
-    return list;
+    const globList = tryStep(setting, () => readSettingGlobs(setting)) ?? [];
+    for (const message of globList.flatMap((glob) => describeGlobMistake(glob) ?? [])) warn(setting.line, message);
+    return globList;
   };
   const globSettings = findSettings(...GLOB_KEYS, ...EXCLUDE_KEYS);
   const writtenGlobs = findSettings(...GLOB_KEYS).flatMap(readGlobs);
@@ -246,14 +247,14 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
         compiledSize += pattern?.size ?? MAX_PATTERN_SIZE;
       }
     },
-    compileGlobs: (list) => {
-      const size = measureGlobs(list);
+    compileGlobs: (globList) => {
+      const size = measureGlobs(globList);
       compiledSize += size;
-      return { matches: compileGlobs(list), size };
+      return { matches: compileGlobs(globList), size };
     },
   };
   const matchesPath =
-    scope === 'on-demand' ? () => false : attempt(globSettings[0], () => compiler.compileGlobs(globs).matches);
+    scope === 'on-demand' ? () => false : tryStep(globSettings[0], () => compiler.compileGlobs(globs).matches);
   const readChecks = (kind: CheckKind, setting: RuleSetting): readonly Check[] => {
     patternWarnings.length = 0;
     const settingChecks = kind.read(setting, compiler);
@@ -270,7 +271,8 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const [description] = needsDescription ? findSettings('description', 'title').map(readSettingText) : [];
   const { title, body } = splitTitle(content, description ?? '');
 
-  if (title === '' && hasCheckSettings) report(bodyStart, 'The rule has no text. Add a title below the front matter.');
+  if (title === '' && hasCheckSettings)
+    reportProblem(bodyStart, 'The rule has no text. Add a title below the front matter.');
   if (title === '' || matchesPath === undefined || problems.some((problem) => problem.severity === 'error')) {
     return { rule: undefined, problems, compiledSize };
   }
@@ -291,7 +293,11 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     line: firstLine,
   };
   if (scope === 'on-demand' && hasChecks(rule)) {
-    report(1, 'The checks never run, because the rule has no globs. Add globs or "alwaysApply: true".', 'warning');
+    reportProblem(
+      1,
+      'The checks never run, because the rule has no globs. Add globs or "alwaysApply: true".',
+      'warning',
+    );
   }
   return { rule, problems, compiledSize };
 }

@@ -42,36 +42,36 @@ export const listSkippedFileProblems = (skippedFiles: readonly SkippedRuleFile[]
     }));
 
 function readRule({ file, read, hasFolderScope }: RuleFolderFile, name: string, source: string | undefined) {
-  const fail = (message: string, line = 1) => ({
+  const createFailure = (message: string, line = 1) => ({
     rule: undefined,
     compiledSize: 0,
     problems: [{ file, line, severity: 'error', message } as const],
   });
   try {
     const text = decodeTextFile(read());
-    if (text === undefined) return fail('The file is not text. Save it as UTF-8.');
+    if (text === undefined) return createFailure('The file is not text. Save it as UTF-8.');
     // A rule about merge conflicts may include conflict markers in a code block.
     const conflictLine = findConflictMarkerLine(getTextBeforeFence(text));
     return conflictLine === undefined
       ? parseRuleFile(text, { file, name, source, hasFolderScope })
-      : fail('Resolve this merge conflict.', conflictLine);
+      : createFailure('Resolve this merge conflict.', conflictLine);
   } catch (error) {
-    if (error instanceof HubError) return fail(error.message);
+    if (error instanceof HubError) return createFailure(error.message);
     throw error;
   }
 }
 
 /** @param files in order of precedence. If two rules have the same name, the first one wins. */
 export function parseRuleFolders(files: readonly RuleFolderFile[], source?: string): ParsedRuleFolders {
-  const rules = new Map<string, Rule>();
+  const rulesByName = new Map<string, Rule>();
   const problems: RuleProblem[] = [];
   const skippedFiles: SkippedRuleFile[] = [];
-  const candidates = files.flatMap((entry) => {
-    const name = getRuleNameFromPath(entry.pathInFolder);
-    if (name === undefined) skippedFiles.push({ file: entry.file, reason: 'not a Markdown file' });
-    else if (/(?:^|\/)readme\.(?:md|mdc)$/i.test(entry.pathInFolder))
-      skippedFiles.push({ file: entry.file, reason: README_REASON });
-    else return [{ entry, name }];
+  const candidates = files.flatMap((folderFile) => {
+    const name = getRuleNameFromPath(folderFile.pathInFolder);
+    if (name === undefined) skippedFiles.push({ file: folderFile.file, reason: 'not a Markdown file' });
+    else if (/(?:^|\/)readme\.(?:md|mdc)$/i.test(folderFile.pathInFolder))
+      skippedFiles.push({ file: folderFile.file, reason: README_REASON });
+    else return [{ folderFile, name }];
     return [];
   });
   const excessFile = candidates[MAX_RULES];
@@ -79,30 +79,30 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
     const message = `Found ${candidates.length} rule files, but the limit is ${MAX_RULES}. None of them were read.`;
     return {
       rules: [],
-      problems: [{ file: excessFile.entry.file, line: 1, severity: 'error', message }],
+      problems: [{ file: excessFile.folderFile.file, line: 1, severity: 'error', message }],
       skipped: skippedFiles,
     };
   }
   let totalSize = 0;
-  for (const { entry, name } of candidates) {
-    const { file } = entry;
-    const { rule, problems: fileProblems, compiledSize } = readRule(entry, name, source);
+  for (const { folderFile, name } of candidates) {
+    const { file } = folderFile;
+    const { rule, problems: fileProblems, compiledSize } = readRule(folderFile, name, source);
     totalSize += compiledSize;
     if (totalSize > MAX_TOTAL_RULE_SIZE) {
-      const limit = `${MAX_TOTAL_RULE_SIZE} characters of patterns and globs`;
+      const limitText = `${MAX_TOTAL_RULE_SIZE} characters of patterns and globs`;
       problems.push({
         file,
         line: 1,
         severity: 'error',
-        message: `The rules exceed ${limit}. This and later rules were not read.`,
+        message: `The rules exceed ${limitText}. This and later rules were not read.`,
       });
       break;
     }
-    const existingRule = rules.get(name);
+    const existingRule = rulesByName.get(name);
     problems.push(...fileProblems);
     if (rule === undefined) {
       if (fileProblems.length === 0) skippedFiles.push({ file, reason: 'no text' });
-    } else if (existingRule === undefined) rules.set(name, rule);
+    } else if (existingRule === undefined) rulesByName.set(name, rule);
     else if (hasChecks(rule)) {
       problems.push({
         file,
@@ -115,5 +115,5 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
       skippedFiles.push({ file, reason: `same name as ${existingRule.file}` });
     }
   }
-  return { rules: [...rules.values()], problems, skipped: skippedFiles };
+  return { rules: [...rulesByName.values()], problems, skipped: skippedFiles };
 }

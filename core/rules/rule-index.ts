@@ -52,10 +52,10 @@ function formatGlobItems(groups: readonly (readonly [string, readonly Rule[]])[]
   const unlistedGroups = groups.filter((group) => !listedGroups.has(group));
   const remainingRules = unlistedGroups.flatMap(([, rules]) => rules);
   // Agents skip a rule unless they see its glob, so name the remaining globs on one line if they fit.
-  const restGlobs = unlistedGroups.map(([globs]) => globs).join('; ');
+  const unlistedGlobs = unlistedGroups.map(([globs]) => globs).join('; ');
   const remainderLabel =
-    restGlobs.length <= MAX_SHARED_LINE_LENGTH
-      ? `- ${restGlobs}:`
+    unlistedGlobs.length <= MAX_SHARED_LINE_LENGTH
+      ? `- ${unlistedGlobs}:`
       : `- ${listedGroups.size === 0 ? 'Any' : 'Any other'} file: run \`ctx rules ./<path>\`, or check the globs of`;
   return [
     ...[...listedGroups].map(([globs, rules]) => `- ${globs}: ${formatLocations(rules)}`),
@@ -66,30 +66,30 @@ function formatGlobItems(groups: readonly (readonly [string, readonly Rule[]])[]
 /** Builds a note about the rules that aren't tied to files. Their names tell an agent which ones are worth reading. */
 function formatOnDemandNote(rules: readonly Rule[]): string[] {
   if (rules.length === 0) return [];
-  const names = formatShortList(
+  const nameList = formatShortList(
     rules.map(({ name }) => name),
     MAX_ON_DEMAND_NAMES,
   );
-  return [`Read when relevant to your task: ${names} (${formatLocations(rules)}).`, ''];
+  return [`Read when relevant to your task: ${nameList} (${formatLocations(rules)}).`, ''];
 }
 
 /**
  * Builds a note listing the rules that this project has turned off or replaced. The note is needed because those rules
  * still appear in the files that the index points to.
  */
-function formatExceptionNote(set: RuleSet): string[] {
-  const ids = [...new Set([...set.exceptions.keys(), ...set.shadowed.map(({ rule }) => rule.id)])];
-  if (ids.length === 0) return [];
-  const pointer = `see \`ctx rules ./<path>\` or ${toCodeSpan(RULES_CONFIG_FILE)}`;
-  return [`Turned off or replaced for some or all files (${pointer}): ${formatShortList(ids)}.`, ''];
+function formatExceptionNote(ruleSet: RuleSet): string[] {
+  const ruleIds = [...new Set([...ruleSet.exceptions.keys(), ...ruleSet.shadowed.map(({ rule }) => rule.id)])];
+  if (ruleIds.length === 0) return [];
+  const lookupHint = `see \`ctx rules ./<path>\` or ${toCodeSpan(RULES_CONFIG_FILE)}`;
+  return [`Turned off or replaced for some or all files (${lookupHint}): ${formatShortList(ruleIds)}.`, ''];
 }
 
 /**
  * @param instructions the block's other lines, which count toward `maxLines`
  * @returns the lines of the index, or an empty array if no rule applies
  */
-export function buildRuleIndex(set: RuleSet, maxLines: number, instructions: readonly string[]): string[] {
-  const activeRules = set.rules.filter((rule) => findRuleException(set, rule) === undefined);
+export function buildRuleIndex(ruleSet: RuleSet, maxLines: number, instructions: readonly string[]): string[] {
+  const activeRules = ruleSet.rules.filter((rule) => findRuleException(ruleSet, rule) === undefined);
   if (activeRules.length === 0) return [];
   const alwaysRules = activeRules.filter(({ scope }) => scope === 'always');
   const globRules = activeRules.filter(({ scope }) => scope === 'globs');
@@ -99,38 +99,38 @@ export function buildRuleIndex(set: RuleSet, maxLines: number, instructions: rea
   );
   const formatSection = (heading: string, items: readonly string[]): string[] =>
     items.length === 0 ? [] : [heading, '', ...items, ''];
-  const render = (alwaysRoom: number, globRoom: number): string[] => [
+  const renderIndex = (maxAlwaysItems: number, maxGlobItems: number): string[] => [
     RULE_INDEX_MARKER,
     '',
-    ...formatSection('For every change:', formatAlwaysItems(alwaysRules, alwaysRoom)),
+    ...formatSection('For every change:', formatAlwaysItems(alwaysRules, maxAlwaysItems)),
     ...formatSection(
       'Before you create or edit one of these files, read its rules (search for the glob, or run `ctx rules ./<path>`):',
-      formatGlobItems(groups, globRoom),
+      formatGlobItems(groups, maxGlobItems),
     ),
     ...formatOnDemandNote(activeRules.filter(({ scope }) => scope === 'on-demand')),
-    ...formatExceptionNote(set),
+    ...formatExceptionNote(ruleSet),
   ];
-  const spareLines = maxLines - formatAgentBlock(instructions, render(1, 1)).length;
-  if (spareLines < 0) {
+  const spareLineCount = maxLines - formatAgentBlock(instructions, renderIndex(1, 1)).length;
+  if (spareLineCount < 0) {
     const summary = `Before you create or edit a file, run \`ctx rules ./<path>\` or read the ${formatLocations(activeRules)}.`;
     return [RULE_INDEX_MARKER, summary];
   }
   // Each section gets half of the spare lines, plus any lines that the other section doesn't need.
-  const alwaysItems = formatAlwaysItems(alwaysRules, Infinity).length;
-  const globShare = Math.max(Math.ceil(spareLines / 2), spareLines - Math.max(0, alwaysItems - 1));
-  const extraGlobLines = Math.min(Math.max(0, groups.length - 1), globShare);
-  return render(1 + spareLines - extraGlobLines, 1 + extraGlobLines);
+  const alwaysItemCount = formatAlwaysItems(alwaysRules, Infinity).length;
+  const maxExtraGlobLines = Math.max(Math.ceil(spareLineCount / 2), spareLineCount - Math.max(0, alwaysItemCount - 1));
+  const extraGlobLineCount = Math.min(Math.max(0, groups.length - 1), maxExtraGlobLines);
+  return renderIndex(1 + spareLineCount - extraGlobLineCount, 1 + extraGlobLineCount);
 }
 
 /**
  * Normalizes the index for comparison. Formatters rewrap lines and change escapes and emphasis marks, and those changes
  * shouldn't make an index count as stale.
  */
-const toComparable = (lines: readonly string[]): string =>
+const toComparableText = (lines: readonly string[]): string =>
   lines
     .join('')
     .replaceAll(/[\s\\]/g, '')
     .replaceAll('*', '_');
 
-export const hasRuleIndex = (block: AgentBlock | undefined, index: readonly string[]): boolean =>
-  toComparable(block?.index ?? []) === toComparable(index);
+export const hasRuleIndex = (block: AgentBlock | undefined, indexLines: readonly string[]): boolean =>
+  toComparableText(block?.index ?? []) === toComparableText(indexLines);

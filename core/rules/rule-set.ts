@@ -29,16 +29,18 @@ export const measureRules = (rules: readonly Rule[]): number =>
 
 /** @param today the local date as `YYYY-MM-DD` */
 export function createRuleSet(
-  candidates: readonly Rule[],
+  allRules: readonly Rule[],
   allExceptions: readonly RuleException[],
   today: string,
 ): RuleSet {
   const problems: RuleProblem[] = [];
-  const localRules = new Map(candidates.filter((rule) => rule.source === undefined).map((rule) => [rule.name, rule]));
-  const rules = [...localRules.values()];
+  const localRulesByName = new Map(
+    allRules.filter((rule) => rule.source === undefined).map((rule) => [rule.name, rule]),
+  );
+  const rules = [...localRulesByName.values()];
   const shadowedRules: { rule: Rule; localRule: Rule }[] = [];
-  for (const rule of candidates.filter(({ source }) => source !== undefined)) {
-    const localRule = localRules.get(rule.name);
+  for (const rule of allRules.filter(({ source }) => source !== undefined)) {
+    const localRule = localRulesByName.get(rule.name);
     if (localRule === undefined) rules.push(rule);
     else shadowedRules.push({ rule, localRule });
   }
@@ -52,11 +54,11 @@ export function createRuleSet(
   for (const exception of allExceptions) {
     const warn = (message: string): void =>
       void problems.push({ file: RULES_CONFIG_FILE, line: exception.line, severity: 'warning', message });
-    const targets = candidates.filter((rule) => refersToRule(exception.rule, rule));
-    if (targets.length === 0) warn(`Unused exception: there is no rule "${exception.rule}".`);
+    const targetRules = allRules.filter((rule) => refersToRule(exception.rule, rule));
+    if (targetRules.length === 0) warn(`Unused exception: there is no rule "${exception.rule}".`);
     else if (exception.until !== undefined && exception.until < today) {
       warn(`The exception for "${exception.rule}" expired on ${exception.until}. Remove or extend it.`);
-    } else for (const { id } of targets) exceptions.set(id, [...(exceptions.get(id) ?? []), exception]);
+    } else for (const { id } of targetRules) exceptions.set(id, [...(exceptions.get(id) ?? []), exception]);
   }
   const filterPatterns = createPatternFilter(listLinePatterns(rules.flatMap(getFileChecks)));
   return { rules, shadowed: shadowedRules, exceptions, filterPatterns, problems };
@@ -66,17 +68,17 @@ export function createRuleSet(
  * Finds the exception that turns a rule off for a path. If no path is given, finds an exception that covers the whole
  * project.
  */
-export function findRuleException(set: RuleSet, rule: Rule, path?: string): RuleException | undefined {
+export function findRuleException(ruleSet: RuleSet, rule: Rule, path?: string): RuleException | undefined {
   const coversPath = ({ paths, matchesPath }: RuleException): boolean =>
     path === undefined ? paths.length === 0 : matchesPath(path.normalize('NFC'));
-  return set.exceptions.get(rule.id)?.find(coversPath);
+  return ruleSet.exceptions.get(rule.id)?.find(coversPath);
 }
 
 /** @param path relative to the project, with forward slashes; the file doesn't need to exist */
-export function getRulesForPath(set: RuleSet, path: string): Rule[] {
+export function getRulesForPath(ruleSet: RuleSet, path: string): Rule[] {
   // macOS may report accented names in decomposed form.
   const normalizedPath = path.normalize('NFC');
-  return set.rules.filter(
-    (rule) => rule.matchesPath(normalizedPath) && findRuleException(set, rule, path) === undefined,
+  return ruleSet.rules.filter(
+    (rule) => rule.matchesPath(normalizedPath) && findRuleException(ruleSet, rule, path) === undefined,
   );
 }

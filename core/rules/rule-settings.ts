@@ -27,7 +27,7 @@ export interface RuleFrontMatter {
   readonly bodyStart: number | undefined;
 }
 
-const SETTING = /^["']?([a-z_][\w-]*)["']?[ \t]*:(.*)$/is;
+const SETTING_LINE = /^["']?([a-z_][\w-]*)["']?[ \t]*:(.*)$/is;
 /** The maximum nesting depth. The YAML parser is recursive, and no setting needs deep nesting. */
 const MAX_NESTING = 200;
 
@@ -50,17 +50,17 @@ export const getSettingErrorLine = (error: HubError): number | undefined => erro
 
 /** Splits lines into the settings that are indented like the first one. @param firstLine the number of that line */
 export function splitSettingLines(
-  block: readonly string[],
+  blockLines: readonly string[],
   firstLine: number,
 ): { settings: RuleSetting[]; strayLines: number[] } {
-  const firstContentLine = block.find((line) => !isBlankOrComment(line)) ?? '';
-  const indent = new RegExp(`^ {0,${Math.max(0, firstContentLine.search(/\S/))}}`);
+  const firstContentLine = blockLines.find((line) => !isBlankOrComment(line)) ?? '';
+  const indentPattern = new RegExp(`^ {0,${Math.max(0, firstContentLine.search(/\S/))}}`);
   const settings: { key: string; line: number; lines: string[] }[] = [];
   const strayLines: number[] = [];
-  for (const [index, rawLine] of block.entries()) {
-    const text = rawLine.replace(indent, '');
+  for (const [index, rawLine] of blockLines.entries()) {
+    const text = rawLine.replace(indentPattern, '');
     const line = firstLine + index;
-    const [, key, value = ''] = SETTING.exec(text) ?? [];
+    const [, key, value = ''] = SETTING_LINE.exec(text) ?? [];
     const currentSetting = settings.at(-1);
     if (key !== undefined) settings.push({ key, line, lines: [value.trim()] });
     else if (currentSetting !== undefined && /^(?:[\s#\]}"'-]|$)/.test(text)) currentSetting.lines.push(text);
@@ -79,15 +79,16 @@ function readBlock(
   ruleKeys: readonly string[],
 ): RuleFrontMatter | undefined {
   const { start, end, hasOpeningLine, isStandard } = findLooseFrontMatter(lines, startIndex);
-  const block = lines.slice(start, end).map(expandIndentTabs);
-  const { settings, strayLines } = splitSettingLines(block, start + 1);
-  const firstLine = block.find((line) => (hasOpeningLine ? !isBlankOrComment(line) : true)) ?? '';
-  const startsWithSetting = SETTING.test(firstLine.trim());
+  const blockLines = lines.slice(start, end).map(expandIndentTabs);
+  const { settings, strayLines } = splitSettingLines(blockLines, start + 1);
+  const firstLine = blockLines.find((line) => (hasOpeningLine ? !isBlankOrComment(line) : true)) ?? '';
+  const startsWithSetting = SETTING_LINE.test(firstLine.trim());
   if (isStandard) {
     if (end === undefined)
       return startsWithSetting ? { settings: [], strayLines: [], bodyStart: undefined } : undefined;
     // Text between two horizontal rules isn't front matter.
-    if (!block.some((line) => SETTING.test(line.trim())) && block.some((line) => line.trim() !== '')) return undefined;
+    if (!blockLines.some((line) => SETTING_LINE.test(line.trim())) && blockLines.some((line) => line.trim() !== ''))
+      return undefined;
   } else if (end === undefined || !startsWithSetting || strayLines.length > 0) return undefined;
   else if (!settings.some(({ key }) => ruleKeys.includes(key))) return undefined;
   return { settings, strayLines, bodyStart: end + 1 };
@@ -102,8 +103,8 @@ export function splitRuleFrontMatter(lines: readonly string[], ruleKeys: readonl
     : undefined;
   if (secondBlock === undefined) return firstBlock;
   const repeatedKeys = new Set(secondBlock.settings.map(({ key }) => key));
-  const isReplaced = ({ key, lines: value }: RuleSetting): boolean =>
-    repeatedKeys.has(key) && (value.every(isBlankOrComment) || key === 'description' || key === 'alwaysApply');
+  const isReplaced = ({ key, lines: valueLines }: RuleSetting): boolean =>
+    repeatedKeys.has(key) && (valueLines.every(isBlankOrComment) || key === 'description' || key === 'alwaysApply');
   const settings = [...firstBlock.settings.filter((setting) => !isReplaced(setting)), ...secondBlock.settings];
   return { settings, strayLines: firstBlock.strayLines, bodyStart: secondBlock.bodyStart };
 }
@@ -199,10 +200,10 @@ function readUnquotedPattern(text: string): string {
 
 /** Reads text in which every character counts. @throws HubError `bad_data` */
 export function readSettingString(setting: RuleSetting): string {
-  const [firstContentLine, ...rest] = getContentLines(setting);
+  const [firstContentLine, ...remainingLines] = getContentLines(setting);
   const parsedValue = /^["'|>]/.test(firstContentLine ?? '') ? readSettingYaml(setting) : undefined;
   if (typeof parsedValue === 'string') return parsedValue.replace(/\n$/, '');
-  if (firstContentLine !== undefined && rest.length === 0 && !/^[[{]|\s#/.test(firstContentLine))
+  if (firstContentLine !== undefined && remainingLines.length === 0 && !/^[[{]|\s#/.test(firstContentLine))
     return readScalar(firstContentLine);
   throw new HubError('bad_data', `Put the value of "${setting.key}" in single quotes.`);
 }

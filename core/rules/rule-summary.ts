@@ -28,7 +28,7 @@ export interface SummaryField {
   readonly items: readonly SummaryItem[];
 }
 
-const toItem = (...text: SummaryText): SummaryItem => ({ text, notes: [] });
+const toSummaryItem = (...text: SummaryText): SummaryItem => ({ text, notes: [] });
 
 const joinTexts = (texts: readonly SummaryText[], separator: string): SummaryText =>
   texts.flatMap((text, index) => (index === 0 ? text : [separator, ...text]));
@@ -36,33 +36,37 @@ const joinTexts = (texts: readonly SummaryText[], separator: string): SummaryTex
 /** Shows a pattern as the text that it finds, unless it has wildcards. */
 function describePattern(pattern: string): SummaryText {
   const source = pattern.replace(/^\(\?i\)/, '');
-  const letterCase = source === pattern ? [] : [' in any letter case'];
+  const caseNote = source === pattern ? [] : [' in any letter case'];
   const isLiteral = /^(?:[^\\^$.*+?()[\]{}|]|\\[^\w]|\\b|\\s\+)*$/.test(source);
-  if (!isLiteral) return ['the pattern ', { code: source }, ...letterCase];
-  const unescape = (_escape: string, text: string): string => (text === 'b' ? '' : text === 's+' ? ' ' : text);
-  return [{ code: source.replaceAll(/\\(s\+|.)/g, unescape) }, ...letterCase];
+  if (!isLiteral) return ['the pattern ', { code: source }, ...caseNote];
+  const unescapeSequence = (_escape: string, text: string): string => (text === 'b' ? '' : text === 's+' ? ' ' : text);
+  return [{ code: source.replaceAll(/\\(s\+|.)/g, unescapeSequence) }, ...caseNote];
 }
 
-const describePatterns = (list: string): SummaryText => joinTexts(list.split(' or ').map(describePattern), ' or ');
+const describePatterns = (patternList: string): SummaryText =>
+  joinTexts(patternList.split(' or ').map(describePattern), ' or ');
 
 /** @param note one of the notes that `describePatternCheck` writes */
 function describeNote(note: string): SummaryText {
-  const { when, unless, fix } =
-    /^(?:in files that match (?<when>.*)|unless (?<unless>.*) matches|the fix is (?<fix>.*))$/s.exec(note)?.groups ??
-    {};
-  if (when !== undefined) return ['In files that contain ', ...describePatterns(when)];
-  if (unless !== undefined) return ['Unless ', ...describePatterns(unless), ' matches'];
+  const {
+    when: whenPatterns,
+    unless: unlessPatterns,
+    fix,
+  } = /^(?:in files that match (?<when>.*)|unless (?<unless>.*) matches|the fix is (?<fix>.*))$/s.exec(note)?.groups ??
+  {};
+  if (whenPatterns !== undefined) return ['In files that contain ', ...describePatterns(whenPatterns)];
+  if (unlessPatterns !== undefined) return ['Unless ', ...describePatterns(unlessPatterns), ' matches'];
   return fix === undefined ? [note.charAt(0).toUpperCase() + note.slice(1)] : ['The fix is ', { code: fix }];
 }
 
 function summarizeCheck({ description, pattern, message }: SummarizedCheck): SummaryItem {
   // Agents read a check's message, so the user must be able to read it before following the rule.
   const messages = message === undefined ? [] : [[`Message: ${message}`]];
-  const [lead = '', verb = '', target = ''] =
+  const [prefix = '', verb = '', target = ''] =
     /^(Forbids|Requires)( in commit messages| a change to)?: /.exec(description) ?? [];
-  if (lead === '' || !description.startsWith(lead + pattern)) return { text: [description], notes: messages };
+  if (prefix === '' || !description.startsWith(prefix + pattern)) return { text: [description], notes: messages };
   const notes = description
-    .slice(lead.length + pattern.length)
+    .slice(prefix.length + pattern.length)
     .replace(/^ \((.*)\)$/s, '$1')
     .split(/; (?=unless |skips |the fix )/)
     .filter((note) => note !== '');
@@ -84,7 +88,7 @@ function describeFiles({ scope, globs }: SummarizedRule): SummaryText {
   ];
 }
 
-const SEVERITIES = {
+const SEVERITY_DESCRIPTIONS = {
   warning: 'Warning: doesn’t fail the check',
   error: 'Error: a new violation fails the check',
 };
@@ -92,12 +96,12 @@ const SEVERITIES = {
 /** Lists the fields that have something to show, in order. */
 export function summarizeRule(rule: SummarizedRule): SummaryField[] {
   const { checks, severity, examples } = rule;
-  const toExample = (example: string): SummaryItem => toItem({ code: example.trimEnd() });
-  const noChecks = toItem('None. This rule is guidance for people and agents.');
+  const toExample = (example: string): SummaryItem => toSummaryItem({ code: example.trimEnd() });
+  const noChecksItem = toSummaryItem('None. This rule is guidance for people and agents.');
   return [
-    { name: 'Checks', items: checks.length === 0 ? [noChecks] : checks.map(summarizeCheck) },
-    { name: 'Files', items: [toItem(...describeFiles(rule))] },
-    { name: 'Severity', items: checks.length === 0 ? [] : [toItem(SEVERITIES[severity])] },
+    { name: 'Checks', items: checks.length === 0 ? [noChecksItem] : checks.map(summarizeCheck) },
+    { name: 'Files', items: [toSummaryItem(...describeFiles(rule))] },
+    { name: 'Severity', items: checks.length === 0 ? [] : [toSummaryItem(SEVERITY_DESCRIPTIONS[severity])] },
     { name: 'Not allowed', items: examples.fail.map(toExample) },
     { name: 'Allowed', items: examples.pass.map(toExample) },
   ].filter(({ items }) => items.length > 0);

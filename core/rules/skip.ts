@@ -26,7 +26,7 @@ interface SkippedSpan extends TextSpan {
 /** Classifies the parts of a file. Nothing is computed until a check has a match and asks. */
 export interface FileRegions {
   /** Returns the reason to skip the whole file, if there is one. */
-  readonly skipsFile: (skip: readonly SkipTarget[]) => SkipTarget | undefined;
+  readonly skipsFile: (skipTargets: readonly SkipTarget[]) => SkipTarget | undefined;
   /** Returns the skipped spans. Each list is sorted. */
   readonly getSpans: (target: SkipTarget) => readonly SkippedSpan[];
   /** @param line one-based */
@@ -66,10 +66,10 @@ export function createFileRegions(
   getLines: () => readonly string[],
   isGenerated: () => boolean,
 ): FileRegions {
-  const lex = lazy(() => ({ spans: findCommentsAndStrings(path, text) }));
+  const getLexResult = lazy(() => ({ spans: findCommentsAndStrings(path, text) }));
   const selectSpans = (kind: string, reason: SkipTarget): SkippedSpan[] =>
-    (lex().spans ?? []).filter((span) => span.kind === kind).map(({ start, end }) => ({ start, end, reason }));
-  const spans: Record<SkipTarget, () => readonly SkippedSpan[]> = {
+    (getLexResult().spans ?? []).filter((span) => span.kind === kind).map(({ start, end }) => ({ start, end, reason }));
+  const spanGetters: Record<SkipTarget, () => readonly SkippedSpan[]> = {
     tests: lazy(() => findTestModules(path, text).map((span) => ({ ...span, reason: 'tests' as const }))),
     generated: () => [],
     comments: lazy(() => selectSpans('comment', 'comments')),
@@ -82,14 +82,16 @@ export function createFileRegions(
   });
   const getLineStart = (line: number): number => getLineStarts()[line - 1] ?? 0;
   return {
-    skipsFile: (skip) =>
-      skip.find((target) => (target === 'tests' && isTestPath(path)) || (target === 'generated' && isGenerated())),
-    getSpans: (target) => spans[target](),
+    skipsFile: (skipTargets) =>
+      skipTargets.find(
+        (target) => (target === 'tests' && isTestPath(path)) || (target === 'generated' && isGenerated()),
+      ),
+    getSpans: (target) => spanGetters[target](),
     getLineStart,
     isCommentLine: (line) => {
       const lineText = getLines()[line - 1] ?? '';
-      if (lex().spans === undefined) return COMMENT_PREFIX.test(lineText);
-      const span = findSpanAt(spans.comments(), getLineStart(line) + Math.max(0, lineText.search(/\S/)));
+      if (getLexResult().spans === undefined) return COMMENT_PREFIX.test(lineText);
+      const span = findSpanAt(spanGetters.comments(), getLineStart(line) + Math.max(0, lineText.search(/\S/)));
       return span !== undefined && span.end >= getLineStart(line) + lineText.trimEnd().length;
     },
   };
@@ -102,7 +104,7 @@ interface Excerpt {
 }
 
 /** Replaces the characters of the skipped spans with NUL, which keeps all offsets. */
-function blankSpans({ text, offset }: Excerpt, spans: readonly TextSpan[]): string {
+function maskSpans({ text, offset }: Excerpt, spans: readonly TextSpan[]): string {
   const parts: string[] = [];
   let position = 0;
   for (let index = findSpanIndex(spans, offset); index < spans.length && position < text.length; index++) {
@@ -126,19 +128,22 @@ export function findUnskippedMatch(
   startOffset = 0,
 ): RegexMatch | SkipTarget | undefined {
   const { text, offset } = excerpt;
-  let reason: SkipTarget | undefined;
+  let firstSkipReason: SkipTarget | undefined;
   let position = startOffset;
   for (let searchCount = 0; searchCount < MAX_SEARCHES; searchCount++) {
     const match = regex.findFrom(text, position);
-    if (match === undefined) return reason;
+    if (match === undefined) return firstSkipReason;
     const start = offset + match.start + Math.max(0, text.slice(match.start, match.end).search(/\S/));
     const span = spanLists.map((spans) => findSpanAt(spans, start)).find((candidate) => candidate !== undefined);
     if (span === undefined) return match;
-    reason ??= span.reason;
+    firstSkipReason ??= span.reason;
     position = span.end - offset;
   }
-  const code = spanLists.reduce((rest, spans) => blankSpans({ text: rest, offset }, spans), text);
-  const match = regex.findFrom(code, position);
-  // The groups would contain the blanked text.
-  return match === undefined ? reason : { ...match, getGroup: undefined };
+  const maskedText = spanLists.reduce(
+    (partlyMaskedText, spans) => maskSpans({ text: partlyMaskedText, offset }, spans),
+    text,
+  );
+  const match = regex.findFrom(maskedText, position);
+  // The groups would contain the masked text.
+  return match === undefined ? firstSkipReason : { ...match, getGroup: undefined };
 }

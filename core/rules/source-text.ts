@@ -9,11 +9,11 @@ import { BINARY_PROBE_BYTES } from './decode';
 type WideEncoding = 'utf-16le' | 'utf-16be' | 'utf-32le' | 'utf-32be';
 
 /** UTF-32 comes first, because its little-endian mark starts with that of UTF-16. */
-const WIDE_ENCODINGS: readonly { name: WideEncoding; mark: string }[] = [
-  { name: 'utf-32le', mark: '\xFF\xFE\0\0' },
-  { name: 'utf-32be', mark: '\0\0\xFE\xFF' },
-  { name: 'utf-16le', mark: '\xFF\xFE' },
-  { name: 'utf-16be', mark: '\xFE\xFF' },
+const WIDE_ENCODINGS: readonly { name: WideEncoding; byteOrderMark: string }[] = [
+  { name: 'utf-32le', byteOrderMark: '\xFF\xFE\0\0' },
+  { name: 'utf-32be', byteOrderMark: '\0\0\xFE\xFF' },
+  { name: 'utf-16le', byteOrderMark: '\xFF\xFE' },
+  { name: 'utf-16be', byteOrderMark: '\xFE\xFF' },
 ];
 
 /** Binary formats that start with a line of text, or that can consist mostly of text. */
@@ -22,8 +22,8 @@ const BINARY_SIGNATURE =
 const TEXT_FIRST_LINE = /^(?:\xEF\xBB\xBF)?[\t -~]{4,}\r?\n/;
 const CONTROL_CHARACTERS = /[\x01-\x08\x0E-\x1A\x1C-\x1F]/g;
 /** One in ten random bytes is a control character. */
-const MAX_CONTROL_SHARE = 0.02;
-const STRAY_NUL_RUNS = 3;
+const MAX_CONTROL_FRACTION = 0.02;
+const MAX_STRAY_NUL_RUNS = 3;
 
 /** The names that iconv knows, and so Git, but `TextDecoder` doesn't. */
 const ENCODING_ALIASES: Readonly<Record<string, string>> = {
@@ -54,20 +54,23 @@ function decodeWideText(bytes: Uint8Array, encoding: WideEncoding): string {
 /** Recognizes UTF-16 and UTF-32. Without a byte order mark, at least a quarter of the text must be ASCII. */
 function detectWideEncoding(bytes: Uint8Array): WideEncoding | undefined {
   const sample = readSample(bytes);
-  const markedEncoding = WIDE_ENCODINGS.find(({ mark }) => sample.startsWith(mark));
+  const bomEncoding = WIDE_ENCODINGS.find(({ byteOrderMark }) => sample.startsWith(byteOrderMark));
   // Wide text has a NUL byte in every space and line break. Without one, the mark was put in front of ordinary text.
-  if (!sample.includes('\0')) return /[ \n]|^..[!-~]+$/.test(sample) ? undefined : markedEncoding?.name;
-  if (markedEncoding !== undefined) return markedEncoding.name;
+  if (!sample.includes('\0')) return /[ \n]|^..[!-~]+$/.test(sample) ? undefined : bomEncoding?.name;
+  if (bomEncoding !== undefined) return bomEncoding.name;
   const candidates = WIDE_ENCODINGS.map(({ name }) => {
     const text = decodeWideText(bytes.subarray(0, BINARY_PROBE_BYTES), name);
     const unusualCount = countMatches(text, /[^\P{C}\t\n\r]|\uFFFD/gu);
     const asciiCount = countMatches(text, /[\t\n\r -~]/g);
     // Each stray NUL byte in ordinary text can account for one ASCII character.
     const isText =
-      asciiCount >= Math.min(text.length, STRAY_NUL_RUNS + 1) && unusualCount <= 1 + text.length * MAX_CONTROL_SHARE;
-    return { name, asciiShare: isText ? asciiCount / text.length : 0 };
+      asciiCount >= Math.min(text.length, MAX_STRAY_NUL_RUNS + 1) &&
+      unusualCount <= 1 + text.length * MAX_CONTROL_FRACTION;
+    return { name, asciiFraction: isText ? asciiCount / text.length : 0 };
   });
-  return candidates.filter(({ asciiShare }) => asciiShare >= 0.25).sort((a, b) => b.asciiShare - a.asciiShare)[0]?.name;
+  return candidates
+    .filter(({ asciiFraction }) => asciiFraction >= 0.25)
+    .sort((a, b) => b.asciiFraction - a.asciiFraction)[0]?.name;
 }
 
 /** Whether a file is binary, as opposed to text with stray NUL bytes or in a wide encoding. Reads only its start. */
@@ -78,8 +81,8 @@ export function looksBinary(bytes: Uint8Array): boolean {
   if (TEXT_FIRST_LINE.test(sample) || detectWideEncoding(bytes) !== undefined) return false;
   const textLength = sample.replaceAll('\0', '').length;
   const unusualCount =
-    countMatches(sample, CONTROL_CHARACTERS) + Math.max(0, countMatches(sample, /\0+/g) - STRAY_NUL_RUNS);
-  return unusualCount >= textLength * MAX_CONTROL_SHARE;
+    countMatches(sample, CONTROL_CHARACTERS) + Math.max(0, countMatches(sample, /\0+/g) - MAX_STRAY_NUL_RUNS);
+  return unusualCount >= textLength * MAX_CONTROL_FRACTION;
 }
 
 /** Reads what isn't valid UTF-8 as Windows-1252, so that converting an old file to UTF-8 leaves its text the same. */
@@ -91,9 +94,9 @@ function decodeUtf8OrLegacy(bytes: Uint8Array): string {
     .toString('latin1')
     .replace(/^(?:\xFF\xFE|\xFE\xFF)/, '')
     .replaceAll(/[\x80-\xFF]+/g, (characters) => {
-      const run = Buffer.from(characters, 'latin1');
-      const utf8 = run.toString();
-      return run.equals(Buffer.from(utf8)) ? utf8 : legacyDecoder.decode(run);
+      const runBytes = Buffer.from(characters, 'latin1');
+      const utf8Text = runBytes.toString();
+      return runBytes.equals(Buffer.from(utf8Text)) ? utf8Text : legacyDecoder.decode(runBytes);
     });
 }
 

@@ -56,19 +56,20 @@ export const createSourceSizeError = (): HubError =>
 export const isWithdrawn = (reason: RuleRemoval['reason'] | undefined): boolean =>
   reason === 'retracted' || reason === 'hidden';
 
-const listPatterns = ({ checks }: Rule): string => JSON.stringify(checks.map(({ kind, pattern }) => [kind, pattern]));
+const serializePatterns = ({ checks }: Rule): string =>
+  JSON.stringify(checks.map(({ kind, pattern }) => [kind, pattern]));
 
 /** Whether one rule is a renamed, and possibly edited, version of the other. */
 export const isRenameOf = (oldRule: Rule, newRule: Rule): boolean =>
   oldRule.title === newRule.title ||
   (oldRule.body !== '' && oldRule.body === newRule.body) ||
-  (hasChecks(oldRule) && listPatterns(oldRule) === listPatterns(newRule));
+  (hasChecks(oldRule) && serializePatterns(oldRule) === serializePatterns(newRule));
 
 /** Whether a change adds a fix, or alters what a fix writes or where. Such a change always needs a review. */
 export function changesFix({ before: oldRule, after: newRule }: RuleChange): boolean {
-  const describeFixes = (rule: Rule | undefined): string =>
+  const serializeFixes = (rule: Rule | undefined): string =>
     JSON.stringify([rule?.scope, rule?.globs, rule?.checks.filter(({ hasFix }) => hasFix).map(({ value }) => value)]);
-  return newRule?.checks.some(({ hasFix }) => hasFix) === true && describeFixes(oldRule) !== describeFixes(newRule);
+  return newRule?.checks.some(({ hasFix }) => hasFix) === true && serializeFixes(oldRule) !== serializeFixes(newRule);
 }
 
 function listChanges(
@@ -77,8 +78,8 @@ function listChanges(
   getRemoval: (name: string) => RuleRemoval,
 ) {
   const pinnedByName = new Map(pinnedRules.map(({ rule }) => [rule.name, rule]));
-  const names = new Set(offeredRules.map(({ rule }) => rule.name));
-  const removedRules = new Set([...pinnedByName.values()].filter(({ name }) => !names.has(name)));
+  const offeredNames = new Set(offeredRules.map(({ rule }) => rule.name));
+  const removedRules = new Set([...pinnedByName.values()].filter(({ name }) => !offeredNames.has(name)));
   const changes = offeredRules.flatMap(({ rule: newRule, author }): RuleChange[] => {
     const oldRule = pinnedByName.get(newRule.name);
     if (oldRule !== undefined) {
@@ -137,9 +138,9 @@ export function planSourceUpdate(
   if (missingNames.length > 0 && pinnedSource?.settings === settings) {
     notices.push(`${missingMessage} Update the "only" list.`);
   } else if (missingNames.length > 0) {
-    const offeredNames = toSingleLine(fetchedSource.rules.map(({ rule }) => rule.name).join(', '), 500);
+    const offeredNameList = toSingleLine(fetchedSource.rules.map(({ rule }) => rule.name).join(', '), 500);
     throw new HubError('bad_data', missingMessage, {
-      advice: [`Its rules: ${offeredNames || 'none'}.`, ...notices].join(' '),
+      advice: [`Its rules: ${offeredNameList || 'none'}.`, ...notices].join(' '),
     });
   }
   if (rules.length === 0 && pinnedSource?.settings !== settings) {

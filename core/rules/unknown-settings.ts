@@ -44,13 +44,13 @@ export function unwrapChecks(setting: RuleSetting): readonly RuleSetting[] {
   return fields.some(isCheck) ? fields : [setting];
 }
 
-const lookUp = (table: Readonly<Record<string, RegExp>>, key: string): string | undefined =>
+const findCanonicalKey = (table: Readonly<Record<string, RegExp>>, key: string): string | undefined =>
   Object.keys(table).find((name) => table[name]?.test(normalizeSettingKey(key)));
 
 /** Gives the scope settings their usual names. Another tool's rule is left alone, unless it has a check. */
-export function resolveAliases(settings: readonly RuleSetting[], isForCtx: boolean): readonly RuleSetting[] {
-  if (!isForCtx && !settings.some(({ key }) => hasKey(CHECK_KEYS, key))) return settings;
-  return settings.map((setting) => ({ ...setting, key: lookUp(ALIASES, setting.key) ?? setting.key }));
+export function resolveAliases(settings: readonly RuleSetting[], isCtxRule: boolean): readonly RuleSetting[] {
+  if (!isCtxRule && !settings.some(({ key }) => hasKey(CHECK_KEYS, key))) return settings;
+  return settings.map((setting) => ({ ...setting, key: findCanonicalKey(ALIASES, setting.key) ?? setting.key }));
 }
 
 /** Finds a check that is indented under another setting, where it would never run. */
@@ -67,15 +67,15 @@ function findNestedCheck({ key, line, lines }: RuleSetting): SettingProblem | un
 const turnsRuleOff = ({ key, lines }: RuleSetting): boolean =>
   /^(?:(?:enabled?|active):(?:false|no|off)|disabled?:(?:true|yes|on))\b/i.test(`${key}:${lines[0]}`);
 
-/** @param isForCtx false for another tool's rule, whose settings may mean something to that tool */
-export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: boolean): SettingProblem[] {
+/** @param isCtxRule false for another tool's rule, whose settings may mean something to that tool */
+export function findUnknownSettings(settings: readonly RuleSetting[], isCtxRule: boolean): SettingProblem[] {
   const hasPattern = settings.some(({ key }) => hasKey(['forbid', 'require'], key));
   const hasCheck = settings.some(({ key }) => hasKey(CHECK_KEYS, key));
-  const nestedProblems = isForCtx || hasCheck ? settings.flatMap((setting) => findNestedCheck(setting) ?? []) : [];
+  const nestedProblems = isCtxRule || hasCheck ? settings.flatMap((setting) => findNestedCheck(setting) ?? []) : [];
   const unknownProblems = settings.flatMap((setting): SettingProblem[] => {
     const { key, line } = setting;
     if (isKnownSetting(setting)) return [];
-    if (isForCtx && turnsRuleOff(setting))
+    if (isCtxRule && turnsRuleOff(setting))
       return [
         { line, severity: 'warning', message: `"${key}" has no effect. To turn a rule off, run "ctx rules off".` },
       ];
@@ -89,8 +89,8 @@ export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: 
       return [
         { line, severity: 'warning', message: `"${key}" has no effect. Indent each check below it, without a dash.` },
       ];
-    const synonym = lookUp(SYNONYMS, key);
-    const suggestion = findTypoOf(key, KNOWN_KEYS) ?? (isForCtx || hasCheck ? synonym : undefined);
+    const synonym = findCanonicalKey(SYNONYMS, key);
+    const suggestion = findTypoOf(key, KNOWN_KEYS) ?? (isCtxRule || hasCheck ? synonym : undefined);
     return suggestion === undefined
       ? []
       : [{ line, severity: 'warning', message: `Unknown setting "${key}". Did you mean "${suggestion}"?` }];
@@ -105,14 +105,14 @@ export function findUnknownSettings(settings: readonly RuleSetting[], isForCtx: 
  */
 export function findMisplacedSetting(lines: readonly string[], bodyStart: number): SettingProblem | undefined {
   const keys = bodyStart === 0 ? RULE_KEYS : CHECK_KEYS;
-  const start = lines.findIndex((text, index) => index >= bodyStart && text.trim() !== '');
+  const firstTextIndex = lines.findIndex((text, index) => index >= bodyStart && text.trim() !== '');
   let isInCode = false;
   let fenceCount = 0;
   for (let index = bodyStart; index < lines.length; index++) {
     const text = lines[index] ?? '';
     if (startsWithFence(text.trimStart())) {
       fenceCount++;
-      isInCode = fenceCount % 2 === 1 && (index !== start || bodyStart > 0);
+      isInCode = fenceCount % 2 === 1 && (index !== firstTextIndex || bodyStart > 0);
     }
     const key = /^(\w+)(?::(?: *$| +(?:["'[{*]|\S+ *$))| ?= ?["'[])/.exec(text)?.[1] ?? '';
     if (isInCode || !keys.includes(key)) continue;

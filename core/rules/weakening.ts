@@ -41,13 +41,14 @@ type Location = Pick<Weakening, 'file' | 'line'>;
 
 const MAX_QUOTE_LENGTH = 120;
 
-const quote = (text: string): string => toSingleLine(text, MAX_QUOTE_LENGTH);
-const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+const toExcerpt = (text: string): string => toSingleLine(text, MAX_QUOTE_LENGTH);
+const isJsonEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
 /** Whether the new check certainly finds all that the old one does. */
 function isAtLeastAsStrict(newCheck: CheckDefinition, oldCheck: CheckDefinition): boolean {
-  const compare = CHECK_KINDS.find(({ name }) => name === newCheck.kind)?.isAtLeastAsStrict ?? isSame;
-  return newCheck.kind === oldCheck.kind && compare(newCheck.value, oldCheck.value);
+  const isValueAtLeastAsStrict =
+    CHECK_KINDS.find(({ name }) => name === newCheck.kind)?.isAtLeastAsStrict ?? isJsonEqual;
+  return newCheck.kind === oldCheck.kind && isValueAtLeastAsStrict(newCheck.value, oldCheck.value);
 }
 
 const listLostChecks = (oldRule: Rule, newRule: Rule) =>
@@ -86,16 +87,16 @@ function listSamplePaths(globs: readonly string[]): string[] {
 }
 
 function isNarrower(oldRule: Rule, newRule: Rule, paths: readonly string[]): boolean {
-  if (oldRule.scope === newRule.scope && isSame(oldRule.globs, newRule.globs)) return false;
+  if (oldRule.scope === newRule.scope && isJsonEqual(oldRule.globs, newRule.globs)) return false;
   const isExclusion = (glob: string): boolean => glob.startsWith('!');
   if (oldRule.scope !== 'on-demand' && newRule.globs.some((glob) => isExclusion(glob) && !oldRule.globs.includes(glob)))
     return true;
-  const samples = ['x', 'x/x', ...listSamplePaths(oldRule.globs.filter((glob) => !isExclusion(glob)))];
-  return [...samples, ...paths].some((path) => oldRule.matchesPath(path) && !newRule.matchesPath(path));
+  const samplePaths = ['x', 'x/x', ...listSamplePaths(oldRule.globs.filter((glob) => !isExclusion(glob)))];
+  return [...samplePaths, ...paths].some((path) => oldRule.matchesPath(path) && !newRule.matchesPath(path));
 }
 
 function describeScope({ scope, globs }: Rule): string {
-  if (scope === 'globs') return quote(globs.join(', '));
+  if (scope === 'globs') return toExcerpt(globs.join(', '));
   return scope === 'always' ? 'every file' : 'no file';
 }
 
@@ -111,11 +112,11 @@ function compareSettings(oldRule: Rule, newRule: Rule, paths: readonly string[])
     const isReplaced = newRule.checks.some(({ kind }) => kind === lostChecks[0]?.kind);
     // A source may have retracted the old version because it contains a secret, so only a local rule is quoted.
     const details = lostChecks.map(({ kind, description }) => (oldRule.source === undefined ? description : kind));
-    const previousChecks = quote([...new Set(details)].join('; '));
+    const lostChecksText = toExcerpt([...new Set(details)].join('; '));
     const label = isReplaced && oldRule.source === undefined ? 'previously: ' : '';
     weakenings.push([
       'changed',
-      `${isReplaced ? 'Changes a check of' : 'Removes a check from'} ${id} (${label}${previousChecks})`,
+      `${isReplaced ? 'Changes a check of' : 'Removes a check from'} ${id} (${label}${lostChecksText})`,
     ]);
   }
   return weakenings;
@@ -142,15 +143,15 @@ function listNewExceptions(
   return newExceptions.flatMap((exception): Weakening[] => {
     const { paths, until, reason, line } = exception;
     const includedPaths = paths.filter((glob) => !glob.startsWith('!'));
-    const isOld = (path: string | undefined): boolean =>
+    const wasAlreadyExcepted = (path: string | undefined): boolean =>
       oldExceptions.some(
         (oldException) =>
           includesException(oldException, exception, path) ||
-          isSame([oldException.paths, oldException.until], [paths, until]),
+          isJsonEqual([oldException.paths, oldException.until], [paths, until]),
       );
-    if ((includedPaths.length === 0 ? [undefined] : includedPaths).every(isOld)) return [];
-    const scope = `${paths.length === 0 ? '' : ` in ${quote(paths.join(', '))}`}${until === undefined ? '' : ` until ${until}`}`;
-    const message = `Turns off ${id}${scope}: ${quote(reason)}`;
+    if ((includedPaths.length === 0 ? [undefined] : includedPaths).every(wasAlreadyExcepted)) return [];
+    const scopeText = `${paths.length === 0 ? '' : ` in ${toExcerpt(paths.join(', '))}`}${until === undefined ? '' : ` until ${until}`}`;
+    const message = `Turns off ${id}${scopeText}: ${toExcerpt(reason)}`;
     return [{ id, kind: 'turned-off', file: RULES_CONFIG_FILE, line, message }];
   });
 }
@@ -164,9 +165,9 @@ function explainRemoval(rule: Rule, oldSnapshot: RuleSnapshot, newSnapshot: Rule
     line: location.line,
     message,
   });
-  const error = newSnapshot.problems.find((problem) => problem.severity === 'error' && problem.file === file);
-  if (error !== undefined)
-    return createWeakening('invalid', error, `Turns off ${id}, because this file is no longer valid`);
+  const parseProblem = newSnapshot.problems.find((problem) => problem.severity === 'error' && problem.file === file);
+  if (parseProblem !== undefined)
+    return createWeakening('invalid', parseProblem, `Turns off ${id}, because this file is no longer valid`);
   const configLocation = { file: RULES_CONFIG_FILE, line: 1 };
   if (source !== undefined) {
     const followedSource = newSnapshot.config.sources.find((candidate) => candidate.name === source);
@@ -182,7 +183,7 @@ function explainRemoval(rule: Rule, oldSnapshot: RuleSnapshot, newSnapshot: Rule
     : createWeakening(
         'removed',
         configLocation,
-        `Removes ${id}, because ${quote(folder.path)} is no longer a rule folder`,
+        `Removes ${id}, because ${toExcerpt(folder.path)} is no longer a rule folder`,
       );
 }
 
@@ -204,7 +205,7 @@ export function findWeakenings(
     const successor = findSuccessor(rule);
     if (successor === undefined) return [explainRemoval(rule, oldSnapshot, newSnapshot)];
     const { file, line } = successor;
-    const changes = compareSettings(rule, successor, paths).map(([kind, message]) => ({
+    const settingWeakenings = compareSettings(rule, successor, paths).map(([kind, message]) => ({
       id,
       kind,
       file,
@@ -215,7 +216,7 @@ export function findWeakenings(
     const message = `Replaces ${id} with the local rule ${successor.id}`;
     return [
       ...(isReplaced ? [{ id, kind: 'replaced', file, line, message } as const] : []),
-      ...changes,
+      ...settingWeakenings,
       ...listNewExceptions(id, oldExceptions, newSnapshot.set.exceptions.get(successor.id) ?? []),
     ];
   });

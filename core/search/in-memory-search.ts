@@ -24,10 +24,10 @@ export function searchInMemory<E extends Searchable>(
   corpusStats: CorpusStats = EMPTY_CORPUS_STATS,
 ): Hit<E>[] {
   const findTerms = createTermFinder(query.terms);
-  const postings = new Map(query.terms.map((term): [string, number[]] => [term, []]));
+  const postingsByTerm = new Map(query.terms.map((term): [string, number[]] => [term, []]));
   const countTerms = (entryIndex: number, text: string, weight: number): void => {
     for (const term of findTerms(text)) {
-      const termPostings = postings.get(term) ?? [];
+      const termPostings = postingsByTerm.get(term) ?? [];
       if (termPostings.at(-2) === entryIndex)
         termPostings[termPostings.length - 1] = (termPostings.at(-1) ?? 0) + weight;
       else termPostings.push(entryIndex, weight);
@@ -39,10 +39,10 @@ export function searchInMemory<E extends Searchable>(
     countTerms(entryIndex, body, 1);
     countTerms(entryIndex, getSearchLabels(entry), 1);
   }
-  const lengths = entries.map(({ content }) => content.length);
-  const scores = scoreEntries([...postings.values()], lengths, corpusStats, filter.floor);
+  const entryLengths = entries.map(({ content }) => content.length);
+  const scores = scoreEntries([...postingsByTerm.values()], entryLengths, corpusStats, filter.minMatchFraction);
   // A phrase can match parts of words, so an entry may match even if it contains none of the terms.
-  const entryIndexes = query.phrases.length > 0 ? lengths.keys() : scores.keys();
+  const entryIndexes = query.phrases.length > 0 ? entryLengths.keys() : scores.keys();
   const candidates = Array.from(entryIndexes, (entryIndex) => ({
     entryIndex,
     score: scores.get(entryIndex) ?? 0,

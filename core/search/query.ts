@@ -50,14 +50,14 @@ export function createTermFinder(terms: readonly string[]): TermFinder {
       .flatMap(toTokenTerms)
       .filter((term) => queryTerms.has(term)),
   );
-  const matchGerman = createGermanMatcher(terms);
+  const findGermanMatches = createGermanMatcher(terms);
   return (text) => {
     const matchedTerms: string[] = [];
     for (let match = candidatePattern.exec(text); match !== null; match = candidatePattern.exec(text)) {
       for (const term of findTermsInRun(match[1] ?? '')) matchedTerms.push(term);
     }
     for (const line of findGermanLines(text))
-      for (const word of splitWords(line)) matchedTerms.push(...matchGerman(word));
+      for (const word of splitWords(line)) matchedTerms.push(...findGermanMatches(word));
     return matchedTerms;
   };
 }
@@ -65,28 +65,29 @@ export function createTermFinder(terms: readonly string[]): TermFinder {
 /** Splits text into alternating plain and matching parts. */
 export function highlightTerms(text: string, terms: ReadonlySet<string>): readonly string[] {
   const normalizedText = text.normalize('NFC');
-  const matchGerman = createGermanMatcher([...terms]);
+  const findGermanMatches = createGermanMatcher([...terms]);
   const isQueryTerm = (term: string): boolean => terms.has(term);
   const parts: string[] = [];
-  let [end, position] = [0, 0];
+  let [highlightEnd, searchOffset] = [0, 0];
   for (const line of normalizedText.split('\n')) {
     const isGerman = looksGerman(line);
     for (const token of splitTokens(line)) {
       const isMatch = toTokenTerms(token).some(isQueryTerm);
       const words = splitWords(token).filter(
-        (word) => (isMatch && toSearchTerms(word).some(isQueryTerm)) || (isGerman && matchGerman(word).length > 0),
+        (word) =>
+          (isMatch && toSearchTerms(word).some(isQueryTerm)) || (isGerman && findGermanMatches(word).length > 0),
       );
-      const start = normalizedText.indexOf(token, position);
-      position = start + token.length;
+      const start = normalizedText.indexOf(token, searchOffset);
+      searchOffset = start + token.length;
       // Mark the whole token only if it matches as a whole, as `C#` and `2.4.1` do.
       for (const highlight of isMatch && words.length === 0 ? [token] : words) {
-        const index = normalizedText.indexOf(highlight, Math.max(start, end));
-        parts.push(normalizedText.slice(end, index), highlight);
-        end = index + highlight.length;
+        const index = normalizedText.indexOf(highlight, Math.max(start, highlightEnd));
+        parts.push(normalizedText.slice(highlightEnd, index), highlight);
+        highlightEnd = index + highlight.length;
       }
     }
   }
-  return [...parts, normalizedText.slice(end)];
+  return [...parts, normalizedText.slice(highlightEnd)];
 }
 
 /** Common words that say nothing about a query's topic. */
@@ -137,9 +138,9 @@ export function extractQueryTerms(text: string): readonly string[] {
 
 function buildQuery(text: string, phrases: readonly string[]): Query {
   const spellings = splitTokens(text).flatMap(findOtherSpellings);
-  const alternatives = spellings.filter((word) => !isStopWord(word)).flatMap(toQueryTerms);
+  const alternativeTerms = spellings.filter((word) => !isStopWord(word)).flatMap(toQueryTerms);
   return {
-    terms: [...new Set([...extractQueryTerms(text), ...alternatives])],
+    terms: [...new Set([...extractQueryTerms(text), ...alternativeTerms])],
     phrases: phrases
       .map((phrase) => phrase.trim())
       .filter((phrase) => phrase !== '')
@@ -163,17 +164,17 @@ export const parseAllWordsQuery = (text: string): Query => buildQuery(text, text
  * @param names names to weight heavily, such as the names of changed files
  */
 export function extractTopic(names: readonly string[], text: string): Query {
-  const counts = new Map<string, number>();
+  const termCounts = new Map<string, number>();
   const countTerms = (words: readonly string[], weight: number): void => {
     for (const word of words) {
       if (isStopWord(word)) continue;
       for (const term of new Set(toSearchTerms(word))) {
-        if (/\p{L}{2}/u.test(term)) counts.set(term, (counts.get(term) ?? 0) + weight);
+        if (/\p{L}{2}/u.test(term)) termCounts.set(term, (termCounts.get(term) ?? 0) + weight);
       }
     }
   };
   for (const name of names) countTerms(splitWords(name), NAME_WEIGHT);
   countTerms(splitWords(text), 1);
-  const topTerms = [...counts].toSorted(([, a], [, b]) => b - a).slice(0, MAX_TOPIC_TERMS);
+  const topTerms = [...termCounts].toSorted(([, a], [, b]) => b - a).slice(0, MAX_TOPIC_TERMS);
   return { terms: topTerms.map(([term]) => term), phrases: [] };
 }

@@ -43,7 +43,7 @@ export interface SearchFilter {
    * The minimum fraction of the query's weight that an entry must match, from 0 to 1. The default suits ordinary
    * queries.
    */
-  readonly floor?: number | undefined;
+  readonly minMatchFraction?: number | undefined;
 }
 
 export interface Hit<E> {
@@ -62,7 +62,7 @@ export interface Candidate {
 /** The number of hits per round. */
 const HITS_PER_ROUND = 10;
 /** The maximum number of hits per project in each round, so that a busy project doesn't crowd out the rest. */
-const MAX_PER_PROJECT = 4;
+const MAX_HITS_PER_PROJECT = 4;
 /** Discounts each additional hit from a project, so that equally good hits are spread across projects. */
 const REPEAT_PROJECT_DISCOUNT = 0.95;
 /** Discounts obsolete entries, which are still useful but should rank below current ones. */
@@ -111,7 +111,7 @@ function findNextEntry<E>(
   for (const queue of queues) {
     const projectHitCount = roundHitCounts.get(queue.origin) ?? 0;
     const firstEntry = queue.entries[queue.returnedCount];
-    if (firstEntry === undefined || projectHitCount >= MAX_PER_PROJECT) continue;
+    if (firstEntry === undefined || projectHitCount >= MAX_HITS_PER_PROJECT) continue;
     const score = firstEntry.score * REPEAT_PROJECT_DISCOUNT ** projectHitCount;
     if (score > (bestEntry?.score ?? -1)) bestEntry = { queue, entry: firstEntry.entry, score };
   }
@@ -132,16 +132,16 @@ function* iterateByRank<E extends Searchable>(
   let hitCount = 0;
   for (;;) {
     const nextEntry = findNextEntry(queues.values(), roundHitCounts);
-    const bestUnloaded = unloadedCandidates.at(-1);
-    if (bestUnloaded !== undefined && bestUnloaded.score > (nextEntry?.score ?? -1)) {
+    const bestUnloadedCandidate = unloadedCandidates.at(-1);
+    if (bestUnloadedCandidate !== undefined && bestUnloadedCandidate.score > (nextEntry?.score ?? -1)) {
       unloadedCandidates.pop();
-      const entry = loadEntry(bestUnloaded.entryIndex);
+      const entry = loadEntry(bestUnloadedCandidate.entryIndex);
       if (entry === undefined) continue;
       const isDiscounted = getEntryStatus(entry) === 'past' || entry.flag !== undefined;
       const key = `${isDiscounted} ${entry.origin ?? ''}`;
       const queue = queues.get(key) ?? { origin: entry.origin, entries: [], returnedCount: 0 };
       queues.set(key, queue);
-      queue.entries.push({ entry, score: bestUnloaded.score * (isDiscounted ? OBSOLETE_DISCOUNT : 1) });
+      queue.entries.push({ entry, score: bestUnloadedCandidate.score * (isDiscounted ? OBSOLETE_DISCOUNT : 1) });
     } else if (nextEntry !== undefined) {
       yield nextEntry;
       nextEntry.queue.returnedCount++;
@@ -205,7 +205,7 @@ export function splitSearchFields(content: string): readonly [headline: string, 
  * The minimum fraction of a query's weight that an entry must match. Entries below this threshold are omitted, because
  * they match only a common word in the query.
  */
-const DEFAULT_MIN_MATCH = 0.2;
+const DEFAULT_MIN_MATCH_FRACTION = 0.2;
 
 /** A term's postings, as flat pairs of entry index and term frequency. */
 export type Postings = readonly number[];
@@ -216,10 +216,10 @@ export interface CorpusStats {
   /** The total length in characters. */
   readonly length: number;
   /** The document frequency of each term, including scored entries. */
-  readonly holding: readonly number[];
+  readonly documentFrequencies: readonly number[];
 }
 
-export const EMPTY_CORPUS_STATS: CorpusStats = { entries: 0, length: 0, holding: [] };
+export const EMPTY_CORPUS_STATS: CorpusStats = { entries: 0, length: 0, documentFrequencies: [] };
 
 /**
  * Returns a term's inverse document frequency, where `entryCount` is the total number of entries and `documentFrequency` is the
@@ -231,31 +231,33 @@ export function computeTermWeight(documentFrequency: number, entryCount: number)
 }
 
 /**
- * Scores the entries that match at least `minMatch` of the total term weight, and returns the scores by entry index.
- * @param lengths the length of each entry, by index
+ * Scores the entries that match at least `minMatchFraction` of the total term weight, and returns the scores by entry index.
+ * @param entryLengths the length of each entry, by index
  */
 export function scoreEntries(
   termPostings: readonly Postings[],
-  lengths: readonly number[],
+  entryLengths: readonly number[],
   corpusStats: CorpusStats,
-  minMatch = DEFAULT_MIN_MATCH,
+  minMatchFraction = DEFAULT_MIN_MATCH_FRACTION,
 ): Map<number, number> {
-  const entryCount = Math.max(lengths.length, corpusStats.entries);
-  const totalLength = lengths.reduce((sum, length) => sum + length, 0);
+  const entryCount = Math.max(entryLengths.length, corpusStats.entries);
+  const totalLength = entryLengths.reduce((sum, length) => sum + length, 0);
   const averageLength =
-    corpusStats.entries > lengths.length ? corpusStats.length / corpusStats.entries : totalLength / lengths.length;
-  const scores = new Float64Array(lengths.length);
-  const matchedWeights = new Float64Array(lengths.length);
+    corpusStats.entries > entryLengths.length
+      ? corpusStats.length / corpusStats.entries
+      : totalLength / entryLengths.length;
+  const scores = new Float64Array(entryLengths.length);
+  const matchedWeights = new Float64Array(entryLengths.length);
   let queryWeight = 0;
   for (const [termIndex, postings] of termPostings.entries()) {
-    const documentFrequency = Math.max(postings.length / 2, corpusStats.holding[termIndex] ?? 0);
+    const documentFrequency = Math.max(postings.length / 2, corpusStats.documentFrequencies[termIndex] ?? 0);
     const weight = computeTermWeight(documentFrequency, entryCount);
     // Ignore terms that no entry contains. Agents often add synonyms that the team doesn't use.
     if (documentFrequency > 0) queryWeight += weight;
     for (let offset = 0; offset < postings.length; offset += 2) {
       const entryIndex = postings[offset] ?? 0;
       const termFrequency = postings[offset + 1] ?? 0;
-      const relativeLength = (lengths[entryIndex] ?? 0) / averageLength;
+      const relativeLength = (entryLengths[entryIndex] ?? 0) / averageLength;
       scores[entryIndex] =
         (scores[entryIndex] ?? 0) +
         (weight * termFrequency * (BM25_K1 + 1)) / (termFrequency + BM25_K1 * (1 - BM25_B + BM25_B * relativeLength));
@@ -265,7 +267,8 @@ export function scoreEntries(
   const scoresByIndex = new Map<number, number>();
   for (let entryIndex = 0; entryIndex < scores.length; entryIndex++) {
     const score = scores[entryIndex] ?? 0;
-    if (score > 0 && (matchedWeights[entryIndex] ?? 0) >= minMatch * queryWeight) scoresByIndex.set(entryIndex, score);
+    if (score > 0 && (matchedWeights[entryIndex] ?? 0) >= minMatchFraction * queryWeight)
+      scoresByIndex.set(entryIndex, score);
   }
   return scoresByIndex;
 }

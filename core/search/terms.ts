@@ -44,15 +44,15 @@ export const VERSION_DOT = '\u00B7';
 /** `v2.4.1` becomes `2.4` and `2.4.1`. */
 const findVersionTerms = (token: string): readonly string[] =>
   Array.from(token.matchAll(VERSION)).flatMap(([, version = '']) => {
-    const numbers = version.split('.');
-    return numbers.slice(1).map((_, index) => numbers.slice(0, index + 2).join(VERSION_DOT));
+    const versionParts = version.split('.');
+    return versionParts.slice(1).map((_, index) => versionParts.slice(0, index + 2).join(VERSION_DOT));
   });
 
 /** Longer names are assumed to be hashes or other data. */
 const MAX_NAME_LENGTH = 80;
 
 /** Returns the parts of each camelCase, snake_case or kebab-case name in a token. */
-const findNames = (token: string): readonly (readonly string[])[] =>
+const splitIdentifiers = (token: string): readonly (readonly string[])[] =>
   token
     .split(/[.#+]|[-_]{2}/)
     .filter((name) => name.length <= MAX_NAME_LENGTH && !/^\d/.test(name) && !isUnspaced(name))
@@ -78,7 +78,7 @@ export const toTokenTerms = memoizeByWord((token): readonly string[] => {
   const words = splitWords(spelledToken);
   const wordTerms = words.flatMap(toSearchTerms);
   // Joining the parts gives `max_retry_count` and `maxRetryCount` the same term. Pairs let `RetryCount` find both.
-  const joinedTerms = findNames(spelledToken)
+  const joinedTerms = splitIdentifiers(spelledToken)
     .flatMap((parts) => [parts.join(''), ...parts.slice(1).map((part, index) => `${parts[index] ?? ''}${part}`)])
     .map(toTerm);
   const extraTerms = new Set([
@@ -106,7 +106,7 @@ export const toQueryTerms = (word: string): readonly string[] =>
 export function findOtherSpellings(token: string): readonly string[] {
   const words = splitQueryWords(token);
   return [
-    ...findNames(spellOutSymbols(token)).map((parts) => parts.join('')),
+    ...splitIdentifiers(spellOutSymbols(token)).map((parts) => parts.join('')),
     // Split `retryCount`, but not product names such as `GitHub` and `macOS`, whose parts mean something else.
     ...words
       .filter((word) => word.length <= MAX_NAME_LENGTH && /^[a-z]{2,}[A-Z][a-z]/.test(word))

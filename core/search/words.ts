@@ -7,14 +7,14 @@
  */
 import { stemmer } from 'stemmer';
 
-const ANY_LETTER = String.raw`[\p{L}\p{M}\p{N}]`;
+const UNICODE_LETTER_OR_DIGIT = String.raw`[\p{L}\p{M}\p{N}]`;
 /**
  * Common punctuation such as dashes, quotes and arrows. Tokenizing is twice as fast when the text contains only these
  * characters and Latin letters.
  */
 export const COMMON_PUNCTUATION = String.raw`\xA0-\xA9\xAB-\xB1\xB6-\xB8\xBB\xD7\u2010-\u2027\u20AC\u2190-\u245F\u2500-\u2775`;
 const NON_LATIN_CHARACTER = new RegExp(String.raw`[^\0-\x7F\xC0-\u024F${COMMON_PUNCTUATION}]`);
-const PLAIN_LETTER = String.raw`[A-Za-z\d\xC0-\xD6\xD8-\xF6\xF8-\u024F]`;
+const LATIN_LETTER_OR_DIGIT = String.raw`[A-Za-z\d\xC0-\xD6\xD8-\xF6\xF8-\u024F]`;
 /** A fast path. Unicode property patterns take 20 ms to compile, so they are used only when needed. */
 export const ASCII_ONLY = /^[\0-\x7F]*$/;
 /** Builds patterns that split `userName`, `HTTPServer` and `S3Bucket` into parts, but not `Server` or `API`. */
@@ -69,12 +69,12 @@ export function stemWord(word: string): string {
 }
 
 /** Creates a function that lists a pattern's matches. @param buildPattern builds the pattern from a letter or digit's class */
-export function createSplitter(buildPattern: (letter: string) => string): (text: string) => readonly string[] {
-  const latinPattern = new RegExp(buildPattern(PLAIN_LETTER), 'g');
+export function createSplitter(buildPattern: (letterClass: string) => string): (text: string) => readonly string[] {
+  const latinPattern = new RegExp(buildPattern(LATIN_LETTER_OR_DIGIT), 'g');
   let unicodePattern: RegExp | undefined;
   return (text) =>
     (NON_LATIN_CHARACTER.test(text)
-      ? text.normalize('NFC').match((unicodePattern ??= new RegExp(buildPattern(ANY_LETTER), 'gu')))
+      ? text.normalize('NFC').match((unicodePattern ??= new RegExp(buildPattern(UNICODE_LETTER_OR_DIGIT), 'gu')))
       : text.match(latinPattern)) ?? [];
 }
 

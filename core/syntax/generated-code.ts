@@ -1,13 +1,13 @@
 /** Recognizes the notice that code generators put at the top of a file. */
 
 /** Enough for a license header above the notice. */
-const HEADER_LINES = 40;
-const HEADER_LENGTH = 8_192;
+const MAX_HEADER_LINES = 40;
+const MAX_HEADER_LENGTH = 8_192;
 const MAX_LINE_LENGTH = 300;
 
 const COMMENT_START = /^\s*(?:\/\/|\/\*|\*|#|--|<!--|;|%|"""|''')[^\w@<]*/;
 /** Each notice starts its comment, so a sentence that merely mentions generated code isn't one. */
-const NOTICES = [
+const NOTICE_PATTERNS = [
   /^(?:@generated\b|<auto-?generated\b)/i,
   /^code generated\b/i,
   /^(?:auto|automatically|machine)[- ]?generated\b(?: by| from| with| file| code|\W*$|\W+do not)/i,
@@ -19,10 +19,13 @@ const NOTICES = [
 
 export function hasGeneratedCodeHeader(text: string): boolean {
   return text
-    .slice(0, HEADER_LENGTH)
-    .split('\n', HEADER_LINES)
+    .slice(0, MAX_HEADER_LENGTH)
+    .split('\n', MAX_HEADER_LINES)
     .some((line) => {
-      const start = COMMENT_START.exec(line)?.[0].length;
-      return start !== undefined && NOTICES.some((notice) => notice.test(line.slice(start, MAX_LINE_LENGTH)));
+      const commentTextStart = COMMENT_START.exec(line)?.[0].length;
+      return (
+        commentTextStart !== undefined &&
+        NOTICE_PATTERNS.some((notice) => notice.test(line.slice(commentTextStart, MAX_LINE_LENGTH)))
+      );
     });
 }

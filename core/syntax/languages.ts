@@ -42,13 +42,13 @@ const DOUBLE_QUOTED_STRING = string(/"/, /"/, ESCAPE, LINE_END);
 const SINGLE_QUOTED_STRING = string(/'/, /'/, ESCAPE, LINE_END);
 const QUOTED_STRINGS = [DOUBLE_QUOTED_STRING, SINGLE_QUOTED_STRING];
 /** Matched whole, because a lone quote starts a lifetime in Rust and separates digits in C++. */
-const CHARACTER: SyntaxToken = {
+const CHARACTER_LITERAL: SyntaxToken = {
   pattern: /(?:\bb)?'(?:[^'\\\n]|\\[^\n][\w{}]{0,10}|[\ud800-\udbff].)'/,
   kind: 'string',
 };
 const BACKTICK_NAME = enter(/`/, 'code', close(/`/), LINE_END);
 const DOLLAR_BRACES = bracedCode(/\$\{/);
-const TEMPLATE = [DOLLAR_BRACES, VARIABLE];
+const DOLLAR_INTERPOLATIONS = [DOLLAR_BRACES, VARIABLE];
 const HERE_DOCUMENT_END = /^[ \t]*[\w-]+(?=\r?$)/;
 
 /** A slash starts a regular expression where a value can start, and is a division anywhere else. */
@@ -73,7 +73,7 @@ const TYPESCRIPT = [
 /** JSX text is neither a comment nor a string, whatever quotes and slashes it contains. */
 function createJsxElement(): SyntaxToken {
   const childTokens = [bracedCode(/\{/), close(/<\/[\w\s.:$-]*>/)];
-  const attributes: SyntaxToken[] = [
+  const attributeTokens: SyntaxToken[] = [
     { pattern: /\/>/, leave: 2 },
     close(/>/),
     { pattern: /</, enter: [balanced({ kind: 'code', tokens: [ignore(/=>/), ...QUOTED_STRINGS] }, /</, />/)] },
@@ -84,7 +84,7 @@ function createJsxElement(): SyntaxToken {
   ];
   const modes: Mode[] = [
     { kind: 'code', tokens: childTokens },
-    { kind: 'code', tokens: attributes },
+    { kind: 'code', tokens: attributeTokens },
   ];
   childTokens.push({ pattern: /</, enter: modes });
   // The last lookahead excludes type parameters: `<T,>`, `<T extends U>` and `<T>(`.
@@ -113,7 +113,7 @@ const C = [
   ...C_COMMENTS,
   tagged('string', /\b(?:u8|[uUL])?R"[^\s()\\"]{0,16}\(/, /\)[^\s()\\"]{0,16}"/, /(?<=[")])[^()"]{0,16}(?=[("])/),
   string(/(?:\b(?:u8|[uUL]))?"/, /"/, ESCAPE, LINE_END),
-  CHARACTER,
+  CHARACTER_LITERAL,
 ];
 
 const CSHARP = [
@@ -125,7 +125,7 @@ const CSHARP = [
   string(/@"/, /"/, ignore(/""/)),
   string(/\$"/, /"/, ESCAPE, ...FORMAT_FIELD, LINE_END),
   DOUBLE_QUOTED_STRING,
-  CHARACTER,
+  CHARACTER_LITERAL,
 ];
 
 /** Quotes just before the closing delimiter belong to the string. */
@@ -133,19 +133,19 @@ const TRIPLE_QUOTE_END = /"""(?!")/;
 
 const KOTLIN = [
   ...NESTED_COMMENTS,
-  string(/"""/, TRIPLE_QUOTE_END, ...TEMPLATE),
-  string(/"/, /"/, ESCAPE, ...TEMPLATE, LINE_END),
-  CHARACTER,
+  string(/"""/, TRIPLE_QUOTE_END, ...DOLLAR_INTERPOLATIONS),
+  string(/"/, /"/, ESCAPE, ...DOLLAR_INTERPOLATIONS, LINE_END),
+  CHARACTER_LITERAL,
   BACKTICK_NAME,
 ];
 
 const SCALA = [
   ...NESTED_COMMENTS,
-  string(/\b\w+"""/, TRIPLE_QUOTE_END, ignore(/\$\$/), ...TEMPLATE),
-  string(/\b\w+"/, /"/, ESCAPE, ignore(/\$[$"]/), ...TEMPLATE, LINE_END),
+  string(/\b\w+"""/, TRIPLE_QUOTE_END, ignore(/\$\$/), ...DOLLAR_INTERPOLATIONS),
+  string(/\b\w+"/, /"/, ESCAPE, ignore(/\$[$"]/), ...DOLLAR_INTERPOLATIONS, LINE_END),
   string(/"""/, TRIPLE_QUOTE_END),
   DOUBLE_QUOTED_STRING,
-  CHARACTER,
+  CHARACTER_LITERAL,
   BACKTICK_NAME,
 ];
 
@@ -162,16 +162,16 @@ const DART = [
     const [end, lineEndTokens] = [new RegExp(quote), quote.length === 1 ? [LINE_END] : []];
     return [
       string(new RegExp(`\\br${quote}`), end, ...lineEndTokens),
-      string(end, end, ESCAPE, ...TEMPLATE, ...lineEndTokens),
+      string(end, end, ESCAPE, ...DOLLAR_INTERPOLATIONS, ...lineEndTokens),
     ];
   }),
 ];
 
 const GROOVY = [
   ...C_COMMENTS,
-  string(/"""/, /"""/, ESCAPE, ...TEMPLATE),
+  string(/"""/, /"""/, ESCAPE, ...DOLLAR_INTERPOLATIONS),
   string(/'''/, /'''/, ESCAPE),
-  string(/"/, /"/, ESCAPE, ...TEMPLATE, LINE_END),
+  string(/"/, /"/, ESCAPE, ...DOLLAR_INTERPOLATIONS, LINE_END),
   SINGLE_QUOTED_STRING,
 ];
 
@@ -180,47 +180,63 @@ const RUST = [
   tagged('string', /\b[bc]?r#{1,255}"/, /"#{1,255}/, /#+/),
   string(/\b[bc]?r"/, /"/),
   string(/(?:\b[bc])?"/, /"/, ESCAPE),
-  CHARACTER,
+  CHARACTER_LITERAL,
 ];
 
-const RUBY_CODE = bracedCode(/#\{/);
+const RUBY_INTERPOLATION = bracedCode(/#\{/);
 
 /** `%w[…]` and its relatives. The lowercase forms, except `%r` and `%x`, don't interpolate. */
-const RUBY_PERCENT_LITERALS = ['()', '[]', '{}', '<>', '||', '!!', '//'].flatMap(([opener = '', end = '']) => {
-  const createLiteral = (prefix: string, tokens: SyntaxToken[]): SyntaxToken => {
-    const [pattern, closer] = [new RegExp(`%(?<![\\w)\\]]%)${prefix}\\${opener}`), new RegExp(`\\${end}`)];
-    if (opener === end) return string(pattern, closer, ...tokens);
-    return { pattern, enter: [balanced({ kind: 'string', tokens }, new RegExp(`\\${opener}`), closer)] };
-  };
-  return [createLiteral('[qwi]', [ESCAPE]), createLiteral('[QWIrx]?', [ESCAPE, RUBY_CODE])];
-});
+const RUBY_PERCENT_LITERALS = ['()', '[]', '{}', '<>', '||', '!!', '//'].flatMap(
+  ([openingDelimiter = '', closingDelimiter = '']) => {
+    const createLiteral = (prefix: string, tokens: SyntaxToken[]): SyntaxToken => {
+      const [pattern, closingPattern] = [
+        new RegExp(`%(?<![\\w)\\]]%)${prefix}\\${openingDelimiter}`),
+        new RegExp(`\\${closingDelimiter}`),
+      ];
+      if (openingDelimiter === closingDelimiter) return string(pattern, closingPattern, ...tokens);
+      return {
+        pattern,
+        enter: [balanced({ kind: 'string', tokens }, new RegExp(`\\${openingDelimiter}`), closingPattern)],
+      };
+    };
+    return [createLiteral('[qwi]', [ESCAPE]), createLiteral('[QWIrx]?', [ESCAPE, RUBY_INTERPOLATION])];
+  },
+);
 
 const RUBY = [
   HASH_COMMENT,
   blockComment(/^=begin\b/, /^=end\b/),
   enter(/^__END__$/, 'code', close(/(?![^])/)),
   ignore(/\$['"`/]|\?(?<![^\s(]\?)['"#](?![\w'"])|\bdef [`/%]|:[/%`]/),
-  string(/"/, /"/, ESCAPE, RUBY_CODE),
-  string(/`/, /`/, ESCAPE, RUBY_CODE),
+  string(/"/, /"/, ESCAPE, RUBY_INTERPOLATION),
+  string(/`/, /`/, ESCAPE, RUBY_INTERPOLATION),
   string(/'/, /'/, ESCAPE),
   hereDocument(/<<[~-]?'\w{1,99}'/, /^[ \t]*\w+(?=\r?$)/),
-  hereDocument(/<<(?:[~-]?"\w{1,99}"|[~-]\w{1,99}|[A-Z]\w{0,99})/, /^[ \t]*\w+(?=\r?$)/, ignore(/\\./), RUBY_CODE),
+  hereDocument(
+    /<<(?:[~-]?"\w{1,99}"|[~-]\w{1,99}|[A-Z]\w{0,99})/,
+    /^[ \t]*\w+(?=\r?$)/,
+    ignore(/\\./),
+    RUBY_INTERPOLATION,
+  ),
   // After a space and before another character, a slash starts a method's argument, as in `match /x/`.
-  defineRegexLiteral(/\/(?:(?<=(?:^|[(,=[&|?{;~!]|=>)[ \t]*\/)|(?<= \/)(?![\s=]))/, RUBY_CODE),
+  defineRegexLiteral(/\/(?:(?<=(?:^|[(,=[&|?{;~!]|=>)[ \t]*\/)|(?<= \/)(?![\s=]))/, RUBY_INTERPOLATION),
   ...RUBY_PERCENT_LITERALS,
 ];
 
-const PHP_TEMPLATE: SyntaxToken[] = [bracedCode(/\{(?=\$)/), { pattern: /\$[A-Za-z_]\w*(?:->\w+)?/, kind: 'code' }];
+const PHP_INTERPOLATIONS: SyntaxToken[] = [
+  bracedCode(/\{(?=\$)/),
+  { pattern: /\$[A-Za-z_]\w*(?:->\w+)?/, kind: 'code' },
+];
 
 const PHP = [
   // Text outside the PHP tags is output, not code.
   enter(/\?>|(?<![^])<(?!\?)/, 'code', close(/<\?/)),
   enter(/\/\/|#(?!\[)/, 'comment', close(/(?=\?>)/), LINE_END),
   STAR_COMMENT,
-  string(/"/, /"/, ESCAPE, ...PHP_TEMPLATE),
+  string(/"/, /"/, ESCAPE, ...PHP_INTERPOLATIONS),
   string(/'/, /'/, ESCAPE),
   hereDocument(/<<< ?'\w{1,99}'/, /^[ \t]*\w+/),
-  hereDocument(/<<< ?"?\w{1,99}"?/, /^[ \t]*\w+/, ignore(/\\./), ...PHP_TEMPLATE),
+  hereDocument(/<<< ?"?\w{1,99}"?/, /^[ \t]*\w+/, ignore(/\\./), ...PHP_INTERPOLATIONS),
 ];
 
 const LUA = [
@@ -261,13 +277,13 @@ const SQL = [
   BACKTICK_NAME,
 ];
 
-const HCL_TEMPLATE = [ignore(/\$\$\{|%%\{/), bracedCode(/[$%]\{/)];
+const HCL_INTERPOLATIONS = [ignore(/\$\$\{|%%\{/), bracedCode(/[$%]\{/)];
 
 const HCL = [
   ...C_COMMENTS,
   HASH_COMMENT,
-  string(/"/, /"/, ESCAPE, ...HCL_TEMPLATE, LINE_END),
-  hereDocument(/<<-?\w[\w-]{0,99}/, HERE_DOCUMENT_END, ...HCL_TEMPLATE),
+  string(/"/, /"/, ESCAPE, ...HCL_INTERPOLATIONS, LINE_END),
+  hereDocument(/<<-?\w[\w-]{0,99}/, HERE_DOCUMENT_END, ...HCL_INTERPOLATIONS),
 ];
 
 const YAML_COMMENT = lineComment(/#(?<!\S#)/);
@@ -350,14 +366,14 @@ export const LANGUAGES: readonly Language[] = [
     files: 'dockerfile containerfile .dockerfile',
     tokens: [lineComment(/^[ \t]*#/), ...QUOTED_STRINGS],
   },
-  { name: 'Go', files: '.go', tokens: [...C_COMMENTS, DOUBLE_QUOTED_STRING, string(/`/, /`/), CHARACTER] },
+  { name: 'Go', files: '.go', tokens: [...C_COMMENTS, DOUBLE_QUOTED_STRING, string(/`/, /`/), CHARACTER_LITERAL] },
   { name: 'Groovy', files: '.groovy .gradle jenkinsfile', tokens: GROOVY },
   { name: 'HCL', files: '.hcl .tf .tfvars', tokens: HCL },
   { name: 'HTML', files: '.html .htm .vue .svelte', tokens: TYPESCRIPT, outerTokens: HTML },
   {
     name: 'Java',
     files: '.java',
-    tokens: [...C_COMMENTS, string(/"""/, /"""/, ESCAPE), DOUBLE_QUOTED_STRING, CHARACTER],
+    tokens: [...C_COMMENTS, string(/"""/, /"""/, ESCAPE), DOUBLE_QUOTED_STRING, CHARACTER_LITERAL],
   },
   { name: 'JavaScript', files: '.js .jsx .mjs .cjs', tokens: JAVASCRIPT },
   { name: 'JSON', files: '.json .jsonc .json5', tokens: [...C_COMMENTS, ...QUOTED_STRINGS] },

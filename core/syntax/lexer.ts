@@ -40,18 +40,18 @@ function findLanguage(path: string): Language | undefined {
 /** Returns undefined if the lexer doesn't know the file's language. */
 export const getLanguageName = (path: string): string | undefined => findLanguage(path)?.name;
 
-const scanners = new Map<Language, Map<Mode | undefined, Scanner>>();
+const scannerCache = new Map<Language, Map<Mode | undefined, Scanner>>();
 
 /** @param mode undefined for the top level of a file */
 function getScanner(language: Language, mode?: Mode): Scanner {
-  const scannersByMode = scanners.get(language) ?? new Map<Mode | undefined, Scanner>();
+  const scannersByMode = scannerCache.get(language) ?? new Map<Mode | undefined, Scanner>();
   let scanner = scannersByMode.get(mode);
   if (scanner === undefined) {
     const modeTokens = mode?.tokens ?? language.outerTokens ?? language.tokens;
     const tokens = mode?.isExpression ? [...modeTokens, ...language.tokens] : modeTokens;
     const regex = new RegExp(tokens.map(({ pattern }) => `(${pattern.source})`).join('|'), 'gm');
     scanner = { kind: mode?.kind ?? 'code', tokens, regex };
-    scanners.set(language, scannersByMode.set(mode, scanner));
+    scannerCache.set(language, scannersByMode.set(mode, scanner));
   }
   return scanner;
 }

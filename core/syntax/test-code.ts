@@ -5,7 +5,7 @@ const TEST_FOLDER =
   /^(?:tests?|__tests__|__mocks__|__fixtures__|spec|e2e|testdata|test[_-]?(?:utils?|helpers?|fixtures)|(?:unit|integration|e2e)[_-]?tests?)$/i;
 /** Folders such as .NET's `Shop.Tests`, Swift's `ShopTests` and Gradle's `androidTest`. */
 const TEST_PROJECT = /[a-z.]Tests?$/;
-const TEST_FILES = [
+const TEST_FILE_PATTERNS = [
   /[._](?:test|spec|unittest)\.\w+$/,
   /\.(?:cy|e2e|e2e-spec|test-d)\.[cm]?[jt]sx?$/,
   /^(?:test_.*|conftest|tests)\.py$/,
@@ -19,12 +19,12 @@ export function isTestPath(path: string): boolean {
   const name = folders.pop() ?? '';
   return (
     folders.some((folder) => TEST_FOLDER.test(folder) || TEST_PROJECT.test(folder)) ||
-    TEST_FILES.some((pattern) => pattern.test(name))
+    TEST_FILE_PATTERNS.some((pattern) => pattern.test(name))
   );
 }
 
 /** Replaces comments and strings with spaces, so that their brackets and attributes don't count. */
-function blankLiterals(path: string, text: string): string {
+function maskLiterals(path: string, text: string): string {
   let offset = 0;
   const parts = (findCommentsAndStrings(path, text) ?? []).map(({ start, end }) => {
     const code = text.slice(offset, start);
@@ -37,15 +37,15 @@ function blankLiterals(path: string, text: string): string {
 /** Returns the end of the Rust item, field or statement that starts at `start`. */
 function findItemEnd(code: string, start: number): number | undefined {
   const isField = /^\s*(?:pub(?:\(\w+\))? )?\w+ *[:,(]/.test(code.slice(start, start + 200).replace('pub(crate) ', ''));
-  const punctuation = /[()[\]{};,]/g;
-  punctuation.lastIndex = start;
+  const punctuationPattern = /[()[\]{};,]/g;
+  punctuationPattern.lastIndex = start;
   let depth = 0;
-  for (let match = punctuation.exec(code); match !== null; match = punctuation.exec(code)) {
+  for (let match = punctuationPattern.exec(code); match !== null; match = punctuationPattern.exec(code)) {
     const [character] = match;
     if ('([{'.includes(character)) depth++;
     else if (')]}'.includes(character)) depth--;
-    const isEnd = character === '}' || character === ';' || (character === ',' && isField);
-    if (depth < 0 || (depth === 0 && isEnd)) return punctuation.lastIndex;
+    const endsItem = character === '}' || character === ';' || (character === ',' && isField);
+    if (depth < 0 || (depth === 0 && endsItem)) return punctuationPattern.lastIndex;
   }
   return undefined;
 }
@@ -53,16 +53,16 @@ function findItemEnd(code: string, start: number): number | undefined {
 /** Returns the modules and other items in a Rust file that are compiled only for tests. */
 export function findTestModules(path: string, text: string): readonly TextSpan[] {
   if (!/\.rs$/i.test(path) || !text.includes('test')) return [];
-  const code = blankLiterals(path, text);
-  const attribute = /#!?\[(?:cfg\((?:test|all\(test,[^\n#\]]*\))\)|(?:\w+::)?test(?:\([^\n#\]]*\))?)\]/g;
+  const code = maskLiterals(path, text);
+  const attributePattern = /#!?\[(?:cfg\((?:test|all\(test,[^\n#\]]*\))\)|(?:\w+::)?test(?:\([^\n#\]]*\))?)\]/g;
   const spans: TextSpan[] = [];
-  for (let match = attribute.exec(code); match !== null; match = attribute.exec(code)) {
-    const isInner = match[0].startsWith('#!');
-    if (isInner && !code.slice(0, match.index).includes('{')) return [{ start: 0, end: text.length }];
-    const end = isInner ? undefined : findItemEnd(code, attribute.lastIndex);
+  for (let match = attributePattern.exec(code); match !== null; match = attributePattern.exec(code)) {
+    const isInnerAttribute = match[0].startsWith('#!');
+    if (isInnerAttribute && !code.slice(0, match.index).includes('{')) return [{ start: 0, end: text.length }];
+    const end = isInnerAttribute ? undefined : findItemEnd(code, attributePattern.lastIndex);
     if (end === undefined) break;
     spans.push({ start: match.index, end });
-    attribute.lastIndex = end;
+    attributePattern.lastIndex = end;
   }
   return spans;
 }

@@ -81,12 +81,12 @@ export function tagged(
   kind: SyntaxKind,
   start: RegExp,
   end: RegExp,
-  tag: RegExp,
+  tagPattern: RegExp,
   ...innerTokens: SyntaxToken[]
 ): SyntaxToken {
-  const readTag = (text: string): string => tag.exec(text)?.[0] ?? '';
-  const closer: SyntaxToken = { ...close(end), closes: (text, openingTag) => readTag(text) === openingTag };
-  return { ...enter(start, kind, closer, ...innerTokens), getTag: ([text]) => readTag(text) };
+  const readTag = (text: string): string => tagPattern.exec(text)?.[0] ?? '';
+  const closingToken: SyntaxToken = { ...close(end), closes: (text, openingTag) => readTag(text) === openingTag };
+  return { ...enter(start, kind, closingToken, ...innerTokens), getTag: ([text]) => readTag(text) };
 }
 
 /** A here document. Its text starts on the next line, and the rest of the opening line is still code. */

@@ -3,7 +3,7 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { toSingleLine } from '../../core/entry/untrusted-text';
-import { isGuidelines } from '../../core/import/source-locations';
+import { isGuidelineFile } from '../../core/import/source-locations';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { getSharedContent } from '../../core/markdown/parse';
 import { formatRuleFile } from '../../core/rules/format-rule';
@@ -91,7 +91,7 @@ async function draftAtCursor(app: App, project: Project, editor: vscode.TextEdit
     return entry && draftRuleFromEntry(getSharedContent(entry));
   }
   const file = toRelativePath(project.id, document.uri.fsPath);
-  if (!isGuidelines(file)) return undefined;
+  if (!isGuidelineFile(file)) return undefined;
   const guideline = await app.rules.service.call('findGuideline', file, document.getText(), selection.active.line + 1);
   return guideline?.draft;
 }

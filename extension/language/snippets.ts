@@ -48,7 +48,7 @@ export const toPlainTemplate = (type: ContextEntry['type'], rendered: string): s
 /** Lists required fields that are missing or still contain a placeholder. */
 export function findIncompleteFields(entry: ContextEntry): readonly string[] {
   const filled = new Set(entry.fields.filter(({ value }) => !isPlaceholder(value)).map(({ name }) => toFieldKey(name)));
-  return getTypeInfo(entry.type).required.filter((name) => !filled.has(name));
+  return getTypeInfo(entry.type).requiredFields.filter((name) => !filled.has(name));
 }
 
 export const renderEmptyField = (name: string): string => `**${capitalize(name)}**: ${OPEN}${name}${CLOSE}`;
@@ -58,7 +58,7 @@ export function findMissingFields(entry: ContextEntry): Splice[] {
   const order = getTypeInfo(entry.type).fields;
   const names = entry.fields.map(({ name }) => toFieldKey(name));
   const insertions = new Map<number, string[]>();
-  for (const name of getTypeInfo(entry.type).required.filter((field) => !names.includes(field))) {
+  for (const name of getTypeInfo(entry.type).requiredFields.filter((field) => !names.includes(field))) {
     const previousField = entry.fields.findLast((_, index) => order.indexOf(names[index] ?? '') < order.indexOf(name));
     const offset = previousField?.span.end ?? entry.span.end;
     insertions.set(offset, [...(insertions.get(offset) ?? []), name]);

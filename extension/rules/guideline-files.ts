@@ -7,7 +7,7 @@ import { decodeCheckedContent } from '../../core/client/rules/checked-files';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { addHeadingContext } from '../../core/import/guideline-headings';
 import { parseImportFile } from '../../core/import/parse-file';
-import { isGuidelines, isImportable } from '../../core/import/source-locations';
+import { isGuidelineFile, isImportable } from '../../core/import/source-locations';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/limits';
 import type { Guideline, GuidelineList } from './rule-info';
@@ -59,7 +59,7 @@ export async function readProjectGuidelines(projectRoot: string): Promise<Guidel
   const root = fs.realpathSync.native(projectRoot);
   const unique = new Map<string, Guideline>();
   const problems: string[] = [];
-  for (const file of (await listGuidelineFiles(root)).filter(isGuidelines)) {
+  for (const file of (await listGuidelineFiles(root)).filter(isGuidelineFile)) {
     try {
       for (const guideline of parseGuidelines(file, readGuidelineFile(root, file))) {
         const key = [guideline.draft.title, ...guideline.draft.globs].join('\n');

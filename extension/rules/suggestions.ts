@@ -1,7 +1,7 @@
 /** Suggests the name, globs, pattern and text of a new rule. This module has no side effects. */
 import path from 'node:path';
 import { getTitle } from '../../core/entry/entry';
-import { toSingleLine, withoutInvisible } from '../../core/entry/untrusted-text';
+import { toSingleLine, removeInvisible } from '../../core/entry/untrusted-text';
 import { removeHeadingContext } from '../../core/import/guideline-headings';
 import { removeMetadataField } from '../../core/markdown/metadata-fields';
 import type { CheckDefinition } from '../../core/rules/check-base';
@@ -102,7 +102,7 @@ function findNamedFolders(guideline: string): string[] {
 
 /** Keeps an entry's text, and drops the parts that describe the entry itself. The paths that it names become the globs. */
 export function draftRuleFromEntry(content: string): RuleDraft {
-  const text = withoutInvisible(content);
+  const text = removeInvisible(content);
   const title = getTitle(text);
   const fields = ['questions', 'about', 'replaces', 'confirmed', 'not confirmed', 'status'] as const;
   const rest = fields.reduce(removeMetadataField, text.slice(title.length)).trim();

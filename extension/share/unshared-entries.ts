@@ -39,7 +39,7 @@ interface UnsharedChanges {
 /** Lists what must be filled in before an entry can be shared. An imported record keeps the fields it came with. */
 export function listUnfilledFields({ type, content }: Pick<PublishedEntry, 'type' | 'content'>): readonly string[] {
   const { title, fields } = parseContent(type, content);
-  const requiredFields = fields['source'] === undefined ? getTypeInfo(type).required : [];
+  const requiredFields = fields['source'] === undefined ? getTypeInfo(type).requiredFields : [];
   // The template's Decision field mirrors the title while it's typed, so it keeps the prompt if the title is typed later.
   const hasPrompt = fields['decision'] === formatFieldPrompt(type, 'title') && !isPlaceholder(title);
   return [

@@ -11,7 +11,7 @@ const LAYOUT: SheetLayout = {
   // A directory export often has both a user name and a full name.
   keyHeaders: ['username', 'login', 'handle', 'benutzername', 'name', 'names', 'user', 'users', 'person', 'people'],
   valueHeader: /^(?:ctx|hub|user)?(?:roles?|rolle|rôle|rol|permissions?|access)$/,
-  expected: '"name" and "role"',
+  expectedColumns: '"name" and "role"',
   isKey: isPersonName,
   isValue: isRoleName,
 };

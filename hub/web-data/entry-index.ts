@@ -11,7 +11,7 @@ import {
   formatHitList,
   NO_SUCH_ENTRY,
   NOTHING_FOUND,
-  TELL_USER,
+  TELL_USER_HINT,
 } from '../../core/agent/tool-results';
 import { ENTRY_TYPES, entryKey, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { getEntryKind, getPreviewText, toEntryType } from '../../core/entry/entry-kind';
@@ -278,7 +278,7 @@ export class EntryIndex {
       const view = createReaderView(sql, reader);
       const searchHits = search(view, parseQuery(query), { ...entryFilter, from, after: 0 }, limit);
       const hits = searchHits.map(({ entry, line }) => ({ entry: toAgentEntry(view, entry), line }));
-      const text = hits.length === 0 ? NOTHING_FOUND : formatHitList(hits, 'most relevant first', TELL_USER);
+      const text = hits.length === 0 ? NOTHING_FOUND : formatHitList(hits, 'most relevant first', TELL_USER_HINT);
       return { text, sequences: hits.map(({ entry }) => entry.sequence) };
     });
   }
@@ -303,7 +303,7 @@ export class EntryIndex {
       if (entries.length === 0) throw new HubError('bad_data', NO_SUCH_ENTRY);
       const missingIds = ids.filter((_, index) => matchesById[index]?.length === 0);
       return {
-        text: formatFullEntries(entries, missingIds, TELL_USER),
+        text: formatFullEntries(entries, missingIds, TELL_USER_HINT),
         sequences: entries.map(({ sequence }) => sequence),
       };
     });

@@ -21,7 +21,7 @@ import {
 } from '../../core/protocol/web-api';
 import { DAY_MS } from '../../core/base/units';
 import { computeFindings } from '../../core/review/findings';
-import { withTitles } from '../../core/review/references';
+import { insertReferenceTitles } from '../../core/review/references';
 import { getEntryStatus } from '../../core/entry/status';
 import { groupBy } from '../../core/base/group-by';
 
@@ -235,7 +235,7 @@ export function selectReferencedEntry(
 
 /** Returns the content for display, adding the title of each referenced entry that is visible to the reader. */
 export const addReferenceTitles = (sql: Sqlite, entry: StoredEntry, reader: ReadFilter): string =>
-  withTitles(entry.content, ({ origin = entry.origin, id }) => {
+  insertReferenceTitles(entry.content, ({ origin = entry.origin, id }) => {
     const referencedEntry = selectReferencedEntry(sql, { origin, id }, reader);
     return referencedEntry && getTitle(referencedEntry.content);
   });
@@ -271,14 +271,14 @@ function findEntriesToReview(sql: Sqlite, nowMs: number, reader: ReadFilter): re
   }
   const findings = computeFindings([...candidates.values()], {
     history: undefined,
-    since: (entry) => {
+    getConfirmedMs: (entry) => {
       const [day = ''] = [getUtcTimestamp(entry), getMetadataField(entry.content, 'confirmed') ?? '']
         .toSorted()
         .toReversed();
       return Date.parse(`${day.slice(0, 10)}T23:59:59`);
     },
-    replacedBy: () => [],
-    isUnsent: () => false,
+    getReplacements: () => [],
+    hasUnsharedEdits: () => false,
     now: new Date(nowMs),
   });
   return findings.map(({ entry, why: reasons }) => ({

@@ -40,8 +40,8 @@ const SENDER = { origin: 'other', client: 'ada@laptop', sequence: 1 };
 function packetOf(content: string): void {
   const local = [entryOf(content)];
   const shared = rankSharedEntries([{ ...entryOf(content), ...SENDER }], local, 0);
-  for (const forTask of [false, true])
-    buildAgentPacket({ project: 'own', local, shared, forTask, budgetBytes: 2 ** 24 });
+  for (const isForTask of [false, true])
+    buildAgentPacket({ project: 'own', local, shared, isForTask, budgetBytes: 2 ** 24 });
 }
 
 function searchFor(content: string): void {

@@ -168,11 +168,11 @@ function listLinkSteps(host: HostKind, { folder, defaultBranch }: WorkflowOption
 
 /** @param project the project's name on the hub, if this clone is connected */
 function listNextSteps(host: HostKind, root: string, workflow: WorkflowOptions, project?: string): string[] {
-  const { origin, shares, shareSecret, hubAddress, runnerLabels } = workflow;
+  const { origin, sharesEntries, shareSecretName, hubAddress, runnerLabels } = workflow;
   const { sources } = requireValidConfig(root);
   const hubSecrets = [
-    ...(shares
-      ? [`${shareSecret}: a repository token, from "ctx hub invite --repository ${project ?? '<project>'}"`]
+    ...(sharesEntries
+      ? [`${shareSecretName}: a repository token, from "ctx hub invite --repository ${project ?? '<project>'}"`]
       : []),
     ...(sources.some(({ git }) => git === undefined)
       ? ['CTX_JOIN: a read-only token, from "ctx hub invite ci --agent"']
@@ -188,7 +188,7 @@ function listNextSteps(host: HostKind, root: string, workflow: WorkflowOptions, 
     ...secrets.map((secret) => `  ${secret}`),
     ...(hubAddress === undefined ? [] : listLinkSteps(host, workflow, project)),
     ...(host === 'gitlab' ? ['To get rule updates, add a pipeline schedule for the default branch.'] : []),
-    ...(shares && runnerLabels === undefined
+    ...(sharesEntries && runnerLabels === undefined
       ? ['The runners must be able to reach your hub. To choose them, add --runs-on <labels>.']
       : []),
     ...(host === 'gitea' && origin.server === undefined
@@ -223,11 +223,11 @@ export async function setUpCi(
     name,
     defaultBranch,
     // A connection belongs to one clone, so a fresh clone must not remove the repository's share job.
-    shares: isConnected || options.connect === true || previousFeatures.shares,
-    shareSecret: getShareSecretName(suffix),
+    sharesEntries: isConnected || options.connect === true || previousFeatures.sharesEntries,
+    shareSecretName: getShareSecretName(suffix),
     hubAddress: options.hub === undefined ? previousFeatures.hubAddress : parseHubOption(options.hub, host),
     autoMerge: options.autoMerge === true,
-    minute: Number.parseInt(sha256Hex(path.basename(root)).slice(0, 6), 16) % 60,
+    scheduleMinute: Number.parseInt(sha256Hex(path.basename(root)).slice(0, 6), 16) % 60,
     runnerLabels: options.runsOn && parseRunnerLabels(options.runsOn),
   };
   // Plan first, so that a mistake in the options leaves the repository unchanged.

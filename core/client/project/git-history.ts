@@ -109,8 +109,8 @@ export async function findRemovedFiles(cwd: string, args: readonly string[]): Pr
       removedFiles.push({
         path: file,
         day,
-        at: timeMs,
-        ...(kind === 'R' && newPath !== undefined ? { to: newPath } : {}),
+        removedAtMs: timeMs,
+        ...(kind === 'R' && newPath !== undefined ? { newPath } : {}),
       });
   }
   if (removedFiles.length === 0) return new FileHistory([], []);

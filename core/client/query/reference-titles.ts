@@ -1,5 +1,5 @@
 /** Looks up the titles of referenced entries for display. Searches only the entries that this project can read. */
-import { type EntryReference, findUntitledReferences, withTitles } from '../../review/references';
+import { type EntryReference, findUntitledReferences, insertReferenceTitles } from '../../review/references';
 import { loadEntriesWithReplacements, type ProjectEntry, type EntryScope } from './load-entries';
 import type { ProjectPaths } from '../project/project-directory';
 
@@ -38,6 +38,9 @@ export async function resolveTitles<E extends Pick<ProjectEntry, 'origin' | 'con
   const findEntry = await loadReferencedEntries(references, paths, scope);
   return entries.map((entry) => ({
     ...entry,
-    content: withTitles(entry.content, ({ origin = entry.origin ?? project, id }) => findEntry(origin, id)?.title),
+    content: insertReferenceTitles(
+      entry.content,
+      ({ origin = entry.origin ?? project, id }) => findEntry(origin, id)?.title,
+    ),
   }));
 }

@@ -58,9 +58,9 @@ export async function reviewProject(
   const unsentIds = new Set(changedEntries.map(({ id }) => id));
   return computeFindings(localEntries, {
     history,
-    since: getReviewDate,
-    replacedBy: findReplacements,
-    isUnsent: ({ id }) => unsentIds.has(id),
+    getConfirmedMs: getReviewDate,
+    getReplacements: findReplacements,
+    hasUnsharedEdits: ({ id }) => unsentIds.has(id),
     now,
   });
 }
@@ -123,7 +123,7 @@ export async function reviewDiff(
   const localFindings: ReviewFinding<ProjectEntry>[] = [];
   for (const entry of (await loadUnchangedEntries(paths, diff.at(-1) ?? ref, files, scope)).filter(isActiveEntry)) {
     const names = findMissingFiles(entry.content, 0, history).flatMap((file) =>
-      file.to === undefined ? [file.path] : [],
+      file.newPath === undefined ? [file.path] : [],
     );
     for (const name of extractCodeNames(entry.content)) {
       if (changedWords.has(name) && (await isRemovedFromCode(paths.root, name))) names.push(name);

@@ -15,7 +15,7 @@ export function buildRuleFile(
   name: string,
   definition: RuleDefinition,
 ): { readonly rule: Rule; readonly text: string; readonly warnings: readonly string[] } {
-  const text = formatRuleFile(definition, { hidesMappings: true });
+  const text = formatRuleFile(definition, { hideMappings: true });
   const file = { file: `${RULES_DIR}/${name}.md`, pathInFolder: `${name}.md`, read: () => Buffer.from(text) };
   const {
     rules: [rule],

@@ -66,7 +66,7 @@ async function fixFile(file: string, violations: readonly FileViolation[]): Prom
     throw new HubError('bad_data', "ctx can't write the fix in this file's encoding, or the file has just changed.");
   }
   await writeFileAtomic(file, result.bytes, { expected: { stats } });
-  return result.fixed;
+  return result.fixedViolations;
 }
 
 /** Fixes each line once. @param violations violations that have a fix, with paths relative to `folder` */

@@ -415,7 +415,7 @@ export function selectSearchCandidates(sql: Sqlite, searchQuery: Query, filter: 
   const corpusStats: CorpusStats = {
     entries: Number(totals?.['entries']),
     length: Number(totals?.['length']),
-    holding: documentFrequencies,
+    documentFrequencies,
   };
   return { found: candidates, others: corpusStats };
 }

@@ -10,7 +10,7 @@ import { checkContent, ENTRY_TYPES, type EntryType } from '../../../../core/entr
 import { HubError } from '../../../../core/base/errors';
 
 function draft(type: EntryType, more: Partial<Draft> = {}): Draft {
-  const fields = Object.fromEntries(getTypeInfo(type).required.map((field) => [field, `About ${field}`]));
+  const fields = Object.fromEntries(getTypeInfo(type).requiredFields.map((field) => [field, `About ${field}`]));
   return { type, id: 'id-1', title: 'A title', date: '2026-06-01-120000', fields, ...more };
 }
 
@@ -30,7 +30,7 @@ describe('drafts', () => {
   it("must have every required field, and errors use the caller's field names", () => {
     for (const type of ENTRY_TYPES) check(draft(type));
     for (const type of ['decision', 'learning'] as const) {
-      for (const field of getTypeInfo(type).required) {
+      for (const field of getTypeInfo(type).requiredFields) {
         const fields = Object.fromEntries(Object.entries(draft(type).fields).filter(([name]) => name !== field));
         refused(draft(type, { fields }), new RegExp(`--${field}`));
         refused(draft(type, { fields: { ...fields, [field]: ' \n ' } }), new RegExp(`--${field}`));
@@ -170,7 +170,7 @@ describe('drafts', () => {
         body: fc.option(lines, { nil: undefined }),
       })
       .map(({ type, title, text, body }) => {
-        const fields = Object.fromEntries(getTypeInfo(type).required.map((field) => [field, text]));
+        const fields = Object.fromEntries(getTypeInfo(type).requiredFields.map((field) => [field, text]));
         return cleanDraft(draft(type, { title, fields, body }));
       });
     let written = 0;

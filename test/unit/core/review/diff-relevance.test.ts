@@ -18,7 +18,7 @@ function named({ messages, file, lines = [] }: Change, conventions: readonly str
   const [many, few] = [parseQuery(usual).terms, parseQuery(conventions.join(' ')).terms];
   const subject = extractDiffTopic([file], lines, messages, []);
   const holding = subject.terms.map((term) => (many.includes(term) ? 300 : 3 * Number(few.includes(term))));
-  return findRelatedEntries(subject, entries, { entries: 3_000, length: 300_000, holding }).map(
+  return findRelatedEntries(subject, entries, { entries: 3_000, length: 300_000, documentFrequencies: holding }).map(
     ({ entry }) => entry.content,
   );
 }

@@ -190,7 +190,7 @@ describe('candidate word filter', () => {
           const question = words.join(' ').replaceAll('"', '');
           const terms = new Set(parseQuery(question).terms);
           const expected = contents.filter((content) => highlightTerms(content, terms).length > 1);
-          const hits = searchInMemory(parseQuery(question), entries, { floor: 0 });
+          const hits = searchInMemory(parseQuery(question), entries, { minMatchFraction: 0 });
           assert.deepEqual(hits.map(({ entry: { content } }) => content).sort(), expected.sort());
         },
       ),
