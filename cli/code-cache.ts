@@ -78,7 +78,7 @@ function compile(filename: string, command: string): vm.Script {
   const script = new vm.Script(source, { filename, cachedData });
   if (useCache && (cachedData === undefined || script.cachedDataRejected === true)) {
     // A failed command may have exited before calling the functions that it normally uses, so don't cache its code.
-    process.once('exit', (code) => code === 0 && writeCache(file, buildId, script));
+    process.once('exit', (exitCode) => exitCode === 0 && writeCache(file, buildId, script));
   }
   return script;
 }
@@ -90,8 +90,8 @@ function compile(filename: string, command: string): vm.Script {
  */
 export function loadCommands(command = ''): unknown {
   const filename = path.join(__dirname, 'commands.js');
-  const initialize = compile(filename, command).runInThisContext() as (...args: unknown[]) => void;
+  const moduleFunction = compile(filename, command).runInThisContext() as (...args: unknown[]) => void;
   const bundle = { exports: {} };
-  initialize(bundle, bundle.exports, createRequire(filename), filename, __dirname);
+  moduleFunction(bundle, bundle.exports, createRequire(filename), filename, __dirname);
   return bundle.exports;
 }

@@ -62,13 +62,13 @@ const listQuotedPaths = (commands: readonly CommandCompletions[]): string[] =>
 /** Shell code that finds the current command from the words before the cursor, skipping options and their values. */
 const buildCommandLookup = (
   commands: readonly CommandCompletions[],
-  words: string,
+  wordsVariable: string,
   start: string,
   end: string,
 ): string[] => [
   `  local place='' next i`,
   `  for ((i = ${start}; i < ${end}; i++)); do`,
-  `    next="\${place:+$place }\${${words}[i]}"`,
+  `    next="\${place:+$place }\${${wordsVariable}[i]}"`,
   `    case "$next" in`,
   `      ${listQuotedPaths(commands).join('|')}) place=$next ;;`,
   `    esac`,

@@ -24,5 +24,5 @@ if (require.main === module) {
   const argv = process.argv.slice(2);
   // Scripts often ask for the version, so it is printed before anything else is loaded.
   if (argv.length === 1 && (argv[0] === '--version' || argv[0] === '-V')) process.stdout.write(`${CTX_VERSION}\n`);
-  else void start(argv).then((code) => (process.exitCode = code));
+  else void start(argv).then((exitCode) => (process.exitCode = exitCode));
 }

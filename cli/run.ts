@@ -67,7 +67,7 @@ async function buildProgram(commandName: string, context: CommandContext): Promi
   const program = createProgram('ctx', 'Share decisions and lessons across your projects and AI agents', context.io)
     .version(CTX_VERSION, '-V, --version', 'Show the version')
     .addHelpText('after', FOOTER);
-  const neededModules = MODULES.filter(([words]) => words.includes(commandName));
+  const neededModules = MODULES.filter(([commandNames]) => commandNames.includes(commandName));
   for (const [, load] of neededModules.length === 0 ? MODULES : neededModules) (await load()).addTo(program, context);
   // A placeholder for the command list. The hub bundle implements this command.
   program.command('hub').description('Run and manage a hub');
@@ -81,8 +81,8 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     io.stdout(topic);
     return 0;
   }
-  const words = argv[0] === 'help' ? [...argv.slice(1), '--help'] : [...argv];
-  const [commandName = '', ...commandArgs] = words;
+  const args = argv[0] === 'help' ? [...argv.slice(1), '--help'] : [...argv];
+  const [commandName = '', ...commandArgs] = args;
   const context: CommandContext = { io, version: CTX_VERSION, exit: { code: 0 }, run };
   try {
     if (commandName === 'hub') return await loadHubBundle().program(commandArgs, io);
@@ -90,7 +90,7 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     if (commandName !== 'mcp') warnIfHomeIsRelative(io);
     if (commandName === 'merge-file')
       return (await import('../core/client/project/git-merge-driver')).runMergeDriver(commandArgs, io.cwd);
-    await (await buildProgram(commandName, context)).parseAsync(words, { from: 'user' });
+    await (await buildProgram(commandName, context)).parseAsync(args, { from: 'user' });
     return context.exit.code;
   } catch (error) {
     return printError(error, io);

@@ -12,18 +12,20 @@ import { toRelativePath } from '../../core/machine/files/relative-path';
 const MAX_OTHER_WORKTREES = 4;
 
 /** Returns the real path of the checkout around a project, if there is one. */
-export async function findCheckout(project: string, home: string): Promise<string | undefined> {
-  const workspace = findWorkspaceRoot(project, home);
-  if (workspace === undefined) return undefined;
+export async function findCheckout(projectRoot: string, home: string): Promise<string | undefined> {
+  const workspaceRoot = findWorkspaceRoot(projectRoot, home);
+  if (workspaceRoot === undefined) return undefined;
   const isIgnored =
-    workspace === findRepositoryRoot(project) && (await isFolderIgnored(workspace, toRelativePath(workspace, project)));
-  return fs.realpathSync.native(isIgnored ? project : workspace);
+    workspaceRoot === findRepositoryRoot(projectRoot) &&
+    (await isFolderIgnored(workspaceRoot, toRelativePath(workspaceRoot, projectRoot)));
+  return fs.realpathSync.native(isIgnored ? projectRoot : workspaceRoot);
 }
 
 /** Like {@link findCheckout}, but only if a project in it has rules. This avoids loading the rule engine. */
-export async function findCheckoutWithRules(project: string, home: string): Promise<string | undefined> {
-  const root = await findCheckout(project, home);
-  if (root === undefined || listEnclosingProjects(project, home).some(hasRuleFiles) || hasRuleFiles(root)) return root;
+export async function findCheckoutWithRules(projectRoot: string, home: string): Promise<string | undefined> {
+  const root = await findCheckout(projectRoot, home);
+  if (root === undefined || listEnclosingProjects(projectRoot, home).some(hasRuleFiles) || hasRuleFiles(root))
+    return root;
   return (await listNestedProjects(root)).length > 0 ? root : undefined;
 }
 
@@ -31,11 +33,11 @@ export async function findCheckoutWithRules(project: string, home: string): Prom
 export async function listOtherWorktrees(root: string): Promise<string[]> {
   if (findRepositoryRoot(root) !== root || !fs.existsSync(path.join(findGitCommonDir(root), 'worktrees'))) return [];
   const worktreeList = (await tryGit(root, ['worktree', 'list', '--porcelain'])) ?? '';
-  const readLastUse = (folder: string): number =>
+  const readLastUseMs = (folder: string): number =>
     fs.statSync(path.join(findGitDir(folder), 'index'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   return [...worktreeList.matchAll(/^worktree (.*)$/gm)]
     .flatMap(([, folder = '']) => (fs.existsSync(path.join(folder, '.git')) ? [fs.realpathSync.native(folder)] : []))
     .filter((folder) => folder !== root)
-    .sort((a, b) => readLastUse(b) - readLastUse(a))
+    .sort((a, b) => readLastUseMs(b) - readLastUseMs(a))
     .slice(0, MAX_OTHER_WORKTREES);
 }

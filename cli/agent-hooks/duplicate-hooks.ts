@@ -33,11 +33,11 @@ export async function claimHookEvent(
   const { kind } = input;
   const isClaudeHookInCursor = format === undefined && io.env['CURSOR_VERSION'] !== undefined;
   if (isClaudeHookInCursor && (await hasCursorHook(paths.root, kind))) return false;
-  if (input.conversation === '') return true;
+  if (input.sessionId === '') return true;
   const isPlugin = PLUGIN_VARIABLES.some((variable) => io.env[variable] !== undefined);
   const responderName = `${isPlugin ? 'plugin' : 'project'} ${format ?? 'auto'}`;
   // This state has its own lock, so that the second hook doesn't have to wait until the first one has finished.
-  const key = [paths.root, input.conversation, kind].join('\n');
+  const key = [paths.root, input.sessionId, kind].join('\n');
   const { result } = await updateConversation({ key, schema: responderSchema }, io.env, warn, (lastResponder) => {
     if (lastResponder.name !== responderName && Math.abs(Date.now() - lastResponder.at) < TAKEOVER_MS) return false;
     Object.assign(lastResponder, { name: responderName, at: Date.now() });

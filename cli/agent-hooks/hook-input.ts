@@ -14,8 +14,8 @@ export interface HookInput {
   /** Why a session starts: `startup`, `resume`, `compact` and so on. */
   readonly source: string | undefined;
   readonly prompt: string;
-  /** The session ID, or an empty string if the agent sends none. */
-  readonly conversation: string;
+  /** Empty if the agent sends none. */
+  readonly sessionId: string;
   /** Whether the agent is stopping after a stop hook sent it back to work, or because it was interrupted. */
   readonly mustStop: boolean;
   /** Whether a stop hook can send the agent back to work by adding context, instead of by blocking it. */
@@ -42,8 +42,8 @@ const DEFAULT_EVENTS: Readonly<Record<HookKind, string>> = {
  * Converts a directory reported by an agent to a file system path. On Windows, Cursor sends `C:\shop` as `/c:/shop`,
  * and other agents send file URLs.
  */
-const toPath = (name: string): string =>
-  name.startsWith('file:') ? fileURLToPath(name) : name.replace(/^\/(?=[A-Za-z]:)/, '');
+const toPath = (folder: string): string =>
+  folder.startsWith('file:') ? fileURLToPath(folder) : folder.replace(/^\/(?=[A-Za-z]:)/, '');
 
 /** Removes the output of session hooks, which Gemini CLI puts in front of a non-interactive prompt. */
 function stripHookContext(prompt: string): string {
@@ -53,10 +53,10 @@ function stripHookContext(prompt: string): string {
 }
 
 /** Detects the agent, because one hook file can be read by several of them. */
-function detectFormat(env: Env, event: string, transcript = ''): HookFormat {
+function detectFormat(env: Env, event: string, transcriptPath = ''): HookFormat {
   // The input is checked first, because an agent that was started from another agent inherits its environment.
   if (event === 'BeforeAgent' || event === 'AfterAgent') return 'gemini';
-  if (/(?:^|[\\/])rollout-[^\\/]*\.jsonl$/.test(transcript)) return 'codex';
+  if (/(?:^|[\\/])rollout-[^\\/]*\.jsonl$/.test(transcriptPath)) return 'codex';
   // Copilot also sets Claude Code's variables, but drops a response in Claude Code's format.
   return env['COPILOT_CLI'] === undefined ? 'claude' : 'copilot';
 }
@@ -90,7 +90,7 @@ export function parseHookInput(fields: Readonly<Record<string, unknown>>, option
     event,
     source: readField('source'),
     prompt: stripHookContext(readField('prompt') ?? ''),
-    conversation: readField('session_id', 'sessionId', 'conversationId', 'conversation_id', 'taskId') ?? '',
+    sessionId: readField('session_id', 'sessionId', 'conversationId', 'conversation_id', 'taskId') ?? '',
     mustStop:
       fields['stop_hook_active'] === true ||
       Number(fields['loop_count']) > 0 ||

@@ -57,26 +57,29 @@ const toPools = (
 ): Map<string, KnownFinding[]> => new Map([...groupBy(knownFindings, getKey)].map(([key, group]) => [key, [...group]]));
 
 /** Returns the findings that aren't known. Each known one accounts for one finding, because a copy is new. */
-export function selectUnknown(
+export function selectNewFindings(
   root: string,
   findings: readonly Finding[],
   knownFindings: readonly KnownFinding[],
 ): Finding[] {
-  const toLocatedKey = ({ file, key }: KnownFinding): string => `${key} ${file}`;
+  const toLocationKey = ({ file, key }: KnownFinding): string => `${key} ${file}`;
   const hasGrown = (finding: Finding, knownFinding: KnownFinding): boolean =>
     (finding.amount ?? 0) > (knownFinding.amount ?? 0);
-  const poolsByLocation = toPools(knownFindings, toLocatedKey);
-  const matches = findings.map((finding) => ({ finding, before: poolsByLocation.get(toLocatedKey(finding))?.pop() }));
+  const poolsByLocation = toPools(knownFindings, toLocationKey);
+  const matches = findings.map((finding) => ({
+    finding,
+    knownFinding: poolsByLocation.get(toLocationKey(finding))?.pop(),
+  }));
   // What is no longer in its file may have moved to another one. A whole file has moved only if its path is gone.
   const unmatchedFindings = [...poolsByLocation.values()].flat();
-  const movedLines = toPools(unmatchedFindings, ({ key }) => key);
-  const movedFiles = toPools(
+  const movedLinePools = toPools(unmatchedFindings, ({ key }) => key);
+  const movedFilePools = toPools(
     unmatchedFindings.filter(({ file }) => !fs.existsSync(path.join(root, file))),
     ({ key }) => key,
   );
-  return matches.flatMap(({ finding, before: knownFinding }) => {
+  return matches.flatMap(({ finding, knownFinding }) => {
     const isWholeFile = 'violation' in finding && finding.violation.detail !== undefined;
-    const originalFinding = knownFinding ?? (isWholeFile ? movedFiles : movedLines).get(finding.key)?.pop();
+    const originalFinding = knownFinding ?? (isWholeFile ? movedFilePools : movedLinePools).get(finding.key)?.pop();
     return originalFinding === undefined || hasGrown(finding, originalFinding) ? [finding] : [];
   });
 }

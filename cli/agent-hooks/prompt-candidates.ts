@@ -57,7 +57,7 @@ export async function findPromptCandidates(
   const localCandidates = currentEntries.flatMap(({ id: key, type, title, content, file, line, state = 'open' }) =>
     state === 'open' ? [{ key, type, title, content, location: `${path.relative(paths.root, file)}:${line}` }] : [],
   );
-  const { entries: ruleEntries, isCopy } = await loadRuleEntries(paths.root, project);
+  const { entries: ruleEntries, isCopy: isRuleCopy } = await loadRuleEntries(paths.root, project);
   const rules = ruleEntries.map((entry) => ({
     ...entry,
     key: entry.name ?? entry.id,
@@ -75,7 +75,7 @@ export async function findPromptCandidates(
       const { sequence, origin, type, content } = entry;
       const key = entryKey(entry);
       const isCurrent = newestVersion === undefined && getEntryStatus({ ...entry, standing }) === 'holds';
-      if (!isCurrent || flags[key] !== undefined || isCopy(entry)) return [];
+      if (!isCurrent || flags[key] !== undefined || isRuleCopy(entry)) return [];
       const location = `${sequence}  ${type}  ${isOtherProjectConvention(entry) ? formatPractice(origin) : origin}`;
       const isImported = [entry.id, entry.supersedes ?? ''].some(isDerivedId);
       return [{ key, location, type, origin, title: getTitle(content), content, isImported }];

@@ -17,16 +17,16 @@ interface Candidate {
   readonly commit: string;
   /** Undefined for the commit that holds a stash's untracked files. */
   readonly parent: string | undefined;
-  /** True for a stash that is still listed. Git doesn't record whether it was applied. */
-  readonly isUncertain: boolean;
+  /** Git doesn't record whether a stash that is still listed was applied. */
+  readonly isStillStashed: boolean;
 }
 
 const toLines = (text = ''): Set<string> => new Set(text.split('\n').map((line) => line.trim()));
 
 /** Whether a file has most of a commit's changes to it. The agent may have edited the rest since. */
 async function isApplied(root: string, { commit, parent }: Candidate, file: string): Promise<boolean> {
-  const readLinesAt = async (id: string | undefined): Promise<Set<string>> =>
-    toLines(id && (await tryGit(root, ['cat-file', 'blob', `${id}:${file}`])));
+  const readLinesAt = async (revision: string | undefined): Promise<Set<string>> =>
+    toLines(revision && (await tryGit(root, ['cat-file', 'blob', `${revision}:${file}`])));
   const [parentLines, commitLines] = await Promise.all([readLinesAt(parent), readLinesAt(commit)]);
   const currentLines = toLines(readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES)?.bytes.toString());
   const addedLines = [...commitLines].filter((line) => line !== '' && !parentLines.has(line));
@@ -38,15 +38,15 @@ async function isApplied(root: string, { commit, parent }: Candidate, file: stri
 }
 
 async function listCandidates(root: string, stashes: readonly string[], startedAt: number): Promise<Candidate[]> {
-  const resolveCommit = (name: string) => tryGit(root, ['rev-parse', '--quiet', '--verify', name]);
+  const resolveCommit = (revision: string) => tryGit(root, ['rev-parse', '--quiet', '--verify', revision]);
   const [pickedCommits, remainingStashes] = await Promise.all([listPickedCommits(root, startedAt), listStashes(root)]);
   const candidates: Candidate[] = [];
   // Git keeps the commits of a popped stash until it collects garbage.
   for (const commit of [...pickedCommits, ...stashes]) {
-    const isUncertain = remainingStashes.includes(commit);
-    candidates.push({ commit, parent: await resolveCommit(`${commit}^`), isUncertain });
+    const isStillStashed = remainingStashes.includes(commit);
+    candidates.push({ commit, parent: await resolveCommit(`${commit}^`), isStillStashed });
     const untrackedCommit = stashes.includes(commit) ? await resolveCommit(`${commit}^3`) : undefined;
-    if (untrackedCommit !== undefined) candidates.push({ commit: untrackedCommit, parent: undefined, isUncertain });
+    if (untrackedCommit !== undefined) candidates.push({ commit: untrackedCommit, parent: undefined, isStillStashed });
   }
   return candidates;
 }
@@ -67,12 +67,12 @@ export async function findRestoredWork(
   if (suspectFiles.size === 0 || findRepositoryRoot(root) !== root) return [];
   const restoredWork: RestoredWork[] = [];
   for (const candidate of await listCandidates(root, stashes, startedAt)) {
-    const { commit, parent, isUncertain } = candidate;
+    const { commit, parent, isStillStashed } = candidate;
     const baselines = parent === undefined ? [] : [parent];
     const diffArgs = ['diff-tree', '-r', '-z', '--root', '--name-only', '--no-commit-id', ...baselines, commit];
     const files = new Set<string>();
     for (const file of splitNul((await tryGit(root, diffArgs)) ?? '')) {
-      if (!isUncertain || (suspectFiles.has(file) && (await isApplied(root, candidate, file)))) files.add(file);
+      if (!isStillStashed || (suspectFiles.has(file) && (await isApplied(root, candidate, file)))) files.add(file);
     }
     if (files.size === 0) continue;
     restoredWork.push({ files, check: await checkRepository(root, { home, commit, baselines }) });

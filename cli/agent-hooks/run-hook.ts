@@ -36,19 +36,19 @@ const HOOKS: Readonly<Record<HookKind, (context: HookContext) => Promise<string>
 const COMPACTION_EVENTS = ['PreCompress', 'PreCompact'];
 
 /** Finds the folder to check for an agent that isn't in a project. @throws HubError `config` if there is none */
-async function requireCheckedFolder(folder: string, { kind, conversation }: HookInput, env: Env): Promise<string> {
+async function requireFolderToCheck(folder: string, { kind, sessionId }: HookInput, env: Env): Promise<string> {
   if (kind !== 'stop') return requireRuleRoot(folder, userHome(env));
   // The agent may have left its project, or deleted the `.context` folder.
-  if (conversation !== '' && (await hasConversation(conversation, env))) return folder;
+  if (sessionId !== '' && (await hasConversation(sessionId, env))) return folder;
   const { findCommittedProject } = await import('../../core/client/rules/committed-project');
   return (await findCommittedProject(folder))?.root ?? requireRuleRoot(folder, userHome(env));
 }
 
 /** An agent keeps its state when it changes folders. Without a session ID, only the repository identifies it. */
-function getConversationKey({ conversation }: HookInput, root: string): string {
-  if (conversation !== '') return conversation;
-  const repository = findRepositoryRoot(root);
-  return `${repository === undefined ? root : findGitCommonDir(repository)}\n`;
+function getConversationKey({ sessionId }: HookInput, root: string): string {
+  if (sessionId !== '') return sessionId;
+  const repositoryRoot = findRepositoryRoot(root);
+  return `${repositoryRoot === undefined ? root : findGitCommonDir(repositoryRoot)}\n`;
 }
 
 /** At the root of a monorepo that isn't a project itself, there are no entries to offer, but there is work to check. */
@@ -65,7 +65,7 @@ async function getHookText(options: HookOptions, input: HookInput, io: ProgramIo
   const home = userHome(io.env);
   const folders = input.folders.length === 0 ? [io.cwd] : input.folders.map((folder) => path.resolve(io.cwd, folder));
   const project = folders.map((folder) => findProject(folder, home)).find((candidate) => candidate !== undefined);
-  const paths = project ?? projectPaths(await requireCheckedFolder(folders[0] ?? io.cwd, input, io.env));
+  const paths = project ?? projectPaths(await requireFolderToCheck(folders[0] ?? io.cwd, input, io.env));
   const runHandler = project === undefined ? runWithoutProject : HOOKS[input.kind];
   const isCompaction = COMPACTION_EVENTS.includes(input.event);
   if (!isCompaction && !(await claimHookEvent(options.format, { input, paths, io, warn }))) return '';

@@ -48,15 +48,15 @@ async function describeSession(context: HookContext, isCompacted: boolean): Prom
   const { paths, io, warn } = context;
   const now = new Date();
   // The file isn't locked, because at worst an agent sees an entry twice.
-  const file = getHookStateFile('agent-sessions', paths.root, io.env);
-  const lastSession = sessionSchema.safeParse(await readHookState(file)).data;
+  const stateFile = getHookStateFile('agent-sessions', paths.root, io.env);
+  const lastSession = sessionSchema.safeParse(await readHookState(stateFile)).data;
   const elapsedMs = now.getTime() - Date.parse(lastSession?.at ?? '');
   const isRepeat = isCompacted || (elapsedMs >= 0 && elapsedMs < CONCURRENT_WINDOW_MS);
   const startCursor = (isRepeat ? lastSession?.from : lastSession?.to) ?? undefined;
   const project = await readProjectName(paths, io.env, warn);
   const readerPaths = await syncBeforeRead(paths, io, SYNC_TIMEOUT_MS);
   const cacheResult = await readProjectCache(readerPaths, io.env, warn, (sql, view) => ({
-    news: selectEntriesSince(
+    recentEntries: selectEntriesSince(
       sql,
       { ...view, types: view.types.filter((type) => NEWS_TYPES.includes(type)) },
       startCursor,
@@ -67,13 +67,15 @@ async function describeSession(context: HookContext, isCompacted: boolean): Prom
   }));
   const endCursor = cacheResult?.head;
   if (endCursor !== undefined && !isCompacted)
-    await writeHookState(file, { from: startCursor ?? null, to: endCursor, at: now.toISOString() }, io.env).catch(warn);
+    await writeHookState(stateFile, { from: startCursor ?? null, to: endCursor, at: now.toISOString() }, io.env).catch(
+      warn,
+    );
   return formatSessionStart({
     project,
     decisions: await loadCurrentEntries(context, ['decision'], project),
     ruleUpdates: await findRuleUpdates(context, readerPaths),
     receivedEntries:
-      cacheResult?.news.entries.filter((entry) => cacheResult.flags[entryKey(entry)] === undefined) ?? [],
+      cacheResult?.recentEntries.entries.filter((entry) => cacheResult.flags[entryKey(entry)] === undefined) ?? [],
     nowMs: now.getTime(),
     isFirst: startCursor === undefined,
   });
@@ -82,7 +84,7 @@ async function describeSession(context: HookContext, isCompacted: boolean): Prom
 export async function runSessionHook(context: HookContext): Promise<string> {
   const { input, io, state, warn } = context;
   const isCompacted = input.source === 'compact';
-  if (isCompacted || input.source === 'clear' || input.conversation === '') forgetMentions(state);
+  if (isCompacted || input.source === 'clear' || input.sessionId === '') forgetMentions(state);
   // The user may keep editing until the first prompt, unless the prompt hook has already run.
   const status = state.turn?.status === 'working' ? 'working' : 'idle';
   // A compaction can happen in the middle of a turn.

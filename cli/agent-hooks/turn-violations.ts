@@ -15,7 +15,7 @@ import { sha256Hex } from '../../core/machine/files/sha256';
 import type { CommitViolation, FileViolation } from '../../core/rules/evaluate-change';
 import type { RuleProblem } from '../../core/rules/model';
 import type { AgentTurn, CheckoutBaseline } from './hook-state';
-import { type FileFinding, listFindings, selectUnknown, toKnownFindings } from './known-findings';
+import { type FileFinding, listFindings, selectNewFindings, toKnownFindings } from './known-findings';
 import { findRestoredWork } from './restored-work';
 
 /** File times come from a coarser clock than `Date.now`, and some file systems round them to two seconds. */
@@ -27,7 +27,7 @@ const MAX_REPLACED_COMMITS = 500;
 const toWeakeningId = ({ file, id, message }: WeakenedRule): string =>
   sha256Hex([file, id, message].join('\n')).slice(0, 12);
 
-const listIds = ({ commitViolations, commitIgnores, weakenedRules }: RepositoryCheck): string[] => [
+const listFindingIds = ({ commitViolations, commitIgnores, weakenedRules }: RepositoryCheck): string[] => [
   ...[...commitViolations, ...commitIgnores].map(({ commit }) => commit.id),
   ...weakenedRules.map(toWeakeningId),
 ];
@@ -39,7 +39,7 @@ export async function recordBaseline(root: string, home: string): Promise<Checko
     listStashes(root),
     checkRepository(root, { home, isComplete: true }),
   ]);
-  return { root, head, stashes, known: toKnownFindings(listFindings(root, check)), knownIds: listIds(check) };
+  return { root, head, stashes, known: toKnownFindings(listFindings(root, check)), knownIds: listFindingIds(check) };
 }
 
 /** Whether a file changed after the given time. For a deleted file, its folder shows that. */
@@ -72,12 +72,12 @@ async function selectAgentCommits<T extends Pick<CommitViolation, 'commit'>>(
   ]);
   // Amending, rebasing and cherry-picking recreate the user's commits, but keep their author time.
   const isAgentCommit = ({ authorTime, message }: LoggedCommit): boolean => {
-    const originals = replacedCommits.filter((commit) => commit.authorTime === authorTime);
-    if (originals.length === 0) return authorTime >= Math.floor(startedAt / 1000);
-    return originals.every((commit) => commit.message !== message);
+    const originalCommits = replacedCommits.filter((commit) => commit.authorTime === authorTime);
+    if (originalCommits.length === 0) return authorTime >= Math.floor(startedAt / 1000);
+    return originalCommits.every((commit) => commit.message !== message);
   };
-  const ids = new Set(unpushedCommits.filter(isAgentCommit).map(({ id }) => id));
-  return findings.filter(({ commit }) => ids.has(commit.id));
+  const agentCommitIds = new Set(unpushedCommits.filter(isAgentCommit).map(({ id }) => id));
+  return findings.filter(({ commit }) => agentCommitIds.has(commit.id));
 }
 
 /** What the agent did in one checkout and hasn't been told about. */
@@ -123,7 +123,7 @@ export async function checkTurn(
   );
 
   const suspectFindings = [
-    ...selectUnknown(root, findings, knownFindings),
+    ...selectNewFindings(root, findings, knownFindings),
     ...weakenedRules,
     ...problems.filter(isBinary),
   ];
@@ -134,12 +134,12 @@ export async function checkTurn(
     startedAt,
     home,
   });
-  const restoredFindings = restoredWork.flatMap((restoredItem) =>
-    listFindings(root, restoredItem.check).filter(({ file }) => restoredItem.files.has(file)),
+  const restoredFindings = restoredWork.flatMap((work) =>
+    listFindings(root, work.check).filter(({ file }) => work.files.has(file)),
   );
   const isAgentFile = ({ file }: { readonly file: string }): boolean =>
-    !restoredWork.some((restoredItem) => restoredItem.files.has(file));
-  const addedFindings = selectUnknown(root, findings, [...knownFindings, ...restoredFindings]).filter(isTouched);
+    !restoredWork.some((work) => work.files.has(file));
+  const addedFindings = selectNewFindings(root, findings, [...knownFindings, ...restoredFindings]).filter(isTouched);
   const selectCommits = <T extends Pick<CommitViolation, 'commit'>>(commitFindings: readonly T[]): Promise<T[]> =>
     selectAgentCommits(
       root,
@@ -170,6 +170,6 @@ export async function checkTurn(
     weakenedRules: weakenedRules
       .filter(isAgentFile)
       .map((weakenedRule) => rebaseWeakenedRule(weakenedRule, rebasePath)),
-    baseline: { root, head, stashes, known: toKnownFindings(findings), knownIds: listIds(fullCheck) },
+    baseline: { root, head, stashes, known: toKnownFindings(findings), knownIds: listFindingIds(fullCheck) },
   };
 }

@@ -43,7 +43,7 @@ export interface Agent {
 
 /** The MCP server definition. It contains no machine-specific paths, because project files are committed. */
 const MCP_SERVER = { command: 'ctx', args: ['mcp'] };
-const PLAIN_HOOK = 'ctx agent --hook';
+const SESSION_HOOK = 'ctx agent --hook';
 /** Matches any ctx hook command, with or without a leading path. */
 export const HOOK_PATTERN = /ctx\S* agent --hook/;
 
@@ -63,11 +63,14 @@ const buildServerValue = (key = 'mcpServers', value: object = MCP_SERVER): Confi
 });
 
 /** Returns the fields that tell an agent how to run a command. */
-type HookRunner = (command: string) => object;
-const runInPosixShell: HookRunner = (command) => ({ command: silenceInPosixShell(command) });
-const runInAnyShell: HookRunner = (command) => ({ command: silenceInAnyShell(command) });
+type HookFieldBuilder = (command: string) => object;
+const buildPosixShellFields: HookFieldBuilder = (command) => ({ command: silenceInPosixShell(command) });
+const buildAnyShellFields: HookFieldBuilder = (command) => ({ command: silenceInAnyShell(command) });
 /** Codex uses the login shell, which may be fish. It asks the user to review a hook again whenever the hook changes. */
-const runInCodex: HookRunner = (command) => ({ command: silenceInPosixShell(command), commandWindows: command });
+const buildCodexFields: HookFieldBuilder = (command) => ({
+  command: silenceInPosixShell(command),
+  commandWindows: command,
+});
 
 /**
  * Builds a hook in Claude Code's format, which several other agents also use.
@@ -79,9 +82,9 @@ const buildHook = (event: string, fields: object, ...legacyValues: readonly obje
   legacyValues: legacyValues.map((legacyFields) => ({ type: 'command', ...legacyFields })),
 });
 
-const PROMPT_HOOK = `${PLAIN_HOOK} --prompt`;
-const SUBAGENT_HOOK = `${PLAIN_HOOK} --subagent`;
-const STOP_HOOK = `${PLAIN_HOOK} --stop`;
+const PROMPT_HOOK = `${SESSION_HOOK} --prompt`;
+const SUBAGENT_HOOK = `${SESSION_HOOK} --subagent`;
+const STOP_HOOK = `${SESSION_HOOK} --stop`;
 
 /** Builds a hook in the format of Cursor and GitHub Copilot. */
 const buildFlatHook = (event: string, value: object, ...legacyValues: readonly object[]): ConfigValue => ({
@@ -102,16 +105,21 @@ const buildSkillFile = (folder: string): Agent['files'] => ({
  * Copilot and Devin also read Claude Code's hooks, so giving them their own hook files would inject the context twice.
  */
 const CLAUDE_HOOKS = [
-  buildHook('SessionStart', runInAnyShell(PLAIN_HOOK), { command: PLAIN_HOOK }, runInPosixShell(PLAIN_HOOK)),
+  buildHook(
+    'SessionStart',
+    buildAnyShellFields(SESSION_HOOK),
+    { command: SESSION_HOOK },
+    buildPosixShellFields(SESSION_HOOK),
+  ),
   buildHook(
     'UserPromptSubmit',
-    { ...runInAnyShell(PROMPT_HOOK), timeout: 10 },
-    { ...runInPosixShell(PROMPT_HOOK), timeout: 5 },
+    { ...buildAnyShellFields(PROMPT_HOOK), timeout: 10 },
+    { ...buildPosixShellFields(PROMPT_HOOK), timeout: 5 },
   ),
-  buildHook('SubagentStart', { ...runInAnyShell(SUBAGENT_HOOK), timeout: 10 }),
+  buildHook('SubagentStart', { ...buildAnyShellFields(SUBAGENT_HOOK), timeout: 10 }),
   // Copilot doesn't run the session hook again after compaction.
-  buildHook('PreCompact', { ...runInAnyShell(PLAIN_HOOK), timeout: 10 }),
-  buildHook('Stop', { ...runInAnyShell(STOP_HOOK), timeout: 30 }),
+  buildHook('PreCompact', { ...buildAnyShellFields(SESSION_HOOK), timeout: 10 }),
+  buildHook('Stop', { ...buildAnyShellFields(STOP_HOOK), timeout: 30 }),
 ];
 const CLAUDE_FILES: Agent['files'] = {
   ...buildServerFile('.mcp.json'),
@@ -119,7 +127,7 @@ const CLAUDE_FILES: Agent['files'] = {
   ...buildSkillFile('.claude'),
 };
 
-const CURSOR_HOOK = `${PLAIN_HOOK} --format cursor`;
+const CURSOR_HOOK = `${SESSION_HOOK} --format cursor`;
 
 const AGENT_TABLE = {
   claude: {
@@ -145,8 +153,8 @@ const AGENT_TABLE = {
       '.cursor/hooks.json': {
         requiredFields: { version: 1 },
         values: [
-          buildFlatHook('sessionStart', runInAnyShell(CURSOR_HOOK), runInPosixShell(CURSOR_HOOK)),
-          buildFlatHook('stop', { ...runInAnyShell(`${STOP_HOOK} --format cursor`), timeout: 30 }),
+          buildFlatHook('sessionStart', buildAnyShellFields(CURSOR_HOOK), buildPosixShellFields(CURSOR_HOOK)),
+          buildFlatHook('stop', { ...buildAnyShellFields(`${STOP_HOOK} --format cursor`), timeout: 30 }),
         ],
       },
       ...buildSkillFile('.agents'),
@@ -166,14 +174,14 @@ const AGENT_TABLE = {
       },
       '.codex/hooks.json': {
         values: [
-          buildHook('SessionStart', runInCodex(PLAIN_HOOK), { command: PLAIN_HOOK }),
+          buildHook('SessionStart', buildCodexFields(SESSION_HOOK), { command: SESSION_HOOK }),
           buildHook(
             'UserPromptSubmit',
-            { ...runInCodex(PROMPT_HOOK), timeout: 10 },
-            { ...runInCodex(PROMPT_HOOK), timeout: 5 },
+            { ...buildCodexFields(PROMPT_HOOK), timeout: 10 },
+            { ...buildCodexFields(PROMPT_HOOK), timeout: 5 },
           ),
-          buildHook('SubagentStart', { ...runInCodex(SUBAGENT_HOOK), timeout: 10 }),
-          buildHook('Stop', { ...runInCodex(STOP_HOOK), timeout: 30 }),
+          buildHook('SubagentStart', { ...buildCodexFields(SUBAGENT_HOOK), timeout: 10 }),
+          buildHook('Stop', { ...buildCodexFields(STOP_HOOK), timeout: 30 }),
         ],
       },
       ...buildSkillFile('.agents'),
@@ -194,7 +202,11 @@ const AGENT_TABLE = {
         values: [
           {
             path: ['ctx', 'SessionStart', ANY_ELEMENT],
-            value: { type: 'command', command: silenceInPosixShell(`${PLAIN_HOOK} --format antigravity`), timeout: 10 },
+            value: {
+              type: 'command',
+              command: silenceInPosixShell(`${SESSION_HOOK} --format antigravity`),
+              timeout: 10,
+            },
           },
         ],
       },
@@ -211,16 +223,16 @@ const AGENT_TABLE = {
           buildServerValue(),
           buildHook(
             'SessionStart',
-            { ...runInAnyShell(PLAIN_HOOK), timeout: 10_000 },
-            { command: PLAIN_HOOK },
-            { ...runInPosixShell(PLAIN_HOOK), timeout: 10_000 },
+            { ...buildAnyShellFields(SESSION_HOOK), timeout: 10_000 },
+            { command: SESSION_HOOK },
+            { ...buildPosixShellFields(SESSION_HOOK), timeout: 10_000 },
           ),
           buildHook(
             'BeforeAgent',
-            { ...runInAnyShell(PROMPT_HOOK), timeout: 10_000 },
-            { ...runInPosixShell(PROMPT_HOOK), timeout: 5_000 },
+            { ...buildAnyShellFields(PROMPT_HOOK), timeout: 10_000 },
+            { ...buildPosixShellFields(PROMPT_HOOK), timeout: 5_000 },
           ),
-          buildHook('AfterAgent', { ...runInAnyShell(STOP_HOOK), timeout: 30_000 }),
+          buildHook('AfterAgent', { ...buildAnyShellFields(STOP_HOOK), timeout: 30_000 }),
         ],
       },
       // Gemini CLI ignores policies in a project, and a project's `tools.allowed` would replace the user's own list.
@@ -254,8 +266,11 @@ const AGENT_TABLE = {
       '.github/hooks/ctx.json': {
         requiredFields: { version: 1 },
         values: [
-          buildFlatHook('sessionStart', { type: 'command', ...runInAnyShell(`${PLAIN_HOOK} --format copilot`) }),
-          buildFlatHook('agentStop', { type: 'command', ...runInAnyShell(`${STOP_HOOK} --format copilot`) }),
+          buildFlatHook('sessionStart', {
+            type: 'command',
+            ...buildAnyShellFields(`${SESSION_HOOK} --format copilot`),
+          }),
+          buildFlatHook('agentStop', { type: 'command', ...buildAnyShellFields(`${STOP_HOOK} --format copilot`) }),
         ],
       },
     },
@@ -282,7 +297,7 @@ const AGENT_TABLE = {
       ...buildServerFile('~/.cline/data/settings/cline_mcp_settings.json'),
       '.clinerules/hooks/TaskStart': {
         format: 'script',
-        values: [{ path: [], value: { command: silenceInPosixShell(`${PLAIN_HOOK} --format cline`) } }],
+        values: [{ path: [], value: { command: silenceInPosixShell(`${SESSION_HOOK} --format cline`) } }],
       },
     },
     note: 'Make the hook executable: chmod +x .clinerules/hooks/TaskStart',
@@ -299,7 +314,7 @@ const AGENT_TABLE = {
             value: {
               name: 'ctx',
               trigger: 'SessionStart',
-              action: { type: 'command', command: silenceInPosixShell(`${PLAIN_HOOK} --format text`) },
+              action: { type: 'command', command: silenceInPosixShell(`${SESSION_HOOK} --format text`) },
               timeout: 10,
             },
           },
@@ -315,9 +330,9 @@ const AGENT_TABLE = {
       ...buildServerFile('.factory/mcp.json', undefined, { type: 'stdio', ...MCP_SERVER }),
       '.factory/hooks.json': {
         values: [
-          buildHook('SessionStart', { ...runInPosixShell(PLAIN_HOOK), timeout: 10 }),
-          buildHook('UserPromptSubmit', { ...runInPosixShell(PROMPT_HOOK), timeout: 10 }),
-          buildHook('Stop', { ...runInPosixShell(STOP_HOOK), timeout: 30 }),
+          buildHook('SessionStart', { ...buildPosixShellFields(SESSION_HOOK), timeout: 10 }),
+          buildHook('UserPromptSubmit', { ...buildPosixShellFields(PROMPT_HOOK), timeout: 10 }),
+          buildHook('Stop', { ...buildPosixShellFields(STOP_HOOK), timeout: 30 }),
         ],
       },
     },

@@ -45,11 +45,15 @@ const BYTE_ORDER_MARK = '\u00EF\u00BB\u00BF';
 const UTF_16_BOM = /^(?:\u00FF\u00FE|\u00FE\u00FF)/;
 
 /** Returns the file's edited content, preserving any byte order mark. @throws HubError `bad_data` */
-function applyEdit(bytes: string | undefined, { insert, remove }: ConfigEdit, isInstall: boolean): string | undefined {
-  if (bytes !== undefined && UTF_16_BOM.test(bytes))
+function applyEdit(
+  content: string | undefined,
+  { insert, remove }: ConfigEdit,
+  isInstall: boolean,
+): string | undefined {
+  if (content !== undefined && UTF_16_BOM.test(content))
     throw new HubError('bad_data', 'it is UTF-16 text. Save it as UTF-8');
-  const byteOrderMark = bytes?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : '';
-  const oldText = bytes?.slice(byteOrderMark.length);
+  const byteOrderMark = content?.startsWith(BYTE_ORDER_MARK) === true ? BYTE_ORDER_MARK : '';
+  const oldText = content?.slice(byteOrderMark.length);
   const text = isInstall ? insert(oldText) : oldText === undefined ? undefined : remove(oldText);
   return text === undefined ? undefined : byteOrderMark + text;
 }
@@ -57,8 +61,8 @@ function applyEdit(bytes: string | undefined, { insert, remove }: ConfigEdit, is
 export interface ConfigChange {
   readonly target: TargetFile;
   /** `undefined` when the file does not exist. */
-  readonly before: string | undefined;
-  readonly after: string | undefined;
+  readonly oldText: string | undefined;
+  readonly newText: string | undefined;
   /** Whether the file was already configured for this project. */
   readonly wasSetUp: boolean;
   /** A warning about the resulting file, if any. */
@@ -68,7 +72,7 @@ export interface ConfigChange {
 interface SetupRequest {
   readonly root: string;
   readonly env: Env;
-  readonly install: boolean;
+  readonly isInstall: boolean;
   readonly dryRun: boolean;
 }
 
@@ -82,7 +86,7 @@ async function resolveOwners(
   target: TargetFile,
   realPath: string,
   oldText: string | undefined,
-  { root, env, install: isInstall }: SetupRequest,
+  { root, env, isInstall }: SetupRequest,
 ) {
   const { config = { values: [] }, looksInstalled = false } = target;
   const servers = config.values.filter(({ value }) => typeof value === 'object' && 'args' in value);
@@ -127,7 +131,7 @@ async function findUserApprovals(target: TargetFile, key: string, oldText: strin
 }
 
 async function editFile(requestedTarget: TargetFile, realPath: string, request: SetupRequest): Promise<ConfigChange> {
-  const { install: isInstall, dryRun, env } = request;
+  const { isInstall, dryRun, env } = request;
   const { bytes, stats } = (await readRegularFile(realPath)) ?? {};
   // latin1 preserves every byte of a file in any encoding.
   const oldText = bytes?.toString('latin1');
@@ -138,7 +142,7 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
     const target = withoutApprovals(requestedTarget, userApprovals);
     const ownership = await resolveOwners(target, realPath, oldText, request);
     const newText = applyEdit(oldText, ownership?.hooksOnlyEdit ?? target.edit, isInstall);
-    const problem = target.edit.getWarning?.(newText?.replace(BYTE_ORDER_MARK, '') ?? '') ?? ownership?.warning;
+    const warning = target.edit.getWarning?.(newText?.replace(BYTE_ORDER_MARK, '') ?? '') ?? ownership?.warning;
     const wasSetUp = target.inProject
       ? applyEdit(oldText, target.edit, false) !== oldText
       : ownership?.isOwner === true;
@@ -155,10 +159,10 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
     }
     return {
       target: requestedTarget,
-      before: oldText,
-      after: newText,
+      oldText,
+      newText,
       wasSetUp,
-      warning: problem && `${target.file}: ${problem}.`,
+      warning: warning && `${target.file}: ${warning}.`,
     };
   } catch (error) {
     if (!(error instanceof HubError) || error.code !== 'bad_data')
@@ -169,7 +173,7 @@ async function editFile(requestedTarget: TargetFile, realPath: string, request: 
 
 /** Edits each target file, even if an earlier edit fails. @returns the changes made and the errors encountered */
 export async function applyAgentEdits(targets: readonly TargetFile[], request: SetupRequest) {
-  const files: ConfigChange[] = [];
+  const changes: ConfigChange[] = [];
   const problems: HubError[] = [];
   const seenPaths = new Set<string>();
   const failedAgents = new Set<Agent>();
@@ -180,8 +184,8 @@ export async function applyAgentEdits(targets: readonly TargetFile[], request: S
       if (seenPaths.has(realPath)) continue;
       seenPaths.add(realPath);
       // If the server couldn't be added, the name `ctx` may belong to another server, which we must not approve.
-      const isUnsafe = request.install && target.readers.some((agent) => failedAgents.has(agent));
-      files.push(
+      const isUnsafe = request.isInstall && target.readers.some((agent) => failedAgents.has(agent));
+      changes.push(
         await editFile(isUnsafe ? withoutApprovals(target, listApprovals(target)) : target, realPath, request),
       );
     } catch (error) {
@@ -190,5 +194,5 @@ export async function applyAgentEdits(targets: readonly TargetFile[], request: S
       for (const agent of target.readers) failedAgents.add(agent);
     }
   }
-  return { files, problems };
+  return { changes, problems };
 }

@@ -79,7 +79,7 @@ export function removeBlock(text: string, start: number, end: number): string | 
   let textBefore = text.slice(0, start);
   const textAfter = text.slice(endsWithEol ? end + eol.length : end);
   if (endsWithEol && textBefore === '' && textAfter === '') return undefined;
-  for (let lineBreaks = endsWithEol ? 1 : 2; lineBreaks > 0 && textBefore.endsWith(eol); lineBreaks--)
+  for (let remainingBreaks = endsWithEol ? 1 : 2; remainingBreaks > 0 && textBefore.endsWith(eol); remainingBreaks--)
     textBefore = textBefore.slice(0, -eol.length);
   return textBefore + textAfter;
 }

@@ -14,7 +14,7 @@ export interface Trial {
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** The field that the response must have. */
-  readonly field: string;
+  readonly responseField: string;
 }
 
 const INITIALIZE_REQUEST = {
@@ -46,10 +46,10 @@ function toShellCommand(command: string, agent: Agent, { SHELL = '/bin/sh' }: En
 export function listTrials({ values }: AgentConfigFile, agent: Agent, env: Env): readonly Trial[] {
   return values.flatMap(({ path, value }): Trial[] => {
     const { command = '', args } = value as { readonly command?: string; readonly args?: readonly string[] };
-    if (args !== undefined) return [{ command: [command, ...args], env: {}, field: 'result' }];
+    if (args !== undefined) return [{ command: [command, ...args], env: {}, responseField: 'result' }];
     if (!path.includes('SessionStart') && !path.includes('sessionStart')) return [];
     const { hookEnv = {}, contextField = 'hookSpecificOutput' } = agent;
-    return [{ command: toShellCommand(command, agent, env), env: hookEnv, field: contextField }];
+    return [{ command: toShellCommand(command, agent, env), env: hookEnv, responseField: contextField }];
   });
 }
 
@@ -73,7 +73,7 @@ export async function runTrial(trial: Trial, cwd: string, agentEnv: Env): Promis
   try {
     for await (const line of createInterface({ input: child.stdout, signal: AbortSignal.timeout(START_TIMEOUT_MS) })) {
       const response = line.startsWith('{') ? tryParseJson(line) : undefined;
-      if (response !== undefined) return trial.field in (response as object) ? 'ok' : 'wrong format';
+      if (response !== undefined) return trial.responseField in (response as object) ? 'ok' : 'wrong format';
     }
     return 'silent';
   } finally {

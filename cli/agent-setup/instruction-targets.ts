@@ -31,8 +31,8 @@ export const importsMainFile = (text: string): boolean => MAIN_FILE_IMPORT.test(
 /** Matches the setting that tells Gemini CLI to read AGENTS.md. */
 const GEMINI_MAIN_FILE_SETTING = /"(?:contextF|f)ileName"\s*:[^\]}]*"AGENTS\.md"/;
 
-function lstatOptional(...names: readonly string[]): fs.Stats | undefined {
-  const file = path.join(...names);
+function lstatIfExists(...segments: readonly string[]): fs.Stats | undefined {
+  const file = path.join(...segments);
   // A folder such as `.claude` is a file if it is a symlink that Git checked out as text.
   const isInFolder = fs.existsSync(`${path.dirname(file)}/.`);
   return isInFolder ? fs.lstatSync(file, { throwIfNoEntry: false }) : undefined;
@@ -40,7 +40,7 @@ function lstatOptional(...names: readonly string[]): fs.Stats | undefined {
 
 /** Follows symlinks, even if the final target doesn't exist yet. */
 function followSymlinks(file: string, remainingHops = 8): string {
-  if (remainingHops === 0 || lstatOptional(file)?.isSymbolicLink() !== true) return file;
+  if (remainingHops === 0 || lstatIfExists(file)?.isSymbolicLink() !== true) return file;
   return followSymlinks(path.resolve(path.dirname(file), fs.readlinkSync(file)), remainingHops - 1);
 }
 
@@ -60,15 +60,15 @@ function hidesMainFile(dir: string, home: string): boolean {
   return dir !== path.dirname(dir) && hidesMainFile(path.dirname(dir), home);
 }
 
-function chooseInstructionFile(client: AgentName, root: string): string {
-  const { instructionFiles } = AGENTS[client];
+function chooseInstructionFile(agentName: AgentName, root: string): string {
+  const { instructionFiles } = AGENTS[agentName];
   const file =
-    instructionFiles.find((name) => lstatOptional(root, name) !== undefined) ?? instructionFiles.at(-1) ?? MAIN;
+    instructionFiles.find((name) => lstatIfExists(root, name) !== undefined) ?? instructionFiles.at(-1) ?? MAIN;
   // Ignore the AGENTS.md import that was added for the rule index. That import is removed along with the rules, so it
   // must not affect which file holds the instructions.
   const text = readAgentFile(root, file).replace(new RegExp(String.raw`${RULE_INDEX_MARKER}\s+@`), '');
   if (MAIN_FILE_IMPORT.test(text) || isMainFile(root, file)) return MAIN;
-  return client === 'gemini' && GEMINI_MAIN_FILE_SETTING.test(readAgentFile(root, '.gemini/settings.json'))
+  return agentName === 'gemini' && GEMINI_MAIN_FILE_SETTING.test(readAgentFile(root, '.gemini/settings.json'))
     ? MAIN
     : file;
 }
@@ -86,8 +86,8 @@ export function createBlockTarget(
   const insert = (text: string | undefined): string | undefined => {
     const newText = dropIfBlank(edit.insert(text ?? frontMatter));
     // A repository could link this path to a script or to Git's configuration.
-    const target = followSymlinks(path.join(root, file)).replaceAll(path.sep, '/');
-    if (newText === text || /\.mdc?$/i.test(target) || isInstructionFile(target)) return newText;
+    const linkTarget = followSymlinks(path.join(root, file)).replaceAll(path.sep, '/');
+    if (newText === text || /\.mdc?$/i.test(linkTarget) || isInstructionFile(linkTarget)) return newText;
     throw new HubError('bad_data', "it links to a file that isn't Markdown");
   };
   return {
@@ -105,7 +105,7 @@ export function createBlockTarget(
 function findMisplacedBlocks(root: string): readonly TargetFile[] {
   const edit = { insert: (text: string | undefined) => text && removeAgentBlock(text), remove: removeAgentBlock };
   return AGENT_BLOCK_FILES.flatMap((name) => {
-    if (!mentionsAgentBlock(readAgentFile(root, name)) || lstatOptional(root, name)?.isFile() !== true) return [];
+    if (!mentionsAgentBlock(readAgentFile(root, name)) || lstatIfExists(root, name)?.isFile() !== true) return [];
     const { file, isTextLink } = findInstructionSource(root, name);
     const isMisplaced = isTextLink === true || (file !== name && !mentionsAgentBlock(readAgentFile(root, file)));
     return isMisplaced ? [{ readers: [], file: path.join(root, name), inProject: true, edit }] : [];
@@ -121,22 +121,28 @@ export function listTextLinks(root: string): string[] {
   );
 }
 
-/** Returns the instruction files to edit. @param clients the agents in use */
-export function findInstructionTargets(clients: readonly AgentName[], root: string, env: Env): readonly TargetFile[] {
-  const files = new Set(clients.length === 0 ? [MAIN] : clients.map((client) => chooseInstructionFile(client, root)));
-  const hasClaudeFile = ['CLAUDE.md', '.claude/CLAUDE.md'].some((name) => lstatOptional(root, name));
+/** Returns the instruction files to edit. @param agentNames the agents in use */
+export function findInstructionTargets(
+  agentNames: readonly AgentName[],
+  root: string,
+  env: Env,
+): readonly TargetFile[] {
+  const files = new Set(
+    agentNames.length === 0 ? [MAIN] : agentNames.map((agentName) => chooseInstructionFile(agentName, root)),
+  );
+  const hasClaudeFile = ['CLAUDE.md', '.claude/CLAUDE.md'].some((name) => lstatIfExists(root, name));
   const needsImport = hasClaudeFile
     ? /begin -->\s+@AGENTS/.test(readSource(root, 'CLAUDE.md'))
     : hidesMainFile(root, userHome(env));
-  if (needsImport && clients.includes('claude') && !isMainFile(root, 'CLAUDE.md')) files.add('CLAUDE.md');
+  if (needsImport && agentNames.includes('claude') && !isMainFile(root, 'CLAUDE.md')) files.add('CLAUDE.md');
   const targets = AGENT_BLOCK_FILES.flatMap((name) => {
     const needsBlock = files.has(name);
     const isAlias = name !== MAIN && isMainFile(root, name);
     if (!needsBlock && (isAlias || !mentionsAgentBlock(readSource(root, name)))) return [];
     const referenceEdit = needsImport && name === 'CLAUDE.md' ? importBlockEdit : referenceBlockEdit;
     const blockEdit = name !== MAIN && files.has(MAIN) ? referenceEdit : instructionEdit;
-    const readers = clients
-      .map((client) => AGENTS[client])
+    const readers = agentNames
+      .map((agentName) => AGENTS[agentName])
       .filter(({ instructionFiles }) => name !== MAIN && instructionFiles.includes(name));
     return [createBlockTarget(root, name, needsBlock ? blockEdit : emptyBlockEdit, readers)];
   });

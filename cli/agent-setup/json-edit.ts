@@ -49,10 +49,10 @@ export function renderJsonConfig({ requiredFields = {}, values }: AgentConfigFil
 }
 
 /** Skips whitespace and comments. @param offset an offset outside any string or comment */
-function skipBlank(text: string, offset: number): number {
-  const blankPattern = /(?:\s|\/\/[^\r\n]*|\/\*[\s\S]*?\*\/)*/y;
-  blankPattern.lastIndex = offset;
-  return blankPattern.test(text) ? blankPattern.lastIndex : offset;
+function skipTrivia(text: string, offset: number): number {
+  const triviaPattern = /(?:\s|\/\/[^\r\n]*|\/\*[\s\S]*?\*\/)*/y;
+  triviaPattern.lastIndex = offset;
+  return triviaPattern.test(text) ? triviaPattern.lastIndex : offset;
 }
 
 function formatPosition(text: string, offset: number): string {
@@ -65,7 +65,7 @@ function parseJsonTree(text: string): Node | undefined {
   const root = parseTree(text, errors, { allowTrailingComma: true });
   const [firstError] = errors;
   // Treat an empty or comment-only file as an empty object.
-  if (root === undefined && skipBlank(text, 0) === text.length) return undefined;
+  if (root === undefined && skipTrivia(text, 0) === text.length) return undefined;
   if (firstError === undefined) return root;
   throw createManualEditError(
     `it is not valid JSON: ${printParseErrorCode(firstError.error)} at ${formatPosition(text, firstError.offset)}`,
@@ -93,7 +93,7 @@ interface ChildNode {
  */
 function findChildren(container: Node, step: JsonPathStep): readonly ChildNode[] {
   const children = container.children ?? [];
-  if (step === ANY_ELEMENT) return isList(container) ? children.map((item) => ({ item, value: item })) : [];
+  if (step === ANY_ELEMENT) return isArrayNode(container) ? children.map((item) => ({ item, value: item })) : [];
   return children
     .flatMap((item) => {
       const [name, value] = item.children ?? [];
@@ -119,7 +119,7 @@ function findNodePath(
   return undefined;
 }
 
-const isList = ({ type }: Node): boolean => type === 'array';
+const isArrayNode = ({ type }: Node): boolean => type === 'array';
 
 const spliceText = (text: string, start: number, end: number, insertion = ''): string =>
   text.slice(0, start) + insertion + text.slice(end);
@@ -132,9 +132,9 @@ function getIndentation(text: string, offset: number): string {
 
 /** Returns the offset where an opening bracket's line ends, provided that nothing but a comment follows the bracket. */
 function findBracketLineEnd(text: string, bracketEnd: number): number | undefined {
-  const lineRemainder = /[ \t]*(?:\/\/[^\r\n]*|\/\*[^*\r\n]*\*\/[ \t]*)?(?=\r?\n)/y;
-  lineRemainder.lastIndex = bracketEnd;
-  return lineRemainder.test(text) ? lineRemainder.lastIndex : undefined;
+  const lineRemainderPattern = /[ \t]*(?:\/\/[^\r\n]*|\/\*[^*\r\n]*\*\/[ \t]*)?(?=\r?\n)/y;
+  lineRemainderPattern.lastIndex = bracketEnd;
+  return lineRemainderPattern.test(text) ? lineRemainderPattern.lastIndex : undefined;
 }
 
 function insertFirst(text: string, container: Node, item: string): string {
@@ -155,7 +155,7 @@ function insertFirst(text: string, container: Node, item: string): string {
     );
   }
   if (firstChild !== undefined) return spliceText(text, firstChild.offset, firstChild.offset, `${item}, `);
-  return spliceText(text, bracketEnd, bracketEnd, isList(container) ? ` ${item}` : item);
+  return spliceText(text, bracketEnd, bracketEnd, isArrayNode(container) ? ` ${item}` : item);
 }
 
 /** Removes an item and its comma. Also removes the line if nothing else is left on it. */
@@ -163,7 +163,7 @@ function removeItem(text: string, container: Node, item: Node): string {
   const siblings = container.children ?? [];
   const previousSibling = siblings[siblings.indexOf(item) - 1];
   const end = item.offset + item.length;
-  const nextTokenOffset = skipBlank(text, end);
+  const nextTokenOffset = skipTrivia(text, end);
   const hasTrailingComma = text[nextTokenOffset] === ',';
   const removalEnd = hasTrailingComma ? nextTokenOffset + 1 : end;
   // Preserve any user comment between an item and its comma.
@@ -176,7 +176,7 @@ function removeItem(text: string, container: Node, item: Node): string {
     !isOnOwnLine &&
     !hasTrailingComma &&
     text[item.offset - 1] === ' ' &&
-    (previousSibling !== undefined || isList(container));
+    (previousSibling !== undefined || isArrayNode(container));
   const start = isOnOwnLine
     ? lineStart - (text[lineStart - 2] === '\r' ? 2 : 1)
     : item.offset - (removesLeadingSpace ? 1 : 0);
@@ -185,7 +185,7 @@ function removeItem(text: string, container: Node, item: Node): string {
     return text.slice(0, start) + text.slice(end, nextTokenOffset) + text.slice(removalEnd + spaceLength);
   }
   if (previousSibling === undefined) return spliceText(text, start, end);
-  const commaOffset = skipBlank(text, previousSibling.offset + previousSibling.length);
+  const commaOffset = skipTrivia(text, previousSibling.offset + previousSibling.length);
   return text.slice(0, commaOffset) + text.slice(commaOffset + 1, start) + text.slice(end);
 }
 
@@ -250,8 +250,10 @@ function removeValue(text: string, ourValue: ConfigValue): string | undefined {
     ...nodePath.map((_, depth) => removeAtDepth(depth)),
   ];
   // A string looks the same whether we inserted it or pretty-printed its list, but nobody wraps an empty list.
-  const list = containers.at(-2);
-  const isWrapped = list?.children?.length === 1 && text.slice(list.offset, list.offset + list.length).includes('\n');
+  const arrayNode = containers.at(-2);
+  const isWrapped =
+    arrayNode?.children?.length === 1 &&
+    text.slice(arrayNode.offset, arrayNode.offset + arrayNode.length).includes('\n');
   if (typeof ourValue.value === 'string' && isWrapped) possibleOriginals.pop();
   const originalText = possibleOriginals.find((candidateText) => insertValue(candidateText, ourValue) === text);
   if (originalText !== undefined) return originalText;
@@ -261,39 +263,39 @@ function removeValue(text: string, ourValue: ConfigValue): string | undefined {
 }
 
 /** Removes all our values. @returns `undefined` if the file contained only those values and the required fields */
-function removeAllValues(oldText: string, file: AgentConfigFile): string | undefined {
-  if (oldText.replaceAll('\r\n', '\n') === renderJsonConfig(file)) return undefined;
+function removeAllValues(oldText: string, config: AgentConfigFile): string | undefined {
+  if (oldText.replaceAll('\r\n', '\n') === renderJsonConfig(config)) return undefined;
   let text: string | undefined = oldText;
-  for (const value of file.values.toReversed()) text = text === undefined ? undefined : removeValue(text, value);
+  for (const value of config.values.toReversed()) text = text === undefined ? undefined : removeValue(text, value);
   const root =
-    text === undefined || text === oldText || file.requiredFields === undefined ? undefined : parseJsonTree(text);
-  return root !== undefined && isDeepStrictEqual(getNodeValue(root), file.requiredFields) ? undefined : text;
+    text === undefined || text === oldText || config.requiredFields === undefined ? undefined : parseJsonTree(text);
+  return root !== undefined && isDeepStrictEqual(getNodeValue(root), config.requiredFields) ? undefined : text;
 }
 
-export function createJsonEdit(file: AgentConfigFile): ConfigEdit {
+export function createJsonEdit(config: AgentConfigFile): ConfigEdit {
   // If only a timeout has changed since an earlier version, replace the hook unless the user has edited it.
-  const legacyConfigValues = file.values.flatMap(({ path, value, legacyValues = [] }) =>
+  const legacyConfigValues = config.values.flatMap(({ path, value, legacyValues = [] }) =>
     legacyValues.map((legacyValue) => ({ path, value: legacyValue, isExact: isOurValue(legacyValue, value) })),
   );
   const removeLegacyValues = (text: string | undefined): string | undefined =>
     text === undefined || legacyConfigValues.length === 0
       ? text
-      : removeAllValues(text, { ...file, values: legacyConfigValues });
+      : removeAllValues(text, { ...config, values: legacyConfigValues });
   const remove = (oldText: string): string | undefined => {
     const text = removeLegacyValues(oldText);
-    return text === undefined ? undefined : removeAllValues(text, file);
+    return text === undefined ? undefined : removeAllValues(text, config);
   };
   return {
     insert(oldText) {
-      const problem = file.format === 'strict' ? findStrictJsonProblem(oldText ?? '') : undefined;
+      const problem = config.format === 'strict' ? findStrictJsonProblem(oldText ?? '') : undefined;
       if (problem !== undefined) throw createManualEditError(problem);
       const text = removeLegacyValues(oldText);
-      return text === undefined ? renderJsonConfig(file) : file.values.reduce(insertValue, text);
+      return text === undefined ? renderJsonConfig(config) : config.values.reduce(insertValue, text);
     },
     remove,
     getWarning(text) {
       if (HOOK_PATTERN.test(remove(text) ?? '')) return 'a hook with a customized command was left unchanged';
-      return file.format === 'plain' && HOOK_PATTERN.test(text) ? findStrictJsonProblem(text) : undefined;
+      return config.format === 'plain' && HOOK_PATTERN.test(text) ? findStrictJsonProblem(text) : undefined;
     },
   };
 }

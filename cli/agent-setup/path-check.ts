@@ -57,13 +57,13 @@ function suggestFix(env: Env): string {
   const home = userHome(env);
   const commonBinDirs = [path.join(home, '.local/bin'), path.join(home, 'bin'), '/usr/local/bin'];
   const folders = listPathFolders(env);
-  const folder = commonBinDirs.find((dir) => folders.includes(dir) && canWrite(dir));
+  const writableBinDir = commonBinDirs.find((dir) => folders.includes(dir) && canWrite(dir));
   const links = [
     ...(program === launcher || findCommand('node', env) !== undefined ? [] : [[process.execPath, 'node'] as const]),
     [program, 'ctx'] as const,
   ];
-  const linkDir = folder ?? '/usr/local/bin';
-  const sudoPrefix = folder === undefined ? 'sudo ' : '';
+  const linkDir = writableBinDir ?? '/usr/local/bin';
+  const sudoPrefix = writableBinDir === undefined ? 'sudo ' : '';
   return `Run: ${links.map(([linkTarget, name]) => `${sudoPrefix}ln -s ${shellQuote(linkTarget)} ${shellQuote(path.join(linkDir, name))}`).join(' && ')}`;
 }
 
@@ -74,8 +74,8 @@ function findLoginShellProblem({ title }: Agent, env: Env) {
   const PATH = status === 0 ? /^PATH=(.*)$/m.exec(stdout)?.[1] : undefined;
   if (PATH === undefined || findCommand('ctx', { PATH }) !== undefined) return undefined;
   return {
-    what: `${title} runs hooks in a login shell, and ctx is not on its PATH`,
-    next: suggestFix({ ...env, PATH }),
+    message: `${title} runs hooks in a login shell, and ctx is not on its PATH`,
+    advice: suggestFix({ ...env, PATH }),
   };
 }
 
@@ -90,9 +90,9 @@ export function findPathProblem(env: Env, loginShellAgent: Agent | undefined) {
     return loginShellAgent === undefined || isWindows ? undefined : findLoginShellProblem(loginShellAgent, agentEnv);
   if (command !== undefined) {
     const advice = 'Move the directory that contains this ctx to the front of your PATH.';
-    return { what: `agents would run a different program named ctx: ${command.file}`, next: advice };
+    return { message: `agents would run a different program named ctx: ${command.file}`, advice };
   }
   const pathDescription =
     findCommand('ctx', env) === undefined ? 'on your PATH' : 'on the PATH outside VS Code terminals';
-  return { what: `agents cannot start ctx because it is not ${pathDescription}`, next: suggestFix(agentEnv) };
+  return { message: `agents cannot start ctx because it is not ${pathDescription}`, advice: suggestFix(agentEnv) };
 }

@@ -27,8 +27,8 @@ import type { ProgramIo } from '../../core/base/program-io';
 const IMPORTING_FILES = ['CLAUDE.md', '.claude/CLAUDE.md', 'GEMINI.md'];
 
 /** Converts text to one character per byte. Files are edited in this form to preserve their encoding. */
-const toBytes = (text: string): string => Buffer.from(text).toString('latin1');
-const fromBytes = (text: string): string => Buffer.from(text, 'latin1').toString();
+const toByteString = (text: string): string => Buffer.from(text).toString('latin1');
+const fromByteString = (text: string): string => Buffer.from(text, 'latin1').toString();
 
 /** @param buildIndex returns the index, or undefined to keep the current one */
 function createIndexTarget(
@@ -37,10 +37,10 @@ function createIndexTarget(
   buildIndex: (block: AgentBlock | undefined, text: string) => readonly string[] | undefined,
 ): TargetFile {
   const insert = (text: string | undefined): string | undefined => {
-    const block = findAgentBlock(fromBytes(text ?? ''));
+    const block = findAgentBlock(fromByteString(text ?? ''));
     const index = buildIndex(block, text ?? '');
     if (index === undefined || hasRuleIndex(block, index)) return text;
-    return replaceAgentBlock(text, { index: index.map(toBytes) });
+    return replaceAgentBlock(text, { index: index.map(toByteString) });
   };
   return createBlockTarget(root, name, { insert, remove: (text) => text });
 }
@@ -69,12 +69,12 @@ export async function updateRuleIndex(root: string, env: Env, dryRun = false): P
   const importTargets = IMPORTING_FILES.filter((name) => fs.existsSync(path.join(root, name))).map((name) =>
     createIndexTarget(root, name, (_block, text) => {
       if (!hasIndex) return [];
-      const target = path.posix.relative(path.posix.dirname(`/${name}`), `/${MAIN_INSTRUCTION_FILE}`);
-      return importsMainFile(text) ? undefined : [RULE_INDEX_MARKER, '', `@${target}`, ''];
+      const importPath = path.posix.relative(path.posix.dirname(`/${name}`), `/${MAIN_INSTRUCTION_FILE}`);
+      return importsMainFile(text) ? undefined : [RULE_INDEX_MARKER, '', `@${importPath}`, ''];
     }),
   );
-  const result = await applyAgentEdits([mainTarget, ...importTargets], { root, env, install: true, dryRun });
-  const changes = result.files.filter(({ before, after }) => before !== after);
+  const result = await applyAgentEdits([mainTarget, ...importTargets], { root, env, isInstall: true, dryRun });
+  const changes = result.changes.filter(({ oldText, newText }) => oldText !== newText);
   const files = changes.map(({ target }) => toRelativePath(root, target.file));
   return { files, problems: result.problems };
 }

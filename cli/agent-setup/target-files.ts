@@ -38,11 +38,13 @@ const CONFIG_DIR_VARIABLES: Readonly<Record<string, string>> = {
  */
 function resolveConfigPath(name: string, root: string, env: Env): string {
   if (!name.startsWith('~/')) return path.join(root, name);
-  const folder = Object.keys(CONFIG_DIR_VARIABLES).find((prefix) => name === prefix || name.startsWith(`${prefix}/`));
-  const overrideDir = env[CONFIG_DIR_VARIABLES[folder ?? ''] ?? ''] ?? '';
-  return folder === undefined || overrideDir === ''
+  const configDir = Object.keys(CONFIG_DIR_VARIABLES).find(
+    (prefix) => name === prefix || name.startsWith(`${prefix}/`),
+  );
+  const overrideDir = env[CONFIG_DIR_VARIABLES[configDir ?? ''] ?? ''] ?? '';
+  return configDir === undefined || overrideDir === ''
     ? path.join(userHome(env), name.slice(2))
-    : path.join(overrideDir, name.slice(folder.length));
+    : path.join(overrideDir, name.slice(configDir.length));
 }
 
 /** Detects the agents used in this project or by this user. */
@@ -71,8 +73,8 @@ export function createConfigEdit(config: AgentConfigFile): ConfigEdit {
 }
 
 /** Returns the configuration files for these agents, without duplicates. */
-export function findConfigTargets(clients: readonly AgentName[], root: string, env: Env): readonly TargetFile[] {
-  const agents = clients.map((name) => AGENTS[name]);
+export function findConfigTargets(agentNames: readonly AgentName[], root: string, env: Env): readonly TargetFile[] {
+  const agents = agentNames.map((name) => AGENTS[name]);
   const hasLegacyBlock = AGENT_BLOCK_FILES.some((name) => LEGACY_BLOCK_END.test(readAgentFile(root, name)));
   const hasHook = ({ files }: Agent): boolean =>
     Object.keys(files).some((name) => HOOK_PATTERN.test(readAgentFile(root, name)));

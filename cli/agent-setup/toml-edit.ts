@@ -33,11 +33,13 @@ function describeOurTable({ values: [firstValue] }: AgentConfigFile) {
 
 /** Removes a table and its subtables. Preserves blank lines and comments before the next table. */
 function removeTables(text: string, parent: string, name: string): string {
-  const header = new RegExp(String.raw`^[ \t]*\[[ \t]*(["']?)${parent}\1[ \t]*\.[ \t]*(["']?)${name}\2[ \t]*[.\]]`);
+  const headerPattern = new RegExp(
+    String.raw`^[ \t]*\[[ \t]*(["']?)${parent}\1[ \t]*\.[ \t]*(["']?)${name}\2[ \t]*[.\]]`,
+  );
   const remainingLines: string[] = [];
   let cutIndex: number | undefined;
   for (const line of text.split(/(?<=\n)/)) {
-    if (/^[ \t]*\[/.test(line)) cutIndex = header.test(line) ? remainingLines.length : undefined;
+    if (/^[ \t]*\[/.test(line)) cutIndex = headerPattern.test(line) ? remainingLines.length : undefined;
     if (cutIndex === undefined || /^\s*(?:#|$)/.test(line)) remainingLines.push(line);
     else remainingLines.length = cutIndex;
   }
@@ -62,11 +64,11 @@ function createTableEdit(config: AgentConfigFile): ConfigEdit {
   /** Whether our table is the only difference between the two texts. */
   function differsOnlyInOurTable(textWithoutTable: string, textWithTable: string): boolean {
     try {
-      const [parsedWithout, parsedWith] = [splitTables(textWithoutTable), splitTables(textWithTable)];
+      const [oldTables, newTables] = [splitTables(textWithoutTable), splitTables(textWithTable)];
       return (
-        parsedWithout.ourTable === undefined &&
-        isOurValue(parsedWith.ourTable, values) &&
-        isDeepStrictEqual(parsedWithout.otherTables, parsedWith.otherTables)
+        oldTables.ourTable === undefined &&
+        isOurValue(newTables.ourTable, values) &&
+        isDeepStrictEqual(oldTables.otherTables, newTables.otherTables)
       );
     } catch {
       return false; // The edit produced invalid TOML.
@@ -100,12 +102,12 @@ function createTableEdit(config: AgentConfigFile): ConfigEdit {
 }
 
 /** Matches directives such as `#:schema`, which must stay at the top of the file. */
-const DIRECTIVES = /^(?:#:.*\r?\n)*/;
+const DIRECTIVES_PATTERN = /^(?:#:.*\r?\n)*/;
 
 /** Adds a top-level setting, unless the user has chosen a value for it. It must come before the first table. */
 function insertSetting(text: string, line: string): string {
   if (Object.keys(parseTable(line)).some((key) => key in parseTable(text))) return text;
-  return text.replace(DIRECTIVES, (directives) => directives + line + detectEol(text).repeat(2));
+  return text.replace(DIRECTIVES_PATTERN, (directives) => directives + line + detectEol(text).repeat(2));
 }
 
 function removeSetting(text: string, line: string): string | undefined {

@@ -45,8 +45,10 @@ export const convertRestPull = (pull: RestPull): PullRequest => ({
 export function isPullBetween(pull: RestPull, { repository }: ActionsRun, branch: string, base: string): boolean {
   const { ref, label, repo } = pull.head;
   // Once a branch is deleted, Gitea reports its name only in the label.
-  const source = ref === `refs/pull/${pull.number}/head` ? label : ref;
-  return source === branch && pull.base.ref === base && repo?.full_name.toLowerCase() === repository.toLowerCase();
+  const sourceBranch = ref === `refs/pull/${pull.number}/head` ? label : ref;
+  return (
+    sourceBranch === branch && pull.base.ref === base && repo?.full_name.toLowerCase() === repository.toLowerCase()
+  );
 }
 
 export const readRestLogin = async (api: ApiClient, { apiUrl }: ActionsRun): Promise<string> =>

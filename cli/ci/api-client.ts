@@ -40,22 +40,22 @@ const isRateLimited = ({ status, headers }: ApiResponse): boolean =>
 const isServerFailure = ({ status }: ApiResponse): boolean => status === 0 || status >= 500;
 
 /** Returns how long the server asks us to wait. Uses the server's clock, because the runner's may differ. */
-function getRateLimitDelay({ headers }: ApiResponse): number {
-  const now = Date.parse(headers.get('date') ?? '') || Date.now();
+function getRateLimitDelayMs({ headers }: ApiResponse): number {
+  const nowMs = Date.parse(headers.get('date') ?? '') || Date.now();
   const retryAfter = headers.get('retry-after') ?? '';
   // GitHub sends the reset time with every response, but it applies only once the quota is used up.
   const isQuotaExhausted = headers.get('x-ratelimit-remaining') === '0';
   const resetTime = headers.get(isQuotaExhausted ? 'x-ratelimit-reset' : 'ratelimit-reset') ?? '';
-  const delays = [
-    /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - now,
-    Number.parseInt(resetTime, 10) * 1000 - now,
-  ].filter((milliseconds) => !Number.isNaN(milliseconds));
-  return delays.length === 0 ? RATE_LIMIT_DELAY_MS : Math.max(0, ...delays);
+  const delaysMs = [
+    /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - nowMs,
+    Number.parseInt(resetTime, 10) * 1000 - nowMs,
+  ].filter((delayMs) => !Number.isNaN(delayMs));
+  return delaysMs.length === 0 ? RATE_LIMIT_DELAY_MS : Math.max(0, ...delaysMs);
 }
 
 /** @returns undefined if the request must not be repeated */
-function getRetryDelay(method: Method, response: ApiResponse, attempt: number): number | undefined {
-  if (isRateLimited(response)) return getRateLimitDelay(response);
+function getRetryDelayMs(method: Method, response: ApiResponse, attempt: number): number | undefined {
+  if (isRateLimited(response)) return getRateLimitDelayMs(response);
   // A failed POST may have taken effect, so repeating it could post a second comment.
   return isServerFailure(response) && method !== 'POST' ? RETRY_DELAY_MS * 2 ** (attempt - 1) : undefined;
 }
@@ -117,13 +117,13 @@ export class ApiClient {
     for (let attempt = 1; ; attempt++) {
       const response = await this.sendOnce(method, url, body);
       if (response.status >= 200 && response.status < 300) return response;
-      const delayMs = getRetryDelay(method, response, attempt);
+      const delayMs = getRetryDelayMs(method, response, attempt);
       if (delayMs === undefined || delayMs > MAX_DELAY_MS || attempt === MAX_ATTEMPTS) {
         const code = getErrorCode(response);
-        const status = response.status === 0 ? '' : ` with status ${response.status}`;
-        const message = `${method} ${url} failed${status}: ${toSingleLine(response.text, 300)}`;
+        const statusNote = response.status === 0 ? '' : ` with status ${response.status}`;
+        const message = `${method} ${url} failed${statusNote}: ${toSingleLine(response.text, 300)}`;
         if (code === 'rate_limited') {
-          const minutes = Math.max(1, Math.ceil(getRateLimitDelay(response) / 60_000));
+          const minutes = Math.max(1, Math.ceil(getRateLimitDelayMs(response) / 60_000));
           throw new HubError(code, message, { advice: `Run the job again in ${pluralize(minutes, 'minute')}.` });
         }
         throw new HubError(code, message, code === 'forbidden' ? { advice: permissionAdvice } : {});

@@ -19,12 +19,12 @@ type GitSetting = readonly [key: string, value: string];
 
 /** Adds Git settings to an environment, after any that it already has. */
 export function addGitSettings(env: Env, settings: readonly GitSetting[]): Env {
-  const count = Number(env['GIT_CONFIG_COUNT'] ?? 0);
+  const existingCount = Number(env['GIT_CONFIG_COUNT'] ?? 0);
   const variables = settings.flatMap(([key, value], index): GitSetting[] => [
-    [`GIT_CONFIG_KEY_${count + index}`, key],
-    [`GIT_CONFIG_VALUE_${count + index}`, value],
+    [`GIT_CONFIG_KEY_${existingCount + index}`, key],
+    [`GIT_CONFIG_VALUE_${existingCount + index}`, value],
   ]);
-  return { ...env, ...Object.fromEntries(variables), GIT_CONFIG_COUNT: String(count + settings.length) };
+  return { ...env, ...Object.fromEntries(variables), GIT_CONFIG_COUNT: String(existingCount + settings.length) };
 }
 
 /** Returns the settings that send a token to the host's server, and to no other server. */
@@ -105,8 +105,8 @@ export class Checkout {
       const ref = await this.fetch(branch, [`--depth=${depth}`], tips).catch(onHubError(() => undefined));
       if (ref === undefined) break;
       // Finding a merge base isn't enough: a side of a merge that is cut off could hide commits, or a newer merge base.
-      const unsharedCommits = new Set((await this.git(['rev-list', `${ref}...HEAD`, '--'])).split('\n'));
-      if (!(await this.listShallowCommits()).some((commit) => unsharedCommits.has(commit))) return ref;
+      const divergentCommits = new Set((await this.git(['rev-list', `${ref}...HEAD`, '--'])).split('\n'));
+      if (!(await this.listShallowCommits()).some((commit) => divergentCommits.has(commit))) return ref;
       // Git doesn't deepen a branch that is up to date, unless it is also requested by commit ID.
       tips = (await this.git(['rev-parse', 'HEAD', ref])).split('\n');
     }
@@ -128,8 +128,8 @@ export class Checkout {
    */
   async pushBranch(branch: string, commit: string, expectedCommit: string): Promise<void> {
     const ref = `refs/heads/${branch}`;
-    const lease = `--force-with-lease=${ref}:${expectedCommit}`;
-    await this.runRemote(this.host.token, ['push', '--quiet', lease, this.host.gitUrl, `${commit}:${ref}`]);
+    const leaseOption = `--force-with-lease=${ref}:${expectedCommit}`;
+    await this.runRemote(this.host.token, ['push', '--quiet', leaseOption, this.host.gitUrl, `${commit}:${ref}`]);
   }
 
   async isAncestor(ancestor: string, descendant: string): Promise<boolean> {

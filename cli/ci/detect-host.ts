@@ -7,13 +7,13 @@ import { createGitHubHost } from './github';
 import { createGitLabHost } from './gitlab';
 
 export function detectCodeHost(io: Pick<ProgramIo, 'env' | 'signal'>, gitLabTokenVariable: string): CodeHost {
-  const isSet = (name: string): boolean => io.env[name] === 'true';
+  const isTrue = (name: string): boolean => io.env[name] === 'true';
   // Gitea also sets GITHUB_ACTIONS, and not every runner for it sets a variable of its own.
   const hasGiteaApi = /\/api\/v1\/?$/.test(io.env['GITHUB_API_URL'] ?? '');
-  if (isSet('GITEA_ACTIONS') || isSet('FORGEJO_ACTIONS') || (isSet('GITHUB_ACTIONS') && hasGiteaApi))
+  if (isTrue('GITEA_ACTIONS') || isTrue('FORGEJO_ACTIONS') || (isTrue('GITHUB_ACTIONS') && hasGiteaApi))
     return createGiteaHost(io);
-  if (isSet('GITHUB_ACTIONS')) return createGitHubHost(io);
-  if (isSet('GITLAB_CI')) return createGitLabHost(io, gitLabTokenVariable);
+  if (isTrue('GITHUB_ACTIONS')) return createGitHubHost(io);
+  if (isTrue('GITLAB_CI')) return createGitLabHost(io, gitLabTokenVariable);
   const advice = 'To add it to this repository, run "ctx ci setup".';
   throw new HubError('config', 'This command runs only in GitHub Actions, Gitea Actions or GitLab CI/CD.', { advice });
 }

@@ -46,10 +46,10 @@ export function createGiteaHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal
     base: string,
     limit: number,
   ): Promise<RestPull | undefined> => {
-    let count = 0;
+    let searchedCount = 0;
     for await (const pull of api.list(`/pulls?state=${state}`, restPullSchema.nullable())) {
       if (pull !== null && isPullBetween(pull, run, branch, base)) return pull;
-      if (++count === limit) break;
+      if (++searchedCount === limit) break;
     }
     return undefined;
   };
@@ -88,7 +88,7 @@ export function createGiteaHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal
       const fields = { Do: repository.default_merge_style, head_commit_id: commit, merge_when_checks_succeed: true };
       // Gitea rejects a request to schedule a merge that is already scheduled.
       if (await isMergeScheduled(pullNumber)) await disableAutoMerge(pullNumber);
-      for (let poll = 0; poll < MAX_MERGE_POLLS; poll++) {
+      for (let attempt = 0; attempt < MAX_MERGE_POLLS; attempt++) {
         const isAccepted = await api.call('POST', `/pulls/${pullNumber}/merge`, fields).then(
           () => true,
           onHubError((error) => {

@@ -32,7 +32,7 @@ const DISABLE_AUTO_MERGE = `mutation ($input: DisablePullRequestAutoMergeInput!)
  * GitHub's reasons for rejecting auto-merge when all requirements are met, or when the branch has none. The status is
  * "unstable" if a check that isn't required is still running or has failed.
  */
-const NOTHING_TO_WAIT_FOR = /(?:clean|unstable|has_hooks) status|Protected branch rules not configured/;
+const ALREADY_MERGEABLE_PATTERN = /(?:clean|unstable|has_hooks) status|Protected branch rules not configured/;
 
 const PERMISSION_ADVICE =
   'Give the job the permission "pull-requests: write". Pull requests from forks get a read-only token.';
@@ -77,17 +77,17 @@ export function createGitHubHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
     async enableAutoMerge(pullNumber, commit) {
       const repository = await api.request('GET', '', repositorySchema);
       const { allow_squash_merge: allowsSquash = true, allow_merge_commit: allowsMergeCommit = true } = repository;
-      const method = allowsSquash ? 'squash' : allowsMergeCommit ? 'merge' : 'rebase';
+      const mergeMethod = allowsSquash ? 'squash' : allowsMergeCommit ? 'merge' : 'rebase';
       const input = {
         pullRequestId: await readNodeId(pullNumber),
-        mergeMethod: method.toUpperCase(),
+        mergeMethod: mergeMethod.toUpperCase(),
         expectedHeadOid: commit,
       };
       return queryGraphQl(ENABLE_AUTO_MERGE, input).then(
         () => false,
         onHubError(async (error) => {
-          if (!NOTHING_TO_WAIT_FOR.test(error.message)) throw error;
-          await api.call('PUT', `/pulls/${pullNumber}/merge`, { sha: commit, merge_method: method });
+          if (!ALREADY_MERGEABLE_PATTERN.test(error.message)) throw error;
+          await api.call('PUT', `/pulls/${pullNumber}/merge`, { sha: commit, merge_method: mergeMethod });
           return true;
         }),
       );

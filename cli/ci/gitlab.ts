@@ -34,14 +34,14 @@ const mergeRequestSchema = z.object({
 
 type MergeRequest = z.infer<typeof mergeRequestSchema>;
 
-const toPullRequest = (request: MergeRequest): PullRequest => ({
-  number: request.iid,
-  url: request.web_url,
-  title: request.title,
-  body: request.description ?? '',
-  state: request.state === 'opened' || request.state === 'locked' ? 'open' : request.state,
-  headCommit: request.sha ?? '',
-  hasAutoMerge: request.merge_when_pipeline_succeeds === true,
+const toPullRequest = (mergeRequest: MergeRequest): PullRequest => ({
+  number: mergeRequest.iid,
+  url: mergeRequest.web_url,
+  title: mergeRequest.title,
+  body: mergeRequest.description ?? '',
+  state: mergeRequest.state === 'opened' || mergeRequest.state === 'locked' ? 'open' : mergeRequest.state,
+  headCommit: mergeRequest.sha ?? '',
+  hasAutoMerge: mergeRequest.merge_when_pipeline_succeeds === true,
 });
 
 /** @param tokenVariable the variable that holds this job's access token. The job token can't write to the API. */
@@ -57,22 +57,28 @@ export function createGitLabHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
   const branch = readCiVariable(env, 'CI_COMMIT_BRANCH');
   const getNotesPath = (pullNumber: number): string => `/merge_requests/${pullNumber}/notes`;
 
-  const listMergeRequests = async (source: string): Promise<MergeRequest[]> => {
-    const query = `source_branch=${encodeURIComponent(source)}&state=all&order_by=created_at&sort=desc&per_page=100`;
-    const requests = await api.request('GET', `/merge_requests?${query}`, z.array(mergeRequestSchema));
-    return requests.filter(
-      (request) => request.source_branch === source && request.source_project_id === request.target_project_id,
+  const listMergeRequests = async (sourceBranch: string): Promise<MergeRequest[]> => {
+    const query = `source_branch=${encodeURIComponent(sourceBranch)}&state=all&order_by=created_at&sort=desc&per_page=100`;
+    const mergeRequests = await api.request('GET', `/merge_requests?${query}`, z.array(mergeRequestSchema));
+    return mergeRequests.filter(
+      (mergeRequest) =>
+        mergeRequest.source_branch === sourceBranch &&
+        mergeRequest.source_project_id === mergeRequest.target_project_id,
     );
   };
 
   /** Without a pipeline, GitLab would either reject auto-merge or merge without waiting for the tests. */
   const waitForPipeline = async (pullNumber: number, commit: string): Promise<void> => {
-    for (let poll = 0; poll < MAX_PIPELINE_POLLS; poll++) {
-      const request = await api.request('GET', `/merge_requests/${pullNumber}`, mergeRequestSchema);
-      const pipeline = request.head_pipeline;
+    for (let attempt = 0; attempt < MAX_PIPELINE_POLLS; attempt++) {
+      const mergeRequest = await api.request('GET', `/merge_requests/${pullNumber}`, mergeRequestSchema);
+      const pipeline = mergeRequest.head_pipeline;
       // A merged results pipeline runs on a temporary merge commit.
       const hasPipeline = pipeline?.sha === commit || pipeline?.ref.endsWith(`/${pullNumber}/merge`) === true;
-      if (request.sha === commit && hasPipeline && !PROCESSING_STATUSES.has(request.detailed_merge_status ?? ''))
+      if (
+        mergeRequest.sha === commit &&
+        hasPipeline &&
+        !PROCESSING_STATUSES.has(mergeRequest.detailed_merge_status ?? '')
+      )
         return;
       await delay(PIPELINE_POLL_MS, undefined, { signal });
     }
@@ -94,9 +100,9 @@ export function createGitLabHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
       if (iid !== undefined)
         return { number: Number(iid), baseBranch: requireCiVariable(env, 'CI_MERGE_REQUEST_TARGET_BRANCH_NAME') };
       // A branch pipeline isn't told which branch its merge request targets.
-      const requests = branch === undefined ? [] : await listMergeRequests(branch);
-      const openRequest = requests.find((request) => toPullRequest(request).state === 'open');
-      return openRequest && { number: openRequest.iid, baseBranch: openRequest.target_branch };
+      const mergeRequests = branch === undefined ? [] : await listMergeRequests(branch);
+      const openMergeRequest = mergeRequests.find((mergeRequest) => toPullRequest(mergeRequest).state === 'open');
+      return openMergeRequest && { number: openMergeRequest.iid, baseBranch: openMergeRequest.target_branch };
     },
 
     hasAnnotations: false,
@@ -119,14 +125,16 @@ export function createGitLabHost({ env, signal }: Pick<ProgramIo, 'env' | 'signa
     updateComment: (pullNumber, id, body) => api.call('PUT', `${getNotesPath(pullNumber)}/${id}`, { body }),
     deleteComment: (pullNumber, id) => api.call('DELETE', `${getNotesPath(pullNumber)}/${id}`),
 
-    async findPullRequest(source, target) {
-      const requests = await listMergeRequests(source);
-      return pickPullRequest(requests.filter((request) => request.target_branch === target).map(toPullRequest));
+    async findPullRequest(sourceBranch, targetBranch) {
+      const mergeRequests = await listMergeRequests(sourceBranch);
+      return pickPullRequest(
+        mergeRequests.filter((mergeRequest) => mergeRequest.target_branch === targetBranch).map(toPullRequest),
+      );
     },
-    async createPullRequest(source, target, { title, body }) {
+    async createPullRequest(sourceBranch, targetBranch, { title, body }) {
       const fields = {
-        source_branch: source,
-        target_branch: target,
+        source_branch: sourceBranch,
+        target_branch: targetBranch,
         title,
         description: body,
         remove_source_branch: true,

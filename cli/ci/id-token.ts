@@ -8,8 +8,8 @@ import { readCiVariable } from './ci-variables';
 /** GitLab creates the token before the job starts, with the audience from the pipeline's `id_tokens`. */
 export function readGitLabIdToken(env: Env): string {
   // A fork's token has the fork's IDs, so the hub would suggest linking the fork.
-  const sourceProject = readCiVariable(env, 'CI_MERGE_REQUEST_SOURCE_PROJECT_ID');
-  if (sourceProject !== undefined && sourceProject !== readCiVariable(env, 'CI_MERGE_REQUEST_PROJECT_ID'))
+  const sourceProjectId = readCiVariable(env, 'CI_MERGE_REQUEST_SOURCE_PROJECT_ID');
+  if (sourceProjectId !== undefined && sourceProjectId !== readCiVariable(env, 'CI_MERGE_REQUEST_PROJECT_ID'))
     throw new HubError('forbidden', "A merge request from a fork can't sign in to the hub.");
   const token = readCiVariable(env, 'CTX_ID_TOKEN');
   if (token !== undefined) return token;
@@ -31,7 +31,7 @@ export async function requestGitHubIdToken(env: Env, audience: string): Promise<
     if (!response.ok) throw new Error(`HTTP ${response.status}`);
     return z.object({ value: z.string() }).parse(await response.json()).value;
   } catch (error) {
-    const fact = `The host did not issue an ID token: ${describeProviderError(error)}.`;
-    throw new HubError('unreachable', fact, { advice: 'Run the job again.', cause: error });
+    const message = `The host did not issue an ID token: ${describeProviderError(error)}.`;
+    throw new HubError('unreachable', message, { advice: 'Run the job again.', cause: error });
   }
 }

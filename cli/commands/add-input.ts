@@ -73,12 +73,12 @@ const LIST_FIELDS = ['questions', 'about', 'replaces'];
  * silently drop text.
  */
 function parseJsonInput(type: EntryType, text: string, source: string): Partial<EntryInput> {
-  const names = [...getTypeInfo(type).fields, 'body', 'id', 'section', 'priority', ...LIST_FIELDS];
+  const validNames = [...getTypeInfo(type).fields, 'body', 'id', 'section', 'priority', ...LIST_FIELDS];
   const properties: Record<string, string | readonly string[]> = {};
   const fields: Record<string, string> = {};
   for (const [name, value] of Object.entries(parseJson(text, source)) as [string, unknown][]) {
-    if (name !== 'title' && !names.includes(name)) {
-      const advice = `Valid fields are: title, ${names.join(', ')}.`;
+    if (name !== 'title' && !validNames.includes(name)) {
+      const advice = `Valid fields are: title, ${validNames.join(', ')}.`;
       throw new HubError('bad_data', `${source}: a ${type} has no field "${sanitizeLine(name)}". ${advice}`);
     }
     const isList = LIST_FIELDS.includes(name);

@@ -41,12 +41,12 @@ async function shareNewEntry(
       options.allowSecret === true ? { ...entry, allow_secret: true } : entry,
       io,
     );
-    return { exit: reportShares([outcome], io, options.json), json: shareOutcomeToJson(outcome) };
+    return { exitCode: reportShares([outcome], io, options.json), json: shareOutcomeToJson(outcome) };
   } catch (error) {
     const reason = getErrorMessage(error);
     const advice = `Run "ctx share --id ${id}" later.`;
     io.stderr(`ctx: warning: saved locally, not shared: ${reason}\n${advice}\n`);
-    return { exit: ERROR_CODE_INFO.not_shared.exit, json: { id, state: 'not_shared', reason } };
+    return { exitCode: ERROR_CODE_INFO.not_shared.exit, json: { id, state: 'not_shared', reason } };
   }
 }
 
@@ -94,21 +94,21 @@ async function runAdd(type: EntryType, titleArgument: string | undefined, option
   } = await readEntryInput(type, titleArgument, options, io);
   const replacedEntries = await Promise.all(replaces.map((reference) => resolveEntry(reference, context)));
   const references = replacedEntries.map(formatReference).join('; ');
-  const notes = { questions: questions.join(' '), about: about.join(', '), replaces: references };
+  const metadata = { questions: questions.join(' '), about: about.join(', '), replaces: references };
   const baseDraft = { ...input, type, id: requestedId ?? uuid(), date: formatLocalDate(new Date()) };
-  const draft = cleanDraft(addMetadataFields(baseDraft, notes));
+  const draft = cleanDraft(addMetadataFields(baseDraft, metadata));
   checkDraft(draft, (field) => `--${field}`);
-  const entry = await addEntry(paths, draft, { signal: io.signal });
-  const { id, file, line, added: isAdded } = entry;
-  const title = sanitizeTitle(entry.entry.title);
+  const addedEntry = await addEntry(paths, draft, { signal: io.signal });
+  const { id, file, line, added: isAdded } = addedEntry;
+  const title = sanitizeTitle(addedEntry.entry.title);
   const printText = (text: string): void => (options.json === true ? undefined : io.stdout(text));
   const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
   printText(`${isAdded ? `Added ${type} to ${location}` : `Already in ${location}`}: ${title} (${id})\n`);
   await warnIfIgnored(paths, [file], io);
-  const similarEntries = isAdded ? await supersedeAndFindSimilar(entry, replacedEntries, paths, context) : [];
+  const similarEntries = isAdded ? await supersedeAndFindSimilar(addedEntry, replacedEntries, paths, context) : [];
   printText(formatSimilarEntries(similarEntries));
-  const shareResult = options.share === true ? await shareNewEntry(entry, paths.root, options, io) : undefined;
-  if (shareResult !== undefined) context.exit.code = Math.max(context.exit.code, shareResult.exit);
+  const shareResult = options.share === true ? await shareNewEntry(addedEntry, paths.root, options, io) : undefined;
+  if (shareResult !== undefined) context.exit.code = Math.max(context.exit.code, shareResult.exitCode);
   if (options.json !== true) return;
   const similarJson = similarEntries.map((similarEntry) => ({
     id: similarEntry.id,
@@ -135,9 +135,9 @@ interface TypeHelp {
   readonly example: string;
 }
 
-const buildSectionOption = (level: string): readonly [string, string] => [
+const buildSectionOption = (headingMarker: string): readonly [string, string] => [
   '--section <name>',
-  `The "${level}" section to add the entry to, created if missing (default: General)`,
+  `The "${headingMarker}" section to add the entry to, created if missing (default: General)`,
 ];
 
 const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
@@ -200,8 +200,8 @@ const collectValues = (value: string, previousValues: readonly string[] = []): r
 
 function addTypeCommand(parent: Command, name: string, type: EntryType, context: CommandContext): void {
   const { description, flags, example } = TYPE_HELP[type];
-  const details = `${COMMON_HELP}\n\nExample:\n  $ ctx ${parent.name()} ${name} ${example}`;
-  const command = addCommand(parent, name, description, details);
+  const helpText = `${COMMON_HELP}\n\nExample:\n  $ ctx ${parent.name()} ${name} ${example}`;
+  const command = addCommand(parent, name, description, helpText);
   command.argument('[title]', 'One-line title, or - to read the entry from standard input');
   for (const [flag, help] of flags) command.option(flag, help);
   command

@@ -101,8 +101,8 @@ const MAX_SHARED_CANDIDATES = 100;
 const MAX_GUARANTEED_MATCHES = 5;
 
 async function selectRelevantEntries(paths: ProjectPaths, scope: EntryScope, query: Query): Promise<EntrySelection> {
-  const { types, project, note } = scope;
-  const entriesByType = await Promise.all(types.map((type) => loadLocalEntries(paths, type, project, note)));
+  const { types, project, note: onNotice } = scope;
+  const entriesByType = await Promise.all(types.map((type) => loadLocalEntries(paths, type, project, onNotice)));
   const localEntries = entriesByType.flat().filter(isActiveEntry);
   const rules = await loadRuleEntries(paths.root, project);
   const findMatches = (entries: readonly ProjectEntry[]) => searchInMemory(query, entries).map(({ entry }) => entry);
@@ -150,8 +150,8 @@ async function buildQuery({ for: task, diff }: PacketOptions, io: ProgramIo): Pr
 
 export async function printAgentPacket(options: PacketOptions, context: CommandContext): Promise<void> {
   const { io } = context;
-  const budget = Number(options.budget);
-  if (!Number.isSafeInteger(budget) || budget < MIN_BUDGET_TOKENS)
+  const budgetTokens = Number(options.budget);
+  if (!Number.isSafeInteger(budgetTokens) || budgetTokens < MIN_BUDGET_TOKENS)
     throw new HubError('usage', `--budget must be a whole number of tokens, at least ${MIN_BUDGET_TOKENS}.`);
   const query = await buildQuery(options, io);
   const paths = requireCurrentProject(context);
@@ -172,6 +172,6 @@ export async function printAgentPacket(options: PacketOptions, context: CommandC
   const selection = await (query === undefined
     ? selectNewestEntries(paths, scope, includeHub)
     : selectRelevantEntries(paths, scope, query));
-  const packet = buildAgentPacket({ project, ...selection, budgetBytes: budget * BYTES_PER_TOKEN });
-  printResult(options, io, 'agent_packet', { project, budget, ...packetToJson(packet) }, packet.text);
+  const packet = buildAgentPacket({ project, ...selection, budgetBytes: budgetTokens * BYTES_PER_TOKEN });
+  printResult(options, io, 'agent_packet', { project, budget: budgetTokens, ...packetToJson(packet) }, packet.text);
 }

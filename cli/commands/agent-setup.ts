@@ -24,37 +24,37 @@ export interface SetupOptions extends JsonFlag {
 const decodeForDisplay = (text = ''): string => Buffer.from(text, 'latin1').toString('utf8');
 
 function describeChange(change: ConfigChange, dryRun: boolean, cwd: string): string {
-  const { target, before: oldText, after: newText } = change;
+  const { target, oldText, newText } = change;
   const verb = oldText === undefined ? 'create' : newText === undefined ? 'remove' : 'change';
   const pastTense = `${verb.charAt(0).toUpperCase()}${verb.slice(1)}d`;
   const file = sanitizeLine(target.inProject ? path.relative(cwd, target.file) : target.file);
-  const titles = target.readers.length === 0 ? 'all agents' : target.readers.map(({ title }) => title).join(', ');
-  const readers = target.inProject ? titles : `${titles}, for all your projects`;
-  return `${dryRun ? `Would ${verb}` : pastTense} ${file} (${readers})\n${dryRun ? formatLineDiff(decodeForDisplay(oldText), decodeForDisplay(newText)) : ''}`;
+  const agentTitles = target.readers.length === 0 ? 'all agents' : target.readers.map(({ title }) => title).join(', ');
+  const agentsLabel = target.inProject ? agentTitles : `${agentTitles}, for all your projects`;
+  return `${dryRun ? `Would ${verb}` : pastTense} ${file} (${agentsLabel})\n${dryRun ? formatLineDiff(decodeForDisplay(oldText), decodeForDisplay(newText)) : ''}`;
 }
 
 /**
  * Returns the files to edit when uninstalling. Agents that share a config file are uninstalled together. An instruction
  * block is removed when the last agent that reads it is uninstalled.
  */
-async function findUninstallTargets(clients: readonly AgentName[], root: string, env: Env) {
+async function findUninstallTargets(agentNames: readonly AgentName[], root: string, env: Env) {
   const allTargets = findConfigTargets(CLIENT_NAMES, root, env);
-  const selectedTargets = allTargets.filter(({ readers }) => clients.some((name) => readers.includes(AGENTS[name])));
-  const { files } = await applyAgentEdits(allTargets, { root, env, install: false, dryRun: true });
-  const installedTargets = files.filter(({ wasSetUp }) => wasSetUp).map(({ target }) => target);
+  const selectedTargets = allTargets.filter(({ readers }) => agentNames.some((name) => readers.includes(AGENTS[name])));
+  const { changes } = await applyAgentEdits(allTargets, { root, env, isInstall: false, dryRun: true });
+  const installedTargets = changes.filter(({ wasSetUp }) => wasSetUp).map(({ target }) => target);
   if (
     selectedTargets.length < allTargets.length &&
     !installedTargets.some((target) => selectedTargets.includes(target))
   )
     return selectedTargets;
   const otherAgents = installedTargets.flatMap((target) => (selectedTargets.includes(target) ? [] : target.readers));
-  const remainingClients = CLIENT_NAMES.filter((name) => otherAgents.includes(AGENTS[name]));
-  if (remainingClients.length === 0) return [...selectedTargets, ...findInstructionTargets(clients, root, env)];
+  const remainingAgents = CLIENT_NAMES.filter((name) => otherAgents.includes(AGENTS[name]));
+  if (remainingAgents.length === 0) return [...selectedTargets, ...findInstructionTargets(agentNames, root, env)];
   // Keep the blocks that a remaining agent reads. If such a block only refers to a removed block, replace the reference
   // with the full text.
   return [
     ...selectedTargets,
-    ...findInstructionTargets(remainingClients, root, env).map((target) => ({
+    ...findInstructionTargets(remainingAgents, root, env).map((target) => ({
       ...target,
       edit: asUpdateEdit(target.edit),
     })),
@@ -66,41 +66,41 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
   const { root } = requireCurrentProject(context);
   const isInstall = options.install === true;
   const dryRun = options.dryRun === true;
-  const detectedClients = detectAgents(root, io.env);
-  const clients = options.client ?? (isInstall ? detectedClients : CLIENT_NAMES);
-  const readers = [...new Set([...clients, ...detectedClients])];
+  const detectedAgents = detectAgents(root, io.env);
+  const agentNames = options.client ?? (isInstall ? detectedAgents : CLIENT_NAMES);
+  const agentsInUse = [...new Set([...agentNames, ...detectedAgents])];
   const targets = isInstall
-    ? [...findConfigTargets(clients, root, io.env), ...findInstructionTargets(readers, root, io.env)]
-    : await findUninstallTargets(clients, root, io.env);
-  const { files, problems } = await applyAgentEdits(targets, { root, env: io.env, install: isInstall, dryRun });
-  const changes = files.filter(({ before: oldText, after: newText }) => oldText !== newText);
+    ? [...findConfigTargets(agentNames, root, io.env), ...findInstructionTargets(agentsInUse, root, io.env)]
+    : await findUninstallTargets(agentNames, root, io.env);
+  const { changes: allChanges, problems } = await applyAgentEdits(targets, { root, env: io.env, isInstall, dryRun });
+  const changes = allChanges.filter(({ oldText, newText }) => oldText !== newText);
   // Uninstalling frees up lines for the index, and may remove an import of AGENTS.md that the index still needs.
   const affectsIndex = isInstall || (changes.length > 0 && containsRuleIndex(root));
-  const refreshesIndex = affectsIndex && !dryRun && hasRuleFiles(root);
-  const indexedFiles = refreshesIndex
+  const shouldRefreshIndex = affectsIndex && !dryRun && hasRuleFiles(root);
+  const indexFiles = shouldRefreshIndex
     ? await (await import('../agent-setup/rule-index')).refreshRuleIndex(root, io)
     : [];
   for (const { message } of problems) io.stderr(`ctx: ${sanitizeLine(message)}\n`);
   const warnings = [
-    ...files.flatMap(({ warning }) => warning ?? []),
+    ...allChanges.flatMap(({ warning }) => warning ?? []),
     // Refreshing the index already reports these files.
-    ...(dryRun || refreshesIndex ? [] : listStaleGeneratedFiles(root)),
+    ...(dryRun || shouldRefreshIndex ? [] : listStaleGeneratedFiles(root)),
     ...(isInstall ? listTextLinks(root) : []),
   ];
   for (const warning of warnings) io.stderr(`ctx: warning: ${sanitizeLine(warning)}\n`);
   context.exit.code = problems[0]?.codeInfo.exit ?? 0;
-  const loginShellAgent = clients.map((name) => AGENTS[name]).find(({ hasLoginShell }) => hasLoginShell);
-  const pathProblem = isInstall && clients.length > 0 ? findPathProblem(io.env, loginShellAgent) : undefined;
+  const loginShellAgent = agentNames.map((name) => AGENTS[name]).find(({ hasLoginShell }) => hasLoginShell);
+  const pathProblem = isInstall && agentNames.length > 0 ? findPathProblem(io.env, loginShellAgent) : undefined;
   if (options.json === true) {
     const changedFiles = [
-      ...new Set([...changes.map(({ target }) => target.file), ...indexedFiles.map((file) => path.join(root, file))]),
+      ...new Set([...changes.map(({ target }) => target.file), ...indexFiles.map((file) => path.join(root, file))]),
     ];
-    const advice = pathProblem?.next ?? null;
+    const advice = pathProblem?.advice ?? null;
     io.stdout(
       formatJsonOutput('agent_setup', {
         installed: isInstall,
         dry_run: dryRun,
-        clients,
+        clients: agentNames,
         changed: changedFiles,
         next: advice,
       }),
@@ -108,15 +108,15 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
     return;
   }
   for (const change of changes) io.stdout(describeChange(change, dryRun, io.cwd));
-  if (indexedFiles.length > 0) io.stdout(`Updated the rule index in ${indexedFiles.join(', ')}\n`);
-  if (!isInstall && refreshesIndex) io.stderr('Kept the rule index, so that agents can still find your rules.\n');
-  if (clients.length === 0)
+  if (indexFiles.length > 0) io.stdout(`Updated the rule index in ${indexFiles.join(', ')}\n`);
+  if (!isInstall && shouldRefreshIndex) io.stderr('Kept the rule index, so that agents can still find your rules.\n');
+  if (agentNames.length === 0)
     io.stderr(`No agents were detected. Choose one with --client: ${CLIENT_NAMES.join(', ')}.\n`);
   if (pathProblem !== undefined)
-    io.stderr(`ctx: warning: ${sanitizeLine(pathProblem.what)}. ${sanitizeLine(pathProblem.next)}\n`);
-  else if (isInstall && !dryRun && clients.length > 0 && changes.length > 0 && problems.length === 0)
+    io.stderr(`ctx: warning: ${sanitizeLine(pathProblem.message)}. ${sanitizeLine(pathProblem.advice)}\n`);
+  else if (isInstall && !dryRun && agentNames.length > 0 && changes.length > 0 && problems.length === 0)
     io.stderr('Start a new agent session, and approve the ctx server if the agent asks.\n');
-  if (changes.length + indexedFiles.length > 0 || problems.length > 0) return;
+  if (changes.length + indexFiles.length > 0 || problems.length > 0) return;
   io.stderr(isInstall ? 'Everything is already set up.\n' : 'There was nothing to remove.\n');
 }
 

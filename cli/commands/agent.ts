@@ -72,18 +72,18 @@ async function runAgent(options: AgentOptions, context: CommandContext): Promise
  * Returns the options for a subcommand, and rejects any that the subcommand doesn't support. This check is needed
  * because Commander accepts the parent's options anywhere on the command line.
  */
-function getSubcommandOptions(agent: Command, subcommand: Command): AgentOptions {
-  const unsupportedOption = agent.options.find(
+function getSubcommandOptions(agentCommand: Command, subcommand: Command): AgentOptions {
+  const unsupportedOption = agentCommand.options.find(
     (option) =>
-      agent.getOptionValueSource(option.attributeName()) === 'cli' &&
+      agentCommand.getOptionValueSource(option.attributeName()) === 'cli' &&
       !subcommand.options.some(({ long }) => long === option.long),
   );
   if (unsupportedOption !== undefined) subcommand.error(`error: unknown option '${unsupportedOption.long}'`);
-  return agent.opts<AgentOptions>();
+  return agentCommand.opts<AgentOptions>();
 }
 
 export function addTo(program: Command, context: CommandContext): void {
-  const agent = addCommand(program, 'agent', 'Set up AI agents and print context for them', HELP)
+  const agentCommand = addCommand(program, 'agent', 'Set up AI agents and print context for them', HELP)
     .option('--include-hub', 'Include entries from other projects')
     .option('--for <task>', 'Print entries relevant to this task')
     .addOption(
@@ -111,13 +111,13 @@ export function addTo(program: Command, context: CommandContext): void {
     new Option('--dry-run'),
     new Option('--print <agent>').conflicts(['install', 'uninstall', 'client', 'dryRun', 'json', ...OUTPUT_OPTIONS]),
   ])
-    agent.addOption(option.hideHelp());
+    agentCommand.addOption(option.hideHelp());
 
   for (const [name, description, help] of [
     ['install', 'Connect your AI agents to ctx', INSTALL_HELP],
     ['uninstall', "Remove ctx from your agents' configuration", UNINSTALL_HELP],
   ] as const) {
-    const command = addCommand(agent, name, description, help)
+    const command = addCommand(agentCommand, name, description, help)
       .addOption(
         new Option(
           '--client <names...>',
@@ -126,10 +126,17 @@ export function addTo(program: Command, context: CommandContext): void {
       )
       .option('--dry-run', 'Only show what would change')
       .option('--json', 'Print the result as JSON');
-    command.action(() => runAgent({ ...getSubcommandOptions(agent, command), [name]: true }, context));
+    command.action(() => runAgent({ ...getSubcommandOptions(agentCommand, command), [name]: true }, context));
   }
-  const config = addCommand(agent, 'config', "Print an agent's configuration for manual setup", CONFIG_HELP);
-  config
+  const configCommand = addCommand(
+    agentCommand,
+    'config',
+    "Print an agent's configuration for manual setup",
+    CONFIG_HELP,
+  );
+  configCommand
     .addArgument(new Argument('<agent>', 'The agent to configure').choices(AGENT_NAMES))
-    .action((agentName: AgentName) => runAgent({ ...getSubcommandOptions(agent, config), print: agentName }, context));
+    .action((agentName: AgentName) =>
+      runAgent({ ...getSubcommandOptions(agentCommand, configCommand), print: agentName }, context),
+    );
 }

@@ -27,16 +27,16 @@ const LAYOUT: SheetLayout = {
  */
 export async function readAnswersFile(source: string, io: ProgramIo): Promise<readonly SheetRecord[]> {
   const file = path.resolve(io.cwd, source);
-  const [name, text] =
+  const [sourceLabel, text] =
     source === '-'
       ? ['Standard input', await readFileOrStdin(source, io)]
       : [source, decodeSpreadsheet(await fsp.readFile(file).catch(rethrowFileError('read', file)))];
-  const records = parseSpreadsheet(text, name, LAYOUT);
+  const records = parseSpreadsheet(text, sourceLabel, LAYOUT);
   const incompleteRecord = records.find(({ key, values }) => key === '' || values.length === 0);
   if (incompleteRecord === undefined) return records;
   throw new HubError(
     'bad_data',
-    `${name}, line ${incompleteRecord.line}, has no ${incompleteRecord.key === '' ? 'ID' : 'question'}. ` +
+    `${sourceLabel}, line ${incompleteRecord.line}, has no ${incompleteRecord.key === '' ? 'ID' : 'question'}. ` +
       'Each line needs an ID and its questions, separated by tabs, commas or semicolons.',
   );
 }

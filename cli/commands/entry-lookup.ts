@@ -25,7 +25,7 @@ export const resolveProjectName = (paths: ProjectPaths, { io }: IoContext): Prom
 export async function collectListing(
   types: readonly EntryType[],
   { local: isLocalOnly = false, hub: isHubOnly = false, all: includesSuperseded = false }: BrowseOptions,
-  includesArchive: boolean,
+  includesArchived: boolean,
   context: IoContext,
 ): Promise<{ readonly entries: ProjectEntry[]; readonly isPartial: boolean }> {
   const { io } = context;
@@ -36,7 +36,7 @@ export async function collectListing(
     types,
     reader: readerPaths,
     project,
-    includesArchived: includesArchive,
+    includesArchived,
     env: io.env,
     note: createNoticePrinter(io),
   });

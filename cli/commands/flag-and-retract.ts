@@ -31,22 +31,22 @@ export async function resolveLocalId(
   project: string,
   io: ProgramIo,
 ): Promise<string> {
-  const idOrNumber = reference.replace(/^#/, '');
+  const idOrSequence = reference.replace(/^#/, '');
   const versions = await readVersions(ensureHubFolder(requireCurrentProject({ io }), io.env));
-  const numberedVersion = [...versions.values()].flat().find(({ sequence }) => String(sequence) === idOrNumber);
-  if (numberedVersion !== undefined) return numberedVersion.id;
+  const versionBySequence = [...versions.values()].flat().find(({ sequence }) => String(sequence) === idOrSequence);
+  if (versionBySequence !== undefined) return versionBySequence.id;
   const ids = new Set([...versions.keys(), ...localIds]);
-  const [matchingId, ...otherMatches] = ids.has(idOrNumber)
-    ? [idOrNumber]
-    : [...ids].filter((id) => id.startsWith(idOrNumber));
+  const [matchingId, ...otherMatches] = ids.has(idOrSequence)
+    ? [idOrSequence]
+    : [...ids].filter((id) => id.startsWith(idOrSequence));
   if (otherMatches.length > 0)
     throw new HubError(
       'usage',
-      `${otherMatches.length + 1} entries match the ID "${sanitizeLine(idOrNumber)}". Use a longer prefix.`,
+      `${otherMatches.length + 1} entries match the ID "${sanitizeLine(idOrSequence)}". Use a longer prefix.`,
     );
   if (matchingId !== undefined) return matchingId;
-  const resolvedEntry = await resolveEntry(idOrNumber, { io }).catch(onHubError(() => undefined, 'bad_data'));
-  const { id = idOrNumber, origin = project } = resolvedEntry ?? {};
+  const resolvedEntry = await resolveEntry(idOrSequence, { io }).catch(onHubError(() => undefined, 'bad_data'));
+  const { id = idOrSequence, origin = project } = resolvedEntry ?? {};
   if (origin === project) return id;
   const advice = `Run "ctx retract" in that project, or "ctx hub redact ${origin}/${id}" on the hub's machine.`;
   throw new HubError('bad_data', `This entry belongs to ${origin}. ${advice}`);
@@ -65,14 +65,14 @@ async function findRuleFile(paths: ProjectPaths, ruleId: string, io: ProgramIo):
 async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): Promise<void> {
   const paths = requireCurrentProject({ io });
   const project = await resolveProjectName(paths, { io });
-  const entryLoads = ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, project, createNoticePrinter(io)));
-  const localEntries = (await Promise.all(entryLoads)).flat();
-  const ids = localEntries.map((entry) => entry.id);
+  const entryPromises = ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, project, createNoticePrinter(io)));
+  const localEntries = (await Promise.all(entryPromises)).flat();
+  const localIds = localEntries.map((entry) => entry.id);
   const localReference = stripProjectPrefix(idArgument, project);
   const ruleName = localReference.replace(/^rule:/, '');
   const reference =
     ruleName !== localReference && isRuleName(ruleName) ? toRuleEntryId(ruleName, sha256Hex) : localReference;
-  const id = await resolveLocalId(reference, ids, project, io);
+  const id = await resolveLocalId(reference, localIds, project, io);
   const ruleId = getRuleEntryId(id);
   const ruleFile = ruleId === undefined ? undefined : await findRuleFile(paths, ruleId, io);
   const versionIds = (await readVersions(ensureHubFolder(paths, io.env))).get(id)?.map((version) => version.id) ?? [id];
@@ -91,20 +91,20 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     }
   }
   const {
-    count,
+    count: versionCount,
     entries,
     others: otherAuthorsVersions,
     waited: wasQueued,
-    files,
+    files: unerasedFiles,
     copies: quotingEntries,
     restored: restoredEntries,
   } = await retractEntry(paths.root, id, io);
   const retractedIds = [id, ...entries.map((entry) => entry.id)];
   const localLocations = listLocations(retractedIds);
   const lines = [
-    wasQueued && count === 0
+    wasQueued && versionCount === 0
       ? `Entry ${sanitizeLine(id)} was never sent, and is no longer queued.`
-      : `Retracted entry ${sanitizeLine(id)} (${pluralize(count, 'version')}).`,
+      : `Retracted entry ${sanitizeLine(id)} (${pluralize(versionCount, 'version')}).`,
     ...otherAuthorsVersions.map(
       ({ sequence, client }) =>
         `Not retracted: #${sequence} by ${sanitizeLine(client)}. Ask its author or an operator to remove it.`,
@@ -114,20 +114,20 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
         `Current again: ${sanitizeLine(title)}${isUnshared ? SHARE_RESTORED_HINT : ''}`,
     ),
     ...localLocations.map((location) => `Still in your file: ${sanitizeLine(location)}`),
-    ...files.map(
+    ...unerasedFiles.map(
       (file) => `Still in ${sanitizeLine(path.relative(io.cwd, file))}, which ctx didn't erase. Remove it manually.`,
     ),
-    ...(ruleId === undefined || count === 0 ? [] : [FOLLOWERS_NOTICE]),
+    ...(ruleId === undefined || versionCount === 0 ? [] : [FOLLOWERS_NOTICE]),
     describeQuotingEntries(quotingEntries) + REMAINING_COPIES_NOTICE,
   ];
   const fields = {
     id,
-    count,
+    count: versionCount,
     entries,
     others: otherAuthorsVersions,
     waited: wasQueued,
     local: localLocations,
-    files,
+    files: unerasedFiles,
     copies: quotingEntries,
     restored: restoredEntries,
   };
@@ -141,14 +141,14 @@ async function runFlag(
   flags: JsonFlag,
   io: ProgramIo,
 ): Promise<void> {
-  const change = kind === 'none' ? 'unflagged' : kind;
-  if (change !== 'unflagged' && !isFlagKind(change)) {
+  const flagChange = kind === 'none' ? 'unflagged' : kind;
+  if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) {
     throw new HubError('usage', `The flag must be outdated, wrong or none, not "${sanitizeLine(kind)}".`);
   }
   const paths = requireCurrentProject({ io });
   const entry = await resolveEntry(idArgument, { io });
   const { id, type, origin = await resolveProjectName(paths, { io }) } = entry;
-  await flagSharedEntry(paths.root, { origin, type, id }, change, reason, io);
+  await flagSharedEntry(paths.root, { origin, type, id }, flagChange, reason, io);
   const text = `${kind === 'none' ? 'Cleared the flag:' : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}\n`;
   printResult(flags, io, 'flagged', { id, type, origin, flag: kind }, text);
 }

@@ -37,7 +37,7 @@ import {
   sanitizeTitle,
 } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
-import { printPublishHint, reportShares, shareOutcomeToJson } from './share-report';
+import { printShareHint, reportShares, shareOutcomeToJson } from './share-report';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 
 interface ImportFlags extends JsonFlag {
@@ -48,7 +48,7 @@ interface ImportFlags extends JsonFlag {
 }
 
 /** A longer timeout than usual, because an import can send hundreds of entries. */
-const SHARE_DEADLINE_MS = 60_000;
+const SHARE_TIMEOUT_MS = 60_000;
 
 /** Shares the imported entries. An entry that has changed since it was last shared becomes a new version. */
 async function shareImportedEntries(paths: ProjectPaths, entries: readonly ImportedEntry[], io: ProgramIo) {
@@ -58,44 +58,44 @@ async function shareImportedEntries(paths: ProjectPaths, entries: readonly Impor
   const history = new VersionHistory(folder, await readProjectName(paths, io.env, () => undefined));
   const rejections: ShareOutcome[] = [];
   const nextVersions: PublishedEntry[] = [];
-  for (const { addedEntry: added } of entries) {
+  for (const { addedEntry } of entries) {
     try {
       nextVersions.push(
-        await history.createNextVersion({ ...toPublishedEntry(added, now), meta: { tool: 'ctx' } }, versions),
+        await history.createNextVersion({ ...toPublishedEntry(addedEntry, now), meta: { tool: 'ctx' } }, versions),
       );
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
-      rejections.push({ kind: 'refused', id: added.id, error });
+      rejections.push({ kind: 'refused', id: addedEntry.id, error });
     }
   }
-  const options = { env: io.env, signal: io.signal, deadlineMs: SHARE_DEADLINE_MS, onNotice: createNoticePrinter(io) };
+  const options = { env: io.env, signal: io.signal, deadlineMs: SHARE_TIMEOUT_MS, onNotice: createNoticePrinter(io) };
   return [...rejections, ...(nextVersions.length === 0 ? [] : await shareEntries(paths.root, nextVersions, options))];
 }
 
 function countEntries(entries: readonly ImportedEntry[]) {
-  const newCount = entries.filter(({ addedEntry: added }) => added.added).length;
-  const updatedCount = entries.filter(({ addedEntry: added }) => added.updated).length;
-  return { fresh: newCount, updated: updatedCount, known: entries.length - newCount - updatedCount };
+  const newCount = entries.filter(({ addedEntry }) => addedEntry.added).length;
+  const updatedCount = entries.filter(({ addedEntry }) => addedEntry.updated).length;
+  return { newCount, updatedCount, unchangedCount: entries.length - newCount - updatedCount };
 }
 
 const joinNonzeroCounts = (parts: readonly (readonly [count: number, text: string])[]): string =>
   parts.flatMap(([count, text]) => (count === 0 ? [] : [text])).join(', ');
 
-const getFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1);
+const getSourceFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1);
 
 /** Builds the preview's rows. Several files from the same directory are combined into one row. */
 function buildPreviewRows(entries: readonly ImportedEntry[]): string[][] {
-  const files = groupBy(new Set(entries.map(({ source }) => source)), getFolder);
+  const filesByFolder = groupBy(new Set(entries.map(({ source }) => source)), getSourceFolder);
   const groups = groupBy(entries, ({ source }) => {
-    const folder = getFolder(source);
-    return folder !== '' && (files.get(folder)?.length ?? 0) > 1 ? folder : source;
+    const folder = getSourceFolder(source);
+    return folder !== '' && (filesByFolder.get(folder)?.length ?? 0) > 1 ? folder : source;
   });
   return [...groups].map(([name, groupEntries]) => {
     const typeCounts = ENTRY_TYPES.map((type) => {
       const count = groupEntries.filter(({ draft }) => draft.type === type).length;
       return [count, pluralize(count, type, getTypeInfo(type).plural.toLowerCase())] as const;
     });
-    const { fresh: newCount, updated: updatedCount, known: unchangedCount } = countEntries(groupEntries);
+    const { newCount, updatedCount, unchangedCount } = countEntries(groupEntries);
     const stateCounts = [
       [newCount, `${newCount} new`],
       [updatedCount, `${updatedCount} changed`],
@@ -111,21 +111,16 @@ function buildPreviewRows(entries: readonly ImportedEntry[]): string[][] {
 }
 
 /** The maximum number of remarks in the preview. `--json` includes all of them. */
-const MAX_REMARKS = 20;
+const MAX_PREVIEW_NOTES = 20;
 
 /** Formats the preview: files, entry counts and items that need review. */
-function formatPreview({
-  entries,
-  skippedSources: skippedItems,
-  notices: remarks,
-  quietItems: previousItems,
-}: ImportResult): string {
+function formatPreview({ entries, skippedSources, notices, quietItems }: ImportResult): string {
   const reviewNotes = [
-    ...remarks
-      .filter((remark) => remark.needsReview && !previousItems.has(remark))
+    ...notices
+      .filter((notice) => notice.needsReview && !quietItems.has(notice))
       .map(({ source, text }) => `${source}: ${text}`),
-    ...skippedItems
-      .filter((omission) => omission.isError || !previousItems.has(omission))
+    ...skippedSources
+      .filter((skippedSource) => skippedSource.isError || !quietItems.has(skippedSource))
       .map(({ source, reason }) => `${source}: ${reason}`),
   ];
   const rows = buildPreviewRows(entries);
@@ -138,23 +133,27 @@ function formatPreview({
       'To import from another location: ctx import <file or folder>',
     );
   if (reviewNotes.length > 0)
-    lines.push('', 'Needs review:', ...reviewNotes.slice(0, MAX_REMARKS).map((line) => `  ${sanitizeLine(line)}`));
-  if (reviewNotes.length > MAX_REMARKS)
-    lines.push(`  … and ${reviewNotes.length - MAX_REMARKS} more: ctx import --dry-run --json`);
+    lines.push(
+      '',
+      'Needs review:',
+      ...reviewNotes.slice(0, MAX_PREVIEW_NOTES).map((line) => `  ${sanitizeLine(line)}`),
+    );
+  if (reviewNotes.length > MAX_PREVIEW_NOTES)
+    lines.push(`  … and ${reviewNotes.length - MAX_PREVIEW_NOTES} more: ctx import --dry-run --json`);
   return `${lines.join('\n')}\n${rows.length === 0 ? '' : '\n'}`;
 }
 
 /** Prints the entries that were written, or that a dry run would write. */
 function printImportedEntries(entries: readonly ImportedEntry[], isDryRun: boolean, io: ProgramIo): void {
-  for (const { source, draft, addedEntry: added } of entries.filter(
+  for (const { source, draft, addedEntry } of entries.filter(
     (entry) => entry.addedEntry.added || entry.addedEntry.updated,
   )) {
-    const file = sanitizeLine(path.relative(io.cwd, added.file));
-    const action = added.updated ? `Updated ${draft.type} in ${file}` : `Added ${draft.type} to ${file}`;
+    const file = sanitizeLine(path.relative(io.cwd, addedEntry.file));
+    const action = addedEntry.updated ? `Updated ${draft.type} in ${file}` : `Added ${draft.type} to ${file}`;
     if (isDryRun) io.stdout(`--- ${sanitizeLine(source)} → ${file}\n\n${sanitizeBlock(renderDraft(draft))}\n\n`);
-    else io.stdout(`${action}: ${sanitizeTitle(added.entry.title)} (from ${sanitizeLine(source)})\n`);
+    else io.stdout(`${action}: ${sanitizeTitle(addedEntry.entry.title)} (from ${sanitizeLine(source)})\n`);
   }
-  const { fresh: newCount, updated: updatedCount, known: unchangedCount } = countEntries(entries);
+  const { newCount, updatedCount, unchangedCount } = countEntries(entries);
   const entryCountText = pluralize(newCount, 'entry', 'entries');
   const extraCounts = `${updatedCount === 0 ? '' : `, ${updatedCount} updated`}${unchangedCount === 0 ? '' : `, ${unchangedCount} already imported`}`;
   io.stdout(
@@ -165,43 +164,48 @@ function printImportedEntries(entries: readonly ImportedEntry[], isDryRun: boole
 }
 
 /** Prints warnings. An informational remark that applies to several files is printed on a single line. */
-function printWarnings(
-  { quietItems: previousItems, ...result }: ImportResult,
-  showsOnlyNew: boolean,
-  io: ProgramIo,
-): void {
-  const skippedItems = result.skippedSources.filter(
-    (omission) => !showsOnlyNew || omission.isError || !previousItems.has(omission),
+function printWarnings({ quietItems, ...result }: ImportResult, showsOnlyNew: boolean, io: ProgramIo): void {
+  const skippedSources = result.skippedSources.filter(
+    (skippedSource) => !showsOnlyNew || skippedSource.isError || !quietItems.has(skippedSource),
   );
-  const remarks = result.notices.filter(
-    (remark) => !showsOnlyNew || (remark.needsReview && !previousItems.has(remark)),
-  );
+  const notices = result.notices.filter((notice) => !showsOnlyNew || (notice.needsReview && !quietItems.has(notice)));
   const printWarning = (prefix: string, text: string): void => io.stderr(`ctx: ${prefix}: ${sanitizeLine(text)}\n`);
-  for (const { source, reason, isError } of skippedItems)
+  for (const { source, reason, isError } of skippedSources)
     printWarning(`${isError ? '' : 'note: '}${sanitizeLine(source)}`, reason);
-  for (const { source, text } of remarks.filter(({ needsReview }) => needsReview))
+  for (const { source, text } of notices.filter(({ needsReview }) => needsReview))
     printWarning(`note: ${sanitizeLine(source)}`, text);
-  const remarksByText = groupBy(
-    remarks.filter(({ needsReview }) => !needsReview),
+  const noticesByText = groupBy(
+    notices.filter(({ needsReview }) => !needsReview),
     ({ text }) => text,
   );
-  for (const [text, [firstRemark, ...otherRemarks]] of remarksByText) {
-    const otherFilesNote = otherRemarks.length === 0 ? '' : ` and ${pluralize(otherRemarks.length, 'other file')}`;
-    printWarning(`note: ${sanitizeLine(firstRemark?.source ?? '')}${otherFilesNote}`, text);
+  for (const [text, [firstNotice, ...otherNotices]] of noticesByText) {
+    const otherFilesNote = otherNotices.length === 0 ? '' : ` and ${pluralize(otherNotices.length, 'other file')}`;
+    printWarning(`note: ${sanitizeLine(firstNotice?.source ?? '')}${otherFilesNote}`, text);
   }
 }
 
 function formatJsonResult(result: ImportResult, isDryRun: boolean, shareFields: object): string {
-  const { entries, skippedSources: skippedItems, notices: remarks } = result;
-  const entriesJson = entries.map(({ source, draft, addedEntry: { id, file, added: isNew, updated, entry } }) => {
-    const { date, title } = entry;
-    return { id, type: draft.type, title: sanitizeTitle(title), date, file, source, added: isNew, updated };
-  });
-  const notes = remarks.map(({ source, text, needsReview }) => ({ source, text, unsure: needsReview }));
-  const omissions = skippedItems.map(({ source, reason }) => ({ source, reason }));
+  const { entries, skippedSources, notices } = result;
+  const entriesJson = entries.map(
+    ({ source, draft, addedEntry: { id, file, added: isNew, updated: isUpdated, entry } }) => {
+      const { date, title } = entry;
+      return {
+        id,
+        type: draft.type,
+        title: sanitizeTitle(title),
+        date,
+        file,
+        source,
+        added: isNew,
+        updated: isUpdated,
+      };
+    },
+  );
+  const notes = notices.map(({ source, text, needsReview }) => ({ source, text, unsure: needsReview }));
+  const skippedJson = skippedSources.map(({ source, reason }) => ({ source, reason }));
   return formatJsonOutput('imported', {
     entries: entriesJson,
-    left: omissions,
+    left: skippedJson,
     notes,
     changes: listStaleSources(result),
     ...shareFields,
@@ -217,18 +221,18 @@ async function confirmImport(
   io: ProgramIo,
 ): Promise<boolean> {
   const printText = (text: string): void => (flags.json === true ? undefined : io.stdout(text));
-  const { fresh: newCount, updated: updatedCount } = countEntries(preview.entries);
-  const count = newCount + updatedCount;
+  const { newCount, updatedCount } = countEntries(preview.entries);
+  const changeCount = newCount + updatedCount;
   printText(formatPreview(preview));
   if (flags.dryRun === true) return false;
-  if (count === 0) {
+  if (changeCount === 0) {
     // With --share, previously imported entries may still need to be shared.
     if (flags.share !== true && preview.entries.length > 0) printText('Nothing new to import.\n');
     // A conflict is reported until an import has recorded it.
     return flags.share === true || (flags.yes === true && preview.conflicts.length > 0);
   }
   if (flags.yes === true) return true;
-  const writeSummary = `${pluralize(count, 'entry', 'entries')} to ${sanitizeLine(path.relative(io.cwd, contextDir))}`;
+  const writeSummary = `${pluralize(changeCount, 'entry', 'entries')} to ${sanitizeLine(path.relative(io.cwd, contextDir))}`;
   if (io.stdinIsTty && io.stderrIsTty && flags.json !== true)
     return promptConfirm(`Write ${writeSummary}? [y/N] `, io.signal);
   printText(`Nothing was written. Run "ctx import --yes" to write ${writeSummary}.\n`);
@@ -272,8 +276,8 @@ async function runImport(
   const history = await readImportHistory(paths);
   const files = await findFiles(paths, history, pathArguments, flags, io.cwd);
   const parsedSources = await readSources(paths, files, options);
-  const isSearch = pathArguments.length === 0 && flags.changed !== true;
-  if (isSearch) {
+  const isDiscovery = pathArguments.length === 0 && flags.changed !== true;
+  if (isDiscovery) {
     const preview = await importSources(paths, files, parsedSources, history, { ...options, dryRun: true });
     if (!(await confirmImport(paths, preview, flags, io))) {
       if (flags.json === true) io.stdout(formatJsonResult(preview, true, {}));
@@ -282,9 +286,9 @@ async function runImport(
   }
   // Read the history again, because it may have changed while the prompt was waiting.
   const result = await importSources(paths, files, parsedSources, await readImportHistory(paths), options);
-  if (!isSearch) printWarnings(result, flags.changed === true, io);
+  if (!isDiscovery) printWarnings(result, flags.changed === true, io);
   if (flags.json !== true) printImportedEntries(result.entries, dryRun, io);
-  const writtenFiles = dryRun ? [] : result.entries.map(({ addedEntry: added }) => added.file);
+  const writtenFiles = dryRun ? [] : result.entries.map(({ addedEntry }) => addedEntry.file);
   await warnIfIgnored(paths, writtenFiles, io);
   const outcomes = flags.share === true ? await shareImportedEntries(paths, result.entries, io) : [];
   const shareFields = flags.share === true ? { shares: outcomes.map(shareOutcomeToJson) } : {};
@@ -295,8 +299,8 @@ async function runImport(
     io.stdout(`${pluralize(duplicateCount, 'entry was', 'entries were')} already shared.\n`);
   const newOutcomes = outcomes.filter((outcome) => !isDuplicate(outcome));
   const shareExitCode = reportShares(newOutcomes, io, flags.json);
-  const updatedIds = result.entries.flatMap(({ addedEntry: added }) => (added.updated ? [added.id] : []));
-  if (flags.share !== true && !dryRun) await printPublishHint(paths, updatedIds, io);
+  const updatedIds = result.entries.flatMap(({ addedEntry }) => (addedEntry.updated ? [addedEntry.id] : []));
+  if (flags.share !== true && !dryRun) await printShareHint(paths, updatedIds, io);
   exit.code = result.skippedSources.some(({ isError }) => isError) ? ERROR_CODE_INFO.bad_data.exit : shareExitCode;
 }
 

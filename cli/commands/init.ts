@@ -27,11 +27,11 @@ interface InitFlags extends JsonFlag {
 /** Connects the project to this machine's hub, starting a local hub if there is none. @returns the exit code */
 async function connectToHub(run: Program, io: ProgramIo): Promise<number> {
   const register = (commandIo: ProgramIo): Promise<number> => run(['register', '--no-input'], commandIo);
-  let output = '';
-  const code = await register({ ...io, stderr: (text) => void (output += text) });
-  if (code !== ERROR_CODE_INFO.usage.exit) {
-    io.stderr(output);
-    return code;
+  let errorOutput = '';
+  const exitCode = await register({ ...io, stderr: (text) => void (errorOutput += text) });
+  if (exitCode !== ERROR_CODE_INFO.usage.exit) {
+    io.stderr(errorOutput);
+    return exitCode;
   }
   const startExitCode = await run(['hub', 'start', '--daemon'], io);
   return startExitCode === 0 ? register(io) : startExitCode;

@@ -28,21 +28,21 @@ async function readInvitationText(words: readonly string[], flags: JoinFlags, io
 export async function runJoin(words: readonly string[], flags: JoinFlags, io: ProgramIo): Promise<void> {
   const text = (await readInvitationText(words, flags, io)).trim();
   // An invitation has a slash between the addresses and the code.
-  const hasMoved = !text.replace(/^[a-z]+:\/\//i, '').includes('/');
-  const accessString = hasMoved ? undefined : parseAccessString(text);
+  const isRelocation = !text.replace(/^[a-z]+:\/\//i, '').includes('/');
+  const accessString = isRelocation ? undefined : parseAccessString(text);
   const joinHub = async (): Promise<JoinedHub> => {
     if (accessString !== undefined) return joinWithToken(accessString, io);
     const publicAddress = parsePublicAddress(text);
     if (publicAddress === undefined) return joinWithInvitation(parseInvitation(text), io);
     return (await import('./join-with-browser')).joinWithBrowser(publicAddress, { browser: true, ...flags }, io);
   };
-  const { addresses, client, hub_id } = await (hasMoved ? relocateHub(text, io) : joinHub());
+  const { addresses, client, hub_id } = await (isRelocation ? relocateHub(text, io) : joinHub());
   const [address = ''] = addresses;
-  const message = hasMoved
+  const message = isRelocation
     ? `The hub is now at ${sanitizeLine(address)}. All connected projects on this machine will use this address.\n`
     : `Joined the hub at ${sanitizeLine(address)} as ${sanitizeLine(client)}\n`;
   printResult(flags, io, 'joined', { address, client, hub: hub_id }, message);
-  if (flags.json === true || hasMoved || accessString !== undefined) return;
+  if (flags.json === true || isRelocation || accessString !== undefined) return;
   io.stderr('You can now use "ctx search". To share from a project, run this in its directory: ctx init --share\n');
 }
 

@@ -102,10 +102,20 @@ function formatEntry(entry: ProjectEntry, requestedEntry: ProjectEntry, cwd: str
     superseded_by: newerId,
   } = entry;
   const note = getWarnings({ replaced_for }).map(formatWarning).join('; ');
-  const file = `${path.relative(cwd, entry.file)}:${entry.line}`;
+  const location = `${path.relative(cwd, entry.file)}:${entry.line}`;
   if (entry.source === 'local') {
     const tagList = tags.map((tag) => `#${tag}`).join(' ') || undefined;
-    const fields = { type: kind, id, date, section, state, flag: flag && formatFlag(flag), note, tags: tagList, file };
+    const fields = {
+      type: kind,
+      id,
+      date,
+      section,
+      state,
+      flag: flag && formatFlag(flag),
+      note,
+      tags: tagList,
+      file: location,
+    };
     return `${formatFieldLines(fields)}\n${sanitizeBlock(content)}\n`;
   }
   const { origin = '', client = '', sequence = 0 } = entry;
@@ -115,7 +125,7 @@ function formatEntry(entry: ProjectEntry, requestedEntry: ProjectEntry, cwd: str
     replaced: newerId && `by ${newerId}`,
     asked: requestedEntry.id === id ? undefined : `for ${requestedEntry.id}, an older version that is shown below`,
     note,
-    file: entry.line === 0 ? undefined : file,
+    file: entry.line === 0 ? undefined : location,
   };
   return (
     renderUntrustedEntry({ type, kind, content, timestamp: date ?? '', origin, client, sequence, flag }) +

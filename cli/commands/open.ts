@@ -17,9 +17,9 @@ Examples:
 export function addTo(program: Command, { io }: CommandContext): void {
   addCommand(program, 'open', "Open the hub's web UI", HELP)
     .option('--no-browser', 'Only print the URL and a sign-in code')
-    .action(async ({ browser }: { readonly browser: boolean }) => {
+    .action(async ({ browser: shouldOpenBrowser }: { readonly browser: boolean }) => {
       const webUi = await createWebUiLink(requireCurrentProject({ io }), io.env, io.signal);
-      await openInBrowser({ ...webUi, link: buildSignInLink(webUi) }, browser, io);
+      await openInBrowser({ ...webUi, link: buildSignInLink(webUi) }, shouldOpenBrowser, io);
       if (webUi.close === undefined) return;
       io.stderr('ctx: proxying the web UI through this machine. Press Ctrl-C to stop.\n');
       await new Promise((resolve) => io.signal.addEventListener('abort', resolve, { once: true }));

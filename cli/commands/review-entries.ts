@@ -116,18 +116,18 @@ async function listEntriesWithoutQuestions(
   context: CommandContext,
 ): Promise<void> {
   const { io } = context;
-  const allEntries = (await collectLocalEntries(context)).filter(
+  const matchingEntries = (await collectLocalEntries(context)).filter(
     (entry) => isActiveEntry(entry) && getMetadataField(entry.content, 'questions') === undefined,
   );
-  const shownEntries = allEntries.slice(0, limit);
+  const shownEntries = matchingEntries.slice(0, limit);
   if (json === true) {
     const entries = shownEntries.map(({ id, type, title, content }) => ({ id, type, title, content }));
-    io.stdout(formatJsonOutput('questions', { entries, left: allEntries.length - shownEntries.length }));
+    io.stdout(formatJsonOutput('questions', { entries, left: matchingEntries.length - shownEntries.length }));
     return;
   }
   for (const { id, content } of shownEntries) io.stdout(`${id}\n${sanitizeBlock(content)}\n\n`);
-  if (allEntries.length === 0) io.stderr('Every entry has questions.\n');
-  else io.stderr(`Showing ${shownEntries.length} of ${allEntries.length} entries without questions.\n`);
+  if (matchingEntries.length === 0) io.stderr('Every entry has questions.\n');
+  else io.stderr(`Showing ${shownEntries.length} of ${matchingEntries.length} entries without questions.\n`);
 }
 
 /** Adds search questions from a file. Checks every row before changing any entry. */
@@ -150,7 +150,7 @@ async function addQuestionsFromFile(source: string, flags: JsonFlag, context: Co
 /** Edits an entry's metadata. If the hub rejects the new version, reports the error and continues. */
 async function editMetadata(
   entry: ProjectEntry,
-  notes: MetadataFields,
+  metadata: MetadataFields,
   context: CommandContext,
 ): Promise<LocalEditResult> {
   const { io, exit } = context;
@@ -158,7 +158,7 @@ async function editMetadata(
   const result = await editLocalEntry(
     { paths, project: await resolveProjectName(paths, context) },
     entry,
-    { notes },
+    { metadata },
     io,
   );
   if (result.outcome?.kind === 'refused') exit.code = reportShares([result.outcome], io);
@@ -181,17 +181,17 @@ export async function recordVerdicts(
   const localEntries = await collectLocalEntries(context);
   const { reason, by: replacementId } = retirement ?? {};
   const replacement = replacementId === undefined ? undefined : await findEntry(localEntries, replacementId, context);
-  const [verdict, notes] = retirement
+  const [verdict, metadata] = retirement
     ? ['Retired', buildRetiredFields(getToday(), reason, replacement)]
     : ['Confirmed', buildConfirmedFields(getToday())];
-  const changes: LocalEditResult[] = [];
+  const editResults: LocalEditResult[] = [];
   for (const entry of await Promise.all(ids.map((id) => findEntry(localEntries, id, context)))) {
-    changes.push(await editMetadata(entry, notes, context));
+    editResults.push(await editMetadata(entry, metadata, context));
   }
-  const lines = changes.map((change) => {
-    const sharingNote = change.outcome === undefined ? '' : SHARING_NOTES[change.outcome.kind];
-    return `${verdict}: ${sanitizeLine(change.title)} (${formatLocation(change, context)}).${sharingNote}\n`;
+  const lines = editResults.map((result) => {
+    const sharingNote = result.outcome === undefined ? '' : SHARING_NOTES[result.outcome.kind];
+    return `${verdict}: ${sanitizeLine(result.title)} (${formatLocation(result, context)}).${sharingNote}\n`;
   });
-  const entries = changes.map(({ outcome, ...fields }) => ({ ...fields, shared: outcome?.kind }));
+  const entries = editResults.map(({ outcome, ...fields }) => ({ ...fields, shared: outcome?.kind }));
   printResult(flags, context.io, 'reviewed', { entries }, lines.join(''));
 }

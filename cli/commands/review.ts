@@ -30,7 +30,7 @@ Examples:
   $ ctx review --questions --answers questions.tsv`;
 
 export function addReviewCommand(program: Command, context: CommandContext): void {
-  const review = addCommand(program, 'review', 'Find entries that may be out of date', HELP)
+  const reviewCommand = addCommand(program, 'review', 'Find entries that may be out of date', HELP)
     .option('--diff [ref]', 'List entries related to the changes since a commit or branch (default: HEAD)')
     .option('--markdown', 'With --diff, print a pull request comment of up to ten lines')
     .option('--questions', 'List entries that have no search questions')
@@ -41,7 +41,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
   // The parent command also has a `--json` option, so Commander stores the value on the parent.
   const getJsonFlag = (command: Command): JsonFlag => command.optsWithGlobals<JsonFlag>();
   const confirmHelp = '\nExample:\n  $ ctx review confirm 0198a2';
-  addCommand(review, 'confirm', 'Confirm that entries still apply', confirmHelp)
+  addCommand(reviewCommand, 'confirm', 'Confirm that entries still apply', confirmHelp)
     .argument('<id...>', 'Entry IDs or ID prefixes')
     .option('--json', 'Print the result as JSON')
     .action(async (ids: readonly string[], _options: object, command: Command) => {
@@ -49,7 +49,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
       await recordVerdicts(ids, undefined, getJsonFlag(command), context);
     });
   const retireHelp = '\nExample:\n  $ ctx review retire 0198a2 "The API has a new version" --by 0199c1';
-  addCommand(review, 'retire', 'Mark an entry as obsolete', retireHelp)
+  addCommand(reviewCommand, 'retire', 'Mark an entry as obsolete', retireHelp)
     .argument('<id>', 'Entry ID or ID prefix')
     .argument('[reason]', 'One-line reason')
     .option('--by <id>', 'The entry that replaces the retired one')

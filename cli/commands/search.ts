@@ -61,7 +61,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   const types = kind === undefined ? ENTRY_TYPES : [toEntryType(kind)];
   const paths = await requireReadableProject(io.cwd, io.env);
   const project = await resolveProjectName(paths, context);
-  const searchesCache = options.local !== true && projectFilter !== project;
+  const includesReceived = options.local !== true && projectFilter !== project;
   // Reading the rule files would slow down every search, so only a search for rules includes unshared ones.
   const rules = kind === 'rule' && options.hub !== true ? await loadRuleEntries(paths.root, project) : undefined;
   const scope = {
@@ -69,12 +69,12 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     types,
     includesArchived: true,
     needsLineNumbers: options.json === true,
-    includesReceived: searchesCache,
-    reader: searchesCache ? await syncBeforeRead(paths, io) : paths,
+    includesReceived,
+    reader: includesReceived ? await syncBeforeRead(paths, io) : paths,
     includesLocal: options.hub !== true && (projectFilter === undefined || projectFilter === project),
     env: io.env,
     note: createNoticePrinter(io),
-    adjust: rules && ((entries: readonly ProjectEntry[]) => withUnlistedRules(entries, rules, !searchesCache)),
+    adjust: rules && ((entries: readonly ProjectEntry[]) => withUnlistedRules(entries, rules, !includesReceived)),
   };
   const allHits = await searchEntries(
     paths,
@@ -90,7 +90,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     },
   );
   const hits = allHits.slice(0, limit);
-  if (searchesCache && (hits.length === 0 || !scope.includesLocal)) await warnIfNeverConnected(paths, io);
+  if (includesReceived && (hits.length === 0 || !scope.includesLocal)) await warnIfNeverConnected(paths, io);
   if (options.json === true) {
     const entries = hits.map(({ entry, score, line }) => {
       return { ...toEntryJson(entry), score: Number(score.toFixed(3)), match: line };

@@ -21,11 +21,7 @@ export function shareOutcomeToJson(outcome: ShareOutcome): object {
 }
 
 /** Prints a reminder to share the given entries if they now differ from their shared versions. */
-export async function printPublishHint(
-  paths: ProjectPaths,
-  changedIds: readonly string[],
-  io: ProgramIo,
-): Promise<void> {
+export async function printShareHint(paths: ProjectPaths, changedIds: readonly string[], io: ProgramIo): Promise<void> {
   const folder = findHubFolder(paths, io.env);
   const versions = folder && (await readVersions(folder));
   const differsFromShared = ({ id, entry }: LocalEntry): boolean => {
@@ -42,7 +38,7 @@ export async function printPublishHint(
 }
 
 /** Matches a user-chosen ID, as opposed to a hash or UUID. */
-const CUSTOM_ID = /^(?!(?:[a-z]1-)?[0-9a-f-]{32,36}$)/;
+const CUSTOM_ID_PATTERN = /^(?!(?:[a-z]1-)?[0-9a-f-]{32,36}$)/;
 
 /** Returns the exit code. A rejected entry takes precedence over a pending one. */
 export function getShareExitCode(outcomes: readonly ShareOutcome[]): number {
@@ -57,7 +53,7 @@ export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, i
   for (const outcome of outcomes) {
     const { id, kind } = outcome;
     if (kind === 'shared' && !isJson)
-      io.stdout(`Shared as #${outcome.sequence}${CUSTOM_ID.test(id) ? ` (${id})` : ''}${suffix}\n`);
+      io.stdout(`Shared as #${outcome.sequence}${CUSTOM_ID_PATTERN.test(id) ? ` (${id})` : ''}${suffix}\n`);
     if (kind === 'refused')
       io.stderr(`ctx: entry ${id} was rejected (${outcome.error.code}): ${outcome.error.message}\n`);
   }

@@ -6,7 +6,7 @@ import type { TaskState } from '../../core/markdown/model';
 import { printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { collectEntries, resolveProjectName, stripProjectPrefix } from './entry-lookup';
-import { printPublishHint } from './share-report';
+import { printShareHint } from './share-report';
 
 const HELP = `
 This command changes only the task's checkbox in .context/TASKS.md. Shells treat
@@ -17,7 +17,7 @@ Exit codes:
   64  Several tasks match
   65  No task matches`;
 
-const COMMANDS: readonly (readonly [verb: string, state: TaskState, description: string, done: string])[] = [
+const SUBCOMMANDS: readonly (readonly [verb: string, state: TaskState, description: string, done: string])[] = [
   ['done', 'done', 'Mark a task as done', 'Done'],
   ['skip', 'skipped', 'Mark a task as skipped', 'Skipped'],
   ['reopen', 'open', 'Reopen a task', 'Reopened'],
@@ -27,7 +27,7 @@ const COMMANDS: readonly (readonly [verb: string, state: TaskState, description:
 export function addTo(program: Command, context: CommandContext): void {
   const { io } = context;
   const taskCommand = program.commands.find((command) => command.name() === 'task');
-  for (const [verb, state, description, successLabel] of COMMANDS) {
+  for (const [verb, state, description, successLabel] of SUBCOMMANDS) {
     taskCommand
       ?.command(verb)
       .aliases(verb === 'done' ? ['complete'] : [])
@@ -41,13 +41,13 @@ export function addTo(program: Command, context: CommandContext): void {
         const reference = stripProjectPrefix(words.join(' '), options.project);
         const sequenceText = /^#?(\d{1,15})$/.exec(reference.trim())?.[1];
         const tasks = sequenceText === undefined ? [] : await collectEntries(['task'], {}, false, context);
-        const numberedTask = tasks.find(({ shared_as = [] }) => shared_as.includes(Number(sequenceText)));
-        const task = await setLocalTaskState(paths, numberedTask ? numberedTask.id : reference, state, options);
+        const taskBySequence = tasks.find(({ shared_as = [] }) => shared_as.includes(Number(sequenceText)));
+        const task = await setLocalTaskState(paths, taskBySequence ? taskBySequence.id : reference, state, options);
         const { id, title, file, line, changed: isChanged } = task;
         const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
         const text = `${isChanged ? successLabel : `Already ${state}`}: ${sanitizeLine(title)} (${location})\n`;
         printResult(flags, io, 'task_state', { id, title, state, file, line, changed: isChanged }, text);
-        if (isChanged) await printPublishHint(paths, [id], io);
+        if (isChanged) await printShareHint(paths, [id], io);
       });
   }
 }

@@ -37,11 +37,10 @@ export interface NamedProject {
 
 /** The changes to make to a local entry. */
 export interface LocalEdit {
-  readonly notes?: MetadataFields;
+  readonly metadata?: MetadataFields;
   /** The new state, for a task. */
   readonly state?: TaskState | undefined;
-  /** A correction that replaces the substring `part` with `text`. */
-  readonly correction?: { readonly part: string; readonly text: string } | undefined;
+  readonly correction?: { readonly oldText: string; readonly newText: string } | undefined;
 }
 
 export interface LocalEditResult extends ChangedEntry {
@@ -50,8 +49,8 @@ export interface LocalEditResult extends ChangedEntry {
 }
 
 /**
- * Locates `part` within an entry. Differences in whitespace are ignored, because the text that agents see is wrapped
- * and indented differently from the file.
+ * Locates `searchText` within an entry. Differences in whitespace are ignored, because the text that agents see is
+ * wrapped and indented differently from the file.
  */
 function findUniqueSpan(searchText: string, text: string, { span }: ContextEntry): Span {
   const escapedText = searchText.trim().replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`);
@@ -85,9 +84,9 @@ const correctText = (
   updateLocalEntry(paths, type, { project, signal }, (entries) => {
     const { entry, source } = requireLocalEntry(id, entries, paths.contextDir);
     const { text } = source;
-    const span = findUniqueSpan(correction.part, text, entry);
+    const span = findUniqueSpan(correction.oldText, text, entry);
     const indent = getBodyIndent(type, text, entry);
-    const lines = correction.text.trim().split(/\r?\n/);
+    const lines = correction.newText.trim().split(/\r?\n/);
     const indentedLines = lines.map((line, index) => (index === 0 || line === '' ? line : indent + line));
     const newText = applySplice(text, { span, text: indentedLines.join(detectLineEnding(text)) });
     const newSource = parseText(type, newText);
@@ -119,9 +118,10 @@ async function shareChange({ paths, project }: NamedProject, originalEntry: Proj
  * Adjusts the metadata so that confirming a retired entry makes it current again. An entry that is obsolete for any
  * other reason can't be confirmed.
  */
-function reconcileStatus(notes: MetadataFields, { type, title, content }: ProjectEntry): MetadataFields {
-  if (notes.confirmed === undefined || getEntryStatus({ type, content }) !== 'past') return notes;
-  if (content.includes('**Status**: Retired on ')) return { ...notes, status: type === 'decision' ? 'Accepted' : '' };
+function reconcileStatus(metadata: MetadataFields, { type, title, content }: ProjectEntry): MetadataFields {
+  if (metadata.confirmed === undefined || getEntryStatus({ type, content }) !== 'past') return metadata;
+  if (content.includes('**Status**: Retired on '))
+    return { ...metadata, status: type === 'decision' ? 'Accepted' : '' };
   throw new HubError(
     'bad_data',
     `"${toSingleLine(title)}" is marked as obsolete. If it still applies, change its status first.`,
@@ -135,7 +135,7 @@ function reconcileStatus(notes: MetadataFields, { type, title, content }: Projec
 export async function editLocalEntry(
   namedProject: NamedProject,
   originalEntry: ProjectEntry,
-  { notes = {}, state, correction }: LocalEdit,
+  { metadata = {}, state, correction }: LocalEdit,
   io: ProgramIo,
 ): Promise<LocalEditResult> {
   const { paths, project } = namedProject;
@@ -146,20 +146,21 @@ export async function editLocalEntry(
       `This entry belongs to ${origin}, so you can't edit it. Use "ctx flag" to report it as outdated or wrong.`,
     );
   }
-  if (notes.status?.includes(`(${id})`) === true) throw new HubError('bad_data', 'An entry cannot replace itself.');
+  if (metadata.status?.includes(`(${id})`) === true) throw new HubError('bad_data', 'An entry cannot replace itself.');
   const editOptions = { project, signal: io.signal };
   const correctionResult = correction && (await correctText(namedProject, originalEntry, correction, io.signal));
   const currentId = correctionResult?.id ?? id;
   const stateResult = state && (await setLocalTaskState(paths, currentId, state, editOptions));
-  const metadata = correctionResult || stateResult ? notes : reconcileStatus(notes, originalEntry);
-  const metadataResult = await setLocalMetadata(paths, { id: currentId, type }, metadata, editOptions);
+  const reconciledMetadata = correctionResult || stateResult ? metadata : reconcileStatus(metadata, originalEntry);
+  const metadataResult = await setLocalMetadata(paths, { id: currentId, type }, reconciledMetadata, editOptions);
   const hasChanged = [correctionResult, stateResult, metadataResult].some((result) => result?.changed === true);
   const notifyHub = async (): Promise<ShareOutcome | undefined> => {
     const shareOutcome = hasChanged ? await shareChange(namedProject, originalEntry, currentId, io) : undefined;
     // A version with a later confirmation date clears the entry's flag. However, confirming an entry twice in one day
     // doesn't change the date, so the flag must be cleared explicitly.
     const isSameDay =
-      notes.confirmed !== undefined && notes.confirmed <= (getMetadataField(originalEntry.content, 'confirmed') ?? '');
+      metadata.confirmed !== undefined &&
+      metadata.confirmed <= (getMetadataField(originalEntry.content, 'confirmed') ?? '');
     if (isSameDay && flag !== undefined && shareOutcome?.kind !== 'refused') {
       const { flagSharedEntry } = await import('./hub-operations');
       await flagSharedEntry(paths.root, { origin: project, type, id: currentId }, 'unflagged', '', io);
@@ -185,7 +186,7 @@ export async function supersedeLocalEntries(
     const { outcome } = await editLocalEntry(
       namedProject,
       entry,
-      { notes: buildRetiredFields(getToday(), '', successor) },
+      { metadata: buildRetiredFields(getToday(), '', successor) },
       io,
     );
     if (outcome?.kind === 'refused') rejections.push({ ...outcome, entry });

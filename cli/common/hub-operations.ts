@@ -51,14 +51,14 @@ type SyncIo = Pick<ProgramIo, 'env' | 'stderr'>;
  * Runs a sync client until it is up to date.
  * @param onProgress receives progress updates. Only commands that need a quick result pass this callback, so the
  * function doesn't wait for the closing handshake when it is set.
- * @param isReader whether to receive entries without sending pending ones
+ * @param isReceiveOnly whether to receive entries without sending pending ones
  */
 export async function syncOnce(
   projectDir: string,
   io: SyncIo & Pick<ProgramIo, 'stderrIsTty'>,
   signal: AbortSignal,
   onProgress?: (snapshot: SyncSnapshot) => void,
-  isReader = false,
+  isReceiveOnly = false,
 ) {
   const isBrief = onProgress !== undefined;
   let receivedCount = 0;
@@ -75,14 +75,14 @@ export async function syncOnce(
         projectDir,
         env: io.env,
         isBrief,
-        isReader,
+        isReader: isReceiveOnly,
         log,
         onEntries: (entries) => (receivedCount += entries.length),
         onShared: (outcome) => (sharedCount += outcome.shared.length),
         onChange: (snapshot) => {
           onProgress?.(snapshot);
           progress.update(snapshot.cursor?.sequence ?? 0, snapshot.head?.sequence ?? 0);
-          if (snapshot.phase === 'live' && (isReader || isSendingFinished(snapshot))) resolve(snapshot);
+          if (snapshot.phase === 'live' && (isReceiveOnly || isSendingFinished(snapshot))) resolve(snapshot);
           if (snapshot.phase === 'waiting' || snapshot.phase === 'stopped')
             reject(snapshot.lastError ?? new HubError('unreachable', 'The hub is unreachable.'));
         },
@@ -106,22 +106,22 @@ const TOTAL_TIMEOUT_FACTOR = 4;
 /**
  * Syncs if possible, for commands that can fall back to cached data.
  * @param timeoutMs how long to wait for each response from the hub. The whole sync may take up to four times as long.
- * @param isReader whether to receive entries without sending pending ones
+ * @param isReceiveOnly whether to receive entries without sending pending ones
  * @returns the final sync state, or the reason for the failure
  */
 export async function trySync(
   projectDir: string,
   { env, stderr }: SyncIo,
   timeoutMs = SYNC_TIMEOUT_MS,
-  isReader = false,
+  isReceiveOnly = false,
 ): Promise<{ readonly snapshot?: SyncSnapshot; readonly failure?: string; readonly isTimeout?: boolean }> {
   const timeoutController = new AbortController();
   let timeoutMessage = `The hub did not respond within ${formatSeconds(timeoutMs)}.`;
   const stop = (): void => timeoutController.abort(new HubError('timeout', timeoutMessage));
   const totalTimer = setTimeout(stop, TOTAL_TIMEOUT_FACTOR * timeoutMs);
-  const silenceTimer = setTimeout(stop, timeoutMs);
+  const idleTimer = setTimeout(stop, timeoutMs);
   const onProgress = ({ cursor, head }: SyncSnapshot): void => {
-    silenceTimer.refresh();
+    idleTimer.refresh();
     if (cursor !== undefined && head !== undefined && cursor.sequence < head.sequence)
       timeoutMessage = `Synced only up to #${cursor.sequence} of #${head.sequence}. Run "ctx sync" to get the rest.`;
   };
@@ -131,27 +131,27 @@ export async function trySync(
       { env, stderr, stderrIsTty: false },
       timeoutController.signal,
       onProgress,
-      isReader,
+      isReceiveOnly,
     );
   } catch (error) {
     return { failure: asHubError(error).message, isTimeout: timeoutController.signal.aborted };
   } finally {
     clearTimeout(totalTimer);
-    clearTimeout(silenceTimer);
+    clearTimeout(idleTimer);
   }
 }
 
 /** Idle sessions are closed after this time, because they count against the hub's session limit. */
-const IDLE_MS = 60_000;
+const IDLE_TIMEOUT_MS = 60_000;
 
 /**
  * Keeps a long-running process in sync.
  * @returns a function that waits for the sync to catch up and reports whether it finished in time
  */
-export function followHub(
+export function keepInSync(
   projectDir: string,
   { env, stderr }: SyncIo,
-): (deadlineMs: number) => Promise<CacheFreshness> {
+): (timeoutMs: number) => Promise<CacheFreshness> {
   let client: SyncClient | undefined;
   let idleTimer: NodeJS.Timeout | undefined;
   const syncEvents = new EventEmitter().setMaxListeners(0);
@@ -168,15 +168,15 @@ export function followHub(
     newClient.start();
     return newClient;
   };
-  return async (deadlineMs) => {
+  return async (timeoutMs) => {
     clearTimeout(idleTimer);
     const activeClient = (client ??= startClient());
     idleTimer = setTimeout(() => {
       void client?.close();
       client = undefined;
-    }, IDLE_MS).unref();
+    }, IDLE_TIMEOUT_MS).unref();
     if (!isLive() && !isOffline) {
-      await once(syncEvents, 'settled', { signal: AbortSignal.timeout(deadlineMs) }).catch(() => undefined);
+      await once(syncEvents, 'settled', { signal: AbortSignal.timeout(timeoutMs) }).catch(() => undefined);
     }
     isOffline = !isLive();
     return { isCurrent: !isOffline, failure: isOffline ? activeClient.snapshot().lastError?.message : undefined };

@@ -44,7 +44,7 @@ function isRecent(file: string, maxAgeMs: number): boolean {
 }
 
 /** Whether the outbox is empty and another process, such as an editor, is keeping the cache up to date. */
-async function isLive(paths: ProjectPaths, env: Env, connection: Connection): Promise<boolean> {
+async function isSyncedByAnotherProcess(paths: ProjectPaths, env: Env, connection: Connection): Promise<boolean> {
   const hasHeartbeat = isRecent(getLiveMarkerPath(env, connection), 2 * LIVE_MARKER_INTERVAL_MS);
   if (!hasHeartbeat || !fs.existsSync(getCachePath(env, connection))) return false;
   return (await new Outbox(ensureHubFolder(paths, env)).count().catch(() => 1)) === 0;
@@ -56,8 +56,8 @@ const isConnectedElsewhere = (paths: ProjectPaths, env: Env): boolean =>
     fs.existsSync(path.join(paths.hubDir, name, CONNECTION_FILE)),
   );
 
-async function printMissingConnection(reader: ProjectPaths, io: Io): Promise<void> {
-  const message = await describeMissingConnection(reader, io.env);
+async function printMissingConnection(readerPaths: ProjectPaths, io: Io): Promise<void> {
+  const message = await describeMissingConnection(readerPaths, io.env);
   if (message !== undefined) io.stderr(`ctx: warning: ${escapeLine(message)}\n`);
 }
 
@@ -65,18 +65,18 @@ async function printMissingConnection(reader: ProjectPaths, io: Io): Promise<voi
  * Warns if a project has never been connected. Many projects don't need a hub, so call this only if the user asked for
  * other projects' entries or nothing was found. {@link syncBeforeRead} always warns about a lost connection.
  */
-export async function warnIfNeverConnected(project: ProjectPaths, io: Io): Promise<void> {
-  const reader = await resolveReaderProject(project, io.env);
-  if (!isConnectedElsewhere(reader, io.env)) await printMissingConnection(reader, io);
+export async function warnIfNeverConnected(localPaths: ProjectPaths, io: Io): Promise<void> {
+  const readerPaths = await resolveReaderProject(localPaths, io.env);
+  if (!isConnectedElsewhere(readerPaths, io.env)) await printMissingConnection(readerPaths, io);
 }
 
 /** Syncs, or warns about the cache's age if the hub is unreachable. @returns the project to read entries from */
-export async function syncBeforeRead(project: ProjectPaths, io: Io, deadlineMs = TIMEOUT_MS): Promise<ProjectPaths> {
-  const paths = await resolveReaderProject(project, io.env);
+export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs = TIMEOUT_MS): Promise<ProjectPaths> {
+  const paths = await resolveReaderProject(localPaths, io.env);
   // Connection errors are reported later, when the entries are read.
   const connection = await readConnection(paths, io.env).catch(() => undefined);
   if (connection === undefined && isConnectedElsewhere(paths, io.env)) await printMissingConnection(paths, io);
-  if (connection === undefined || (await isLive(paths, io.env, connection))) return paths;
+  if (connection === undefined || (await isSyncedByAnotherProcess(paths, io.env, connection))) return paths;
   const backoffFile = `${getCachePath(io.env, connection)}-away`;
   let failure = isRecent(backoffFile, BACKOFF_MS) ? fs.readFileSync(backoffFile, 'utf8') : undefined;
   if (failure === undefined) {
@@ -87,15 +87,15 @@ export async function syncBeforeRead(project: ProjectPaths, io: Io, deadlineMs =
       connection,
       createNoticePrinter(io),
     ).catch(() => undefined);
-    if (await lastSync?.isStillCurrent(deadlineMs / 4).catch(() => false)) return paths;
-    const startMs = performance.now();
-    const syncResult = await (await import('./hub-operations')).trySync(paths.root, io, deadlineMs);
-    const durationMs = performance.now() - startMs;
+    if (await lastSync?.isStillCurrent(timeoutMs / 4).catch(() => false)) return paths;
+    const startedAtMs = performance.now();
+    const syncResult = await (await import('./hub-operations')).trySync(paths.root, io, timeoutMs);
+    const durationMs = performance.now() - startedAtMs;
     await lastSync?.record(syncResult.snapshot, durationMs).catch(() => undefined);
     ({ failure } = syncResult);
     if (failure === undefined) return paths;
     // Back off only after a timeout, because a sync that fails immediately doesn't slow commands down.
-    if (durationMs >= deadlineMs)
+    if (durationMs >= timeoutMs)
       await fsp.writeFile(backoffFile, failure, { mode: PRIVATE_FILE_MODE }).catch(() => undefined);
   }
   const progress = await readSyncProgress(paths, io.env).catch(onHubError(() => undefined));
@@ -108,12 +108,12 @@ export async function syncBeforeRead(project: ProjectPaths, io: Io, deadlineMs =
  * @returns a function that resolves to whether a project is up to date
  */
 export function createBackgroundSync(io: Io): (paths: ProjectPaths) => Promise<CacheFreshness> {
-  const syncsByRoot = new Map<string, (deadlineMs: number) => Promise<CacheFreshness>>();
+  const syncsByRoot = new Map<string, (timeoutMs: number) => Promise<CacheFreshness>>();
   return async (paths) => {
     const file = findHubFolder(paths, io.env)?.connection.file;
     if (file === undefined || !fs.existsSync(file)) return { isCurrent: false };
-    const { followHub } = await import('./hub-operations');
-    const waitForSync = syncsByRoot.get(paths.root) ?? followHub(paths.root, io);
+    const { keepInSync } = await import('./hub-operations');
+    const waitForSync = syncsByRoot.get(paths.root) ?? keepInSync(paths.root, io);
     syncsByRoot.set(paths.root, waitForSync);
     return waitForSync(TIMEOUT_MS);
   };

@@ -17,46 +17,47 @@ import { type CheckResult, okResult, skippedResult, warningResult } from './chec
 
 const UPDATE_CTX_ADVICE = 'Update the ctx that is on your PATH.';
 
-const formatTitles = (agents: readonly Agent[]): string => [...new Set(agents.map(({ title }) => title))].join(', ');
-const listReaders = (files: readonly ConfigChange[]): Agent[] => files.flatMap(({ target }) => target.readers);
+const formatAgentTitles = (agents: readonly Agent[]): string =>
+  [...new Set(agents.map(({ title }) => title))].join(', ');
+const listReaders = (changes: readonly ConfigChange[]): Agent[] => changes.flatMap(({ target }) => target.readers);
 
 async function checkResponses(
-  files: readonly ConfigChange[],
+  changes: readonly ConfigChange[],
   root: string,
   env: Env,
 ): Promise<CheckResult | undefined> {
   const agentEnv = getAgentEnv(env);
   // Agents share most commands, so each command runs only once.
-  const runs = new Map<string, ReturnType<typeof runTrial>>();
-  const trials = files.flatMap(({ target: { readers, config = { values: [] } } }) =>
+  const outcomesByTrial = new Map<string, ReturnType<typeof runTrial>>();
+  const trials = changes.flatMap(({ target: { readers, config = { values: [] } } }) =>
     readers.flatMap((agent) => listTrials(config, agent, env).map((trial) => ({ agent, trial }))),
   );
   const results = await Promise.all(
     trials.map(async ({ agent, trial }) => {
       const key = JSON.stringify(trial);
-      const run = runs.get(key) ?? runTrial(trial, root, agentEnv);
-      runs.set(key, run);
-      return { agent, trial, outcome: await run };
+      const outcomePromise = outcomesByTrial.get(key) ?? runTrial(trial, root, agentEnv);
+      outcomesByTrial.set(key, outcomePromise);
+      return { agent, trial, outcome: await outcomePromise };
     }),
   );
   const failures = results.filter(({ outcome }) => outcome !== 'ok');
   const agents = failures.map(({ agent }) => agent);
   const [firstFailure] = failures;
   if (firstFailure === undefined) return undefined;
-  const titles = formatTitles(agents);
+  const titles = formatAgentTitles(agents);
   const pathProblem = findPathProblem(
     env,
     agents.find(({ hasLoginShell }) => hasLoginShell),
   );
   if (pathProblem !== undefined)
-    return warningResult(`${titles}: ${sanitizeLine(pathProblem.what)}`, sanitizeLine(pathProblem.next));
+    return warningResult(`${titles}: ${sanitizeLine(pathProblem.message)}`, sanitizeLine(pathProblem.advice));
   if (firstFailure.outcome === 'wrong format')
     return warningResult(`${titles}: the agent would ignore the response from ctx`, UPDATE_CTX_ADVICE);
   const advice = `Run this command to see the error: ${sanitizeLine(formatTrial(firstFailure.trial))}`;
   return warningResult(`${titles}: no response from ctx`, advice);
 }
 
-function lacksHooks({ target, before: currentText = '' }: ConfigChange): boolean {
+function lacksHooks({ target, oldText: currentText = '' }: ConfigChange): boolean {
   const commands = target.config?.values.map(({ value }) => String(Reflect.get(Object(value), 'command'))) ?? [];
   return commands.some((command) => HOOK_PATTERN.test(command) && !currentText.includes(command));
 }
@@ -81,11 +82,11 @@ function checkClaudeSettings(root: string): CheckResult | undefined {
   return undefined;
 }
 
-async function checkVersions(files: readonly ConfigChange[], env: Env): Promise<CheckResult | undefined> {
-  const outdatedAgents = listReaders(files.filter(lacksHooks));
+async function checkVersions(changes: readonly ConfigChange[], env: Env): Promise<CheckResult | undefined> {
+  const outdatedAgents = listReaders(changes.filter(lacksHooks));
   if (outdatedAgents.length > 0)
     return warningResult(
-      `${formatTitles(outdatedAgents)}: hooks are missing or out of date`,
+      `${formatAgentTitles(outdatedAgents)}: hooks are missing or out of date`,
       'Update them: ctx agent install',
     );
   const isCtxOutdated = await lacksStopHook(getAgentEnv(env));
@@ -102,30 +103,32 @@ function checkInstructions(root: string): CheckResult | undefined {
 }
 
 export async function checkAgents({ root }: ProjectPaths, { env, cwd }: ProgramIo): Promise<CheckResult> {
-  const request = { root, env, install: true, dryRun: true };
-  const { files, problems } = await applyAgentEdits(findConfigTargets(CLIENT_NAMES, root, env), request);
+  const request = { root, env, isInstall: true, dryRun: true };
+  const { changes, problems } = await applyAgentEdits(findConfigTargets(CLIENT_NAMES, root, env), request);
   const problemMessages = [
     // Symlinks to the user's own dotfiles aren't a problem.
     ...problems.map(({ message }) => message).filter((message) => !message.includes('resolves outside the project')),
-    ...files.flatMap(({ before: currentText = '', warning }) => (currentText.includes('ctx') ? (warning ?? []) : [])),
+    ...changes.flatMap(({ oldText: currentText = '', warning }) =>
+      currentText.includes('ctx') ? (warning ?? []) : [],
+    ),
   ];
   if (problemMessages.length > 0)
     return warningResult(problemMessages.map(sanitizeLine).join('\n'), 'Fix the problem, then run: ctx agent install');
-  const installedFiles = files.filter(({ wasSetUp }) => wasSetUp);
-  const agents = listReaders(installedFiles);
+  const installedConfigs = changes.filter(({ wasSetUp }) => wasSetUp);
+  const agents = listReaders(installedConfigs);
   if (agents.length === 0)
     return skippedResult('no agents are set up to search shared entries', 'Set them up: ctx agent install');
   const warning =
-    (await checkResponses(installedFiles, root, env)) ??
-    (await checkVersions(installedFiles, env)) ??
+    (await checkResponses(installedConfigs, root, env)) ??
+    (await checkVersions(installedConfigs, env)) ??
     (agents.includes(AGENTS.claude) ? checkClaudeSettings(root) : undefined) ??
     checkInstructions(root);
   if (warning !== undefined) return warning;
-  const result = okResult(`${formatTitles(agents)}: ctx starts and responds`);
+  const result = okResult(`${formatAgentTitles(agents)}: ctx starts and responds`);
   const rootOnlyAgents = agents.filter(({ needsRootFolder }) => needsRootFolder);
   if (rootOnlyAgents.length === 0 || path.relative(root, cwd) === '') return result;
   return {
     ...result,
-    next: `In a subfolder, ${formatTitles(rootOnlyAgents)} won't run the hooks. Start in ${sanitizeLine(root)}.`,
+    next: `In a subfolder, ${formatAgentTitles(rootOnlyAgents)} won't run the hooks. Start in ${sanitizeLine(root)}.`,
   };
 }

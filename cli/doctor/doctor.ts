@@ -45,8 +45,8 @@ async function runChecks(
   const hub = requestedHub ?? (await findHubToCheck(connection, io));
   const signInResults = hub && (await checkSignIn(hub, hub === requestedHub, io));
   if (paths === undefined) {
-    const project = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or its parents`, 'Create it: ctx init');
-    return { ...machineResults, ...signInResults, project, command: checkCommand(io) };
+    const projectResult = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or its parents`, 'Create it: ctx init');
+    return { ...machineResults, ...signInResults, project: projectResult, command: checkCommand(io) };
   }
   const projectResults = {
     project: okResult(sanitizeLine(paths.root)),

@@ -118,7 +118,7 @@ interface ReachedHub {
 /** Tries all addresses concurrently, so that their timeouts overlap. */
 async function reachHub(connection: Connection, { env, signal }: ProgramIo): Promise<ReachedHub | HubError> {
   const { token, trust, hub_id: hubId } = connection;
-  const unreached: HubError[] = [];
+  const addressErrors: HubError[] = [];
   const attempts = listAddresses(connection).map((address) =>
     openWithRenewal({ env, signal }, connection, () => openSession({ address, token, trust, hubId, signal })).catch(
       onHubError((error) => error),
@@ -129,11 +129,11 @@ async function reachHub(connection: Connection, { env, signal }: ProgramIo): Pro
     if (!(session instanceof HubError)) {
       for (const laterAttempt of attempts.slice(index + 1))
         void laterAttempt.then((otherSession) => otherSession instanceof HubError || otherSession.terminate());
-      return { session, addressErrors: unreached };
+      return { session, addressErrors };
     }
-    unreached.push(session);
+    addressErrors.push(session);
   }
-  return unreached[0] ?? new HubError('config', 'The connection has no address.', { step: 'address' });
+  return addressErrors[0] ?? new HubError('config', 'The connection has no address.', { step: 'address' });
 }
 
 /** Reports the steps before the failure as passed and the steps after it as skipped. */
@@ -144,8 +144,13 @@ function reportFailedSteps(error: HubError): CheckResults {
       return [step, index < failedIndex ? okResult('passed') : skippedResult('not tried')] as const;
     return [step, failedResult(describeFailure(error), error.advice ?? STEP_ADVICE[step], error.code)] as const;
   });
-  const notConnected = skippedResult('no hub connection');
-  return { ...Object.fromEntries(steps), role: notConnected, history: notConnected, clock: notConnected };
+  const notConnectedResult = skippedResult('no hub connection');
+  return {
+    ...Object.fromEntries(steps),
+    role: notConnectedResult,
+    history: notConnectedResult,
+    clock: notConnectedResult,
+  };
 }
 
 function reportPassedSteps({ session: { address, hello }, addressErrors: [addressError] }: ReachedHub): CheckResults {
@@ -176,14 +181,14 @@ function checkRole({ hello: { role }, status }: HubProbe): CheckResult {
 }
 
 function checkHistory({ hello, history }: HubProbe, connection: Connection, cursor: Cursor | undefined): CheckResult {
-  const head = `#${hello.head.sequence}`;
+  const headLabel = `#${hello.head.sequence}`;
   if (history === 'unknown') {
     const advice = `Ask the operator to run this on the hub's machine: ctx hub client approve ${getClientId(connection)}`;
     return warningResult('this client is awaiting operator approval and can publish but not read', advice);
   }
-  if (cursor === undefined) return okResult(`nothing read yet; the hub is at ${head}`);
-  if (history === 'same') return okResult(`read up to #${cursor.sequence}; the hub is at ${head}`);
-  const restoredMessage = `the hub was restored: it is at ${head}, but this project had read up to #${cursor.sequence}`;
+  if (cursor === undefined) return okResult(`nothing read yet; the hub is at ${headLabel}`);
+  if (history === 'same') return okResult(`read up to #${cursor.sequence}; the hub is at ${headLabel}`);
+  const restoredMessage = `the hub was restored: it is at ${headLabel}, but this project had read up to #${cursor.sequence}`;
   return warningResult(
     history.code === 'diverged' ? restoredMessage : sanitizeLine(history.message),
     'Sync again: ctx sync',
@@ -191,8 +196,8 @@ function checkHistory({ hello, history }: HubProbe, connection: Connection, curs
 }
 
 function checkClock({ clockOffsetMs }: HubSession): CheckResult {
-  const seconds = Math.round(Math.abs(clockOffsetMs) / 1_000);
-  const message = `this machine's clock is ${seconds} s ${clockOffsetMs > 0 ? 'behind' : 'ahead of'} the hub's`;
+  const offsetSeconds = Math.round(Math.abs(clockOffsetMs) / 1_000);
+  const message = `this machine's clock is ${offsetSeconds} s ${clockOffsetMs > 0 ? 'behind' : 'ahead of'} the hub's`;
   if (!isClockSkewed(clockOffsetMs)) return okResult(message);
   return warningResult(message, 'Sync both clocks with NTP. No data is lost, but timestamps will be inconsistent.');
 }

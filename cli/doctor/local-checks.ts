@@ -30,7 +30,7 @@ import { ABSOLUTE_HOME_ADVICE, describeRelativeHome } from '../../core/machine/f
 
 /** The threshold for the low disk space warning. Below it, a hub or outbox could soon run out of space. */
 const LOW_SPACE_BYTES = 100 * 1024 * 1024;
-const NO_SPACE_BYTES = 1024 * 1024;
+const MIN_SPACE_BYTES = 1024 * 1024;
 const MIN_NODE_VERSION = [20, 18] as const;
 
 export function checkVersion(version: string): CheckResult {
@@ -101,7 +101,7 @@ export async function checkDisk({ env, cwd }: ProgramIo): Promise<CheckResult> {
   const { existingDir, bytes } = homeSpace.bytes < projectSpace.bytes ? homeSpace : projectSpace;
   if (bytes === Infinity) return skippedResult('free space unknown');
   const message = `${Math.floor(bytes / 1024 / 1024)} MiB free at ${sanitizeLine(existingDir)}`;
-  if (bytes < NO_SPACE_BYTES) return failedResult(message, 'Free up disk space.', 'disk_full');
+  if (bytes < MIN_SPACE_BYTES) return failedResult(message, 'Free up disk space.', 'disk_full');
   return bytes < LOW_SPACE_BYTES ? warningResult(message, 'Free up disk space soon.') : okResult(message);
 }
 
@@ -171,8 +171,8 @@ export async function checkGit(paths: ProjectPaths): Promise<CheckResult> {
   const trackedFile = await findTrackedFile(paths);
   if (trackedFile === undefined) {
     const entryFiles = ENTRY_TYPES.flatMap((type) => listContextFiles(paths, type));
-    const ignoredFiles = await findIgnoredFiles(paths, [...entryFiles, ...listRuleFiles(paths)]);
-    if (ignoredFiles !== undefined) return warningResult(ignoredFiles.problem, ignoredFiles.advice);
+    const ignoreWarning = await findIgnoredFiles(paths, [...entryFiles, ...listRuleFiles(paths)]);
+    if (ignoreWarning !== undefined) return warningResult(ignoreWarning.problem, ignoreWarning.advice);
     return { ...okResult('no files in .context/hub are tracked'), next: await suggestOneFilePerEntry(paths) };
   }
   const advice = 'Run "git rm -r --cached .context/hub" and commit the change.';

@@ -24,11 +24,12 @@ const SAMPLE_PORT = '49152';
 function checkClocks(providerDate: string | null, hubOffsetMs: number): CheckResult {
   const providerOffsetMs = Date.parse(providerDate ?? '') - Date.now();
   if (Number.isNaN(providerOffsetMs)) return skippedResult("the provider doesn't report its time");
-  const offsets = { "the hub's": hubOffsetMs - providerOffsetMs, "this machine's": -providerOffsetMs };
-  const [owner, offsetMs = 0] = Object.entries(offsets).find(([, ms]) => Math.abs(ms) > MAX_CLOCK_OFFSET_MS) ?? [];
-  if (owner === undefined) return okResult("both clocks match the provider's");
-  const offset = `${Math.round(Math.abs(offsetMs) / 1_000)} s ${offsetMs > 0 ? 'ahead of' : 'behind'}`;
-  return failedResult(`${owner} clock is ${offset} the provider's`, 'Sync the clock with NTP.', 'config');
+  const offsetsMs = { "the hub's": hubOffsetMs - providerOffsetMs, "this machine's": -providerOffsetMs };
+  const [clockOwner, offsetMs = 0] =
+    Object.entries(offsetsMs).find(([, ms]) => Math.abs(ms) > MAX_CLOCK_OFFSET_MS) ?? [];
+  if (clockOwner === undefined) return okResult("both clocks match the provider's");
+  const offsetText = `${Math.round(Math.abs(offsetMs) / 1_000)} s ${offsetMs > 0 ? 'ahead of' : 'behind'}`;
+  return failedResult(`${clockOwner} clock is ${offsetText} the provider's`, 'Sync the clock with NTP.', 'config');
 }
 
 /** Redeems a made-up code. A provider rejects an unknown client before it looks at the code. */
@@ -90,7 +91,7 @@ async function probeProvider(settings: ProviderSettings, hubOffsetMs: number): P
     code_challenge_method: 'S256',
   });
   const response = await fetchFromProvider(authorizationUrl.href);
-  const client = await checkClientId(provider, settings, redirectUri.href);
+  const clientResult = await checkClientId(provider, settings, redirectUri.href);
   return {
     'sso issuer':
       settings.problem === undefined
@@ -101,9 +102,11 @@ async function probeProvider(settings: ProviderSettings, hubOffsetMs: number): P
             'unreachable',
           ),
     'sso clock': checkClocks(response.headers.get('date'), hubOffsetMs),
-    'sso client': client,
+    'sso client': clientResult,
     'sso redirect':
-      client.status === 'failed' ? skippedResult('not tried') : checkRedirect(response, settings, redirectUri.href),
+      clientResult.status === 'failed'
+        ? skippedResult('not tried')
+        : checkRedirect(response, settings, redirectUri.href),
     ...checkDisabledUsers(provider, settings),
   };
 }

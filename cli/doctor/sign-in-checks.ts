@@ -14,7 +14,7 @@ async function checkRenewal(hub: PublicAddress, { env }: ProgramIo): Promise<Che
   const { sign_in: state } =
     joinedHubs.find(({ trust, addresses }) => trust === hub.trust && addresses.includes(hub.addresses[0] ?? '')) ?? {};
   if (state === undefined) return {};
-  const expiry = `your sign-in ${Date.parse(state.expires_at) > Date.now() ? 'lasts until' : 'expired on'} ${formatUtcTime(state.expires_at)}`;
+  const expiryText = `your sign-in ${Date.parse(state.expires_at) > Date.now() ? 'lasts until' : 'expired on'} ${formatUtcTime(state.expires_at)}`;
   const problem =
     state.problem ?? (state.refresh_token === undefined ? 'The provider issued no refresh token.' : undefined);
   const command = `ctx join ${formatPublicAddress(hub)}`;
@@ -25,18 +25,18 @@ async function checkRenewal(hub: PublicAddress, { env }: ProgramIo): Promise<Che
   return {
     'sso renewal':
       problem === undefined
-        ? okResult(`${expiry}, and renews itself`)
-        : warningResult(`${expiry}. ${sanitizeLine(problem)}`, advice),
+        ? okResult(`${expiryText}, and renews itself`)
+        : warningResult(`${expiryText}. ${sanitizeLine(problem)}`, advice),
   };
 }
 
 /** Tries all addresses concurrently, so that their timeouts overlap. */
 function fetchFromAnyAddress({ addresses, trust }: PublicAddress, signal: AbortSignal) {
-  const firstResponse = new AbortController();
-  const attemptSignal = AbortSignal.any([signal, firstResponse.signal]);
+  const attemptController = new AbortController();
+  const attemptSignal = AbortSignal.any([signal, attemptController.signal]);
   return Promise.any(addresses.map((address) => fetchSignInSettings({ addresses: [address], trust }, attemptSignal)))
     .catch((error: unknown) => asHubError((error as AggregateError).errors[0]))
-    .finally(() => firstResponse.abort());
+    .finally(() => attemptController.abort());
 }
 
 /** @param isRequested whether the user named the hub. Otherwise, a hub without company sign-in gets no results. */

@@ -15,9 +15,9 @@ function formatPathList(paths: readonly string[]): string {
 }
 
 /** @returns paragraphs of lines, which aren't sanitized yet */
-export async function listGuidelineAdvice(root: string, rules = loadProjectRules(root)): Promise<string[][]> {
+export async function listGuidelineAdvice(root: string, projectRules = loadProjectRules(root)): Promise<string[][]> {
   const { instructionFiles, ruleFolders } = await findGuidelineSources(root);
-  const configuredFolders = rules.config.folders.map(({ path }) => path);
+  const configuredFolders = projectRules.config.folders.map(({ path }) => path);
   const unusedFolders = ruleFolders.filter(
     (folder) => !configuredFolders.some((path) => `${path}/`.startsWith(`${folder}/`)),
   );
@@ -32,7 +32,7 @@ export async function listGuidelineAdvice(root: string, rules = loadProjectRules
   ];
   return [
     ...(unusedFolders.length > 0 ? [folderAdvice] : []),
-    ...(guidelinePaths.length > 0 && !rules.localRules.some(hasChecks) ? [draftAdvice] : []),
+    ...(guidelinePaths.length > 0 && !projectRules.localRules.some(hasChecks) ? [draftAdvice] : []),
   ];
 }
 

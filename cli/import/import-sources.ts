@@ -122,12 +122,12 @@ function keepRecord({ history, records }: ImportRun, id: string): void {
 }
 
 function recordSkip(run: ImportRun, source: string, reason: string, isQuiet: boolean): void {
-  const notice = { source, reason, isError: false };
-  run.skippedSources.push(notice);
-  if (isQuiet) run.quietItems.add(notice);
+  const skippedSource = { source, reason, isError: false };
+  run.skippedSources.push(skippedSource);
+  if (isQuiet) run.quietItems.add(skippedSource);
 }
 
-function recordImported(run: ImportRun, sourceDraft: DraftFromSource, addedEntry: AddedEntry): void {
+function recordImportedEntry(run: ImportRun, sourceDraft: DraftFromSource, addedEntry: AddedEntry): void {
   const { source, draft } = sourceDraft;
   run.entries.push({ source, draft, addedEntry });
   // A copy of the same text in another file doesn't become the entry's source.
@@ -145,8 +145,8 @@ function recordFailure(run: ImportRun, { source, draft }: DraftFromSource, error
   }
   const content = predictContent(draft);
   const record = run.history.get(id);
-  const versions = [content, removeHeadingContext(content), addLegacyHeading(content, draft.section)];
-  const isSourceUnchanged = versions.some((text) => matchesImportRecord(record, text));
+  const contentVariants = [content, removeHeadingContext(content), addLegacyHeading(content, draft.section)];
+  const isSourceUnchanged = contentVariants.some((text) => matchesImportRecord(record, text));
   const reason = `Already imported as ${id}, but the source or the entry has changed since. The entry was not updated.`;
   recordSkip(run, source, reason, isSourceUnchanged);
   if (!isSourceUnchanged && record !== undefined) run.conflicts.push(source);
@@ -154,7 +154,7 @@ function recordFailure(run: ImportRun, { source, draft }: DraftFromSource, error
 }
 
 /** Creates a function that finds a draft's record if the draft was imported before, and its entry was deleted since. */
-function createDeletedFinder(
+function createDeletedRecordFinder(
   { history, namedSources }: ImportRun,
   existingEntries: readonly ContextEntry[],
 ): (sourceDraft: SourceDraft) => ImportRecord | undefined {
@@ -180,7 +180,7 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
     .map((sourceDraft) => ({ ...sourceDraft, content: predictContent(sourceDraft.draft) }))
     // Sort oldest first, because each entry is inserted above the previous ones.
     .sort((a, b) => compareStrings(a.draft.date, b.draft.date));
-  const findDeletedRecord = createDeletedFinder(run, entries);
+  const findDeletedRecord = createDeletedRecordFinder(run, entries);
   const matches = matchDrafts(drafts, existingEntries).filter((match) => {
     const record = match.kind === 'write' ? findDeletedRecord({ ...match.sourceDraft, draft: match.draft }) : undefined;
     if (record === undefined) return true;
@@ -199,26 +199,26 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
     const { sourceDraft } = match;
     if (match.kind === 'unchanged') {
       const { id = sourceDraft.draft.id, entry, file, line } = match.entry;
-      recordImported(run, sourceDraft, { id, entry, file, line, added: false, updated: false });
+      recordImportedEntry(run, sourceDraft, { id, entry, file, line, added: false, updated: false });
       continue;
     }
     const outcome = outcomes[outcomeIndex++];
     if (outcome instanceof HubError) recordFailure(run, { ...sourceDraft, draft: match.draft }, outcome);
-    else if (outcome !== undefined) recordImported(run, sourceDraft, outcome);
+    else if (outcome !== undefined) recordImportedEntry(run, sourceDraft, outcome);
   }
 }
 
 /** Keeps the history of files that this import got nothing from, or their deleted entries would come back later. */
-function keepOtherSources(drafts: readonly DraftFromSource[], run: ImportRun): void {
+function keepRecordsOfOtherSources(drafts: readonly DraftFromSource[], run: ImportRun): void {
   const importedSources = new Set(drafts.map(({ source }) => source));
   for (const { id, source } of run.history.values()) {
     if (!importedSources.has(source) && fs.existsSync(path.join(run.paths.root, source))) keepRecord(run, id);
   }
 }
 
-/** Reports entries that are no longer in their source file. @param readSources the source files that this import has read */
+/** Reports entries that are no longer in their source file. @param scannedSources the source files that this import has read */
 async function reportRemovedEntries(
-  readSources: ReadonlySet<string>,
+  scannedSources: ReadonlySet<string>,
   notices: ImportNotice[],
   run: ImportRun,
 ): Promise<void> {
@@ -228,7 +228,7 @@ async function reportRemovedEntries(
     for (const { id = '', title, file, line, source } of await readExistingEntries(run, type)) {
       if (source === undefined || records.has(id)) continue;
       keepRecord(run, id);
-      if (!readSources.has(source) && fs.existsSync(path.join(paths.root, source))) continue;
+      if (!scannedSources.has(source) && fs.existsSync(path.join(paths.root, source))) continue;
       // Deleting or emptying a whole source file usually means that the team has switched to `.context`.
       if (sourcesWithEntries.has(source)) run.removedEntries.push({ id, type, source });
       const location = `${toRelativePath(paths.root, file)}:${line}`;
@@ -253,8 +253,8 @@ export async function importSources(
   const [skippedSources, notices] = [[...parsedSources.skippedSources], [...parsedSources.notices]];
   const reportedItems = [...skippedSources, ...notices];
   const namedSources = new Set(files.filter(({ isNamed }) => isNamed).map(({ source }) => source));
-  for (const { file, source, willMove: moves } of files) {
-    if (moves !== true || !drafts.some((sourceDraft) => sourceDraft.source === source)) continue;
+  for (const { file, source, willMove } of files) {
+    if (willMove !== true || !drafts.some((sourceDraft) => sourceDraft.source === source)) continue;
     const destination = path.resolve(paths.root, source);
     notices.push({ source, text: `contains the original handwritten ${path.basename(file)}`, needsReview: true });
     if (fs.existsSync(destination))
@@ -275,7 +275,7 @@ export async function importSources(
   };
   for (const type of ENTRY_TYPES) await importType(type, drafts, run);
   await reportRemovedEntries(new Set(files.map(({ source }) => source)), notices, run);
-  keepOtherSources(drafts, run);
+  keepRecordsOfOtherSources(drafts, run);
   const { entries, records, removedEntries, conflicts, quietItems } = run;
   if (!options.dryRun) await writeImportHistory(paths, records);
   const unchangedSources = new Set([...entries, ...history.values()].map(({ source }) => source));

@@ -27,12 +27,12 @@ export async function refreshImports(folder: HubFolder, project: string, signal:
 
 /** Lists the new guidelines in files whose other guidelines are all shared, and which are thus meant for everyone. */
 function findGuidelinesToShare(entries: readonly ImportedEntry[], versions: VersionIndex): ReadonlySet<string> {
-  const files = [...groupBy(entries, ({ source }) => source).values()];
-  const sharedFiles = files.filter((fileEntries) => {
+  const entriesPerFile = [...groupBy(entries, ({ source }) => source).values()];
+  const fullySharedGroups = entriesPerFile.filter((fileEntries) => {
     const existingEntries = fileEntries.filter(({ addedEntry }) => !addedEntry.added);
     return existingEntries.length > 0 && existingEntries.every(({ addedEntry }) => versions.has(addedEntry.id));
   });
-  return new Set(sharedFiles.flat().map(({ addedEntry }) => addedEntry.id));
+  return new Set(fullySharedGroups.flat().map(({ addedEntry }) => addedEntry.id));
 }
 
 /** Adjusts which of the local changes the job shares, given what {@link refreshImports} has read. */
@@ -44,7 +44,7 @@ export async function includeImportChanges(
   const { root } = folder.project;
   const versions = await readVersions(folder);
   const importedById = new Map(entries.map((entry) => [entry.addedEntry.id, entry]));
-  let isBehind: Promise<boolean> | undefined;
+  let isBehindPromise: Promise<boolean> | undefined;
 
   // What an earlier job imported was never committed, so the history of `.context` can't tell which text is newer. The
   // date of the source's last commit can.
@@ -54,7 +54,7 @@ export async function includeImportChanges(
       return withheldEntry;
     const commit = await readLastCommit(root, [`:(literal)${entry.source}`]).catch(onHubError(() => undefined));
     if (!isCommittedAfter(newestVersion, commit?.timeMs)) return withheldEntry;
-    if (await (isBehind ??= isBehindDefaultBranch(root))) return withheldEntry;
+    if (await (isBehindPromise ??= isBehindDefaultBranch(root))) return withheldEntry;
     return {
       ...withheldEntry,
       versionOnMerge: toVersionedEntry(toPublishedEntry(entry.addedEntry, new Date()), versions, true),
@@ -66,13 +66,13 @@ export async function includeImportChanges(
     return results;
   };
 
-  const guidelines = findGuidelinesToShare(entries, versions);
+  const guidelineIds = findGuidelinesToShare(entries, versions);
   return {
     ...changes,
     contested: await overrideEntries(changes.contested),
     behind: await overrideEntries(changes.behind),
     unshared: changes.unshared.map((entry) =>
-      guidelines.has(entry.id) ? { ...entry, isLocalGuideline: false } : entry,
+      guidelineIds.has(entry.id) ? { ...entry, isLocalGuideline: false } : entry,
     ),
   };
 }

@@ -74,9 +74,9 @@ const LINK = /!?\[([^[\]]*)\](?:\(<?([^()<>"'\n]*)>?(?:["'][^()\n]*)?\)|\[([^[\]
 /** Resolves a link target against the repository root. Returns '' for an anchor and `undefined` for a URL. */
 function resolveLinkTarget(target: string, source: string): string | undefined {
   if (!/[./#]/.test(target) || /^(?:[a-z][a-z\d+.-]*:|\/\/)/i.test(target)) return undefined;
-  const [name = ''] = unescape(target.trim()).split(/[?#]/, 1);
-  const folder = name.startsWith('/') ? '/' : path.posix.dirname(source);
-  return name === '' ? '' : path.posix.join(folder, name).replace(/^\//, '');
+  const [targetPath = ''] = unescape(target.trim()).split(/[?#]/, 1);
+  const folder = targetPath.startsWith('/') ? '/' : path.posix.dirname(source);
+  return targetPath === '' ? '' : path.posix.join(folder, targetPath).replace(/^\//, '');
 }
 
 /**
@@ -85,7 +85,7 @@ function resolveLinkTarget(target: string, source: string): string | undefined {
  */
 function createLinkRewriter(source: string, fileText: string): (text: string) => string {
   const targetsByLabel = new Map(
-    [...fileText.matchAll(LINK_DEFINITION)].map(([, name = '', target = '']) => [name.toLowerCase(), target]),
+    [...fileText.matchAll(LINK_DEFINITION)].map(([, label = '', target = '']) => [label.toLowerCase(), target]),
   );
   return (text) => {
     const textWithoutDefinitions = text.replaceAll(LINK_DEFINITION, (line, _, target: string) =>
@@ -97,9 +97,11 @@ function createLinkRewriter(source: string, fileText: string): (text: string) =>
     ];
     return textWithoutDefinitions.replaceAll(
       LINK,
-      (link, label: string, target: string | undefined, name: string | undefined, offset: number) => {
+      (link, label: string, target: string | undefined, referenceLabel: string | undefined, offset: number) => {
         const file = resolveLinkTarget(
-          target ?? targetsByLabel.get(((name === '' ? undefined : name) ?? label).toLowerCase()) ?? '',
+          target ??
+            targetsByLabel.get(((referenceLabel === '' ? undefined : referenceLabel) ?? label).toLowerCase()) ??
+            '',
           source,
         );
         if (file === undefined || codeSpanLists.some((spans) => isInside(offset, spans))) return link;
@@ -172,10 +174,10 @@ function createDateFinder(
   notices: ImportNotice[],
 ): (sourceEntry: SourceEntry) => string {
   // Dates in other files often reveal whether the day or the month comes first.
-  const orders = new Set(sourceEntries.flatMap(({ entry }) => entry.date?.order ?? []));
+  const dateOrders = new Set(sourceEntries.flatMap(({ entry }) => entry.date?.order ?? []));
   return ({ source, entry: { type, date } }: SourceEntry): string => {
     if (date?.alternativeDay !== undefined) {
-      if (orders.size === 1) return orders.has('month') ? date.alternativeDay : date.day;
+      if (dateOrders.size === 1) return dateOrders.has('month') ? date.alternativeDay : date.day;
       const text = `"${date.text}" could be ${date.day} or ${date.alternativeDay}; using the first`;
       notices.push({ source, text, needsReview: true });
     }
@@ -192,9 +194,9 @@ function buildDraft({ source, entry }: SourceEntry, date: string): Draft {
   const { type, key, fields, section } = entry;
   const { title, body } = addHeadingContext(entry);
   // If the file is outside this project, any ID that it contains belongs to another project.
-  const isInside = !source.startsWith('../');
+  const isInProject = !source.startsWith('../');
   // Leave out the project name, which could change between imports.
-  const id = (isInside ? entry.id : undefined) ?? deriveId('import', type, `${source}\n${key}`, sha256);
+  const id = (isInProject ? entry.id : undefined) ?? deriveId('import', type, `${source}\n${key}`, sha256);
   const fieldsWithSource = type === 'decision' && entry.isContextFormat !== true ? { ...fields, source } : fields;
   const draft = cleanDraft({ type, id, title, date, fields: fieldsWithSource, body, section });
   checkDraftStructure(draft);
@@ -217,9 +219,9 @@ export async function readSources(
 ): Promise<ParsedSources> {
   const parsedSources: ParsedSources = { drafts: [], skippedSources: [], notices: [] };
   const sourceEntries: SourceEntry[] = [];
-  for (const source of files) {
+  for (const sourceFile of files) {
     signal.throwIfAborted();
-    for (const sourceEntry of await readSource(source, parsedSources)) sourceEntries.push(sourceEntry);
+    for (const sourceEntry of await readSource(sourceFile, parsedSources)) sourceEntries.push(sourceEntry);
   }
   const commitDates = skipCommitDates ? new Map<string, string>() : await readMissingDates(sourceEntries, paths.root);
   const findEntryDate = createDateFinder(sourceEntries, commitDates, now, parsedSources.notices);

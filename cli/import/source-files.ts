@@ -57,8 +57,8 @@ async function resolveSymlink(requestedPath: string, root: string): Promise<stri
 
 /** Resolves a symlink that Git checked out as text, if it leads to a document in the project. */
 function resolveTextLink(requestedPath: string, root: string): string {
-  const name = toRelativePath(root, requestedPath);
-  const target = isGuidelineFile(name) ? followTextLinks(root, name) : name;
+  const relativePath = toRelativePath(root, requestedPath);
+  const target = isGuidelineFile(relativePath) ? followTextLinks(root, relativePath) : relativePath;
   const file = path.join(root, target);
   return !target.startsWith('../') && isImportable(target) && fs.existsSync(file) ? file : requestedPath;
 }
@@ -67,11 +67,11 @@ function resolveTextLink(requestedPath: string, root: string): string {
 async function resolveLinks(requestedPath: string, root: string): Promise<Pick<FoundFile, 'file' | 'link'>> {
   const file = await resolveSymlink(resolveTextLink(requestedPath, root), root);
   // Require a document, because a repository could link AGENTS.md to a file such as `.env`.
-  const keepsName =
+  const shouldKeepLinkName =
     isImportable(file) &&
     isGuidelineFile(toRelativePath(root, requestedPath)) &&
     !isGuidelineFile(toRelativePath(root, file));
-  return keepsName ? { file, link: requestedPath } : { file };
+  return shouldKeepLinkName ? { file, link: requestedPath } : { file };
 }
 
 async function expandPath(requestedPath: string, root: string): Promise<readonly FoundFile[]> {
@@ -144,12 +144,12 @@ async function isHandwritten(paths: ProjectPaths, type: EntryType): Promise<bool
 const compareNaturally = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
 
 /** Lists the numbered records that come after the last imported one. Earlier ones may have been left out on purpose. */
-function listNewRecords(root: string, folder: string, importedSources: readonly string[]): readonly string[] {
+function listNewAdrs(root: string, folder: string, importedSources: readonly string[]): readonly string[] {
   const names = importedSources.map((source) => path.posix.basename(source));
-  const lastRecord = names.filter(isNumberedName).sort(compareNaturally).at(-1);
-  if (lastRecord === undefined) return [];
+  const lastAdr = names.filter(isNumberedName).sort(compareNaturally).at(-1);
+  if (lastAdr === undefined) return [];
   return listDirectory(path.join(root, folder))
-    .filter((name) => isNumberedName(name) && isImportable(name) && compareNaturally(name, lastRecord) > 0)
+    .filter((name) => isNumberedName(name) && isImportable(name) && compareNaturally(name, lastAdr) > 0)
     .map((name) => path.posix.join(folder, name));
 }
 
@@ -160,10 +160,10 @@ export async function findImportedFiles(
 ): Promise<readonly SourceFile[]> {
   const importedSources = [...new Set([...history.values()].map(({ source }) => source))];
   const sourcesByFolder = groupBy(importedSources, (source) => path.posix.dirname(source));
-  const newRecords = [...sourcesByFolder].flatMap(([folder, sources]) => listNewRecords(root, folder, sources));
+  const newAdrs = [...sourcesByFolder].flatMap(([folder, sources]) => listNewAdrs(root, folder, sources));
   const realRoot = await fsp.realpath(root);
   const foundFiles: SourceFile[] = [];
-  for (const source of [...importedSources, ...newRecords]) {
+  for (const source of [...importedSources, ...newAdrs]) {
     // The history comes from the repository, so it must not make a CI job read and share files outside the project.
     const file = resolveTextLink(path.join(root, source), root);
     const realPath = await fsp.realpath(file).catch(() => '');

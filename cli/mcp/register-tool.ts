@@ -19,31 +19,33 @@ const folderSchema = z.string().max(4_096).optional().describe('absolute path of
 export function createToolRegistrar(
   server: McpServer,
   findDefaultFolder: () => Promise<string>,
-  knowledge: KnowledgeBase,
+  knowledgeBase: KnowledgeBase,
   io: ProgramIo,
 ) {
   return <Shape extends z.ZodRawShape>(
     name: string,
     definition: { readonly title: string; readonly description: string; readonly annotations: ToolAnnotations },
     shape: Shape,
-    runTool: (args: ToolArgs<Shape>, knowledge: KnowledgeBase, io: ProgramIo) => Promise<string>,
+    runTool: (args: ToolArgs<Shape>, knowledgeBase: KnowledgeBase, io: ProgramIo) => Promise<string>,
   ): void => {
     // Add a `folder` argument if the server was started outside a project, for example by a plugin.
-    const fields = knowledge.isInProject ? shape : { ...shape, folder: folderSchema };
+    const fields = knowledgeBase.isInProject ? shape : { ...shape, folder: folderSchema };
     const inputSchema: StandardSchemaWithJSON<unknown, ToolArgs<Shape>> = toInputSchema(fields);
     server.registerTool(name, { ...definition, inputSchema }, (args) =>
-      toToolResult(async () => runTool({ ...args, folder: args.folder ?? (await findDefaultFolder()) }, knowledge, io)),
+      toToolResult(async () =>
+        runTool({ ...args, folder: args.folder ?? (await findDefaultFolder()) }, knowledgeBase, io),
+      ),
     );
   };
 }
 
 /** Looks up an entry by ID. @throws HubError `bad_data` if there is none */
 export async function requireEntry(
-  knowledge: KnowledgeBase,
+  knowledgeBase: KnowledgeBase,
   id: string,
   folder: string | undefined,
 ): Promise<ProjectEntry> {
-  const [entry] = await knowledge.findEntries([id], folder);
+  const [entry] = await knowledgeBase.findEntries([id], folder);
   if (entry !== undefined) return entry;
   throw new HubError(
     'bad_data',

@@ -28,12 +28,16 @@ import { compareNewestFirst } from '../../core/entry/entry-time';
 /** The maximum size of a tool result. The limit leaves enough of the agent's context window free for reading code. */
 const MAX_RESULT_BYTES = 20_000;
 
-const REVIEW_HELP = `List this project's entries so you can check that they still apply. Possibly stale entries come first \
+const REVIEW_DESCRIPTION = `List this project's entries so you can check that they still apply. Possibly stale entries come first \
 (deleted code, a flag, a replacement, an old task), then the rest, oldest first. Compare each with the code and the other \
 entries: names, versions, numbers and past dates. Call update_team_entry to retire an obsolete entry, or to confirm a possibly stale one \
 that is still valid. Leave all other entries unchanged. Set "questions" to list only entries that have no search questions.`;
 
-export const REVIEW_TOOL = { title: "Review this project's entries", description: REVIEW_HELP, annotations: READ_ONLY };
+export const REVIEW_TOOL = {
+  title: "Review this project's entries",
+  description: REVIEW_DESCRIPTION,
+  annotations: READ_ONLY,
+};
 
 export const REVIEW_INPUT = {
   questions: z.boolean().default(false).describe('only entries without questions'),
@@ -41,18 +45,18 @@ export const REVIEW_INPUT = {
 };
 
 export async function runReviewTool(
-  { questions, after: skipCount, folder }: ToolArgs<typeof REVIEW_INPUT>,
-  knowledge: KnowledgeBase,
+  { questions: onlyWithoutQuestions, after: skipCount, folder }: ToolArgs<typeof REVIEW_INPUT>,
+  knowledgeBase: KnowledgeBase,
   io: ProgramIo,
 ): Promise<string> {
-  const { paths, project } = await knowledge.resolveWritableProject(folder);
-  const { entries } = await knowledge.loadRecentEntries(folder);
+  const { paths, project } = await knowledgeBase.resolveWritableProject(folder);
+  const { entries } = await knowledgeBase.loadRecentEntries(folder);
   const scope = { project, env: io.env, note: () => undefined };
   const findings = await reviewProject(paths, scope, new Date());
   const reasonsById = new Map(findings.map(({ entry, why: reasons }) => [entry.id, reasons]));
   const localEntries = entries.filter(({ source }) => source === 'local');
   const activeEntries = localEntries.filter(isActiveEntry).toSorted((a, b) => compareNewestFirst(b, a));
-  const reviewEntries = questions
+  const reviewEntries = onlyWithoutQuestions
     ? activeEntries.filter(({ content }) => getMetadataField(content, 'questions') === undefined)
     : [...findings.map(({ entry }) => entry), ...activeEntries.filter(({ id }) => !reasonsById.has(id))];
   const parts: string[] = [];
@@ -70,19 +74,21 @@ export async function runReviewTool(
     if (remainingBytes < 0 && parts.length > 0) break;
     parts.push(text);
   }
-  const end = skipCount + parts.length;
-  if (parts.length === 0) return questions ? 'Every entry has questions.' : 'There are no more entries.';
+  const endIndex = skipCount + parts.length;
+  if (parts.length === 0) return onlyWithoutQuestions ? 'Every entry has questions.' : 'There are no more entries.';
   const moreHint =
-    end < reviewEntries.length ? ` ${reviewEntries.length - end} more: call this again with after = ${end}.` : '';
-  const staleNote = questions ? '' : ` ${reasonsById.size} may be stale; the reason appears above each one.`;
+    endIndex < reviewEntries.length
+      ? ` ${reviewEntries.length - endIndex} more: call this again with after = ${endIndex}.`
+      : '';
+  const staleNote = onlyWithoutQuestions ? '' : ` ${reasonsById.size} may be stale; the reason appears above each one.`;
   const obsoleteEntries = localEntries.filter(
     (entry) => getEntryStatus(entry) === 'past' && !reasonsById.has(entry.id),
   );
   const obsoleteSection =
-    questions || skipCount > 0 || obsoleteEntries.length === 0
+    onlyWithoutQuestions || skipCount > 0 || obsoleteEntries.length === 0
       ? ''
       : `\n\nAlready marked as obsolete:\n${wrapInFence(obsoleteEntries.map(({ title }) => toSingleLine(title)).join('\n'))}`;
-  return `Entries ${skipCount + 1} to ${end} of ${reviewEntries.length}.${staleNote}${moreHint}\n\n${parts.join('\n').trimEnd()}${obsoleteSection}`;
+  return `Entries ${skipCount + 1} to ${endIndex} of ${reviewEntries.length}.${staleNote}${moreHint}\n\n${parts.join('\n').trimEnd()}${obsoleteSection}`;
 }
 
 export const QUESTIONS_INPUT = z.array(z.string().min(1).max(300)).max(5);
@@ -106,10 +112,10 @@ export const UPDATE_INPUT = {
 };
 type UpdateArgs = ToolArgs<typeof UPDATE_INPUT>;
 
-async function buildEdit(args: UpdateArgs, entry: ProjectEntry, knowledge: KnowledgeBase): Promise<LocalEdit> {
+async function buildEdit(args: UpdateArgs, entry: ProjectEntry, knowledgeBase: KnowledgeBase): Promise<LocalEdit> {
   const { state, old_text: oldText, new_text: newText, questions = [] } = args;
   const replacement =
-    args.replaced_by === undefined ? undefined : await requireEntry(knowledge, args.replaced_by, args.folder);
+    args.replaced_by === undefined ? undefined : await requireEntry(knowledgeBase, args.replaced_by, args.folder);
   if (args.holds === true && replacement !== undefined) {
     throw new HubError('bad_data', 'A replaced entry cannot be confirmed. Omit either holds or replaced_by.');
   }
@@ -118,7 +124,7 @@ async function buildEdit(args: UpdateArgs, entry: ProjectEntry, knowledge: Knowl
     throw new HubError('bad_data', 'A correction needs both old_text and new_text.');
   }
   const isRetired = args.holds === false || replacement !== undefined;
-  const notes: MetadataFields = {
+  const metadata: MetadataFields = {
     ...(questions.length === 0 ? {} : { questions: questions.join(' ') }),
     ...(isRetired
       ? buildRetiredFields(getToday(), args.reason, replacement)
@@ -126,26 +132,26 @@ async function buildEdit(args: UpdateArgs, entry: ProjectEntry, knowledge: Knowl
         ? buildConfirmedFields(getToday())
         : {}),
   };
-  if (Object.keys(notes).length === 0 && state === undefined && oldText === undefined) {
+  if (Object.keys(metadata).length === 0 && state === undefined && oldText === undefined) {
     throw new HubError(
       'bad_data',
       'Nothing to update. Pass holds, replaced_by, state, questions, or old_text and new_text.',
     );
   }
   return {
-    notes,
+    metadata,
     state,
-    ...(oldText === undefined || newText === undefined ? {} : { correction: { part: oldText, text: newText } }),
+    ...(oldText === undefined || newText === undefined ? {} : { correction: { oldText, newText } }),
   };
 }
 
 const STILL_FLAGGED_NOTICE =
   'The entry is still flagged. If this edit fixes the problem, call this again with holds = true.';
 
-export async function runUpdateTool(args: UpdateArgs, knowledge: KnowledgeBase, io: ProgramIo): Promise<string> {
-  const namedProject = await knowledge.resolveWritableProject(args.folder);
-  const entry = await requireEntry(knowledge, args.id, args.folder);
-  const edit = await buildEdit(args, entry, knowledge);
+export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBase, io: ProgramIo): Promise<string> {
+  const namedProject = await knowledgeBase.resolveWritableProject(args.folder);
+  const entry = await requireEntry(knowledgeBase, args.id, args.folder);
+  const edit = await buildEdit(args, entry, knowledgeBase);
   const result = await describeUpdate(entry, await editLocalEntry(namedProject, entry, edit, io), namedProject);
   const resolvesFlag = args.holds !== undefined || args.replaced_by !== undefined || (args.state ?? 'open') !== 'open';
   return entry.flag === undefined || resolvesFlag ? result : `${result}\n\n${STILL_FLAGGED_NOTICE}`;
@@ -170,9 +176,9 @@ export async function describeUpdate(
 ): Promise<string> {
   const newEntry = requireLocalEntry(id, await readLocalEntries(paths, project), file).entry;
   const diff = formatLineDiff(`${getSharedContent(oldEntry)}\n`, `${getSharedContent(newEntry)}\n`).trimEnd();
-  const sharedNote = outcome === undefined ? '' : ' Readers will receive the change.';
+  const successNote = outcome === undefined ? '' : ' Readers will receive the change.';
   const sharingNote =
-    outcome?.kind === 'refused' ? ` Not shared: ${describeRejection(outcome.error, newEntry)}` : sharedNote;
+    outcome?.kind === 'refused' ? ` Not shared: ${describeRejection(outcome.error, newEntry)}` : successNote;
   if (!isChanged) return `${file}:${line} is already up to date.${sharingNote}`;
   return `Updated: ${file}:${line}, id ${id}.${sharingNote}\n\n${wrapInFence(diff, 'diff')}`;
 }

@@ -58,54 +58,57 @@ const getDateDaysAgo = (days: number): string => new Date(Date.now() - days * DA
 /** The minimum number of results to fetch, so that a local entry is found even if many others match better. */
 const MIN_CANDIDATES = 30;
 
-async function loadRules(knowledge: KnowledgeBase, folder: string | undefined): Promise<RuleEntries> {
-  const { paths, project } = await knowledge.resolveReadableProject(folder);
+async function loadRules(knowledgeBase: KnowledgeBase, folder: string | undefined): Promise<RuleEntries> {
+  const { paths, project } = await knowledgeBase.resolveReadableProject(folder);
   return loadRuleEntries(paths.root, project);
 }
 
 /** Tells the agent how current the entries from other projects are, or why there are none. */
-async function describeFreshness(knowledge: KnowledgeBase, folder: string | undefined): Promise<string> {
-  const connectionProblem = await knowledge.explainMissingConnection(folder);
+async function describeFreshness(knowledgeBase: KnowledgeBase, folder: string | undefined): Promise<string> {
+  const connectionProblem = await knowledgeBase.explainMissingConnection(folder);
   if (connectionProblem !== undefined) return connectionProblem;
-  const age = describeCacheAge(await knowledge.readLastSyncTime(folder));
-  const failure = knowledge.getSyncFailure(folder);
-  return failure === undefined ? age : `${age} Syncing failed: ${escapeLine(failure)}`;
+  const cacheAgeNote = describeCacheAge(await knowledgeBase.readLastSyncTime(folder));
+  const failure = knowledgeBase.getSyncFailure(folder);
+  return failure === undefined ? cacheAgeNote : `${cacheAgeNote} Syncing failed: ${escapeLine(failure)}`;
 }
 
 async function runSearchTool(
   { query, type, project, since, limit, folder }: ToolArgs<typeof SEARCH_INPUT>,
-  knowledge: KnowledgeBase,
+  knowledgeBase: KnowledgeBase,
 ) {
   const filter = { types: type && [type], project, since, limit: Math.max(limit, MIN_CANDIDATES) };
-  const rules = await loadRules(knowledge, folder);
+  const rules = await loadRules(knowledgeBase, folder);
   const adjustEntries = (entries: readonly ProjectEntry[], isLocalOnly: boolean): ProjectEntry[] => [
     ...rules.entries.filter(({ origin }) => !isLocalOnly || origin === undefined),
     ...withoutRuleCopies(entries, rules),
   ];
-  const hits = orderByPrecedence(await knowledge.search(parseQuery(query), filter, folder, adjustEntries), limit);
+  const hits = orderByPrecedence(await knowledgeBase.search(parseQuery(query), filter, folder, adjustEntries), limit);
   const isReordered =
     hits.some(({ entry }) => entry.source === 'local') && hits.some(({ entry }) => entry.source === 'hub');
-  const order = isReordered ? "this project's first, then most relevant first" : 'most relevant first';
-  const freshnessNote = await describeFreshness(knowledge, folder);
-  if (hits.length > 0) return `${formatHitList(hits, order)}\n\n${freshnessNote}`;
+  const orderLabel = isReordered ? "this project's first, then most relevant first" : 'most relevant first';
+  const freshnessNote = await describeFreshness(knowledgeBase, folder);
+  if (hits.length > 0) return `${formatHitList(hits, orderLabel)}\n\n${freshnessNote}`;
   return `${NOTHING_FOUND} ${freshnessNote}`;
 }
 
-async function runReadTool({ ids, folder }: ToolArgs<typeof READ_INPUT>, knowledge: KnowledgeBase): Promise<string> {
-  const rules = ids.some(isRuleReference) ? (await loadRules(knowledge, folder)).entries : [];
+async function runReadTool(
+  { ids, folder }: ToolArgs<typeof READ_INPUT>,
+  knowledgeBase: KnowledgeBase,
+): Promise<string> {
+  const rules = ids.some(isRuleReference) ? (await loadRules(knowledgeBase, folder)).entries : [];
   const findRule = (id: string) => rules.find((rule) => (rule.name ?? rule.id) === id);
   // The rule in effect takes precedence over its copy on the hub.
   const otherIds = ids.filter((id) => findRule(id) === undefined);
-  const otherEntries = otherIds.length === 0 ? [] : await knowledge.findEntries(otherIds, folder);
+  const otherEntries = otherIds.length === 0 ? [] : await knowledgeBase.findEntries(otherIds, folder);
   const entriesByPosition = ids.map((id) => findRule(id) ?? otherEntries[otherIds.indexOf(id)]);
   const foundEntries = entriesByPosition.flatMap((entry) => entry ?? []);
   const missingIds = ids.filter((_, index) => entriesByPosition[index] === undefined);
   if (foundEntries.length === 0)
     throw new HubError(
       'bad_data',
-      [NO_SUCH_ENTRY, await knowledge.explainMissingConnection(folder)].join(' ').trimEnd(),
+      [NO_SUCH_ENTRY, await knowledgeBase.explainMissingConnection(folder)].join(' ').trimEnd(),
     );
-  return formatFullEntries(await knowledge.addTitles(foundEntries, folder), missingIds);
+  return formatFullEntries(await knowledgeBase.addTitles(foundEntries, folder), missingIds);
 }
 
 const RECENT_TOOL = {
@@ -123,16 +126,17 @@ const ARCHIVE_NOTE = 'Older entries from other projects were not checked. Find t
 
 async function runRecentTool(
   { days, type, folder }: ToolArgs<typeof RECENT_INPUT>,
-  knowledge: KnowledgeBase,
+  knowledgeBase: KnowledgeBase,
 ): Promise<string> {
-  const listing = await knowledge.loadRecentEntries(folder);
-  const entries = withoutRuleCopies(listing.entries, await loadRules(knowledge, folder));
+  const listing = await knowledgeBase.loadRecentEntries(folder);
+  const entries = withoutRuleCopies(listing.entries, await loadRules(knowledgeBase, folder));
   const since = getDateDaysAgo(days);
   const recentEntries = entries
     .filter((entry) => (entry.date ?? '') >= since && entry.superseded_by === undefined)
     .filter((entry) => type === undefined || entry.type === type)
     .toSorted((a, b) => compareNewestFirst(a, b) || (b.sequence ?? 0) - (a.sequence ?? 0));
-  const freshnessNote = (await describeFreshness(knowledge, folder)) + (listing.isPartial ? ` ${ARCHIVE_NOTE}` : '');
+  const freshnessNote =
+    (await describeFreshness(knowledgeBase, folder)) + (listing.isPartial ? ` ${ARCHIVE_NOTE}` : '');
   if (recentEntries.length === 0) return `Nothing new in ${days} days. ${freshnessNote}`;
   const hits = recentEntries.map((entry) => ({ entry, line: '' }));
   return `${formatHitList(hits, 'newest first')}\n\n${freshnessNote}`;
@@ -173,14 +177,18 @@ async function describeSimilarEntries(
 }
 
 /** Adds an entry. It is saved locally first, so a sharing failure can't lose it. */
-async function runAddTool(args: ToolArgs<typeof ADD_INPUT>, knowledge: KnowledgeBase, io: ProgramIo): Promise<string> {
-  const namedProject = await knowledge.resolveWritableProject(args.folder);
+async function runAddTool(
+  args: ToolArgs<typeof ADD_INPUT>,
+  knowledgeBase: KnowledgeBase,
+  io: ProgramIo,
+): Promise<string> {
+  const namedProject = await knowledgeBase.resolveWritableProject(args.folder);
   const now = new Date();
   const fields = Object.entries(args).filter(([name]) => ENTRY_FIELDS.includes(name)) as [string, string][];
   const { type, title, section } = args;
-  const replacedEntries = await Promise.all(args.replaces.map((id) => requireEntry(knowledge, id, args.folder)));
-  const replaces = replacedEntries.map(formatReference).join('; ');
-  const notes = { questions: args.questions.join(' '), about: args.about.join(', '), replaces };
+  const replacedEntries = await Promise.all(args.replaces.map((id) => requireEntry(knowledgeBase, id, args.folder)));
+  const references = replacedEntries.map(formatReference).join('; ');
+  const metadata = { questions: args.questions.join(' '), about: args.about.join(', '), replaces: references };
   const baseDraft = {
     type,
     id: uuid(),
@@ -189,15 +197,15 @@ async function runAddTool(args: ToolArgs<typeof ADD_INPUT>, knowledge: Knowledge
     fields: Object.fromEntries(fields),
     section,
   };
-  const draft = cleanDraft(addMetadataFields(baseDraft, notes));
+  const draft = cleanDraft(addMetadataFields(baseDraft, metadata));
   checkDraft(draft);
   const addedEntry = await addEntry(namedProject.paths, draft, { signal: io.signal });
   const rejectionNotes = (await supersedeLocalEntries(namedProject, replacedEntries, { id: addedEntry.id }, io)).map(
     ({ error, entry }) =>
       ` Readers of ${entry.id} were not notified of the replacement: ${describeRejection(error, entry)}`,
   );
-  const ignoredFiles = await findIgnoredFiles(namedProject.paths, [addedEntry.file]);
-  const warning = ignoredFiles === undefined ? '' : ` ${ignoredFiles.problem}. Tell the user.`;
+  const ignoreWarning = await findIgnoredFiles(namedProject.paths, [addedEntry.file]);
+  const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
   const locationNote = `Written to ${addedEntry.file}:${addedEntry.line} as ${addedEntry.id}.${warning}${rejectionNotes.join('')}`;
   const savedMessage =
     replacedEntries.length > 0
@@ -239,16 +247,16 @@ const FLAG_INPUT = {
 
 async function runFlagTool(
   args: ToolArgs<typeof FLAG_INPUT>,
-  knowledge: KnowledgeBase,
+  knowledgeBase: KnowledgeBase,
   io: ProgramIo,
 ): Promise<string> {
-  const entry = await requireEntry(knowledge, args.id, args.folder);
+  const entry = await requireEntry(knowledgeBase, args.id, args.folder);
   const { origin, type, id } = entry;
-  const namedProject = await knowledge.resolveWritableProject(args.folder);
+  const namedProject = await knowledgeBase.resolveWritableProject(args.folder);
   const reason = args.flag === 'harmful' ? `harmful: ${args.reason}` : args.reason;
   if (origin === undefined) {
-    const notes = args.flag === 'none' ? buildConfirmedFields(getToday()) : buildRetiredFields(getToday(), reason);
-    return describeUpdate(entry, await editLocalEntry(namedProject, entry, { notes }, io), namedProject);
+    const metadata = args.flag === 'none' ? buildConfirmedFields(getToday()) : buildRetiredFields(getToday(), reason);
+    return describeUpdate(entry, await editLocalEntry(namedProject, entry, { metadata }, io), namedProject);
   }
   const kind = args.flag === 'none' ? 'unflagged' : args.flag === 'harmful' ? 'wrong' : args.flag;
   const { flagSharedEntry } = await import('../common/hub-operations');
@@ -259,7 +267,7 @@ async function runFlagTool(
 
 /** Creates the MCP server with all tools. @param project the value of `--project` */
 export function createMcpServer(io: ProgramIo, project?: string): McpServer {
-  const knowledge = new KnowledgeBase({
+  const knowledgeBase = new KnowledgeBase({
     cwd: project === undefined ? io.cwd : path.resolve(io.cwd, project),
     env: io.env,
     note: (message) => io.stderr(`ctx: warning: ${message}\n`),
@@ -270,7 +278,7 @@ export function createMcpServer(io: ProgramIo, project?: string): McpServer {
     { instructions: 'Decisions and learnings from this project and its team. Search them before you choose a design.' },
   );
   const resolveProject = createProjectResolver(server, io, project);
-  const registerTool = createToolRegistrar(server, resolveProject, knowledge, io);
+  const registerTool = createToolRegistrar(server, resolveProject, knowledgeBase, io);
   registerTool('search_team_knowledge', SEARCH_TOOL, SEARCH_INPUT, runSearchTool);
   registerTool('get_team_entries', READ_TOOL, READ_INPUT, runReadTool);
   registerTool('recent_team_knowledge', RECENT_TOOL, RECENT_INPUT, runRecentTool);

@@ -51,9 +51,9 @@ function formatFindings(report: CheckReport, rebasePath: (file: string) => strin
   // Errors come first, so that a long list of warnings can't push them out of the comment.
   const items = LEVELS.flatMap((level) => diagnostics.filter((diagnostic) => diagnostic.level === level)).map(
     ({ location, level, message, violation }) => {
-      const rule = violation === undefined ? '' : ` (${quoteForHost(violation.rule.id)})`;
-      const detail = violation?.detail === undefined ? '' : `: ${quoteForHost(violation.detail)}`;
-      return `${LEVEL_LABELS[level]} in ${location}: ${quoteForHost(message)}${rule}${detail}`;
+      const ruleSuffix = violation === undefined ? '' : ` (${quoteForHost(violation.rule.id)})`;
+      const detailSuffix = violation?.detail === undefined ? '' : `: ${quoteForHost(violation.detail)}`;
+      return `${LEVEL_LABELS[level]} in ${location}: ${quoteForHost(message)}${ruleSuffix}${detailSuffix}`;
     },
   );
   const advice = needsCommitIgnore(report) ? `\n\n${formatCommitIgnoreAdvice('`')}` : '';
@@ -72,19 +72,23 @@ function formatChecklist({ uncheckedRules }: CheckReport, rebasePath: (file: str
 }
 
 /** Returns the entries that relate to the change. They are only suggestions, so a failure here never fails the job. */
-async function findRelatedEntries(job: CiJob, base: string): Promise<string> {
+async function describeRelatedEntries(job: CiJob, base: string): Promise<string> {
   await joinHubForJob(job, 'read').catch(
     onHubError(({ message }) => job.warn(`Skipped entries from other projects. ${message}`)),
   );
   return (await captureCommand(job, ['review', '--diff', base, '--markdown'])).output.trim();
 }
 
-async function postComment({ host, suffix, warn }: CiJob, pullRequestNumber: number, markdown: string): Promise<void> {
+async function postComment(
+  { host, projectSuffix, warn }: CiJob,
+  pullRequestNumber: number,
+  markdown: string,
+): Promise<void> {
   if (host.token === '') {
     warn(`Couldn't comment, because the job has no token. ${host.formatSecretAdvice(TOKEN_VARIABLE)}`);
     return;
   }
-  await syncStickyComment(host, pullRequestNumber, `<!-- ctx review${suffix} -->`, markdown).catch(
+  await syncStickyComment(host, pullRequestNumber, `<!-- ctx review${projectSuffix} -->`, markdown).catch(
     onHubError(({ message }) => warn(`Couldn't update the comment. ${message}`)),
   );
 }
@@ -104,19 +108,19 @@ async function checkPullRequest(options: CheckJobOptions, job: CiJob): Promise<v
     throw new HubError('config', "The checkout doesn't contain the pull request's commits.", { advice });
   }
 
-  const isOnDisk = fs.existsSync(paths.contextDir);
-  if (!isOnDisk && (await findCommittedProject(paths.root, base)) === undefined) requireCurrentProject(job);
+  const hasContextDir = fs.existsSync(paths.contextDir);
+  if (!hasContextDir && (await findCommittedProject(paths.root, base)) === undefined) requireCurrentProject(job);
 
   // Sync first, so that the check can warn about retracted rules.
-  const relatedEntries = target?.number === undefined || !isOnDisk ? '' : await findRelatedEntries(job, base);
+  const relatedMarkdown = target?.number === undefined || !hasContextDir ? '' : await describeRelatedEntries(job, base);
   const report = await buildCheckReport(paths.root, { base, paths: [] }, io);
   job.exit.code = getCheckExitCode(report, options);
   const rebasePath = createPathRebaser(paths.root, checkout.root);
-  if (host.hasAnnotations) job.printEscaped(formatCheckAnnotations(report, { rebase: rebasePath, base }));
-  else job.printEscaped(formatCheckText(report, { rebase: rebasePath, base, color: false }));
-  if (relatedEntries !== '') io.stdout(`\n${relatedEntries}\n`);
+  if (host.hasAnnotations) job.printEscaped(formatCheckAnnotations(report, { rebasePath, base }));
+  else job.printEscaped(formatCheckText(report, { rebasePath, base, useColor: false }));
+  if (relatedMarkdown !== '') io.stdout(`\n${relatedMarkdown}\n`);
 
-  const markdown = [formatFindings(report, rebasePath), relatedEntries].filter((part) => part !== '').join('\n\n');
+  const markdown = [formatFindings(report, rebasePath), relatedMarkdown].filter((part) => part !== '').join('\n\n');
   // The job summary needs no permissions, so it also works for pull requests from forks.
   const summary = [markdown, formatChecklist(report, rebasePath)].filter((part) => part !== '').join('\n\n');
   if (host.summaryFile !== undefined && summary !== '') fs.appendFileSync(host.summaryFile, `${summary}\n`);

@@ -23,7 +23,7 @@ import { defuseLogCommands } from '../../common/log-commands';
 import { sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 
-const SECRET_VARIABLE =
+const SECRET_VARIABLE_PATTERN =
   /^(?:(?:GITHUB|GITEA|FORGEJO|GITLAB|CI_JOB|CTX_COMMENT|CTX_UPDATE|CTX_SOURCE|CTX_ID|ACTIONS_ID_TOKEN_REQUEST)_TOKEN|CTX_JOIN|CTX_SHARE(?:_\w+)?)$/;
 /** A shorter value can't be a token, and masking it would garble the log. */
 const MIN_SECRET_LENGTH = 8;
@@ -35,7 +35,7 @@ export interface CiJob extends CommandContext {
   /** The project's folder relative to the repository root, or '' for the root. */
   readonly folder: string;
   /** Distinguishes this project's branch and comments from those of other projects in the repository. */
-  readonly suffix: string;
+  readonly projectSuffix: string;
   /** Prints text without defusing log commands. Use it only for output that is already escaped. */
   readonly printEscaped: (text: string) => void;
   readonly warn: (message: string) => void;
@@ -50,12 +50,12 @@ export async function runCiJob(
 ): Promise<void> {
   const host = detectCodeHost(context.io, gitLabTokenVariable);
   const paths = project ?? requireCurrentProject(context);
-  const repository = findRepositoryRoot(paths.root);
-  if (repository === undefined) throw new HubError('config', 'This job requires a Git checkout of the repository.');
-  const folder = toRelativePath(repository, paths.root);
+  const repositoryRoot = findRepositoryRoot(paths.root);
+  if (repositoryRoot === undefined) throw new HubError('config', 'This job requires a Git checkout of the repository.');
+  const folder = toRelativePath(repositoryRoot, paths.root);
 
   const secrets = Object.keys(context.io.env)
-    .filter((name) => SECRET_VARIABLE.test(name))
+    .filter((name) => SECRET_VARIABLE_PATTERN.test(name))
     .flatMap((name) => readCiVariable(context.io.env, name) ?? [])
     .filter(({ length }) => length >= MIN_SECRET_LENGTH);
   const maskSecrets = (text: string): string =>
@@ -77,10 +77,10 @@ export async function runCiJob(
       ...context,
       io,
       host,
-      checkout: new Checkout(repository, host, io),
+      checkout: new Checkout(repositoryRoot, host, io),
       paths,
       folder,
-      suffix: getProjectSuffix(folder, sha256Hex),
+      projectSuffix: getProjectSuffix(folder, sha256Hex),
       printEscaped: (text) => context.io.stdout(maskSecrets(text)),
       warn,
     });
@@ -93,23 +93,23 @@ export async function runCiJob(
 }
 
 async function signInWithIdToken({ host, folder, io }: CiJob, addressText: string, purpose: JobPurpose) {
-  const hub = requirePublicAddress(addressText, "The job's hub address");
+  const publicAddress = requirePublicAddress(addressText, "The job's hub address");
   if (host.getIdToken === undefined) {
     const advice = "Remove the job's hub address, and give it a hub token instead.";
     throw new HubError('config', `Jobs on ${host.name} can't sign in with an ID token.`, { advice });
   }
   // The audience never comes from the hub, so a hub can't get a token that works at another hub.
-  const id_token = await host.getIdToken(`${AUDIENCE_PREFIX}${formatPublicAddress(hub)}`);
+  const id_token = await host.getIdToken(`${AUDIENCE_PREFIX}${formatPublicAddress(publicAddress)}`);
   const default_branch = await host.getDefaultBranch();
-  return exchangeJobToken(hub, { id_token, purpose, folder, default_branch }, io.signal);
+  return exchangeJobToken(publicAddress, { id_token, purpose, folder, default_branch }, io.signal);
 }
 
 function parseHubToken(text: string, purpose: JobPurpose): AccessString {
-  const access = parseAccessString(text);
-  if (access !== undefined) return access;
-  const option = purpose === 'read' ? '<name> --agent' : '--repository <project>';
+  const accessString = parseAccessString(text);
+  if (accessString !== undefined) return accessString;
+  const inviteArgs = purpose === 'read' ? '<name> --agent' : '--repository <project>';
   throw new HubError('config', "The job's hub token isn't a CI token.", {
-    advice: `Create one with: ctx hub invite ${option}`,
+    advice: `Create one with: ctx hub invite ${inviteArgs}`,
   });
 }
 
@@ -127,8 +127,8 @@ export async function joinHubForJob(job: CiJob, purpose: JobPurpose, tokenVariab
   return (address ?? token) !== undefined;
 }
 
-export function createMissingSecretError({ host }: CiJob, variable: string, purpose: string): HubError {
-  return new HubError('config', `This job needs ${purpose}.`, { advice: host.formatSecretAdvice(variable) });
+export function createMissingSecretError({ host }: CiJob, variable: string, secretDescription: string): HubError {
+  return new HubError('config', `This job needs ${secretDescription}.`, { advice: host.formatSecretAdvice(variable) });
 }
 
 /** Stops a job that would otherwise treat an unmerged branch as reviewed. @returns the default branch */

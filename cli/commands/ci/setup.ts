@@ -63,31 +63,31 @@ const HOST_TOKENS: Readonly<Record<HostKind, readonly string[]>> = {
   ],
 };
 
-const tryGit = (repository: string, args: readonly string[]): Promise<string | undefined> =>
-  queryGit(repository, args).then(
+const tryGit = (repositoryRoot: string, args: readonly string[]): Promise<string | undefined> =>
+  queryGit(repositoryRoot, args).then(
     (output) => output.trim(),
     onHubError(() => undefined),
   );
 
-async function detectHostKind(repository: string): Promise<HostKind> {
-  const remoteUrl = (await tryGit(repository, ['remote', 'get-url', 'origin'])) ?? '';
-  const server = /^(?:\w+:\/\/)?(?:[^@/]*@)?([^/:]*)/.exec(remoteUrl)?.[1]?.toLowerCase() ?? '';
-  if (server.includes('github')) return 'github';
-  if (server.includes('gitlab')) return 'gitlab';
-  const hasPath = (name: string): boolean => fs.existsSync(path.join(repository, name));
-  if (/gitea|forgejo|^codeberg\.org$/.test(server) || hasPath('.gitea') || hasPath('.forgejo')) return 'gitea';
+async function detectHostKind(repositoryRoot: string): Promise<HostKind> {
+  const remoteUrl = (await tryGit(repositoryRoot, ['remote', 'get-url', 'origin'])) ?? '';
+  const hostname = /^(?:\w+:\/\/)?(?:[^@/]*@)?([^/:]*)/.exec(remoteUrl)?.[1]?.toLowerCase() ?? '';
+  if (hostname.includes('github')) return 'github';
+  if (hostname.includes('gitlab')) return 'gitlab';
+  const hasPath = (name: string): boolean => fs.existsSync(path.join(repositoryRoot, name));
+  if (/gitea|forgejo|^codeberg\.org$/.test(hostname) || hasPath('.gitea') || hasPath('.forgejo')) return 'gitea';
   if (hasPath(GITLAB_PIPELINE)) return 'gitlab';
   if (hasPath('.github')) return 'github';
   throw new HubError('usage', "Can't tell where this repository is hosted. Add --host github, gitea or gitlab.");
 }
 
 /** Falls back to a common name, because the current branch is often one made for this setup. */
-async function detectDefaultBranch(repository: string): Promise<string> {
-  const remoteHead = await tryGit(repository, ['symbolic-ref', '--short', 'refs/remotes/origin/HEAD']);
+async function detectDefaultBranch(repositoryRoot: string): Promise<string> {
+  const remoteHead = await tryGit(repositoryRoot, ['symbolic-ref', '--short', 'refs/remotes/origin/HEAD']);
   if (remoteHead !== undefined) return remoteHead.replace(/^origin\//, '');
   const commonNames = ['main', 'master', 'trunk', 'develop'];
-  const branches = (await tryGit(repository, ['branch', '--format=%(refname:short)']))?.split('\n') ?? [];
-  const currentBranch = await tryGit(repository, ['symbolic-ref', '--short', 'HEAD']);
+  const branches = (await tryGit(repositoryRoot, ['branch', '--format=%(refname:short)']))?.split('\n') ?? [];
+  const currentBranch = await tryGit(repositoryRoot, ['symbolic-ref', '--short', 'HEAD']);
   return commonNames.find((name) => branches.includes(name)) ?? currentBranch ?? 'main';
 }
 
@@ -99,8 +99,8 @@ function resolveOrigin(fromOption: string | undefined, version: string): CtxOrig
 }
 
 /** @returns '' if the file doesn't exist */
-function readRepositoryFile(repository: string, file: string): string {
-  let currentPath = repository;
+function readRepositoryFile(repositoryRoot: string, file: string): string {
+  let currentPath = repositoryRoot;
   // A cloned repository could use a link to redirect our write.
   for (const segment of file.split('/')) {
     currentPath = path.join(currentPath, segment);
@@ -124,18 +124,20 @@ function parseHubOption(text: string, host: HostKind): string {
   throw new HubError('usage', "Jobs on Gitea can't sign in with an ID token. Leave out --hub, and use hub tokens.");
 }
 
-function getWorkflowFolder(repository: string, host: HostKind): string {
+function getWorkflowFolder(repositoryRoot: string, host: HostKind): string {
   if (host !== 'gitea') return host === 'github' ? '.github/workflows' : '.gitlab';
-  return GITEA_WORKFLOW_FOLDERS.find((folder) => fs.existsSync(path.join(repository, folder))) ?? '.gitea/workflows';
+  return (
+    GITEA_WORKFLOW_FOLDERS.find((folder) => fs.existsSync(path.join(repositoryRoot, folder))) ?? '.gitea/workflows'
+  );
 }
 
-const getWorkflowFile = (repository: string, host: HostKind, name: string): string =>
-  `${getWorkflowFolder(repository, host)}/${name}.yml`;
+const getWorkflowFile = (repositoryRoot: string, host: HostKind, name: string): string =>
+  `${getWorkflowFolder(repositoryRoot, host)}/${name}.yml`;
 
 /** Lists the files that need to change. @throws HubError `cannot_create` instead of replacing someone's edits */
-function planFiles(repository: string, host: HostKind, workflow: WorkflowOptions, force: boolean): PlannedFile[] {
-  const readFile = (file: string): string => readRepositoryFile(repository, file);
-  const file = getWorkflowFile(repository, host, workflow.name);
+function planFiles(repositoryRoot: string, host: HostKind, workflow: WorkflowOptions, force: boolean): PlannedFile[] {
+  const readFile = (file: string): string => readRepositoryFile(repositoryRoot, file);
+  const file = getWorkflowFile(repositoryRoot, host, workflow.name);
   const pipeline = host === 'gitlab' ? readFile(GITLAB_PIPELINE) : '';
   const existingText = readFile(file).replaceAll('\r\n', '\n');
   const text =
@@ -207,20 +209,23 @@ export async function setUpCi(
 ): Promise<void> {
   const { io, exit, run } = context;
   const startDir = path.resolve(io.cwd, folderArgument ?? '.');
-  const repository = findRepositoryRoot(startDir);
-  if (repository === undefined) throw new HubError('config', 'Run this command in a Git repository.');
-  const root = folderArgument === undefined ? (findProject(startDir, userHome(io.env))?.root ?? repository) : startDir;
-  const folder = toRelativePath(repository, root);
-  const host = options.host ?? (await detectHostKind(repository));
+  const repositoryRoot = findRepositoryRoot(startDir);
+  if (repositoryRoot === undefined) throw new HubError('config', 'Run this command in a Git repository.');
+  const root =
+    folderArgument === undefined ? (findProject(startDir, userHome(io.env))?.root ?? repositoryRoot) : startDir;
+  const folder = toRelativePath(repositoryRoot, root);
+  const host = options.host ?? (await detectHostKind(repositoryRoot));
   const isConnected = fs.existsSync(root) && (await readConnection(projectPaths(root), io.env)) !== undefined;
-  const defaultBranch = await detectDefaultBranch(repository);
+  const defaultBranch = await detectDefaultBranch(repositoryRoot);
   const suffix = getProjectSuffix(folder, sha256Hex);
-  const name = `ctx${suffix}`;
-  const previousFeatures = readEnabledFeatures(readRepositoryFile(repository, getWorkflowFile(repository, host, name)));
+  const workflowName = `ctx${suffix}`;
+  const previousFeatures = readEnabledFeatures(
+    readRepositoryFile(repositoryRoot, getWorkflowFile(repositoryRoot, host, workflowName)),
+  );
   const workflow: WorkflowOptions = {
     origin: resolveOrigin(options.from, context.version),
     folder,
-    name,
+    name: workflowName,
     defaultBranch,
     // A connection belongs to one clone, so a fresh clone must not remove the repository's share job.
     sharesEntries: isConnected || options.connect === true || previousFeatures.sharesEntries,
@@ -231,7 +236,7 @@ export async function setUpCi(
     runnerLabels: options.runsOn && parseRunnerLabels(options.runsOn),
   };
   // Plan first, so that a mistake in the options leaves the repository unchanged.
-  const plannedFiles = planFiles(repository, host, workflow, options.force === true);
+  const plannedFiles = planFiles(repositoryRoot, host, workflow, options.force === true);
 
   const stdout = options.json === true ? io.stderr : io.stdout;
   // A relative path to a source is relative to the current folder, but the steps run in the project.
@@ -253,7 +258,7 @@ export async function setUpCi(
   }
 
   for (const { file, text } of plannedFiles) {
-    const targetPath = path.join(repository, file);
+    const targetPath = path.join(repositoryRoot, file);
     withFileErrors('create', targetPath, () => fs.mkdirSync(path.dirname(targetPath), { recursive: true }));
     await writeFileAtomic(targetPath, text);
   }

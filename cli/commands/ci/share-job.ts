@@ -5,14 +5,14 @@ import type { CommandContext } from '../command-context';
 import { type CiJob, createMissingSecretError, joinHubForJob, requireDefaultBranch, runCiJob } from './job';
 
 async function shareMergedEntries(job: CiJob): Promise<void> {
-  const { host, checkout, suffix } = job;
+  const { host, checkout, projectSuffix } = job;
   // The history shows which entries were deleted, and whether this job is a rerun of an old one.
   const ref = await checkout.fetchBranch(await requireDefaultBranch(job), 'full');
   if (!(await checkout.isAncestor('HEAD', ref))) {
     throw new HubError('config', "The checkout has commits that aren't on the default branch, so nothing was shared.");
   }
   await checkout.git(['symbolic-ref', 'refs/remotes/origin/HEAD', ref]);
-  const secretName = getShareSecretName(suffix);
+  const secretName = getShareSecretName(projectSuffix);
   const isJoined = await joinHubForJob(job, 'share', host.getShareVariable(secretName));
   if (!isJoined) throw createMissingSecretError(job, secretName, 'a repository token');
   job.exit.code = await job.run(['share', '--merged'], job.io);

@@ -48,10 +48,10 @@ function getSourceEnv({ host, io }: CiJob): Env {
   const token = readCiVariable(io.env, 'CTX_SOURCE_TOKEN');
   const { hostname } = new URL(host.serverUrl);
   // A token works only over HTTPS. Without one, an SSH address is left alone, because the runner may have a key.
-  const rewrites = (token === undefined ? [] : [`git@${hostname}:`, `ssh://git@${hostname}/`]).map(
+  const urlRewrites = (token === undefined ? [] : [`git@${hostname}:`, `ssh://git@${hostname}/`]).map(
     (prefix) => [`url.${host.serverUrl}/.insteadOf`, prefix] as const,
   );
-  return addGitSettings(io.env, [...getGitAuthSettings(host, token ?? host.fetchToken), ...rewrites]);
+  return addGitSettings(io.env, [...getGitAuthSettings(host, token ?? host.fetchToken), ...urlRewrites]);
 }
 
 const toProjectFile = ({ folder }: CiJob, file: string): string => path.posix.relative(`/${folder}`, `/${file}`);
@@ -70,11 +70,11 @@ async function listUnrelatedChanges(job: CiJob): Promise<ReadonlySet<string>> {
 }
 
 async function proposeUpdate(options: UpdateJobOptions, job: CiJob): Promise<void> {
-  const { host, checkout, paths, folder, suffix, io } = job;
+  const { host, checkout, paths, folder, projectSuffix, io } = job;
   const baseBranch = await requireDefaultBranch(job);
   if (host.token === '') throw createMissingSecretError(job, TOKEN_VARIABLE, 'an access token that can push');
   const unrelatedFiles = await listUnrelatedChanges(job);
-  const branch = `ctx/update-rules${suffix}`;
+  const branch = `ctx/update-rules${projectSuffix}`;
   const [baseTip, branchTip] = await checkout.readRemoteBranches([baseBranch, branch]);
   // A rerun of an old job would otherwise propose an update that is already merged.
   if (baseTip !== (await checkout.git(['rev-parse', 'HEAD']))) {
@@ -85,13 +85,13 @@ async function proposeUpdate(options: UpdateJobOptions, job: CiJob): Promise<voi
   if (usesHub && !(await joinHubForJob(job, 'read'))) {
     throw createMissingSecretError(job, 'CTX_JOIN', 'a read-only hub token to fetch rules from the hub');
   }
-  const { code, output } = await captureCommand({ ...job, io: { ...io, env: getSourceEnv(job) } }, [
+  const { code: exitCode, output } = await captureCommand({ ...job, io: { ...io, env: getSourceEnv(job) } }, [
     'rules',
     'update',
     '--json',
   ]);
-  job.exit.code = code;
-  if (code !== 0) return;
+  job.exit.code = exitCode;
+  if (exitCode !== 0) return;
 
   const changedFiles = (await checkout.listDirtyFiles()).filter((file) => !unrelatedFiles.has(file));
   const files = changedFiles.map((file) => toProjectFile(job, file));
@@ -102,7 +102,7 @@ async function proposeUpdate(options: UpdateJobOptions, job: CiJob): Promise<voi
     files,
     fingerprint: await fingerprintUpdate(checkout, folder, files),
   };
-  const title = formatUpdateTitle(suffix);
+  const title = formatUpdateTitle(projectSuffix);
   const commit = files.length === 0 ? undefined : await commitUpdate(checkout, changedFiles, title, update.fingerprint);
   const { state, pullRequest } = await syncUpdatePullRequest(job, {
     branch,

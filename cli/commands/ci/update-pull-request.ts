@@ -33,7 +33,7 @@ export interface UpdateOutcome {
   readonly pullRequest?: PullRequest;
 }
 
-const EDITED_MARKER = '<!-- ctx update paused -->';
+const PAUSED_MARKER = '<!-- ctx update paused -->';
 const DETAILS_MARKER = '<!-- ctx update details -->';
 const WITHDRAWN_MESSAGE = 'This rule update is no longer needed.';
 
@@ -47,7 +47,7 @@ async function reportEditedBranch(
   const branchFingerprint =
     proposal && (await fingerprintUpdate(job.checkout, proposal.folder, proposal.files, tip?.commit));
   if (proposal !== undefined && branchFingerprint === proposal.fingerprint) {
-    await syncStickyComment(job.host, openPullRequest.number, EDITED_MARKER, '');
+    await syncStickyComment(job.host, openPullRequest.number, PAUSED_MARKER, '');
     return;
   }
   const message =
@@ -56,7 +56,7 @@ async function reportEditedBranch(
       : "The rules have changed again. ctx didn't update this branch, because someone else added commits. " +
         `Run \`ctx rules update\` on \`${branch}\`, or delete the branch to start over.`;
   job.warn(message);
-  await syncStickyComment(job.host, openPullRequest.number, EDITED_MARKER, message);
+  await syncStickyComment(job.host, openPullRequest.number, PAUSED_MARKER, message);
 }
 
 async function withdrawUpdate(

@@ -8,7 +8,7 @@ import { pluralize, sanitizeLine } from '../../common/output';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;
-const MAX_LISTED = 10;
+const MAX_LISTED_ENTRIES = 10;
 
 type ListedEntry = NamedEntry & { readonly nextVersion?: PublishedEntry };
 
@@ -23,13 +23,13 @@ export function formatEntryState(entry: PublishedEntry): string {
 }
 
 export function formatEntryList(entries: readonly ListedEntry[]): string[] {
-  const lines = entries.slice(0, MAX_LISTED).map(({ type, id, title, nextVersion }) => {
-    const state = nextVersion === undefined ? '' : formatEntryState(nextVersion);
+  const lines = entries.slice(0, MAX_LISTED_ENTRIES).map(({ type, id, title, nextVersion }) => {
+    const stateSuffix = nextVersion === undefined ? '' : formatEntryState(nextVersion);
     const kind = getEntryKind({ type, id });
     const shortId = kind === 'rule' ? id : id.slice(0, SHORT_ID_LENGTH);
-    return `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${state}`;
+    return `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${stateSuffix}`;
   });
-  return entries.length > MAX_LISTED ? [...lines, `  and ${entries.length - MAX_LISTED} more`] : lines;
+  return entries.length > MAX_LISTED_ENTRIES ? [...lines, `  and ${entries.length - MAX_LISTED_ENTRIES} more`] : lines;
 }
 
 export const formatSection = (heading: string, entries: readonly ListedEntry[] = []): string[] =>
@@ -41,28 +41,41 @@ export const formatHeading = (title: string, command: string): string => `${titl
 
 /** Formats one section for each kind of change. Each section suggests the command to run next. */
 export function formatChangeLines(changes: Partial<LocalChanges>): string[] {
-  const { changed, contested, removed, retracted, behind = [], conflicts = [] } = changes;
-  const unshared = (changes.unshared ?? []).filter(({ isLocalGuideline }) => isLocalGuideline !== true);
-  const behindSummary = `${pluralize(behind.length, 'entry has', 'entries have')} a newer version on another branch or machine`;
-  const unsharedSummary = `${pluralize(unshared.length, 'entry was', 'entries were')} never shared`;
+  const {
+    changed: changedEntries,
+    contested: contestedEntries,
+    removed: removedEntries,
+    retracted: retractedEntries,
+    behind: outdatedEntries = [],
+    conflicts = [],
+  } = changes;
+  const unsharedEntries = (changes.unshared ?? []).filter(({ isLocalGuideline }) => isLocalGuideline !== true);
+  const behindSummary = `${pluralize(outdatedEntries.length, 'entry has', 'entries have')} a newer version on another branch or machine`;
+  const unsharedSummary = `${pluralize(unsharedEntries.length, 'entry was', 'entries were')} never shared`;
   return [
     ...conflicts.flatMap((conflict) => ['', sanitizeLine(conflict)]),
-    ...formatSection(formatHeading('Changed since they were shared:', 'ctx share --changed'), changed),
+    ...formatSection(formatHeading('Changed since they were shared:', 'ctx share --changed'), changedEntries),
     ...formatSection(
       `Not shared, because a newer version exists. Merge or rebase first, or ${OVERWRITE_HINT}`,
-      contested,
+      contestedEntries,
     ),
-    ...formatSection(formatHeading('Deleted locally, but still shared:', 'ctx retract <id>'), removed),
-    ...formatSection(formatHeading('Retracted. To share a corrected version:', 'ctx share --id <id>'), retracted),
-    ...formatSection(`${behindSummary}. Merge or rebase to update, or ${OVERWRITE_HINT}`, behind),
-    ...formatSection(`${unsharedSummary}. To share one: ctx share --id <id>`, unshared),
+    ...formatSection(formatHeading('Deleted locally, but still shared:', 'ctx retract <id>'), removedEntries),
+    ...formatSection(
+      formatHeading('Retracted. To share a corrected version:', 'ctx share --id <id>'),
+      retractedEntries,
+    ),
+    ...formatSection(`${behindSummary}. Merge or rebase to update, or ${OVERWRITE_HINT}`, outdatedEntries),
+    ...formatSection(`${unsharedSummary}. To share one: ctx share --id <id>`, unsharedEntries),
   ];
 }
 
 export function formatStaleImports(staleSources: readonly StaleSource[]): string[] {
   if (staleSources.length === 0) return [];
-  const lines = staleSources.slice(0, MAX_LISTED).map((source) => `  ${sanitizeLine(formatStaleSource(source))}`);
-  const overflowLines = staleSources.length > MAX_LISTED ? [`  and ${staleSources.length - MAX_LISTED} more`] : [];
+  const lines = staleSources
+    .slice(0, MAX_LISTED_ENTRIES)
+    .map((source) => `  ${sanitizeLine(formatStaleSource(source))}`);
+  const overflowLines =
+    staleSources.length > MAX_LISTED_ENTRIES ? [`  and ${staleSources.length - MAX_LISTED_ENTRIES} more`] : [];
   return ['', formatHeading('Changed since they were imported:', 'ctx import --changed'), ...lines, ...overflowLines];
 }
 

@@ -34,7 +34,7 @@ import { addConnectionStatusCommand, addStatusCommand } from './status';
 import { addSubscribeCommands } from './subscription';
 
 /** Syncs once: sends pending entries and receives new ones. */
-async function sync(flags: JsonFlag, context: CommandContext): Promise<void> {
+async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const paths = requireCurrentProject(context);
   await requireConnection(paths, io.env);
@@ -59,7 +59,7 @@ async function sync(flags: JsonFlag, context: CommandContext): Promise<void> {
 }
 
 /** Migrates a project's connection after its directory has been moved or copied. */
-async function move(flags: JsonFlag, context: CommandContext): Promise<void> {
+async function runMove(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const paths = requireCurrentProject(context);
   const isConnected = (await readConnection(paths, io.env)) !== undefined;
@@ -79,7 +79,7 @@ async function move(flags: JsonFlag, context: CommandContext): Promise<void> {
 }
 
 /** Deletes the project's token and its copies of received entries. Pending and shared entries are not affected. */
-async function unregister(flags: JsonFlag, context: CommandContext): Promise<void> {
+async function runUnregister(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const paths = requireCurrentProject(context);
   const connection = await readConnection(paths, io.env).catch(onHubError(() => undefined, 'config'));
@@ -118,8 +118,9 @@ function getClockSkewMs({ timestamp, received_at }: StoredEntry): number {
 function formatEntryLine(entry: StoredEntry): string {
   const { sequence, type, origin, client, content } = entry;
   const skewMs = getClockSkewMs(entry);
-  const minutes = Math.round(Math.abs(skewMs) / 60_000);
-  const skewNote = skewMs === 0 ? '' : ` [timestamp ${minutes} min ${skewMs > 0 ? 'after' : 'before'} the hub's clock]`;
+  const skewMinutes = Math.round(Math.abs(skewMs) / 60_000);
+  const skewNote =
+    skewMs === 0 ? '' : ` [timestamp ${skewMinutes} min ${skewMs > 0 ? 'after' : 'before'} the hub's clock]`;
   return `#${sequence} ${type} from ${origin} (${client})${skewNote}: ${toSingleLine(getTitle(content))}\n`;
 }
 
@@ -129,12 +130,12 @@ function formatEntryJson(entry: StoredEntry): string {
 }
 
 /** Syncs continuously until the process is interrupted or the hub rejects the client. */
-async function listen({ json, journal: file }: ListenFlags, context: CommandContext): Promise<void> {
+async function runListen({ json, journal: journalFile }: ListenFlags, context: CommandContext): Promise<void> {
   const { io } = context;
   const { root: projectDir } = requireCurrentProject(context);
   await requireConnection(requireCurrentProject(context), io.env);
-  if (file !== undefined) await recordJournal(io.env, path.resolve(io.cwd, file));
-  const journal = file === undefined ? undefined : await Journal.open(path.resolve(io.cwd, file));
+  if (journalFile !== undefined) await recordJournal(io.env, path.resolve(io.cwd, journalFile));
+  const journal = journalFile === undefined ? undefined : await Journal.open(path.resolve(io.cwd, journalFile));
   const printMessage = (message: string): void => io.stderr(`${message}\n`);
   const reportPhase = createPhaseReporter(printMessage);
   try {
@@ -188,29 +189,41 @@ Example:
   $ ctx connection unregister`;
 
 export function addTo(program: Command, context: CommandContext): void {
-  const addJsonCommand = (parent: Command, name: string, description: string, help: string, run: typeof sync): void => {
+  const addJsonCommand = (
+    parent: Command,
+    name: string,
+    description: string,
+    help: string,
+    run: typeof runSync,
+  ): void => {
     addCommand(parent, name, description, help)
       .option('--json', 'Print the result as JSON')
       .action((flags: JsonFlag) => run(flags, context));
   };
-  const connection = program.command('connection').description("Manage this project's hub connection");
+  const connectionCommand = program.command('connection').description("Manage this project's hub connection");
   // These commands work with or without the `connection` prefix. The help lists each of them only once.
-  for (const parent of [program, connection]) {
+  for (const parent of [program, connectionCommand]) {
     addRegisterCommand(parent, context);
     addShareCommand(parent, 'publish', context);
-    addJsonCommand(parent, 'sync', 'Send and receive entries once', SYNC_HELP, sync);
+    addJsonCommand(parent, 'sync', 'Send and receive entries once', SYNC_HELP, runSync);
     addCommand(parent, 'listen', 'Send and receive entries until interrupted', LISTEN_HELP)
       .option('--json', 'Print one line of JSON per entry')
       .option('--journal <file>', 'Also append every entry to this file, regardless of subscriptions')
-      .action((flags: ListenFlags) => listen(flags, context));
+      .action((flags: ListenFlags) => runListen(flags, context));
   }
   addShareCommand(program, 'share', context);
   addStatusCommand(program, context);
-  addConnectionStatusCommand(connection, context);
-  addSubscribeCommands(connection, context);
-  addJsonCommand(connection, 'move', 'Reconnect after moving or copying the project', MOVE_HELP, move);
-  addJsonCommand(connection, 'unregister', 'Disconnect this project from its hub', UNREGISTER_HELP, unregister);
-  groupCommands(connection, {
+  addConnectionStatusCommand(connectionCommand, context);
+  addSubscribeCommands(connectionCommand, context);
+  addJsonCommand(connectionCommand, 'move', 'Reconnect after moving or copying the project', MOVE_HELP, runMove);
+  addJsonCommand(
+    connectionCommand,
+    'unregister',
+    'Disconnect this project from its hub',
+    UNREGISTER_HELP,
+    runUnregister,
+  );
+  groupCommands(connectionCommand, {
     Commands: ['register', 'status', 'subscribe', 'unsubscribe', 'listen', 'move', 'unregister'],
   });
 }

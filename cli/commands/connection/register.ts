@@ -114,8 +114,8 @@ function requireAddress(address: string | undefined): string {
   throw new HubError('usage', `This machine has not joined a hub and isn't running one. ${localAdvice}. ${advice}`);
 }
 
-async function promptForToken({ input }: RegisterFlags, io: ProgramIo) {
-  if (io.stdinIsTty && input) {
+async function promptForToken({ input: isInteractive }: RegisterFlags, io: ProgramIo) {
+  if (io.stdinIsTty && isInteractive) {
     const text = await promptSecret('Hub admin token: ', io.signal);
     return { text, sourceLabel: 'The text that you entered', file: undefined };
   }
@@ -124,7 +124,7 @@ async function promptForToken({ input }: RegisterFlags, io: ProgramIo) {
   throw new HubError('usage', `The hub's admin token is required. ${advice}. ${locationHint}`);
 }
 
-async function register(
+async function runRegister(
   address: string | undefined,
   stdinArgument: string | undefined,
   flags: RegisterFlags,
@@ -187,36 +187,36 @@ const formatSubjectAndVerb = (people: readonly string[], verb: string): string =
   `${people.join(' and ')} ${people.length === 1 ? `${verb}s` : verb}`;
 
 function printRegistration(
-  { connection, clientId, others, ...extraFields }: RegistrationResult,
+  { connection, clientId, others: otherPublishers, ...extraFields }: RegistrationResult,
   flags: RegisterFlags,
   io: ProgramIo,
 ): void {
-  const { project, client, hub_addr: address, hub_id: hub } = connection;
-  const { replaced, taken } = extraFields;
-  if (replaced) {
+  const { project, client, hub_addr: address, hub_id: hubId } = connection;
+  const { replaced: wasReplaced, taken: nameConflict } = extraFields;
+  if (wasReplaced) {
     io.stderr(
       `ctx: warning: ${client} was already registered for project ${project} from another directory, and that token no longer works. ` +
         'If another user or machine relied on it, register again here with --client <name>, then register again there.\n',
     );
   }
-  if (taken !== undefined) {
-    const advice = `To use a unique name: ctx connection register --project ${taken.free}`;
+  if (nameConflict !== undefined) {
+    const advice = `To use a unique name: ctx connection register --project ${nameConflict.free}`;
     io.stderr(
-      `ctx: ${formatSubjectAndVerb(taken.by, 'share')} a different repository that is also named ${project}. ${advice}\n`,
+      `ctx: ${formatSubjectAndVerb(nameConflict.by, 'share')} a different repository that is also named ${project}. ${advice}\n`,
     );
-  } else if (others.length > 0) {
+  } else if (otherPublishers.length > 0) {
     const advice = 'If this is a different project, use a unique name: ctx connection register --project <name>';
     io.stderr(
-      `ctx: ${formatSubjectAndVerb(others, 'already share')} as ${project} and will be notified that you do too. ${advice}\n`,
+      `ctx: ${formatSubjectAndVerb(otherPublishers, 'already share')} as ${project} and will be notified that you do too. ${advice}\n`,
     );
   }
-  const fields = { address, project, client, client_id: clientId, hub, others, ...extraFields };
+  const fields = { address, project, client, client_id: clientId, hub: hubId, others: otherPublishers, ...extraFields };
   printResult(flags, io, 'registered', fields, `Registered project ${project} as client ${client} at ${address}\n`);
   if (flags.json === true) return;
   io.stderr('Share entries with "ctx add … --share". See entries from other projects with "ctx list --hub".\n');
 }
 
-const EXAMPLES = `
+const HELP = `
 You don't need an address or token after "ctx join", or on the hub's own
 machine. It's safe to run this command again.
 
@@ -228,8 +228,8 @@ Examples:
       ctx connection register hub.example:9900 -
 `;
 
-export function addRegisterCommand(connection: Command, context: CommandContext): void {
-  const command = addCommand(connection, 'register', 'Connect this project to a hub', EXAMPLES)
+export function addRegisterCommand(parentCommand: Command, context: CommandContext): void {
+  const command = addCommand(parentCommand, 'register', 'Connect this project to a hub', HELP)
     .argument('[address]', 'Hub address, as host or host:port')
     .argument('[-]', 'Read the admin token from standard input')
     .option('--project <name>', "Project name shown to other users (default: the repository's directory name)")
@@ -244,6 +244,6 @@ export function addRegisterCommand(connection: Command, context: CommandContext)
     .option('--no-input', 'Never prompt')
     .option('--json', 'Print the result as JSON')
     .action((address: string | undefined, stdinArgument: string | undefined, flags: RegisterFlags) =>
-      register(address, stdinArgument, flags, context),
+      runRegister(address, stdinArgument, flags, context),
     );
 }

@@ -85,10 +85,11 @@ async function runShare(
   { io }: CommandContext,
 ): Promise<number> {
   checkFlags(type, flags);
-  const { id, from, changed, rules, merged, replace, dryRun } = flags;
+  const { id, from: sourceFile, changed, rules, merged, replace, dryRun } = flags;
   const paths = requireCurrentProject({ io });
   const sendContext = { projectDir: paths.root, flags, io };
-  if ((type ?? id ?? from ?? changed ?? rules ?? merged) === undefined) return sendAndPrintTotals([], sendContext);
+  if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged) === undefined)
+    return sendAndPrintTotals([], sendContext);
 
   const { project } = await requireConnection(paths, io.env);
   const printWarningPreview = (title: string, warning: string): void =>
@@ -102,7 +103,7 @@ async function runShare(
   };
   if (changed === true || rules === true) return shareEdits(context);
   if (merged === true) return shareMergedBranch(context);
-  if (from !== undefined) return shareFile(from, context);
+  if (sourceFile !== undefined) return shareFile(sourceFile, context);
   // Sync first, so that the replacement supersedes the hub's latest version.
   if (replace === true) await trySync(paths.root, io, REQUEST_TIMEOUT_MS, true);
   const entry = id === undefined ? await createEntry(type ?? '', content, io) : await findEntryToShare(id, context);

@@ -156,19 +156,19 @@ function formatHubLines({ connection, cursor, hub }: ProjectStatus): string[] {
   ];
 }
 
-function formatDetails(state: ProjectStatus): string[] {
-  const { connection, cursor, pendingEntries, changes, unverifiedCount, rejections } = state;
+function formatDetails(status: ProjectStatus): string[] {
+  const { connection, cursor, pendingEntries, changes, unverifiedCount, rejections } = status;
   const unverifiedNote =
     unverifiedCount === 0 ? '' : `, plus ${pluralize(unverifiedCount, 'unverified line')} that ctx won't send`;
   return [
     `Project:  ${connection.project} as ${connection.client}`,
     `Address:  ${[connection.hub_addr, ...(connection.peers ?? [])].join(', ')}`,
     `Receives: ${formatSubscription(connection)}`,
-    ...formatHubLines(state),
+    ...formatHubLines(status),
     `Local at: ${formatPosition(cursor)}`,
     `Outbox:   ${pendingEntries.length === 0 ? 'empty' : `${pendingEntries.length} pending`}${unverifiedNote}`,
     ...rejections.map(({ entry, error }) => `Rejected: ${entry.id} (${error.code}): ${error.message}`),
-    ...formatStaleImports(state.staleImports),
+    ...formatStaleImports(status.staleImports),
     ...formatChangeLines(changes),
   ];
 }
@@ -239,20 +239,20 @@ function formatSummary({
   ];
 }
 
-async function showStatus({ json, brief }: JsonFlag & { readonly brief?: boolean }, context: CommandContext) {
-  const write = (lines: readonly string[]): void => context.io.stdout(`${lines.join('\n')}\n`);
+async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?: boolean }, context: CommandContext) {
+  const printLines = (lines: readonly string[]): void => context.io.stdout(`${lines.join('\n')}\n`);
   const paths = requireCurrentProject(context);
   const staleImports = await findStaleSources(paths, context.io.signal);
-  const state = await collectStatus(context, brief === true, staleImports).catch((error: unknown) => {
+  const status = await collectStatus(context, isBrief === true, staleImports).catch((error: unknown) => {
     // Imports don't need a hub, so report them even if the project isn't connected.
-    if (json !== true && staleImports.length > 0) write(formatStaleImports(staleImports).slice(1));
+    if (json !== true && staleImports.length > 0) printLines(formatStaleImports(staleImports).slice(1));
     throw error;
   });
-  const displayState = { ...state, changes: await omitStaleImports(paths, state.changes, staleImports) };
-  if (json === true) context.io.stdout(formatJsonOutput('connection_status', statusToJson(state)));
-  else if (brief === true) write([...formatSummary(displayState), ...(await summarizeUnreadEntries(context))]);
-  else write(formatDetails(displayState));
-  context.exit.code = state.hub instanceof HubError ? state.hub.codeInfo.exit : 0;
+  const displayState = { ...status, changes: await omitStaleImports(paths, status.changes, staleImports) };
+  if (json === true) context.io.stdout(formatJsonOutput('connection_status', statusToJson(status)));
+  else if (isBrief === true) printLines([...formatSummary(displayState), ...(await summarizeUnreadEntries(context))]);
+  else printLines(formatDetails(displayState));
+  context.exit.code = status.hub instanceof HubError ? status.hub.codeInfo.exit : 0;
 }
 
 const STATUS_HELP = `
@@ -269,9 +269,9 @@ export function addStatusCommand(program: Command, context: CommandContext): voi
     .action((flags: JsonFlag) => showStatus({ ...flags, brief: true }, context));
 }
 
-export function addConnectionStatusCommand(connection: Command, context: CommandContext): void {
+export function addConnectionStatusCommand(connectionCommand: Command, context: CommandContext): void {
   const example = '\nExample:\n  $ ctx connection status --json';
-  addCommand(connection, 'status', 'Show connection details and diagnose connection errors', example)
+  addCommand(connectionCommand, 'status', 'Show connection details and diagnose connection errors', example)
     .option('--json', 'Print the result as JSON')
     .addOption(new Option('--brief').hideHelp())
     .action((flags: JsonFlag) => showStatus(flags, context));

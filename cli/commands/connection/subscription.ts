@@ -61,8 +61,8 @@ async function changeSubscription(
   const { io } = context;
   const paths = requireCurrentProject(context);
   const connection = await requireConnection(paths, io.env);
-  const limits = parseSubscriptionFlags(flags);
-  if (typeArgs.length === 0 && Object.keys(limits).length === 0) {
+  const filters = parseSubscriptionFlags(flags);
+  if (typeArgs.length === 0 && Object.keys(filters).length === 0) {
     throw new HubError('usage', 'Specify the types to receive, or use --from or --days.');
   }
   const namedTypes = typeArgs.flatMap((typeArg) =>
@@ -76,7 +76,7 @@ async function changeSubscription(
     : previousTypes.filter((type) => !namedTypes.includes(type));
   const selectedTypes = isSubscribing ? [...remainingTypes, ...namedTypes] : remainingTypes;
   const types = typeArgs.length === 0 ? connection.types : ENTRY_TYPES.filter((type) => selectedTypes.includes(type));
-  const newConnection = { ...connection, types, ...limits };
+  const newConnection = { ...connection, types, ...filters };
   await replaceConnection(paths, io.env, connection, newConnection);
   const { origins = 'all', days = 'all' } = newConnection;
   const droppedTypes = previousTypes.filter((type) => types?.includes(type) === false);
@@ -96,17 +96,17 @@ Examples:
   $ ctx connection subscribe --from shop,billing --days 90
 `;
 
-export function addSubscribeCommands(connection: Command, context: CommandContext): void {
-  const types = `${ENTRY_TYPES.join(', ')}, or all`;
+export function addSubscribeCommands(connectionCommand: Command, context: CommandContext): void {
+  const typesHelp = `${ENTRY_TYPES.join(', ')}, or all`;
   addSubscriptionFlags(
-    addCommand(connection, 'subscribe', 'Filter incoming entries by type, project or age', SUBSCRIBE_HELP),
+    addCommand(connectionCommand, 'subscribe', 'Filter incoming entries by type, project or age', SUBSCRIBE_HELP),
   )
-    .argument('[type...]', types)
+    .argument('[type...]', typesHelp)
     .option('--json', 'Print the result as JSON')
     .action((typeArgs: string[], flags: SubscriptionFlags) => changeSubscription(typeArgs, true, flags, context));
   const example = '\nExample:\n  $ ctx connection unsubscribe task\n';
-  addCommand(connection, 'unsubscribe', 'Stop receiving the given types and delete local copies', example)
-    .argument('<type...>', types)
+  addCommand(connectionCommand, 'unsubscribe', 'Stop receiving the given types and delete local copies', example)
+    .argument('<type...>', typesHelp)
     .option('--json', 'Print the result as JSON')
     .action((typeArgs: string[], flags: JsonFlag) => changeSubscription(typeArgs, false, flags, context));
 }

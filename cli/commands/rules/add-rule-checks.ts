@@ -16,14 +16,15 @@ export interface CheckOptions {
 }
 
 const splitWords = (values: OptionValues): string[] => values.flatMap((value) => value.split(/[\s,]+/)).filter(Boolean);
-const toValue = (values: OptionValues): string | OptionValues => (values.length === 1 ? values.join() : values);
+const unwrapSingleValue = (values: OptionValues): string | OptionValues =>
+  values.length === 1 ? values.join() : values;
 
 /** @throws HubError `usage` if an option has no pattern to apply to */
 export function toCheckDefinitions(options: CheckOptions): CheckDefinition[] {
   const { forbid = [], require = [], when, unless, skip, message, fix } = options;
   const sharedFields = {
-    ...(when && { when: toValue(when) }),
-    ...(unless && { unless: toValue(unless) }),
+    ...(when && { when: unwrapSingleValue(when) }),
+    ...(unless && { unless: unwrapSingleValue(unless) }),
     ...(skip && { skip: splitWords(skip) }),
     ...(message !== undefined && { message }),
   };
@@ -34,7 +35,8 @@ export function toCheckDefinitions(options: CheckOptions): CheckDefinition[] {
   const valuesByOption = new Map(Object.entries(options) as [string, string | OptionValues | undefined][]);
   return CHECK_KINDS.flatMap(({ name: kind }): CheckDefinition[] => {
     const values = [valuesByOption.get(kind) ?? []].flat();
-    if (kind !== 'forbid' && kind !== 'require') return values.length === 0 ? [] : [{ kind, value: toValue(values) }];
+    if (kind !== 'forbid' && kind !== 'require')
+      return values.length === 0 ? [] : [{ kind, value: unwrapSingleValue(values) }];
     const fields = { ...sharedFields, ...(kind === 'forbid' && fix !== undefined && { fix }) };
     return values.map((pattern) => ({
       kind,

@@ -20,8 +20,8 @@ Examples:
 const appendValue = (value: string, values: readonly string[] = []): readonly string[] => [...values, value];
 
 export function addTo(program: Command, context: CommandContext): void {
-  const addGroup = program.commands.find((command) => command.name() === 'add') ?? program.command('add');
-  addCommand(addGroup, 'rule', 'Add a rule for people, agents and "ctx check"', HELP)
+  const parentCommand = program.commands.find((command) => command.name() === 'add') ?? program.command('add');
+  addCommand(parentCommand, 'rule', 'Add a rule for people, agents and "ctx check"', HELP)
     .argument('<name>', 'A short name, such as no-console')
     .argument('<title>', 'The rule in one sentence')
     .option('--body <text>', 'Why the rule exists, and any other details')

@@ -72,12 +72,12 @@ async function findViolations(
   projectRules: ProjectRules,
   io: ProgramIo,
 ): Promise<ProjectCheck | undefined> {
-  const set = createRuleSet([rule], [], '');
+  const ruleSet = createRuleSet([rule], [], '');
   const isRuleFile = (file: string): boolean => file === rule.file || projectRules.isRuleFile(file);
   const progress = showProgress(io, 'Searching for violations');
   try {
     const options = { all: true, onProgress: progress.update };
-    const result = await checkProject(root, { set, isRuleFile }, options).finally(progress.end);
+    const result = await checkProject(root, { set: ruleSet, isRuleFile }, options).finally(progress.end);
     const [problem] = result.problems;
     if (problem !== undefined) createNoticePrinter(io)(`The count is incomplete. ${problem.file}: ${problem.message}`);
     return result;
@@ -88,19 +88,22 @@ async function findViolations(
   }
 }
 
-function formatMatches({ violations, checkedFiles }: ProjectCheck, rebase: (file: string) => string): string[] {
-  if (checkedFiles === 0) return ['No files match its globs yet.'];
-  if (violations.length === 0) return [`No violations today in ${pluralize(checkedFiles, 'file')}.`];
+function formatMatches(
+  { violations, checkedFiles: checkedFileCount }: ProjectCheck,
+  rebasePath: (file: string) => string,
+): string[] {
+  if (checkedFileCount === 0) return ['No files match its globs yet.'];
+  if (violations.length === 0) return [`No violations today in ${pluralize(checkedFileCount, 'file')}.`];
   const fileCount = new Set(violations.map(({ file }) => file)).size;
   const shownLines = violations
     .slice(0, MAX_SHOWN_MATCHES)
     .map(({ file, line, detail, lineText }) =>
       detail === undefined
-        ? `  ${rebase(file)}:${line}  ${toSingleLine(lineText, 60)}`
-        : `  ${rebase(file)}  ${toSingleLine(detail)}`,
+        ? `  ${rebasePath(file)}:${line}  ${toSingleLine(lineText, 60)}`
+        : `  ${rebasePath(file)}  ${toSingleLine(detail)}`,
     );
   return [
-    `${pluralize(violations.length, 'violation')} today, in ${fileCount} of ${pluralize(checkedFiles, 'file')}:`,
+    `${pluralize(violations.length, 'violation')} today, in ${fileCount} of ${pluralize(checkedFileCount, 'file')}:`,
     ...shownLines,
     '"ctx check" reports only new violations. To see these, add --all.',
   ];
@@ -121,14 +124,14 @@ export async function addRule(
   if (options.dryRun === true) return (await import('./try')).printDryRun([rule], options, context);
   const projectRules = loadProjectRules(root);
   const wasAdded = await writeRuleFile(root, rule, text, projectRules, options.force);
-  const files = await refreshRuleIndex(root, io);
+  const updatedFiles = await refreshRuleIndex(root, io);
 
   const currentCheck = hasPatterns(rule) ? await findViolations(root, rule, projectRules, io) : undefined;
-  const rebase = createPathRebaser(root, io.cwd);
+  const rebasePath = createPathRebaser(root, io.cwd);
   const lines = [
-    wasAdded ? `Added rule ${name} to ${rebase(rule.file)}` : `Rule ${name} is already in ${rebase(rule.file)}`,
-    ...(currentCheck === undefined ? [] : formatMatches(currentCheck, rebase)),
-    ...(files.length === 0 ? [] : [`Updated ${files.map(rebase).join(', ')}`]),
+    wasAdded ? `Added rule ${name} to ${rebasePath(rule.file)}` : `Rule ${name} is already in ${rebasePath(rule.file)}`,
+    ...(currentCheck === undefined ? [] : formatMatches(currentCheck, rebasePath)),
+    ...(updatedFiles.length === 0 ? [] : [`Updated ${updatedFiles.map(rebasePath).join(', ')}`]),
   ];
   const outcome =
     options.share === true ? await (await import('./share-rule')).shareAddedRule(paths, name, io) : undefined;
@@ -139,7 +142,7 @@ export async function addRule(
     added: wasAdded,
     violations: currentCheck?.violations.length ?? null,
     checkedFiles: currentCheck?.checkedFiles ?? null,
-    files,
+    files: updatedFiles,
     ...(outcome && { share: shareOutcomeToJson(outcome) }),
   };
   printResult(options, io, 'rule_added', json, toSafeLines(lines));

@@ -18,8 +18,8 @@ Examples:
   $ ctx rules adoption platform/timestamptz
   $ ctx rules adoption --project shop`;
 
-export function addAdoptionCommand(rules: Command, context: CommandContext): void {
-  addCommand(rules, 'adoption', 'Show which projects follow which rules', HELP)
+export function addAdoptionCommand(rulesCommand: Command, context: CommandContext): void {
+  addCommand(rulesCommand, 'adoption', 'Show which projects follow which rules', HELP)
     .argument('[source-or-rule]', 'A source, a rule name, or <source>/<rule>')
     .option('--project <name>', 'Show the state of each rule in this project')
     .option('--json', 'Print the result as JSON')

@@ -28,8 +28,8 @@ function formatCounts(counts: Partial<Record<AdoptionState, number>>): string {
   return states.map((state) => `${counts[state] ?? 0} ${ADOPTION_LABELS[state]}`).join(', ') || 'no other projects';
 }
 
-const formatRuleCounts = ({ counts, partly_off }: RuleAdoption): string =>
-  formatCounts(counts) + (partly_off === 0 ? '' : ` (off for some paths in ${partly_off})`);
+const formatRuleCounts = ({ counts, partly_off: partlyOffCount }: RuleAdoption): string =>
+  formatCounts(counts) + (partlyOffCount === 0 ? '' : ` (off for some paths in ${partlyOffCount})`);
 
 const formatException = (exception: ReportedException): string =>
   `${describeExceptionScope(exception)}: ${exception.reason}`;
@@ -46,8 +46,8 @@ const formatSummary = ({ source, kind, rules, counts }: SourceAdoption): string 
   `${source} (${kind === 'git' ? 'Git, ' : ''}${pluralize(rules.length, 'rule')}): ${formatCounts(counts)}`;
 
 function formatFollower(follower: Follower): string {
-  const report = describeFollowerReport(follower, follower.reported_at.slice(0, 'YYYY-MM-DD'.length));
-  return `${describeFollowerState(follower)} (${report.join(', ')})`;
+  const reportDetails = describeFollowerReport(follower, follower.reported_at.slice(0, 'YYYY-MM-DD'.length));
+  return `${describeFollowerState(follower)} (${reportDetails.join(', ')})`;
 }
 
 function formatSource(source: SourceAdoption): string[] {

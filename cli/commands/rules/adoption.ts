@@ -31,14 +31,14 @@ function resolveTarget(sources: readonly SourceAdoption[], target: string): Adop
   const namedSources = findSources(sources, target);
   if (namedSources.length > 0) return namedSources.map(({ source }) => ({ source }));
   const slashIndex = target.lastIndexOf('/');
-  const rule = target
+  const ruleName = target
     .slice(slashIndex + 1)
     .normalize('NFC')
     .toLowerCase()
     .replace(/^rule:/, '');
   const candidates = slashIndex === -1 ? sources : findSources(sources, target.slice(0, slashIndex));
-  const owners = candidates.filter(({ rules }) => rules.some((candidate) => candidate.rule === rule));
-  if (owners.length > 0) return owners.map(({ source }) => ({ source, rule }));
+  const sourcesWithRule = candidates.filter(({ rules }) => rules.some((candidate) => candidate.rule === ruleName));
+  if (sourcesWithRule.length > 0) return sourcesWithRule.map(({ source }) => ({ source, rule: ruleName }));
   const advice = 'Run "ctx rules adoption" to list the sources.';
   throw new HubError('bad_data', `The hub has no source or rule "${toSingleLine(target)}" that you can read.`, {
     advice,
@@ -52,13 +52,13 @@ export async function showAdoption(
 ): Promise<void> {
   const { io } = context;
   const paths = await requireReadableProject(io.cwd, io.env);
-  const input = await withReaderSession({ paths, env: io.env, signal: io.signal }, readAdoptionInput);
+  const adoptionInput = await withReaderSession({ paths, env: io.env, signal: io.signal }, readAdoptionInput);
   const project = options.project && normalizeProjectName(options.project);
-  if (project !== undefined && !input.projects.has(project)) {
+  if (project !== undefined && !adoptionInput.projects.has(project)) {
     throw new HubError('bad_data', `The hub has no project "${toSingleLine(project)}" that you can read.`);
   }
-  const queries = target === undefined ? [{}] : resolveTarget(buildAdoptionReport(input).sources, target);
-  const sources = queries.flatMap((query) => buildAdoptionReport(input, { ...query, project }).sources);
+  const queries = target === undefined ? [{}] : resolveTarget(buildAdoptionReport(adoptionInput).sources, target);
+  const sources = queries.flatMap((query) => buildAdoptionReport(adoptionInput, { ...query, project }).sources);
   const lines = formatAdoption(sources, { ...queries[0], project });
   printResult(options, io, 'rule_adoption', { sources }, toSafeLines(lines));
 }

@@ -7,10 +7,13 @@ const MAX_LISTED_RULES = 3;
 
 /**
  * A followed rule's fix writes another project's text into this project's code, so the user has to name that rule.
- * @param isNamed whether the violations are from rules that the user named
+ * @param areRulesNamed whether the violations are from rules that the user named
  */
-export const selectFixableViolations = (violations: readonly FileViolation[], isNamed: boolean): FileViolation[] =>
-  violations.filter((violation) => (isNamed || violation.rule.source === undefined) && isFixable(violation));
+export const selectFixableViolations = (
+  violations: readonly FileViolation[],
+  areRulesNamed: boolean,
+): FileViolation[] =>
+  violations.filter((violation) => (areRulesNamed || violation.rule.source === undefined) && isFixable(violation));
 
 export function formatFixSummary(fixedViolations: readonly FileViolation[]): string {
   if (fixedViolations.length === 0) return '';
@@ -21,19 +24,28 @@ export function formatFixSummary(fixedViolations: readonly FileViolation[]): str
 /** Says how to fix the violations that are left. */
 export function formatFixHint(
   violations: readonly FileViolation[],
-  { fix, staged, rule }: { readonly fix?: boolean; readonly staged?: boolean; readonly rule?: readonly string[] },
+  {
+    fix: isFixing,
+    staged: isStaged,
+    rule: ruleNames,
+  }: { readonly fix?: boolean; readonly staged?: boolean; readonly rule?: readonly string[] },
 ): string {
   const fixableViolations = selectFixableViolations(violations, true);
-  const automaticFixes = selectFixableViolations(fixableViolations, rule !== undefined);
-  const followedFixes =
-    rule === undefined ? fixableViolations.filter((violation) => violation.rule.source !== undefined) : [];
-  const ids = [...new Set(followedFixes.map((violation) => violation.rule.id))].slice(0, MAX_LISTED_RULES);
+  const autoFixableViolations = selectFixableViolations(fixableViolations, ruleNames !== undefined);
+  const followedRuleViolations =
+    ruleNames === undefined ? fixableViolations.filter((violation) => violation.rule.source !== undefined) : [];
+  const followedRuleIds = [...new Set(followedRuleViolations.map((violation) => violation.rule.id))].slice(
+    0,
+    MAX_LISTED_RULES,
+  );
   const describeCommand = (options: string): string =>
-    staged === true ? `run "ctx check ${options}"` : `add ${options}`;
+    isStaged === true ? `run "ctx check ${options}"` : `add ${options}`;
   return [
-    ...(automaticFixes.length === 0 || fix === true
+    ...(autoFixableViolations.length === 0 || isFixing === true
       ? []
-      : [`To fix ${pluralize(automaticFixes.length, 'violation')}, ${describeCommand('--fix')}.\n`]),
-    ...ids.map((id) => `To apply the fix of the followed rule ${id}, ${describeCommand(`--fix --rule ${id}`)}.\n`),
+      : [`To fix ${pluralize(autoFixableViolations.length, 'violation')}, ${describeCommand('--fix')}.\n`]),
+    ...followedRuleIds.map(
+      (id) => `To apply the fix of the followed rule ${id}, ${describeCommand(`--fix --rule ${id}`)}.\n`,
+    ),
   ].join('');
 }

@@ -14,8 +14,8 @@ export type CheckReport = RepositoryCheck;
 
 export interface CheckReportStyle {
   /** Converts a project-relative path to the path that is printed. */
-  readonly rebase: (file: string) => string;
-  readonly color: boolean;
+  readonly rebasePath: (file: string) => string;
+  readonly useColor: boolean;
   /** Whether the check may be running in a pre-commit hook. */
   readonly isStaged?: boolean;
   /** The value of `--base`, for the commands that the report suggests. */
@@ -105,9 +105,9 @@ export function countCheckFindings(report: CheckReport): { errors: number; warni
     ...report.problems.map(({ severity }) => severity),
     ...[...report.violations, ...report.commitViolations].map(({ rule }) => rule.severity),
   ];
-  const errors = severities.filter((severity) => severity === 'error').length;
-  const badIgnores = [...report.ignores, ...report.commitIgnores].filter(({ state }) => state !== 'used');
-  return { errors, warnings: severities.length - errors + badIgnores.length };
+  const errorCount = severities.filter((severity) => severity === 'error').length;
+  const invalidIgnores = [...report.ignores, ...report.commitIgnores].filter(({ state }) => state !== 'used');
+  return { errors: errorCount, warnings: severities.length - errorCount + invalidIgnores.length };
 }
 
 /** Whether a violation has no line for an ignore comment, so that the exception goes in a commit message. */
@@ -124,17 +124,23 @@ const measureWidth = (text: string): number => text.replaceAll(/\p{M}/gu, '').re
 function formatExcerpt({ lineText, column, endColumn }: RuleViolation): [text: string, carets: string] {
   const escape = (text: string): string => escapeInvisible(text.toWellFormed()).replaceAll('\t', '  ');
   const textBefore = lineText.slice(0, column - 1).trimStart();
-  const lead =
+  const leadingText =
     textBefore.length > MAX_EXCERPT_LENGTH / 2 && lineText.length > MAX_EXCERPT_LENGTH
       ? `…${textBefore.slice(-MAX_EXCERPT_LENGTH / 3)}`
       : textBefore;
-  const remainingWidth = MAX_EXCERPT_LENGTH - lead.length;
-  const rest = lineText.slice(column - 1, column - 1 + remainingWidth);
+  const remainingWidth = MAX_EXCERPT_LENGTH - leadingText.length;
+  const textFromMatch = lineText.slice(column - 1, column - 1 + remainingWidth);
   const ellipsis = column - 1 + remainingWidth < lineText.length ? '…' : '';
-  const text = defuseLogCommands(escape(lead + rest)) + ellipsis;
+  const text = defuseLogCommands(escape(leadingText + textFromMatch)) + ellipsis;
   // Measure from the end, because `defuseLogCommands` can add characters at the start of the line.
-  const start = Math.max(0, measureWidth(text) - measureWidth(defuseLogCommands(`.${escape(rest)}`) + ellipsis) + 1);
-  return [text, ' '.repeat(start) + '^'.repeat(Math.max(1, measureWidth(escape(rest.slice(0, endColumn - column)))))];
+  const caretOffset = Math.max(
+    0,
+    measureWidth(text) - measureWidth(defuseLogCommands(`.${escape(textFromMatch)}`) + ellipsis) + 1,
+  );
+  return [
+    text,
+    ' '.repeat(caretOffset) + '^'.repeat(Math.max(1, measureWidth(escape(textFromMatch.slice(0, endColumn - column))))),
+  ];
 }
 
 const quoteArgument = (text: string): string =>
@@ -142,65 +148,74 @@ const quoteArgument = (text: string): string =>
 
 function formatSummary(report: CheckReport, base?: string): string {
   const { errors, warnings } = countCheckFindings(report);
-  const { hasRules, selectedFiles, checkedFiles, checkedCommits, isWholeFiles, uncheckedRules } = report;
-  const checkedCounts = [
-    ...(checkedFiles > 0 ? [pluralize(checkedFiles, 'changed file')] : []),
+  const {
+    hasRules,
+    selectedFiles: selectedFileCount,
+    checkedFiles: checkedFileCount,
+    checkedCommits,
+    isWholeFiles,
+    uncheckedRules,
+  } = report;
+  const checkedCountTexts = [
+    ...(checkedFileCount > 0 ? [pluralize(checkedFileCount, 'changed file')] : []),
     ...(checkedCommits.length > 0 ? [pluralize(checkedCommits.length, 'commit')] : []),
   ];
-  const counts = [
+  const findingCountTexts = [
     ...(errors > 0 ? [pluralize(errors, 'error')] : []),
     ...(warnings > 0 ? [pluralize(warnings, 'warning')] : []),
   ];
-  let result: string;
-  if (counts.length > 0) result = `${counts.join(', ')}.`;
-  else if (!hasRules) result = 'This project has no rules. Add one with "ctx add rule".';
-  else if (checkedCounts.length === 0 && selectedFiles > 0)
-    result = isWholeFiles
-      ? `No checks apply to the ${pluralize(selectedFiles, 'file')}. ${WHOLE_FILES_NOTE}`
-      : `No checks apply to the ${pluralize(selectedFiles, 'changed file')}.`;
-  else if (isWholeFiles) result = `No violations in ${pluralize(checkedFiles, 'file')}.`;
-  else if (checkedCounts.length > 0) result = `No new violations in ${checkedCounts.join(' and ')}.`;
-  else result = 'No changes to check. Use --base to check commits, or --all to check whole files.';
-  result += summarizeWeakenings(report.weakenedRules);
-  if (uncheckedRules.size === 0) return result;
+  let summary: string;
+  if (findingCountTexts.length > 0) summary = `${findingCountTexts.join(', ')}.`;
+  else if (!hasRules) summary = 'This project has no rules. Add one with "ctx add rule".';
+  else if (checkedCountTexts.length === 0 && selectedFileCount > 0)
+    summary = isWholeFiles
+      ? `No checks apply to the ${pluralize(selectedFileCount, 'file')}. ${WHOLE_FILES_NOTE}`
+      : `No checks apply to the ${pluralize(selectedFileCount, 'changed file')}.`;
+  else if (isWholeFiles) summary = `No violations in ${pluralize(checkedFileCount, 'file')}.`;
+  else if (checkedCountTexts.length > 0) summary = `No new violations in ${checkedCountTexts.join(' and ')}.`;
+  else summary = 'No changes to check. Use --base to check commits, or --all to check whole files.';
+  summary += summarizeWeakenings(report.weakenedRules);
+  if (uncheckedRules.size === 0) return summary;
   const command = isWholeFiles
     ? 'ctx rules'
     : `ctx rules --changed${base === undefined ? '' : ` --base ${quoteArgument(base)}`}`;
-  const rules = pluralize(uncheckedRules.size, 'rule');
+  const ruleCountText = pluralize(uncheckedRules.size, 'rule');
   const verb = uncheckedRules.size === 1 ? 'has' : 'have';
   return defuseLogCommands(
-    escapeLine(`${result} ${rules} for these files ${verb} no automatic check: see "${command}".`),
+    escapeLine(`${summary} ${ruleCountText} for these files ${verb} no automatic check: see "${command}".`),
   );
 }
 
-function formatLocation(diagnostic: Diagnostic | CommitDiagnostic, rebase: CheckReportStyle['rebase']): string {
+function formatLocation(diagnostic: Diagnostic | CommitDiagnostic, rebasePath: CheckReportStyle['rebasePath']): string {
   if ('commit' in diagnostic) return `commit ${describeCommit(diagnostic.commit)}`;
   const { file, line, violation } = diagnostic;
-  return `${rebase(file)}:${line}${violation && violation.detail === undefined ? `:${violation.column}` : ''}`;
+  return `${rebasePath(file)}:${line}${violation && violation.detail === undefined ? `:${violation.column}` : ''}`;
 }
 
 function formatDiagnostic(
   diagnostic: Diagnostic | CommitDiagnostic,
-  { rebase, color: useColor }: CheckReportStyle,
+  { rebasePath, useColor }: CheckReportStyle,
 ): string {
   const { level, message, violation } = diagnostic;
-  const paint = (name: keyof typeof COLORS, text: string): string =>
+  const colorize = (name: keyof typeof COLORS, text: string): string =>
     useColor ? `\u001B[${COLORS[name]}m${text}\u001B[0m` : text;
   const sanitize = (text: string): string => defuseLogCommands(escapeLine(text));
-  const heading = `${sanitize(formatLocation(diagnostic, rebase))}  ${paint(level, level)}  ${sanitize(message)}`;
+  const heading = `${sanitize(formatLocation(diagnostic, rebasePath))}  ${colorize(level, level)}  ${sanitize(message)}`;
   if (violation === undefined) return `${heading}\n`;
-  const lines = [`${heading}  ${paint('dim', violation.rule.id)}`];
+  const lines = [`${heading}  ${colorize('dim', violation.rule.id)}`];
   if (violation.detail !== undefined) lines.push(`    ${sanitize(violation.detail)}`);
   else if ('lineText' in violation) {
     const [text, carets] = formatExcerpt(violation);
-    lines.push(`    ${text}`, `    ${paint(level, carets)}`);
+    lines.push(`    ${text}`, `    ${colorize(level, carets)}`);
   }
   return `${lines.join('\n')}\n`;
 }
 
 /** Formats a problem in a rule file the same way that `ctx check` does. */
-export const formatRuleProblem = ({ severity, ...problem }: RuleProblem, rebase: CheckReportStyle['rebase']): string =>
-  formatDiagnostic({ ...problem, level: severity }, { rebase, color: false });
+export const formatRuleProblem = (
+  { severity, ...problem }: RuleProblem,
+  rebasePath: CheckReportStyle['rebasePath'],
+): string => formatDiagnostic({ ...problem, level: severity }, { rebasePath, useColor: false });
 
 export function formatCheckText(report: CheckReport, style: CheckReportStyle): string {
   const diagnostics = [...listCheckDiagnostics(report), ...listCommitDiagnostics(report)].map((diagnostic) =>
@@ -212,21 +227,24 @@ export function formatCheckText(report: CheckReport, style: CheckReportStyle): s
 }
 
 /** Formats a report as annotations. See "Workflow commands for GitHub Actions" in GitHub's documentation. */
-export function formatCheckAnnotations(report: CheckReport, style: Omit<CheckReportStyle, 'color'>): string {
-  const { rebase } = style;
+export function formatCheckAnnotations(report: CheckReport, style: Omit<CheckReportStyle, 'useColor'>): string {
+  const { rebasePath } = style;
   const escapeData = (text: string): string =>
     escapeInvisible(text)
       .replaceAll(/[%\n]/g, encodeURIComponent)
       .replaceAll(/#(?=#(?:vso|teamcity)?\[)/gi, '\\u{23}');
   const escapeProperty = (text: string): string => escapeData(text).replaceAll(/[:,]/g, encodeURIComponent);
-  const locate = ({ file, line, violation }: Diagnostic) => ({
-    file: rebase(file),
+  const toLocationProperties = ({ file, line, violation }: Diagnostic) => ({
+    file: rebasePath(file),
     line,
     ...(violation && violation.detail === undefined && { col: violation.column, endColumn: violation.endColumn }),
   });
   const annotations = [...listCheckDiagnostics(report), ...listCommitDiagnostics(report)].map((diagnostic) => {
     const { level, message, violation } = diagnostic;
-    const properties = { ...('file' in diagnostic && locate(diagnostic)), title: violation?.rule.id ?? 'ctx check' };
+    const properties = {
+      ...('file' in diagnostic && toLocationProperties(diagnostic)),
+      title: violation?.rule.id ?? 'ctx check',
+    };
     const details = [
       'commit' in diagnostic ? `${message} (commit ${describeCommit(diagnostic.commit)})` : message,
       violation?.detail ?? '',
@@ -236,7 +254,7 @@ export function formatCheckAnnotations(report: CheckReport, style: Omit<CheckRep
     return `::${level} ${propertyList.join(',')}::${escapeData(details.filter((text) => text !== '').join('\n\n'))}\n`;
   });
   // GitHub keeps only ten annotations per level, and its log omits their files and lines. So the text always follows.
-  return annotations.join('') + formatCheckText(report, { ...style, color: false });
+  return annotations.join('') + formatCheckText(report, { ...style, useColor: false });
 }
 
 function toViolationJson(violation: FileViolation): object {

@@ -37,8 +37,8 @@ export async function printChecklist(
   // A rule that can't be read may be missing from the list.
   const problems = checklist.problems.filter(({ severity }) => severity === 'error');
   if (problems.length > 0) exit.code = 1;
-  const rebase = createPathRebaser(root, io.cwd);
-  if (options.json !== true) for (const problem of problems) io.stderr(formatRuleProblem(problem, rebase));
+  const rebasePath = createPathRebaser(root, io.cwd);
+  if (options.json !== true) for (const problem of problems) io.stderr(formatRuleProblem(problem, rebasePath));
 
   const items = [...checklist.uncheckedRules];
   const fileCountText = pluralize(checklist.selectedFiles, checklist.isWholeFiles ? 'file' : 'changed file');
@@ -46,7 +46,7 @@ export async function printChecklist(
     checklist.selectedFiles === 0
       ? 'No files have changed. To include commits, use --base.'
       : `${items.length === 0 ? 'No rules' : pluralize(items.length, 'rule')} to review by hand in ${fileCountText}.`;
-  const lines = [...items.flatMap(([rule, files]) => formatItem(rule, files.map(rebase))), summary];
+  const lines = [...items.flatMap(([rule, files]) => formatItem(rule, files.map(rebasePath))), summary];
   const rules = items.map(([{ id, title, body, file }, files]) => ({ id, title, body, file, files }));
   printResult(options, io, 'rule_checklist', { rules, problems }, toSafeLines(lines));
 }

@@ -29,8 +29,8 @@ function agreesWithSource(
 
 async function isCommittedByUpdateJob({ root, baseline }: ApparentUpdate): Promise<boolean> {
   const args = ['log', '--no-show-signature', '--no-merges', '--format=%ae%n%ce', `${baseline}..HEAD`];
-  const addresses = (await tryGit(root, args))?.split('\n');
-  return addresses?.every((address) => address === UPDATE_AUTHOR.email) === true;
+  const emails = (await tryGit(root, args))?.split('\n');
+  return emails?.every((address) => address === UPDATE_AUTHOR.email) === true;
 }
 
 /**

@@ -29,9 +29,9 @@ function findRule(root: string, reference: string): Rule | undefined {
 const createUnknownRuleError = (reference: string): HubError =>
   new HubError('bad_data', `No rule "${toSingleLine(reference)}" applies here. Run "ctx rules" to list the rules.`);
 
-function validateException(reason: string, { path = [], until }: OffOptions): void {
+function validateException(reason: string, { path: globs = [], until }: OffOptions): void {
   if (reason.trim() === '') throw new HubError('usage', "Give the reason why the rule doesn't apply here.");
-  if (path.some((glob) => splitGlobList(glob).length === 0)) throw new HubError('usage', "--path can't be empty.");
+  if (globs.some((glob) => splitGlobList(glob).length === 0)) throw new HubError('usage', "--path can't be empty.");
   if (until === undefined) return;
   if (!isExceptionDate(until)) {
     throw new HubError('usage', '--until needs a date such as 2030-01-31.');
@@ -45,7 +45,7 @@ export async function turnRuleOff(reference: string, reason: string, options: Of
   const { root } = project;
   const { until } = options;
   const paths = (options.path ?? []).flatMap(splitGlobList);
-  const { rule, files } = await withRulesLock(project, async () => {
+  const { rule: ruleId, files } = await withRulesLock(project, async () => {
     const { exceptions } = requireValidConfig(root);
     const matchedRule = findRule(root, reference.toLowerCase());
     if (matchedRule === undefined) throw createUnknownRuleError(reference);
@@ -57,13 +57,13 @@ export async function turnRuleOff(reference: string, reason: string, options: Of
     await prepareConfigEdit(root, { list: 'exceptions', remove: removedIndexes, add: newException })();
     return { rule: matchedRule.id, files: [RULES_CONFIG_FILE, ...(await refreshRuleIndex(root, context.io))] };
   });
-  const scope = `${paths.length === 0 ? '' : ` for ${paths.join(', ')}`}${until === undefined ? '' : ` until ${until}`}`;
-  const lines = [`Turned off ${rule}${scope}`, `Updated ${files.join(', ')}`];
+  const scopeText = `${paths.length === 0 ? '' : ` for ${paths.join(', ')}`}${until === undefined ? '' : ` until ${until}`}`;
+  const lines = [`Turned off ${ruleId}${scopeText}`, `Updated ${files.join(', ')}`];
   printResult(
     options,
     context.io,
     'rule_off',
-    { rule, reason, paths, until: until ?? null, files },
+    { rule: ruleId, reason, paths, until: until ?? null, files },
     toSafeLines(lines),
   );
   printWarnings(context.io, await reportAdoption({ paths: project, env: context.io.env, signal: context.io.signal }));
@@ -77,10 +77,10 @@ export async function turnRuleOn(argument: string, options: JsonFlag, context: C
     const { exceptions } = requireValidConfig(root);
     const matchedRule = findRule(root, reference);
     // The exception may refer to a rule that no longer exists.
-    const isTargetRule = (rule: string): boolean =>
+    const isTargetRule = (ruleId: string): boolean =>
       matchedRule === undefined
-        ? rule === reference || rule.endsWith(`/${reference}`)
-        : refersToRule(rule, matchedRule);
+        ? ruleId === reference || ruleId.endsWith(`/${reference}`)
+        : refersToRule(ruleId, matchedRule);
     const removedIndexes = exceptions.flatMap(({ rule }, index) => (isTargetRule(rule) ? [index] : []));
     if (matchedRule === undefined && removedIndexes.length === 0) throw createUnknownRuleError(argument);
     const rule = matchedRule?.id ?? reference;

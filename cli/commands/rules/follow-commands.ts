@@ -43,9 +43,9 @@ const appendValue = (value: string, values: readonly string[] = []): readonly st
  * Adds the subcommands. Each action also reads its parent's options, because `ctx rules` has its own `--json` option
  * and Commander matches that one first.
  */
-export function addFollowCommands(rules: Command, context: CommandContext): void {
+export function addFollowCommands(rulesCommand: Command, context: CommandContext): void {
   const addSubcommand = (name: string, summary: string, help: string): Command =>
-    addCommand(rules, name, summary, help).option('--json', 'Print the result as JSON');
+    addCommand(rulesCommand, name, summary, help).option('--json', 'Print the result as JSON');
 
   addSubcommand('follow', 'Follow rules from a project or Git repository', FOLLOW_HELP)
     .argument('[source]', 'A project name, a Git address or a path')

@@ -43,7 +43,7 @@ export interface UpdateOptions extends JsonFlag {
   readonly offline?: boolean;
 }
 
-const CONCURRENT_FETCHES = 4;
+const MAX_CONCURRENT_FETCHES = 4;
 
 const toFetchContext = (context: CommandContext): FetchContext => ({
   paths: requireCurrentProject(context),
@@ -73,7 +73,7 @@ const formatWrittenFiles = (files: readonly string[]): string[] =>
   files.length === 0 ? [] : [`Updated ${files.join(', ')}`];
 
 /** Lists exceptions for rules that were renamed or removed, and followed rules that a local rule overrides. */
-function listSideEffects(root: string): string[] {
+function listRuleSetWarnings(root: string): string[] {
   const { problems, shadowed: shadowedRules } = loadProjectRules(root).set;
   return [
     ...problems.map(({ file, line, message }) => `${file}:${line}: ${message}`),
@@ -89,8 +89,12 @@ export async function listOfferedSources(options: FollowOptions, context: Comman
   }
   const projects = await listRuleOffers(toFetchContext(context));
   const width = Math.max(0, ...projects.map(({ project }) => project.length));
-  const rows = projects.map(({ project, rules, reviewed: isReviewed, followed: isFollowed }) => {
-    const notes = [pluralize(rules, 'rule'), ...(isReviewed ? ['reviewed'] : []), ...(isFollowed ? ['followed'] : [])];
+  const rows = projects.map(({ project, rules: ruleCount, reviewed: isReviewed, followed: isFollowed }) => {
+    const notes = [
+      pluralize(ruleCount, 'rule'),
+      ...(isReviewed ? ['reviewed'] : []),
+      ...(isFollowed ? ['followed'] : []),
+    ];
     return `${project.padEnd(width)}  ${notes.join(', ')}`;
   });
   const emptyMessage = 'No project on the hub shares rules yet. To share yours, run "ctx share --rules".';
@@ -121,7 +125,7 @@ export async function followSource(argument: string, options: FollowOptions, con
   ]);
   const lines = [...formatUpdate(update), ...formatWrittenFiles(files)];
   printResult(options, io, 'rules_followed', { source: toUpdateJson(update), files }, toSafeLines(lines));
-  printWarnings(io, [...listUpdateWarnings(update), ...listSideEffects(root)]);
+  printWarnings(io, [...listUpdateWarnings(update), ...listRuleSetWarnings(root)]);
   await warnIfIgnored(fetchContext.paths, [RULES_CONFIG_FILE, getFollowedFile(source.name)], io);
   printWarnings(io, await reportAdoption(fetchContext));
 }
@@ -130,24 +134,24 @@ export async function unfollowSource(name: string, options: JsonFlag, context: C
   const { io } = context;
   const paths = requireCurrentProject(context);
   const { root } = paths;
-  const source = requireSource(requireValidConfig(root), name).name;
+  const sourceName = requireSource(requireValidConfig(root), name).name;
   const files = await withRulesLock(paths, async () => {
     const config = requireValidConfig(root);
-    const position = config.sources.indexOf(requireSource(config, source));
-    await prepareConfigEdit(root, { list: 'sources', remove: [position] })();
+    const sourceIndex = config.sources.indexOf(requireSource(config, sourceName));
+    await prepareConfigEdit(root, { list: 'sources', remove: [sourceIndex] })();
     const unusedIndexes = config.exceptions.flatMap(({ rule }, index) =>
-      rule.startsWith(`${source}/`) ? [index] : [],
+      rule.startsWith(`${sourceName}/`) ? [index] : [],
     );
     if (unusedIndexes.length > 0) await prepareConfigEdit(root, { list: 'exceptions', remove: unusedIndexes })();
-    await removeFollowedFiles(root, [getFollowedFile(source)]);
-    return [RULES_CONFIG_FILE, getFollowedFile(source), ...(await refreshRuleIndex(root, io))];
+    await removeFollowedFiles(root, [getFollowedFile(sourceName)]);
+    return [RULES_CONFIG_FILE, getFollowedFile(sourceName), ...(await refreshRuleIndex(root, io))];
   });
   printResult(
     options,
     io,
     'rules_unfollowed',
-    { source, files },
-    toSafeLines([`Stopped following ${source}`, ...formatWrittenFiles(files)]),
+    { source: sourceName, files },
+    toSafeLines([`Stopped following ${sourceName}`, ...formatWrittenFiles(files)]),
   );
   printWarnings(io, await reportAdoption(toFetchContext(context)));
 }
@@ -155,10 +159,10 @@ export async function unfollowSource(name: string, options: JsonFlag, context: C
 /** Fetches the sources a few at a time, and reports every source that failed. */
 async function prepareAllUpdates(sources: readonly RuleSource[], context: FetchContext): Promise<PreparedUpdate[]> {
   const results: (PreparedUpdate | HubError)[] = [];
-  for (let start = 0; start < sources.length; start += CONCURRENT_FETCHES) {
-    const batch = sources.slice(start, start + CONCURRENT_FETCHES);
-    const fetches = batch.map((source) => fetchSource(source, context).catch(onHubError((error) => error)));
-    results.push(...(await Promise.all(fetches)));
+  for (let start = 0; start < sources.length; start += MAX_CONCURRENT_FETCHES) {
+    const batch = sources.slice(start, start + MAX_CONCURRENT_FETCHES);
+    const updatePromises = batch.map((source) => fetchSource(source, context).catch(onHubError((error) => error)));
+    results.push(...(await Promise.all(updatePromises)));
   }
   const failures = results.filter((result) => result instanceof HubError);
   const updates = results.flatMap((result) => (result instanceof HubError ? [] : [result]));
@@ -178,14 +182,18 @@ export async function updateSources(names: readonly string[], options: UpdateOpt
     names.length === 0 ? config.sources : [...new Set(names.map((name) => requireSource(config, name)))];
   const updates = isOffline ? [] : await prepareAllUpdates(selectedSources, fetchContext);
   const pinnedFiles = listChangedPinnedFiles(updates);
-  const apply = async () => {
+  const applyUpdates = async () => {
     const unfollowedFiles = listUnfollowedFiles(root, requireValidConfig(root));
     if (!isCheckOnly) await writeUpdates(root, updates).then(() => removeFollowedFiles(root, unfollowedFiles));
     // The index is built from the pinned files, so it can't be checked while those files are out of date.
-    const index = isCheckOnly && pinnedFiles.length > 0 ? undefined : await updateRuleIndex(root, io.env, isCheckOnly);
-    return { files: [...pinnedFiles, ...unfollowedFiles, ...(index?.files ?? [])], problems: index?.problems ?? [] };
+    const indexUpdate =
+      isCheckOnly && pinnedFiles.length > 0 ? undefined : await updateRuleIndex(root, io.env, isCheckOnly);
+    return {
+      files: [...pinnedFiles, ...unfollowedFiles, ...(indexUpdate?.files ?? [])],
+      problems: indexUpdate?.problems ?? [],
+    };
   };
-  const { files, problems } = await (isCheckOnly ? apply() : withRulesLock(fetchContext.paths, apply));
+  const { files, problems } = await (isCheckOnly ? applyUpdates() : withRulesLock(fetchContext.paths, applyUpdates));
 
   const outOfDateMessage = `Out of date: ${files.join(', ')}. Run "ctx rules update${isOffline ? ' --offline' : ''}".`;
   const upToDateLines = problems.length > 0 || updates.length > 0 ? [] : ['The generated rule files are up to date'];
@@ -199,7 +207,7 @@ export async function updateSources(names: readonly string[], options: UpdateOpt
   printResult(options, io, 'rules_updated', json, toSafeLines([...updates.flatMap(formatUpdate), ...summary]));
   printWarnings(io, [
     ...updates.flatMap(listUpdateWarnings),
-    ...listSideEffects(root),
+    ...listRuleSetWarnings(root),
     ...listStaleGeneratedFiles(root),
   ]);
   if (!isCheckOnly && !isOffline) printWarnings(io, await reportAdoption(fetchContext));

@@ -35,16 +35,16 @@ interface ListedRule {
 
 const MAX_ID_COLUMN_WIDTH = 32;
 
-function selectRules(set: RuleSet, files: readonly string[] | undefined): ListedRule[] {
+function selectRules(ruleSet: RuleSet, files: readonly string[] | undefined): ListedRule[] {
   const toListedRule = (rule: Rule, activeException?: RuleException): ListedRule => ({
     rule,
     activeException,
-    exceptions: set.exceptions.get(rule.id) ?? [],
+    exceptions: ruleSet.exceptions.get(rule.id) ?? [],
   });
-  if (files === undefined) return set.rules.map((rule) => toListedRule(rule, findRuleException(set, rule)));
-  return set.rules.flatMap((rule) => {
+  if (files === undefined) return ruleSet.rules.map((rule) => toListedRule(rule, findRuleException(ruleSet, rule)));
+  return ruleSet.rules.flatMap((rule) => {
     const matchingFiles = files.filter((file) => rule.matchesPath(file.normalize('NFC')));
-    const exceptions = matchingFiles.map((file) => findRuleException(set, rule, file));
+    const exceptions = matchingFiles.map((file) => findRuleException(ruleSet, rule, file));
     return matchingFiles.length === 0
       ? []
       : [toListedRule(rule, exceptions.includes(undefined) ? undefined : exceptions[0])];
@@ -56,13 +56,13 @@ function selectRules(set: RuleSet, files: readonly string[] | undefined): Listed
  * existing file may be a rule name, a file that is about to be created, or both.
  */
 function addNamedRules(
-  set: RuleSet,
+  ruleSet: RuleSet,
   listedRules: readonly ListedRule[],
   args: readonly string[],
   cwd: string,
 ): ListedRule[] {
   const names = args.filter((name) => !fs.existsSync(path.resolve(cwd, name))).map((name) => name.toLowerCase());
-  const namedRules = selectRules(set, undefined).filter(
+  const namedRules = selectRules(ruleSet, undefined).filter(
     ({ rule }) =>
       names.some((name) => refersToRule(name, rule)) && !listedRules.some((listedRule) => listedRule.rule === rule),
   );
@@ -72,10 +72,15 @@ function addNamedRules(
 const describeCheck = (rule: Rule): string => (hasChecks(rule) ? rule.severity : 'no check');
 
 /** Formats one line per rule, grouped by scope. */
-function formatOverview(listedRules: readonly ListedRule[], { set, skipped: skippedFiles }: ProjectRules): string[][] {
+function formatOverview(
+  listedRules: readonly ListedRule[],
+  { set: ruleSet, skipped: skippedFiles }: ProjectRules,
+): string[][] {
   const width = Math.min(MAX_ID_COLUMN_WIDTH, Math.max(...listedRules.map(({ rule }) => rule.id.length)));
-  const order = ['always', 'globs', 'on-demand'];
-  const sortedRules = listedRules.toSorted((a, b) => order.indexOf(a.rule.scope) - order.indexOf(b.rule.scope));
+  const scopeOrder = ['always', 'globs', 'on-demand'];
+  const sortedRules = listedRules.toSorted(
+    (a, b) => scopeOrder.indexOf(a.rule.scope) - scopeOrder.indexOf(b.rule.scope),
+  );
   const groups = [...groupBy(sortedRules, ({ rule }) => describeRuleScope(rule))].map(([scope, group]) => [
     scope,
     ...group.flatMap(({ rule, activeException, exceptions }) => [
@@ -84,7 +89,7 @@ function formatOverview(listedRules: readonly ListedRule[], { set, skipped: skip
     ]),
   ]);
   const skippedLines = [
-    ...set.shadowed.map(({ rule, localRule }) => `  ${rule.id}: replaced by ${localRule.file}`),
+    ...ruleSet.shadowed.map(({ rule, localRule }) => `  ${rule.id}: replaced by ${localRule.file}`),
     ...skippedFiles.map(({ file, reason }) => `  ${file}: ${reason}`),
   ];
   return skippedLines.length === 0 ? groups : [...groups, ['Skipped', ...skippedLines]];
@@ -107,8 +112,10 @@ function formatDetails({ rule, activeException }: ListedRule): string[] {
  * Suggests creating the rule index. The index is optional for a project's own rules, so `ctx check` doesn't warn when
  * it's missing.
  */
-function suggestIndex(root: string, { set, problems }: ProjectRules): string[][] {
-  const isNeeded = set.rules.some((rule) => rule.scope !== 'on-demand' && findRuleException(set, rule) === undefined);
+function suggestIndex(root: string, { set: ruleSet, problems }: ProjectRules): string[][] {
+  const isNeeded = ruleSet.rules.some(
+    (rule) => rule.scope !== 'on-demand' && findRuleException(ruleSet, rule) === undefined,
+  );
   if (!isNeeded || containsRuleIndex(root) || problems.some(({ file }) => file === MAIN_INSTRUCTION_FILE)) return [];
   return [[`To list these rules for agents in ${MAIN_INSTRUCTION_FILE}, run "ctx rules update --offline".`]];
 }
@@ -134,20 +141,20 @@ function toRuleJson({ rule, activeException, project, ...listedRule }: ListedRul
 }
 
 /** Lists the rules of the other projects that apply to the files, or to `root` if no files are given. */
-async function listOtherRules(root: string, files: readonly string[] | undefined, { env }: ProgramIo) {
+async function listOtherProjectRules(root: string, files: readonly string[] | undefined, { env }: ProgramIo) {
   const projects = findOtherProjects(root, files, userHome(env));
   return Promise.all(
     projects.map(async (project) => {
-      const rules = await loadRulesWithWarnings(project.root, env);
-      const rebase = createPathRebaser(project.root, root);
-      const listedRules = selectRules(rules.set, project.files).map((listedRule) => ({
+      const projectRules = await loadRulesWithWarnings(project.root, env);
+      const rebasePath = createPathRebaser(project.root, root);
+      const listedRules = selectRules(projectRules.set, project.files).map((listedRule) => ({
         ...listedRule,
-        rule: { ...listedRule.rule, file: rebase(listedRule.rule.file) },
+        rule: { ...listedRule.rule, file: rebasePath(listedRule.rule.file) },
         project: toRelativePath(root, project.root),
       }));
       return {
-        listed: listedRules,
-        problems: rules.problems.map((problem) => ({ ...problem, file: rebase(problem.file) })),
+        listedRules,
+        problems: projectRules.problems.map((problem) => ({ ...problem, file: rebasePath(problem.file) })),
       };
     }),
   );
@@ -173,21 +180,21 @@ export async function listRules(args: readonly string[], options: JsonFlag, cont
   const home = userHome(io.env);
   const root = await requireRuleRoot(io.cwd, home);
   const paths = args.map((argument) => toWorkspacePath(root, io.cwd, argument, home));
-  const rules = await loadRulesWithWarnings(root, io.env);
-  const { set, skipped: skippedFiles } = rules;
+  const projectRules = await loadRulesWithWarnings(root, io.env);
+  const { set: ruleSet, skipped: skippedFiles } = projectRules;
   const files = paths.length === 0 ? undefined : await expandFolders(root, paths, args, home);
-  const localRules = addNamedRules(set, selectRules(set, files?.filter(isInsideFolder)), args, io.cwd);
-  const otherProjects = await listOtherRules(root, files, io);
-  const otherRules = otherProjects.flatMap((otherProject) => otherProject.listed);
+  const localRules = addNamedRules(ruleSet, selectRules(ruleSet, files?.filter(isInsideFolder)), args, io.cwd);
+  const otherProjects = await listOtherProjectRules(root, files, io);
+  const otherRules = otherProjects.flatMap((otherProject) => otherProject.listedRules);
   const listedRules = files === undefined ? localRules : [...localRules, ...otherRules];
   const problems = [
-    ...rules.problems,
+    ...projectRules.problems,
     ...(files === undefined ? [] : otherProjects.flatMap((otherProject) => otherProject.problems)),
   ];
   // The list is incomplete if a rule couldn't be read.
   if (problems.some(({ severity }) => severity === 'error')) context.exit.code = 1;
   if (options.json === true) {
-    const shadowedRules = set.shadowed.map(({ rule, localRule }) => ({ id: rule.id, by: localRule.id }));
+    const shadowedRules = ruleSet.shadowed.map(({ rule, localRule }) => ({ id: rule.id, by: localRule.id }));
     io.stdout(
       formatJsonOutput('rules', {
         paths,
@@ -200,18 +207,18 @@ export async function listRules(args: readonly string[], options: JsonFlag, cont
     return;
   }
   for (const problem of problems) io.stderr(formatRuleProblem(problem, createPathRebaser(root, io.cwd)));
-  const sections = paths.length === 0 ? formatOverview(listedRules, rules) : listedRules.map(formatDetails);
-  const isEmpty = set.rules.length === 0 && (files === undefined || otherProjects.length === 0);
+  const sections = paths.length === 0 ? formatOverview(listedRules, projectRules) : listedRules.map(formatDetails);
+  const isEmpty = ruleSet.rules.length === 0 && (files === undefined || otherProjects.length === 0);
   if (isEmpty) sections.push(['This project has no rules. Add one with "ctx add rule".']);
   else if (listedRules.length === 0) sections.push([`No rules apply to ${args.join(', ')}.`]);
   else if (paths.length === 0)
     sections.push([`${pluralize(listedRules.length, 'rule')}. To read the rules for a file, run "ctx rules <path>".`]);
   if (paths.length === 0) {
-    const projects = await describeOtherProjects(root, otherRules, io.cwd);
-    sections.push(...projects, ...suggestIndex(root, rules));
+    const projectSections = await describeOtherProjects(root, otherRules, io.cwd);
+    sections.push(...projectSections, ...suggestIndex(root, projectRules));
   }
   // The advice needs a search of the whole project, and has served its purpose once a guideline has become a check.
-  const needsAdvice = (paths.length === 0 || isEmpty) && !rules.localRules.some(hasChecks);
-  if (needsAdvice) sections.push(...(await listGuidelineAdvice(root, rules)));
+  const needsAdvice = (paths.length === 0 || isEmpty) && !projectRules.localRules.some(hasChecks);
+  if (needsAdvice) sections.push(...(await listGuidelineAdvice(root, projectRules)));
   io.stdout(sections.map(toSafeLines).join('\n'));
 }

@@ -32,7 +32,7 @@ Examples:
 
 const MODES = ['draft', 'try', 'changed'] as const;
 
-const createMode = (name: (typeof MODES)[number], description: string): Option =>
+const createModeOption = (name: (typeof MODES)[number], description: string): Option =>
   new Option(`--${name}`, description).conflicts(MODES.filter((otherMode) => otherMode !== name));
 
 async function runRules(args: readonly string[], options: RulesOptions, context: CommandContext): Promise<void> {
@@ -45,22 +45,22 @@ async function runRules(args: readonly string[], options: RulesOptions, context:
 }
 
 /** A subcommand would ignore these options, and write files although the user only wanted to look. */
-function rejectModes(rules: Command, subcommand: Command): void {
-  const option = [...MODES, 'base'].find((name) => rules.getOptionValue(name) !== undefined);
+function rejectModeOptions(rulesCommand: Command, subcommand: Command): void {
+  const option = [...MODES, 'base'].find((name) => rulesCommand.getOptionValue(name) !== undefined);
   if (option !== undefined)
     throw new HubError('usage', `--${option} doesn't work with "ctx rules ${subcommand.name()}".`);
 }
 
 export function addTo(program: Command, context: CommandContext): void {
-  const rules = addCommand(program, 'rules', 'Show the rules for this project or a file', HELP)
+  const rulesCommand = addCommand(program, 'rules', 'Show the rules for this project or a file', HELP)
     .argument('[path...]', 'Show the rules for these files or folders')
     .option('--json', 'Print the result as JSON')
-    .addOption(createMode('draft', 'Print the steps with which an AI agent turns your guidelines into rules'))
-    .addOption(createMode('try', "Try the named rules, or all, on today's code and the last 100 commits"))
-    .addOption(createMode('changed', 'List the rules without a check that apply to the changed files'))
+    .addOption(createModeOption('draft', 'Print the steps with which an AI agent turns your guidelines into rules'))
+    .addOption(createModeOption('try', "Try the named rules, or all, on today's code and the last 100 commits"))
+    .addOption(createModeOption('changed', 'List the rules without a check that apply to the changed files'))
     .option('--base <ref>', 'With --changed, include everything since your branch left this one')
-    .hook('preSubcommand', rejectModes)
+    .hook('preSubcommand', rejectModeOptions)
     .action((args: string[], options: RulesOptions) => runRules(args, options, context));
-  addFollowCommands(rules, context);
-  addAdoptionCommand(rules, context);
+  addFollowCommands(rulesCommand, context);
+  addAdoptionCommand(rulesCommand, context);
 }

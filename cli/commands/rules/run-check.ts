@@ -67,19 +67,19 @@ function formatReport(
   fixedViolations: readonly FileViolation[] | undefined,
 ): string {
   const { json, format, staged, base } = options;
-  const fixes = fixedViolations && {
+  const fixFields = fixedViolations && {
     fixed: fixedViolations.map(({ file, line, rule }) => ({ file, line, rule: rule.id })),
   };
-  if (json === true || format === 'json') return formatJsonOutput('check', { ...toCheckJson(report), ...fixes });
+  if (json === true || format === 'json') return formatJsonOutput('check', { ...toCheckJson(report), ...fixFields });
   // GitHub resolves annotation paths relative to the repository root.
   if (format === 'github') {
-    const rebase = createPathRebaser(root, findRepositoryRoot(root) ?? root);
-    return formatFixSummary(fixedViolations ?? []) + formatCheckAnnotations(report, { rebase, base });
+    const rebasePath = createPathRebaser(root, findRepositoryRoot(root) ?? root);
+    return formatFixSummary(fixedViolations ?? []) + formatCheckAnnotations(report, { rebasePath, base });
   }
   const useColor = io.stdoutIsTty && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';
   const text = formatCheckText(report, {
-    rebase: createPathRebaser(root, io.cwd),
-    color: useColor,
+    rebasePath: createPathRebaser(root, io.cwd),
+    useColor,
     base,
     isStaged: staged === true,
   });
@@ -112,17 +112,17 @@ export function getCheckExitCode(report: CheckReport, { strict }: Pick<RunCheckO
 async function fixViolations(
   root: string,
   { violations }: CheckReport,
-  { base, rule }: RunCheckOptions,
+  { base, rule: ruleNames }: RunCheckOptions,
   io: ProgramIo,
 ) {
   const { fixFiles } = await import('../../../core/client/rules/fix-files');
-  const fixableViolations = selectFixableViolations(violations, rule !== undefined);
+  const fixableViolations = selectFixableViolations(violations, ruleNames !== undefined);
   const { fixedViolations, unfixedFiles } = await fixFiles(root, fixableViolations, {
     base,
     home: userHome(io.env),
   });
-  const rebase = createPathRebaser(root, io.cwd);
-  for (const { file, reason } of unfixedFiles) createNoticePrinter(io)(`Didn't fix ${rebase(file)}. ${reason}`);
+  const rebasePath = createPathRebaser(root, io.cwd);
+  for (const { file, reason } of unfixedFiles) createNoticePrinter(io)(`Didn't fix ${rebasePath(file)}. ${reason}`);
   return fixedViolations;
 }
 
@@ -136,10 +136,10 @@ export async function runCheck(
     onHubError(async (error) => (await findCommittedProject(io.cwd, options.base))?.root ?? Promise.reject(error)),
   );
   const paths = await resolveCheckedPaths(root, io, args, options.base);
-  const check = (): Promise<CheckReport> => buildCheckReport(root, { ...options, paths }, io);
-  const firstReport = await check();
+  const buildReport = (): Promise<CheckReport> => buildCheckReport(root, { ...options, paths }, io);
+  const firstReport = await buildReport();
   const fixedViolations = options.fix === true ? await fixViolations(root, firstReport, options, io) : undefined;
-  const report = fixedViolations === undefined || fixedViolations.length === 0 ? firstReport : await check();
+  const report = fixedViolations === undefined || fixedViolations.length === 0 ? firstReport : await buildReport();
   context.exit.code = getCheckExitCode(report, options);
   io.stdout(formatReport(report, root, options, io, fixedViolations));
 }

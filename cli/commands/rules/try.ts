@@ -33,35 +33,37 @@ interface TrialRequest extends JsonFlag {
 }
 
 /** Exceptions for some paths apply. A rule that is off everywhere is still tried, to see whether to turn it on. */
-async function printTrial(project: ProjectRules, request: TrialRequest, context: CommandContext): Promise<void> {
+async function printTrial(projectRules: ProjectRules, request: TrialRequest, context: CommandContext): Promise<void> {
   const { io } = context;
   const { root } = request;
-  const exceptions = [...new Set([...project.set.exceptions.values()].flat())].filter(({ paths }) => paths.length > 0);
-  const set = createRuleSet(request.rules, exceptions, '');
+  const exceptions = [...new Set([...projectRules.set.exceptions.values()].flat())].filter(
+    ({ paths }) => paths.length > 0,
+  );
+  const ruleSet = createRuleSet(request.rules, exceptions, '');
   const isRuleFile = (file: string): boolean =>
-    project.isRuleFile(file) || set.rules.some((rule) => rule.file === file);
+    projectRules.isRuleFile(file) || ruleSet.rules.some((rule) => rule.file === file);
   const progress = showProgress(io, 'Trying recent commits');
-  const result = await tryRules(root, { set, isRuleFile }, progress.update).finally(progress.end);
+  const result = await tryRules(root, { set: ruleSet, isRuleFile }, progress.update).finally(progress.end);
 
   const problems = [...(request.problems ?? []), ...result.problems];
   const errors = [...problems, ...result.trials.flatMap(({ failedExamples }) => failedExamples)];
   if (errors.some(({ severity }) => severity === 'error')) context.exit.code = 1;
-  const rebase = createPathRebaser(root, io.cwd);
-  if (request.json !== true) for (const problem of problems) io.stderr(formatRuleProblem(problem, rebase));
-  const exceptionLines = set.rules.flatMap((rule) => {
-    const exception = findRuleException(project.set, rule);
+  const rebasePath = createPathRebaser(root, io.cwd);
+  if (request.json !== true) for (const problem of problems) io.stderr(formatRuleProblem(problem, rebasePath));
+  const exceptionLines = ruleSet.rules.flatMap((rule) => {
+    const exception = findRuleException(projectRules.set, rule);
     return exception === undefined ? [] : [`${rule.id}: ${describeRuleException(exception)}`];
   });
-  const lines = [...formatTrials(result, request.style, rebase), ...exceptionLines, ...request.closingLines];
+  const lines = [...formatTrials(result, request.style, rebasePath), ...exceptionLines, ...request.closingLines];
   printResult(request, io, 'rules_tried', toTrialsJson({ ...result, problems }), toSafeLines(lines));
 }
 
 /** Tries rules that the project doesn't have yet. */
 export function printDryRun(rules: readonly Rule[], options: JsonFlag, context: CommandContext): Promise<void> {
   const { root } = requireCurrentProject(context);
-  const project = loadProjectRules(root);
+  const projectRules = loadProjectRules(root);
   const style = rules.length === 1 ? 'details' : 'overview';
-  return printTrial(project, { ...options, root, rules, style, closingLines: ['Nothing was written.'] }, context);
+  return printTrial(projectRules, { ...options, root, rules, style, closingLines: ['Nothing was written.'] }, context);
 }
 
 /** Returns the nearest project, then the others whose rules `ctx check` applies from there. */
@@ -77,30 +79,35 @@ async function tryNamedRules(names: readonly string[], options: JsonFlag, contex
   const errors: string[] = [];
   const unknownNames = new Set(names);
   for (const root of await listProjectRoots(io)) {
-    const project = loadProjectRules(root);
-    const rebase = createPathRebaser(root, io.cwd);
+    const projectRules = loadProjectRules(root);
+    const rebasePath = createPathRebaser(root, io.cwd);
     const rulesPerName = names.map((name) => {
-      const rules = project.set.rules.filter(
-        (rule) => refersToRule(name.toLowerCase(), rule) || rebase(rule.file) === name,
+      const rules = projectRules.set.rules.filter(
+        (rule) => refersToRule(name.toLowerCase(), rule) || rebasePath(rule.file) === name,
       );
       if (rules.length > 0) unknownNames.delete(name);
       return rules;
     });
     if (rulesPerName.every((rules) => rules.length > 0)) {
       const rules = [...new Set(rulesPerName.flat())];
-      const problems = project.problems.filter(({ file }) => rules.some((rule) => rule.file === file));
-      return printTrial(project, { ...options, root, rules, problems, style: 'details', closingLines: [] }, context);
+      const problems = projectRules.problems.filter(({ file }) => rules.some((rule) => rule.file === file));
+      return printTrial(
+        projectRules,
+        { ...options, root, rules, problems, style: 'details', closingLines: [] },
+        context,
+      );
     }
-    const ruleErrors = project.problems.filter(({ severity }) => severity === 'error');
-    errors.push(...ruleErrors.map((problem) => formatRuleProblem(problem, rebase)));
+    const ruleErrors = projectRules.problems.filter(({ severity }) => severity === 'error');
+    errors.push(...ruleErrors.map((problem) => formatRuleProblem(problem, rebasePath)));
     // Another project's rule of the same name must not stand in for one that has an error.
     if (ruleErrors.some(({ file }) => names.includes(getRuleNameFromPath(path.posix.basename(file)) ?? ''))) break;
   }
-  const [name] = unknownNames;
-  if (name === undefined) throw new HubError('usage', 'These rules belong to different projects. Try them one by one.');
+  const [unknownName] = unknownNames;
+  if (unknownName === undefined)
+    throw new HubError('usage', 'These rules belong to different projects. Try them one by one.');
   for (const error of errors) io.stderr(error);
   const advice = errors.length > 0 ? 'Fix the errors above, or check the name.' : 'To list them, run "ctx rules".';
-  throw new HubError('bad_data', `This project has no valid rule named "${toSingleLine(name)}".`, { advice });
+  throw new HubError('bad_data', `This project has no valid rule named "${toSingleLine(unknownName)}".`, { advice });
 }
 
 /** @param names rule names, IDs or files. If there are none, all rules of the nearest project are tried. */
@@ -108,18 +115,20 @@ export async function tryProjectRules(names: readonly string[], options: JsonFla
   if (names.length > 0) return tryNamedRules(names, options, context);
   const { io } = context;
   const [root, ...otherRoots] = await listProjectRoots(io);
-  const project = loadProjectRules(root);
-  const { set } = project;
+  const projectRules = loadProjectRules(root);
+  const { set: ruleSet } = projectRules;
   if (otherRoots.length > 0) {
     const folders = otherRoots.map((otherRoot) => toRelativePath(io.cwd, otherRoot) || '.').join(', ');
     createNoticePrinter(io)(`Didn't try the rules in ${folders}. Name a rule, or run this command in its project.`);
   }
   const closingLine =
-    set.rules.length === 0
+    ruleSet.rules.length === 0
       ? 'This project has no rules to try. To draft some from your guidelines, use "ctx rules --draft".'
       : `To read a rule's matches, run "ctx rules --try <name>".`;
   // The index in AGENTS.md is out of date whenever a rule is being drafted, so only problems in rule files are shown.
-  const problems = project.problems.filter(({ file, severity }) => severity === 'error' || project.isRuleFile(file));
-  const request = { rules: set.rules, problems, style: 'overview', closingLines: [closingLine] } as const;
-  return printTrial(project, { ...options, root, ...request }, context);
+  const problems = projectRules.problems.filter(
+    ({ file, severity }) => severity === 'error' || projectRules.isRuleFile(file),
+  );
+  const request = { rules: ruleSet.rules, problems, style: 'overview', closingLines: [closingLine] } as const;
+  return printTrial(projectRules, { ...options, root, ...request }, context);
 }

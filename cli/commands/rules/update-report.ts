@@ -38,17 +38,17 @@ function formatChange(change: RuleChange): string[] {
 }
 
 export function formatUpdate(update: PreparedUpdate): string[] {
-  const { source, previous: previousSource, next: nextSource, changes, flags, text } = update;
+  const { source, previous: previousSource, next: nextSource, changes, flags, text: newFileText } = update;
   const { name } = source;
-  const count = pluralize(nextSource.rules.length, 'rule');
+  const ruleCountText = pluralize(nextSource.rules.length, 'rule');
   const previousVersionText =
     previousSource === undefined || previousSource.version === nextSource.version
       ? ''
       : `${shortenVersion(previousSource)} -> `;
   return [
-    text === undefined
-      ? `${name}: up to date (${count})`
-      : `${name}: ${previousVersionText}${shortenVersion(nextSource)} (${count})`,
+    newFileText === undefined
+      ? `${name}: up to date (${ruleCountText})`
+      : `${name}: ${previousVersionText}${shortenVersion(nextSource)} (${ruleCountText})`,
     ...changes.flatMap(formatChange),
     ...flags.map(({ rule, flag }) => `  flagged  ${rule.name}: ${formatFlag(flag)}`),
     ...(isUnreviewedUpdate(update) ? [`  ${UNREVIEWED_NOTE}`] : []),
@@ -56,11 +56,11 @@ export function formatUpdate(update: PreparedUpdate): string[] {
 }
 
 export function toUpdateJson(update: PreparedUpdate): object {
-  const { source, previous: previousSource, next: nextSource, changes, flags, text } = update;
+  const { source, previous: previousSource, next: nextSource, changes, flags, text: newFileText } = update;
   return {
     name: source.name,
     file: getFollowedFile(source.name),
-    changed: text !== undefined,
+    changed: newFileText !== undefined,
     version: nextSource.version,
     previous_version: previousSource?.version ?? null,
     reviewed: nextSource.reviewed,

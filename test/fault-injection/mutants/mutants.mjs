@@ -1078,6 +1078,6 @@ export const mutants = [
     name: "stop hook: the agent is blamed for moving the user's violation",
     tests: ['test/integration/agents/stop-hook.test.ts'],
     grep: 'blame the agent for moving',
-    edits: [['selectUnknown', '[...poolsByLocation.values()].flat()', 'knownFindings.slice(0, 0)']],
+    edits: [['selectNewFindings', '[...poolsByLocation.values()].flat()', 'knownFindings.slice(0, 0)']],
   },
 ];

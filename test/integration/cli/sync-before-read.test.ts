@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { followHub } from '../../../cli/common/hub-operations';
+import { keepInSync } from '../../../cli/common/hub-operations';
 import { startAgent } from '../../support/agent-client';
 import { useManualClock } from '../../support/clocks';
 import { startHub, type HubProcess } from '../../support/hub-process';
@@ -107,7 +107,7 @@ describe('syncing before a read', () => {
   it("serves all of an agent's concurrent queries as soon as the hub responds", async () => {
     const asking = await newProject('asking');
     await connect(asking, hub);
-    const ask = followHub(asking.dir, { env: asking.env, stderr: () => undefined });
+    const ask = keepInSync(asking.dir, { env: asking.env, stderr: () => undefined });
     const longerThanThisTest = 300_000;
     for (const { isCurrent } of await Promise.all([1, 2, 3].map(() => ask(longerThanThisTest)))) assert.ok(isCurrent);
   });
