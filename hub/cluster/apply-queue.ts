@@ -27,7 +27,7 @@ export class ApplyQueue {
   private readonly tasks = new SerialQueue();
   private readonly waiters = new Map<(isApplied: boolean) => void, number>();
   /** A pending purge: the old Raft log segments can be deleted once the entry at `index` is applied. */
-  private pendingPurge: { readonly redactions: number; readonly index: number } | undefined;
+  private pendingPurge: { readonly redactionCount: number; readonly index: number } | undefined;
   private readonly watermarkTimer = new WatermarkTimer(() => void this.enqueue(() => this.writeWatermark()));
 
   constructor(private readonly deps: ApplyQueueDeps) {}
@@ -37,7 +37,7 @@ export class ApplyQueue {
   }
 
   private get appliedIndex(): number {
-    return this.deps.machine.current.index;
+    return this.deps.machine.clusterState.index;
   }
 
   /** Queues a task. Resolves when the task finishes or the node has stopped. */
@@ -108,12 +108,12 @@ export class ApplyQueue {
   /** Drops redacted content from the Raft log. Runs again later if a segment still contains unapplied entries. */
   private async purge(): Promise<void> {
     const { machine, diskFullRetry } = this.deps;
-    const { redactions } = machine;
+    const { redactionCount } = machine;
     await diskFullRetry.run(() => machine.writeWatermark('in use'));
     const retainedIndex = await diskFullRetry.run(() => this.compact(machine.durableIndex));
     if (retainedIndex === undefined) return;
-    const isRepeated = this.pendingPurge?.redactions === redactions;
-    this.pendingPurge = retainedIndex > 0 && !isRepeated ? { redactions, index: retainedIndex } : undefined;
+    const isRepeated = this.pendingPurge?.redactionCount === redactionCount;
+    this.pendingPurge = retainedIndex > 0 && !isRepeated ? { redactionCount, index: retainedIndex } : undefined;
     if (this.pendingPurge === undefined) await diskFullRetry.run(() => machine.endRedaction());
   }
 

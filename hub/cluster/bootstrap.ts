@@ -35,7 +35,7 @@ export interface JoinOptions {
   /** Replaces this node's hub key with the cluster's key. */
   readonly replaceKey: (pem: string) => Promise<void>;
   readonly warn: (message: string) => void;
-  readonly onProgress?: (doneBytes: number, allBytes: number) => void;
+  readonly onProgress?: (doneBytes: number, totalBytes: number) => void;
   readonly bootstrapView?: BootstrapView;
   readonly crash: (error: unknown) => void;
   readonly signal: AbortSignal;
@@ -96,7 +96,10 @@ export async function bootstrapCluster({ config, signal, warn, bootstrapView }: 
   const identity = toPeerIdentity(info);
   const links = info.peers
     .filter((peer) => peer !== info.address)
-    .map((peer) => new PeerLink({ address: peer, channel: 'bulk', secret, identity, check: () => undefined }));
+    .map(
+      (peer) =>
+        new PeerLink({ address: peer, channel: 'bulk', secret, identity, findRejectionReason: () => undefined }),
+    );
   let lastMessage = '';
   try {
     for (;;) {
@@ -138,7 +141,7 @@ export async function openBootstrapServer(options: JoinOptions, info: FormingNod
     commandVersion: COMMAND_VERSION,
     warn,
     crash,
-    trust: () => key.trust,
+    getTrust: () => key.trust,
     findRejectionReason: () => undefined,
     onMessage: () => undefined,
     handleRequest: (name) =>

@@ -24,7 +24,7 @@ const INFO_TIMEOUT_MS = 1_000;
 const POLL_MS = 20;
 const PROMOTE_CHECK_MS = 100;
 /** A learner is promoted to voter once it lags by at most this many entries. */
-const PROMOTE_LAG = 16;
+const MAX_PROMOTION_LAG = 16;
 
 export const adminRequestSchema = z.discriminatedUnion('action', [
   z.object({ action: z.literal('add'), address: z.string() }),
@@ -81,7 +81,7 @@ export class ClusterAdmin {
   }
 
   private findMember(peer: string): Member | undefined {
-    return this.machine.current.members.find(({ id, address }) => String(id) === peer || address === peer);
+    return this.machine.clusterState.members.find(({ id, address }) => String(id) === peer || address === peer);
   }
 
   /** @returns undefined if another change was pending or this node lost leadership, in which case the caller retries */
@@ -94,11 +94,12 @@ export class ClusterAdmin {
     // Check the cluster size limit before contacting the node, which may be unreachable.
     if (this.findMember(address) === undefined) this.assertBelowNodeLimit();
     const info = await this.requestNodeInfo(address);
-    const findAddedMember = (): Member | undefined => this.machine.current.members.find(({ uid }) => uid === info.uid);
+    const findAddedMember = (): Member | undefined =>
+      this.machine.clusterState.members.find(({ uid }) => uid === info.uid);
     const existingMember = findAddedMember();
     if (existingMember !== undefined) return `${address} is already node ${existingMember.id}.`;
     // Reject a previously removed node, because it would get a new ID but still have the state from its old membership.
-    if (info.state === 'member' && info.node < this.machine.current.nextId) {
+    if (info.state === 'member' && info.node < this.machine.clusterState.nextId) {
       throw createInvalidError(
         `The node at ${address} was removed from this cluster. Stop it, empty its data directory and restart it before you add it again.`,
       );
@@ -110,7 +111,7 @@ export class ClusterAdmin {
       );
     }
     this.assertBelowNodeLimit();
-    const id = this.machine.current.nextId;
+    const id = this.machine.clusterState.nextId;
     const context = Buffer.from(JSON.stringify({ id, uid: info.uid, address } satisfies Member));
     await this.proposeChange({ kind: 'add-learner', node: id, context }, deadline);
     const addedMember = findAddedMember();
@@ -118,7 +119,7 @@ export class ClusterAdmin {
   }
 
   private assertBelowNodeLimit(): void {
-    if (this.machine.current.members.length < MAX_NODES) return;
+    if (this.machine.clusterState.members.length < MAX_NODES) return;
     throw createInvalidError(
       `The cluster already has the maximum of ${MAX_NODES} nodes. Remove one first: ctx hub peer remove <node>`,
     );
@@ -126,7 +127,14 @@ export class ClusterAdmin {
 
   private async requestNodeInfo(address: string): Promise<NodeInfo> {
     const { secret, identity, commandVersion } = this.directory;
-    const link = new PeerLink({ address, channel: 'bulk', secret, identity, commandVersion, check: () => undefined });
+    const link = new PeerLink({
+      address,
+      channel: 'bulk',
+      secret,
+      identity,
+      commandVersion,
+      findRejectionReason: () => undefined,
+    });
     try {
       const deadline = performance.now() + INFO_TIMEOUT_MS * 3;
       while (!link.isOpen && performance.now() < deadline) await delay(POLL_MS);
@@ -155,7 +163,7 @@ export class ClusterAdmin {
     if (member === undefined)
       throw createInvalidError(`Node ${peer} not found. Run "ctx hub peer list" to see all nodes.`);
     const { id, address } = member;
-    const { voters } = this.machine.current.configuration;
+    const { voters } = this.machine.clusterState.configuration;
     if (voters.length === 1 && voters.includes(id)) {
       throw createInvalidError('Cannot remove the only voter in the cluster. Stop it instead: ctx hub stop');
     }
@@ -168,8 +176,8 @@ export class ClusterAdmin {
   }
 
   /** Proposes a configuration change. If another change is pending, the consensus core appends a no-op instead. */
-  private async proposeChange(proposeChange: ConfigurationChange, deadline: number): Promise<void> {
-    const entry = this.replica.act((core) => core.proposeChange(proposeChange));
+  private async proposeChange(change: ConfigurationChange, deadline: number): Promise<void> {
+    const entry = this.replica.act((core) => core.proposeChange(change));
     if (entry === undefined || (await this.replica.waitApplied(entry.index, deadline - performance.now()))) return;
     const message = `Timed out waiting for a majority to accept the change. ${RECOVER_HINT}`;
     throw new HubError('no_leader', message, { outcome: 'unknown' });
@@ -223,13 +231,15 @@ export class ClusterAdmin {
   }
 
   private promoteLearner(): void {
-    const { learners } = this.machine.current.configuration;
+    const { learners } = this.machine.clusterState.configuration;
     if (this.replica.role !== 'leader' || learners.length === 0) return;
     const { followers, last: lastPosition } = this.replica.status();
     const readyLearner = learners.find((id) => {
       const follower = followers.get(id);
       return (
-        follower?.mode === 'replicate' && follower.recentlyActive && follower.match + PROMOTE_LAG >= lastPosition.index
+        follower?.mode === 'replicate' &&
+        follower.recentlyActive &&
+        follower.match + MAX_PROMOTION_LAG >= lastPosition.index
       );
     });
     if (readyLearner !== undefined)

@@ -37,12 +37,12 @@ export function encodeBatch({ receivedAt, commands }: CommandBatch): Uint8Array 
   // Use the lowest version that supports these commands, so older nodes can decode the batch.
   const version = Math.max(...commands.map(getCommandVersion));
   const contents: Uint8Array[] = [];
-  const withoutContent = (entry: AcceptedEntry): object => {
+  const extractContent = (entry: AcceptedEntry): object => {
     contents.push(LINE_FEED, entry.content);
     return { ...entry, content: undefined };
   };
   const strippedCommands = commands.map((command) =>
-    command.kind === 'publish' ? { ...command, entries: command.entries.map(withoutContent) } : command,
+    command.kind === 'publish' ? { ...command, entries: command.entries.map(extractContent) } : command,
   );
   return Buffer.concat([
     Buffer.from(JSON.stringify({ v: version, at: receivedAt, commands: strippedCommands })),
@@ -60,10 +60,10 @@ export function parseBatchJson(data: Uint8Array, description: string): unknown {
 
 /** @throws HubError `unsupported_version` if a newer node wrote the batch, or `bad_data` if it is malformed */
 export function decodeBatch(data: Uint8Array): CommandBatch {
-  let end = data.indexOf(LF);
-  const value = parseBatchJson(end === -1 ? data : data.subarray(0, end), 'A Raft entry');
-  const version = z.object({ v: z.number() }).safeParse(value);
-  if (version.success && version.data.v > COMMAND_VERSION) {
+  let lineEnd = data.indexOf(LF);
+  const value = parseBatchJson(lineEnd === -1 ? data : data.subarray(0, lineEnd), 'A Raft entry');
+  const versionResult = z.object({ v: z.number() }).safeParse(value);
+  if (versionResult.success && versionResult.data.v > COMMAND_VERSION) {
     throw new HubError(
       'unsupported_version',
       'The cluster uses commands from a newer version of ctx. Upgrade this node.',
@@ -71,9 +71,9 @@ export function decodeBatch(data: Uint8Array): CommandBatch {
   }
   const batch = parseWithSchema(batchSchema, value, 'bad_data', 'A Raft entry contains no commands');
   const readNextContent = (entryId: string): Uint8Array => {
-    const start = end + 1;
-    end = data.indexOf(LF, start);
-    const content = data.subarray(start, end === -1 ? undefined : end);
+    const start = lineEnd + 1;
+    lineEnd = data.indexOf(LF, start);
+    const content = data.subarray(start, lineEnd === -1 ? undefined : lineEnd);
     if (start > 0 && decodeJsonString(content) !== undefined) return content;
     throw new HubError('bad_data', `A Raft entry is missing the content of ${entryId}.`);
   };

@@ -20,7 +20,7 @@ export const SETTLE_MS = 5_000;
 
 export const rejectedPath = (folder: string): string => path.join(folder, 'entries.jsonl.rejected');
 export const pendingPath = (folder: string): string => path.join(raftFolder(folder), 'discarded.jsonl');
-const REASON = 'stored by a leader that had lost its majority, then overwritten by the new leader';
+const REJECTION_REASON = 'stored by a leader that had lost its majority, then overwritten by the new leader';
 
 const lineSchema = z.looseObject({ id: z.string(), origin: z.string() });
 type RejectedLine = z.infer<typeof lineSchema>;
@@ -67,8 +67,12 @@ export class RejectedEntries {
     );
     if (publishedEntries.length === 0) return;
     this.saveCount++;
-    const stamp = { rejected_at: rejectedAt.toISOString(), reason: REASON };
-    const lines = publishedEntries.map((entry) => ({ ...entry, content: decodeJsonString(entry.content), ...stamp }));
+    const rejectionFields = { rejected_at: rejectedAt.toISOString(), reason: REJECTION_REASON };
+    const lines = publishedEntries.map((entry) => ({
+      ...entry,
+      content: decodeJsonString(entry.content),
+      ...rejectionFields,
+    }));
     await this.fileQueue.run(() => appendValues(pendingPath(this.folder), lines));
     this.settleLater();
   }

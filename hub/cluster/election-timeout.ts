@@ -5,10 +5,10 @@ export const HEARTBEAT_MS = 100;
 /** The base election timeout. The actual timeout is a random value between one and two times the base. */
 export const ELECTION_TIMEOUT_MS = 1_000;
 /** The minimum and maximum random delay between losing the connection to the leader and starting an election. */
-export const CLOSED_LEADER_MIN_MS = 50;
-export const CLOSED_LEADER_MAX_MS = 150;
+export const FAST_ELECTION_MIN_MS = 50;
+export const FAST_ELECTION_MAX_MS = 150;
 /** The number of fast election attempts before the normal election timeout applies. Attempts back off exponentially. */
-export const CLOSED_LEADER_TRIES = 4;
+export const FAST_ELECTION_ATTEMPTS = 4;
 
 /** Starts elections after a random delay, because simultaneous candidates could split the vote. */
 export class LeaderlessElection {
@@ -31,12 +31,12 @@ export class LeaderlessElection {
 
   /** Schedules the next attempt. The delay doubles so that a slow election isn't interrupted repeatedly. */
   private scheduleAttempt(attempt: number): void {
-    const delayMs = CLOSED_LEADER_MIN_MS + this.random() * (CLOSED_LEADER_MAX_MS - CLOSED_LEADER_MIN_MS);
+    const delayMs = FAST_ELECTION_MIN_MS + this.random() * (FAST_ELECTION_MAX_MS - FAST_ELECTION_MIN_MS);
     this.timer = setTimeout(
       () => {
         if (!this.isLeaderless()) return;
         this.campaign();
-        if (attempt + 1 < CLOSED_LEADER_TRIES) this.scheduleAttempt(attempt + 1);
+        if (attempt + 1 < FAST_ELECTION_ATTEMPTS) this.scheduleAttempt(attempt + 1);
       },
       delayMs * 2 ** attempt,
     );

@@ -75,11 +75,11 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
   const store = await openStore({ ...options, now: Date.now });
   // Convert a single hub to a one-node cluster with the same log. It is safe to generate a new UID, because no peer
   // knows the old one.
-  const node = createNodeFile(advertise);
-  await writeNodeFile(disk, folder, node);
-  const members = [{ id: 1, uid: node.uid, address: advertise }];
+  const newNodeFile = createNodeFile(advertise);
+  await writeNodeFile(disk, folder, newNodeFile);
+  const members = [{ id: 1, uid: newNodeFile.uid, address: advertise }];
   const identity = { cluster: store.hubId, hub: store.hubId, hubKey: options.key().key, node: 1 };
-  return completeJoin(options, node, { ...identity, members, isFounder: true }, store);
+  return completeJoin(options, newNodeFile, { ...identity, members, isFounder: true }, store);
 }
 
 const toJoinedNode = (
@@ -87,10 +87,10 @@ const toJoinedNode = (
   { cluster, node, contacts }: NonNullable<NodeFile['joined']>,
 ): JoinedNode => ({ identity: { cluster, node, uid, address }, contacts });
 
-async function becomeMember(options: JoinOptions, node: NodeFile): Promise<JoinedNode> {
+async function becomeMember(options: JoinOptions, nodeFile: NodeFile): Promise<JoinedNode> {
   const { disk, folder, config, bootstrapView } = options;
-  const { uid, address } = node;
-  await writeNodeFile(disk, folder, node);
+  const { uid, address } = nodeFile;
+  await writeNodeFile(disk, folder, nodeFile);
   const info = { state: 'forming' as const, uid, address, peers: [...config.peers], hub_key: options.key().key };
   const closeServer = await openBootstrapServer(options, info);
   let bootstrap: Bootstrap;
@@ -103,13 +103,13 @@ async function becomeMember(options: JoinOptions, node: NodeFile): Promise<Joine
   const files = dataFiles(folder);
   await removeIfExists(disk, files.meta);
   await writeHubId(disk, files, bootstrap.hub);
-  return completeJoin(options, node, bootstrap, await openStore({ ...options, now: Date.now }));
+  return completeJoin(options, nodeFile, bootstrap, await openStore({ ...options, now: Date.now }));
 }
 
 /** Makes this node a member. The last write is the commit point, so an interrupted attempt restarts from scratch. */
 async function completeJoin(
   options: JoinOptions,
-  node: NodeFile,
+  nodeFile: NodeFile,
   bootstrap: Bootstrap,
   store: Store,
 ): Promise<JoinedNode> {
@@ -125,9 +125,9 @@ async function completeJoin(
     await store.close();
   }
   const membership = { cluster, node: bootstrap.node, contacts: [...members] };
-  await writeNodeFile(disk, folder, { ...node, joined: membership });
-  warn(`Node ${membership.node} (${node.address}) is now part of cluster ${cluster}.`);
-  return toJoinedNode(node, membership);
+  await writeNodeFile(disk, folder, { ...nodeFile, joined: membership });
+  warn(`Node ${membership.node} (${nodeFile.address}) is now part of cluster ${cluster}.`);
+  return toJoinedNode(nodeFile, membership);
 }
 
 async function foundCluster(

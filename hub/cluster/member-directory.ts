@@ -40,12 +40,12 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   /** The command version that each member last reported, even if that member's connection was then rejected. */
   private readonly versions = new Map<number, number>();
 
-  /** @param requiredVersion the oldest command version that enforces the restrictions on the cluster's tokens */
+  /** @param getRequiredVersion the oldest command version that enforces the restrictions on the cluster's tokens */
   constructor(
     private readonly node: JoinedNode,
     readonly secret: string,
     readonly commandVersion: number,
-    private readonly requiredVersion: () => number,
+    private readonly getRequiredVersion: () => number,
   ) {
     super();
     this.identity = node.identity;
@@ -61,9 +61,9 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   }
 
   private connect(members: readonly Member[]): void {
-    const isSame = (a: Member, b: Member): boolean => a.id === b.id && a.address === b.address && a.uid === b.uid;
+    const isSameMember = (a: Member, b: Member): boolean => a.id === b.id && a.address === b.address && a.uid === b.uid;
     for (const [id, { member, control, bulk }] of this.connections) {
-      if (members.some((candidate) => isSame(candidate, member))) continue;
+      if (members.some((candidate) => isSameMember(candidate, member))) continue;
       control.close();
       bulk.close();
       this.connections.delete(id);
@@ -84,7 +84,7 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
       secret,
       identity,
       commandVersion,
-      check: (peer, version) => {
+      findRejectionReason: (peer, version) => {
         if (peer.cluster === identity.cluster && peer.node !== id) {
           return `node ${peer.node} is running at that address; check for swapped data directories or addresses`;
         }
@@ -162,7 +162,7 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
    * @returns the reason for the exclusion, or undefined if the version is recent enough
    */
   findVersionProblem(address: string, commandVersion: number): string | undefined {
-    const requiredVersion = this.requiredVersion();
+    const requiredVersion = this.getRequiredVersion();
     if (requiredVersion === 1 || commandVersion >= requiredVersion) return undefined;
     return `${address} must be upgraded: its ctx version is too old for the cluster's agent, repository or guest tokens`;
   }
@@ -179,11 +179,11 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
    * Returns each member's command version. For an offline member, this is the last version it reported, or the minimum
    * allowed version if it never reported one.
    */
-  running(): readonly RunningNode[] {
+  listRunningNodes(): readonly RunningNode[] {
     return this.listMembers().map(({ id, address }) => {
       const commandVersion = id === this.identity.node ? this.commandVersion : this.versions.get(id);
       if (commandVersion !== undefined) return { address, commandVersion };
-      return { address, commandVersion: this.requiredVersion(), isUnknown: true };
+      return { address, commandVersion: this.getRequiredVersion(), isUnknown: true };
     });
   }
 
@@ -200,8 +200,8 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
     try {
       const info = parseNodeInfo((await this.request(id, 'info', {}, [], INFO_TIMEOUT_MS)).head);
       if (info.state === 'member') return { id, address, info, roundTripMs: performance.now() - startMs };
-      const isSame = info.uid === uid;
-      const problem = isSame ? 'it is about to join the cluster' : 'it lost its data; remove it and add it again';
+      const hasSameUid = info.uid === uid;
+      const problem = hasSameUid ? 'it is about to join the cluster' : 'it lost its data; remove it and add it again';
       return { id, address, problem };
     } catch (error) {
       if (!(error instanceof HubError)) throw error;

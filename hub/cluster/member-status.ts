@@ -39,12 +39,12 @@ const memberInfoSchema = z.object({
   matches: z.array(z.object({ id: z.int(), match: z.int(), active: z.boolean() })),
 });
 
-const schema = z.discriminatedUnion('state', [formingNodeSchema, memberInfoSchema]);
-export type NodeInfo = z.infer<typeof schema>;
+const nodeInfoSchema = z.discriminatedUnion('state', [formingNodeSchema, memberInfoSchema]);
+export type NodeInfo = z.infer<typeof nodeInfoSchema>;
 export type MemberInfo = z.infer<typeof memberInfoSchema>;
 
 export const parseNodeInfo = (value: unknown): NodeInfo =>
-  parseWithSchema(schema, value, 'invalid', 'The peer is running an incompatible version');
+  parseWithSchema(nodeInfoSchema, value, 'invalid', 'The peer is running an incompatible version');
 
 /** One node in the output of `peer list` and `status`: its reported state, or the reason it is unavailable. */
 const peerRowSchema = z.object({

@@ -24,7 +24,7 @@ import { EMPTY_CONFIGURATION } from './raft/configuration';
 import type { RaftEntry, LostEntriesError } from './raft/message';
 import { type ClusterState, parseRaftWatermark, type RaftWatermark } from './state-machine';
 
-const schema = z.object({
+const nodeFileSchema = z.object({
   format: z.literal(1),
   uid: z.string(),
   address: z.string(),
@@ -35,7 +35,7 @@ const schema = z.object({
    */
   lost: z.string().optional(),
 });
-export type NodeFile = z.infer<typeof schema>;
+export type NodeFile = z.infer<typeof nodeFileSchema>;
 
 export const raftFolder = (dataDir: string): string => path.join(dataDir, 'raft');
 export const raftLogFolder = (dataDir: string): string => path.join(dataDir, 'raft', 'log');
@@ -50,7 +50,7 @@ export async function readNodeFile(disk: Disk, dataDir: string): Promise<NodeFil
     throw createUnknownNodeError(`${file} is missing, but ${logFolder} exists`);
   }
   try {
-    return schema.parse(JSON.parse(bytes.toString()));
+    return nodeFileSchema.parse(JSON.parse(bytes.toString()));
   } catch (error) {
     const reason = error instanceof z.ZodError ? describeSchemaError(error) : 'it is not valid JSON';
     throw createUnknownNodeError(`${file} is corrupt (${reason})`, error);
@@ -65,9 +65,9 @@ const createUnknownNodeError = (problem: string, cause?: unknown): HubError =>
     { cause },
   );
 
-export async function writeNodeFile(disk: Disk, dataDir: string, node: NodeFile): Promise<void> {
+export async function writeNodeFile(disk: Disk, dataDir: string, nodeFile: NodeFile): Promise<void> {
   await createDataFolders(disk, raftFolder(dataDir));
-  await replaceWholeFile(disk, nodeFilePath(dataDir), encodeJsonFile(node));
+  await replaceWholeFile(disk, nodeFilePath(dataDir), encodeJsonFile(nodeFile));
 }
 
 export const createNodeFile = (address: string): NodeFile => ({ format: 1, uid: randomUUID(), address });
@@ -103,8 +103,8 @@ export async function recordLostEntries(disk: Disk, folder: string, error: LostE
   );
   const lostDataError = createLostDataError(lossReason);
   try {
-    const node = await readNodeFile(disk, folder);
-    if (node !== undefined) await writeNodeFile(disk, folder, { ...node, lost: lossReason });
+    const nodeFile = await readNodeFile(disk, folder);
+    if (nodeFile !== undefined) await writeNodeFile(disk, folder, { ...nodeFile, lost: lossReason });
     return lostDataError;
   } catch (cause) {
     const message = `${lostDataError.message} Could not record the data loss (${getErrorMessage(cause)}), so do not restart this node.`;
@@ -138,10 +138,10 @@ export async function assertNotLostNode(disk: Disk, folder: string): Promise<voi
  * @throws HubError `config`
  */
 export async function assertNotClusterNode(disk: Disk, folder: string, advice: string): Promise<void> {
-  const node = await readNodeFile(disk, folder);
-  if (node === undefined) return assertNotLostNode(disk, folder);
+  const nodeFile = await readNodeFile(disk, folder);
+  if (nodeFile === undefined) return assertNotLostNode(disk, folder);
   // The node never joined a cluster, so the directory still holds a single hub's data.
-  if (node.joined === undefined) return;
+  if (nodeFile.joined === undefined) return;
   throw new HubError('config', `${folder} belongs to a cluster node. ${advice}`);
 }
 
@@ -150,7 +150,7 @@ const NO_STATE: ClusterState = { term: 0, index: 0, configuration: EMPTY_CONFIGU
 
 export type NodeData = Awaited<ReturnType<typeof openNodeData>>;
 
-const getLastIndex = ({ recovered: recoveredLog }: OpenedRaftLog): number =>
+const getLastIndex = ({ recoveredLog }: OpenedRaftLog): number =>
   recoveredLog.entries.at(-1)?.index ?? recoveredLog.base.index;
 
 /**
@@ -163,42 +163,43 @@ export async function openNodeData(options: Pick<JoinOptions, 'disk' | 'folder' 
   if (metaFile === undefined) throw createLostDataError(`${dataFiles(folder).meta} is missing`);
   const watermark = parseRaftWatermark(metaFile.meta.raft);
   const logFolder = raftLogFolder(folder);
-  const reason = `The Raft log in ${logFolder} is missing, but this node had applied entry ${watermark?.index ?? 0}`;
-  const createMissingError = watermark === undefined ? undefined : (): HubError => createLostDataError(reason);
-  const raft = await RaftLog.open({ disk, folder: logFolder, warn, createMissingError });
+  const missingLogReason = `The Raft log in ${logFolder} is missing, but this node had applied entry ${watermark?.index ?? 0}`;
+  const createMissingError =
+    watermark === undefined ? undefined : (): HubError => createLostDataError(missingLogReason);
+  const raftLog = await RaftLog.open({ disk, folder: logFolder, warn, createMissingError });
   let store: Store | undefined;
   try {
     if (watermark !== undefined && watermark.snapshot !== 'begun') {
-      requireEntries(folder, raft, watermark);
-      await requireLines(disk, folder, raft, watermark.index);
+      requireEntries(folder, raftLog, watermark);
+      await requireLines(disk, folder, raftLog, watermark.index);
     }
     // Without a watermark, the node has no snapshot yet, so its Raft log must start at the first entry.
-    if (watermark === undefined && raft.recovered.base.index > 0) {
+    if (watermark === undefined && raftLog.recoveredLog.base.index > 0) {
       throw createLostDataError(`${dataFiles(folder).meta} does not record the applied index of ${logFolder}`);
     }
     await truncateToWatermark(disk, folder);
-    store = await openStore({ ...options, now: Date.now, refuseClientEdits: true });
+    store = await openStore({ ...options, now: Date.now, rejectClientEdits: true });
     await store.redactMarked();
     const isRedacting = await store.isRedacting();
-    if (watermark === undefined) return { store, raft, state: NO_STATE, isRedacting };
-    requireClients(folder, raft, watermark, store);
+    if (watermark === undefined) return { store, raft: raftLog, state: NO_STATE, isRedacting };
+    requireClients(folder, raftLog, watermark, store);
     const { term, index, configuration, members, nextId } = watermark;
     const state = { term, index, configuration, members, nextId };
-    return { store, raft: await withSnapshot(raft, watermark), state, isRedacting };
+    return { store, raft: await withSnapshot(raftLog, watermark), state, isRedacting };
   } catch (error) {
     await store?.close();
-    await raft.log.close();
+    await raftLog.log.close();
     throw error;
   }
 }
 
 /** Whether the node stopped after installing a snapshot but before recording it in the Raft log. */
-const isBehindSnapshot = (raft: OpenedRaftLog, watermark: RaftWatermark): boolean =>
-  watermark.snapshot === 'installed' && getLastIndex(raft) < watermark.index;
+const isBehindSnapshot = (raftLog: OpenedRaftLog, watermark: RaftWatermark): boolean =>
+  watermark.snapshot === 'installed' && getLastIndex(raftLog) < watermark.index;
 
-function requireEntries(folder: string, raft: OpenedRaftLog, watermark: RaftWatermark): void {
-  const lastIndex = getLastIndex(raft);
-  if (lastIndex >= watermark.index || isBehindSnapshot(raft, watermark)) return;
+function requireEntries(folder: string, raftLog: OpenedRaftLog, watermark: RaftWatermark): void {
+  const lastIndex = getLastIndex(raftLog);
+  if (lastIndex >= watermark.index || isBehindSnapshot(raftLog, watermark)) return;
   throw createLostDataError(describeLogEnd(folder, lastIndex, `this node had applied entry ${watermark.index}`));
 }
 
@@ -206,19 +207,19 @@ function requireEntries(folder: string, raft: OpenedRaftLog, watermark: RaftWate
  * Checks that the Raft log still contains the entry that produced the last log line. A power failure can wipe out the
  * log line but never the Raft entry, so a missing Raft entry indicates data loss.
  */
-async function requireLines(disk: Disk, folder: string, raft: OpenedRaftLog, afterIndex: number): Promise<void> {
+async function requireLines(disk: Disk, folder: string, raftLog: OpenedRaftLog, afterIndex: number): Promise<void> {
   const lastLine = await readLastAfterWatermark(disk, folder);
   if (lastLine === undefined) return;
-  const isLast = (entry: Pick<StampedEntry, 'origin' | 'id'>): boolean => entryKey(entry) === lastLine.key;
+  const isLastLine = (entry: Pick<StampedEntry, 'origin' | 'id'>): boolean => entryKey(entry) === lastLine.key;
   const containsLastLine = (entry: RaftEntry): boolean =>
     entry.kind === 'data' &&
     decodeBatch(entry.data).commands.some((command) => {
-      if (command.kind === 'mark') return isLast(command.mark);
-      return command.kind === 'publish' && command.entries.some(isLast);
+      if (command.kind === 'mark') return isLastLine(command.mark);
+      return command.kind === 'publish' && command.entries.some(isLastLine);
     });
-  if (raft.recovered.entries.some((entry) => entry.index > afterIndex && containsLastLine(entry))) return;
+  if (raftLog.recoveredLog.entries.some((entry) => entry.index > afterIndex && containsLastLine(entry))) return;
   throw createLostDataError(
-    describeLogEnd(folder, getLastIndex(raft), `does not contain "${lastLine.key}", which this node had applied`),
+    describeLogEnd(folder, getLastIndex(raftLog), `does not contain "${lastLine.key}", which this node had applied`),
   );
 }
 
@@ -226,7 +227,7 @@ async function requireLines(disk: Disk, folder: string, raft: OpenedRaftLog, aft
  * Checks that the client table is no older than the watermark and no newer than the Raft log. The table is always
  * written before the watermark.
  */
-function requireClients(folder: string, raft: OpenedRaftLog, watermark: RaftWatermark, store: Store): void {
+function requireClients(folder: string, raftLog: OpenedRaftLog, watermark: RaftWatermark, store: Store): void {
   const { version, appliedIndex = 0 } = store.initialClients;
   const { clients: appliedVersion = 0, snapshot, index } = watermark;
   if (version < appliedVersion) {
@@ -234,17 +235,17 @@ function requireClients(folder: string, raft: OpenedRaftLog, watermark: RaftWate
       `${store.files.clients} is at version ${version}, but this node had applied version ${appliedVersion}`,
     );
   }
-  if (snapshot === 'begun' || appliedIndex <= Math.max(getLastIndex(raft), index)) return;
+  if (snapshot === 'begun' || appliedIndex <= Math.max(getLastIndex(raftLog), index)) return;
   throw createLostDataError(
-    describeLogEnd(folder, getLastIndex(raft), `clients.json was written at entry ${appliedIndex}`),
+    describeLogEnd(folder, getLastIndex(raftLog), `clients.json was written at entry ${appliedIndex}`),
   );
 }
 
-async function withSnapshot(raft: OpenedRaftLog, watermark: RaftWatermark): Promise<OpenedRaftLog> {
-  if (!isBehindSnapshot(raft, watermark)) return raft;
-  const { log, recovered: recoveredLog } = raft;
+async function withSnapshot(raftLog: OpenedRaftLog, watermark: RaftWatermark): Promise<OpenedRaftLog> {
+  if (!isBehindSnapshot(raftLog, watermark)) return raftLog;
+  const { log, recoveredLog } = raftLog;
   const base = { term: watermark.term, index: watermark.index };
   const hardState = { ...recoveredLog.hardState, commit: base.index };
   await log.write({ hardState, restore: base, entries: [], sync: true });
-  return { log, recovered: { hardState, base, entries: [] } };
+  return { log, recoveredLog: { hardState, base, entries: [] } };
 }

@@ -41,15 +41,15 @@ export interface ClusterNode {
 
 export async function openRaftEngine(options: RaftEngineOptions) {
   const node = await joinCluster(options);
-  const data = await openNodeData(options).catch((error: unknown) => {
+  const nodeData = await openNodeData(options).catch((error: unknown) => {
     throw withoutRepairAdvice(error);
   });
   try {
-    const parts = buildNode(options, node, data);
-    const { admin, directory, machine, rejected: rejectedEntries, replica } = parts;
+    const parts = buildNode(options, node, nodeData);
+    const { admin, directory, machine, rejectedEntries, replica } = parts;
     connectEvents(parts);
     const peerServer = openPeerServer(parts);
-    directory.update(machine.current.members);
+    directory.update(machine.clusterState.members);
     replica.start();
     rejectedEntries.start(() => replica.catchUp());
     await replica.waitApplied(replica.status().commit, START_TIMEOUT_MS);
@@ -57,27 +57,27 @@ export async function openRaftEngine(options: RaftEngineOptions) {
     const cluster: ClusterNode = { identity: node.identity, peerServer, admin, members: listPeers };
     return { engine: createLogEngine(parts, peerServer), cluster };
   } catch (error) {
-    await data.store.close();
+    await nodeData.store.close();
     throw error;
   }
 }
 
 type NodeParts = ReturnType<typeof buildNode>;
 
-function buildNode(options: RaftEngineOptions, node: JoinedNode, data: NodeData) {
-  const { store, state: cluster, isRedacting } = data;
-  const { log, recovered: recoveredLog } = data.raft;
+function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeData) {
+  const { store, state: clusterState, isRedacting } = nodeData;
+  const { log, recoveredLog } = nodeData.raft;
   const { config, folder, warn, crash, commandVersion = COMMAND_VERSION } = options;
-  const state = store.newState();
+  const state = store.createState();
   const closeController = new AbortController();
   const directory = new MemberDirectory(node, config.secret, commandVersion, () => getMinNodeVersion(state.clients));
   const fetchLines = createLineFetcher(directory, warn, closeController.signal);
-  const machine = new StateMachine({ store, state, cluster, isRedacting, fetchLines });
+  const machine = new StateMachine({ store, state, cluster: clusterState, isRedacting, fetchLines });
   const rejectedEntries = new RejectedEntries(folder, (keys) => store.findEntries(keys), warn, crash);
   const replica = new Replica({
     id: node.identity.node,
     log,
-    recovered: recoveredLog,
+    recoveredLog,
     machine,
     keepEntries: config.keepEntries,
     warn,
@@ -93,23 +93,23 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, data: NodeData)
   const admin = new ClusterAdmin(replica, machine, directory);
   const incomingCheck = new IncomingEntryCheck(machine, warn);
   const removalCheck = new RemovalCheck(directory, machine, crash);
-  const services = { engine, admin, incoming: incomingCheck, removal: removalCheck };
+  const services = { engine, admin, incomingCheck, removalCheck };
   return {
     options,
     store,
     state,
     log,
-    closing: closeController,
+    closeController,
     directory,
     machine,
-    rejected: rejectedEntries,
+    rejectedEntries,
     replica,
     ...services,
   };
 }
 
 function connectEvents({ options, directory, machine, replica, engine, admin }: NodeParts): void {
-  machine.on('members', (listPeers) => directory.update(listPeers));
+  machine.on('members', (members) => directory.update(members));
   directory.on('undelivered', (node) => replica.act((core) => core.reportUnreachable(node)));
   directory.on('closed', (node) => replica.handleDisconnect(node));
   directory.on('opened', () => engine.handleClusterChange());
@@ -123,7 +123,7 @@ function connectEvents({ options, directory, machine, replica, engine, admin }: 
 }
 
 function openPeerServer(parts: NodeParts): PeerServer {
-  const { options, store, directory, replica, engine, admin, incoming: incomingCheck } = parts;
+  const { options, store, directory, replica, engine, admin, incomingCheck } = parts;
   const { key, commandVersion = COMMAND_VERSION, warn, crash } = options;
   const getInfo = (): Promise<MemberInfo> => getMemberInfo(parts);
   return new PeerServer({
@@ -132,13 +132,13 @@ function openPeerServer(parts: NodeParts): PeerServer {
     commandVersion,
     warn,
     crash,
-    trust: () => key().trust,
+    getTrust: () => key().trust,
     findRejectionReason: (peer, version) => directory.findRejectionReason(peer, version),
     onMessage: (message, { node }) => {
       if (incomingCheck.accepts(message, node)) replica.step(message);
     },
     handleRequest: (name, body, frameParts) =>
-      handlePeerRequest({ store, engine, admin, info: getInfo }, name, body, frameParts),
+      handlePeerRequest({ store, engine, admin, getInfo }, name, body, frameParts),
     onClose: (peer) => replica.handleDisconnect(peer.node),
   });
 }
@@ -148,13 +148,13 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
   let closePromise: Promise<void> | undefined;
   return {
     ...createStoreAccessors(store, state),
-    knows: async (cursor) => {
+    hasCursor: async (cursor) => {
       // If the cursor is ahead of this node, either the cursor came from another hub or this node is lagging.
-      if (cursor.sequence <= state.head.sequence || (await replica.catchUp())) return store.knows(cursor);
+      if (cursor.sequence <= state.head.sequence || (await replica.catchUp())) return store.hasCursor(cursor);
       const message = `This node has not caught up to sequence ${cursor.sequence} yet. Try again, or use another node.`;
       throw new HubError('no_leader', message);
     },
-    caughtUp: async () => {
+    catchUp: async () => {
       if (!(await replica.catchUp())) throw new HubError('no_leader', 'This node has not caught up yet. Try again.');
     },
     // Another node may have just registered the client, so catch up first. Catching up requires a leader.
@@ -165,14 +165,14 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
     status: () => ({
       engine: 'raft',
       role: replica.role === 'leader' ? 'leader' : 'follower',
-      writeFault: replica.writeError?.message,
+      writeFailure: replica.writeError?.message,
     }),
     onCommit: (listener) => {
       machine.on('lines', listener);
       return () => void machine.off('lines', listener);
     },
     onClients: (listener) => void machine.on('clients', listener),
-    tokensUntrustedBecause: () => getTokenTrustError(parts),
+    getTokenTrustError: () => getTokenTrustError(parts),
     addresses: () => directory.listMembers().map(({ address }) => address),
     otherAddresses: () => directory.listOtherMembers().map(({ address }) => address),
     alerts: () => getAlerts(parts),
@@ -182,16 +182,7 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
 }
 
 async function closeNode(parts: NodeParts, peerServer: PeerServer): Promise<void> {
-  const {
-    store,
-    closing: closeController,
-    directory,
-    rejected: rejectedEntries,
-    replica,
-    engine,
-    admin,
-    removal: removalCheck,
-  } = parts;
+  const { store, closeController, directory, rejectedEntries, replica, engine, admin, removalCheck } = parts;
   await engine.drain();
   closeController.abort();
   admin.close();
@@ -218,17 +209,9 @@ function getTokenTrustError({ options, replica }: NodeParts): HubError | undefin
 }
 
 function getAlerts(parts: NodeParts): readonly AlertCause[] {
-  const {
-    store,
-    directory,
-    machine,
-    rejected: rejectedEntries,
-    replica,
-    incoming: incomingCheck,
-    removal: removalCheck,
-  } = parts;
+  const { store, directory, machine, rejectedEntries, replica, incomingCheck, removalCheck } = parts;
   const { node } = directory.identity;
-  const { configuration, index } = machine.current;
+  const { configuration, index } = machine.clusterState;
   const { writeError } = replica;
   const alerts = [...store.alerts];
   const addAlert = (name: AlertCause['name'], message: string, advice?: string): void =>
@@ -267,7 +250,7 @@ async function getMemberInfo({
   replica,
 }: NodeParts): Promise<MemberInfo> {
   const { term, commit, followers } = replica.status();
-  const { index: appliedIndex, configuration } = machine.current;
+  const { index: appliedIndex, configuration } = machine.clusterState;
   return {
     state: 'member',
     ...directory.identity,

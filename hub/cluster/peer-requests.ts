@@ -32,15 +32,15 @@ const RANGE_BYTES = 512 * 1024;
  * start.
  */
 export class IncomingEntryCheck {
-  private lastRejection: { readonly from: number; readonly why: string } | undefined;
+  private lastRejection: { readonly senderId: number; readonly reason: string } | undefined;
 
   constructor(
-    private readonly machine: Pick<StateMachine, 'current' | 'cacheBatch'>,
+    private readonly machine: Pick<StateMachine, 'clusterState' | 'cacheBatch'>,
     private readonly warn: (message: string) => void,
   ) {}
 
   findError(leader: number): string | undefined {
-    return this.lastRejection?.from === leader ? this.lastRejection.why : undefined;
+    return this.lastRejection?.senderId === leader ? this.lastRejection.reason : undefined;
   }
 
   /** @returns false if the message must be ignored. The reason is logged once. */
@@ -48,26 +48,26 @@ export class IncomingEntryCheck {
     if (message.kind !== 'append' && message.kind !== 'snapshot') return true;
     try {
       if (message.kind === 'snapshot') decodeSnapshot(message.snapshot.data);
-      else for (const entry of message.entries) this.check(entry);
+      else for (const entry of message.entries) this.checkEntry(entry);
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       const reason = `Rejected a message from node ${senderId}: ${error.message}`;
-      if (reason !== this.lastRejection?.why) this.warn(reason);
-      this.lastRejection = { from: senderId, why: reason };
+      if (reason !== this.lastRejection?.reason) this.warn(reason);
+      this.lastRejection = { senderId, reason };
       return false;
     }
     if (message.kind === 'snapshot' || message.entries.length > 0) this.lastRejection = undefined;
     return true;
   }
 
-  private check(entry: RaftEntry): void {
+  private checkEntry(entry: RaftEntry): void {
     const { index } = entry;
     try {
       if (entry.kind === 'configuration') decodeMember(entry.change);
       if (entry.kind !== 'data') return;
       const batch = decodeBatch(entry.data);
       // Don't cache duplicates of entries that are already applied.
-      if (index > this.machine.current.index) this.machine.cacheBatch(index, entry.data, batch);
+      if (index > this.machine.clusterState.index) this.machine.cacheBatch(index, entry.data, batch);
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       throw new HubError(error.code, `Raft entry ${index}: ${error.message}`, { cause: error });
@@ -138,17 +138,17 @@ export interface PeerRequestDeps {
   readonly store: Store;
   readonly engine: RaftEngine;
   readonly admin: ClusterAdmin;
-  readonly info: () => Promise<MemberInfo>;
+  readonly getInfo: () => Promise<MemberInfo>;
 }
 
 export async function handlePeerRequest(
   deps: PeerRequestDeps,
   name: string,
   body: unknown,
-  [batch = new Uint8Array(0)]: readonly Uint8Array[],
+  [encodedBatch = new Uint8Array(0)]: readonly Uint8Array[],
 ): Promise<PeerResponse> {
-  if (name === 'info') return { body: await deps.info() };
-  if (name === 'propose') return deps.engine.proposeForwarded(batch);
+  if (name === 'info') return { body: await deps.getInfo() };
+  if (name === 'propose') return deps.engine.proposeForwarded(encodedBatch);
   if (name === 'admin') {
     return { body: await deps.admin.run(parseWithSchema(adminRequestSchema, body, 'invalid', INVALID_REQUEST)) };
   }

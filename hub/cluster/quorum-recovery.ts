@@ -23,20 +23,20 @@ type JoinedFile = NodeFile & { readonly joined: NonNullable<NodeFile['joined']> 
 export type DataExtent = Awaited<ReturnType<typeof readDataExtent>>;
 
 async function readJoinedFile(disk: Disk, folder: string): Promise<JoinedFile> {
-  const file = await readNodeFile(disk, folder);
-  if (file?.joined !== undefined) return { ...file, joined: file.joined };
+  const nodeFile = await readNodeFile(disk, folder);
+  if (nodeFile?.joined !== undefined) return { ...nodeFile, joined: nodeFile.joined };
   throw new HubError('invalid', `Nothing to recover: ${folder} does not belong to a cluster node.`);
 }
 
 /** Reports how much data a node has, without modifying it. @throws HubError `bad_data` if the Raft log is corrupt */
 export async function readDataExtent(disk: Disk, folder: string) {
-  const file = await readJoinedFile(disk, folder);
+  const nodeFile = await readJoinedFile(disk, folder);
   const options = { disk, folder: raftLogFolder(folder), warn: () => undefined, readOnly: true };
   const recovery = (await disk.stat(options.folder)) === undefined ? undefined : await recoverSegments(options);
   const watermarkSequence = (await readMeta(disk, dataFiles(folder)))?.meta.watermark.sequence ?? 0;
   return {
-    file,
-    raft: recovery?.recovered.entries.at(-1) ?? recovery?.recovered.base ?? LOG_START,
+    file: nodeFile,
+    raftPosition: recovery?.recoveredLog.entries.at(-1) ?? recovery?.recoveredLog.base ?? LOG_START,
     sequence: (await readLastAfterWatermark(disk, folder))?.sequence ?? watermarkSequence,
   };
 }
@@ -54,29 +54,29 @@ async function copyState(folder: string, now: Date): Promise<string> {
 
 /** @param folder a data directory that the caller has locked */
 export async function recoverCluster(folder: string, warn: (message: string) => void, now: Date) {
-  const file = await readJoinedFile(nodeDisk, folder);
+  const nodeFile = await readJoinedFile(nodeDisk, folder);
   const copyDir = await copyState(folder, now);
-  const data = await openNodeData({ disk: nodeDisk, folder, warn });
+  const nodeData = await openNodeData({ disk: nodeDisk, folder, warn });
   try {
-    return { ...(await recoverFrom(data, file, folder)), copy: copyDir };
+    return { ...(await recoverFrom(nodeData, nodeFile, folder)), copy: copyDir };
   } finally {
-    await data.store.close();
+    await nodeData.store.close();
   }
 }
 
-async function recoverFrom({ store, raft, state: cluster }: NodeData, file: JoinedFile, folder: string) {
-  const { format, uid, address } = file;
-  const { node } = file.joined;
-  const { log, recovered: recoveredLog } = raft;
-  const state = store.newState();
+async function recoverFrom({ store, raft, state: clusterState }: NodeData, nodeFile: JoinedFile, folder: string) {
+  const { format, uid, address } = nodeFile;
+  const { node } = nodeFile.joined;
+  const { log, recoveredLog } = raft;
+  const state = store.createState();
   const previousSequence = state.head.sequence;
-  const pendingEntries = recoveredLog.entries.filter(({ index }) => index > cluster.index);
+  const pendingEntries = recoveredLog.entries.filter(({ index }) => index > clusterState.index);
   const rejectFetch = (): Promise<never> =>
     Promise.reject(new HubError('no_leader', 'There are no peers to read from.'));
-  const machine = new StateMachine({ store, state, cluster, fetchLines: rejectFetch });
+  const machine = new StateMachine({ store, state, cluster: clusterState, fetchLines: rejectFetch });
   for (const entry of pendingEntries) await machine.apply(entry);
-  const lastPosition = pendingEntries.at(-1) ?? cluster;
-  const nodes = pendingEntries.flatMap((entry) => (entry.kind === 'configuration' ? entry.change.node : []));
+  const lastPosition = pendingEntries.at(-1) ?? clusterState;
+  const changedNodeIds = pendingEntries.flatMap((entry) => (entry.kind === 'configuration' ? entry.change.node : []));
   const base = { term: Math.max(recoveredLog.hardState.term, lastPosition.term) + 1, index: lastPosition.index + 1 };
   const contacts = [{ id: node, uid, address }];
   const watermark: RaftWatermark = {
@@ -84,7 +84,7 @@ async function recoverFrom({ store, raft, state: cluster }: NodeData, file: Join
     term: base.term,
     configuration: { ...EMPTY_CONFIGURATION, voters: [node] },
     members: contacts,
-    nextId: Math.max(cluster.nextId, ...[node, ...nodes].map((id) => id + 1)),
+    nextId: Math.max(clusterState.nextId, ...[node, ...changedNodeIds].map((id) => id + 1)),
     snapshot: 'installed',
     clients: state.clients.version,
   };

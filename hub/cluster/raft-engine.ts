@@ -38,7 +38,7 @@ interface OpenCommand extends PendingCommand {
   /** Whether another node forwarded this command. A command is never forwarded a second time. */
   readonly isForwarded: boolean;
   /** The number of attempts whose outcome is unknown. */
-  tries: number;
+  unconfirmedAttempts: number;
 }
 
 export class RaftEngine {
@@ -61,18 +61,21 @@ export class RaftEngine {
   constructor(
     private readonly replica: Readonly<Replica>,
     private readonly machine: Readonly<StateMachine>,
-    private readonly directory: Pick<MemberDirectory, 'request' | 'isOpen' | 'running' | 'describeUnreachable'>,
+    private readonly directory: Pick<
+      MemberDirectory,
+      'request' | 'isOpen' | 'listRunningNodes' | 'describeUnreachable'
+    >,
   ) {}
 
   propose(command: Command): Promise<CommandResult> {
     return this.enqueue(command, false);
   }
 
-  async proposeForwarded(batch: Uint8Array): Promise<PeerResponse> {
-    const results = decodeBatch(batch).commands.map((command): Promise<ForwardedResult> =>
+  async proposeForwarded(encodedBatch: Uint8Array): Promise<PeerResponse> {
+    const resultPromises = decodeBatch(encodedBatch).commands.map((command): Promise<ForwardedResult> =>
       this.enqueue(command, true).catch(onHubError((error) => error)),
     );
-    return { body: (await Promise.all(results)).map(encodeResult) };
+    return { body: (await Promise.all(resultPromises)).map(encodeResult) };
   }
 
   private enqueue(command: Command, isForwarded: boolean): Promise<CommandResult> {
@@ -93,7 +96,7 @@ export class RaftEngine {
         command,
         bytes: estimateCommandSize(command),
         isForwarded,
-        tries: 0,
+        unconfirmedAttempts: 0,
         resolve: settleOnce(resolve),
         reject: settleOnce(reject),
       };
@@ -108,7 +111,7 @@ export class RaftEngine {
   private expire(openCommand: OpenCommand): void {
     this.queuedCommands = this.queuedCommands.filter((queuedCommand) => queuedCommand !== openCommand);
     const [outcomeNote, outcome] =
-      openCommand.tries > 0
+      openCommand.unconfirmedAttempts > 0
         ? (['The write may still take effect.', 'unknown'] as const)
         : (['Nothing was stored.', 'refused'] as const);
     const message = `There is no leader to commit the write: ${this.describeMissingLeader()}. ${outcomeNote} Try again.`;
@@ -154,22 +157,22 @@ export class RaftEngine {
   }
 
   private takeBatch(): readonly OpenCommand[] {
-    return rejectUnsupported(takeBatch(this.queuedCommands, MAX_BATCH_BYTES), this.directory.running());
+    return rejectUnsupported(takeBatch(this.queuedCommands, MAX_BATCH_BYTES), this.directory.listRunningNodes());
   }
 
   private proposeBatch(): boolean {
     const batch = this.takeBatch();
     if (batch.length === 0) return true;
-    const commands = toCommandBatch(batch);
-    const data = encodeBatch(commands);
-    const result = this.replica.act((core) => core.propose(data));
-    if (result === undefined) {
+    const commandBatch = toCommandBatch(batch);
+    const data = encodeBatch(commandBatch);
+    const position = this.replica.act((core) => core.propose(data));
+    if (position === undefined) {
       this.requeue(batch);
       return false;
     }
-    for (const openCommand of batch) openCommand.tries++;
-    this.proposedBatches.set(result.index, { term: result.term, batch });
-    this.machine.cacheBatch(result.index, data, commands);
+    for (const openCommand of batch) openCommand.unconfirmedAttempts++;
+    this.proposedBatches.set(position.index, { term: position.term, batch });
+    this.machine.cacheBatch(position.index, data, commandBatch);
     return true;
   }
 
@@ -177,13 +180,13 @@ export class RaftEngine {
     if (batch.length === 0) return;
     this.forwardedBatches.set(batch, leader);
     // The outcome is unknown until the leader responds.
-    for (const openCommand of batch) openCommand.tries++;
+    for (const openCommand of batch) openCommand.unconfirmedAttempts++;
     // `isCurrent` returns false once the batch has been resent to a new leader. From then on, results from the old
     // leader are still accepted, but errors from the old leader are ignored.
     const isCurrent = (): boolean => this.forwardedBatches.has(batch);
     try {
-      const body = [encodeBatch(toCommandBatch(batch))];
-      const { head } = await this.directory.request(leader, 'propose', {}, body, PROPOSE_DEADLINE_MS);
+      const parts = [encodeBatch(toCommandBatch(batch))];
+      const { head } = await this.directory.request(leader, 'propose', {}, parts, PROPOSE_DEADLINE_MS);
       const results = Array.isArray(head) ? head.map(decodeResult) : [];
       batch.forEach((openCommand, index) => {
         const result = results[index];
@@ -193,7 +196,7 @@ export class RaftEngine {
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       if (!isCurrent()) return;
-      if (error.outcome === 'refused') for (const openCommand of batch) openCommand.tries--;
+      if (error.outcome === 'refused') for (const openCommand of batch) openCommand.unconfirmedAttempts--;
       this.requeue(batch);
       this.dispatchLater();
     } finally {
@@ -207,12 +210,12 @@ export class RaftEngine {
     error = new HubError('internal', 'The leader did not respond.', { outcome: 'unknown' }),
   ): void {
     const { code, message, outcome } = error;
-    if (outcome === 'refused') openCommand.tries--;
+    if (outcome === 'refused') openCommand.unconfirmedAttempts--;
     // The leader has lost leadership or is stopping, so retry with the next leader.
     if (code === 'no_leader' || code === 'going_away') {
       this.requeue([openCommand]);
       this.dispatchLater();
-    } else if (openCommand.tries > 0 && outcome === 'refused') {
+    } else if (openCommand.unconfirmedAttempts > 0 && outcome === 'refused') {
       // This attempt was rejected, but an earlier one may have succeeded.
       openCommand.reject(new HubError(code, message, { outcome: 'unknown', cause: error }));
     } else openCommand.reject(error);

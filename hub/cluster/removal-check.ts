@@ -16,14 +16,14 @@ export class RemovalCheck {
 
   constructor(
     private readonly directory: MemberDirectory,
-    private readonly machine: Pick<StateMachine, 'current'>,
+    private readonly machine: Pick<StateMachine, 'clusterState'>,
     crash: (error: unknown) => void,
   ) {
     this.timer = setInterval(() => void this.checkPeers().catch(crash), CHECK_INTERVAL_MS).unref();
   }
 
   get isRemoved(): boolean {
-    const { index, members } = this.machine.current;
+    const { index, members } = this.machine.clusterState;
     return this.isConfirmedByPeer || (index > 0 && !members.some(({ id }) => id === this.directory.identity.node));
   }
 
@@ -33,7 +33,7 @@ export class RemovalCheck {
 
   private async checkPeers(): Promise<void> {
     // A node that hears from a leader is still a member, and a node without any data has yet to join.
-    if (this.directory.leader !== NO_NODE || this.machine.current.index === 0 || this.isRemoved) return;
+    if (this.directory.leader !== NO_NODE || this.machine.clusterState.index === 0 || this.isRemoved) return;
     await Promise.all(
       this.directory.listOtherMembers().map(({ id }) => this.checkPeer(id).catch(onHubError(() => undefined))),
     );
@@ -42,7 +42,7 @@ export class RemovalCheck {
   private async checkPeer(peer: number): Promise<void> {
     const info = parseNodeInfo((await this.directory.request(peer, 'info', {}, [], CHECK_INTERVAL_MS)).head);
     // A peer that is behind this node may not know yet that this node was added.
-    if (info.state !== 'member' || info.applied <= this.machine.current.index) return;
+    if (info.state !== 'member' || info.applied <= this.machine.clusterState.index) return;
     if (!info.members.some(({ id }) => id === this.directory.identity.node)) this.isConfirmedByPeer = true;
   }
 }

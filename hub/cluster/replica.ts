@@ -8,7 +8,7 @@ import { DiskFullRetry } from './disk-full-retry';
 import { ELECTION_TIMEOUT_MS, HEARTBEAT_MS, LeaderlessElection, TICK_MS } from './election-timeout';
 import { type RaftEntry, type Message, NO_NODE } from './raft/message';
 import { type Output, type Persist, type RaftStatus, RawNode } from './raft/raw-node';
-import { DEFAULT_RAFT_LIMITS, type Recovered, type RaftRole } from './raft/state';
+import { DEFAULT_RAFT_LIMITS, type RecoveredLog, type RaftRole } from './raft/state';
 
 /**
  * If a tick is late by this much, the process must have been paused, and its peers may have elected a new leader in the
@@ -22,7 +22,7 @@ const CATCH_UP_TIMEOUT_MS = 4_000;
 
 export interface ReplicaDeps extends Pick<ApplyQueueDeps, 'machine' | 'log' | 'keepEntries' | 'warn'> {
   readonly id: number;
-  readonly recovered: Recovered;
+  readonly recoveredLog: RecoveredLog;
   readonly send: (message: Message) => void;
   /** Saves entries that are about to be removed from the Raft log. Resolves when they are durable. */
   readonly saveRejected: (entries: readonly RaftEntry[]) => Promise<void>;
@@ -47,7 +47,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
   private readonly election: LeaderlessElection;
   private pendingPersist: Promise<void> | undefined;
   private ticker: NodeJS.Timeout | undefined;
-  private lastTick = performance.now();
+  private lastTickAt = performance.now();
   /** Whether the node is draining: finishing its current work and accepting no more. */
   private isStopping = false;
   /** Aborted when nothing more may be written, applied or sent. */
@@ -56,8 +56,8 @@ export class Replica extends EventEmitter<ReplicaEvents> {
 
   constructor(private readonly deps: ReplicaDeps) {
     super();
-    const { id, machine, recovered: recoveredLog, warn } = deps;
-    const { index, configuration } = machine.current;
+    const { id, machine, recoveredLog, warn } = deps;
+    const { index, configuration } = machine.clusterState;
     this.core = new RawNode(
       {
         id,
@@ -90,8 +90,8 @@ export class Replica extends EventEmitter<ReplicaEvents> {
 
   start(): void {
     const { machine, id } = this.deps;
-    const { voters } = machine.current.configuration;
-    this.lastTick = performance.now();
+    const { voters } = machine.clusterState.configuration;
+    this.lastTickAt = performance.now();
     this.ticker = setInterval(() => this.tick(), TICK_MS);
     // If this node is the only voter, it doesn't need to wait for an election timeout.
     if (voters.length === 1 && voters[0] === id) this.core.campaign();
@@ -118,8 +118,8 @@ export class Replica extends EventEmitter<ReplicaEvents> {
 
   private tick(): void {
     const now = performance.now();
-    const pausedMs = now - this.lastTick - TICK_MS;
-    this.lastTick = now;
+    const pausedMs = now - this.lastTickAt - TICK_MS;
+    this.lastTickAt = now;
     if (pausedMs > PAUSE_WARNING_MS) this.deps.warn(`This process was paused for ${Math.round(pausedMs)} ms.`);
     this.act((core) => core.tick());
   }
@@ -152,7 +152,7 @@ export class Replica extends EventEmitter<ReplicaEvents> {
 
   waitApplied(index: number, timeoutMs: number): Promise<boolean> {
     return this.isStopping
-      ? Promise.resolve(this.deps.machine.current.index >= index)
+      ? Promise.resolve(this.deps.machine.clusterState.index >= index)
       : this.applyQueue.waitApplied(index, timeoutMs);
   }
 
@@ -170,10 +170,10 @@ export class Replica extends EventEmitter<ReplicaEvents> {
   }
 
   private handleOutputs(): void {
-    while (!this.isClosed() && this.core.hasOutput()) this.handle(this.core.takeOutput());
+    while (!this.isClosed() && this.core.hasOutput()) this.handleOutput(this.core.takeOutput());
   }
 
-  private handle({ softState, now, persist, afterPersist }: Output): void {
+  private handleOutput({ softState, now, persist, afterPersist }: Output): void {
     if (persist !== undefined) {
       const persistPromise = this.persist(persist, afterPersist).catch((error: unknown) => this.fail(error));
       this.pendingPersist = persistPromise;
@@ -193,12 +193,12 @@ export class Replica extends EventEmitter<ReplicaEvents> {
 
   /** Persists a write. Saves overwritten entries first, and sends acknowledgments only once the write is durable. */
   private async persist(persist: Persist, afterPersist: Output['afterPersist']): Promise<void> {
-    const { hardState, snapshot, entries, replaced: replacedEntries, mustSync: sync } = persist;
+    const { hardState, snapshot, entries, replaced: replacedEntries, mustSync } = persist;
     if (replacedEntries.length > 0) await this.diskFullRetry.run(() => this.deps.saveRejected(replacedEntries));
     if (snapshot !== undefined) await this.applyQueue.install(snapshot);
     if (this.isClosed()) return;
     const restore = snapshot === undefined ? undefined : { term: snapshot.term, index: snapshot.index };
-    await this.diskFullRetry.run(() => this.deps.log.write({ hardState, restore, entries, sync }));
+    await this.diskFullRetry.run(() => this.deps.log.write({ hardState, restore, entries, sync: mustSync }));
     if (this.isClosed()) return;
     if (snapshot !== undefined) this.applyQueue.purgeSoon();
     this.core.markPersisted(persist.number);

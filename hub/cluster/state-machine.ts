@@ -97,20 +97,20 @@ interface StateMachineEvents {
 }
 
 export class StateMachine extends EventEmitter<StateMachineEvents> {
-  current: ClusterState;
+  clusterState: ClusterState;
   /** Entries up to this index survive a power failure and don't need to be reapplied. */
   durableIndex: number;
-  redactions: number;
-  private endedRedactions = 0;
+  redactionCount: number;
+  private endedRedactionCount = 0;
   private pendingRedactions: number[] = [];
   /** A cache of batches that were decoded before their Raft entries were committed. */
   private readonly decodedBatches = new Map<number, { readonly data: Uint8Array; readonly batch: CommandBatch }>();
 
   constructor(private readonly deps: StateMachineDeps) {
     super();
-    this.current = deps.cluster;
+    this.clusterState = deps.cluster;
     this.durableIndex = deps.cluster.index;
-    this.redactions = deps.isRedacting === true ? 1 : 0;
+    this.redactionCount = deps.isRedacting === true ? 1 : 0;
   }
 
   cacheBatch(index: number, data: Uint8Array, batch: CommandBatch): void {
@@ -119,20 +119,20 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
 
   changeMembers(entry: RaftEntry, change: ConfigurationChange, configuration: Configuration): void {
     const changedMember = decodeMember(change);
-    const { members } = this.current;
+    const { members } = this.clusterState;
     const candidates =
       changedMember === undefined ? members : [...members.filter(({ id }) => id !== changedMember.id), changedMember];
     const ids = allMembers(configuration);
     this.moveTo(entry, {
       configuration,
       members: candidates.filter(({ id }) => ids.includes(id)).sort((a, b) => a.id - b.id),
-      nextId: Math.max(this.current.nextId, ...candidates.map(({ id }) => id + 1)),
+      nextId: Math.max(this.clusterState.nextId, ...candidates.map(({ id }) => id + 1)),
     });
-    this.emit('members', this.current.members);
+    this.emit('members', this.clusterState.members);
   }
 
   private moveTo({ term, index }: RaftEntry, change?: Partial<ClusterState>): void {
-    this.current = { ...this.current, term, index, ...change };
+    this.clusterState = { ...this.clusterState, term, index, ...change };
   }
 
   async apply(entry: RaftEntry): Promise<readonly CommandResult[]> {
@@ -151,11 +151,12 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     if (plan.lines.length > 0) await store.append(plan.lines, 'lazily');
     // clients.json may be newer than the watermark. Replaying an old registration must not undo a later revocation,
     // even briefly.
-    const isNewer = index > (state.clients.appliedIndex ?? 0);
-    const clients = isNewer && plan.clients !== undefined ? { ...plan.clients, appliedIndex: index } : state.clients;
+    const isNewerThanTable = index > (state.clients.appliedIndex ?? 0);
+    const clients =
+      isNewerThanTable && plan.clients !== undefined ? { ...plan.clients, appliedIndex: index } : state.clients;
     if (clients !== state.clients) await store.replaceClients(clients);
     // Don't use `await` after this point, so that a snapshot's contents always match the snapshot's index.
-    this.pendingRedactions.push(...plan.redacted);
+    this.pendingRedactions.push(...plan.redactedSequences);
     plan.commit();
     this.moveTo(entry);
     if (plan.clients !== undefined) {
@@ -184,21 +185,21 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     if (this.pendingRedactions.length === 0) return;
     await this.deps.store.redact(this.pendingRedactions);
     this.pendingRedactions = [];
-    this.redactions++;
+    this.redactionCount++;
   }
 
   get isRedacting(): boolean {
-    return this.redactions > this.endedRedactions;
+    return this.redactionCount > this.endedRedactionCount;
   }
 
   /** Completes the redaction. Call this once the Raft log no longer contains the redacted content. */
   async endRedaction(): Promise<void> {
     await this.deps.store.endRedaction();
-    this.endedRedactions = this.redactions;
+    this.endedRedactionCount = this.redactionCount;
   }
 
   snapshot(): Snapshot {
-    const { term, index, configuration, members, nextId } = this.current;
+    const { term, index, configuration, members, nextId } = this.clusterState;
     const { head, clients } = this.deps.state;
     return { term, index, configuration, data: Buffer.from(JSON.stringify({ members, nextId, head, clients })) };
   }
@@ -213,10 +214,10 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
     await store.replaceClients(clients);
     state.adopt(head, clients);
     this.decodedBatches.clear();
-    this.current = { term, index, configuration, members, nextId };
+    this.clusterState = { term, index, configuration, members, nextId };
     await this.writeWatermark('in use', 'installed');
     this.emit('clients');
-    this.emit('members', this.current.members);
+    this.emit('members', this.clusterState.members);
   }
 
   private async catchUp(head: Cursor): Promise<void> {
@@ -238,10 +239,14 @@ export class StateMachine extends EventEmitter<StateMachineEvents> {
 
   /** Makes the log, the client table and the applied index durable in one step. */
   async writeWatermark(state: 'in use' | 'closed', snapshot?: RaftWatermark['snapshot']): Promise<void> {
-    const { current } = this;
-    const clients = this.deps.state.clients.version;
-    const watermark: RaftWatermark = { ...current, clients, ...(snapshot === undefined ? {} : { snapshot }) };
+    const { clusterState } = this;
+    const clientsVersion = this.deps.state.clients.version;
+    const watermark: RaftWatermark = {
+      ...clusterState,
+      clients: clientsVersion,
+      ...(snapshot === undefined ? {} : { snapshot }),
+    };
     await this.deps.store.writeWatermark(state, watermark);
-    this.durableIndex = current.index;
+    this.durableIndex = clusterState.index;
   }
 }

@@ -27,7 +27,7 @@ import {
 
 type BackupRun = CommandRun<CommandFlags<'secrets' | 'engineUrlFile' | 'keep'>>;
 
-const pointSchema = z.object({ sequence: z.int().min(0), length: z.int().min(0), digest: z.string() });
+const watermarkSchema = z.object({ sequence: z.int().min(0), length: z.int().min(0), digest: z.string() });
 
 function isReadOnly(dataDir: string): boolean {
   try {
@@ -44,9 +44,9 @@ async function backUp(
   onProgress: ProgressReporter['update'],
 ): Promise<BackupReport> {
   const copyUpTo = (watermark: Watermark): Promise<BackupReport> =>
-    backUpData({ disk: nodeDisk, folder: dataDir, target, point: watermark, onProgress });
+    backUpData({ disk: nodeDisk, folder: dataDir, target, watermark, onProgress });
   if ((await findLocalHub(dataDir)).kind === 'running') {
-    return copyUpTo(pointSchema.parse(await requestLocalHub(dataDir, 'backup_point')));
+    return copyUpTo(watermarkSchema.parse(await requestLocalHub(dataDir, 'backup_point')));
   }
   const verifyAndCopy = async (): Promise<BackupReport> => {
     await assertNotInDatabase(nodeDisk, dataDir);
@@ -68,7 +68,7 @@ async function backUpDatabase(
   const { openPostgresEngine } = await import('../engine/postgres/open');
   const engine = await openPostgresEngine({
     url,
-    own: undefined,
+    localNode: undefined,
     maxAuthAgeMs: Infinity,
     warn: (message) => io.stderr(`ctx: ${message}\n`),
     crash: (error) => {

@@ -111,11 +111,11 @@ Examples:
 };
 
 export function addClientCommands(hub: Command, context: HubCommandContext): void {
-  const client = hub.command('client').description('Manage clients and their read limits');
-  addRemoteFlags(addHubCommand(client, context, 'list', 'List registered clients', HELP.list, listClients));
+  const clientCommand = hub.command('client').description('Manage clients and their read limits');
+  addRemoteFlags(addHubCommand(clientCommand, context, 'list', 'List registered clients', HELP.list, listClients));
   addRemoteFlags(
     addHubCommand(
-      client,
+      clientCommand,
       context,
       'revoke <id>',
       "Revoke a client's token and close its sessions",
@@ -123,10 +123,15 @@ export function addClientCommands(hub: Command, context: HubCommandContext): voi
       revokeClient,
     ),
   );
-  addHubCommand(client, context, 'approve <id>', 'Give a pending client read access', HELP.approve, (run, client_id) =>
-    changeAccess(run, 'client_approve', 'Approved', { client_id }),
+  addHubCommand(
+    clientCommand,
+    context,
+    'approve <id>',
+    'Give a pending client read access',
+    HELP.approve,
+    (run, client_id) => changeAccess(run, 'client_approve', 'Approved', { client_id }),
   );
-  addHubCommand(client, context, 'grant <id>', 'Limit what a client can read', HELP.grant, grantAccess)
+  addHubCommand(clientCommand, context, 'grant <id>', 'Limit what a client can read', HELP.grant, grantAccess)
     .option('--types <types>', 'Allow only these comma-separated entry types')
     .option('--origins <projects>', 'Allow only these comma-separated projects')
     .option('--all', 'Remove all limits');

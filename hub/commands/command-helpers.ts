@@ -24,14 +24,14 @@ export type CommandFlags<Texts extends string = never, Switches extends string =
 >;
 
 /** The options, I/O and helpers for one invocation of a command. */
-export class CommandRun<Own extends CommandFlags = CommandFlags> {
+export class CommandRun<Flags extends CommandFlags = CommandFlags> {
   readonly io: ProgramIo;
   readonly exit: HubCommandContext['exit'];
   readonly dataDir: string;
 
   constructor(
     { io, exit }: Pick<HubCommandContext, 'io' | 'exit'>,
-    readonly flags: Own,
+    readonly flags: Flags,
   ) {
     this.io = io;
     this.exit = exit;
@@ -41,17 +41,17 @@ export class CommandRun<Own extends CommandFlags = CommandFlags> {
   readonly printResult = (kind: string, fields: object, text: string): void =>
     print(this.flags, this.io, kind, fields, text);
 
-  /** Shows progress during a long operation. @param failure the message prefix for I/O errors */
+  /** Shows progress during a long operation. @param failureMessage the message prefix for I/O errors */
   readonly withProgress = async <T>(
     label: string,
-    failure: string,
+    failureMessage: string,
     work: (update: ProgressReporter['update']) => Promise<T>,
   ): Promise<T> => {
     const progress = showProgress(this.io, label);
     try {
       return await work(progress.update);
     } catch (error) {
-      throw asIoError(error, failure);
+      throw asIoError(error, failureMessage);
     } finally {
       progress.end();
     }
@@ -120,18 +120,18 @@ export const addCommonFlags = (command: Command): Command =>
  * @param usage the command's name and arguments
  * @param help text to show below the options
  */
-export function addHubCommand<Own extends CommandFlags>(
+export function addHubCommand<Flags extends CommandFlags>(
   parent: Command,
   context: HubCommandContext,
   usage: string,
   description: string,
   help: string,
-  run: (run: CommandRun<Own>, ...args: string[]) => Promise<void>,
+  run: (run: CommandRun<Flags>, ...args: string[]) => Promise<void>,
 ): Command {
   const command = addCommonFlags(begin(parent, usage, description, help));
   return command.action((...args: unknown[]) => {
     // Commander passes the options and the command after the arguments.
-    return run(new CommandRun(context, args.at(-2) as Own), ...(args.slice(0, -2) as string[]));
+    return run(new CommandRun(context, args.at(-2) as Flags), ...(args.slice(0, -2) as string[]));
   });
 }
 

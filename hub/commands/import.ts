@@ -14,7 +14,7 @@ import { requestLocalHub, findLocalHub } from '../../core/machine/local-hub/cont
 import { pluralize } from '../../core/base/units';
 import { stampedFields } from '../../core/protocol/requests';
 import { readRejectedLines, rejectedPath } from '../cluster/discarded-entries';
-import { type ImportEntry, importResultSchema, importEntries } from '../engine/propose-entries';
+import { type ImportResult, importResultSchema, importEntries } from '../engine/propose-entries';
 import {
   type BadImportLine,
   type ImportLine,
@@ -31,7 +31,7 @@ import {
 } from './command-helpers';
 
 /** Imports a batch of entries. The results are in the same order as the entries. */
-type Importer = (entries: readonly StampedEntry[]) => Promise<readonly ImportEntry[]>;
+type Importer = (entries: readonly StampedEntry[]) => Promise<readonly ImportResult[]>;
 
 const importResponseSchema = z.object({ results: z.array(importResultSchema) });
 
@@ -52,7 +52,7 @@ class Tally {
   duplicate = 0;
   refused = 0;
   readonly reportedLines: BadImportLine[] = [];
-  lastLine = 0;
+  lastLineNumber = 0;
 
   rejectLine(line: BadImportLine): void {
     this.refused++;
@@ -65,7 +65,7 @@ class Tally {
       const { kind = 'refused', reason = 'the hub returned no result for it' } = results[index] ?? {};
       if (kind === 'refused') this.rejectLine({ lineNumber, reason });
       else this[kind]++;
-      this.lastLine = lineNumber;
+      this.lastLineNumber = lineNumber;
     }
   }
 }
@@ -85,14 +85,14 @@ async function importAll(
     else if (withdrawnEntries.has(entryKey(line.entry))) {
       tally.rejectLine({ lineNumber: line.lineNumber, reason: 'a later line redacts or hides it' });
     } else {
-      const size = line.entry.content.length;
-      if (batch.length === MAX_BATCH_ENTRIES || (batch.length > 0 && batchChars + size > MAX_BATCH_CHARS)) {
+      const entryChars = line.entry.content.length;
+      if (batch.length === MAX_BATCH_ENTRIES || (batch.length > 0 && batchChars + entryChars > MAX_BATCH_CHARS)) {
         await tally.importBatch(batch, importer);
         batch = [];
         batchChars = 0;
       }
       batch.push(line);
-      batchChars += size;
+      batchChars += entryChars;
     }
   }
   await tally.importBatch(batch, importer);
@@ -108,14 +108,14 @@ async function withImporter(
   return withStoppedHub(clusterAdvice, (engine) => work((entries) => importEntries(engine, entries)));
 }
 
-function formatChanges({ projects, ids, contents }: LegacyEntryConverter): string {
-  const lines = [...projects].slice(0, MAX_REPORTED_LINES).map(([from, to]) => `project "${from}" is now ${to}`);
-  const unreportedCount = projects.size - lines.length;
+function formatChanges({ renamedProjects, changedIdCount, changedContentCount }: LegacyEntryConverter): string {
+  const lines = [...renamedProjects].slice(0, MAX_REPORTED_LINES).map(([from, to]) => `project "${from}" is now ${to}`);
+  const unreportedCount = renamedProjects.size - lines.length;
   if (unreportedCount > 0) lines.push(`${pluralize(unreportedCount, 'more project')} renamed`);
-  if (ids > 0) lines.push(`${pluralize(ids, 'entry', 'entries')} got a new ID`);
-  if (contents > 0) {
-    const kinds = 'line endings, surrounding whitespace, NUL characters or empty text';
-    lines.push(`${pluralize(contents, 'entry', 'entries')} normalized (${kinds})`);
+  if (changedIdCount > 0) lines.push(`${pluralize(changedIdCount, 'entry', 'entries')} got a new ID`);
+  if (changedContentCount > 0) {
+    const changeKinds = 'line endings, surrounding whitespace, NUL characters or empty text';
+    lines.push(`${pluralize(changedContentCount, 'entry', 'entries')} normalized (${changeKinds})`);
   }
   if (lines.length === 0) return '';
   return `Changed during import:\n${lines.map((line) => `  ${escapeLine(line)}\n`).join('')}`;
@@ -132,8 +132,8 @@ async function importFile(run: CommandRun, source: string): Promise<void> {
     withImporter(run, (importer) => importAll(file, converter, importer, tally, (bytes) => update(bytes, stats.size))),
   );
   await importPromise.catch((error: unknown) => {
-    if (!(error instanceof HubError) || tally.lastLine === 0) throw error;
-    const progressNote = `Stopped after line ${tally.lastLine} of ${file} (${tally.stored} stored); running it again is safe.`;
+    if (!(error instanceof HubError) || tally.lastLineNumber === 0) throw error;
+    const progressNote = `Stopped after line ${tally.lastLineNumber} of ${file} (${tally.stored} stored); running it again is safe.`;
     throw new HubError(error.code, `${error.message} ${progressNote}`, { cause: error, outcome: error.outcome });
   });
   const { stored, duplicate, refused, reportedLines } = tally;
@@ -144,9 +144,14 @@ async function importFile(run: CommandRun, source: string): Promise<void> {
     const verb = unreportedCount === 1 ? 'was' : 'were';
     io.stderr(`ctx: ${escapeInvisible(file)}: ${pluralize(unreportedCount, 'more line')} ${verb} not imported.\n`);
   }
-  const { ids, contents } = converter;
-  const projects = [...converter.projects].map(([from, to]) => ({ from, to }));
-  const fields = { stored, duplicate, refused, changed: { projects, ids, contents } };
+  const { changedIdCount, changedContentCount } = converter;
+  const projects = [...converter.renamedProjects].map(([from, to]) => ({ from, to }));
+  const fields = {
+    stored,
+    duplicate,
+    refused,
+    changed: { projects, ids: changedIdCount, contents: changedContentCount },
+  };
   const text = `Imported ${pluralize(stored, 'entry', 'entries')}, ${duplicate} already present, ${refused} rejected.\n`;
   run.printResult('hub_import', fields, text + formatChanges(converter));
   if (refused > 0) run.exit.code = 65;

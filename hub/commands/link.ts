@@ -84,8 +84,8 @@ const isSameRepository = (a: RepositoryLink, b: RepositoryLink): boolean =>
 async function planLinks(run: CommandRun<LinkFlags>, name: string | undefined) {
   const repositories = await readRepositories(run);
   if (name !== undefined && repositories.length > 1) {
-    const fact = `A project has one repository, but ${repositories.length} were listed.`;
-    throw new HubError('usage', fact, { advice: 'Leave out the name.' });
+    const problem = `A project has one repository, but ${repositories.length} were listed.`;
+    throw new HubError('usage', problem, { advice: 'Leave out the name.' });
   }
   const plannedLinks = new Map<string, PlannedLink>();
   for (const info of repositories) {
@@ -93,10 +93,10 @@ async function planLinks(run: CommandRun<LinkFlags>, name: string | undefined) {
     const defaultName = path.posix.basename(link.folder === '' ? link.repository : link.folder);
     if (name === undefined && defaultName === '') throw new HubError('usage', 'Specify the project to link.');
     const project = name === undefined ? toProjectName(normalizeProjectName(defaultName)) : parseProject(name);
-    const other = plannedLinks.get(project)?.link ?? link;
-    if (!isSameRepository(other, link)) {
-      const fact = `${describeRepository(other)} and ${describeRepository(link)} would both be named ${project}, so nothing was linked.`;
-      throw new HubError('usage', fact, { advice: "Link each one separately, with its project's name." });
+    const plannedLink = plannedLinks.get(project)?.link ?? link;
+    if (!isSameRepository(plannedLink, link)) {
+      const problem = `${describeRepository(plannedLink)} and ${describeRepository(link)} would both be named ${project}, so nothing was linked.`;
+      throw new HubError('usage', problem, { advice: "Link each one separately, with its project's name." });
     }
     plannedLinks.set(project, { link, isPublic: info.isPublic === true });
   }
@@ -131,10 +131,10 @@ async function linkRepositories(run: CommandRun<LinkFlags>, name: string | undef
   for (const [project, { link, isPublic }] of plannedLinks) {
     try {
       // Anyone who can create a repository chooses its name, so a name alone must not move a link.
-      const existing = existingLinks.find((other) => other.project === project) ?? link;
-      if (!isSameRepository(existing, link)) {
+      const existingLink = existingLinks.find((candidate) => candidate.project === project) ?? link;
+      if (!isSameRepository(existingLink, link)) {
         const advice = `To replace that link, first run: ctx hub unlink ${project}`;
-        throw new HubError('invalid', `It is already linked to ${describeRepository(existing)}. ${advice}`);
+        throw new HubError('invalid', `It is already linked to ${describeRepository(existingLink)}. ${advice}`);
       }
       // GitLab's ID tokens don't name a pipeline file that is outside the project.
       if (link.host === 'gitlab' && /@|^https?:/.test(link.workflow)) {
@@ -145,9 +145,9 @@ async function linkRepositories(run: CommandRun<LinkFlags>, name: string | undef
         );
       }
       const { client_id, revoked_token } = await requestHub(run, { kind: 'link', project, link }, 'linked', 20_000);
-      const source = escapeLine(`${link.workflow} on ${link.branch}`);
+      const workflowLabel = escapeLine(`${link.workflow} on ${link.branch}`);
       const tokenNote = revoked_token ? ' Its repository token is revoked.' : '';
-      const text = `Linked ${project} to ${describeRepository(link)}. It shares from ${source}.${tokenNote}\n`;
+      const text = `Linked ${project} to ${describeRepository(link)}. It shares from ${workflowLabel}.${tokenNote}\n`;
       run.printResult('hub_link', { client_id, project, ...link, revoked_token }, text);
       if (isPublic && !link.allow_public_reads) {
         const advice = 'To let them, link it again with --allow-public-reads.';

@@ -41,12 +41,12 @@ async function requireMovable(
 async function moveHub(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<void> {
   const { io, flags, dataDir } = run;
   const url = requireDatabaseUrl(flags.engineUrlFile, io);
-  const { place } = url;
+  const { location } = url;
   const result = await run.withLock(async () => {
     await assertNotClusterNode(nodeDisk, dataDir, CLUSTER_ADVICE);
     const previousMarker = await readDatabaseMarker(nodeDisk, dataDir);
     // It's safe to run the command again after an interrupted move.
-    if (previousMarker !== place) await assertNotInDatabase(nodeDisk, dataDir);
+    if (previousMarker !== location) await assertNotInDatabase(nodeDisk, dataDir);
     return run.withProgress('Moving', `The hub in ${dataDir} was not moved`, async (update) => {
       await requireMovable(dataDir, update);
       const { importHub } = await import('../engine/postgres/import-hub');
@@ -58,9 +58,9 @@ async function moveHub(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<
           // Write the marker before committing. If the process crashes between the two steps, neither copy of the hub
           // can start, which is safer than allowing both to start.
           await importHub(url, { hubId, head, clients, lines: readPages(engine, { onRead: update }) }, () =>
-            writeDatabaseMarker(nodeDisk, dataDir, place),
+            writeDatabaseMarker(nodeDisk, dataDir, location),
           );
-          return { hub_id: hubId, sequence: head.sequence, clients: clients.records.length, database: place };
+          return { hub_id: hubId, sequence: head.sequence, clients: clients.records.length, database: location };
         })
         .catch(async (error: unknown) => {
           const isDefiniteFailure = error instanceof HubError && error.code !== 'unreachable';
@@ -69,7 +69,7 @@ async function moveHub(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<
         });
     });
   });
-  const text = `Moved the hub, up to sequence ${result.sequence}, and ${pluralize(result.clients, 'client')} to ${place}\n`;
+  const text = `Moved the hub, up to sequence ${result.sequence}, and ${pluralize(result.clients, 'client')} to ${location}\n`;
   run.printResult('hub_move', result, text);
   if (flags.json === true) return;
   io.stderr(`Start it: ctx hub start --engine postgres --engine-url-file <file> --data-dir ${dataDir}\n`);

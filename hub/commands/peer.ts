@@ -48,10 +48,10 @@ async function changeCluster({ dataDir, printResult }: CommandRun, action: strin
   printResult('cluster_changed', { message }, `${message}\n`);
 }
 
-function formatRecoveryWarning(dataDir: string, { file, raft, sequence }: DataExtent): string {
+function formatRecoveryWarning(dataDir: string, { file, raftPosition, sequence }: DataExtent): string {
   const lossWarning = file.lost === undefined ? '' : `\n${file.lost}: use this node only as a last resort.`;
   return `Node ${file.joined.node} (${file.address}), ${dataDir}:
-its Raft log ends at term ${raft.term}, index ${raft.index}; its entries.jsonl ends at sequence ${sequence}.${lossWarning}
+its Raft log ends at term ${raftPosition.term}, index ${raftPosition.index}; its entries.jsonl ends at sequence ${sequence}.${lossWarning}
 To choose a node, stop all remaining nodes and run this command on each. Pick the highest term, and break ties by the highest index.
 That node has the most acknowledged entries, even if another node has a higher sequence number.
 With --force, this node becomes a single-node cluster. Entries, registrations and revocations that only the lost nodes had are lost.
@@ -88,16 +88,29 @@ const HELP = {
 };
 
 export function addPeerCommands(hub: Command, context: HubCommandContext): void {
-  const peer = hub.command('peer').description('Manage cluster nodes');
-  addHubCommand(peer, context, 'list', 'Show the status of every node', HELP.list, async ({ dataDir, printResult }) => {
-    const peers = await requestPeers(dataDir);
-    printResult('hub_peers', { peers }, formatPeerTable(peers));
-  });
-  addHubCommand(peer, context, 'add <address>', 'Add a node to the cluster', HELP.add, (run, address = '') =>
+  const peerCommand = hub.command('peer').description('Manage cluster nodes');
+  addHubCommand(
+    peerCommand,
+    context,
+    'list',
+    'Show the status of every node',
+    HELP.list,
+    async ({ dataDir, printResult }) => {
+      const peers = await requestPeers(dataDir);
+      printResult('hub_peers', { peers }, formatPeerTable(peers));
+    },
+  );
+  addHubCommand(peerCommand, context, 'add <address>', 'Add a node to the cluster', HELP.add, (run, address = '') =>
     changeCluster(run, 'peer_add', { address: parseHubAddress(address).text }),
   );
-  addHubCommand(peer, context, 'remove <node>', 'Remove a node by number or address', HELP.remove, (run, node = '') =>
-    changeCluster(run, 'peer_remove', { peer: /^\d+$/.test(node) ? node : parseHubAddress(node).text }),
+  addHubCommand(
+    peerCommand,
+    context,
+    'remove <node>',
+    'Remove a node by number or address',
+    HELP.remove,
+    (run, node = '') =>
+      changeCluster(run, 'peer_remove', { peer: /^\d+$/.test(node) ? node : parseHubAddress(node).text }),
   );
   addHubCommand(hub, context, 'stepdown', 'Transfer leadership to another node', HELP.stepdown, (run) =>
     changeCluster(run, 'stepdown', {}),

@@ -62,15 +62,18 @@ function requestInvitation(
   return requestHub(run, { kind: 'person_invite', ...options }, 'invited');
 }
 
-const formatInvitationJson = (name: string, { role, line, expires_at, only_here, adopted }: InviteResponse): string =>
+const formatInvitationJson = (
+  name: string,
+  { role, line: inviteCode, expires_at, only_here, adopted: adoptedClients }: InviteResponse,
+): string =>
   formatJsonOutput('hub_invitation', {
     name,
     role,
-    line,
-    link: buildInvitationLink(line),
+    line: inviteCode,
+    link: buildInvitationLink(inviteCode),
     expires_at,
     only_here,
-    adopted,
+    adopted: adoptedClients,
   });
 
 const LOOPBACK_ONLY_WARNING =
@@ -80,16 +83,18 @@ const LOOPBACK_ONLY_WARNING =
 async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<void> {
   const { io, flags } = run;
   const invitation = await requestInvitation(run, name);
-  const { line, expires_at, only_here, adopted } = invitation;
+  const { line: inviteCode, expires_at, only_here, adopted: adoptedClients } = invitation;
   if (flags.json === true) io.stdout(formatInvitationJson(name, invitation));
   else {
-    io.stdout(`ctx join ${line}\n\n${buildInvitationLink(line)}\n${formatJoinPageLink(line)}`);
+    io.stdout(`ctx join ${inviteCode}\n\n${buildInvitationLink(inviteCode)}\n${formatJoinPageLink(inviteCode)}`);
     io.stderr(
       `\nSend ${name} the command (for a terminal) or the link (for VS Code). The invitation works once, until ${formatUtcTime(expires_at)}.\n`,
     );
   }
-  if (adopted.length > 0) {
-    io.stderr(`ctx: these clients were registered under that name and now belong to ${name}: ${adopted.join(', ')}\n`);
+  if (adoptedClients.length > 0) {
+    io.stderr(
+      `ctx: these clients were registered under that name and now belong to ${name}: ${adoptedClients.join(', ')}\n`,
+    );
   }
   if (only_here) io.stderr(LOOPBACK_ONLY_WARNING);
 }
@@ -99,19 +104,23 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
  * machine token. The hub never sees the token's secret.
  */
 async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<void> {
-  const { id, digest, text } = mintToken('mac');
+  const { id, digest, text: getToken } = mintToken('mac');
   const machine = { id, name: 'agent', token_digest: digest };
-  const { line: invitation, client, agent_address, only_here } = await requestInvitation(run, name, 'reader', machine);
+  const { line: inviteCode, client, agent_address, only_here } = await requestInvitation(run, name, 'reader', machine);
   if (client === undefined)
     throw new HubError(
       'unsupported_version',
       "This hub's version doesn't support agent tokens. Upgrade the hub first.",
     );
-  const { addresses, trust } = parseInvitation(invitation);
+  const { addresses, trust } = parseInvitation(inviteCode);
   const url = `https://${agent_address ?? addresses[0] ?? ''}/mcp`;
-  const header = `Authorization: Bearer ${text()}`;
-  const line = formatAccessString(addresses, text(), trust);
-  run.printResult('hub_agent', { name, client, url, header, line }, `${url}\n${header}\n\nctx join ${line}\n`);
+  const header = `Authorization: Bearer ${getToken()}`;
+  const accessString = formatAccessString(addresses, getToken(), trust);
+  run.printResult(
+    'hub_agent',
+    { name, client, url, header, line: accessString },
+    `${url}\n${header}\n\nctx join ${accessString}\n`,
+  );
   if (run.flags.json === true) return;
   const certificateNote = agent_address === undefined ? ', and a hub with a certificate (--tls-cert)' : '';
   run.io.stderr(
@@ -136,11 +145,11 @@ async function inviteRepository(run: CommandRun<InviteFlags>, repository: string
     only_here,
   } = await requestInvitation(run, repositoryClientName(project));
   // For a repository token, the hub always returns its own addresses, so apply --address here.
-  const line =
+  const accessString =
     addresses === undefined
       ? hubAccessString
       : `${addresses.join(',')}${hubAccessString.slice(hubAccessString.indexOf('/'))}`;
-  run.printResult('hub_repository', { project, client, line }, `ctx join ${line}\n`);
+  run.printResult('hub_repository', { project, client, line: accessString }, `ctx join ${accessString}\n`);
   if (run.flags.json === true) return;
   run.io.stderr(
     `\nSave the text after "ctx join" as the CTX_SHARE secret that "ctx ci setup" names. In another CI system, run this ` +
@@ -155,9 +164,9 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
   const { io, flags, exit } = run;
   const invitees = parseInviteFile(readSmallFileBytes(path.resolve(io.cwd, file)), file);
   if (invitees.length === 0) io.stderr(`ctx: ${file} contains no names, so nobody was invited.\n`);
-  for (const { line, name, role } of invitees) {
+  for (const { line: lineNumber, name, role } of invitees) {
     if (name === '') {
-      io.stderr(`ctx: ${file}: skipped line ${line}, which has no name.\n`);
+      io.stderr(`ctx: ${file}: skipped line ${lineNumber}, which has no name.\n`);
       continue;
     }
     try {
@@ -218,16 +227,16 @@ function formatPeopleTable(people: readonly PersonInfo[]): string {
 
 async function listPeople(run: CommandRun<HubFlags<'unused'>>): Promise<void> {
   const { people, no_expiry } = await requestHub(run, { kind: 'person_list' }, 'people');
-  const { unused } = run.flags;
-  const unusedMs = unused === undefined ? undefined : parseDuration(unused, '--unused');
-  const since = unusedMs === undefined ? '' : new Date(Date.now() - unusedMs).toISOString().slice(0, 10);
+  const { unused: unusedPeriod } = run.flags;
+  const unusedMs = unusedPeriod === undefined ? undefined : parseDuration(unusedPeriod, '--unused');
+  const cutoffDay = unusedMs === undefined ? '' : new Date(Date.now() - unusedMs).toISOString().slice(0, 10);
   // If a user has never connected, measure inactivity from the invitation date.
   const matchesFilter = ({ removed_at, last_seen, created_at }: PersonInfo): boolean =>
-    unused === undefined || (removed_at === undefined && (last_seen ?? created_at.slice(0, 10)) <= since);
+    unusedPeriod === undefined || (removed_at === undefined && (last_seen ?? created_at.slice(0, 10)) <= cutoffDay);
   const matchingPeople = people.filter(matchesFilter).toSorted((a, b) => a.name.localeCompare(b.name));
   const emptyMessage =
     people.length > 0
-      ? `No users have been inactive for ${unused ?? ''}.\n`
+      ? `No users have been inactive for ${unusedPeriod ?? ''}.\n`
       : 'There are no users yet. Invite one with: ctx hub invite <name>\n';
   run.printResult(
     'hub_people',
@@ -246,17 +255,17 @@ async function removeUser(run: CommandRun<HubFlags<never, 'invited' | 'hide'>>, 
   const target = userOrMachine.replace(/(?<=^repository@@).+/s, normalizeProjectName);
   const [, name = userOrMachine, machine] = /^([^@]*)@(.*)$/s.exec(target) ?? [];
   const body = { kind: 'person_remove', name, machine, invited: flags.invited === true ? true : undefined } as const;
-  const { removed, invited } = await requestHub(run, body, 'removed');
-  const text = `Removed ${removed.join(', ')}. Their tokens are revoked and their connections are closed.\n`;
-  run.printResult('hub_removed', { removed, invited }, text);
-  for (const person of flags.hide === true ? removed : []) {
+  const { removed: removedNames, invited: invitees } = await requestHub(run, body, 'removed');
+  const text = `Removed ${removedNames.join(', ')}. Their tokens are revoked and their connections are closed.\n`;
+  run.printResult('hub_removed', { removed: removedNames, invited: invitees }, text);
+  for (const person of flags.hide === true ? removedNames : []) {
     const { count } = await requestMark(run, { mark: 'hidden', reason: `${person} was removed`, of: { person } });
     const hiddenEntries = pluralize(count, 'entry', 'entries');
     io.stderr(`Hid ${hiddenEntries} by ${person}. To undo: ctx hub unhide --person ${person}\n`);
   }
-  if (invited.length === 0) return;
+  if (invitees.length === 0) return;
   io.stderr(
-    `ctx: ${userOrMachine} had invited ${invited.join(', ')}, who can still connect. To remove a user: ctx hub remove <name>\n`,
+    `ctx: ${userOrMachine} had invited ${invitees.join(', ')}, who can still connect. To remove a user: ctx hub remove <name>\n`,
   );
 }
 

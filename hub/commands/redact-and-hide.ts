@@ -27,8 +27,8 @@ function parseSince(text: string): string {
 
 const ENTRY_NUMBER = /^#?[1-9]\d*$/;
 
-function parseSelection(entry: string | undefined, { project, person, since }: MarkFlags): MarkRequest['of'] {
-  if (entry === undefined) {
+function parseSelection(entryRef: string | undefined, { project, person, since }: MarkFlags): MarkRequest['of'] {
+  if (entryRef === undefined) {
     const selection = {
       origin: project && normalizeProjectName(project),
       person,
@@ -37,9 +37,9 @@ function parseSelection(entry: string | undefined, { project, person, since }: M
     if (project !== undefined || person !== undefined) return selection;
     throw new HubError('usage', 'Specify the entries with a number, PROJECT/ID, --project <name> or --person <name>.');
   }
-  const [origin = '', id = '', ...extraParts] = entry.split('/');
+  const [origin = '', id = '', ...extraParts] = entryRef.split('/');
   if ((project ?? person ?? since) === undefined) {
-    if (ENTRY_NUMBER.test(entry)) return { id: entry.replace(/^#?/, '#') };
+    if (ENTRY_NUMBER.test(entryRef)) return { id: entryRef.replace(/^#?/, '#') };
     if (origin !== '' && id !== '' && extraParts.length === 0) return { origin, id };
   }
   throw new HubError(
@@ -56,9 +56,9 @@ const PAST_TENSE = { redacted: 'Redacted', hidden: 'Hid', shown: 'Unhid' } as co
 
 const createMarkAction =
   (mark: keyof typeof PAST_TENSE) =>
-  async (run: CommandRun<MarkFlags>, entry: string | undefined): Promise<void> => {
+  async (run: CommandRun<MarkFlags>, entryRef: string | undefined): Promise<void> => {
     const { flags } = run;
-    const request = { mark, reason: flags.reason ?? '', of: parseSelection(entry, flags) };
+    const request = { mark, reason: flags.reason ?? '', of: parseSelection(entryRef, flags) };
     const clusterAdvice = 'Start the node and run the command without --in.';
     const { count, entries, copies } =
       flags.in === undefined
@@ -68,7 +68,7 @@ const createMarkAction =
           );
     const notices = mark === 'redacted' ? describeQuotingEntries(copies ?? []) + REMAINING_COPIES_NOTICE : '';
     // A mistyped number still selects an entry, so show which one it was.
-    const [firstEntry] = ENTRY_NUMBER.test(entry ?? '') ? entries : [];
+    const [firstEntry] = ENTRY_NUMBER.test(entryRef ?? '') ? entries : [];
     const entryLabel = firstEntry === undefined ? '' : ` (${escapeLine(entryKey(firstEntry))})`;
     run.printResult(
       'hub_marked',

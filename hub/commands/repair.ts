@@ -12,13 +12,13 @@ import type { BadRegion } from '../store/integrity/find-corruption';
 import { resumeRedaction } from '../store/redaction';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
 
-const toRegionJson = ({ offset, length, lineNumber, lines, reason, lost }: BadRegion): object => ({
+const toRegionJson = ({ offset, length, lineNumber, lineCount, reason, lostRange }: BadRegion): object => ({
   offset,
   length,
   line: lineNumber,
-  lines,
+  lines: lineCount,
   reason,
-  lost,
+  lost: lostRange,
 });
 
 /** A running hub can advance the log and watermark during a check, so a failed check is retried. */
@@ -30,39 +30,39 @@ async function verify({ io, dataDir, printResult, withProgress }: CommandRun): P
       inspectDataDirectory({ disk: nodeDisk, folder: dataDir, onProgress }),
     );
   let inspection = await inspect();
-  for (let attempts = 1; attempts < MAX_ATTEMPTS && inspection.faults.length > 0; attempts++) {
+  for (let attempts = 1; attempts < MAX_ATTEMPTS && inspection.problems.length > 0; attempts++) {
     if ((await findLocalHub(dataDir)).kind !== 'running') break;
     inspection = await inspect();
   }
-  const { examined, meta, files, faults, regions } = inspection;
-  const { state, end: trailingGaps, fileBytes } = examined;
+  const { examination, meta, files, problems, regions } = inspection;
+  const { state, end: logEnd, fileBytes } = examination;
   const fields = {
-    sound: faults.length === 0,
+    sound: problems.length === 0,
     state: state.kind,
     hub_id: meta.hub_id,
-    entries: trailingGaps.lines,
+    entries: logEnd.lines,
     bytes: fileBytes,
-    sequence: trailingGaps.sequence,
+    sequence: logEnd.sequence,
     gaps: meta.gaps.map(({ first, last }) => ({ first, last })),
     bad_regions: regions.map(toRegionJson),
-    faults,
+    faults: problems,
   };
-  const gaps = meta.gaps.map(({ first, last }) => (first === last ? String(first) : `${first}-${last}`));
-  const gapNote = gaps.length === 0 ? '' : ` Previously lost sequence numbers: ${gaps.join(', ')}.`;
-  const intactMessage = `${files.folder}: intact, ${pluralize(trailingGaps.lines, 'entry', 'entries')} in ${fileBytes} bytes.${gapNote}\n`;
-  printResult('hub_verify', fields, faults.length === 0 ? intactMessage : '');
+  const gapLabels = meta.gaps.map(({ first, last }) => (first === last ? String(first) : `${first}-${last}`));
+  const gapNote = gapLabels.length === 0 ? '' : ` Previously lost sequence numbers: ${gapLabels.join(', ')}.`;
+  const intactMessage = `${files.folder}: intact, ${pluralize(logEnd.lines, 'entry', 'entries')} in ${fileBytes} bytes.${gapNote}\n`;
+  printResult('hub_verify', fields, problems.length === 0 ? intactMessage : '');
   if (state.kind === 'torn') {
-    const { offset } = state.bad;
+    const { offset } = state.badLine;
     const tornMessage = `${files.entries} ends with ${pluralize(fileBytes - offset, 'byte')} at byte ${offset} that were never acknowledged`;
     const explanation =
       'a write in progress, or one that a crash interrupted. The next start removes them and keeps a copy.';
     io.stderr(`${tornMessage}: ${explanation}\n`);
   }
-  if (faults.length === 0) return;
+  if (problems.length === 0) return;
   // Suggest a repair only for problems that a repair can fix. For example, a repair never changes clients.json.
   const mode = regions.length > 0 ? '--quarantine' : state.kind === 'mismatch' ? '--rebuild-meta' : undefined;
   const repairHint = `\nTo see what a repair would do: ctx hub repair ${mode ?? ''} --dry-run --data-dir ${files.folder}`;
-  throw new HubError('bad_data', `${faults.join('\nctx: ')}${mode === undefined ? '' : repairHint}`);
+  throw new HubError('bad_data', `${problems.join('\nctx: ')}${mode === undefined ? '' : repairHint}`);
 }
 
 const VERIFY_HELP = `
@@ -75,29 +75,42 @@ Example:
   $ ctx hub verify --data-dir /srv/ctx
 `;
 
-function formatRegion({ lineNumber, offset, length, lines, reason, lost, nextIsProven }: BadRegion): string {
+function formatRegion({
+  lineNumber,
+  offset,
+  length,
+  lineCount,
+  reason,
+  lostRange,
+  isNextLineVerified,
+}: BadRegion): string {
   const location =
     length === 0
       ? `lines are missing before line ${lineNumber} at byte ${offset}`
-      : `line ${lineNumber} at byte ${offset}, ${pluralize(lines, 'line')}, ${pluralize(length, 'byte')} (${reason})`;
-  const lossNote = lost === undefined ? 'nothing is lost' : `${formatSequenceRange(lost)} lost`;
-  const unverifiedNote = nextIsProven ? '' : "; the next line can't be verified, but is kept";
+      : `line ${lineNumber} at byte ${offset}, ${pluralize(lineCount, 'line')}, ${pluralize(length, 'byte')} (${reason})`;
+  const lossNote = lostRange === undefined ? 'nothing is lost' : `${formatSequenceRange(lostRange)} lost`;
+  const unverifiedNote = isNextLineVerified ? '' : "; the next line can't be verified, but is kept";
   return `  ${location}: ${lossNote}${unverifiedNote}\n`;
 }
 
-function formatPlan({ files }: RepairOptions, { moved, gaps, meta, changesMeta }: RepairPlan, dryRun: boolean): string {
-  if (moved.length === 0 && gaps.length === 0 && !changesMeta) return `${files.folder}: nothing to repair.\n`;
-  const trailingGaps = gaps.filter((gap) => !moved.some((region) => region.lost?.first === gap.first));
+function formatPlan(
+  { files }: RepairOptions,
+  { corruptRegions, gaps, meta, changesMeta }: RepairPlan,
+  dryRun: boolean,
+): string {
+  if (corruptRegions.length === 0 && gaps.length === 0 && !changesMeta) return `${files.folder}: nothing to repair.\n`;
+  const trailingGaps = gaps.filter((gap) => !corruptRegions.some((region) => region.lostRange?.first === gap.first));
   const lines = [
-    ...moved.map(formatRegion),
+    ...corruptRegions.map(formatRegion),
     ...trailingGaps.map((gap) => `  at the end of the log: ${formatSequenceRange(gap)} lost\n`),
   ];
-  const verb = dryRun ? 'would be ' : '';
-  const bytes = moved.reduce((sum, region) => sum + region.length, 0);
-  if (bytes > 0) lines.push(`${pluralize(bytes, 'byte')} ${verb}moved to ${files.quarantine}\n`);
-  if (gaps.length > 0) lines.push(`${pluralize(gaps.length, 'gap')} ${verb}recorded in ${files.meta}\n`);
+  const verbPrefix = dryRun ? 'would be ' : '';
+  const movedBytes = corruptRegions.reduce((sum, region) => sum + region.length, 0);
+  if (movedBytes > 0) lines.push(`${pluralize(movedBytes, 'byte')} ${verbPrefix}moved to ${files.quarantine}\n`);
+  if (gaps.length > 0) lines.push(`${pluralize(gaps.length, 'gap')} ${verbPrefix}recorded in ${files.meta}\n`);
   const { sequence, length } = meta.watermark;
-  if (changesMeta) lines.push(`${files.meta} ${verb}written: the log ends at sequence ${sequence}, byte ${length}\n`);
+  if (changesMeta)
+    lines.push(`${files.meta} ${verbPrefix}written: the log ends at sequence ${sequence}, byte ${length}\n`);
   return lines.join('');
 }
 
@@ -120,8 +133,8 @@ async function repair({
   }
   await withLock(async () => {
     const files = dataFiles(dataDir);
-    const failure = `The repair of ${dataDir} didn't finish. Nothing was lost, and you can run the same command again`;
-    const { options, plan } = await withProgress('Reading the log', failure, async (onProgress) => {
+    const failureMessage = `The repair of ${dataDir} didn't finish. Nothing was lost, and you can run the same command again`;
+    const { options, plan } = await withProgress('Reading the log', failureMessage, async (onProgress) => {
       const modes = { quarantine, acceptGap, rebuildMeta };
       const options: RepairOptions = { ...modes, disk: nodeDisk, files, now: new Date(), onProgress };
       if (!dryRun) {
@@ -137,7 +150,7 @@ async function repair({
     const fields = {
       dry_run: dryRun,
       hub_id: plan.hubId,
-      moved: plan.moved.filter((region) => region.length > 0).map(toRegionJson),
+      moved: plan.corruptRegions.filter((region) => region.length > 0).map(toRegionJson),
       gaps: plan.gaps.map(({ first, last }) => ({ first, last })),
       meta_written: plan.changesMeta,
     };

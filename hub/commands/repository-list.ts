@@ -85,12 +85,12 @@ function parseJsonValues(text: string, source: string): unknown[] {
   if (text.includes('\0'))
     throw createListError(`${source} is not UTF-8 text`, 'Save it as a file, and pass its name to --from.');
   // Files that were joined together each have a byte order mark. Strings are matched only to skip them.
-  const separated = text
+  const commaSeparatedText = text
     .replaceAll('\uFEFF', '')
     .replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[\]}](?=\s*[[{])/g, (match) =>
       match.startsWith('"') ? match : `${match},`,
     );
-  const values = tryParseJson(`[${separated}]`);
+  const values = tryParseJson(`[${commaSeparatedText}]`);
   if (Array.isArray(values)) return values;
   throw createListError(`${source} is not JSON`);
 }
@@ -116,11 +116,11 @@ export function parseRepositoryList(text: string, source: string): readonly Repo
 }
 
 export function readRepositoryList(file: string, source: string): readonly RepositoryInfo[] {
-  const check = (stats: Stats): void => {
+  const checkStats = (stats: Stats): void => {
     if (!stats.isFile()) throw createListError(`${source} is not a regular file`, 'To read from a pipe, use --from -');
     if (stats.size > MAX_FILE_MIB * 1024 * 1024)
       throw new HubError('usage', `${source} is larger than ${MAX_FILE_MIB} MiB. Link its repositories in parts.`);
   };
-  const { bytes } = withFileErrors('read', file, () => readChecked(file, 0, check));
+  const { bytes } = withFileErrors('read', file, () => readChecked(file, 0, checkStats));
   return parseRepositoryList(decodeSpreadsheet(bytes), source);
 }

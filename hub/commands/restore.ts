@@ -13,26 +13,28 @@ import { prepareDataDirectory } from '../data-dir/data-directory';
 import { asIoError, nodeDisk } from '../data-dir/disk';
 import { readDatabaseMarker } from '../data-dir/database-marker';
 import { replayMarks } from '../engine/replay-marks';
-import { type Withdrawn, readWithdrawals } from '../store/import';
+import { type Withdrawals, readWithdrawals } from '../store/import';
 import type { RedoItem } from '../store/replay/redo';
 import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
 
 type RestoreRun = CommandRun<CommandFlags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
 
-const formatRedo = (redo: readonly RedoItem[]): string =>
-  redo.length === 0 ? '' : `To finish the restore:\n${redo.map(({ message }) => `  - ${message}\n`).join('')}`;
+const formatRedo = (redoItems: readonly RedoItem[]): string =>
+  redoItems.length === 0
+    ? ''
+    : `To finish the restore:\n${redoItems.map(({ message }) => `  - ${message}\n`).join('')}`;
 
 async function requireConsent(
-  { end, clients, clientsFrom, to, redo }: RestorePlan,
+  { end, clients, clientsSource, targetFiles, redoItems }: RestorePlan,
   { io, flags }: RestoreRun,
 ): Promise<void> {
   io.stderr(
-    `The backup ends at sequence ${end.sequence}. It replaces the entries in ${to.folder}.\n` +
-      `Access after the restore, according to ${clientsFrom}: ${describeActiveClients(clients)}.\n`,
+    `The backup ends at sequence ${end.sequence}. It replaces the entries in ${targetFiles.folder}.\n` +
+      `Access after the restore, according to ${clientsSource}: ${describeActiveClients(clients)}.\n`,
   );
   if (flags.yes === true) return;
-  io.stderr(formatRedo(redo));
+  io.stderr(formatRedo(redoItems));
   if (!io.stdinIsTty) throw new HubError('usage', 'Nothing was restored. To restore without a prompt, pass --yes.');
   if (!(await promptConfirm('Restore it? [y/N] ', io.signal))) throw new HubError('usage', 'Nothing was restored.');
 }
@@ -44,7 +46,7 @@ async function reapplyWithdrawals(
 ): Promise<readonly RedoItem[]> {
   // Collect withdrawn entries from the log that this restore replaced, and from any logs that were replaced by earlier,
   // interrupted restores.
-  let withdrawals: Withdrawn = new Map();
+  let withdrawals: Withdrawals = new Map();
   for (const name of (await nodeDisk.list(dataDir))
     .filter((fileName) => fileName.startsWith('before-restore-'))
     .sort()) {
@@ -52,9 +54,9 @@ async function reapplyWithdrawals(
     if ((await nodeDisk.stat(logFile)) !== undefined) withdrawals = await readWithdrawals(logFile, withdrawals);
   }
   if (withdrawals.size === 0 && history.lines.length === 0) return [];
-  const { count, redo } = await withEngine((engine) => replayMarks(engine, withdrawals, history));
+  const { count, redoItems } = await withEngine((engine) => replayMarks(engine, withdrawals, history));
   if (count > 0) io.stderr(`Redacted or hid ${pluralize(count, 'entry', 'entries')} again.\n`);
-  return redo;
+  return redoItems;
 }
 
 /**
@@ -69,38 +71,42 @@ const CLUSTER_NODE_ADVICE =
  * Refuses to restore a hub that uses a database. A restore can replace only local files, not data that several hubs
  * share.
  */
-async function rejectDatabaseHub(backup: string, dataDir: string): Promise<void> {
+async function rejectDatabaseHub(backupDir: string, dataDir: string): Promise<void> {
   const databaseLocation = await readDatabaseMarker(nodeDisk, dataDir);
   if (databaseLocation === undefined) return;
   const auditFile = path.join(dataDir, 'audit.jsonl');
   const advice =
-    `Restore the backup to a new directory: ctx hub restore ${backup} --data-dir <folder> --audit-file ${auditFile}. ` +
+    `Restore the backup to a new directory: ctx hub restore ${backupDir} --data-dir <folder> --audit-file ${auditFile}. ` +
     'Then move it to an empty schema: ctx hub move --data-dir <folder> --engine-url-file <file>.';
   const message = `The hub in ${dataDir} stores its entries in the database at ${databaseLocation}. Nothing was restored.`;
   throw new HubError('config', message, { advice });
 }
 
-async function runRestore(run: RestoreRun, backup: string): Promise<void> {
+async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
   const { io, flags, dataDir, printResult } = run;
-  const failure = `The backup ${backup} cannot be restored`;
+  const failureMessage = `The backup ${backupDir} cannot be restored`;
   await prepareDataDirectory(nodeDisk, dataDir);
   const restorePromise = run.withLock(async () => {
-    await rejectDatabaseHub(backup, dataDir);
+    await rejectDatabaseHub(backupDir, dataDir);
     if (flags.force !== true) await assertNotClusterNode(nodeDisk, dataDir, CLUSTER_NODE_ADVICE);
     const auditFiles = (flags.auditFile ?? []).map((file) => path.resolve(io.cwd, file));
-    const plan = await run.withProgress('Reading', failure, (update) =>
-      planRestore(nodeDisk, path.resolve(io.cwd, backup), dataDir, auditFiles, new Date(), update),
+    const plan = await run.withProgress('Reading', failureMessage, (update) =>
+      planRestore(nodeDisk, path.resolve(io.cwd, backupDir), dataDir, auditFiles, new Date(), update),
     );
     await requireConsent(plan, run);
     const previousDataDir = await applyRestore(nodeDisk, plan, new Date());
     const { sequence } = plan.end;
-    const redo = [...plan.redo, ...(await reapplyWithdrawals(run, plan))];
+    const redoItems = [...plan.redoItems, ...(await reapplyWithdrawals(run, plan))];
     const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ctx hub start\n`;
-    printResult('hub_restored', { sequence, replaced: previousDataDir ?? null, redo }, text + formatRedo(redo));
+    printResult(
+      'hub_restored',
+      { sequence, replaced: previousDataDir ?? null, redo: redoItems },
+      text + formatRedo(redoItems),
+    );
     if (previousDataDir !== undefined) io.stderr(`The previous data was saved in ${previousDataDir}.\n`);
   });
   await restorePromise.catch((error: unknown) => {
-    throw asIoError(error, failure);
+    throw asIoError(error, failureMessage);
   });
 }
 

@@ -143,11 +143,11 @@ function readLock(dataDir: string): string | undefined {
 async function waitForExit(
   dataDir: string,
   { pid, process_start }: HubFile,
-  lock: string | undefined,
+  lockContents: string | undefined,
 ): Promise<boolean> {
   const deadline = performance.now() + EXIT_TIMEOUT_MS;
   while (performance.now() < deadline) {
-    const isReleased = lock === undefined || readLock(dataDir) !== lock;
+    const isReleased = lockContents === undefined || readLock(dataDir) !== lockContents;
     if (isReleased && (!isProcessAlive(pid) || processStartTime(pid) !== process_start)) return true;
     await delay(POLL_MS);
   }
@@ -166,10 +166,10 @@ async function stopHub(dataDir: string, io: ProgramIo): Promise<void> {
     const problem = `The hub for ${dataDir} (process ${pid}) is not responding on ${address}`;
     throw new HubError('unreachable', `${problem}. If it is hung, kill the process.`);
   }
-  const lock = readLock(dataDir);
+  const lockContents = readLock(dataDir);
   const response = await sendControlRequest(hub.file, 'stop', {});
   if (response.status !== 200) throw new HubError('internal', `The stop request failed with HTTP ${response.status}.`);
-  if (!(await waitForExit(dataDir, hub.file, lock))) {
+  if (!(await waitForExit(dataDir, hub.file, lockContents))) {
     const timeoutNote = `is still running after ${EXIT_TIMEOUT_MS / 1_000} s`;
     throw new HubError('timeout', `The hub on ${dataDir} (process ${pid}) ${timeoutNote}.`);
   }

@@ -30,9 +30,9 @@ export function addHubOpenCommand(hub: Command, { io }: HubCommandContext): void
 }
 
 export function addTokenCommands(hub: Command, context: HubCommandContext): void {
-  const token = hub.command('token').description('Manage the admin token');
+  const tokenCommand = hub.command('token').description('Manage the admin token');
   addHubCommand(
-    token,
+    tokenCommand,
     context,
     'rotate',
     'Replace the admin token',

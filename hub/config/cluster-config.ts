@@ -83,12 +83,12 @@ export function parseClusterConfig(flags: ClusterFlags, cwd: string) {
   if (!Number.isSafeInteger(keepEntries) || keepEntries < 1) {
     throw new HubError('usage', '--raft-keep-entries must be a positive integer.');
   }
-  const nodes: readonly string[] = [...addresses].sort();
+  const sortedAddresses: readonly string[] = [...addresses].sort();
   return {
     /** The address that other nodes use to reach this node. Needed only on the first start. */
     advertise: advertisedAddress,
     /** The addresses of all nodes in the new cluster. Needed only on the first start. */
-    peers: nodes,
+    peers: sortedAddresses,
     secret: readClusterSecret(path.resolve(cwd, clusterSecretFile)),
     keepEntries,
     /**

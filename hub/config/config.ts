@@ -127,21 +127,21 @@ export type HubConfig = Readonly<ReturnType<typeof parseHubConfig>>;
 
 export function parseHubConfig(flags: StartFlags, io: ProcessContext) {
   const { host = '127.0.0.1', tlsCert, tlsKey, advertise } = flags;
-  const resolve = (file: string): string => path.resolve(io.cwd, file);
+  const resolvePath = (file: string): string => path.resolve(io.cwd, file);
   if (host === '') throw new HubError('usage', '--host must not be empty.');
   const database = parseDatabaseConfig(flags, io);
   const dataDir = resolveDataDir(flags.dataDir, io);
   const certificate =
     tlsCert === undefined || tlsKey === undefined
       ? undefined
-      : { certFile: resolve(tlsCert), keyFile: resolve(tlsKey) };
+      : { certFile: resolvePath(tlsCert), keyFile: resolvePath(tlsKey) };
   if (certificate === undefined && (tlsCert ?? tlsKey) !== undefined) {
     throw new HubError('usage', '--tls-cert and --tls-key must be used together.');
   }
   return {
     dataDir,
     /** The directory that contains `hub.key` and `admin.token`. Hubs that share a database also share these files. */
-    secrets: flags.secrets === undefined ? dataDir : resolve(flags.secrets),
+    secretsDir: flags.secrets === undefined ? dataDir : resolvePath(flags.secrets),
     host,
     port: parseIntegerFlag(flags, 'port', DEFAULT_PORT, 0, 65_535),
     /**
@@ -158,7 +158,8 @@ export function parseHubConfig(flags: StartFlags, io: ProcessContext) {
     approveRegistrations: flags.approveRegistrations ?? false,
     auditToStdout: shouldAuditToStdout(flags),
     /** A token that grants access to the metrics only. */
-    metricsToken: flags.metricsTokenFile === undefined ? undefined : readMetricsToken(resolve(flags.metricsTokenFile)),
+    metricsToken:
+      flags.metricsTokenFile === undefined ? undefined : readMetricsToken(resolvePath(flags.metricsTokenFile)),
     /** Whether to start with a new hub key even though clients have pinned the old key. */
     newKey: flags.newKey ?? false,
     /**

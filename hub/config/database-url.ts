@@ -70,8 +70,8 @@ function parseServer(schemeAndUser: string, host: string, databasePath: string, 
     );
   }
   const urlHost = net.isIPv6(hostName) ? `[${hostName}]` : hostName;
-  // `place` appears in messages, so it omits the user name and password.
-  return { url, place: `${isSocket ? hostName : `${urlHost}:${port}`}${databasePath}` };
+  // `location` appears in messages, so it omits the user name and password.
+  return { url, location: `${isSocket ? hostName : `${urlHost}:${port}`}${databasePath}` };
 }
 
 export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
@@ -88,7 +88,7 @@ export function parseDatabaseUrl(text: string, env: ProgramIo['env'] = {}) {
     .split(',')
     .map((host) => parseServer(schemeAndUser, host, databasePath, query));
   return {
-    place: `${servers.map(({ place }) => place).join(', ')} (schema ${schema})`,
+    location: `${servers.map(({ location }) => location).join(', ')} (schema ${schema})`,
     /** Each hub has its own schema, so a database can hold several hubs. */
     schema,
     servers,

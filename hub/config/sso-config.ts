@@ -30,9 +30,9 @@ export interface SsoConfig {
 }
 
 function parseRequiredClaim(text: string): RequiredClaim {
-  const separator = text.indexOf('=');
-  const [claim, value] = [text.slice(0, separator).trim(), text.slice(separator + 1).trim()];
-  if (separator > 0 && claim !== '' && value !== '') return { claim, value };
+  const separatorIndex = text.indexOf('=');
+  const [claim, value] = [text.slice(0, separatorIndex).trim(), text.slice(separatorIndex + 1).trim()];
+  if (separatorIndex > 0 && claim !== '' && value !== '') return { claim, value };
   throw new HubError('usage', `--sso-require must be a claim and a value, such as groups=engineering, not "${text}".`);
 }
 

@@ -64,8 +64,8 @@ export function decodeClients(file: string, bytes: Uint8Array) {
     ['client', records.map(({ id }) => id)],
     ['person', people.map(({ name }) => name)],
   ] as const) {
-    const duplicate = names.find((name, index) => names.indexOf(name) !== index);
-    if (duplicate !== undefined) throw createCorruptionError(`${kind} ${duplicate} occurs twice`);
+    const duplicateName = names.find((name, index) => names.indexOf(name) !== index);
+    if (duplicateName !== undefined) throw createCorruptionError(`${kind} ${duplicateName} occurs twice`);
   }
   const rawFile = value as { readonly clients: readonly unknown[]; readonly people?: readonly unknown[] };
   const table: ClientTable = { version, records, people, appliedIndex };

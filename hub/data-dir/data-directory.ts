@@ -23,9 +23,8 @@ export const dataFiles = (folder: string) => ({
   /** A copy of `clients.json` as the hub last wrote it. The copy is used to detect and describe manual edits. */
   knownClients: path.join(folder, 'clients.known.json'),
   quarantine: path.join(folder, 'entries.jsonl.quarantine'),
-  /** The journal of redactions in progress. */
-  redacting: path.join(folder, 'entries.redacting'),
-  pageIndex: path.join(folder, 'entries.db'),
+  redactionJournal: path.join(folder, 'entries.redacting'),
+  searchIndex: path.join(folder, 'entries.db'),
   adminToken: path.join(folder, 'admin.token'),
   hubKey: path.join(folder, 'hub.key'),
 });

@@ -122,7 +122,7 @@ async function openFile(path: string, mode: OpenMode): Promise<DiskFile> {
   throw Object.assign(new Error(`${path} is not a regular file`), { code: 'EINVAL' });
 }
 
-async function toFileInfo(path: string): Promise<FileInfo | undefined> {
+async function statFile(path: string): Promise<FileInfo | undefined> {
   const stats = await ignoreMissing(fs.promises.lstat(path));
   if (stats === undefined) return undefined;
   const kind = stats.isFile() ? 'file' : stats.isDirectory() ? 'folder' : 'other';
@@ -138,7 +138,7 @@ export async function readFreeBytes(folder: string): Promise<number> {
 /** The real file system implementation. Operations that may have to wait for the device don't block the event loop. */
 export const nodeDisk: Disk = {
   open: openFile,
-  stat: toFileInfo,
+  stat: statFile,
   list: (folder) => fs.promises.readdir(folder),
   makeFolder: (path) => fs.promises.mkdir(path, { mode: PRIVATE_DIR_MODE }),
   rename: replaceFile,

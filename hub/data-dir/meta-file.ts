@@ -118,17 +118,17 @@ export const encodeJsonFile = (value: object): Uint8Array => Buffer.from(`${JSON
 const INVALID_JSON_SUFFIX = ' is not valid JSON';
 
 /**
- * @param toError creates the error to throw. The reason passed to `toError` omits the file excerpt from the parser's
+ * @param createError creates the error to throw. The reason passed to it omits the file excerpt from the parser's
  * message, because the excerpt could contain a secret.
  */
-export function parseJsonFile(bytes: Uint8Array, toError: (reason: string, cause: unknown) => HubError): unknown {
+export function parseJsonFile(bytes: Uint8Array, createError: (reason: string, cause: unknown) => HubError): unknown {
   const text = Buffer.from(bytes).toString('utf8');
   try {
     return JSON.parse(text.replace(/^\ufeff/, '')); // Some editors add a byte order mark.
   } catch (error) {
     const reason = getErrorMessage(error);
     const excerptStart = reason.search(/,? ?(?:\.\.\.)?"/);
-    throw toError(
+    throw createError(
       reason.endsWith(INVALID_JSON_SUFFIX) && excerptStart !== -1
         ? (reason.slice(0, excerptStart) + INVALID_JSON_SUFFIX).trim()
         : reason,

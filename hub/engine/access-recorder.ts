@@ -24,28 +24,28 @@ export function recordMarks(engine: LogEngine, audit: AuditLog): void {
 }
 
 /** Records the whole client table, then each change. @returns a getter for the last recorded version */
-function recordClients(engine: LogEngine, audit: AuditLog, key: string): () => number {
+function recordClients(engine: LogEngine, audit: AuditLog, keyPin: string): () => number {
   let lastRecord: { rows: ReadonlyMap<string, string>; state: string; version: number } | undefined;
   const recordChanges = (): void => {
     const { table } = engine.clients;
-    const state = hashAccess(table);
-    if (state === lastRecord?.state) return;
+    const accessHash = hashAccess(table);
+    if (accessHash === lastRecord?.state) return;
     const rows = encodeRows(table);
     const ids = [...new Set([...(lastRecord?.rows.keys() ?? []), ...rows.keys()])];
     const changedIds = ids.filter((id) => lastRecord?.rows.get(id) !== rows.get(id));
     const { version } = table;
     const header = {
       hub: engine.hubId,
-      key,
+      key: keyPin,
       version,
-      state,
+      state: accessHash,
       previous: lastRecord?.state ?? '',
       rows: changedIds.length,
     };
     // Write a separate line for each row, because log collectors split long lines.
     const lines = changedIds.map((id) => ({ ...header, id, row: rows.get(id) ?? '' }));
     audit.record(ACCESS_STATE, lines.length === 0 ? [header] : lines);
-    lastRecord = { rows, state, version };
+    lastRecord = { rows, state: accessHash, version };
   };
   recordChanges();
   engine.onClients(recordChanges);
@@ -54,15 +54,15 @@ function recordClients(engine: LogEngine, audit: AuditLog, key: string): () => n
 
 /**
  * Starts recording access changes.
- * @param key the hash of the hub key
+ * @param keyPin the hash of the hub key
  * @returns the wrapped engine and audit log that the hub must use
  */
 export async function recordAccess(
   engine: LogEngine,
   audit: AuditLog,
-  key: string,
+  keyPin: string,
 ): Promise<{ readonly engine: LogEngine; readonly audit: AuditLog }> {
-  const getRecordedVersion = recordClients(engine, audit, key);
+  const getRecordedVersion = recordClients(engine, audit, keyPin);
   recordMarks(engine, audit);
   // Other nodes may have marked entries while this node was stopped.
   writeMarks(engine, audit, await engine.marks());
@@ -76,7 +76,7 @@ export async function recordAccess(
     const result = await engine.propose(command);
     isBehind =
       engine.status().role === 'follower' &&
-      (await engine.caughtUp().then(
+      (await engine.catchUp().then(
         () => false,
         onHubError(() => true),
       ));
@@ -84,7 +84,7 @@ export async function recordAccess(
   };
   const propose: LogEngine['propose'] = (command) =>
     command.kind === 'publish' || command.kind === 'seen' ? engine.propose(command) : proposeAndCatchUp(command);
-  const note: AuditLog['note'] = (event, info) =>
-    audit.note(event, ACCESS_EVENTS.has(event) && !isBehind ? { ...info, recorded: getRecordedVersion() } : info);
+  const note: AuditLog['note'] = (event, fields) =>
+    audit.note(event, ACCESS_EVENTS.has(event) && !isBehind ? { ...fields, recorded: getRecordedVersion() } : fields);
   return { engine: { ...engine, propose }, audit: { ...audit, note } };
 }

@@ -104,7 +104,7 @@ export interface EngineLoopDeps {
   readonly write: (batch: readonly QueuedCommand[]) => Promise<void>;
   /** Called after {@link EngineLoop.close}, once all commands have settled. */
   readonly finish: () => Promise<void>;
-  readonly elapsed?: () => number;
+  readonly monotonicNow?: () => number;
 }
 
 /**
@@ -131,7 +131,7 @@ export class EngineLoop extends EventEmitter<{ lines: [lines: readonly LogLine[]
         return Promise.reject(new HubError('going_away', 'The hub is stopping. Try again after it restarts.'));
       }
       if (this.queuedBytes > MAX_QUEUED_BYTES) return Promise.reject(createOverloadError('disk'));
-      const queuedAt = this.deps.elapsed?.() ?? performance.now();
+      const queuedAt = this.deps.monotonicNow?.() ?? performance.now();
       const bytes = estimateCommandSize(command);
       this.queuedBytes += bytes;
       return new Promise((resolve, reject) => {
@@ -193,7 +193,7 @@ const runAfterDelay = (run: () => void, delayMs: number): (() => void) => {
 export type Scheduler = typeof runAfterDelay;
 
 export class WatermarkTimer {
-  private cancel: () => void = () => undefined;
+  private cancelTimer: () => void = () => undefined;
   private firstRestartAt: number | undefined;
   private isClosed = false;
 
@@ -206,9 +206,9 @@ export class WatermarkTimer {
     if (this.isClosed) return;
     const now = performance.now();
     this.firstRestartAt ??= now;
-    this.cancel();
+    this.cancelTimer();
     const delayMs = Math.max(0, Math.min(WATERMARK_IDLE_MS, this.firstRestartAt + WATERMARK_MAX_AGE_MS - now));
-    this.cancel = this.schedule(() => {
+    this.cancelTimer = this.schedule(() => {
       this.firstRestartAt = undefined;
       this.onDue();
     }, delayMs);
@@ -216,6 +216,6 @@ export class WatermarkTimer {
 
   close(): void {
     this.isClosed = true;
-    this.cancel();
+    this.cancelTimer();
   }
 }

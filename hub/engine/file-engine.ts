@@ -11,8 +11,8 @@ import { resolveBatch, EngineLoop, type Scheduler, type QueuedCommand, Watermark
 import { type LogEngine, createStoreAccessors } from './log-engine';
 
 /** Options for the file engine. The caller must hold the data directory lock. */
-export type FileEngineOptions = Omit<StoreOptions, 'disk' | 'now' | 'refuseClientEdits'> &
-  Partial<Pick<StoreOptions, 'disk' | 'now'>> & { readonly later?: Scheduler };
+export type FileEngineOptions = Omit<StoreOptions, 'disk' | 'now' | 'rejectClientEdits'> &
+  Partial<Pick<StoreOptions, 'disk' | 'now'>> & { readonly scheduler?: Scheduler };
 
 /** Opens the file engine. @throws HubError that explains why the hub can't start and what to do */
 export async function openFileEngine(options: FileEngineOptions): Promise<LogEngine> {
@@ -34,9 +34,9 @@ export async function openFileEngine(options: FileEngineOptions): Promise<LogEng
   return {
     ...createStoreAccessors(store, state),
     ...loop.engineMethods,
-    status: () => ({ engine: 'file', role: 'leader', writeFault: store.log.failure }),
-    caughtUp: () => Promise.resolve(),
-    tokensUntrustedBecause: () => undefined,
+    status: () => ({ engine: 'file', role: 'leader', writeFailure: store.log.failure }),
+    catchUp: () => Promise.resolve(),
+    getTokenTrustError: () => undefined,
     addresses: () => [],
     otherAddresses: () => [],
     alerts: () => store.alerts,
@@ -62,8 +62,8 @@ class FileEngine {
     private readonly store: Store,
     private readonly options: FileEngineOptions & { readonly now: () => number },
   ) {
-    this.state = store.newState();
-    this.watermarkTimer = new WatermarkTimer(() => this.loop.schedule(this.advanceWatermark), options.later);
+    this.state = store.createState();
+    this.watermarkTimer = new WatermarkTimer(() => this.loop.schedule(this.advanceWatermark), options.scheduler);
   }
 
   private async finish(): Promise<void> {
@@ -83,7 +83,7 @@ class FileEngine {
       return;
     }
     plan.commit();
-    const { lines, redacted: redactedSequences } = plan;
+    const { lines, redactedSequences } = plan;
     // If the redaction fails, the commands fail with the same error, and the hub finishes the redaction on its next
     // start.
     if (redactedSequences.length > 0) {

@@ -26,8 +26,9 @@ export class HiddenEntries {
    * versions of the same entry may still arrive, and are checked against that time too.
    */
   private readonly rejectedVersions = new Map<string, number>();
-  /** Recent redactions, covering at least the last hour. `at` is in milliseconds. */
-  private redactions: { readonly client: string; readonly at: number; readonly entries: number }[] = [];
+  /** Recent redactions, covering at least the last hour. */
+  private recentRedactions: { readonly client: string; readonly redactedAtMs: number; readonly entryCount: number }[] =
+    [];
 
   static async follow(engine: Pick<LogEngine, 'marks' | 'onCommit'>): Promise<HiddenEntries> {
     const hiddenEntries = new HiddenEntries();
@@ -64,9 +65,9 @@ export class HiddenEntries {
   }
 
   /** Returns the redactions made on any node within the last hour. */
-  recentlyRedacted() {
+  listRecentRedactions() {
     const cutoffMs = Date.now() - HOUR_MS;
-    return (this.redactions = this.redactions.filter(({ at }) => at > cutoffMs));
+    return (this.recentRedactions = this.recentRedactions.filter(({ redactedAtMs }) => redactedAtMs > cutoffMs));
   }
 
   private applyMarks(lines: readonly LogLine[]): void {
@@ -78,7 +79,7 @@ export class HiddenEntries {
       if (kind === 'redacted') {
         for (const id of ids) this.redactedAt.set(entryKey({ origin, id }), redactedAtMs);
         if (redactedAtMs > Date.now() - HOUR_MS)
-          this.redactions.push({ client, at: redactedAtMs, entries: ids.length });
+          this.recentRedactions.push({ client, redactedAtMs, entryCount: ids.length });
       }
       for (const sequence of sequences) {
         if (kind === 'redacted') this.redactedSequences.add(sequence);

@@ -15,7 +15,7 @@ export interface EngineStatus {
   /** A human-readable description of the database and its durability. Absent if entries are in the data directory. */
   readonly database?: string;
   /** A message for the operator that explains why writes are being rejected. Undefined while writes are accepted. */
-  readonly writeFault: string | undefined;
+  readonly writeFailure: string | undefined;
 }
 
 export interface LogEngine extends LogReader {
@@ -26,7 +26,7 @@ export interface LogEngine extends LogReader {
    */
   readonly propose: (command: Command) => Promise<CommandResult>;
   /** Resolves when this process has read everything currently in the log. @throws HubError */
-  readonly caughtUp: () => Promise<void>;
+  readonly catchUp: () => Promise<void>;
   readonly status: () => EngineStatus;
   readonly clients: ClientDirectory;
   /** Loads client changes made by other hub processes. Absent if there are no other processes. @throws HubError */
@@ -34,7 +34,7 @@ export interface LogEngine extends LogReader {
   /** Calls the listener after clients or users are added, changed or removed on any node. */
   readonly onClients: (listener: () => void) => void;
   /** Returns an error if client tokens can't be trusted because this node may have missed a revocation. */
-  readonly tokensUntrustedBecause: () => HubError | undefined;
+  readonly getTokenTrustError: () => HubError | undefined;
   /**
    * Returns the addresses that clients should remember. A cluster returns the addresses of all nodes, and a single hub
    * returns its advertised address. The list may be empty.
@@ -64,9 +64,9 @@ export const createStoreAccessors = (store: Store, state: HubState) =>
     clients: state.directory,
     head: () => state.head,
     readAfter: (sequence, maxBytes) => store.readAfter(sequence, maxBytes),
-    isDamaged: () => store.isCorrupt,
-    readDamaged: (sequence) => store.readCorrupt(sequence),
-    knows: (cursor) => store.knows(cursor),
+    isCorrupt: () => store.isCorrupt,
+    readCorrupt: (sequence) => store.readCorrupt(sequence),
+    hasCursor: (cursor) => store.hasCursor(cursor),
     find: (entry) => store.find(entryKey(entry)),
     marks: () => store.marks(),
     check: () => store.checkLogExists(),

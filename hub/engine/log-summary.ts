@@ -16,11 +16,11 @@ type MarkLine = Pick<StoredEntry, 'client' | 'content' | 'mark'>;
 export class LogSummary {
   /** The keys of each entry's previous and next versions, by entry key. */
   private readonly adjacentVersions = new Map<string, string[]>();
-  private readonly clients = new Map<string, Set<string>>();
+  private readonly clientsByProject = new Map<string, Set<string>>();
   /** Maps an entry's key to the other entries that contain a copy of its title or text. See `findQuotedKeys`. */
-  private readonly copies = new Map<string, Pick<LogLine, 'origin' | 'id'>[]>();
+  private readonly copiesByKey = new Map<string, Pick<LogLine, 'origin' | 'id'>[]>();
   /** The last mark on each entry, by key. A new version counts as a change too, but has no mark. */
-  private readonly changes = new Map<string, { readonly sequence: number; readonly mark?: MarkLine }>();
+  private readonly lastChanges = new Map<string, { readonly sequence: number; readonly mark?: MarkLine }>();
   private lastSequence = 0;
   private readonly readQueue = new SerialQueue();
 
@@ -44,14 +44,14 @@ export class LogSummary {
    * @throws HubError if the log cannot be read
    */
   async findLastMark(key: string): Promise<MarkLine | undefined> {
-    const changes = [...(await this.findVersions(key))].flatMap((version) => this.changes.get(version) ?? []);
+    const changes = [...(await this.findVersions(key))].flatMap((version) => this.lastChanges.get(version) ?? []);
     return changes.sort((a, b) => a.sequence - b.sequence).at(-1)?.mark;
   }
 
   /** Returns the clients that have published entries for a project. @throws HubError if the log cannot be read */
-  async clientsOf(project: string): Promise<ReadonlySet<string>> {
+  async listClients(project: string): Promise<ReadonlySet<string>> {
     await this.catchUp();
-    return this.clients.get(project) ?? new Set();
+    return this.clientsByProject.get(project) ?? new Set();
   }
 
   /**
@@ -60,7 +60,7 @@ export class LogSummary {
    */
   async findCopies(keys: readonly string[]): Promise<readonly Pick<LogLine, 'origin' | 'id'>[]> {
     await this.catchUp();
-    return [...new Set(keys.flatMap((key) => this.copies.get(key) ?? []))];
+    return [...new Set(keys.flatMap((key) => this.copiesByKey.get(key) ?? []))];
   }
 
   private catchUp(): Promise<void> {
@@ -68,16 +68,16 @@ export class LogSummary {
   }
 
   private async readNewLines(): Promise<void> {
-    for await (const lines of readPages(this.log, { after: this.lastSequence })) {
+    for await (const lines of readPages(this.log, { afterSequence: this.lastSequence })) {
       for (const line of lines) {
         const { type, origin, id } = line;
         if (type === 'mark') this.indexMark(line);
         if (!isEntryType(type)) continue;
         const { client, supersedes } = parseLineTail(line);
-        this.clients.set(origin, (this.clients.get(origin) ?? new Set()).add(client));
+        this.clientsByProject.set(origin, (this.clientsByProject.get(origin) ?? new Set()).add(client));
         if (supersedes !== undefined) {
           this.linkVersions(entryKey({ origin, id }), entryKey({ origin, id: supersedes }));
-          this.changes.set(entryKey({ origin, id }), { sequence: line.sequence });
+          this.lastChanges.set(entryKey({ origin, id }), { sequence: line.sequence });
         }
         this.indexCopies(line);
       }
@@ -89,7 +89,7 @@ export class LogSummary {
     const { client, content, mark } = JSON.parse(Buffer.from(bytes).toString('utf8')) as StoredEntry;
     if (mark === undefined) return;
     const change = { sequence, mark: { client, content, mark } };
-    for (const id of mark.ids) this.changes.set(entryKey({ origin: mark.origin, id }), change);
+    for (const id of mark.ids) this.lastChanges.set(entryKey({ origin: mark.origin, id }), change);
   }
 
   private indexCopies({ bytes, origin, id }: LogLine): void {
@@ -99,8 +99,8 @@ export class LogSummary {
     const { content } = JSON.parse(line.toString('utf8')) as StoredEntry;
     const copy = { origin, id };
     for (const key of new Set(findQuotedKeys(content, origin).slice(0, MAX_QUOTES))) {
-      const copies = this.copies.get(key);
-      if (copies === undefined) this.copies.set(key, [copy]);
+      const copies = this.copiesByKey.get(key);
+      if (copies === undefined) this.copiesByKey.set(key, [copy]);
       else copies.push(copy);
     }
   }

@@ -10,7 +10,7 @@ import type { MarkRequest } from '../../core/protocol/requests';
 import { getQuoteKeys } from '../../core/review/references';
 import type { MarkedEntry, MarkReport } from '../../core/protocol/responses';
 import { createUnknownEntryError } from '../state/hub-state';
-import type { Withdrawn } from '../store/import';
+import type { Withdrawals } from '../store/import';
 import { type LogLine, readPages, StoredLine, parseLineTail } from '../store/log-reader';
 import { executeCommand, type LogEngine } from './log-engine';
 import { LogSummary } from './log-summary';
@@ -21,30 +21,30 @@ export interface MarkAuthor {
   /** The client recorded in the log as the mark's author. */
   readonly client: string;
   /** The entries that the mark's author can read. All other entries are treated as nonexistent. */
-  readonly readable: ReadFilter;
+  readonly readFilter: ReadFilter;
   /** Restricts the author to marking their own entries. Absent for operators, who can mark any entry they can read. */
-  readonly own?: {
+  readonly ownership?: {
     readonly project: string;
     /** Whether the given client is this client or belongs to the same user. */
-    readonly wrote: (client: string) => boolean;
+    readonly isAuthor: (client: string) => boolean;
   };
   /** Called with the number of entries about to be redacted. The callback can throw a HubError to deny the request. */
-  readonly redacting?: (count: number) => void;
+  readonly beforeRedact?: (count: number) => void;
 }
 
 /** The author of marks made through local control on the hub's machine. */
-export const OPERATOR: MarkAuthor = { client: 'operator', readable: {} };
+export const OPERATOR: MarkAuthor = { client: 'operator', readFilter: {} };
 
 /** Whether the client belongs to the given user or has the same name as the user. */
 export const isClientOf = (client: string, person: string): boolean =>
   client === person || getPersonName(client) === person;
 
-interface FoundEntry extends MarkedEntry {
+interface SelectedEntry extends MarkedEntry {
   readonly isRedacted: boolean;
 }
 
 /** Parses a line. @returns undefined if the line isn't an entry or doesn't match the selection (ignoring the ID) */
-function parseSelectedEntry(line: LogLine, { origin, person, since, type }: Selection): FoundEntry | undefined {
+function parseSelectedEntry(line: LogLine, { origin, person, since, type }: Selection): SelectedEntry | undefined {
   if (!isEntryType(line.type) || (type !== undefined && line.type !== type)) return undefined;
   if (origin !== undefined && line.origin !== origin) return undefined;
   const storedLine = new StoredLine(line.bytes);
@@ -63,8 +63,12 @@ const MAX_LISTED_ENTRIES = 100;
 const MIN_ID_PREFIX_LENGTH = 6;
 
 /** Scans the whole log. Only operators can trigger a full scan. */
-async function scan(engine: LogEngine, selection: Selection, isSelected: (entry: FoundEntry) => boolean = () => true) {
-  const entries: FoundEntry[] = [];
+async function scanEntries(
+  engine: LogEngine,
+  selection: Selection,
+  isSelected: (entry: SelectedEntry) => boolean = () => true,
+) {
+  const entries: SelectedEntry[] = [];
   for await (const lines of readPages(engine)) {
     entries.push(...lines.flatMap((line) => parseSelectedEntry(line, selection) ?? []).filter(isSelected));
   }
@@ -77,19 +81,19 @@ interface MarkContext {
   readonly author: MarkAuthor;
 }
 
-const isVisible = ({ readable, own: ownership }: MarkAuthor, entry: FoundEntry): boolean =>
-  canRead(readable, entry) || ownership?.wrote(entry.client) === true;
+const isVisible = ({ readFilter, ownership }: MarkAuthor, entry: SelectedEntry): boolean =>
+  canRead(readFilter, entry) || ownership?.isAuthor(entry.client) === true;
 
 /** Finds the selected entries in log order. An ID selects all versions of that entry. */
-async function findEntries(context: MarkContext, selection: Selection): Promise<readonly FoundEntry[]> {
+async function findEntries(context: MarkContext, selection: Selection): Promise<readonly SelectedEntry[]> {
   const { engine, summary, author } = context;
-  await engine.caughtUp();
-  const isVisibleToAuthor = (entry: FoundEntry): boolean => isVisible(author, entry);
-  if (selection.id === undefined) return scan(engine, selection, isVisibleToAuthor);
+  await engine.catchUp();
+  const isVisibleToAuthor = (entry: SelectedEntry): boolean => isVisible(author, entry);
+  if (selection.id === undefined) return scanEntries(engine, selection, isVisibleToAuthor);
   const firstVersion = await findEntryById(context, selection.origin, selection.id);
   if (firstVersion === undefined) return [];
   const { origin } = firstVersion;
-  const entries: FoundEntry[] = [];
+  const entries: SelectedEntry[] = [];
   for (const key of await summary.findVersions(entryKey(firstVersion))) {
     const line = await engine.find({ origin, id: key.slice(origin.length + 1) });
     const entry = line && parseSelectedEntry(line, selection);
@@ -99,8 +103,8 @@ async function findEntries(context: MarkContext, selection: Selection): Promise<
 }
 
 /** Finds the readable entries that still contain a copy of an original entry's title or text. */
-async function findCopiesOnHub({ engine, summary, author }: MarkContext, originals: readonly FoundEntry[]) {
-  const copies: FoundEntry[] = [];
+async function findCopiesOnHub({ engine, summary, author }: MarkContext, originals: readonly SelectedEntry[]) {
+  const copies: SelectedEntry[] = [];
   for (const copyRef of await summary.findCopies(originals.flatMap(getQuoteKeys))) {
     const line = await engine.find(copyRef);
     const entry = line && parseSelectedEntry(line, {});
@@ -115,7 +119,7 @@ const ENTRY_NUMBER = /^#([1-9]\d{0,14})$/;
 
 async function findEntryBySequence({ engine, author }: MarkContext, origin: string | undefined, sequence: number) {
   const lastSequence = Math.min(sequence, engine.head().sequence);
-  for await (const [line] of readPages(engine, { after: sequence - 1, last: lastSequence })) {
+  for await (const [line] of readPages(engine, { afterSequence: sequence - 1, lastSequence })) {
     const entry = line && parseSelectedEntry(line, { origin });
     if (entry !== undefined && isVisible(author, entry)) return entry;
   }
@@ -126,26 +130,28 @@ async function findEntryBySequence({ engine, author }: MarkContext, origin: stri
 async function findEntryById(context: MarkContext, origin: string | undefined, id: string) {
   const { engine, summary, author } = context;
   const exactMatch = origin === undefined ? undefined : await engine.find({ origin, id });
-  if (exactMatch !== undefined || author.own !== undefined) return exactMatch;
-  const [, number] = ENTRY_NUMBER.exec(id) ?? [];
-  if (number !== undefined) return findEntryBySequence(context, origin, Number(number));
+  if (exactMatch !== undefined || author.ownership !== undefined) return exactMatch;
+  const [, digits] = ENTRY_NUMBER.exec(id) ?? [];
+  if (digits !== undefined) return findEntryBySequence(context, origin, Number(digits));
   const idPrefix = id.toLowerCase();
-  const matchesId = (entry: FoundEntry): boolean =>
+  const matchesId = (entry: SelectedEntry): boolean =>
     entry.id === id || (id.length >= MIN_ID_PREFIX_LENGTH && entry.id.toLowerCase().startsWith(idPrefix));
-  const matchingEntries = (await scan(engine, { origin }, matchesId)).filter((entry) => isVisible(author, entry));
+  const matchingEntries = (await scanEntries(engine, { origin }, matchesId)).filter((entry) =>
+    isVisible(author, entry),
+  );
   const firstMatch = matchingEntries.find((entry) => entry.id === id) ?? matchingEntries[0];
   if (firstMatch === undefined || firstMatch.id === id) return firstMatch;
   const versions = await summary.findVersions(entryKey(firstMatch));
   const otherMatches = matchingEntries.filter((entry) => !versions.has(entryKey(entry)));
   if (otherMatches.length === 0) return firstMatch;
-  const names = [firstMatch, ...otherMatches]
+  const entryLabels = [firstMatch, ...otherMatches]
     .slice(0, 5)
     .map((entry) => `${entryKey(entry)} (${entry.type}, ${entry.client})`);
-  const message = `Several entries match ${origin ?? ''}/${id}, so nothing was marked. Use a longer ID: ${names.join(', ')}`;
+  const message = `Several entries match ${origin ?? ''}/${id}, so nothing was marked. Use a longer ID: ${entryLabels.join(', ')}`;
   throw new HubError('invalid', message);
 }
 
-function checkAuthorPermission({ own: ownership }: MarkAuthor, { mark, of: selection }: MarkRequest): void {
+function checkAuthorPermission({ ownership }: MarkAuthor, { mark, of: selection }: MarkRequest): void {
   if (ownership === undefined || changesFlag(mark)) return;
   if (mark !== 'redacted') throw new HubError('forbidden', 'Only a hub operator can hide or unhide entries.');
   if (selection.origin === ownership.project && selection.id !== undefined) return;
@@ -158,7 +164,7 @@ function checkAuthorPermission({ own: ownership }: MarkAuthor, { mark, of: selec
 type MarkTarget = Omit<Mark, 'kind'>;
 
 /** Groups entries into marks. Each mark covers a limited number of entries, all with the same project and type. */
-function groupIntoMarks(entries: readonly FoundEntry[]): readonly MarkTarget[] {
+function groupIntoMarks(entries: readonly SelectedEntry[]): readonly MarkTarget[] {
   const marks: (MarkTarget & { readonly ids: string[] })[] = [];
   for (const { origin, type, id } of entries) {
     const lastMark = marks.findLast((mark) => mark.origin === origin && mark.type === type);
@@ -173,7 +179,7 @@ const getMarkContent = ({ mark, reason }: MarkRequest): string => normalizeConte
 async function proposeMark(
   engine: LogEngine,
   request: MarkRequest,
-  { client, own: ownership }: MarkAuthor,
+  { client, ownership }: MarkAuthor,
   target: MarkTarget,
 ): Promise<void> {
   const { mark: kind } = request;
@@ -191,8 +197,8 @@ async function flagEntry({ engine, summary, author }: MarkContext, request: Mark
     throw new HubError('invalid', `To mark an entry as ${request.mark}, specify its project, type and ID.`);
   }
   // Respond as if the ID didn't exist, to avoid revealing the entry.
-  if (!canRead(author.readable, { origin, type })) throw createUnknownEntryError(origin, id);
-  await engine.caughtUp();
+  if (!canRead(author.readFilter, { origin, type })) throw createUnknownEntryError(origin, id);
+  await engine.catchUp();
   const { client, content, mark } = (await summary.findLastMark(entryKey({ origin, id }))) ?? {};
   const isSameMark = mark?.kind === request.mark && mark.type === type && mark.ids.includes(id);
   const isRepeated = isSameMark && client === author.client && content === getMarkContent(request);
@@ -200,7 +206,7 @@ async function flagEntry({ engine, summary, author }: MarkContext, request: Mark
   return { count: 1, entries: [], others: [] };
 }
 
-const toMarkedEntries = (entries: readonly FoundEntry[]): readonly MarkedEntry[] =>
+const toMarkedEntries = (entries: readonly SelectedEntry[]): readonly MarkedEntry[] =>
   entries
     .slice(0, MAX_LISTED_ENTRIES)
     .map(({ id, type, origin, client, sequence }) => ({ id, type, origin, client, sequence }));
@@ -219,9 +225,9 @@ export async function markEntries(
   checkAuthorPermission(author, request);
   const { mark, of: selection } = request;
   if (changesFlag(mark)) return flagEntry({ engine, summary, author }, request);
-  const mayMark = ({ client }: FoundEntry): boolean => author.own?.wrote(client) ?? true;
+  const mayMark = ({ client }: SelectedEntry): boolean => author.ownership?.isAuthor(client) ?? true;
   const markedSequences = new Set<number>();
-  const isMarked = ({ sequence, isRedacted }: FoundEntry): boolean =>
+  const isMarked = ({ sequence, isRedacted }: SelectedEntry): boolean =>
     isRedacted ||
     markedSequences.has(sequence) ||
     (mark !== 'redacted' && hiddenSequences.has(sequence) === (mark === 'hidden'));
@@ -246,7 +252,7 @@ export async function markEntries(
       if (mark !== 'redacted') return report;
       return { ...report, copies: toMarkedEntries(await findCopiesOnHub({ engine, summary, author }, entries)) };
     }
-    if (mark === 'redacted') author.redacting?.(unmarkedEntries.length);
+    if (mark === 'redacted') author.beforeRedact?.(unmarkedEntries.length);
     for (const target of groupIntoMarks(unmarkedEntries)) await proposeMark(engine, request, author, target);
     for (const { sequence } of unmarkedEntries) markedSequences.add(sequence);
   }
@@ -261,8 +267,8 @@ function createNoEntriesError({ origin, id, person }: Selection): HubError {
 }
 
 /** After a restore, reapplies the marks from the replaced log. @returns the number of marked entries */
-export async function reapplyWithdrawals(engine: LogEngine, withdrawals: Withdrawn): Promise<number> {
-  const entries = (await scan(engine, {})).filter(({ isRedacted }) => !isRedacted);
+export async function reapplyWithdrawals(engine: LogEngine, withdrawals: Withdrawals): Promise<number> {
+  const entries = (await scanEntries(engine, {})).filter(({ isRedacted }) => !isRedacted);
   let count = 0;
   for (const mark of ['redacted', 'hidden'] as const) {
     const unmarkedEntries = entries.filter((entry) => withdrawals.get(entryKey(entry)) === mark);

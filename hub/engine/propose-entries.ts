@@ -52,13 +52,13 @@ export const importResultSchema = z.object({
   kind: z.enum(['stored', 'duplicate', 'refused']),
   reason: z.string().optional(),
 });
-export type ImportEntry = Readonly<z.infer<typeof importResultSchema>>;
+export type ImportResult = Readonly<z.infer<typeof importResultSchema>>;
 
 /** Imports a batch of stamped entries. @throws HubError if the whole batch fails */
 export async function importEntries(
   engine: LogEngine,
   entries: readonly StampedEntry[],
-): Promise<readonly ImportEntry[]> {
+): Promise<readonly ImportResult[]> {
   const stamp = (entry: StampedEntry): AcceptedEntry => ({ ...entry, content: encodeJsonString(entry.content) });
   return (await proposeEntries(engine, entries, stamp)).map((result) =>
     result.kind === 'refused' ? { kind: 'refused', reason: result.error.message } : { kind: result.kind },

@@ -5,7 +5,7 @@ import { onHubError } from '../../core/base/errors';
 import { markRequestFields } from '../../core/protocol/requests';
 import type { AuditLine } from '../../core/protocol/responses';
 import { MARK_STATE } from '../monitoring/audit-log';
-import type { Withdrawn } from '../store/import';
+import type { Withdrawals } from '../store/import';
 import { parseLineTail } from '../store/log-reader';
 import { type AuditHistory, getTextField } from '../store/replay/audit-history';
 import { type MarkRecord, toMarkRecord } from '../store/mark-record';
@@ -28,7 +28,7 @@ const recordSchema = z.object({
 
 const COMMANDS = { redacted: 'redact', hidden: 'hide' } as const;
 
-function foldMarks(marks: readonly MarkRecord[]): Withdrawn {
+function foldMarks(marks: readonly MarkRecord[]): Withdrawals {
   const uniqueMarks = [...new Map(marks.map((mark) => [mark.id, mark])).values()];
   // Sort by time. Sequence numbers are reused after a restore, so they serve only as a tiebreaker.
   uniqueMarks.sort((a, b) => Date.parse(a.received_at) - Date.parse(b.received_at) || a.sequence - b.sequence);
@@ -97,10 +97,10 @@ async function replayEvent(
  */
 export async function replayMarks(
   engine: LogEngine,
-  replacedWithdrawals: Withdrawn,
-  { lines, corrupt: corruptLines }: Pick<AuditHistory, 'lines' | 'corrupt'>,
-): Promise<{ readonly count: number; readonly redo: readonly RedoItem[] }> {
-  const backupEnd = await getLastReceivedAt(engine);
+  replacedWithdrawals: Withdrawals,
+  { lines, corruptLines }: Pick<AuditHistory, 'lines' | 'corruptLines'>,
+): Promise<{ readonly count: number; readonly redoItems: readonly RedoItem[] }> {
+  const backupEndTime = await getLastReceivedAt(engine);
   const backupMarks = (await engine.marks()).flatMap((line) => toMarkRecord(line) ?? []);
   const auditMarks = lines.flatMap((line) => recordSchema.safeParse(line).data ?? []);
   const withdrawals = new Map(foldMarks([...auditMarks.filter(({ hub }) => hub === engine.hubId), ...backupMarks]));
@@ -108,16 +108,16 @@ export async function replayMarks(
   for (const [key, mark] of foldMarks(backupMarks)) if (withdrawals.get(key) === mark) withdrawals.delete(key);
   const count = withdrawals.size === 0 ? 0 : await reapplyWithdrawals(engine, withdrawals);
 
-  const redo: RedoItem[] = [];
+  const redoItems: RedoItem[] = [];
   for (const [key, mark] of withdrawals) {
     const [origin = '', id = ''] = key.split('/');
-    if ((await engine.find({ origin, id })) === undefined) redo.push(createRedoItem(mark, key));
+    if ((await engine.find({ origin, id })) === undefined) redoItems.push(createRedoItem(mark, key));
   }
   const hiddenEntries = await HiddenEntries.follow(engine);
   for (const line of lines) {
     const isRecorded = line['recorded'] !== undefined && corruptLines.length === 0;
-    if (line.event !== 'mark' || line.at < backupEnd || isRecorded) continue;
-    redo.push(...(await replayEvent(engine, hiddenEntries, line)));
+    if (line.event !== 'mark' || line.at < backupEndTime || isRecorded) continue;
+    redoItems.push(...(await replayEvent(engine, hiddenEntries, line)));
   }
-  return { count, redo };
+  return { count, redoItems };
 }

@@ -37,16 +37,16 @@ export const MAX_VALUE_LENGTH = 256;
 /** The maximum number of lines per response, chosen to fit in one frame. */
 export const MAX_AUDIT_LINES = 2_000;
 
-function formatEvent(event: string, info: AuditFields = {}): string {
+function formatEvent(event: string, fields: AuditFields = {}): string {
   const truncate = (_: string, value: unknown): unknown =>
     typeof value === 'string' ? value.slice(0, MAX_VALUE_LENGTH) : value;
-  return `${JSON.stringify({ at: new Date().toISOString(), event, ...info }, truncate)}\n`;
+  return `${JSON.stringify({ at: new Date().toISOString(), event, ...fields }, truncate)}\n`;
 }
 
 /** Formats recovery records. Unlike {@link formatEvent}, it doesn't truncate long values. */
 function formatRecords(event: string, lines: readonly AuditFields[]): string {
   const at = new Date().toISOString();
-  return lines.map((info) => `${JSON.stringify({ at, event, ...info })}\n`).join('');
+  return lines.map((fields) => `${JSON.stringify({ at, event, ...fields })}\n`).join('');
 }
 
 export const auditPath = (dataDir: string): string => path.join(dataDir, 'audit.jsonl');
@@ -54,7 +54,7 @@ export const auditPath = (dataDir: string): string => path.join(dataDir, 'audit.
 export function openAuditLog(dataDir: string, onWriteError: WriteErrorHandler) {
   const file = new RotatingFile(auditPath(dataDir), onWriteError);
   return {
-    note: (event: string, info?: AuditFields): void => file.write(formatEvent(event, info)),
+    note: (event: string, fields?: AuditFields): void => file.write(formatEvent(event, fields)),
     record: (event: string, lines: readonly AuditFields[]): void => file.write(formatRecords(event, lines)),
     read: (query: AuditQuery): Promise<readonly AuditLine[]> => readAuditLog(dataDir, query),
     close: (): void => file.close(),
@@ -64,7 +64,7 @@ export function openAuditLog(dataDir: string, onWriteError: WriteErrorHandler) {
 /** Creates an audit log that writes to standard output, for containers. */
 export function createStdoutAuditLog(): AuditLog {
   return {
-    note: (event, info) => void process.stdout.write(formatEvent(event, info)),
+    note: (event, fields) => void process.stdout.write(formatEvent(event, fields)),
     record: (event, lines) => void process.stdout.write(formatRecords(event, lines)),
     read: () => {
       const problem = 'This hub writes its audit log to standard output (--audit stdout) and cannot read it back';
@@ -74,8 +74,8 @@ export function createStdoutAuditLog(): AuditLog {
   };
 }
 
-function isAbout(entry: AuditLine, person: string): boolean {
-  const { by, person: subject, client } = entry;
+function isAbout(line: AuditLine, person: string): boolean {
+  const { by, person: subject, client } = line;
   return by === person || subject === person || (typeof client === 'string' && getPersonName(client) === person);
 }
 
@@ -88,14 +88,14 @@ function parseAuditLog(text: string): readonly AuditLine[] {
 function toEvents(lines: readonly AuditLine[]): readonly AuditLine[] {
   return lines
     .filter(({ event }) => event !== ACCESS_STATE && event !== MARK_STATE)
-    .map((entry) => Object.fromEntries(Object.entries(entry).filter(([field]) => field !== 'recorded')) as AuditLine);
+    .map((line) => Object.fromEntries(Object.entries(line).filter(([field]) => field !== 'recorded')) as AuditLine);
 }
 
 /** Returns the most recent lines, oldest first. Reads only as many files as needed. */
 async function readAuditLog(dataDir: string, { since = '', person }: AuditQuery): Promise<readonly AuditLine[]> {
   let events: readonly AuditLine[] = [];
-  for (let age = 0; age < LOG_FILES && events.length < MAX_AUDIT_LINES; age++) {
-    const file = age === 0 ? auditPath(dataDir) : `${auditPath(dataDir)}.${age}`;
+  for (let rotationIndex = 0; rotationIndex < LOG_FILES && events.length < MAX_AUDIT_LINES; rotationIndex++) {
+    const file = rotationIndex === 0 ? auditPath(dataDir) : `${auditPath(dataDir)}.${rotationIndex}`;
     const text = await fsp.readFile(file, 'utf8').catch(ignoreErrno('ENOENT')).catch(rethrowFileError('read', file));
     const lines = parseAuditLog(text ?? '');
     const matchingLines = lines.filter((line) => line.at >= since && (person === undefined || isAbout(line, person)));

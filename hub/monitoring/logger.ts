@@ -27,7 +27,7 @@ const OPEN_FLAGS = O_WRONLY | O_APPEND | O_CREAT | NO_FOLLOW | NO_WAIT;
 /** A size-limited log file. On rotation, the file becomes `<name>.1`, `<name>.1` becomes `<name>.2`, and so on. */
 export class RotatingFile {
   private fd: number | undefined;
-  private size = 0;
+  private fileBytes = 0;
   /** The number of bytes written since the last rotation attempt. */
   private bytesSinceRotation = 0;
   /** Lines buffered because the disk is full. */
@@ -59,12 +59,12 @@ export class RotatingFile {
     clearTimeout(this.retryTimer);
     this.retryTimer = undefined;
     try {
-      const lines = Buffer.from(this.pendingText);
+      const bytes = Buffer.from(this.pendingText);
       let fd = this.fd ?? this.open();
-      if (this.bytesSinceRotation + lines.length > MAX_FILE_BYTES) fd = this.rotate(fd);
-      fs.writeFileSync(fd, lines);
-      this.size += lines.length;
-      this.bytesSinceRotation += lines.length;
+      if (this.bytesSinceRotation + bytes.length > MAX_FILE_BYTES) fd = this.rotate(fd);
+      fs.writeFileSync(fd, bytes);
+      this.fileBytes += bytes.length;
+      this.bytesSinceRotation += bytes.length;
       this.pendingText = '';
       if (wasFailing) this.onWriteError(undefined);
     } catch (error) {
@@ -77,7 +77,7 @@ export class RotatingFile {
   /** Truncates the partial output of a failed write, because the whole write will be retried. */
   private truncatePartialWrite(): void {
     try {
-      if (this.fd !== undefined) fs.ftruncateSync(this.fd, this.size);
+      if (this.fd !== undefined) fs.ftruncateSync(this.fd, this.fileBytes);
     } catch {
       // The original write error is reported instead.
     }
@@ -85,7 +85,7 @@ export class RotatingFile {
 
   private open(): number {
     this.fd = fs.openSync(this.file, OPEN_FLAGS, PRIVATE_FILE_MODE);
-    this.size = this.bytesSinceRotation = fs.fstatSync(this.fd).size;
+    this.fileBytes = this.bytesSinceRotation = fs.fstatSync(this.fd).size;
     return this.fd;
   }
 
@@ -94,9 +94,9 @@ export class RotatingFile {
     // Windows cannot rename an open file.
     fs.closeSync(oldFd);
     try {
-      for (let age = LOG_FILES - 1; age > 0; age--) {
-        if (fs.existsSync(this.getRotatedPath(age - 1)))
-          fs.renameSync(this.getRotatedPath(age - 1), this.getRotatedPath(age));
+      for (let rotationIndex = LOG_FILES - 1; rotationIndex > 0; rotationIndex--) {
+        if (fs.existsSync(this.getRotatedPath(rotationIndex - 1)))
+          fs.renameSync(this.getRotatedPath(rotationIndex - 1), this.getRotatedPath(rotationIndex));
       }
     } catch (error) {
       this.onWriteError(error as Error);
@@ -107,8 +107,8 @@ export class RotatingFile {
     return fd;
   }
 
-  private getRotatedPath(age: number): string {
-    return age === 0 ? this.file : `${this.file}.${age}`;
+  private getRotatedPath(rotationIndex: number): string {
+    return rotationIndex === 0 ? this.file : `${this.file}.${rotationIndex}`;
   }
 }
 
@@ -120,8 +120,8 @@ const REPEAT_INTERVAL_MS = 60_000;
 const MAX_TRACKED_ADDRESSES = 64;
 const OTHER_ADDRESSES = 'other addresses';
 
-/** A rejection report. `times` is the number of rejections it covers, and `facts` describes the latest one. */
-type Rejection = Readonly<{ from: string; why: string; times: number; facts: Readonly<Record<string, string>> }>;
+/** A rejection report. `count` is the number of rejections it covers, and `details` describes the latest one. */
+type Rejection = Readonly<{ from: string; reason: string; count: number; details: Readonly<Record<string, string>> }>;
 
 /**
  * Throttles the logging of rejections, because clients may retry rapidly. The first rejection is logged immediately,
@@ -134,16 +134,16 @@ export class RejectionLog {
 
   constructor(private readonly report: (rejection: Rejection) => void) {}
 
-  record(address: string, reason: string, info: Rejection['facts'] = {}): void {
+  record(address: string, reason: string, details: Rejection['details'] = {}): void {
     const isTracked = this.rejections.size < MAX_TRACKED_ADDRESSES || this.rejections.has(`${address} ${reason}`);
     const from = isTracked ? address : OTHER_ADDRESSES;
     const previousRejection = this.rejections.get(`${from} ${reason}`);
-    if (previousRejection === undefined) this.report({ from, why: reason, times: 1, facts: info });
+    if (previousRejection === undefined) this.report({ from, reason, count: 1, details });
     this.rejections.set(`${from} ${reason}`, {
       from,
-      why: reason,
-      times: previousRejection === undefined ? 0 : previousRejection.times + 1,
-      facts: info,
+      reason,
+      count: previousRejection === undefined ? 0 : previousRejection.count + 1,
+      details,
     });
   }
 
@@ -154,10 +154,10 @@ export class RejectionLog {
 
   private logRepeats(): void {
     for (const [key, rejection] of this.rejections) {
-      if (rejection.times === 0) this.rejections.delete(key);
+      if (rejection.count === 0) this.rejections.delete(key);
       else {
         this.report(rejection);
-        this.rejections.set(key, { ...rejection, times: 0 });
+        this.rejections.set(key, { ...rejection, count: 0 });
       }
     }
   }

@@ -78,14 +78,14 @@ export function parseHubKey(pem: string): HubKey {
 function encodeDer(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   const content = Buffer.concat(parts);
   const { length } = content;
-  const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
-  return Buffer.concat([Buffer.from([tag, ...size]), content]);
+  const encodedLength = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
+  return Buffer.concat([Buffer.from([tag, ...encodedLength]), content]);
 }
 
 const SEQUENCE = 0x30;
 const ECDSA_WITH_SHA256 = encodeDer(SEQUENCE, Buffer.from('06082a8648ce3d040302', 'hex'));
 const COMMON_NAME = Buffer.from('0603550403', 'hex');
-const NAME = encodeDer(
+const DISTINGUISHED_NAME = encodeDer(
   SEQUENCE,
   encodeDer(0x31, encodeDer(SEQUENCE, COMMON_NAME, encodeDer(0x0c, Buffer.from('ctx hub')))),
 );
@@ -101,7 +101,16 @@ function createSelfSignedCertificate(key: crypto.KeyObject): string {
   const version = encodeDer(0xa0, encodeDer(0x02, Buffer.from([2])));
   const serial = encodeDer(0x02, Buffer.from([1]), crypto.randomBytes(8));
   const publicKey = crypto.createPublicKey(key).export({ type: 'spki', format: 'der' });
-  const body = encodeDer(SEQUENCE, version, serial, ECDSA_WITH_SHA256, NAME, UNLIMITED_VALIDITY, NAME, publicKey);
+  const body = encodeDer(
+    SEQUENCE,
+    version,
+    serial,
+    ECDSA_WITH_SHA256,
+    DISTINGUISHED_NAME,
+    UNLIMITED_VALIDITY,
+    DISTINGUISHED_NAME,
+    publicKey,
+  );
   const signature = encodeDer(0x03, Buffer.from([0]), crypto.sign('sha256', body, key));
   return new X509Certificate(encodeDer(SEQUENCE, body, ECDSA_WITH_SHA256, signature)).toString();
 }
@@ -149,9 +158,9 @@ export function checkExpiry({ validFrom, validTo }: OperatorCertificate, now: Da
 }
 
 /** The first byte of a TLS handshake record. No HTTP request starts with this byte. */
-const HANDSHAKE = 0x16;
-const SERVER_NAME = 0;
-const ALPN = 16;
+const TLS_HANDSHAKE_RECORD = 0x16;
+const SNI_EXTENSION = 0;
+const ALPN_EXTENSION = 16;
 
 /** Reads a length or type field from a TLS message. Returns 0 if the field lies past the end of the message. */
 const readNumber = (data: Buffer, offset: number, size: number): number =>
@@ -161,14 +170,15 @@ const readNumber = (data: Buffer, offset: number, size: number): number =>
  * Whether the ClientHello (RFC 8446, 4.1.2) uses SNI or offers HTTP/2, as all browsers do. A ctx client that has pinned
  * the hub key uses neither SNI nor HTTP/2.
  */
-function isThirdPartyClient(hello: Buffer): boolean {
+function isThirdPartyClient(clientHello: Buffer): boolean {
   let offset = 43; // Next come the length-prefixed session ID, cipher suites and compression methods.
-  for (const size of [1, 2, 1]) offset += size + readNumber(hello, offset, size);
+  for (const size of [1, 2, 1]) offset += size + readNumber(clientHello, offset, size);
   offset += 2;
-  while (offset < hello.length) {
-    const type = readNumber(hello, offset, 2);
-    const end = offset + 4 + readNumber(hello, offset + 2, 2);
-    if (type === SERVER_NAME || (type === ALPN && hello.subarray(offset, end).includes('h2'))) return true;
+  while (offset < clientHello.length) {
+    const type = readNumber(clientHello, offset, 2);
+    const end = offset + 4 + readNumber(clientHello, offset + 2, 2);
+    if (type === SNI_EXTENSION || (type === ALPN_EXTENSION && clientHello.subarray(offset, end).includes('h2')))
+      return true;
     offset = end;
   }
   return false;
@@ -199,14 +209,14 @@ export function addTls(server: http.Server, hubCertificate: Certificate): (certi
   for (const tlsServer of [clientServer, thirdPartyServer])
     tlsServer.on('tlsClientError', (_error, socket) => socket.destroy());
   server.on('connection', (socket: Socket) => {
-    const drop = (): void => void socket.destroy();
-    const handshakeTimer = setTimeout(drop, UPGRADE_TIMEOUT_MS).unref();
+    const dropConnection = (): void => void socket.destroy();
+    const handshakeTimer = setTimeout(dropConnection, UPGRADE_TIMEOUT_MS).unref();
     let initialBytes = Buffer.alloc(0);
     const read = (): void => {
       const chunk = socket.read() as Buffer | null;
-      if (chunk === null) return drop();
+      if (chunk === null) return dropConnection();
       initialBytes = Buffer.concat([initialBytes, chunk]);
-      const isTls = initialBytes[0] === HANDSHAKE;
+      const isTls = initialBytes[0] === TLS_HANDSHAKE_RECORD;
       // The ClientHello may arrive in several chunks.
       if (isTls && initialBytes.length < 5 + readNumber(initialBytes, 3, 2)) return void socket.once('readable', read);
       clearTimeout(handshakeTimer);
@@ -214,7 +224,7 @@ export function addTls(server: http.Server, hubCertificate: Certificate): (certi
       if (isTls) (isThirdPartyClient(initialBytes) ? thirdPartyServer : clientServer).emit('connection', socket);
       else serve(socket);
     };
-    socket.on('error', drop).once('readable', read);
+    socket.on('error', dropConnection).once('readable', read);
   });
   return (certificate) => {
     thirdPartyServer.setSecureContext(toSecureOptions(certificate));

@@ -52,9 +52,9 @@ export async function openAdminToken(folder: string, trust: Trust) {
  * Watches for changes to the admin token, because any process that shares the directory can replace it.
  * @returns a function that stops watching
  */
-export function watchAdminToken(folder: string, onReplaced: (admin: StoredToken) => void): () => void {
+export function watchAdminToken(folder: string, onReplaced: (adminToken: StoredToken) => void): () => void {
   const file = adminTokenPath(folder);
-  const check = (): void => {
+  const reloadToken = (): void => {
     try {
       const storedToken = parseStoredToken(fs.readFileSync(file, 'utf8'));
       if (storedToken !== undefined) onReplaced(storedToken);
@@ -64,6 +64,6 @@ export function watchAdminToken(folder: string, onReplaced: (admin: StoredToken)
     }
   };
   // Poll, because network drives don't emit change events.
-  fs.watchFile(file, { persistent: false, interval: CHECK_INTERVAL_MS }, check);
-  return () => fs.unwatchFile(file, check);
+  fs.watchFile(file, { persistent: false, interval: CHECK_INTERVAL_MS }, reloadToken);
+  return () => fs.unwatchFile(file, reloadToken);
 }

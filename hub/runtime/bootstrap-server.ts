@@ -11,16 +11,16 @@ import { NO_CLIENTS } from '../state/client-table';
 import { createStopAction } from './control-actions';
 import type { RunningHubDeps } from './running-hub';
 
-type SharedDeps = 'config' | 'nonce' | 'control' | 'audit' | 'log' | 'stop' | 'crash';
+type SharedDeps = 'config' | 'nonce' | 'controlToken' | 'audit' | 'log' | 'stop' | 'crash';
 
 interface BootstrapDeps extends Pick<RunningHubDeps, SharedDeps> {
-  readonly writeFile: (endpoint: { address: string; port: number; waiting: string }) => Promise<void>;
+  readonly saveEndpoint: (endpoint: { address: string; port: number; waiting: string }) => Promise<void>;
   readonly onWaiting: (message: string) => void;
 }
 
 export function createBootstrapView(deps: BootstrapDeps): BootstrapView {
-  const { config, nonce, control, audit, log, writeFile, onWaiting, stop, crash } = deps;
-  const auth = new Authenticator(new ClientDirectory(NO_CLIENTS), () => undefined, control);
+  const { config, nonce, controlToken, audit, log, saveEndpoint, onWaiting, stop, crash } = deps;
+  const auth = new Authenticator(new ClientDirectory(NO_CLIENTS), () => undefined, controlToken);
   const gate = new RequestGate(config.guard, auth, audit, log);
   const writeQueue = new SerialQueue();
   return {
@@ -35,7 +35,7 @@ export function createBootstrapView(deps: BootstrapDeps): BootstrapView {
       onWaiting(message);
       const endpoint = { address: createHubAddress(config.host, config.port), port: config.port, waiting: message };
       writeQueue
-        .run(() => writeFile(endpoint))
+        .run(() => saveEndpoint(endpoint))
         .catch((error: unknown) =>
           log.warn({ err: error }, 'failed to write hub.json; this node can only be stopped by a signal'),
         );

@@ -16,11 +16,11 @@ import type { OpenedEngine } from './open-engine';
 const clientIdSchema = z.object({ client_id: z.string() });
 const auditQuerySchema = z.object({ since: z.string().optional(), person: z.string().optional() });
 
-export interface ControlDeps extends Pick<SessionContext, 'people' | 'clients' | 'audit'> {
-  readonly opened: OpenedEngine;
+export interface ControlDeps extends Pick<SessionContext, 'peopleAdmin' | 'clientAdmin' | 'audit'> {
+  readonly openedEngine: OpenedEngine;
   /** Begins shutdown. The response is sent before the hub exits. */
   readonly stop: () => void;
-  readonly rotateAdmin: () => Promise<{ readonly token: string; readonly file: string }>;
+  readonly rotateAdminToken: () => Promise<{ readonly token: string; readonly file: string }>;
   /** Creates a one-time code that signs the operator in to the web UI. */
   readonly createSignInCode: () => { readonly code: string; readonly port: number };
 }
@@ -40,18 +40,18 @@ export const createStopAction =
 export function createControlActions(deps: ControlDeps): ReadonlyMap<string, ControlAction> {
   const grant = async (client_id: string, change: AccessChange): Promise<object> => ({
     client_id,
-    access: await deps.clients.grant(client_id, change, 'control'),
+    access: await deps.clientAdmin.grant(client_id, change, 'control'),
   });
   const adminActions = ADMIN_REQUEST_KINDS.filter((kind) => kind !== 'join').map((kind): [string, ControlAction] => [
     kind,
     (parameters) => {
       const request = parseRequest({ ...parameters, kind, request: 0 }) as PeopleRequest;
       const identity = { kind: 'control', person: undefined, role: 'operator' } as const;
-      return deps.people.handle(request, identity, 'this machine');
+      return deps.peopleAdmin.handle(request, identity, 'this machine');
     },
   ]);
   const requireCluster = (): ClusterNode => {
-    if (deps.opened.cluster !== undefined) return deps.opened.cluster;
+    if (deps.openedEngine.cluster !== undefined) return deps.openedEngine.cluster;
     throw new HubError(
       'invalid',
       'This hub is not part of a cluster. To create one, start it with --peers, --advertise and --cluster-secret-file.',
@@ -70,11 +70,11 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     ),
     audit_here: createAction(auditQuerySchema, async (query) => ({ lines: await deps.audit.read(query) })),
     // The log is append-only, so a backup can safely copy everything up to this position while the hub is running.
-    backup_point: () => Promise.resolve(deps.opened.engine.durableEnd()),
+    backup_point: () => Promise.resolve(deps.openedEngine.engine.durableEnd()),
     import: createAction(importSchema, async ({ entries }) => ({
-      results: await importEntries(deps.opened.engine, entries as readonly StampedEntry[]),
+      results: await importEntries(deps.openedEngine.engine, entries as readonly StampedEntry[]),
     })),
-    token_rotate: () => deps.rotateAdmin(),
+    token_rotate: () => deps.rotateAdminToken(),
     page_code: () => Promise.resolve(deps.createSignInCode()),
     peer_list: async () => ({ cluster: requireCluster().identity.cluster, peers: await requireCluster().members() }),
     peer_add: createAction(z.object({ address: z.string() }), ({ address }) =>

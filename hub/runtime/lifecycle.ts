@@ -56,9 +56,9 @@ export async function startHub(options: StartOptions) {
 }
 
 /** Copies existing secrets into an empty secrets directory, because clients would reject a hub with a different key. */
-async function copySecrets(dataDir: string, secrets: string): Promise<void> {
-  const [localFiles, sharedFiles] = [dataFiles(dataDir), dataFiles(secrets)];
-  if (secrets === dataDir || (await nodeDisk.stat(sharedFiles.hubKey)) !== undefined) return;
+async function copySecrets(dataDir: string, secretsDir: string): Promise<void> {
+  const [localFiles, sharedFiles] = [dataFiles(dataDir), dataFiles(secretsDir)];
+  if (secretsDir === dataDir || (await nodeDisk.stat(sharedFiles.hubKey)) !== undefined) return;
   // Copy the key last, because an interrupted copy is retried only if the key is missing.
   for (const name of ['adminToken', 'hubKey'] as const) {
     const bytes = await readWholeFile(nodeDisk, localFiles[name]);
@@ -80,7 +80,7 @@ async function rejectNewKey(file: string, { engine }: OpenedEngine): Promise<voi
 
 async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep) => void) {
   const { config, version, crash, onWaiting } = options;
-  const { dataDir, secrets } = config;
+  const { dataDir, secretsDir } = config;
   process.umask(0o077);
   const reserve = new DiskReserve(dataDir);
   // Release the reserved space so that the hub can start on a full disk and still serve reads.
@@ -103,12 +103,12 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
   addCleanup(audit.close);
   // Validate the certificate first, because reading the log may take a while.
   if (config.certificate !== undefined) openCertificate(config.certificate);
-  await createDataFolders(nodeDisk, secrets).catch(rethrowFileError('create', secrets));
-  await copySecrets(dataDir, secrets);
-  const { hubKey } = dataFiles(secrets);
-  const hadKey = (await nodeDisk.stat(hubKey)) !== undefined;
-  let key = await openHubKey(hubKey);
-  const { trust } = key;
+  await createDataFolders(nodeDisk, secretsDir).catch(rethrowFileError('create', secretsDir));
+  await copySecrets(dataDir, secretsDir);
+  const { hubKey: hubKeyFile } = dataFiles(secretsDir);
+  const hadKey = (await nodeDisk.stat(hubKeyFile)) !== undefined;
+  let key = await openHubKey(hubKeyFile);
+  const { trust: initialTrust } = key;
 
   const [nonce, controlToken, stopController] = [
     randomBytes(16).toString('hex'),
@@ -116,7 +116,7 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
     new AbortController(),
   ];
   const stop = (): void => stopController.abort();
-  const writeFile = (endpoint: { address: string; port: number; waiting?: string }): Promise<void> =>
+  const saveEndpoint = (endpoint: { address: string; port: number; waiting?: string }): Promise<void> =>
     writeHubFile(dataDir, {
       pid: process.pid,
       nonce,
@@ -127,33 +127,36 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
       control_token: controlToken.text(),
       trust: key.trust,
     });
-  const sharedDeps = { config, nonce, control: controlToken, audit, log, crash, stop };
+  const sharedDeps = { config, nonce, controlToken, audit, log, crash, stop };
   const openedEngine = await openEngine({
     ...options,
     reserve,
-    bootstrapView: createBootstrapView({ ...sharedDeps, onWaiting, writeFile }),
+    bootstrapView: createBootstrapView({ ...sharedDeps, onWaiting, saveEndpoint }),
     signal: AbortSignal.any([options.signal, stopController.signal]),
     key: () => key,
     replaceKey: async (pem) => {
-      await writeSecret(hubKey, pem);
-      key = await openHubKey(hubKey);
+      await writeSecret(hubKeyFile, pem);
+      key = await openHubKey(hubKeyFile);
     },
     warn: (message) => log.warn(message),
   });
   addCleanup(() => openedEngine.engine.close());
-  if (!hadKey && key.trust === trust && !config.newKey) await rejectNewKey(hubKey, openedEngine);
-  const { storedToken: admin, tokenText: adminToken } = await openAdminToken(secrets, key.trust);
-  if (adminToken !== undefined) audit.note('admin_token_made', { token_id: admin.id });
+  if (!hadKey && key.trust === initialTrust && !config.newKey) await rejectNewKey(hubKeyFile, openedEngine);
+  const { storedToken: storedAdminToken, tokenText: adminToken } = await openAdminToken(secretsDir, key.trust);
+  if (adminToken !== undefined) audit.note('admin_token_made', { token_id: storedAdminToken.id });
   alerts.addSource(openedEngine.engine.alerts);
   const accessRecorder = await recordAccess(openedEngine.engine, audit, key.trust);
-  const recordingDeps = { audit: accessRecorder.audit, opened: { ...openedEngine, engine: accessRecorder.engine } };
-  const deps: RunningHubDeps = { ...sharedDeps, ...recordingDeps, version, alerts, key, admin };
-  return { parts: deps, reserve, adminToken, stopRequested: stopController.signal, writeFile };
+  const recordingDeps = {
+    audit: accessRecorder.audit,
+    openedEngine: { ...openedEngine, engine: accessRecorder.engine },
+  };
+  const deps: RunningHubDeps = { ...sharedDeps, ...recordingDeps, version, alerts, key, adminToken: storedAdminToken };
+  return { deps, reserve, adminToken, stopSignal: stopController.signal, saveEndpoint };
 }
 
 async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) => void, cleanUp: CleanupStep) {
-  const { parts: deps, reserve, adminToken, stopRequested, writeFile } = await prepareHub(options, addCleanup);
-  const { config, version, log, audit, opened, alerts } = deps;
+  const { deps, reserve, adminToken, stopSignal, saveEndpoint } = await prepareHub(options, addCleanup);
+  const { config, version, log, audit, openedEngine, alerts } = deps;
   const { dataDir } = config;
   // Import lazily, because the module is large and other commands don't need it.
   const { RunningHub } = await import('./running-hub');
@@ -166,13 +169,14 @@ async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) =>
   }
   const port = await hub.listen(config.host, config.port);
   const { address } = hub;
-  await writeFile({ address, port });
+  await saveEndpoint({ address, port });
   // `watchDisk` also restores the disk space reserve, which startup may have used.
-  addCleanup(watchDisk(opened.engine, dataDir, reserve, alerts));
+  addCleanup(watchDisk(openedEngine.engine, dataDir, reserve, alerts));
   addCleanup(() => removeHubFile(dataDir));
-  if (config.database !== undefined) addCleanup(watchAdminToken(config.secrets, (admin) => hub.replaceAdmin(admin)));
+  if (config.database !== undefined)
+    addCleanup(watchAdminToken(config.secretsDir, (storedAdminToken) => hub.replaceAdminToken(storedAdminToken)));
   audit.note('hub_start', { version, address });
-  log.info({ version, address, data_dir: dataDir, head: opened.engine.head().sequence }, 'hub started');
+  log.info({ version, address, data_dir: dataDir, head: openedEngine.engine.head().sequence }, 'hub started');
   addCleanup(() => audit.note('hub_stop'));
   return {
     address,
@@ -181,7 +185,7 @@ async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) =>
      */
     adminToken,
     /** Aborted when local control asks the hub to stop. */
-    stopRequested,
+    stopSignal,
     stop: async (): Promise<void> => {
       log.info('hub stopping');
       await cleanUp();

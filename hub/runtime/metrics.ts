@@ -25,7 +25,7 @@ export class Metrics {
     collectDefaultMetrics({ register: this.registry });
   }
 
-  readonly count = (event: 'request' | 'error' | 'refused entry', code: ErrorCode = 'internal'): void => {
+  readonly countEvent = (event: 'request' | 'error' | 'refused entry', code: ErrorCode = 'internal'): void => {
     if (event === 'request') this.requests.inc();
     else (event === 'error' ? this.errors : this.rejectedEntries).inc({ code });
   };
@@ -72,11 +72,11 @@ export class Metrics {
   withTiming(propose: LogEngine['propose'], onPublished: (ms: number) => void): LogEngine['propose'] {
     return async (command) => {
       if (command.kind !== 'publish') return propose(command);
-      const start = performance.now();
+      const startMs = performance.now();
       try {
         return await propose(command);
       } finally {
-        const elapsedMs = performance.now() - start;
+        const elapsedMs = performance.now() - startMs;
         this.publishLatency.observe(elapsedMs / 1_000);
         onPublished(elapsedMs);
       }

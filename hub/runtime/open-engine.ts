@@ -18,23 +18,23 @@ export interface OpenedEngine {
   readonly engine: LogEngine;
   /** The cluster node. Undefined unless the hub is part of a cluster. */
   readonly cluster?: ClusterNode;
-  readonly hidden: HiddenEntries;
+  readonly hiddenEntries: HiddenEntries;
 }
 
 export async function openEngine(options: Options): Promise<OpenedEngine> {
   const backend = await openConfiguredEngine(options);
-  return { ...backend, hidden: await HiddenEntries.follow(backend.engine) };
+  return { ...backend, hiddenEntries: await HiddenEntries.follow(backend.engine) };
 }
 
-async function openConfiguredEngine(options: Options): Promise<Omit<OpenedEngine, 'hidden'>> {
+async function openConfiguredEngine(options: Options): Promise<Omit<OpenedEngine, 'hiddenEntries'>> {
   const { dataDir, cluster, database, advertise, host, port } = options.config;
   if (database !== undefined) {
     await assertNoLocalEntries(nodeDisk, dataDir);
     // Import lazily, because the module is large and only PostgreSQL hubs need it.
     const { openPostgresEngine } = await import('../engine/postgres/open');
     const localNode = { version: options.version, address: advertise };
-    const engine = await openPostgresEngine({ ...options, ...database, own: localNode });
-    await writeDatabaseMarker(nodeDisk, dataDir, database.url.place);
+    const engine = await openPostgresEngine({ ...options, ...database, localNode });
+    await writeDatabaseMarker(nodeDisk, dataDir, database.url.location);
     return { engine };
   }
   await assertNotInDatabase(nodeDisk, dataDir);

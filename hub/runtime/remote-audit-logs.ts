@@ -37,8 +37,8 @@ export async function fetchRemoteAuditLogs(
   const responses = await Promise.all(
     addresses.map(async (address): Promise<readonly AuditLine[] | undefined> => {
       try {
-        const url = '/v1/control/audit_here';
-        const { status, body } = await sendHttpRequest(address, url, { ...options, token, trust: key.trust });
+        const route = '/v1/control/audit_here';
+        const { status, body } = await sendHttpRequest(address, route, { ...options, token, trust: key.trust });
         return status === 200 ? (JSON.parse(body) as { readonly lines: readonly AuditLine[] }).lines : undefined;
       } catch {
         return undefined; // The response lists this address as missing.
@@ -47,6 +47,6 @@ export async function fetchRemoteAuditLogs(
   );
   return {
     lines: responses.flatMap((lines) => lines ?? []),
-    missing: addresses.filter((_, index) => responses[index] === undefined),
+    unreachableAddresses: addresses.filter((_, index) => responses[index] === undefined),
   };
 }

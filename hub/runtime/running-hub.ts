@@ -54,11 +54,11 @@ export interface RunningHubDeps {
   readonly config: HubConfig;
   readonly version: string;
   readonly nonce: string;
-  readonly opened: OpenedEngine;
+  readonly openedEngine: OpenedEngine;
   readonly alerts: Alerts;
   readonly key: HubKey;
-  readonly admin: StoredToken;
-  readonly control: StoredToken;
+  readonly adminToken: StoredToken;
+  readonly controlToken: StoredToken;
   readonly audit: AuditLog;
   readonly log: Logger;
   readonly stop: () => void;
@@ -93,13 +93,13 @@ export class RunningHub {
   private readonly metrics = new Metrics();
   private readonly providerKeys = new ProviderKeys(() => performance.now());
   private readonly startedAt = getTimestamp();
-  private readonly instance: string;
+  private readonly instanceId: string;
   private readonly auth: Authenticator;
   private readonly feed: Feed;
   private readonly sessions: SessionTable;
   private readonly server: HubServer;
   private readonly trustCheckTimer = setInterval(() => {
-    if (this.deps.opened.engine.tokensUntrustedBecause() !== undefined) this.sessions.recheck();
+    if (this.deps.openedEngine.engine.getTokenTrustError() !== undefined) this.sessions.recheck();
     else this.sessions.closeExpired();
   }, TRUST_CHECK_MS).unref();
   /** The components to close, in order, once the server has closed. */
@@ -111,12 +111,12 @@ export class RunningHub {
   address = '';
 
   constructor(private readonly deps: RunningHubDeps) {
-    const { log, config, crash, key, alerts, opened } = deps;
-    const { engine, hidden } = opened;
-    this.instance = deriveInstanceId(deps.nonce);
-    this.adminToken = deps.admin;
-    this.auth = new Authenticator(engine.clients, () => this.adminToken, deps.control, deriveNodeToken(key));
-    this.feed = new Feed(engine, hidden.sequences);
+    const { log, config, crash, key, alerts, openedEngine } = deps;
+    const { engine, hiddenEntries } = openedEngine;
+    this.instanceId = deriveInstanceId(deps.nonce);
+    this.adminToken = deps.adminToken;
+    this.auth = new Authenticator(engine.clients, () => this.adminToken, deps.controlToken, deriveNodeToken(key));
+    this.feed = new Feed(engine, hiddenEntries.sequences);
     const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
     engine.onClients(() => sessions.recheck());
     const stats = new HubStats(
@@ -124,10 +124,10 @@ export class RunningHub {
       crash,
     );
     const context = this.createContext(stats);
-    const index = new IndexService({
-      file: dataFiles(config.dataDir).pageIndex,
+    const searchIndex = new IndexService({
+      file: dataFiles(config.dataDir).searchIndex,
       log: engine,
-      hidden: hidden.sequences,
+      hiddenSequences: hiddenEntries.sequences,
       warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
       report: (cause) => alerts.report('search index', cause),
     });
@@ -137,28 +137,28 @@ export class RunningHub {
       log,
       alerts,
       context,
-      ownCertificate: key,
-      peers: opened.cluster?.peerServer,
-      routes: this.createRoutes(context, new WebUiRoutes(context, index, () => this.getOverview(context, stats))),
+      hubCertificate: key,
+      peerServer: openedEngine.cluster?.peerServer,
+      routes: this.createRoutes(context, new WebUiRoutes(context, searchIndex, () => this.getOverview(context, stats))),
     });
     const { gate, lastSeen, quota } = context;
-    this.components = [gate, lastSeen, quota, index, stats, this.feed];
+    this.components = [gate, lastSeen, quota, searchIndex, stats, this.feed];
     this.registerMetrics(gate);
     alerts.addSource(() => this.getSessionAlerts());
   }
 
   /** Creates the context shared by sessions, the web UI and local control. */
   private createContext(stats: HubStats): SessionContext {
-    const { audit, log, config, crash, key, opened } = this.deps;
-    const { engine, hidden } = opened;
+    const { audit, log, config, crash, key, openedEngine } = this.deps;
+    const { engine, hiddenEntries } = openedEngine;
     const { auth, feed, metrics } = this;
     const summary = new LogSummary(engine);
     const needsApproval = config.approveRegistrations;
-    const context: HubContext = { engine, hidden, summary, audit, auth, needsApproval, sso: config.sso, crash };
-    const clients = new ClientAdmin(context);
-    const people = new PeopleAdmin({
+    const context: HubContext = { engine, hiddenEntries, summary, audit, auth, needsApproval, sso: config.sso, crash };
+    const clientAdmin = new ClientAdmin(context);
+    const peopleAdmin = new PeopleAdmin({
       ...context,
-      clients,
+      clientAdmin,
       keys: this.providerKeys,
       getConnectionInfo: () => ({ ...this.getPublicAddress(), certificate: this.certificate?.cert }),
       readRemoteAuditLogs: (query) => fetchRemoteAuditLogs(engine.otherAddresses(), query, key),
@@ -167,44 +167,44 @@ export class RunningHub {
     const { publishBurst, publishPerSecond, publishBytesPerDay } = config.limits;
     return {
       ...context,
-      engine: { ...engine, propose: metrics.withTiming(engine.propose, stats.published) },
+      engine: { ...engine, propose: metrics.withTiming(engine.propose, stats.recordPublishLatency) },
       feed,
-      clients,
-      people,
+      clientAdmin,
+      peopleAdmin,
       signIn,
       gate: new RequestGate(config.guard, auth, audit, log, signIn, engine.refreshClients),
-      rate: new RateLimiter(publishBurst, publishPerSecond),
+      rateLimiter: new RateLimiter(publishBurst, publishPerSecond),
       quota: publishBurst === 0 ? undefined : new DailyQuota(engine, publishBytesPerDay),
       lastSeen: new LastSeen(engine),
       clock: { now: () => Date.now(), monotonic: () => performance.now() },
       hello: (identity) => this.buildHello(identity),
       status: (identity) => this.status(identity),
       isStopping: () => this.isStopping,
-      count: metrics.count,
+      countEvent: metrics.countEvent,
     };
   }
 
   private getPublicAddress(): PublicAddress {
-    const { config, key, opened } = this.deps;
+    const { config, key, openedEngine } = this.deps;
     return {
-      addresses: config.publicAddresses ?? findAdvertisedAddresses(this.address, opened.engine.addresses()),
+      addresses: config.publicAddresses ?? findAdvertisedAddresses(this.address, openedEngine.engine.addresses()),
       // Behind a proxy, clients see the proxy's certificate instead of the hub key.
       trust: config.behindProxy ? CERTIFICATE_AUTHORITY : key.trust,
     };
   }
 
-  private async getOverview({ engine, people }: SessionContext, stats: HubStats): Promise<HubOverview> {
+  private async getOverview({ engine, peopleAdmin }: SessionContext, stats: HubStats): Promise<HubOverview> {
     return {
       ...(await stats.overview()),
       database: engine.status().database,
       problems: this.deps.alerts.list().map(formatAlert),
-      people: toPersonRows(people.listPeople(), (name) => engine.clients.person(name) !== undefined),
+      people: toPersonRows(peopleAdmin.listPeople(), (name) => engine.clients.person(name) !== undefined),
     };
   }
 
   private createRoutes(context: SessionContext, webUi: WebUiRoutes): Routes {
     const { gate, signIn, lastSeen } = context;
-    const { config, alerts, opened, crash, stop } = this.deps;
+    const { config, alerts, openedEngine, crash, stop } = this.deps;
     // The sign-in code grants no additional access, because an operator on the hub's machine can already read the admin
     // token.
     const createSignInCode = () => ({
@@ -222,30 +222,30 @@ export class RunningHub {
     };
     return {
       gate,
-      page: webUi,
+      webUi,
       openIdSignIn: (request, response) => handleSignIn(signInContext, request, response),
       crash,
       control: createControlActions({
         ...context,
-        opened,
+        openedEngine,
         stop,
         createSignInCode,
-        rotateAdmin: () => this.rotateAdmin(),
+        rotateAdminToken: () => this.rotateAdminToken(),
       }),
       health: () => {
-        const names = alerts.list().map(({ name }) => name);
-        return { ok: true, degraded: names.length > 0, instance: this.instance, troubles: names };
+        const alertNames = alerts.list().map(({ name }) => name);
+        return { ok: true, degraded: alertNames.length > 0, instance: this.instanceId, troubles: alertNames };
       },
-      isReady: () => !this.isStopping && opened.engine.status().writeFault === undefined,
+      isReady: () => !this.isStopping && openedEngine.engine.status().writeFailure === undefined,
       status: (identity) => this.status(identity),
       hello: (identity) => {
-        const trustError = opened.engine.tokensUntrustedBecause();
+        const trustError = openedEngine.engine.getTokenTrustError();
         if (trustError !== undefined) throw trustError;
         lastSeen.record(identity.id);
         return this.buildHello(identity);
       },
       metrics: () => this.metrics.render(),
-      readsMetrics: ({ headers }) => hasBearerSecret(headers.authorization, config.metricsToken),
+      hasMetricsToken: ({ headers }) => hasBearerSecret(headers.authorization, config.metricsToken),
     };
   }
 
@@ -256,16 +256,16 @@ export class RunningHub {
   }
 
   status(identity: Identity): StatusInfo {
-    const { opened, config, version } = this.deps;
+    const { openedEngine, config, version } = this.deps;
     const alerts = this.deps.alerts.list();
-    const { engine, database, role } = opened.engine.status();
+    const { engine, database, role } = openedEngine.engine.status();
     return {
-      hub: opened.engine.hubId,
-      instance: this.instance,
+      hub: openedEngine.engine.hubId,
+      instance: this.instanceId,
       version,
       engine,
       role,
-      head: opened.engine.head(),
+      head: openedEngine.engine.head(),
       address: this.address,
       // Don't expose server paths to clients.
       ...(identity.kind === 'client' ? {} : { data_dir: config.dataDir, database }),
@@ -286,50 +286,50 @@ export class RunningHub {
   }
 
   /** Replaces the admin token and closes sessions that use the old token. */
-  replaceAdmin(adminToken: StoredToken): void {
+  replaceAdminToken(adminToken: StoredToken): void {
     this.adminToken = adminToken;
     this.sessions.recheck();
   }
 
-  private async rotateAdmin(): Promise<{ readonly token: string; readonly file: string }> {
+  private async rotateAdminToken(): Promise<{ readonly token: string; readonly file: string }> {
     const { config, key, audit } = this.deps;
-    const { storedToken, tokenText } = await createAdminToken(config.secrets, key.trust);
-    this.replaceAdmin(storedToken);
+    const { storedToken, tokenText } = await createAdminToken(config.secretsDir, key.trust);
+    this.replaceAdminToken(storedToken);
     audit.note('admin_token_made', { token_id: storedToken.id });
-    return { token: tokenText, file: adminTokenPath(config.secrets) };
+    return { token: tokenText, file: adminTokenPath(config.secretsDir) };
   }
 
   /** Finishes in-flight requests, then closes the sessions and the log. */
   async close(): Promise<void> {
-    const { engine } = this.deps.opened;
+    const { engine } = this.deps.openedEngine;
     await engine.handOver();
     this.isStopping = true;
     clearInterval(this.trustCheckTimer);
     await this.server.close('The hub is stopping. Try again in a moment, or use another hub address.');
-    for (const part of this.components) await part?.close();
+    for (const component of this.components) await component?.close();
     await engine.close();
   }
 
   /** Returns the node samples for the web UI. A hub that shares a database reports only itself. */
   private async getNodeSamples(): Promise<readonly NodeSample[]> {
-    const { opened, config } = this.deps;
-    if (opened.cluster !== undefined) return toNodeSamples(await opened.cluster.members());
+    const { openedEngine, config } = this.deps;
+    if (openedEngine.cluster !== undefined) return toNodeSamples(await openedEngine.cluster.members());
     const free_bytes = await readFreeBytes(config.dataDir);
     return [{ name: this.address, state: 'leads', behind: 0, free_bytes }];
   }
 
   private countActiveClients(): number {
-    return this.deps.opened.engine.clients.list().filter((record) => record.revoked_at === undefined).length;
+    return this.deps.openedEngine.engine.clients.list().filter((record) => record.revoked_at === undefined).length;
   }
 
   private buildHello(identity: SessionIdentity): Hello {
-    const { engine } = this.deps.opened;
-    const info: Omit<Hello, 'time'> = {
+    const { engine } = this.deps.openedEngine;
+    const helloFields: Omit<Hello, 'time'> = {
       kind: 'hello',
       versions: [PROTOCOL_VERSION],
       hub: engine.hubId,
       role: engine.status().role,
-      instance: this.instance,
+      instance: this.instanceId,
       head: engine.head(),
       limits: {
         frame_bytes: MAX_FRAME_BYTES,
@@ -342,7 +342,7 @@ export class RunningHub {
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.listProjectUsers(identity.project) } : {}),
     };
-    return { ...info, etag: sha256Hex(JSON.stringify(info)).slice(0, 32), time: getTimestamp() };
+    return { ...helloFields, etag: sha256Hex(JSON.stringify(helloFields)).slice(0, 32), time: getTimestamp() };
   }
 
   private getSessionAlerts(): readonly AlertCause[] {
@@ -355,8 +355,8 @@ export class RunningHub {
 
   private registerMetrics(gate: RequestGate): void {
     const { metrics, feed, sessions, server } = this;
-    const { opened, alerts, config } = this.deps;
-    const { engine, cluster } = opened;
+    const { openedEngine, alerts, config } = this.deps;
+    const { engine, cluster } = openedEngine;
     metrics.addMetric('sessions', 'Open sessions.', () => sessions.size);
     metrics.addMetric('listeners', 'Sessions listening for new entries.', () => feed.counts().listeners);
     metrics.addMetric('lagging_listeners', 'Listeners that are catching up.', () => feed.counts().lagging);
@@ -366,11 +366,11 @@ export class RunningHub {
       'Connections without a valid token.',
       () => server.connections.count,
     );
-    metrics.addMetric('auth_failures_total', 'Requests without a valid token.', () => gate.failures);
+    metrics.addMetric('auth_failures_total', 'Requests without a valid token.', () => gate.failureCount);
     metrics.addMetric('clients', 'Registered clients.', () => this.countActiveClients());
     metrics.addMetric('log_sequence', 'Entries in the log.', () => engine.head().sequence);
     metrics.addMetric('write_fault', '1 if the hub cannot write, otherwise 0.', () =>
-      engine.status().writeFault ? 1 : 0,
+      engine.status().writeFailure ? 1 : 0,
     );
     metrics.addMetric('leader', '1 if this hub is the leader, otherwise 0.', () =>
       engine.status().role === 'leader' ? 1 : 0,

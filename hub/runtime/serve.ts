@@ -40,11 +40,11 @@ const hubLogPath = (dataDir: string): string => path.join(dataDir, 'hub.log');
 /** Builds the startup message. @param showToken false if a service manager might store the output */
 function formatStartupMessage(
   { address, adminToken }: StartedHub,
-  { dataDir, secrets }: HubConfig,
+  { dataDir, secretsDir }: HubConfig,
   asJson: boolean,
   showToken: boolean,
 ): string {
-  const file = adminTokenPath(secrets);
+  const file = adminTokenPath(secretsDir);
   const visibleToken = showToken ? adminToken : undefined;
   if (asJson) {
     const fields = { address, data_dir: dataDir, pid: process.pid, admin_token_file: file };
@@ -84,7 +84,7 @@ export async function serveHub(
   { io, version }: HubCommandContext,
 ): Promise<number> {
   let log: Logger | undefined;
-  const report = flags.daemonChild === true ? reportToParent : undefined;
+  const sendReport = flags.daemonChild === true ? reportToParent : undefined;
   const crash = installCrashHandler(() => log);
   const progress = showProgress(io, READING_LOG_LABEL);
   let hub: StartedHub;
@@ -95,21 +95,23 @@ export async function serveHub(
       crash,
       signal: io.signal,
       onProgress: (doneBytes, totalBytes) =>
-        report ? report({ kind: 'reading', done: doneBytes, all: totalBytes }) : progress.update(doneBytes, totalBytes),
-      onWaiting: (text) => report?.({ kind: 'waiting', text }),
+        sendReport
+          ? sendReport({ kind: 'reading', done: doneBytes, all: totalBytes })
+          : progress.update(doneBytes, totalBytes),
+      onWaiting: (text) => sendReport?.({ kind: 'waiting', text }),
       openLog: (onWriteError) =>
-        (log = createLogger(report ? hubLogPath(config.dataDir) : STANDARD_ERROR, onWriteError)),
+        (log = createLogger(sendReport ? hubLogPath(config.dataDir) : STANDARD_ERROR, onWriteError)),
     });
   } catch (cause) {
     const error = asIoError(cause, `Cannot start the hub in ${config.dataDir}`);
     if (!(error instanceof HubError)) throw error;
-    if (error.code === 'going_away' && report === undefined) {
+    if (error.code === 'going_away' && sendReport === undefined) {
       // Startup was canceled while the hub was waiting for other nodes. Treat the cancellation as a normal shutdown.
       log?.info(error.message);
       return 0;
     }
     log?.fatal({ code: error.code }, error.message);
-    report?.({ kind: 'failed', code: error.code, message: error.message });
+    sendReport?.({ kind: 'failed', code: error.code, message: error.message });
     throw error;
   } finally {
     progress.end();
@@ -118,10 +120,10 @@ export async function serveHub(
   process.stdout
     .removeAllListeners('error')
     .on('error', (error) => log?.warn({ err: error }, 'failed to write to standard output'));
-  const text = formatStartupMessage(hub, config, flags.json === true, report !== undefined || io.stdoutIsTty);
-  if (report === undefined) io.stdout(text);
-  else report({ kind: 'serving', text });
-  const stopSignal = AbortSignal.any([hub.stopRequested, io.signal]);
+  const text = formatStartupMessage(hub, config, flags.json === true, sendReport !== undefined || io.stdoutIsTty);
+  if (sendReport === undefined) io.stdout(text);
+  else sendReport({ kind: 'serving', text });
+  const stopSignal = AbortSignal.any([hub.stopSignal, io.signal]);
   if (!stopSignal.aborted) await once(stopSignal, 'abort');
   setTimeout(() => crash(new Error(`shutdown took more than ${STOP_DEADLINE_MS} ms`)), STOP_DEADLINE_MS).unref();
   await hub.stop();
@@ -145,7 +147,7 @@ function reportToParent(report: Report): void {
 }
 
 /** How long the parent waits for the next report before giving up. */
-const SILENCE_DEADLINE_MS = 120_000;
+const PROGRESS_TIMEOUT_MS = 120_000;
 
 /** Starts the hub in a background process and waits until it is ready or fails. */
 export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }: HubCommandContext): Promise<number> {
@@ -166,14 +168,14 @@ export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }
   const startupMessage = new Promise<string>((resolve, reject) => {
     const fail = (reason: string): void =>
       reject(new HubError('cannot_create', `The hub did not start: ${reason}. See ${hubLogPath(config.dataDir)}`));
-    const expectReport = (): void => {
+    const restartTimeout = (): void => {
       clearTimeout(timer);
       timer = setTimeout(() => {
         child.kill();
-        fail(`it reported no progress for ${SILENCE_DEADLINE_MS / 1_000} s`);
-      }, SILENCE_DEADLINE_MS);
+        fail(`it reported no progress for ${PROGRESS_TIMEOUT_MS / 1_000} s`);
+      }, PROGRESS_TIMEOUT_MS);
     };
-    expectReport();
+    restartTimeout();
     child.once('error', (error) => fail(error.message));
     child.once('exit', (code, signal) => fail(`the process exited with ${signal ?? `code ${code ?? '?'}`}`));
     child.on('message', (message) => {
@@ -181,7 +183,7 @@ export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }
       if (report.kind === 'serving') resolve(report.text);
       else if (report.kind === 'failed') reject(new HubError(report.code, report.message));
       else if (report.kind === 'reading') {
-        expectReport();
+        restartTimeout();
         progress.update(report.done, report.all);
       } else {
         // The hub is waiting for other nodes that must be started manually, so disable the timeout.

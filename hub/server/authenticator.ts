@@ -128,7 +128,8 @@ export class Authenticator {
   /** Returns a session's read limits, or undefined if it has none. */
   access(identity: SessionIdentity): ClientAccess | undefined {
     const job = this.findJob(identity);
-    if (job !== undefined) return job.purpose === 'read' ? job.linked.access : { origins: [job.linked.project] };
+    if (job !== undefined)
+      return job.purpose === 'read' ? job.linkRecord.access : { origins: [job.linkRecord.project] };
     if (identity.kind === 'machine') return this.clients.person(identity.person)?.access;
     return identity.kind === 'client' ? this.clients.findActive(identity.id)?.access : undefined;
   }
@@ -150,7 +151,7 @@ export class Authenticator {
   private findJobIdentity(kind: TokenKind, id: string): Identity | undefined {
     const job = this.clients.job(id);
     if (job === undefined || kind !== JOB_TOKEN_KINDS[job.purpose]) return undefined;
-    const { project, client } = job.linked;
+    const { project, client } = job.linkRecord;
     const owner = { id, digest: job.token_digest, expiresAt: job.expires_at, client, isJob: true } as const;
     return job.purpose === 'share'
       ? { kind: 'client', ...owner, project, person: undefined, role: 'writer' }

@@ -38,12 +38,12 @@ export class ClientAdmin {
   /** Registers a client for the holder of the admin token. */
   register(registration: Registration, client: string) {
     checkNotRepositoryName(registration.project, client);
-    const info = { ...registration, client };
+    const clientFields = { ...registration, client };
     // When approval is required, always use a new ID. Otherwise, a second registration could replace the token that the
     // operator is reviewing.
     return this.context.needsApproval
-      ? this.createClient({ ...info, access: { pending: true } }, 'admin')
-      : this.createClient(info, 'admin', () => true);
+      ? this.createClient({ ...clientFields, access: { pending: true } }, 'admin')
+      : this.createClient(clientFields, 'admin', () => true);
   }
 
   /** Creates a project's repository token, and revokes its previous one. The caller must have checked permissions. */
@@ -70,8 +70,12 @@ export class ClientAdmin {
     const minVersion = this.wouldLeavePending(clientId, change) ? PER_CLIENT_APPROVAL_VERSION : undefined;
     const { access } = await executeCommand(engine, { kind: 'grant', clientId, access: change, minVersion }, 'granted');
     const limits = 'approve' in change ? undefined : change.limits;
-    const info = limits && { limits: formatReadLimits(limits), all: String(limits.all === true) };
-    this.context.audit.note(limits === undefined ? 'approve' : 'grant', { client_id: clientId, by: actor, ...info });
+    const limitFields = limits && { limits: formatReadLimits(limits), all: String(limits.all === true) };
+    this.context.audit.note(limits === undefined ? 'approve' : 'grant', {
+      client_id: clientId,
+      by: actor,
+      ...limitFields,
+    });
     return access;
   }
 
@@ -161,7 +165,7 @@ export class ClientAdmin {
    */
   private async isGuest(person: string, project: string): Promise<boolean> {
     const { engine, summary } = this.context;
-    await engine.caughtUp();
+    await engine.catchUp();
     const origins = engine.clients.person(person)?.access?.origins;
     if (origins === undefined || origins.includes(project)) return false;
     const records = engine.clients.list().filter((record) => record.project === project);
@@ -170,6 +174,6 @@ export class ClientAdmin {
     if (records.some((record) => belongsToUser(record) && record.is_guest !== true)) return false;
     if (records.some((record) => record.person !== person)) return true;
     // Imported entries can belong to projects that have never been connected.
-    return [...(await summary.clientsOf(project))].some((client) => getPersonName(client) !== person);
+    return [...(await summary.listClients(project))].some((client) => getPersonName(client) !== person);
   }
 }

@@ -15,28 +15,28 @@ export class DailyQuota {
   private day: string;
   private readonly bytesByOwner = new Map<string, number>();
   /** Settles once the entries written before startup have been counted. */
-  private readonly initialCount: Promise<void>;
+  private readonly initialCountPromise: Promise<void>;
   readonly close: () => void;
 
   /** @param limitBytes the quota in bytes per user per day */
   constructor(
-    private readonly source: Pick<LogEngine, 'head' | 'readAfter' | 'onCommit' | 'clients'>,
+    private readonly engine: Pick<LogEngine, 'head' | 'readAfter' | 'onCommit' | 'clients'>,
     private readonly limitBytes: number,
     private readonly now = Date.now,
   ) {
     this.day = this.getToday();
-    const lastSequence = source.head().sequence;
-    this.close = source.onCommit((lines) => this.countLines(lines));
+    const lastSequence = engine.head().sequence;
+    this.close = engine.onCommit((lines) => this.countLines(lines));
     // Unreadable lines are not counted. Ignore the error here, because the store reports it.
-    this.initialCount = this.countUpTo(lastSequence).catch(onHubError(() => undefined));
+    this.initialCountPromise = this.countUpTo(lastSequence).catch(onHubError(() => undefined));
   }
 
   /**
    * @param owner a user, or a client that has no user
    * @throws HubError `rate_limited` if the bytes exceed the limit
    */
-  async require(owner: string, bytes: number): Promise<void> {
-    await this.initialCount;
+  async assertAvailable(owner: string, bytes: number): Promise<void> {
+    await this.initialCountPromise;
     this.resetIfNewDay();
     if ((this.bytesByOwner.get(owner) ?? 0) + bytes <= this.limitBytes) return;
     const retryAfterMs = DAY_MS - (this.now() % DAY_MS);
@@ -62,15 +62,15 @@ export class DailyQuota {
       // Skip entries from earlier days, which a new cluster node receives while it catches up.
       if (!received_at.startsWith(this.day)) continue;
       const person = getPersonName(client);
-      const owner = this.source.clients.person(person) === undefined ? client : person;
+      const owner = this.engine.clients.person(person) === undefined ? client : person;
       this.bytesByOwner.set(owner, (this.bytesByOwner.get(owner) ?? 0) + line.bytes.length);
     }
   }
 
   private async countUpTo(lastSequence: number): Promise<void> {
     const { day } = this;
-    const afterSequence = (await findLastBefore(this.source, `${day}T00:00:00Z`))?.sequence ?? 0;
-    for await (const lines of readPages(this.source, { after: afterSequence, last: lastSequence })) {
+    const afterSequence = (await findLastBefore(this.engine, `${day}T00:00:00Z`))?.sequence ?? 0;
+    for await (const lines of readPages(this.engine, { afterSequence, lastSequence })) {
       if (day !== this.day) return;
       this.countLines(lines);
     }

@@ -25,11 +25,11 @@ export class EntryMarker {
 
   /** Applies a mark. The caller must have checked permissions. @throws HubError see {@link markEntries} */
   async mark(request: MarkRequest, identity: Identity): Promise<MarkReport> {
-    const { engine, hidden, summary, audit } = this.context;
+    const { engine, hiddenEntries, summary, audit } = this.context;
     checkReason(request.reason);
     const actor = getAuditName(identity);
-    const apply = () => markEntries(engine, hidden.sequences, request, this.toMarkAuthor(identity), summary);
-    const report = await this.userQueue.run(actor, apply);
+    const applyMark = () => markEntries(engine, hiddenEntries.sequences, request, this.toMarkAuthor(identity), summary);
+    const report = await this.userQueue.run(actor, applyMark);
     const { origin, id, person, since } = request.of;
     const selectionFields = Object.entries({ origin, entry_id: id, person, since }).filter(
       ([, value]) => value !== undefined,
@@ -49,12 +49,12 @@ export class EntryMarker {
     const checkRedactions = (count: number): void => this.enforceRedactionLimit(identity, count);
     const client = 'client' in identity ? identity.client : identity.kind;
     if (identity.kind !== 'client' || identity.role === 'operator')
-      return { client, readable: readFilter, redacting: checkRedactions };
+      return { client, readFilter, beforeRedact: checkRedactions };
     const { person, project } = identity;
     const isAuthor = (otherClient: string): boolean =>
       otherClient === client || (person !== undefined && isClientOf(otherClient, person));
     // A client's request selects one entry, so all of its versions count as one redaction.
-    return { client, readable: readFilter, own: { project, wrote: isAuthor }, redacting: () => checkRedactions(1) };
+    return { client, readFilter, ownership: { project, isAuthor }, beforeRedact: () => checkRedactions(1) };
   }
 
   /**
@@ -63,9 +63,11 @@ export class EntryMarker {
    */
   private enforceRedactionLimit(identity: Identity, count: number): void {
     const name = getAuditName(identity);
-    const recentRedactions = this.context.hidden.recentlyRedacted().filter(({ client }) => isClientOf(client, name));
+    const recentRedactions = this.context.hiddenEntries
+      .listRecentRedactions()
+      .filter(({ client }) => isClientOf(client, name));
     const redactionCount = recentRedactions.reduce(
-      (sum, { entries }) => sum + (identity.role === 'operator' ? entries : 1),
+      (sum, { entryCount }) => sum + (identity.role === 'operator' ? entryCount : 1),
       0,
     );
     if (redactionCount + count <= MAX_REMOTE_REDACTIONS) return;

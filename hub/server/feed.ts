@@ -60,7 +60,7 @@ interface ListenerGroup {
 }
 
 export class Feed {
-  readonly lines: LineReader;
+  readonly lineReader: LineReader;
   private readonly liveGroups = new Map<string, ListenerGroup>();
   private readonly laggingListeners = new Set<FeedListener>();
   readonly close: () => void;
@@ -70,7 +70,7 @@ export class Feed {
   private frameCount = 0;
 
   constructor(log: LogReader, hiddenSequences: HiddenSequences) {
-    this.lines = new LineReader(log, hiddenSequences);
+    this.lineReader = new LineReader(log, hiddenSequences);
     this.flushedCursor = log.head();
     this.close = log.onCommit((lines) => {
       // Send this batch's acknowledgments first. Batches committed in the meantime share a frame.
@@ -87,7 +87,7 @@ export class Feed {
     fail: (error: unknown) => void,
     owner = '',
   ): Promise<FeedListener> {
-    const { position, filter } = await this.lines.resolveStart(cursor, requestedFilter);
+    const { position, filter } = await this.lineReader.resolveStart(cursor, requestedFilter);
     return { socket, owner, filter, position, lastSentSequence: position, fail };
   }
 
@@ -119,16 +119,16 @@ export class Feed {
     const lines = this.pendingLines;
     this.pendingLines = [];
     for (const frameLines of splitIntoFrames(lines)) {
-      const end = frameLines.at(-1);
-      if (end === undefined) continue;
-      this.flushedCursor = { sequence: end.sequence, digest: end.digest };
-      for (const group of this.liveGroups.values()) this.deliver(group, frameLines, end);
+      const lastLine = frameLines.at(-1);
+      if (lastLine === undefined) continue;
+      this.flushedCursor = { sequence: lastLine.sequence, digest: lastLine.digest };
+      for (const group of this.liveGroups.values()) this.deliver(group, frameLines, lastLine);
     }
   }
 
   private deliver({ filter, listeners }: ListenerGroup, frameLines: readonly LogLine[], end: Cursor): void {
     if (listeners.size === 0) return;
-    const matchingLines = this.lines.filterVisible(filter, frameLines);
+    const matchingLines = this.lineReader.filterVisible(filter, frameLines);
     const frame =
       matchingLines.length === 0 ? undefined : encodeEntriesFrame(matchingLines, toReaderCursor(filter, end));
     for (const listener of listeners) {
@@ -186,22 +186,22 @@ export class Feed {
       if (!isLagging()) return;
       const { position, owner } = listener;
       if (position === this.flushedCursor.sequence) break;
-      const range = await this.lines.read(owner, position, Math.min(maxUnsentBytes / 2, MAX_FEED_FRAME_BYTES));
+      const range = await this.lineReader.read(owner, position, Math.min(maxUnsentBytes / 2, MAX_FEED_FRAME_BYTES));
       if (!isLagging()) return;
-      if (range.last === position) {
+      if (range.lastSequence === position) {
         throw new HubError('store_failed', `The log after sequence ${position} could not be read.`);
       }
-      if (!range.isWhole) listener.filter = getPartialFilter(listener.filter);
+      if (!range.isIntact) listener.filter = getPartialFilter(listener.filter);
       const { filter } = listener;
-      const end = range.lines.at(-1);
-      if (end !== undefined) {
+      const lastLine = range.lines.at(-1);
+      if (lastLine !== undefined) {
         this.write(
           listener,
-          encodeEntriesFrame(this.lines.filterVisible(filter, range.lines), toReaderCursor(filter, end)),
-          end,
+          encodeEntriesFrame(this.lineReader.filterVisible(filter, range.lines), toReaderCursor(filter, lastLine)),
+          lastLine,
         );
       }
-      listener.position = range.last;
+      listener.position = range.lastSequence;
     }
     this.joinGroup(listener);
   }

@@ -59,10 +59,10 @@ export function allowOnly(response: ServerResponse, methods: string): 405 {
   return 405;
 }
 
-export function sendText(response: ServerResponse, status: number, type: string, body: string): void {
+export function sendText(response: ServerResponse, status: number, contentType: string, body: string): void {
   response
     .writeHead(status, {
-      'content-type': type,
+      'content-type': contentType,
       'content-length': String(Buffer.byteLength(body)),
       'cache-control': 'no-store',
       'x-content-type-options': 'nosniff',
@@ -99,13 +99,13 @@ export function sendReply(
 /** Reads the body as any JSON value. @returns undefined if the body is too large @throws HubError `invalid` */
 export async function readJsonValue(request: IncomingMessage, maxBytes: number): Promise<unknown> {
   const chunks: Buffer[] = [];
-  let length = 0;
+  let totalBytes = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
-    length += chunk.length;
-    if (length > maxBytes) return undefined;
+    totalBytes += chunk.length;
+    if (totalBytes > maxBytes) return undefined;
     chunks.push(chunk);
   }
-  return length === 0 ? {} : parseStrictJson(Buffer.concat(chunks).toString('utf8'));
+  return totalBytes === 0 ? {} : parseStrictJson(Buffer.concat(chunks).toString('utf8'));
 }
 
 /** Reads the body as a JSON object. @returns undefined if the body is too large @throws HubError `invalid` */

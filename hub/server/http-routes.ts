@@ -24,9 +24,9 @@ export interface Routes {
   readonly status?: (identity: Identity) => StatusInfo;
   readonly metrics?: () => Promise<string>;
   /** Whether the request carries the metrics-only token. */
-  readonly readsMetrics?: (request: IncomingMessage) => boolean;
+  readonly hasMetricsToken?: (request: IncomingMessage) => boolean;
   readonly control: ReadonlyMap<string, ControlAction>;
-  readonly page?: WebUiRoutes;
+  readonly webUi?: WebUiRoutes;
   readonly openIdSignIn?: (request: IncomingMessage, response: ServerResponse) => Promise<Reply>;
   readonly crash: (error: unknown) => void;
 }
@@ -65,7 +65,7 @@ async function handleRequest(routes: Routes, request: IncomingMessage, response:
     sendText(response, 200, 'text/plain; version=0.0.4', await renderMetrics());
     return undefined;
   };
-  if (path === '/metrics' && metrics !== undefined && routes.readsMetrics?.(request) === true)
+  if (path === '/metrics' && metrics !== undefined && routes.hasMetricsToken?.(request) === true)
     return sendMetrics(metrics);
   const identity = await gate.identify(request);
   if (identity === 503) return 503;
@@ -111,7 +111,7 @@ export function createHttpHandler(routes: Routes): (request: IncomingMessage, re
         response,
         routes.crash,
       );
-    if (routes.page?.handle(request, response) === true) return undefined;
+    if (routes.webUi?.handle(request, response) === true) return undefined;
     if (!KNOWN_PATH.test(request.url ?? '')) return rejectUnknownUrl(request, response);
     return sendReply(handleRequest(routes, request, response), request, response, routes.crash);
   };

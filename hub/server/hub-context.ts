@@ -8,7 +8,7 @@ import type { SsoConfig } from '../config/sso-config';
 
 export interface HubContext {
   readonly engine: LogEngine;
-  readonly hidden: HiddenEntries;
+  readonly hiddenEntries: HiddenEntries;
   readonly summary: LogSummary;
   readonly audit: AuditLog;
   readonly auth: Authenticator;

@@ -34,8 +34,8 @@ interface HubServerDeps {
   readonly context: SessionContext;
   readonly log: Logger;
   readonly alerts: Alerts;
-  readonly peers: PeerServer | undefined;
-  readonly ownCertificate: Certificate;
+  readonly peerServer: PeerServer | undefined;
+  readonly hubCertificate: Certificate;
 }
 
 /** How often the server checks for requests whose headers have timed out. */
@@ -62,16 +62,16 @@ function createListenError(error: NodeJS.ErrnoException, host: string, port: num
 }
 
 export class HubServer {
-  private readonly http: http.Server;
+  private readonly httpServer: http.Server;
   readonly useCertificate: (certificate: Certificate) => void;
-  private readonly ws: WebSocketServer;
-  readonly connections: Connections;
+  private readonly wsServer: WebSocketServer;
+  readonly connections: UnauthenticatedConnections;
 
   constructor(private readonly deps: HubServerDeps) {
-    this.connections = new Connections(deps.limits.maxSessions);
-    this.http = http.createServer(HTTP_OPTIONS, createHttpHandler(deps.routes));
-    this.useCertificate = addTls(this.http, deps.ownCertificate);
-    this.ws = new WebSocketServer({
+    this.connections = new UnauthenticatedConnections(deps.limits.maxSessions);
+    this.httpServer = http.createServer(HTTP_OPTIONS, createHttpHandler(deps.routes));
+    this.useCertificate = addTls(this.httpServer, deps.hubCertificate);
+    this.wsServer = new WebSocketServer({
       noServer: true,
       perMessageDeflate: false,
       maxPayload: MAX_FRAME_BYTES,
@@ -80,16 +80,16 @@ export class HubServer {
       ...({ closeTimeout: CLOSE_TIMEOUT_MS } as object),
       handleProtocols: (protocols) => (protocols.has(SUBPROTOCOL) ? SUBPROTOCOL : false),
     });
-    this.http.on('connection', (socket: Socket) => this.connections.add(socket, performance.now()));
-    this.http.on('upgrade', (request, stream, head) => this.upgrade(request, stream, head));
-    this.http.on('checkContinue', (request: IncomingMessage) => request.socket.destroy());
+    this.httpServer.on('connection', (socket: Socket) => this.connections.add(socket, performance.now()));
+    this.httpServer.on('upgrade', (request, stream, head) => this.upgrade(request, stream, head));
+    this.httpServer.on('checkContinue', (request: IncomingMessage) => request.socket.destroy());
   }
 
   async listen(host: string, port: number): Promise<number> {
-    await once(this.http.listen({ host, port, backlog: 511 }), 'listening').catch((error: unknown) => {
+    await once(this.httpServer.listen({ host, port, backlog: 511 }), 'listening').catch((error: unknown) => {
       throw createListenError(error as NodeJS.ErrnoException, host, port);
     });
-    return (this.http.address() as AddressInfo).port;
+    return (this.httpServer.address() as AddressInfo).port;
   }
 
   /**
@@ -97,22 +97,22 @@ export class HubServer {
    * shutdown.
    */
   async close(message: string): Promise<void> {
-    const closePromise = new Promise((resolve) => this.http.close(resolve));
+    const closePromise = new Promise((resolve) => this.httpServer.close(resolve));
     this.connections.destroyAll();
     await this.deps.sessions.drain(message);
-    this.deps.peers?.close();
-    this.http.closeAllConnections();
+    this.deps.peerServer?.close();
+    this.httpServer.closeAllConnections();
     await closePromise;
   }
 
   private upgrade(request: IncomingMessage, stream: Duplex, head: Buffer): void {
     stream.on('error', () => stream.destroy());
-    const { peers, context } = this.deps;
+    const { peerServer, context } = this.deps;
     const { url = '/' } = request;
     if (!context.gate.passesGuard(request))
       return rejectUpgrade(stream, 403, context.gate.describeGuardViolation(request));
-    if (peers !== undefined && isPeerPath(url)) {
-      return peers.upgrade(request, stream, head, () => this.connections.markAuthenticated(request.socket));
+    if (peerServer !== undefined && isPeerPath(url)) {
+      return peerServer.upgrade(request, stream, head, () => this.connections.markAuthenticated(request.socket));
     }
     // A token in the URL is ignored.
     if (url !== '/' && url !== '') return rejectUpgrade(stream, url.startsWith('/?') ? 401 : 404);
@@ -149,7 +149,7 @@ export class HubServer {
     this.connections.markAuthenticated(request.socket);
     const { guard } = context.gate;
     const peer = { address: getRemoteAddress(guard, request), isLocal: isFromThisMachine(guard, request) };
-    this.ws.handleUpgrade(request, stream, head, (ws) => this.openSession(ws, stream, identity, peer));
+    this.wsServer.handleUpgrade(request, stream, head, (ws) => this.openSession(ws, stream, identity, peer));
   }
 
   /** Returns a message that tells an authenticated caller why no session is available. */
@@ -186,9 +186,12 @@ export class HubServer {
 const getConnectionKey = ({ remoteAddress = '', remotePort }: Socket): string => `${remoteAddress} ${remotePort ?? ''}`;
 
 /** Tracks unauthenticated connections and limits their number, so that they can't crowd out real clients. */
-class Connections {
+class UnauthenticatedConnections {
   /** The unauthenticated connections, oldest first. A Map preserves insertion order. */
-  private readonly unauthenticatedSockets = new Map<string, { readonly socket: Socket; readonly since: number }>();
+  private readonly unauthenticatedSockets = new Map<
+    string,
+    { readonly socket: Socket; readonly connectedAt: number }
+  >();
 
   constructor(private readonly hardLimit: number) {}
 
@@ -198,14 +201,14 @@ class Connections {
 
   add(socket: Socket, nowMs: number): void {
     const key = getConnectionKey(socket);
-    this.unauthenticatedSockets.set(key, { socket, since: nowMs });
+    this.unauthenticatedSockets.set(key, { socket, connectedAt: nowMs });
     socket.once('close', () => {
       if (this.unauthenticatedSockets.get(key)?.socket === socket) this.unauthenticatedSockets.delete(key);
     });
     // If the limit is exceeded, close the oldest connections, but give each one a grace period to authenticate.
-    for (const [oldestKey, { socket: oldestSocket, since }] of this.unauthenticatedSockets) {
+    for (const [oldestKey, { socket: oldestSocket, connectedAt }] of this.unauthenticatedSockets) {
       const isInGracePeriod =
-        nowMs - since < UNAUTHENTICATED_GRACE_MS && this.unauthenticatedSockets.size <= this.hardLimit;
+        nowMs - connectedAt < UNAUTHENTICATED_GRACE_MS && this.unauthenticatedSockets.size <= this.hardLimit;
       if (this.unauthenticatedSockets.size <= MAX_UNAUTHENTICATED || isInGracePeriod) return;
       this.unauthenticatedSockets.delete(oldestKey);
       oldestSocket.destroy();

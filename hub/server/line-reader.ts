@@ -50,9 +50,9 @@ export class LineReader {
     if (cursor === undefined) return { position: 0, filter };
     const position = cursor.sequence;
     // If the cursor's line is corrupt, the cursor can't be verified.
-    const isUnverifiable = position > 0 && (await log.readDamaged?.(position - 1)) !== undefined;
-    if (!isUnverifiable && (await log.knows(cursor))) return { position, filter };
-    if (isUnverifiable || (log.isDamaged?.() === true && (await log.knows(reverseCursorHash(cursor))))) {
+    const isUnverifiable = position > 0 && (await log.readCorrupt?.(position - 1)) !== undefined;
+    if (!isUnverifiable && (await log.hasCursor(cursor))) return { position, filter };
+    if (isUnverifiable || (log.isCorrupt?.() === true && (await log.hasCursor(reverseCursorHash(cursor))))) {
       return { position, filter: getPartialFilter(filter) };
     }
     throw new HubError(
@@ -64,17 +64,17 @@ export class LineReader {
 
   /**
    * Reads a range of lines. Reads are queued per user, so that one user's sessions can't starve other users. In the
-   * result, `last` is the last position that was read.
+   * result, `lastSequence` is the last position that was read.
    */
   read(owner: string, position: number, maxBytes: number) {
     return this.userQueue.run(owner, async () => {
       try {
         const lines = await this.log.readAfter(position, maxBytes);
-        return { lines, last: lines.at(-1)?.sequence ?? position, isWhole: true };
+        return { lines, lastSequence: lines.at(-1)?.sequence ?? position, isIntact: true };
       } catch (error) {
-        const intactPart = await this.log.readDamaged?.(position);
+        const intactPart = await this.log.readCorrupt?.(position);
         if (intactPart === undefined) throw error;
-        return { ...intactPart, isWhole: false };
+        return { ...intactPart, isIntact: false };
       }
     });
   }
@@ -99,19 +99,23 @@ export class LineReader {
     const lines: LogLine[] = [];
     while (position < lastSequence && scannedBytes < SCAN_BYTES && pageBytes < PAGE_BYTES) {
       const range = await this.read(owner, position, READ_BYTES);
-      if (range.last === position) break;
+      if (range.lastSequence === position) break;
       const scannedLines = range.lines.filter((line) => line.sequence <= lastSequence);
-      if (!range.isWhole) filter = getPartialFilter(filter);
+      if (!range.isIntact) filter = getPartialFilter(filter);
       const matchingLines = this.filterVisible(filter, scannedLines).filter(
         (line) => ids === undefined || isVersionOrListed(line, ids),
       );
       lines.push(...matchingLines);
       scannedBytes += sumBytes(scannedLines);
       pageBytes += sumBytes(matchingLines);
-      position = Math.min(range.last, lastSequence);
+      position = Math.min(range.lastSequence, lastSequence);
       const lastLine = scannedLines.at(-1);
       if (lastLine !== undefined) endCursor = toReaderCursor(filter, lastLine);
     }
-    return { lines, cursor: endCursor ?? to ?? toReaderCursor(filter, this.log.head()), more: position < lastSequence };
+    return {
+      lines,
+      cursor: endCursor ?? to ?? toReaderCursor(filter, this.log.head()),
+      hasMore: position < lastSequence,
+    };
   }
 }

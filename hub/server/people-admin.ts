@@ -55,8 +55,8 @@ type AdminResponse = WithoutRequestNumber<HubResponse>;
 export const isPeopleRequest = (request: Request): request is PeopleRequest =>
   (ADMIN_REQUEST_KINDS as readonly string[]).includes(request.kind);
 
-const DEFAULT_VALID_MS = 7 * DAY_MS;
-const MAX_VALID_MS = 90 * DAY_MS;
+const DEFAULT_INVITATION_TTL_MS = 7 * DAY_MS;
+const MAX_INVITATION_TTL_MS = 90 * DAY_MS;
 /**
  * The maximum number of other users listed per shared project. Without a limit, the response would grow quadratically.
  */
@@ -64,12 +64,11 @@ const MAX_LISTED_USERS = 4;
 
 export interface RemoteAuditLines {
   readonly lines: readonly AuditLine[];
-  /** The addresses of the processes that didn't respond. */
-  readonly missing: readonly string[];
+  readonly unreachableAddresses: readonly string[];
 }
 
 interface PeopleAdminDeps extends HubContext {
-  readonly clients: ClientAdmin;
+  readonly clientAdmin: ClientAdmin;
   readonly keys: ProviderKeys;
   /** Returns the addresses and trust information for invitations, and the operator's certificate in PEM format. */
   readonly getConnectionInfo: () => Pick<Invitation, 'addresses' | 'trust'> & {
@@ -119,18 +118,18 @@ const listAgents = ({ name, machines, access }: PersonRecord): readonly AgentInf
 export class PeopleAdmin {
   /** Serializes audit queries, because each query may read the entire audit log. */
   private readonly auditQueue = new SerialQueue();
-  private readonly marker: EntryMarker;
+  private readonly entryMarker: EntryMarker;
 
   constructor(private readonly deps: PeopleAdminDeps) {
-    this.marker = new EntryMarker(deps);
+    this.entryMarker = new EntryMarker(deps);
   }
 
   /** Handles a request. The caller must have checked permissions. @throws HubError if the request is rejected */
   async handle(request: PeopleRequest, identity: Identity, address: string): Promise<AdminResponse> {
-    const { clients, engine, sso } = this.deps;
+    const { clientAdmin, engine, sso } = this.deps;
     switch (request.kind) {
       case 'mark':
-        return { kind: 'marked', ...(await this.marker.mark(request, identity)) };
+        return { kind: 'marked', ...(await this.entryMarker.mark(request, identity)) };
       case 'client_list': {
         const clientInfos = engine.clients.list().map(({ id: client_id, ...record }) => {
           const { project, client, created_at, last_seen, access, revoked_at, link } = record;
@@ -140,13 +139,13 @@ export class PeopleAdmin {
       }
       case 'client_revoke':
         // The client may just have been created on another node.
-        if (reliesOnAdminToken(identity, engine.clients)) await engine.caughtUp();
+        if (reliesOnAdminToken(identity, engine.clients)) await engine.catchUp();
         checkRevocation(
           identity,
           engine.clients.list().filter(({ id }) => id === request.client_id),
           engine.clients,
         );
-        await clients.revoke(request.client_id, getAuditName(identity));
+        await clientAdmin.revoke(request.client_id, getAuditName(identity));
         return { kind: 'revoked', client_id: request.client_id };
       case 'join':
         if (identity.kind !== 'invitation') throw new Error('expected an invitation token after the permission check');
@@ -182,9 +181,9 @@ export class PeopleAdmin {
 
   private async readAudit(query: RequestOfKind<'audit'>): Promise<AdminResponse> {
     const localLines = await this.auditQueue.run(() => this.deps.audit.read(query));
-    const { lines, missing } = await this.deps.readRemoteAuditLogs(query);
+    const { lines, unreachableAddresses } = await this.deps.readRemoteAuditLogs(query);
     const allLines = [...localLines, ...lines].toSorted((a, b) => (a.at < b.at ? -1 : 1));
-    return { kind: 'audit', lines: allLines.slice(-MAX_AUDIT_LINES), other_nodes: missing };
+    return { kind: 'audit', lines: allLines.slice(-MAX_AUDIT_LINES), other_nodes: unreachableAddresses };
   }
 
   private async join(machine: JoiningMachine, invitationId: string, remoteAddress: string) {
@@ -204,16 +203,17 @@ export class PeopleAdmin {
     caller: Identity,
     remoteAddress: string,
   ): Promise<AdminResponse> {
-    const { name, valid_ms = DEFAULT_VALID_MS } = request;
+    const { name, valid_ms = DEFAULT_INVITATION_TTL_MS } = request;
     const { engine, audit, getConnectionInfo } = this.deps;
     // Validate the whole request before changing anything, so that a failed invitation has no effect.
     const requestedAddresses = [...new Set((request.addresses ?? []).map((address) => parseHubAddress(address).text))];
     // The checks for remote callers depend on roles and limits, which another node may just have changed.
-    if (caller.kind !== 'control') await engine.caughtUp();
+    if (caller.kind !== 'control') await engine.catchUp();
     const project = parseRepositoryInvitee(name);
     if (project !== undefined) return this.inviteRepository(project, request, caller);
     checkName(name);
-    if (valid_ms > MAX_VALID_MS) throw new HubError('invalid', 'An invitation can be valid for at most 90 days.');
+    if (valid_ms > MAX_INVITATION_TTL_MS)
+      throw new HubError('invalid', 'An invitation can be valid for at most 90 days.');
     const existingPerson = engine.clients.person(name);
     if (this.deps.sso?.isRequired === true && request.machine === undefined) throw this.createSignInRequiredError();
     // An invited machine has no expiry, so it would let this user keep their role after leaving the company.
@@ -285,13 +285,13 @@ export class PeopleAdmin {
         `${request.name} is not a user name. For a CI token, run: ctx hub invite --repository ${project}`,
       );
     }
-    const { clients, getConnectionInfo } = this.deps;
+    const { clientAdmin, getConnectionInfo } = this.deps;
     const name = repositoryClientName(project);
     const { addresses, trust } = getConnectionInfo();
-    const { token } = await clients.registerRepository(project, getAuditName(caller));
-    const line = formatAccessString(addresses, token, trust);
+    const { token } = await clientAdmin.registerRepository(project, getAuditName(caller));
+    const accessString = formatAccessString(addresses, token, trust);
     const only_here = isLoopbackOnly(addresses);
-    return { kind: 'invited', name, role: 'writer', line, expires_at: '', only_here, adopted: [] };
+    return { kind: 'invited', name, role: 'writer', line: accessString, expires_at: '', only_here, adopted: [] };
   }
 
   /** Returns a user's effective read access, including the projects they have connected. */
@@ -312,12 +312,12 @@ export class PeopleAdmin {
     const { types, origins } = clients.person(caller.person)?.access ?? {};
     if (types === undefined && origins === undefined) return undefined;
     const callerLimits = this.getReadLimits(caller.person);
-    const isKnown = clients.person(name) !== undefined;
+    const isExistingUser = clients.person(name) !== undefined;
     const adoptedClients = clients
       .list()
       .filter((record) => record.person === undefined && getPersonName(record.client) === name);
     // Each of the user's clients can also read its own project.
-    const inviteeLimits = isKnown
+    const inviteeLimits = isExistingUser
       ? [this.getReadLimits(name)]
       : adoptedClients.map(({ access, project }) => ({
           ...access,
@@ -340,35 +340,36 @@ export class PeopleAdmin {
   }
 
   private async remove(
-    { name, machine, invited }: RequestOfKind<'person_remove'>,
+    { name, machine, invited: includeInvitees }: RequestOfKind<'person_remove'>,
     caller: Identity,
   ): Promise<AdminResponse> {
     const invitees = findInvitees(this.deps.engine.clients.table, { name, machine });
-    const targets = [{ name, machine }, ...(invited === true ? invitees : [])];
+    const targets = [{ name, machine }, ...(includeInvitees === true ? invitees : [])];
     await Promise.all(targets.map((target) => this.removeTarget(target, caller)));
     return {
       kind: 'removed',
       removed: targets.map(formatTarget),
-      invited: invited === true ? [] : invitees.map(formatTarget),
+      invited: includeInvitees === true ? [] : invitees.map(formatTarget),
     };
   }
 
   private async removeTarget(target: RemovalTarget, identity: Identity): Promise<void> {
-    const { engine, audit, clients } = this.deps;
+    const { engine, audit, clientAdmin } = this.deps;
     const actor = getAuditName(identity);
     const { name, machine } = target;
     const person = engine.clients.person(name);
-    const isKnown = machine === undefined || person?.machines.some((candidate) => candidate.name === machine) === true;
+    const hasTargetMachine =
+      machine === undefined || person?.machines.some((candidate) => candidate.name === machine) === true;
     // Clients registered with the admin token have no machine, and may have no user.
     const listActiveClients = (): readonly ClientRecord[] =>
       engine.clients.list().filter((record) => isActive(record) && isClientOf(record.client, formatTarget(target)));
     checkRevocation(identity, listActiveClients(), engine.clients);
-    if ((person !== undefined && isKnown) || listActiveClients().length === 0) {
+    if ((person !== undefined && hasTargetMachine) || listActiveClients().length === 0) {
       await executeCommand(engine, { kind: 'remove', name, at: getTimestamp(), machine }, 'person');
     }
     audit.note('remove', { by: actor, person: name, ...(machine === undefined ? {} : { machine }) });
     // Revoke each client explicitly, so that the audit log contains a revocation event that a restore can replay.
-    for (const { id } of listActiveClients()) await clients.revoke(id, actor);
+    for (const { id } of listActiveClients()) await clientAdmin.revoke(id, actor);
   }
 
   /** Lists all users. Makes only one pass over the clients, because there may be thousands of users and clients. */
@@ -414,7 +415,7 @@ export class PeopleAdmin {
       projects,
       access,
       open_invitations: invitations
-        .filter(({ used, expires_at }) => used === undefined && expires_at > currentTime)
+        .filter(({ used: redemption, expires_at }) => redemption === undefined && expires_at > currentTime)
         .map(({ expires_at, by }) => ({ expires_at, by })),
     };
   }

@@ -12,7 +12,7 @@ import type { AcceptedEntry, EntryResult } from '../state/commands';
 import type { ClientIdentity } from './authenticator';
 import type { HubContext } from './hub-context';
 
-function stamp(entry: PublishedEntry, identity: ClientIdentity): AcceptedEntry {
+function stampEntry(entry: PublishedEntry, identity: ClientIdentity): AcceptedEntry {
   if (entry.origin !== undefined && entry.origin !== identity.project) {
     throw new HubError(
       'origin_mismatch',
@@ -35,7 +35,7 @@ function toPublishResult(result: EntryResult): PublishResult {
 
 /** Publishes a batch. @throws HubError if the whole batch fails: `disk_full`, `store_failed`, `no_leader`, … */
 export async function handlePublish(
-  { engine, hidden, audit }: HubContext,
+  { engine, hiddenEntries, audit }: HubContext,
   identity: ClientIdentity,
   entries: readonly PublishedEntry[],
 ): Promise<readonly PublishResult[]> {
@@ -43,8 +43,8 @@ export async function handlePublish(
   const entryResults = await proposeEntries(engine, entries, (entry) => {
     const secret = checkForSecrets(entry);
     if (secret !== undefined) allowedSecrets.set(entry.id, secret);
-    const stampedEntry = stamp(entry, identity);
-    hidden.checkVersion(stampedEntry);
+    const stampedEntry = stampEntry(entry, identity);
+    hiddenEntries.checkVersion(stampedEntry);
     return stampedEntry;
   });
   const results = entryResults.map(toPublishResult);

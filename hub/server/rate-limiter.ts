@@ -6,7 +6,7 @@ import type { SessionIdentity } from './authenticator';
 const MAX_BUCKETS = 10_000;
 
 export class RateLimiter {
-  private readonly buckets = new Map<string, { filled: number; filledAt: number }>();
+  private readonly buckets = new Map<string, { tokens: number; refilledAt: number }>();
 
   /** @param burst the bucket capacity, or 0 for no limit */
   constructor(
@@ -30,16 +30,16 @@ export class RateLimiter {
     const { burst, perSecond } = this;
     if (burst === 0) return 0;
     if (this.buckets.size >= MAX_BUCKETS) this.buckets.clear();
-    const bucket = this.buckets.get(id) ?? { filled: burst, filledAt: nowMs };
+    const bucket = this.buckets.get(id) ?? { tokens: burst, refilledAt: nowMs };
     this.buckets.set(id, bucket);
-    bucket.filled = Math.min(burst, bucket.filled + ((nowMs - bucket.filledAt) / 1_000) * perSecond);
-    bucket.filledAt = nowMs;
+    bucket.tokens = Math.min(burst, bucket.tokens + ((nowMs - bucket.refilledAt) / 1_000) * perSecond);
+    bucket.refilledAt = nowMs;
     // A request larger than the capacity is allowed when the bucket is full.
     const requiredTokens = Math.min(count, burst);
-    if (bucket.filled < requiredTokens) {
-      return Math.max(1, Math.ceil(((requiredTokens - bucket.filled) / Math.max(perSecond, 0.001)) * 1_000));
+    if (bucket.tokens < requiredTokens) {
+      return Math.max(1, Math.ceil(((requiredTokens - bucket.tokens) / Math.max(perSecond, 0.001)) * 1_000));
     }
-    bucket.filled -= count;
+    bucket.tokens -= count;
     return 0;
   }
 }

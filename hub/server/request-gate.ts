@@ -22,8 +22,8 @@ const GUARD_MESSAGES = {
 } as const;
 
 export class RequestGate {
-  failures = 0;
-  private delayedResponses = 0;
+  failureCount = 0;
+  private delayedResponseCount = 0;
   /**
    * Slows down brute-force attempts by delaying responses after a few failures from one address. Valid tokens are never
    * delayed, so an attacker can't lock out other users.
@@ -41,9 +41,9 @@ export class RequestGate {
     private readonly signIn?: WebUiSignIn,
     private readonly refreshClients?: () => Promise<void>,
   ) {
-    this.rejections = new RejectionLog(({ from, why, times, facts }) => {
-      audit.note('refused', { from, why, times, ...facts });
-      log.warn({ from, why, times }, 'requests rejected');
+    this.rejections = new RejectionLog(({ from, reason, count, details }) => {
+      audit.note('refused', { from, why: reason, times: count, ...details });
+      log.warn({ from, why: reason, times: count }, 'requests rejected');
     });
   }
 
@@ -95,19 +95,19 @@ export class RequestGate {
     if (owner?.expiresAt !== undefined && hasExpired(owner.expiresAt) && !isJob(owner)) {
       const person = getAuditName(owner);
       this.rejections.record(remoteAddress, `sign-in of ${person} expired`, { person });
-      const fact = `Your sign-in expired on ${formatUtcTime(owner.expiresAt)}.`;
-      throw new HubError('sign_in_expired', fact, { advice: `Run "ctx join" with the hub's public address.` });
+      const problem = `Your sign-in expired on ${formatUtcTime(owner.expiresAt)}.`;
+      throw new HubError('sign_in_expired', problem, { advice: `Run "ctx join" with the hub's public address.` });
     }
-    this.failures++;
+    this.failureCount++;
     this.rejections.record(remoteAddress, 'token');
     if (this.failureLimiter.tryConsume(remoteAddress, 1, performance.now()) === 0) return 401;
-    if (this.delayedResponses >= MAX_DELAYED_AUTH_FAILURES) {
+    if (this.delayedResponseCount >= MAX_DELAYED_AUTH_FAILURES) {
       request.socket.destroy();
       return new Promise(() => undefined);
     }
-    this.delayedResponses++;
+    this.delayedResponseCount++;
     await delay(AUTH_FAILURE_DELAY_MS, undefined, { ref: false });
-    this.delayedResponses--;
+    this.delayedResponseCount--;
     return 401;
   }
 }

@@ -16,7 +16,7 @@ const MAX_REASON_BYTES = 123;
 
 /** Wraps a session's socket. Using a class rather than closures saves memory when there are thousands of listeners. */
 export class SessionSocket {
-  private waiters: { readonly bytes: number; readonly resolve: () => void }[] = [];
+  private waiters: { readonly maxUnsentBytes: number; readonly resolve: () => void }[] = [];
   /** The responses queued in this event loop tick. They are sent before any other frame. */
   private queuedResponses: Uint8Array[] = [];
   private queuedBytes = 0;
@@ -41,15 +41,15 @@ export class SessionSocket {
 
   /**
    * Returns the reason that the connection is considered dead, or undefined if it is alive.
-   * @param checkMs the time until the next check. A connection that would time out before then counts as dead now.
+   * @param nextCheckInMs the time until the next check. A connection that would time out before then counts as dead now.
    */
-  checkLiveness(checkMs: number): 'stalled' | 'silent' | undefined {
+  checkLiveness(nextCheckInMs: number): 'stalled' | 'silent' | undefined {
     const now = performance.now();
     const sentBytes = (this.stream.bytesWritten ?? 0) - this.stream.writableLength;
     if (sentBytes !== this.sentBytes) [this.sentBytes, this.sentAt] = [sentBytes, now];
     // A ping can't get through a full socket, so the session counts as alive while data is still draining.
     if (this.unsentBytes() > 0) return now - this.sentAt > STALLED_LISTENER_MS ? 'stalled' : undefined;
-    return now - this.lastReceivedAt > HEARTBEAT_TIMEOUT_MS - checkMs ? 'silent' : undefined;
+    return now - this.lastReceivedAt > HEARTBEAT_TIMEOUT_MS - nextCheckInMs ? 'silent' : undefined;
   }
 
   /** Sends a frame, unless the session is closing. */
@@ -78,11 +78,11 @@ export class SessionSocket {
     return this.queuedBytes + this.stream.writableLength;
   }
 
-  /** Resolves when at most `bytes` bytes are buffered, or the connection is closed. */
-  waitForDrain(bytes: number): Promise<void> {
+  /** Resolves when at most `maxUnsentBytes` are buffered, or the connection is closed. */
+  waitForDrain(maxUnsentBytes: number): Promise<void> {
     this.flush();
     return new Promise((resolve) => {
-      this.waiters.push({ bytes, resolve });
+      this.waiters.push({ maxUnsentBytes, resolve });
       this.wakeWaiters();
     });
   }
@@ -113,8 +113,8 @@ export class SessionSocket {
   private readonly wakeWaiters = (): void => {
     if (this.waiters.length === 0) return;
     const unsentBytes = this.isOpen() ? this.stream.writableLength : 0;
-    const readyWaiters = this.waiters.filter((waiter) => unsentBytes <= waiter.bytes);
-    this.waiters = this.waiters.filter((waiter) => unsentBytes > waiter.bytes);
+    const readyWaiters = this.waiters.filter((waiter) => unsentBytes <= waiter.maxUnsentBytes);
+    this.waiters = this.waiters.filter((waiter) => unsentBytes > waiter.maxUnsentBytes);
     for (const waiter of readyWaiters) waiter.resolve();
   };
 }
@@ -129,13 +129,13 @@ function truncateReason(reason: string): string {
 // The following functions build WebSocket text frames (RFC 6455, 5.2). Each frame is a single buffer that can be
 // written to any number of listeners. Log lines are copied into the frame exactly as they appear on disk.
 
-const FINAL_TEXT = 0x81;
+const FINAL_TEXT_FRAME = 0x81;
 
 /** Allocates a frame with room for a payload of `length` bytes, starting at `payloadOffset`. */
 function allocateFrame(length: number): { frame: Buffer; payloadOffset: number } {
   const payloadOffset = length < 126 ? 2 : length < 65_536 ? 4 : 10;
   const frame = Buffer.allocUnsafe(payloadOffset + length);
-  frame[0] = FINAL_TEXT;
+  frame[0] = FINAL_TEXT_FRAME;
   frame[1] = payloadOffset === 2 ? length : payloadOffset === 4 ? 126 : 127;
   if (payloadOffset === 4) frame.writeUInt16BE(length, 2);
   if (payloadOffset === 10) frame.writeBigUInt64BE(BigInt(length), 2);
@@ -172,5 +172,9 @@ function encodeLinesFrame(
 export const encodeEntriesFrame = (lines: readonly LogLine[], cursor: Cursor): Buffer =>
   encodeLinesFrame('{"kind":"entries",', cursor, '', lines);
 
-export const encodePageFrame = (request: number, lines: readonly LogLine[], cursor: Cursor, hasMore: boolean): Buffer =>
-  encodeLinesFrame(`{"kind":"page","request":${request},`, cursor, `,"more":${hasMore}`, lines);
+export const encodePageFrame = (
+  requestNumber: number,
+  lines: readonly LogLine[],
+  cursor: Cursor,
+  hasMore: boolean,
+): Buffer => encodeLinesFrame(`{"kind":"page","request":${requestNumber},`, cursor, `,"more":${hasMore}`, lines);

@@ -28,19 +28,19 @@ import { encodeEntriesFrame, encodePageFrame, type SessionSocket, encodeTextFram
 
 export interface SessionContext extends HubContext {
   readonly feed: Feed;
-  readonly clients: ClientAdmin;
-  readonly people: PeopleAdmin;
+  readonly clientAdmin: ClientAdmin;
+  readonly peopleAdmin: PeopleAdmin;
   readonly lastSeen: LastSeen;
   readonly gate: RequestGate;
   readonly signIn: WebUiSignIn;
-  readonly rate: RateLimiter;
+  readonly rateLimiter: RateLimiter;
   /** The daily publishing quota. Undefined if rate limiting is disabled. */
   readonly quota: DailyQuota | undefined;
   readonly clock: Clock;
   readonly hello: (identity: SessionIdentity) => Hello;
   readonly status: (identity: SessionIdentity) => StatusInfo;
   readonly isStopping: () => boolean;
-  readonly count: (event: 'request' | 'error' | 'refused entry', code?: ErrorCode) => void;
+  readonly countEvent: (event: 'request' | 'error' | 'refused entry', code?: ErrorCode) => void;
 }
 
 type RequestOfKind<K extends Request['kind']> = Extract<Request, { kind: K }>;
@@ -49,8 +49,10 @@ type ReadRequest = RequestOfKind<'listen' | 'sync'>;
 /** Extracts the `request` number from an invalid request, if present. */
 function getRequestNumber(value: unknown): number | null {
   if (typeof value !== 'object' || value === null || !('request' in value)) return null;
-  const { request } = value;
-  return typeof request === 'number' && Number.isSafeInteger(request) && request >= 0 ? request : null;
+  const { request: requestNumber } = value;
+  return typeof requestNumber === 'number' && Number.isSafeInteger(requestNumber) && requestNumber >= 0
+    ? requestNumber
+    : null;
 }
 
 /**
@@ -109,15 +111,15 @@ export class Session {
 
   receive(data: Buffer): void {
     if (!this.socket.isOpen() || this.closeIfUnauthorized()) return;
-    this.context.count('request');
-    let request: number | null = null;
+    this.context.countEvent('request');
+    let requestNumber: number | null = null;
     try {
       const message = parseStrictJson(data.toString('utf8'));
-      request = getRequestNumber(message);
+      requestNumber = getRequestNumber(message);
       this.beginRequest(parseRequest(message), data.length);
     } catch (error) {
-      if (request === null) this.endWith(error);
-      else this.fail(request, error);
+      if (requestNumber === null) this.endWith(error);
+      else this.fail(requestNumber, error);
     }
   }
 
@@ -159,7 +161,7 @@ export class Session {
    * even when the cluster has no leader.
    */
   private getTokenTrustError(): HubError | undefined {
-    return this.identity.kind === 'admin' ? undefined : this.context.engine.tokensUntrustedBecause();
+    return this.identity.kind === 'admin' ? undefined : this.context.engine.getTokenTrustError();
   }
 
   /** Resolves when all in-flight requests have completed. */
@@ -258,7 +260,7 @@ export class Session {
     const { identity, peer } = this;
     this.isRevokingAccess = request.kind === 'person_remove' || request.kind === 'person_role';
     try {
-      const response = await this.context.people.handle(request, identity, peer.address);
+      const response = await this.context.peopleAdmin.handle(request, identity, peer.address);
       this.respond({ ...response, request: request.request });
     } finally {
       this.isRevokingAccess = false;
@@ -271,24 +273,24 @@ export class Session {
     return this.identity;
   }
 
-  private async publish({ request, entries }: RequestOfKind<'publish'>): Promise<void> {
-    const { quota, hidden, count } = this.context;
+  private async publish({ request: requestNumber, entries }: RequestOfKind<'publish'>): Promise<void> {
+    const { quota, hiddenEntries, countEvent } = this.context;
     const identity = this.requireClient();
     try {
-      const redactedEntries = entries.filter(({ id }) => hidden.isRedacted({ origin: identity.project, id }));
+      const redactedEntries = entries.filter(({ id }) => hiddenEntries.isRedacted({ origin: identity.project, id }));
       this.spend(entries.length + redactedEntries.length * REDACTED_RESEND_COST);
-      await quota?.require(identity.person ?? identity.client, this.pendingRequests.get(request) ?? 0);
+      await quota?.assertAvailable(identity.person ?? identity.client, this.pendingRequests.get(requestNumber) ?? 0);
       const results = await handlePublish(this.context, identity, entries);
-      for (const result of results) if ('error' in result) count('refused entry', result.error.code);
-      this.respond({ kind: 'published', request, results });
+      for (const result of results) if ('error' in result) countEvent('refused entry', result.error.code);
+      this.respond({ kind: 'published', request: requestNumber, results });
     } catch (error) {
-      if (error instanceof HubError) entries.forEach(() => count('refused entry', error.code));
+      if (error instanceof HubError) entries.forEach(() => countEvent('refused entry', error.code));
       throw error;
     }
   }
 
-  private spend(entries: number): void {
-    this.context.rate.spend(this.identity, entries, this.context.clock.monotonic());
+  private spend(cost: number): void {
+    this.context.rateLimiter.spend(this.identity, cost, this.context.clock.monotonic());
   }
 
   /** Builds the line filter for a read request. @throws HubError `forbidden` if the client hasn't been approved yet */
@@ -316,11 +318,11 @@ export class Session {
     };
     assertNotListening();
     const filter = this.buildFilter(request);
-    const start = await this.findStartCursor(request);
+    const startCursor = await this.findStartCursor(request);
     const listener = await feed.listen(
       this.socket,
       filter,
-      start,
+      startCursor,
       (error) => this.endWith(error),
       getAuditName(this.identity),
     );
@@ -330,7 +332,8 @@ export class Session {
     this.listener = listener;
     this.respond({ kind: 'listening', request: request.request, head: engine.head() });
     // Send the starting cursor, because the client needs to know its position even if no entries follow.
-    if (start !== undefined && request.cursor === undefined) this.socket.send(encodeEntriesFrame([], start));
+    if (startCursor !== undefined && request.cursor === undefined)
+      this.socket.send(encodeEntriesFrame([], startCursor));
     feed.catchUp(listener);
   }
 
@@ -338,53 +341,60 @@ export class Session {
     try {
       await this.socket.waitForDrain(MAX_UNSENT_RESPONSE_BYTES);
       if (!this.socket.isOpen()) return;
-      const { lines } = this.context.feed;
-      const page = await lines.readPage(
+      const { lineReader } = this.context.feed;
+      const page = await lineReader.readPage(
         this.buildFilter(request),
         getAuditName(this.identity),
         await this.findStartCursor(request),
         request,
       );
-      this.socket.send(encodePageFrame(request.request, page.lines, page.cursor, page.more));
+      this.socket.send(encodePageFrame(request.request, page.lines, page.cursor, page.hasMore));
     } catch (error) {
       this.fail(request.request, error);
     }
   }
 
   private async register({
-    request,
+    request: requestNumber,
     project,
     repository,
     client = '',
     client_id,
   }: RequestOfKind<'register'>): Promise<void> {
-    const { clients, engine, sso } = this.context;
+    const { clientAdmin, engine, sso } = this.context;
     if (sso?.isRequired === true && this.identity.kind === 'admin' && !this.peer.isLocal)
-      throw this.context.people.createSignInRequiredError();
+      throw this.context.peopleAdmin.createSignInRequiredError();
     const registration = { project, repository };
     const { clientId, token, ...otherFields } =
       this.identity.kind === 'machine'
-        ? await clients.registerFrom(this.identity, registration, client_id)
-        : await clients.register(registration, client);
-    this.respond({ kind: 'registered', request, token, client_id: clientId, hub: engine.hubId, ...otherFields });
+        ? await clientAdmin.registerFrom(this.identity, registration, client_id)
+        : await clientAdmin.register(registration, client);
+    this.respond({
+      kind: 'registered',
+      request: requestNumber,
+      token,
+      client_id: clientId,
+      hub: engine.hubId,
+      ...otherFields,
+    });
   }
 
-  private respond(respond: HubResponse): void {
-    this.socket.sendSoon(encodeTextFrame(JSON.stringify(respond)));
+  private respond(response: HubResponse): void {
+    this.socket.sendSoon(encodeTextFrame(JSON.stringify(response)));
   }
 
-  private fail(request: number | null, error: unknown): HubError | undefined {
+  private fail(requestNumber: number | null, error: unknown): HubError | undefined {
     if (!(error instanceof HubError)) {
       this.context.crash(error);
       return undefined;
     }
-    this.context.count('error', error.code);
+    this.context.countEvent('error', error.code);
     if (error.code === 'forbidden') {
       this.context.gate.rejections.record(this.peer.address, `forbidden to ${getAuditName(this.identity)}`, {
         message: error.message,
       });
     }
-    this.respond({ kind: 'error', request, error: toWireError(error, toWireCode(error.code)) });
+    this.respond({ kind: 'error', request: requestNumber, error: toWireError(error, toWireCode(error.code)) });
     return error;
   }
 }

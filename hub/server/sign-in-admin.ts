@@ -17,7 +17,7 @@ import type { HubContext } from './hub-context';
 /** Both kinds of link can give someone read access to everything, so the caller must have that access too. */
 async function requireUnlimitedOperator({ engine, auth }: HubContext, caller: Identity): Promise<void> {
   // Another node may just have changed the caller's role or limits, or the target.
-  await engine.caughtUp();
+  await engine.catchUp();
   if (caller.kind === 'control') return;
   if (caller.kind === 'machine' && auth.findOwner(caller)?.role === 'operator' && auth.access(caller) === undefined)
     return;
@@ -38,7 +38,7 @@ export async function linkRepository(
   await keys.checkAvailable(requireIssuerUrl(link.issuer));
   // The issuer decides how long that takes, and the caller may have been removed in the meantime.
   await requireUnlimitedOperator(context, caller);
-  const previous = engine.clients
+  const previousClient = engine.clients
     .list()
     .find((record) => record.project === project && isRepositoryClient(record) && record.revoked_at === undefined);
   const id = randomBytes(8).toString('hex');
@@ -47,13 +47,13 @@ export async function linkRepository(
     { kind: 'link', id, project, link, by: caller.person, at: new Date().toISOString() },
     'applied',
   );
-  await engine.caughtUp();
+  await engine.catchUp();
   const client_id = findLink(engine.clients.table, project)?.id ?? id;
-  if (client_id === previous?.id) return { client_id, revoked_token: false };
-  const by = getAuditName(caller);
-  if (previous !== undefined) audit.note('revoke', { client_id: previous.id, by });
-  audit.note('link', { by, client_id, project, ...link, allow_public_reads: String(link.allow_public_reads) });
-  return { client_id, revoked_token: previous !== undefined && previous.link === undefined };
+  if (client_id === previousClient?.id) return { client_id, revoked_token: false };
+  const actor = getAuditName(caller);
+  if (previousClient !== undefined) audit.note('revoke', { client_id: previousClient.id, by: actor });
+  audit.note('link', { by: actor, client_id, project, ...link, allow_public_reads: String(link.allow_public_reads) });
+  return { client_id, revoked_token: previousClient !== undefined && previousClient.link === undefined };
 }
 
 /** @param name a valid user name */

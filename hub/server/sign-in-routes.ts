@@ -6,7 +6,7 @@ import { JOB_SIGN_IN_PATH, jobSignInRequestSchema, signInRequestSchema } from '.
 import { getRemoteAddress } from '../network/origin-guard';
 import { signInJob } from '../sign-in/job-sign-in';
 import { getSignInSettings, signInPerson, SSO_OFF_ERROR } from '../sign-in/person-sign-in';
-import { SignInRefusal } from '../sign-in/refusal';
+import { SignInError } from '../sign-in/sign-in-error';
 import type { SignInContext } from '../sign-in/sign-in-context';
 import { allowOnly, readJsonBody, type Reply } from './http-responses';
 import type { HubContext } from './hub-context';
@@ -17,19 +17,23 @@ const MAX_BODY_BYTES = 64 * 1024;
 
 type SignInRouteContext = SignInContext & Pick<HubContext, 'auth' | 'sso'> & { readonly gate: RequestGate };
 
-async function signIn(context: SignInRouteContext, request: IncomingMessage, from: string): Promise<Reply> {
+async function signIn(context: SignInRouteContext, request: IncomingMessage, remoteAddress: string): Promise<Reply> {
   const { auth, sso } = context;
   const body = await readJsonBody(request, MAX_BODY_BYTES);
   if (body === undefined) throw new HubError('too_large', 'The ID token is too large. Put fewer groups in it.');
   if (request.url === JOB_SIGN_IN_PATH)
-    return signInJob(context, parseWithSchema(jobSignInRequestSchema, body, 'invalid', 'Invalid request'), from);
+    return signInJob(
+      context,
+      parseWithSchema(jobSignInRequestSchema, body, 'invalid', 'Invalid request'),
+      remoteAddress,
+    );
   if (sso === undefined) throw SSO_OFF_ERROR;
   const findMachineId = (): string | undefined => {
     const identity = auth.authenticateEvenIfExpired(request.headers.authorization);
     return identity?.kind === 'machine' && identity.isAgent !== true ? identity.id : undefined;
   };
   const signInRequest = parseWithSchema(signInRequestSchema, body, 'invalid', 'Invalid request');
-  return signInPerson(context, sso, signInRequest, { from, findMachineId });
+  return signInPerson(context, sso, signInRequest, { remoteAddress, findMachineId });
 }
 
 export async function handleSignIn(
@@ -41,13 +45,13 @@ export async function handleSignIn(
   const isJob = request.url === JOB_SIGN_IN_PATH;
   if (request.method === 'GET' && !isJob) return getSignInSettings(context, sso);
   if (request.method !== 'POST') return allowOnly(response, isJob ? 'POST' : 'GET, POST');
-  const from = getRemoteAddress(gate.guard, request);
+  const remoteAddress = getRemoteAddress(gate.guard, request);
   try {
-    return await signIn(context, request, from);
+    return await signIn(context, request, remoteAddress);
   } catch (error) {
     if (error instanceof HubError) {
-      const reason = error instanceof SignInRefusal ? error.reason : error.code;
-      gate.rejections.record(from, `${isJob ? 'job sign-in' : 'sign-in'}: ${reason}`, { message: error.fact });
+      const reason = error instanceof SignInError ? error.reason : error.code;
+      gate.rejections.record(remoteAddress, `${isJob ? 'job sign-in' : 'sign-in'}: ${reason}`, { message: error.fact });
     }
     throw error;
   }

@@ -110,22 +110,22 @@ function parseQuery(params: URLSearchParams): EntryQuery | undefined {
 
 export class WebUiRoutes {
   private readonly userQueue = new PerUserQueue(MAX_QUEUED_QUERIES);
-  private readonly adoption: AdoptionIndex;
+  private readonly adoptionIndex: AdoptionIndex;
 
   constructor(
     private readonly context: SessionContext,
-    private readonly index: IndexService,
+    private readonly searchIndex: IndexService,
     private readonly getOverview: () => Promise<HubOverview>,
   ) {
-    this.adoption = new AdoptionIndex(context.engine, context.hidden.sequences);
+    this.adoptionIndex = new AdoptionIndex(context.engine, context.hiddenEntries.sequences);
   }
 
   /** Handles a request. @returns whether the path belongs to the web UI */
   handle(request: IncomingMessage, response: ServerResponse): boolean {
-    const [path = '', query = ''] = (request.url ?? '').split('?', 2);
+    const [path = '', queryString = ''] = (request.url ?? '').split('?', 2);
     const send = (replyPromise: Promise<Reply>): void => sendReply(replyPromise, request, response, this.context.crash);
     if (path === '/mcp') send(this.handleMcp(request, response));
-    else if (DATA_PATH.test(path)) send(this.handleData(path, new URLSearchParams(query), request, response));
+    else if (DATA_PATH.test(path)) send(this.handleData(path, new URLSearchParams(queryString), request, response));
     else if (SHELL_PATH.test(path)) this.serveShell(request, response);
     else if (path.startsWith('/page/')) serveFile(path, request, response);
     else return false;
@@ -156,7 +156,7 @@ export class WebUiRoutes {
     if (identity === 503) return 503;
     // Require the cookie, because a token such as the admin token may have fewer permissions than a browser session.
     if (identity === undefined || !('page' in identity)) return 401;
-    if (identity.kind === 'client' && engine.tokensUntrustedBecause() !== undefined) return 503;
+    if (identity.kind === 'client' && engine.getTokenTrustError() !== undefined) return 503;
     const renewedCookie = signIn.renewCookie(request.headers);
     if (renewedCookie !== undefined) response.setHeader('set-cookie', renewedCookie);
     if (path === WEB_SIGN_IN_PATH) return this.toSignedIn(identity);
@@ -177,7 +177,7 @@ export class WebUiRoutes {
     if (identity === undefined || identity.kind === 'control') return gate.rejectUnauthenticated(request);
     requirePermission(identity, 'mcp');
     if (auth.access(identity)?.pending === true) throw new HubError('forbidden', formatPendingApproval(identity.id));
-    if (engine.tokensUntrustedBecause() !== undefined) return 503;
+    if (engine.getTokenTrustError() !== undefined) return 503;
     // The body may be an array, because MCP revision 2025-03-26 allows batches.
     const message = await readJsonValue(request, MAX_BODY_BYTES);
     if (message === undefined) return 413;
@@ -186,7 +186,7 @@ export class WebUiRoutes {
     const { handleMcpRequest } = await import('../mcp/mcp-route');
     const runQuery: AgentQuery = (query) =>
       this.userQueue.run(identity.person ?? identity.id, () =>
-        this.index.queryForAgent(query, auth.getReadFilter(identity)),
+        this.searchIndex.queryForAgent(query, auth.getReadFilter(identity)),
       );
     return handleMcpRequest(runQuery, request, message, response);
   }
@@ -196,7 +196,7 @@ export class WebUiRoutes {
    * session.
    */
   private async handleAdminRequest(identity: SessionIdentity, request: IncomingMessage): Promise<Reply> {
-    const { auth, gate, people, rate } = this.context;
+    const { auth, gate, peopleAdmin, rateLimiter } = this.context;
     const parameters = await readJsonBody(request, MAX_BODY_BYTES);
     if (parameters === undefined) return 413;
     // The operator may have been removed while the body was being received.
@@ -205,24 +205,24 @@ export class WebUiRoutes {
     const adminRequest = parseRequest({ ...parameters, request: 0 });
     if (!isPeopleRequest(adminRequest) || !(adminRequest.kind in ADMIN_PERMISSIONS)) return 400;
     requirePermission(identity, ADMIN_PERMISSIONS[adminRequest.kind as keyof typeof ADMIN_PERMISSIONS]);
-    rate.spend(identity, getRequestCost(adminRequest.kind, identity), performance.now());
-    return people.handle(adminRequest, identity, getRemoteAddress(gate.guard, request));
+    rateLimiter.spend(identity, getRequestCost(adminRequest.kind, identity), performance.now());
+    return peopleAdmin.handle(adminRequest, identity, getRemoteAddress(gate.guard, request));
   }
 
   private async runQuery(path: string, query: URLSearchParams, reader: WebReader): Promise<Reply> {
     if (path === '/v1/projects') return this.listProjects(reader);
     if (path === '/v1/rules') {
       const [source, rule, project] = ['source', 'rule', 'project'].map((name) => query.get(name) ?? undefined);
-      return this.adoption.report({ source, rule, project }, reader);
+      return this.adoptionIndex.report({ source, rule, project }, reader);
     }
-    if (path === '/v1/overview') return this.index.overview(reader);
-    if (path !== '/v1/entries') return (await this.index.entry(Number(path.slice(12)), reader)) ?? 404;
+    if (path === '/v1/overview') return this.searchIndex.overview(reader);
+    if (path !== '/v1/entries') return (await this.searchIndex.entry(Number(path.slice(12)), reader)) ?? 404;
     const entryQuery = parseQuery(query);
-    return entryQuery === undefined ? 400 : this.index.list(entryQuery, reader);
+    return entryQuery === undefined ? 400 : this.searchIndex.list(entryQuery, reader);
   }
 
   private async listProjects(reader: WebReader): Promise<readonly ProjectRow[]> {
-    const rows = await this.index.projects(reader);
+    const rows = await this.searchIndex.projects(reader);
     const listUsers = (project: string): readonly string[] =>
       this.context.engine.clients.listProjectUsers(project).map(getPersonName);
     return rows.map((row) => ({ ...row, people: [...new Set(listUsers(row.project))] }));

@@ -137,8 +137,8 @@ export class WebUiSignIn {
     return `${text}.${this.sign(text, identity)}`;
   }
 
-  private formatCookie(value: string, seconds = IDLE_TIMEOUT_MS / 1_000): string {
-    return `${this.cookieName}=${value}; Path=/; Max-Age=${seconds}; HttpOnly; Secure; SameSite=Strict`;
+  private formatCookie(value: string, maxAgeSeconds = IDLE_TIMEOUT_MS / 1_000): string {
+    return `${this.cookieName}=${value}; Path=/; Max-Age=${maxAgeSeconds}; HttpOnly; Secure; SameSite=Strict`;
   }
 
   private sign(text: string, { digest }: WebIdentity): string {

@@ -14,6 +14,6 @@ export function createChallenge(hubKey: string, time: Date): string {
 export function isRecentChallenge(challenge: string, hubKey: string, now: Date): boolean {
   const createdAt = new Date(Number(challenge.split('.')[0]));
   const [actual, expected] = [Buffer.from(challenge), Buffer.from(createChallenge(hubKey, createdAt))];
-  const isGenuine = actual.length === expected.length && timingSafeEqual(actual, expected);
-  return isGenuine && now.getTime() - createdAt.getTime() <= SIGN_IN_WINDOW_MS;
+  const isAuthentic = actual.length === expected.length && timingSafeEqual(actual, expected);
+  return isAuthentic && now.getTime() - createdAt.getTime() <= SIGN_IN_WINDOW_MS;
 }

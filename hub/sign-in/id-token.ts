@@ -3,7 +3,7 @@ import type { JWTPayload, JWTVerifyGetKey } from 'jose';
 import { HubError } from '../../core/base/errors';
 import type { PublicAddress } from '../../core/protocol/public-address';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
-import { quoteClaim, SignInRefusal } from './refusal';
+import { quoteClaim, SignInError } from './sign-in-error';
 
 export type Claims = Readonly<JWTPayload>;
 export type VerifiedClaims = Claims & { readonly iss: string; readonly sub: string; readonly iat: number };
@@ -18,8 +18,8 @@ const CLOCK_TOLERANCE_S = 60;
 /** The header types of access tokens and logout tokens, which a provider signs with the same keys. */
 const OTHER_TOKEN_TYPE = /(?:^|\/)(?:at|logout)\+jwt$/i;
 
-const refuseMalformed = (): SignInRefusal =>
-  new SignInRefusal('malformed', 'This is not an ID token.', 'Check that the provider supports OpenID Connect.');
+const createMalformedError = (): SignInError =>
+  new SignInError('malformed', 'This is not an ID token.', 'Check that the provider supports OpenID Connect.');
 
 /** Reads a token's claims without verifying them, only to find out which issuer should have signed it. */
 export async function readUnverifiedClaims(idToken: string): Promise<Claims> {
@@ -28,25 +28,25 @@ export async function readUnverifiedClaims(idToken: string): Promise<Claims> {
     const claims: Claims = decodeJwt(idToken);
     return claims;
   } catch {
-    throw refuseMalformed();
+    throw createMalformedError();
   }
 }
 
-function toRefusal(error: unknown, issuer: string, now: Date): HubError {
+function toSignInError(error: unknown, issuer: string, now: Date): HubError {
   if (error instanceof HubError) return error;
   const { code, claim, reason, payload } = Object(error) as Record<string, unknown>;
   const { iss } = Object(payload) as Claims;
   if (claim === 'iss') {
-    const fact = `The ID token is from ${quoteClaim(iss)}, not from ${issuer}.`;
-    return new SignInRefusal('issuer', fact, "Ask the hub's operator to check the issuer.");
+    const problem = `The ID token is from ${quoteClaim(iss)}, not from ${issuer}.`;
+    return new SignInError('issuer', problem, "Ask the hub's operator to check the issuer.");
   }
   if (reason === 'check_failed') {
-    const fact = `The ID token has expired or isn't valid yet. The hub's time is ${now.toISOString()}.`;
-    return new SignInRefusal('time', fact, "Try again. If it fails again, check the hub's clock.");
+    const problem = `The ID token has expired or isn't valid yet. The hub's time is ${now.toISOString()}.`;
+    return new SignInError('time', problem, "Try again. If it fails again, check the hub's clock.");
   }
-  if (claim !== undefined || code === 'ERR_JWS_INVALID' || code === 'ERR_JWT_INVALID') return refuseMalformed();
+  if (claim !== undefined || code === 'ERR_JWS_INVALID' || code === 'ERR_JWT_INVALID') return createMalformedError();
   const advice = 'If the provider has just changed its keys, try again in 10 seconds.';
-  return new SignInRefusal('signature', `The ID token is not signed with a key of ${issuer}.`, advice);
+  return new SignInError('signature', `The ID token is not signed with a key of ${issuer}.`, advice);
 }
 
 /** Verifies the signature, issuer, expiry and age. The caller must check the audience. @throws HubError */
@@ -65,19 +65,20 @@ export async function verifyIdToken(
     clockTolerance: CLOCK_TOLERANCE_S,
     currentDate: now,
   }).catch((error: unknown) => {
-    throw toRefusal(error, issuer, now);
+    throw toSignInError(error, issuer, now);
   });
   const { typ = 'JWT' }: { readonly typ?: unknown } = protectedHeader;
-  if (typeof typ !== 'string' || OTHER_TOKEN_TYPE.test(typ) || 'events' in payload) throw refuseMalformed();
-  if (typeof payload.sub !== 'string' || payload.sub === '') throw refuseMalformed();
+  if (typeof typ !== 'string' || OTHER_TOKEN_TYPE.test(typ) || 'events' in payload) throw createMalformedError();
+  if (typeof payload.sub !== 'string' || payload.sub === '') throw createMalformedError();
   return payload as VerifiedClaims;
 }
 
-/** Whether a client that verified the `claimed` address must have reached this hub, and not one that relays its token. */
-export function isOwnAddress(claimed: PublicAddress | undefined, ownAddress: PublicAddress): boolean {
-  if (claimed?.trust !== ownAddress.trust) return false;
+/** Whether a client that verified `claimedAddress` must have reached this hub, and not one that relays its token. */
+export function isOwnAddress(claimedAddress: PublicAddress | undefined, ownAddress: PublicAddress): boolean {
+  if (claimedAddress?.trust !== ownAddress.trust) return false;
   // A certificate authority vouches for many hubs, so there the host names identify the hub.
   return (
-    claimed.trust !== CERTIFICATE_AUTHORITY || claimed.addresses.every((host) => ownAddress.addresses.includes(host))
+    claimedAddress.trust !== CERTIFICATE_AUTHORITY ||
+    claimedAddress.addresses.every((host) => ownAddress.addresses.includes(host))
   );
 }

@@ -5,7 +5,7 @@
 import type { LinkHost, RepositoryLink } from '../../core/protocol/repository-link';
 import type { JobPurpose } from '../../core/protocol/sign-in';
 import type { Claims } from './id-token';
-import { quoteClaim, SignInRefusal } from './refusal';
+import { quoteClaim, SignInError } from './sign-in-error';
 
 /** A job's claims, in the same terms for each host. */
 export interface JobClaims {
@@ -78,16 +78,16 @@ export const readJobClaims = (host: LinkHost, claims: Claims): JobClaims =>
 
 function checkBranch(job: JobClaims, link: RepositoryLink): void {
   if (job.trigger !== 'branch') {
-    const fact = `A job that was started by ${quoteClaim(job.event)} can't share.`;
-    throw new SignInRefusal('event', fact, `Share after the change is merged into ${link.branch}.`);
+    const problem = `A job that was started by ${quoteClaim(job.event)} can't share.`;
+    throw new SignInError('event', problem, `Share after the change is merged into ${link.branch}.`);
   }
   if (job.ref !== `refs/heads/${link.branch}`) {
-    const fact = `The job runs on ${quoteClaim(job.ref)}, but the linked branch is ${link.branch}.`;
-    throw new SignInRefusal('branch', fact, 'If the default branch has changed, ask an operator to link it again.');
+    const problem = `The job runs on ${quoteClaim(job.ref)}, but the linked branch is ${link.branch}.`;
+    throw new SignInError('branch', problem, 'If the default branch has changed, ask an operator to link it again.');
   }
   if (!job.isProtected) {
-    const fact = `The branch ${link.branch} is not protected, so anyone who can push could skip the review.`;
-    throw new SignInRefusal('branch', fact, "Protect it in the repository's settings, then run the job again.");
+    const problem = `The branch ${link.branch} is not protected, so anyone who can push could skip the review.`;
+    throw new SignInError('branch', problem, "Protect it in the repository's settings, then run the job again.");
   }
 }
 
@@ -99,27 +99,27 @@ function checkWorkflow(job: JobClaims, link: RepositoryLink, purpose: JobPurpose
       ? job.workflowRef === `${linkedFile}@refs/heads/${link.branch}`
       : job.workflowRef.startsWith(`${linkedFile}@refs/`);
   if (isLinked) return;
-  const fact = `The job is defined in ${quoteClaim(job.workflowRef)}, but the linked workflow is ${link.workflow}.`;
-  throw new SignInRefusal('workflow', fact, 'Move the job there, or ask an operator to link again with --workflow.');
+  const problem = `The job is defined in ${quoteClaim(job.workflowRef)}, but the linked workflow is ${link.workflow}.`;
+  throw new SignInError('workflow', problem, 'Move the job there, or ask an operator to link again with --workflow.');
 }
 
-/** Checks a job of the linked repository. @throws SignInRefusal */
+/** Checks a job of the linked repository. @throws SignInError */
 export function authorizeJob(job: JobClaims, link: RepositoryLink, purpose: JobPurpose): void {
   if (job.ownerId !== link.owner_id) {
-    const fact = `${quoteClaim(job.repository)} has a different owner than when it was linked.`;
-    throw new SignInRefusal('owner', fact, 'If it was transferred on purpose, ask an operator to link it again.');
+    const problem = `${quoteClaim(job.repository)} has a different owner than when it was linked.`;
+    throw new SignInError('owner', problem, 'If it was transferred on purpose, ask an operator to link it again.');
   }
   if (job.trigger === 'other') {
-    const fact = `A job that was started by ${quoteClaim(job.event)} can't sign in.`;
-    throw new SignInRefusal('event', fact, 'Run it on a push, a schedule, a manual run or a pull request.');
+    const problem = `A job that was started by ${quoteClaim(job.event)} can't sign in.`;
+    throw new SignInError('event', problem, 'Run it on a push, a schedule, a manual run or a pull request.');
   }
   // On GitLab, many projects check their merge requests in the source branch's pipeline.
   const isBranchPipeline = link.host === 'gitlab' && job.event === 'push' && job.ref.startsWith('refs/heads/');
   if (purpose === 'share' || (job.trigger === 'branch' && !isBranchPipeline)) checkBranch(job, link);
   checkWorkflow(job, link, purpose);
   if (purpose === 'read' && job.isPublic && !link.allow_public_reads) {
-    const fact = `${quoteClaim(job.repository)} is public, so its logs and comments could reveal private entries.`;
+    const problem = `${quoteClaim(job.repository)} is public, so its logs and comments could reveal private entries.`;
     const advice = 'To let it read anyway, ask an operator to link it again with --allow-public-reads.';
-    throw new SignInRefusal('public repository', fact, advice);
+    throw new SignInError('public repository', problem, advice);
   }
 }

@@ -10,7 +10,7 @@ import type { JobSignInRequest, SignedInJob } from '../../core/protocol/sign-in'
 import { isActiveLink, type LinkRecord, withJob } from '../state/links';
 import { type Claims, isOwnAddress, MAX_TOKEN_AGE_MS, readUnverifiedClaims, verifyIdToken } from './id-token';
 import { authorizeJob, readJobClaims } from './job-claims';
-import { quoteClaim, type RefusalReason, SignInRefusal } from './refusal';
+import { quoteClaim, type SignInErrorReason, SignInError } from './sign-in-error';
 import { proposeIfEffective, type SignInContext } from './sign-in-context';
 
 /** A job's record blocks its ID token. With the record's retention, this outlasts the token, even if clocks differ. */
@@ -18,13 +18,13 @@ const JOB_LIFETIME_MS = MAX_TOKEN_AGE_MS;
 const MAX_LINK_FIELD_LENGTH = 255;
 
 /** Tells the job how to get linked. Only the job sees the command, so it may quote unverified claims. */
-function refuseUnlinked(reason: RefusalReason, claims: Claims, request: JobSignInRequest): SignInRefusal {
+function createUnlinkedError(reason: SignInErrorReason, claims: Claims, request: JobSignInRequest): SignInError {
   const { folder, default_branch: branch } = request;
   const host = 'project_id' in claims ? 'gitlab' : 'github';
   const { repository, repositoryId, ownerId, workflowRef, workflowPrefix } = readJobClaims(host, claims);
   const project = toProjectName(path.posix.basename(folder === '' ? repository : folder));
   const workflow = workflowRef.startsWith(workflowPrefix) ? workflowRef.slice(workflowPrefix.length) : '';
-  const options = {
+  const flagValues = {
     'code-host': host,
     issuer: claims.iss,
     repository,
@@ -32,7 +32,7 @@ function refuseUnlinked(reason: RefusalReason, claims: Claims, request: JobSignI
     'owner-id': ownerId,
   };
   const flags = [
-    ...Object.entries(options).flatMap(([name, value]) =>
+    ...Object.entries(flagValues).flatMap(([name, value]) =>
       typeof value === 'string' && /^[\w.:/-]{1,150}$/.test(value) ? `--${name} ${value}` : [],
     ),
     // Without one of these, the command would link something else, so they are quoted instead of left out.
@@ -44,10 +44,10 @@ function refuseUnlinked(reason: RefusalReason, claims: Claims, request: JobSignI
       value === '' ? [] : `--${name} ${escapeLine(shellQuote(value.slice(0, MAX_LINK_FIELD_LENGTH)))}`,
     ),
   ];
-  const fact = `The repository ${quoteClaim(repository)} at ${quoteClaim(claims.iss)} is not linked to this hub.`;
+  const problem = `The repository ${quoteClaim(repository)} at ${quoteClaim(claims.iss)} is not linked to this hub.`;
   const folderNote = folder === '' ? '' : ' Each folder needs its own link.';
   const advice = `Ask an operator to run: ctx hub link ${project} ${flags.join(' ')}`;
-  return new SignInRefusal(reason, `${fact}${folderNote}`, advice);
+  return new SignInError(reason, `${problem}${folderNote}`, advice);
 }
 
 function checkAudience({ getAddress }: SignInContext, { aud }: Claims): void {
@@ -55,40 +55,44 @@ function checkAudience({ getAddress }: SignInContext, { aud }: Claims): void {
   const ownAddress = getAddress();
   try {
     const hasPrefix = typeof audience === 'string' && audience.startsWith(AUDIENCE_PREFIX);
-    const claimed = hasPrefix ? parsePublicAddress(audience.slice(AUDIENCE_PREFIX.length)) : undefined;
-    if (otherAudiences.length === 0 && isOwnAddress(claimed, ownAddress)) return;
+    const claimedAddress = hasPrefix ? parsePublicAddress(audience.slice(AUDIENCE_PREFIX.length)) : undefined;
+    if (otherAudiences.length === 0 && isOwnAddress(claimedAddress, ownAddress)) return;
   } catch (error) {
     onHubError(() => undefined, 'usage')(error);
   }
   const advice = `Set the job's hub address to ${formatPublicAddress(ownAddress)}`;
-  throw new SignInRefusal('audience', `The ID token is for ${quoteClaim(aud)}, not for this hub.`, advice);
+  throw new SignInError('audience', `The ID token is for ${quoteClaim(aud)}, not for this hub.`, advice);
 }
 
 const listLinks = ({ engine }: SignInContext, issuer: unknown): readonly LinkRecord[] =>
   engine.clients.table.records.filter(isActiveLink).filter(({ link }) => link.issuer === issuer);
 
 /** @throws HubError if the job may not sign in */
-export async function signInJob(context: SignInContext, request: JobSignInRequest, from: string): Promise<SignedInJob> {
+export async function signInJob(
+  context: SignInContext,
+  request: JobSignInRequest,
+  remoteAddress: string,
+): Promise<SignedInJob> {
   const { id_token, purpose, folder, token } = request;
   const { engine, keys, audit } = context;
-  const unverified = await readUnverifiedClaims(id_token);
+  const unverifiedClaims = await readUnverifiedClaims(id_token);
   // The repository may just have been linked through another hub process.
-  if (listLinks(context, unverified.iss).length === 0) await engine.refreshClients?.();
-  const issuer = listLinks(context, unverified.iss)[0]?.link.issuer;
-  if (issuer === undefined) throw refuseUnlinked('issuer', unverified, request);
+  if (listLinks(context, unverifiedClaims.iss).length === 0) await engine.refreshClients?.();
+  const issuer = listLinks(context, unverifiedClaims.iss)[0]?.link.issuer;
+  if (issuer === undefined) throw createUnlinkedError('issuer', unverifiedClaims, request);
 
   const claims = await verifyIdToken(id_token, issuer, keys.createKeyFinder(issuer), context.now());
   checkAudience(context, claims);
   if (typeof claims.jti !== 'string' || claims.jti === '')
-    throw new SignInRefusal('malformed', 'The ID token has no "jti" claim.', 'Use a repository token on this host.');
+    throw new SignInError('malformed', 'The ID token has no "jti" claim.', 'Use a repository token on this host.');
 
-  await engine.caughtUp();
-  const linked = listLinks(context, issuer).find(
+  await engine.catchUp();
+  const linkRecord = listLinks(context, issuer).find(
     ({ link }) => link.repository_id === readJobClaims(link.host, claims).repositoryId && link.folder === folder,
   );
-  if (linked === undefined) throw refuseUnlinked('repository', claims, request);
-  const jobClaims = readJobClaims(linked.link.host, claims);
-  authorizeJob(jobClaims, linked.link, purpose);
+  if (linkRecord === undefined) throw createUnlinkedError('repository', claims, request);
+  const jobClaims = readJobClaims(linkRecord.link.host, claims);
+  authorizeJob(jobClaims, linkRecord.link, purpose);
 
   const now = context.now();
   const expires_at = new Date(now.getTime() + JOB_LIFETIME_MS).toISOString();
@@ -101,25 +105,25 @@ export async function signInJob(context: SignInContext, request: JobSignInReques
   const issued_at = new Date(claims.iat * 1_000).toISOString();
   const command = {
     kind: 'job',
-    linkId: linked.id,
+    linkId: linkRecord.id,
     job,
     issued_at,
     at: now.toISOString(),
   } as const;
-  const { client: by, project } = linked;
+  const { client: actor, project } = linkRecord;
   if (await proposeIfEffective(context, command, withJob)) {
     const { repository, event: trigger, ref } = jobClaims;
-    const run = quoteClaim(claims['run_id'] ?? claims['job_id']).replaceAll('"', '');
+    const runId = quoteClaim(claims['run_id'] ?? claims['job_id']).replaceAll('"', '');
     audit.note('job_sign_in', {
-      by,
+      by: actor,
       client_id: job.id,
       project,
       purpose,
       repository,
       trigger,
       ref,
-      run,
-      from,
+      run: runId,
+      from: remoteAddress,
     });
   }
   return {

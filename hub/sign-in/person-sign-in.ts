@@ -8,7 +8,7 @@ import type { SsoConfig } from '../config/sso-config';
 import { withEnrolled, withRenewed } from '../state/identities';
 import { isOwnAddress, type VerifiedClaims, verifyIdToken } from './id-token';
 import { admitAccount, suggestUserName } from './person-claims';
-import { SignInRefusal } from './refusal';
+import { SignInError } from './sign-in-error';
 import { proposeIfEffective, type SignInContext } from './sign-in-context';
 import { createChallenge, isRecentChallenge } from './challenge';
 
@@ -24,30 +24,37 @@ export async function getSignInSettings(context: SignInContext, sso: SsoConfig |
     () => undefined,
     onHubError(({ fact }) => fact),
   );
-  const claims = sso.requiredClaims.map(({ claim }) => claim);
+  const claimNames = sso.requiredClaims.map(({ claim }) => claim);
   const challenge = createChallenge(context.hubKey, context.now());
-  const provider = { ...sso.client, redirect_uri: sso.redirectUri, scopes: sso.scopes, claims, challenge, problem };
+  const provider = {
+    ...sso.client,
+    redirect_uri: sso.redirectUri,
+    scopes: sso.scopes,
+    claims: claimNames,
+    challenge,
+    problem,
+  };
   return { time: context.now().toISOString(), provider };
 }
 
 /** Checks that the token was requested recently, for this hub and for this machine. @returns the nonce */
-function checkNonce(context: SignInContext, claims: VerifiedClaims, enroll: NonNullable<SignInRequest['enroll']>) {
-  const { machine, address, challenge } = enroll;
+function checkNonce(context: SignInContext, claims: VerifiedClaims, enrollment: NonNullable<SignInRequest['enroll']>) {
+  const { machine, address, challenge } = enrollment;
   const ownAddress = context.getAddress();
   if (!isOwnAddress(parsePublicAddress(address), ownAddress)) {
     const advice = `Run: ctx join ${formatPublicAddress(ownAddress)}`;
-    throw new SignInRefusal('audience', 'This sign-in was started for another hub or address.', advice);
+    throw new SignInError('audience', 'This sign-in was started for another hub or address.', advice);
   }
   const nonce = deriveNonce({ address, token_digest: machine.token_digest, challenge }, sha256Hex);
   if (claims['nonce'] !== nonce)
-    throw new SignInRefusal('nonce', 'The ID token was requested for another hub or machine.', 'Sign in again.');
+    throw new SignInError('nonce', 'The ID token was requested for another hub or machine.', 'Sign in again.');
   if (!isRecentChallenge(challenge, context.hubKey, context.now()))
-    throw new SignInRefusal('time', 'This sign-in did not start in the last 15 minutes.', 'Sign in again.');
+    throw new SignInError('time', 'This sign-in did not start in the last 15 minutes.', 'Sign in again.');
   return nonce;
 }
 
 interface Caller {
-  readonly from: string;
+  readonly remoteAddress: string;
   /** Returns the machine whose secret the request contains, even if its sign-in has expired. */
   readonly findMachineId: () => string | undefined;
 }
@@ -56,8 +63,8 @@ interface Caller {
 export async function signInPerson(
   context: SignInContext,
   sso: SsoConfig,
-  { id_token, enroll }: SignInRequest,
-  { from, findMachineId }: Caller,
+  { id_token, enroll: enrollment }: SignInRequest,
+  { remoteAddress, findMachineId }: Caller,
 ): Promise<SignedInMachine> {
   const { engine, keys, audit } = context;
   const { issuer } = sso.client;
@@ -65,9 +72,9 @@ export async function signInPerson(
   const account = admitAccount(claims, sso);
   const expires_at = new Date(claims.iat * 1_000 + sso.maxAgeMs).toISOString();
 
-  await engine.caughtUp();
+  await engine.catchUp();
   const knownMachineId = findMachineId();
-  const limitRate = (): void => {
+  const enforceRateLimit = (): void => {
     const retryAfterMs = context.consumeSignIn(account.subject);
     if (retryAfterMs > 0)
       throw new HubError('rate_limited', 'This account has signed in too often. Try again in a minute.', {
@@ -77,31 +84,28 @@ export async function signInPerson(
   let isChanged: boolean;
   if (knownMachineId !== undefined) {
     const command = { kind: 'renew', account, machineId: knownMachineId, expires_at } as const;
-    isChanged = await proposeIfEffective(context, command, withRenewed, limitRate);
-  } else if (enroll === undefined) {
-    throw new SignInRefusal(
-      'machine',
-      'The hub does not know this machine. It may have been removed.',
-      'Sign in again.',
-    );
+    isChanged = await proposeIfEffective(context, command, withRenewed, enforceRateLimit);
+  } else if (enrollment === undefined) {
+    throw new SignInError('machine', 'The hub does not know this machine. It may have been removed.', 'Sign in again.');
   } else {
-    const nonce = checkNonce(context, claims, enroll);
-    const name = isPersonName(enroll.machine.name) ? enroll.machine.name : 'machine';
-    const machine = { ...enroll.machine, name, joined_at: context.now().toISOString(), expires_at };
+    const nonce = checkNonce(context, claims, enrollment);
+    const name = isPersonName(enrollment.machine.name) ? enrollment.machine.name : 'machine';
+    const machine = { ...enrollment.machine, name, joined_at: context.now().toISOString(), expires_at };
     const command = { kind: 'enroll', account, preferredName: suggestUserName(claims), nonce, machine } as const;
-    isChanged = await proposeIfEffective(context, command, withEnrolled, limitRate);
+    isChanged = await proposeIfEffective(context, command, withEnrolled, enforceRateLimit);
   }
 
-  const machine = engine.clients.machine(knownMachineId ?? enroll?.machine.id ?? '');
-  if (machine === undefined) throw new SignInRefusal('machine', 'This machine was just removed.', 'Sign in again.');
-  const { name: by, role } = machine.person;
+  const machine = engine.clients.machine(knownMachineId ?? enrollment?.machine.id ?? '');
+  if (machine === undefined) throw new SignInError('machine', 'This machine was just removed.', 'Sign in again.');
+  const { name: userName, role } = machine.person;
   const event = knownMachineId === undefined ? 'sign_in' : 'renew';
-  if (isChanged) audit.note(event, { by, machine: machine.name, ...account, expires_at, from });
+  if (isChanged)
+    audit.note(event, { by: userName, machine: machine.name, ...account, expires_at, from: remoteAddress });
   return {
     hub: engine.hubId,
     cluster: engine.addresses(),
     machine_id: machine.id,
-    client: `${by}@${machine.name}`,
+    client: `${userName}@${machine.name}`,
     role,
     expires_at: machine.expires_at ?? expires_at,
     time: context.now().toISOString(),

@@ -19,8 +19,8 @@ async function fetchKeys(issuer: string): Promise<JWTVerifyGetKey> {
     if (!response.ok) throw new Error(`HTTP ${response.status}`);
     return (await import('jose')).createLocalJWKSet((await response.json()) as JSONWebKeySet);
   } catch (error) {
-    const fact = `Cannot get the keys of ${issuer}: ${describeProviderError(error)}.`;
-    throw new HubError('unreachable', fact, { advice: 'Try again later.', cause: error });
+    const problem = `Cannot get the keys of ${issuer}: ${describeProviderError(error)}.`;
+    throw new HubError('unreachable', problem, { advice: 'Try again later.', cause: error });
   }
 }
 

@@ -8,7 +8,7 @@ import type { Command } from '../state/commands';
 import type { ProviderKeys } from './provider-keys';
 
 export interface SignInContext {
-  readonly engine: Pick<LogEngine, 'hubId' | 'clients' | 'propose' | 'caughtUp' | 'refreshClients' | 'addresses'>;
+  readonly engine: Pick<LogEngine, 'hubId' | 'clients' | 'propose' | 'catchUp' | 'refreshClients' | 'addresses'>;
   readonly audit: Pick<AuditLog, 'note'>;
   readonly keys: ProviderKeys;
   readonly hubKey: string;
@@ -35,12 +35,12 @@ export async function proposeIfEffective<C extends Command>(
   beforeProposing?: () => void,
 ): Promise<boolean> {
   const { table } = engine.clients;
-  const changed = apply(table, command);
-  if (changed instanceof HubError) throw changed;
-  if (changed === table) return false;
+  const newTable = apply(table, command);
+  if (newTable instanceof HubError) throw newTable;
+  if (newTable === table) return false;
   beforeProposing?.();
   await executeCommand(engine, command, 'applied');
   // A follower can get the result before it has applied the command.
-  await engine.caughtUp();
+  await engine.catchUp();
   return true;
 }

@@ -4,7 +4,7 @@ import type { ClientRecord, InvitationRecord, JobRecord, MachineRecord, PersonRe
 import { isActiveLink, LINK_DIGEST } from './links';
 
 type Owned<T> = T & { readonly person: PersonRecord };
-type LinkedJob = JobRecord & { readonly linked: ClientRecord };
+type LinkedJob = JobRecord & { readonly linkRecord: ClientRecord };
 
 export class ClientDirectory {
   private clients: ReadonlyMap<string, ClientRecord> = new Map();
@@ -31,7 +31,7 @@ export class ClientDirectory {
     this.invitations = indexOwnedRecords(({ invitations }) => invitations);
     const workingLinks = table.records.filter((record) => isActiveLink(record) && record.token_digest === LINK_DIGEST);
     this.jobs = new Map(
-      workingLinks.flatMap((linked) => (linked.jobs ?? []).map((job) => [job.id, { ...job, linked }])),
+      workingLinks.flatMap((linkRecord) => (linkRecord.jobs ?? []).map((job) => [job.id, { ...job, linkRecord }])),
     );
     const usersByProject = new Map<string, Set<string>>();
     for (const { id, project, person, client } of table.records) {

@@ -26,17 +26,17 @@ function withAccess<T extends { readonly access?: ClientAccess }>(record: T, acc
 }
 
 /** The maximum number of checkouts per project and machine. Above this limit, the oldest client is removed. */
-const MAX_FOLDERS = 20;
+const MAX_CHECKOUTS = 20;
 
 /**
  * Adds a client, replacing any record with the same ID. A client registered with the admin token also replaces an
  * active client with the same project and name. Read limits carry over, because only an operator can remove them.
  */
 export function withRegistered(table: ClientTable, record: ClientRecord): ClientTable {
-  const isSame = (oldRecord: ClientRecord): boolean =>
+  const isSameClient = (oldRecord: ClientRecord): boolean =>
     oldRecord.revoked_at === undefined && oldRecord.project === record.project && oldRecord.client === record.client;
-  const limit = record.person === undefined ? 1 : MAX_FOLDERS;
-  const duplicates = table.records.filter((oldRecord) => oldRecord.id !== record.id && isSame(oldRecord));
+  const limit = record.person === undefined ? 1 : MAX_CHECKOUTS;
+  const duplicates = table.records.filter((oldRecord) => oldRecord.id !== record.id && isSameClient(oldRecord));
   const evictedRecords = new Set(duplicates.slice(0, Math.max(0, duplicates.length - limit + 1)));
   const isReplaced = (oldRecord: ClientRecord): boolean => oldRecord.id === record.id || evictedRecords.has(oldRecord);
   const clientAccess = table.records.find(

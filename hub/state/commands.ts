@@ -46,7 +46,7 @@ export type StampedMark = DeepReadonly<z.infer<typeof stampedMarkSchema>>;
  * The minimum command version. The proposer sets it when the required version can't be determined from the command's
  * fields alone.
  */
-const minVersion = z.int().min(1).optional();
+const minVersionSchema = z.int().min(1).optional();
 
 /** A command as sent between nodes, excluding entry content. */
 export const commandSchema = z.discriminatedUnion('kind', [
@@ -59,14 +59,19 @@ export const commandSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('register'), record: recordSchema, maxNewProjects: z.int().min(1).optional() }),
   z.object({ kind: z.literal('revoke'), clientId: z.string(), at: timestampSchema }),
   /** `clientId` is a client ID or a user name. A change to one client applies to all of that user's clients. */
-  z.object({ kind: z.literal('grant'), clientId: z.string(), access: accessChangeSchema, minVersion }),
+  z.object({
+    kind: z.literal('grant'),
+    clientId: z.string(),
+    access: accessChangeSchema,
+    minVersion: minVersionSchema,
+  }),
   /** Adds an invitation, and creates the user if needed. */
   z.object({
     kind: z.literal('invite'),
     name: personSchema.shape.name,
     role: z.enum(ROLES).optional(),
     invitation: invitationSchema,
-    minVersion,
+    minVersion: minVersionSchema,
   }),
   z.object({ kind: z.literal('join'), invitationId: z.string(), machine: machineSchema, from: z.string() }),
   z.object({ kind: z.literal('role'), name: z.string(), role: z.enum(ROLES) }),

@@ -48,7 +48,7 @@ function toPersonResult({ people }: ClientTable, personName: string | undefined)
 
 class Draft {
   readonly lines: LogLine[] = [];
-  readonly redacted: number[] = [];
+  readonly redactedSequences: number[] = [];
   private readonly newEntries = new Map<string, IndexedEntry>();
   private readonly batchFirstSequence: number;
 
@@ -78,8 +78,8 @@ class Draft {
         return this.applyChange(newTable, () => ({ kind: 'registered', record }));
       }
       case 'revoke': {
-        const { clientId, at } = command;
-        return this.applyChange(withRevoked(clients, clientId, at), () => ({ kind: 'revoked', clientId }));
+        const { clientId, at: revokedAt } = command;
+        return this.applyChange(withRevoked(clients, clientId, revokedAt), () => ({ kind: 'revoked', clientId }));
       }
       case 'grant': {
         const grantResult = withGranted(clients, command.clientId, command.access);
@@ -129,11 +129,11 @@ class Draft {
     const existingEntry = this.find(entry);
     if (existingEntry instanceof HubError) return { kind: 'refused', id, error: existingEntry };
     if (existingEntry === undefined) return { kind: 'stored', id, sequence: this.append(entry) };
-    const isSame = existingEntry.type === entry.type && existingEntry.supersedes === entry.supersedes;
-    if (isSame && existingEntry.contentHash === hashContent(sha256, entry.content)) {
+    const hasSameMetadata = existingEntry.type === entry.type && existingEntry.supersedes === entry.supersedes;
+    if (hasSameMetadata && existingEntry.contentHash === hashContent(sha256, entry.content)) {
       // Redact the entry again, because the duplicate command contains the text and may have put it back in the Raft
       // log.
-      if (existingEntry.isBlank === true) this.redacted.push(existingEntry.sequence);
+      if (existingEntry.isBlank === true) this.redactedSequences.push(existingEntry.sequence);
       return { kind: 'duplicate', id, sequence: existingEntry.sequence };
     }
     const message = `Another entry already has the ID ${id}. To share a change, use a new ID that supersedes the old one.`;
@@ -157,7 +157,7 @@ class Draft {
       if (entry?.type !== type) return { kind: 'refused', error: createUnknownEntryError(origin, id) };
       sequences.push(entry.sequence);
     }
-    if (kind === 'redacted') this.redacted.push(...sequences);
+    if (kind === 'redacted') this.redactedSequences.push(...sequences);
     const mark = { kind, origin, type, ids, sequences };
     const sequence = this.append({
       ...stampedMark,
@@ -188,12 +188,12 @@ export class HubState {
   readonly directory: ClientDirectory;
 
   /**
-   * @param initial the initial state. If the end of the log was lost, `nextSequence` skips the lost sequence numbers.
+   * @param initialState the initial state. If the end of the log was lost, `nextSequence` skips the lost sequence numbers.
    */
-  constructor(initial: { readonly head: Cursor; readonly nextSequence?: number; readonly clients: ClientTable }) {
-    this.head = initial.head;
-    this.nextSequence = initial.nextSequence ?? initial.head.sequence + 1;
-    this.directory = new ClientDirectory(initial.clients);
+  constructor(initialState: { readonly head: Cursor; readonly nextSequence?: number; readonly clients: ClientTable }) {
+    this.head = initialState.head;
+    this.nextSequence = initialState.nextSequence ?? initialState.head.sequence + 1;
+    this.directory = new ClientDirectory(initialState.clients);
   }
 
   get clients(): ClientTable {
@@ -218,7 +218,7 @@ export class HubState {
     const results: readonly CommandResult[] = commands.map((command) => draft.apply(command));
     const { head } = draft;
     const lines: readonly LogLine[] = draft.lines;
-    const redactedSequences: readonly number[] = draft.redacted;
+    const redactedSequences: readonly number[] = draft.redactedSequences;
     const clients = draft.clients === this.clients ? undefined : draft.clients;
     return {
       /**
@@ -226,7 +226,7 @@ export class HubState {
        */
       lines,
       /** The sequence numbers of the entries to redact once the lines are durable. */
-      redacted: redactedSequences,
+      redactedSequences: redactedSequences,
       /** The client table after the batch, or undefined if it is unchanged. */
       clients,
       /** One result per command, in order. */

@@ -37,13 +37,13 @@ function formatIdentityCommand(name: string, { subject }: Account): string {
 function validateCanSignIn(person: PersonRecord, account: Account): HubError | undefined {
   if (person.removed_at !== undefined) {
     const command = formatIdentityCommand('<new name>', account);
-    const fact = `${person.name} was removed from this hub on ${person.removed_at.slice(0, 10)}.`;
-    return new HubError('forbidden', `${fact} To let you back in, an operator can run: ${command}`);
+    const problem = `${person.name} was removed from this hub on ${person.removed_at.slice(0, 10)}.`;
+    return new HubError('forbidden', `${problem} To let you back in, an operator can run: ${command}`);
   }
   if (person.identity?.is_unconfirmed !== true) return undefined;
   const command = formatIdentityCommand(person.name, account);
-  const fact = `The hub was restored, and can't tell whether ${person.name} still has access.`;
-  return new HubError('forbidden', `${fact} Ask an operator to run: ${command}`);
+  const problem = `The hub was restored, and can't tell whether ${person.name} still has access.`;
+  return new HubError('forbidden', `${problem} Ask an operator to run: ${command}`);
 }
 
 /**
@@ -62,31 +62,31 @@ function chooseUserName(table: ClientTable, preferredName: string, account: Acco
         `${formatIdentityCommand(preferredName, account)} (otherwise, the same command with a new name).`,
     );
   }
-  for (let number = 1; ; number++) {
-    const name = number === 1 ? preferredName : `${preferredName}${number}`;
+  for (let suffix = 1; ; suffix++) {
+    const name = suffix === 1 ? preferredName : `${preferredName}${suffix}`;
     if (!isTaken(name) && !RESERVED_NAMES.has(name)) return name;
   }
 }
 
-function withoutStaleMachines(table: ClientTable, { name, machines }: PersonRecord, at: string): ClientTable {
+function withoutStaleMachines(table: ClientTable, { name, machines }: PersonRecord, timestamp: string): ClientTable {
   const isStale = ({ expires_at }: MachineRecord): boolean =>
-    expires_at !== undefined && Date.parse(expires_at) + EXPIRED_MACHINE_RETENTION_MS < Date.parse(at);
-  return machines.filter(isStale).reduce((current, machine) => {
-    const pruned = withoutPerson(current, { name, machine: machine.name, at });
-    return pruned instanceof HubError ? current : pruned;
+    expires_at !== undefined && Date.parse(expires_at) + EXPIRED_MACHINE_RETENTION_MS < Date.parse(timestamp);
+  return machines.filter(isStale).reduce((currentTable, machine) => {
+    const prunedTable = withoutPerson(currentTable, { name, machine: machine.name, at: timestamp });
+    return prunedTable instanceof HubError ? currentTable : prunedTable;
   }, table);
 }
 
 /** Adds a machine, and creates its user if needed. Enrolling is idempotent, so a machine can retry. */
 export function withEnrolled(table: ClientTable, command: CommandFields<'enroll'>): ClientTable | HubError {
   const { account, preferredName, nonce, machine } = command;
-  const { joined_at: at, expires_at } = machine;
+  const { joined_at: timestamp, expires_at } = machine;
   const owner = findAccountOwner(table, account);
   if (owner === undefined) {
     const name = chooseUserName(table, preferredName, account);
     if (name instanceof HubError) return name;
     const identity = { ...account, expires_at, nonces: [] };
-    const person = { name, role: 'writer', created_at: at, identity, machines: [], invitations: [] } as const;
+    const person = { name, role: 'writer', created_at: timestamp, identity, machines: [], invitations: [] } as const;
     return withEnrolled(withPerson(table, person), command);
   }
   const rejection = validateCanSignIn(owner, account);
@@ -99,18 +99,21 @@ export function withEnrolled(table: ClientTable, command: CommandFields<'enroll'
   if (table.people.some(({ machines }) => machines.some(({ id }) => id === machine.id)))
     return new HubError('forbidden', 'Another machine already has this ID. Sign in again.');
 
-  const pruned = withoutStaleMachines(table, owner, at);
-  const { machines, identity, ...person } = findAccountOwner(pruned, account) ?? owner;
+  const prunedTable = withoutStaleMachines(table, owner, timestamp);
+  const { machines, identity, ...person } = findAccountOwner(prunedTable, account) ?? owner;
   if (machines.length >= MAX_MACHINES) {
-    const command = `ctx hub remove ${person.name}@<machine>`;
-    return new HubError('forbidden', `You have ${MAX_MACHINES} machines. Ask an operator to remove some: ${command}`);
+    const removeCommand = `ctx hub remove ${person.name}@<machine>`;
+    return new HubError(
+      'forbidden',
+      `You have ${MAX_MACHINES} machines. Ask an operator to remove some: ${removeCommand}`,
+    );
   }
   const recentNonces = (identity?.nonces ?? []).filter(
-    ({ used_at }) => Date.parse(used_at) + NONCE_RETENTION_MS > Date.parse(at),
+    ({ used_at }) => Date.parse(used_at) + NONCE_RETENTION_MS > Date.parse(timestamp),
   );
-  return withPerson(pruned, {
+  return withPerson(prunedTable, {
     ...person,
-    identity: { expires_at, ...identity, ...account, nonces: [...recentNonces, { value: nonce, used_at: at }] },
+    identity: { expires_at, ...identity, ...account, nonces: [...recentNonces, { value: nonce, used_at: timestamp }] },
     machines: [...machines, { ...machine, name: findFreeMachineName(machine.name, machines) }],
   });
 }
@@ -132,27 +135,27 @@ export function withRenewed(table: ClientTable, command: CommandFields<'renew'>)
   const rejection = validateCanSignIn(person, account);
   if (rejection !== undefined) return rejection;
   if (machine.expires_at !== undefined && machine.expires_at >= expires_at) return table;
-  const machines = person.machines.map((other) => (other === machine ? { ...machine, expires_at } : other));
+  const machines = person.machines.map((candidate) => (candidate === machine ? { ...machine, expires_at } : candidate));
   return withPerson(table, { ...person, machines });
 }
 
 /** Links a user to an account, and creates the user if needed. From then on, all of the user's tokens expire. */
 export function withIdentity(table: ClientTable, command: CommandFields<'identity'>): ClientTable | HubError {
-  const { name, account, expires_at, at, role, by } = command;
+  const { name, account, expires_at, at: timestamp, role, by } = command;
   const owner = findAccountOwner(table, account);
   if (owner !== undefined && owner.name !== name && owner.removed_at === undefined) {
     const advice = `To move it, first run: ctx hub remove ${owner.name}`;
     return new HubError('invalid', `This account already belongs to ${owner.name}. ${advice}`);
   }
-  const person = table.people.find((other) => other.name === name);
+  const person = table.people.find((candidate) => candidate.name === name);
   if (person === undefined) {
     const identity = { ...account, expires_at, nonces: [] };
-    const inviter = by === undefined ? {} : { invited_by: by };
+    const inviterFields = by === undefined ? {} : { invited_by: by };
     return withAdopted(table, {
       name,
       role: 'writer',
-      created_at: at,
-      ...inviter,
+      created_at: timestamp,
+      ...inviterFields,
       identity,
       machines: [],
       invitations: [],
@@ -161,12 +164,12 @@ export function withIdentity(table: ClientTable, command: CommandFields<'identit
   if (person.removed_at !== undefined)
     return new HubError('forbidden', `${name} was removed, and names cannot be reused. Choose another name.`);
   if (person.role !== role) return new HubError('forbidden', `${name}'s role has just changed. Try again.`);
-  const capExpiry = (current = expires_at): string => (current < expires_at ? current : expires_at);
+  const capExpiry = (currentExpiry = expires_at): string => (currentExpiry < expires_at ? currentExpiry : expires_at);
   return withPerson(table, {
     ...person,
     identity: { ...account, expires_at: capExpiry(person.identity?.expires_at), nonces: person.identity?.nonces ?? [] },
     machines: person.machines.map((machine) => ({ ...machine, expires_at: capExpiry(machine.expires_at) })),
     // An open invitation would add a machine that never expires.
-    invitations: person.invitations.filter(({ used }) => used !== undefined),
+    invitations: person.invitations.filter(({ used: redemption }) => redemption !== undefined),
   });
 }

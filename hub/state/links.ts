@@ -35,18 +35,18 @@ const isSameTarget = (a: RepositoryLink, b: RepositoryLink): boolean =>
 
 /** Links a project, and revokes its repository token or previous link. The previous link's read limits carry over. */
 export function withLinked(table: ClientTable, command: CommandFields<'link'>): ClientTable | HubError {
-  const { id, project, link, by, at } = command;
+  const { id, project, link, by, at: timestamp } = command;
   // A command may be delivered twice after a leader change.
   if (table.records.some((record) => record.id === id)) return table;
-  const previous = findLink(table, project);
-  if (previous?.token_digest === LINK_DIGEST && isSameLink(previous.link, link)) return table;
-  const other = table.records
+  const previousLink = findLink(table, project);
+  if (previousLink?.token_digest === LINK_DIGEST && isSameLink(previousLink.link, link)) return table;
+  const conflictingLink = table.records
     .filter(isActiveLink)
-    .find((record) => record !== previous && isSameTarget(record.link, link));
-  if (other !== undefined) {
+    .find((record) => record !== previousLink && isSameTarget(record.link, link));
+  if (conflictingLink !== undefined) {
     return new HubError(
       'invalid',
-      `This repository is already linked to ${other.project}. For a second project in it, add --folder. Otherwise, run: ctx hub unlink ${other.project}`,
+      `This repository is already linked to ${conflictingLink.project}. For a second project in it, add --folder. Otherwise, run: ctx hub unlink ${conflictingLink.project}`,
     );
   }
   const isReplaced = (record: ClientRecord): boolean =>
@@ -56,19 +56,19 @@ export function withLinked(table: ClientTable, command: CommandFields<'link'>): 
     .flatMap((record) => record.jobs_after ?? [])
     .sort()
     .at(-1);
-  const linked: ClientRecord = {
+  const linkRecord: ClientRecord = {
     id,
     project,
     client: repositoryClientName(project),
     token_digest: LINK_DIGEST,
-    created_at: at,
+    created_at: timestamp,
     link,
-    ...(previous?.access === undefined ? {} : { access: previous.access }),
+    ...(previousLink?.access === undefined ? {} : { access: previousLink.access }),
     ...(by === undefined ? {} : { linked_by: by }),
     ...(jobs_after === undefined ? {} : { jobs_after }),
   };
-  const records = table.records.map((record) => (isReplaced(record) ? { ...record, revoked_at: at } : record));
-  return { version: table.version + 1, records: [...records, linked], people: table.people };
+  const records = table.records.map((record) => (isReplaced(record) ? { ...record, revoked_at: timestamp } : record));
+  return { version: table.version + 1, records: [...records, linkRecord], people: table.people };
 }
 
 /** Rejects a new repository token for a linked project, because the token would bypass the link's checks. */
@@ -80,8 +80,9 @@ export function validateNotLinked(table: ClientTable, record: ClientRecord): Hub
   );
 }
 
-function withoutOldJobs(record: ClientRecord, at: string): ClientRecord {
-  const isRetained = ({ expires_at }: JobRecord): boolean => Date.parse(expires_at) + JOB_RETENTION_MS > Date.parse(at);
+function withoutOldJobs(record: ClientRecord, timestamp: string): ClientRecord {
+  const isRetained = ({ expires_at }: JobRecord): boolean =>
+    Date.parse(expires_at) + JOB_RETENTION_MS > Date.parse(timestamp);
   return record.jobs === undefined || record.jobs.every(isRetained)
     ? record
     : { ...record, jobs: record.jobs.filter(isRetained) };
@@ -89,31 +90,31 @@ function withoutOldJobs(record: ClientRecord, at: string): ClientRecord {
 
 /** Records a job's token. Each ID token starts one job. The job itself may repeat the request. */
 export function withJob(table: ClientTable, command: CommandFields<'job'>): ClientTable | HubError {
-  const { linkId, job, issued_at, at } = command;
-  const records = table.records.map((record) => withoutOldJobs(record, at));
-  const linked = records.filter(isActiveLink).find(({ id }) => id === linkId);
-  if (linked?.token_digest !== LINK_DIGEST)
+  const { linkId, job, issued_at, at: timestamp } = command;
+  const records = table.records.map((record) => withoutOldJobs(record, timestamp));
+  const linkRecord = records.filter(isActiveLink).find(({ id }) => id === linkId);
+  if (linkRecord?.token_digest !== LINK_DIGEST)
     return new HubError('forbidden', 'The link no longer works. Ask a hub operator to link the repository again.');
   // Revoked links count too, so that linking again doesn't make a used ID token work.
   const allJobs = records.flatMap(({ jobs = [] }) => jobs);
-  const earlier = allJobs.find(({ jti_digest }) => jti_digest === job.jti_digest);
-  const isRepeated = earlier?.id === job.id && earlier.token_digest === job.token_digest;
-  if (isRepeated && earlier.purpose === job.purpose && linked.jobs?.includes(earlier) === true) return table;
-  if (earlier !== undefined) return new HubError('forbidden', 'This ID token was already used. Run the job again.');
-  if (issued_at < (linked.jobs_after ?? ''))
+  const earlierJob = allJobs.find(({ jti_digest }) => jti_digest === job.jti_digest);
+  const isRepeated = earlierJob?.id === job.id && earlierJob.token_digest === job.token_digest;
+  if (isRepeated && earlierJob.purpose === job.purpose && linkRecord.jobs?.includes(earlierJob) === true) return table;
+  if (earlierJob !== undefined) return new HubError('forbidden', 'This ID token was already used. Run the job again.');
+  if (issued_at < (linkRecord.jobs_after ?? ''))
     return new HubError('forbidden', 'This ID token was issued before the hub was restored. Run the job again.');
   // Each job chooses its own ID, so make sure that no other token has it.
   const tokens = [...allJobs, ...records, ...table.people.flatMap(({ machines }) => machines)];
   if (tokens.some(({ id }) => id === job.id))
     return new HubError('forbidden', 'Another token already has this ID. Run the job again.');
-  const { jobs = [] } = linked;
+  const { jobs = [] } = linkRecord;
   if (jobs.filter(({ purpose }) => purpose === job.purpose).length >= MAX_JOBS) {
-    const message = `${MAX_JOBS} jobs of ${linked.project} have signed in within 20 minutes. Try again later.`;
+    const message = `${MAX_JOBS} jobs of ${linkRecord.project} have signed in within 20 minutes. Try again later.`;
     return new HubError('rate_limited', message, { retryAfterMs: JOB_RETENTION_MS });
   }
   return {
     version: table.version + 1,
-    records: records.map((record) => (record === linked ? { ...record, jobs: [...jobs, job] } : record)),
+    records: records.map((record) => (record === linkRecord ? { ...record, jobs: [...jobs, job] } : record)),
     people: table.people,
   };
 }

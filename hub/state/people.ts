@@ -21,9 +21,9 @@ const MAX_NEW_PROJECTS = 20;
 const createForbiddenError = (message: string): HubError => new HubError('forbidden', message);
 
 export function withPerson(table: ClientTable, person: PersonRecord, records = table.records): ClientTable {
-  const isKnown = table.people.some(({ name }) => name === person.name);
+  const isExistingUser = table.people.some(({ name }) => name === person.name);
   const people = table.people.map((user) => (user.name === person.name ? person : user));
-  return { version: table.version + 1, records, people: isKnown ? people : [...people, person] };
+  return { version: table.version + 1, records, people: isExistingUser ? people : [...people, person] };
 }
 
 function findActivePerson(table: ClientTable, name: string): PersonRecord | HubError {
@@ -102,14 +102,14 @@ export function withInvited(
 }
 
 /** The maximum machine name length, chosen so that `<user>@<machine>` is always a valid client name. */
-const MAX_MACHINE_NAME = 63;
+const MAX_MACHINE_NAME_LENGTH = 63;
 
 /** Returns an unused machine name: `laptop`, or `laptop-2` if the user already has a `laptop`. */
 export function findFreeMachineName(preferredName: string, machines: readonly MachineRecord[]): string {
   const isFree = (name: string): boolean => machines.every((machine) => machine.name !== name);
-  for (let number = 1; ; number++) {
-    const suffix = number === 1 ? '' : `-${number}`;
-    const name = `${preferredName.slice(0, MAX_MACHINE_NAME - suffix.length)}${suffix}`;
+  for (let attempt = 1; ; attempt++) {
+    const suffix = attempt === 1 ? '' : `-${attempt}`;
+    const name = `${preferredName.slice(0, MAX_MACHINE_NAME_LENGTH - suffix.length)}${suffix}`;
     if (isFree(name)) return name;
   }
 }
@@ -117,20 +117,20 @@ export function findFreeMachineName(preferredName: string, machines: readonly Ma
 /** Redeems an invitation. Redeeming is idempotent, so a machine that missed the response can retry. */
 export function withJoined(
   table: ClientTable,
-  { invitationId, machine, from }: CommandFields<'join'>,
+  { invitationId, machine, from: remoteAddress }: CommandFields<'join'>,
 ): ClientTable | HubError {
   const person = table.people.find(({ invitations }) => invitations.some(({ id }) => id === invitationId));
   const invitation = person?.invitations.find(({ id }) => id === invitationId);
   if (person === undefined || invitation === undefined || person.removed_at !== undefined) {
     return createForbiddenError('This invitation is no longer valid. Ask the person who invited you for a new one.');
   }
-  const { used, expires_at } = invitation;
-  if (used !== undefined) {
-    const joinedMachine = person.machines.find(({ id }) => id === used.machine);
+  const { used: previousRedemption, expires_at } = invitation;
+  if (previousRedemption !== undefined) {
+    const joinedMachine = person.machines.find(({ id }) => id === previousRedemption.machine);
     if (joinedMachine?.id === machine.id && joinedMachine.token_digest === machine.token_digest) return table;
     const removalHint = joinedMachine === undefined ? '' : ` (ctx hub remove ${person.name}@${joinedMachine.name})`;
     return createForbiddenError(
-      `This invitation was used on ${formatUtcTime(used.at)} from ${used.from}. If that was not you, someone else has your invitation. Ask ` +
+      `This invitation was used on ${formatUtcTime(previousRedemption.at)} from ${previousRedemption.from}. If that was not you, someone else has your invitation. Ask ` +
         `the hub operator to remove that machine immediately${removalHint} and invite you again.`,
     );
   }
@@ -146,7 +146,7 @@ export function withJoined(
   const { by } = invitation;
   const name = findFreeMachineName(machine.name, person.machines);
   const newMachine = { ...machine, name, ...(by === undefined ? {} : { invited_by: by }) };
-  const redemption = { at: machine.joined_at, from, machine: machine.id };
+  const redemption = { at: machine.joined_at, from: remoteAddress, machine: machine.id };
   return withPerson(table, {
     ...person,
     machines: [...person.machines, newMachine],
@@ -200,15 +200,15 @@ export function findInvitees({ people }: ClientTable, inviter: RemovalTarget): r
  */
 export function withoutPerson(
   table: ClientTable,
-  { name, machine, at }: CommandFields<'remove'>,
+  { name, machine, at: removedAt }: CommandFields<'remove'>,
 ): ClientTable | HubError {
-  const isAlreadyRemoved = table.people.some((user) => user.name === name && user.removed_at === at);
+  const isAlreadyRemoved = table.people.some((user) => user.name === name && user.removed_at === removedAt);
   if (isAlreadyRemoved && machine === undefined) return table;
   const person = findActivePerson(table, name);
   if (person instanceof HubError) return person;
   if (machine !== undefined && person.machines.every((candidate) => candidate.name !== machine)) {
     const isAlreadyRevoked = ({ client, revoked_at }: ClientRecord): boolean =>
-      client === `${name}@${machine}` && revoked_at === at;
+      client === `${name}@${machine}` && revoked_at === removedAt;
     if (table.records.some(isAlreadyRevoked)) return table;
     const names = person.machines.map((candidate) => `${name}@${candidate.name}`).join(', ') || 'none';
     return new HubError('invalid', `${name} has no machine named ${machine}. Known machines: ${names}.`);
@@ -217,10 +217,10 @@ export function withoutPerson(
     machine === undefined || client === `${name}@${machine}`;
   const shouldRevoke = (record: ClientRecord): boolean =>
     record.person === name && record.revoked_at === undefined && isOnTargetMachine(record);
-  const records = table.records.map((record) => (shouldRevoke(record) ? { ...record, revoked_at: at } : record));
+  const records = table.records.map((record) => (shouldRevoke(record) ? { ...record, revoked_at: removedAt } : record));
   const changes =
     machine === undefined
-      ? { machines: [], invitations: [], removed_at: at }
+      ? { machines: [], invitations: [], removed_at: removedAt }
       : { machines: person.machines.filter((candidate) => candidate.name !== machine) };
   const newTable = withPerson(table, { ...person, ...changes }, records);
   const shouldRetain = ({ by, used }: InvitationRecord): boolean =>
@@ -247,8 +247,9 @@ export function withSeen(table: ClientTable, ids: readonly string[], day: string
 
 /** Counts the projects that were first registered within the last day and that only this user has registered. */
 function countNewProjects({ records }: ClientTable, person: string, time: string): number {
-  const since = Date.parse(time) - DAY_MS;
-  const isOld = (record: ClientRecord): boolean => record.person !== person || Date.parse(record.created_at) <= since;
+  const cutoffMs = Date.parse(time) - DAY_MS;
+  const isOld = (record: ClientRecord): boolean =>
+    record.person !== person || Date.parse(record.created_at) <= cutoffMs;
   const oldProjects = new Set(records.filter(isOld).map(({ project }) => project));
   return new Set(records.map(({ project }) => project).filter((project) => !oldProjects.has(project))).size;
 }
@@ -274,8 +275,8 @@ export function validateRegistration(
   if (person === undefined || !isMachineOf(person, record.client)) {
     return createForbiddenError(`${record.client} can no longer register projects. Ask for a new invitation.`);
   }
-  const isKnown = table.records.some(({ project }) => project === record.project);
-  if (isKnown || countNewProjects(table, record.person, record.created_at) < maxNewProjects) return undefined;
+  const isExistingProject = table.records.some(({ project }) => project === record.project);
+  if (isExistingProject || countNewProjects(table, record.person, record.created_at) < maxNewProjects) return undefined;
   return new HubError(
     'rate_limited',
     `${record.person} has reached the limit of ${maxNewProjects} new projects per day. Try again tomorrow, or ask an operator to connect the project first.`,

@@ -8,21 +8,21 @@ import { linkSchema } from '../../core/protocol/repository-link';
 import { JOB_PURPOSES } from '../../core/protocol/sign-in';
 
 /** The public part of a token. */
-const tokenId = z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hex digits');
+const tokenIdSchema = z.string().regex(/^[0-9a-f]{16}$/, 'must be 16 hex digits');
 /** The SHA-256 of a token's secret. No record contains the secret itself. */
-const digest = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 hex digits');
-const personName = z.string().refine(isPersonName, 'is not a valid user name');
+const digestSchema = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 hex digits');
+const personNameSchema = z.string().refine(isPersonName, 'is not a valid user name');
 /** A user and machine name, such as `ada@laptop`. */
-const clientName = z.string().refine(isClientName, 'is not a valid client name');
+const clientNameSchema = z.string().refine(isClientName, 'is not a valid client name');
 /** The UTC date of the last connection. */
-const lastSeen = z.string().exactOptional();
+const lastSeenSchema = z.string().exactOptional();
 /** Read limits. Absent for unlimited access. */
-const access = accessSchema.exactOptional();
+const optionalAccessSchema = accessSchema.exactOptional();
 
 /** The short-lived token of a linked repository's CI job. */
 export const jobSchema = z.object({
-  id: tokenId,
-  token_digest: digest,
+  id: tokenIdSchema,
+  token_digest: digestSchema,
   purpose: z.enum(JOB_PURPOSES),
   /** A hash of the issuer and ID of the job's ID token, which can't be used again. */
   jti_digest: z.string(),
@@ -44,16 +44,16 @@ const identitySchema = accountSchema.extend({
   is_unconfirmed: z.literal(true).exactOptional(),
 });
 
-const record = z.looseObject({
-  id: tokenId,
+const storedRecordSchema = z.looseObject({
+  id: tokenIdSchema,
   project: projectSchema,
-  client: clientName,
+  client: clientNameSchema,
   /** The user who owns the client. Absent for clients registered with the admin token, which have the writer role. */
-  person: personName.exactOptional(),
-  token_digest: digest,
+  person: personNameSchema.exactOptional(),
+  token_digest: digestSchema,
   created_at: z.string(),
-  last_seen: lastSeen,
-  access,
+  last_seen: lastSeenSchema,
+  access: optionalAccessSchema,
   /** Set when a user with read limits connects another user's project. A guest can't read that project's entries. */
   is_guest: z.literal(true).exactOptional(),
   /** The repository identifier that the client reported. All clones of a repository have the same identifier. */
@@ -62,7 +62,7 @@ const record = z.looseObject({
   /** Set for a repository client whose jobs sign in with ID tokens. */
   link: linkSchema.exactOptional(),
   /** The operator who created the link. Absent if it was created on the hub's machine. */
-  linked_by: personName.exactOptional(),
+  linked_by: personNameSchema.exactOptional(),
   jobs: z.array(jobSchema).exactOptional(),
   /** When a restore dropped the jobs. Older ID tokens are refused, because they may have been used. */
   jobs_after: z.string().exactOptional(),
@@ -81,21 +81,21 @@ export function withCurrentName<R extends Pick<ClientRecord, 'project' | 'client
   return hasLegacyName ? { ...clientRecord, client: repositoryClientName(project) } : clientRecord;
 }
 
-export const recordSchema = record.overwrite(withCurrentName);
+export const recordSchema = storedRecordSchema.overwrite(withCurrentName);
 
 /**
  * A machine from which a user can register projects. The machine generates its own token secret, so the hub stores only
  * a digest.
  */
 export const machineSchema = z.looseObject({
-  id: tokenId,
+  id: tokenIdSchema,
   /** A name that is unique among the user's machines. Entries from the machine are attributed to `<person>@<name>`. */
   name: z.string().refine(isPersonName, 'is not a valid machine name'),
-  token_digest: digest,
+  token_digest: digestSchema,
   joined_at: z.string(),
-  last_seen: lastSeen,
+  last_seen: lastSeenSchema,
   /** The operator who issued the invitation. See `by` in {@link invitationSchema}. */
-  invited_by: clientName.exactOptional(),
+  invited_by: clientNameSchema.exactOptional(),
   /** Set for a read-only token that an operator created for an agent or CI job. */
   is_agent: z.literal(true).exactOptional(),
   /** When the machine and its clients lose access, unless the user signs in again. */
@@ -107,24 +107,24 @@ export const machineSchema = z.looseObject({
  * produces a helpful error.
  */
 export const invitationSchema = z.looseObject({
-  id: tokenId,
-  token_digest: digest,
+  id: tokenIdSchema,
+  token_digest: digestSchema,
   created_at: z.string(),
   expires_at: z.string(),
   /** The operator who issued the invitation. Absent if it was issued with the admin token or on the hub's machine. */
-  by: clientName.exactOptional(),
-  used: z.object({ at: z.string(), from: z.string(), machine: tokenId }).exactOptional(),
+  by: clientNameSchema.exactOptional(),
+  used: z.object({ at: z.string(), from: z.string(), machine: tokenIdSchema }).exactOptional(),
 });
 
 export const personSchema = z.looseObject({
   /** The user's name. Names are never reused, even after a user is removed. */
-  name: personName,
+  name: personNameSchema,
   role: z.enum(ROLES),
   created_at: z.string(),
   /** The operator who first invited this user. */
-  invited_by: personName.exactOptional(),
+  invited_by: personNameSchema.exactOptional(),
   /** The read limits for all of this user's clients. */
-  access,
+  access: optionalAccessSchema,
   /** The account that the user signs in with. */
   identity: identitySchema.exactOptional(),
   machines: z.array(machineSchema),
@@ -135,7 +135,7 @@ export const personSchema = z.looseObject({
 /** The record fields that this version of ctx recognizes. */
 type KnownFields<T extends z.ZodObject> = DeepReadonly<z.infer<z.ZodObject<T['shape']>>>;
 
-export type ClientRecord = KnownFields<typeof record>;
+export type ClientRecord = KnownFields<typeof storedRecordSchema>;
 export type MachineRecord = KnownFields<typeof machineSchema>;
 export type InvitationRecord = KnownFields<typeof invitationSchema>;
 export type PersonRecord = KnownFields<typeof personSchema>;

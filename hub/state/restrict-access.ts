@@ -49,14 +49,19 @@ function restrictMachine(machine: MachineRecord, { machines }: PersonRecord): Ma
 
 /** If the two versions name different accounts, neither account can sign in. */
 function restrictIdentity(person: PersonRecord, otherPerson: PersonRecord): Pick<PersonRecord, 'identity'> {
-  const [first, second] = [person.identity, otherPerson.identity];
-  const identity = first ?? second;
+  const [firstIdentity, secondIdentity] = [person.identity, otherPerson.identity];
+  const identity = firstIdentity ?? secondIdentity;
   if (identity === undefined) return {};
   const isConfirmed =
-    first?.issuer === second?.issuer && first?.subject === second?.subject && second?.is_unconfirmed !== true;
-  const nonces = new Map([...identity.nonces, ...(second?.nonces ?? [])].map((nonce) => [nonce.value, nonce]));
-  const restricted = { ...withEarlierExpiry(identity, second?.expires_at), nonces: [...nonces.values()] };
-  return { identity: isConfirmed ? restricted : { ...restricted, is_unconfirmed: true } };
+    firstIdentity?.issuer === secondIdentity?.issuer &&
+    firstIdentity?.subject === secondIdentity?.subject &&
+    secondIdentity?.is_unconfirmed !== true;
+  const nonces = new Map([...identity.nonces, ...(secondIdentity?.nonces ?? [])].map((nonce) => [nonce.value, nonce]));
+  const restrictedIdentity = {
+    ...withEarlierExpiry(identity, secondIdentity?.expires_at),
+    nonces: [...nonces.values()],
+  };
+  return { identity: isConfirmed ? restrictedIdentity : { ...restrictedIdentity, is_unconfirmed: true } };
 }
 
 /** Blocks a user's sign-in, which would otherwise replace the user's disabled tokens. */

@@ -20,7 +20,7 @@ import { redactCopy, getRedactedSequences, readRedactedSequences } from './redac
 const AUDIT_FILE_PATTERN = /^audit\.jsonl(\.\d)?$/;
 const BACKUP_FILE_PATTERN = /^(hub\.(id|key)|(clients|meta)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
 
-interface Target {
+interface BackupTarget {
   readonly disk: Disk;
   /** The destination directory, which must be empty or not exist yet. */
   readonly target: string;
@@ -29,7 +29,7 @@ interface Target {
 
 export type BackupReport = Readonly<Record<'entries' | 'bytes' | 'sequence', number>>;
 
-async function createTargetDir({ disk, target }: Target): Promise<void> {
+async function createTargetDir({ disk, target }: BackupTarget): Promise<void> {
   const info = await disk.stat(target);
   if (info === undefined) {
     const parent = path.dirname(target);
@@ -54,16 +54,16 @@ async function createTargetDir({ disk, target }: Target): Promise<void> {
  */
 async function copyAudit(disk: Disk, sourceDir: string, targetDir: string): Promise<void> {
   for (const name of (await disk.list(sourceDir)).filter((fileName) => AUDIT_FILE_PATTERN.test(fileName))) {
-    const lines = await readWholeFile(disk, path.join(sourceDir, name));
-    if (lines !== undefined) await writeNewFile(disk, path.join(targetDir, name), lines);
+    const bytes = await readWholeFile(disk, path.join(sourceDir, name));
+    if (bytes !== undefined) await writeNewFile(disk, path.join(targetDir, name), bytes);
   }
 }
 
 /** @param writeFiles writes everything except meta.json @throws HubError `bad_data` if the log is corrupt */
 async function backUp(
-  options: Target,
+  options: BackupTarget,
   writeFiles: (targetFiles: DataFiles) => Promise<Meta>,
-  readRedacted: () => Promise<ReadonlySet<number>>,
+  loadRedactedSequences: () => Promise<ReadonlySet<number>>,
   advice = '',
 ): Promise<BackupReport> {
   const { disk, target } = options;
@@ -71,7 +71,7 @@ async function backUp(
   await createTargetDir(options);
   try {
     const meta = await writeFiles(targetFiles);
-    await redactCopy(disk, targetFiles, await readRedacted());
+    await redactCopy(disk, targetFiles, await loadRedactedSequences());
     const onProgress = (doneBytes: number, totalBytes: number): void =>
       options.onProgress?.((totalBytes + doneBytes) / 2, totalBytes);
     const { state, end } = await examineLog(disk, targetFiles, meta, { onProgress });
@@ -79,7 +79,7 @@ async function backUp(
       throw new HubError('bad_data', `The hub's log is corrupt, so no backup was made.${advice}`);
     }
     // More entries may have been redacted during the copy.
-    await redactCopy(disk, targetFiles, await readRedacted());
+    await redactCopy(disk, targetFiles, await loadRedactedSequences());
     await writeMeta(disk, targetFiles, meta);
     return { entries: end.lines, bytes: end.length, sequence: end.sequence };
   } catch (error) {
@@ -93,24 +93,24 @@ async function backUp(
   }
 }
 
-/** Backs up a data directory up to `options.point`. @throws HubError `bad_data` if the log is corrupt */
+/** Backs up a data directory up to `options.watermark`. @throws HubError `bad_data` if the log is corrupt */
 export async function backUpData(
-  options: Target & { readonly folder: string; readonly point: Watermark },
+  options: BackupTarget & { readonly folder: string; readonly watermark: Watermark },
 ): Promise<BackupReport> {
-  const { disk, folder, point, onProgress } = options;
+  const { disk, folder, watermark, onProgress } = options;
   const sourceFiles = dataFiles(folder);
   // Drop the Raft position, which is meaningless without the Raft log.
   const meta = {
     ...(await requireMeta(disk, sourceFiles)),
     raft: undefined,
     closed: true,
-    watermark: point,
+    watermark,
     log_inode: 0,
   };
   const writeFiles = async (targetFiles: DataFiles): Promise<Meta> => {
     await closeAfter(await openRecoveredLog(disk, sourceFiles), (log) =>
       createFile(disk, targetFiles.entries, (copy) =>
-        copyRange(log, 0, point.length, copy, 0, (doneBytes) => onProgress?.(doneBytes / 2, point.length)),
+        copyRange(log, 0, watermark.length, copy, 0, (doneBytes) => onProgress?.(doneBytes / 2, watermark.length)),
       ),
     );
     const hubId = await readWholeFile(disk, sourceFiles.hubId);
@@ -136,7 +136,7 @@ export async function backUpData(
 /**
  * Options for backing up a database-backed hub. The backup is a data directory that a hub can use without a database.
  */
-interface LinesBackup extends Target {
+interface LinesBackup extends BackupTarget {
   readonly hubId: string;
   readonly key: Uint8Array | undefined;
   /** The data directory to copy the audit log from. The directory must belong to a hub that uses the database. */

@@ -64,16 +64,16 @@ export async function readCheckpoint(disk: Disk, files: DataFiles, hubId: string
   const body = bytes.subarray(HASH_CHARS);
   const headerEnd = body.indexOf(LF);
   if (headerEnd === -1 || sha256Hex(body) !== bytes.toString('latin1', 0, HASH_CHARS)) return undefined;
-  const header = headerSchema.safeParse(JSON.parse(body.toString('utf8', 0, headerEnd)));
-  if (!header.success || header.data.hub_id !== hubId) return undefined;
-  const { seed, blocks, marks, end } = header.data;
+  const parseResult = headerSchema.safeParse(JSON.parse(body.toString('utf8', 0, headerEnd)));
+  if (!parseResult.success || parseResult.data.hub_id !== hubId) return undefined;
+  const { seed, blocks: blockCount, marks, end } = parseResult.data;
   // Copy the data, because a Uint32Array must be aligned.
-  const words = new Uint32Array(end.lines * 2 + blocks);
+  const words = new Uint32Array(end.lines * 2 + blockCount);
   if (body.length !== headerEnd + 1 + words.byteLength) return undefined;
   asBytes(words).set(body.subarray(headerEnd + 1));
-  const lines = LineTable.restore(words.subarray(0, end.lines), words.subarray(end.lines, end.lines + blocks));
+  const lines = LineTable.restore(words.subarray(0, end.lines), words.subarray(end.lines, end.lines + blockCount));
   if (lines?.length !== end.length) return undefined;
   const ids = new IdTable(seed, end.lines);
-  ids.addFingerprints(words.subarray(end.lines + blocks));
+  ids.addFingerprints(words.subarray(end.lines + blockCount));
   return { lines, ids, marks, end };
 }

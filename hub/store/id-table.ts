@@ -82,8 +82,8 @@ class Partition {
   }
 }
 
-function getSlotCount(entries: number): number {
-  const slotsPerPartition = entries / PARTITIONS / MAX_LOAD;
+function getSlotCount(entryCount: number): number {
+  const slotsPerPartition = entryCount / PARTITIONS / MAX_LOAD;
   return slotsPerPartition < INITIAL_SLOTS ? 0 : 2 ** Math.ceil(Math.log2(slotsPerPartition));
 }
 
@@ -95,8 +95,8 @@ export class IdTable {
     readonly seed: number,
     expectedEntries = 0,
   ) {
-    const slots = getSlotCount(expectedEntries);
-    this.partitions = Array.from({ length: PARTITIONS }, () => new Partition(slots));
+    const slotCount = getSlotCount(expectedEntries);
+    this.partitions = Array.from({ length: PARTITIONS }, () => new Partition(slotCount));
   }
 
   add(key: string, ordinal: number): void {

@@ -23,7 +23,7 @@ import { parseMarks } from './log-reader';
 const stampedSchema = z.object(stampedFields);
 
 /** Matches a mark or a redacted entry. */
-const emptySchema = z.union([
+const contentlessLineSchema = z.union([
   z.looseObject({ type: z.literal('mark') }),
   z.looseObject({ content: z.string().regex(/^ +$/) }),
 ]);
@@ -38,10 +38,10 @@ function parseEntry(text: string, converter: LegacyEntryConverter): StampedEntry
   } catch (error) {
     return getErrorMessage(error);
   }
-  if (emptySchema.safeParse(value).success) return 'it has no content to import';
+  if (contentlessLineSchema.safeParse(value).success) return 'it has no content to import';
   // Lines from the original hub have no `client` field.
   if (typeof value === 'object' && value !== null && !('client' in value)) {
-    const parseResult = originalSchema.safeParse(value);
+    const parseResult = legacyEntrySchema.safeParse(value);
     return parseResult.success ? converter.convert(parseResult.data) : describeSchemaError(parseResult.error);
   }
   const parseResult = stampedSchema.safeParse(value);
@@ -68,7 +68,7 @@ export async function* readImport(
   onRead: (bytes: number) => void,
 ): AsyncGenerator<ImportLine | BadImportLine> {
   let lineNumber = 0;
-  for await (const { bytes, offset, fault: problem } of readFileChunks(nodeDisk, await fs.realpath(file))) {
+  for await (const { bytes, offset, problem } of readFileChunks(nodeDisk, await fs.realpath(file))) {
     onRead(offset + bytes.length);
     if (bytes.length === 0 && problem !== undefined) yield { lineNumber: ++lineNumber, reason: problem };
     for (let start = 0; start < bytes.length;) {
@@ -83,13 +83,16 @@ export async function* readImport(
   }
 }
 
-export type Withdrawn = ReadonlyMap<string, 'redacted' | 'hidden'>;
+export type Withdrawals = ReadonlyMap<string, 'redacted' | 'hidden'>;
 
 /**
  * Finds the entries that a log or journal marks as redacted or hidden. The file may still contain their content.
  * @param previousWithdrawals the result for older logs
  */
-export async function readWithdrawals(file: string, previousWithdrawals: Withdrawn = new Map()): Promise<Withdrawn> {
+export async function readWithdrawals(
+  file: string,
+  previousWithdrawals: Withdrawals = new Map(),
+): Promise<Withdrawals> {
   const withdrawals = new Map(previousWithdrawals);
   for await (const { bytes } of readFileChunks(nodeDisk, await fs.realpath(file))) {
     for (const { kind, origin, ids } of parseMarks(bytes)) {
@@ -108,7 +111,7 @@ export async function readWithdrawals(file: string, previousWithdrawals: Withdra
 const LEGACY_CLIENT_NAME = 'original';
 const NO_TEXT = '(no text)';
 
-const originalSchema = z.looseObject({
+const legacyEntrySchema = z.looseObject({
   id: z.string().default(''),
   type: z.enum(ENTRY_TYPES),
   content: z.string(),
@@ -117,7 +120,7 @@ const originalSchema = z.looseObject({
   meta: metaSchema.optional(),
   author: z.string().optional(),
 });
-type OriginalEntry = z.infer<typeof originalSchema>;
+type LegacyEntry = z.infer<typeof legacyEntrySchema>;
 
 type Version = Pick<StampedEntry, 'id' | 'supersedes' | 'origin' | 'type'> & { readonly hash: string };
 
@@ -129,7 +132,7 @@ function convertContent(text: string): string {
 }
 
 /** Returns the entry's metadata. Invalid metadata is dropped, because it is optional. */
-function convertMeta({ author, meta }: OriginalEntry): EntryMeta | undefined {
+function convertMeta({ author, meta }: LegacyEntry): EntryMeta | undefined {
   const mergedMeta = { ...(author === undefined ? {} : { display_name: author }), ...meta };
   try {
     checkMeta(mergedMeta);
@@ -146,22 +149,21 @@ function convertMeta({ author, meta }: OriginalEntry): EntryMeta | undefined {
  */
 export class LegacyEntryConverter {
   /** Maps each renamed project's old name to its new name. */
-  readonly projects = new Map<string, string>();
-  /** The number of entries whose ID was changed, and the number whose content was changed. */
-  ids = 0;
-  contents = 0;
+  readonly renamedProjects = new Map<string, string>();
+  changedIdCount = 0;
+  changedContentCount = 0;
   /** The latest version of the entry with each ID. Several entries in the file may share an ID. */
   private readonly versions = new Map<string, Version>();
 
-  convert(line: OriginalEntry): StampedEntry {
+  convert(line: LegacyEntry): StampedEntry {
     const { type, timestamp } = line;
     const origin = toProjectName(line.origin);
     const content = convertContent(line.content);
     const { id, supersedes } = this.resolveVersion(line.id, { type, origin, content });
     const meta = convertMeta(line);
-    if (origin !== line.origin) this.projects.set(line.origin, origin);
-    if (id !== line.id) this.ids++;
-    if (content !== line.content) this.contents++;
+    if (origin !== line.origin) this.renamedProjects.set(line.origin, origin);
+    if (id !== line.id) this.changedIdCount++;
+    if (content !== line.content) this.changedContentCount++;
     return {
       id,
       type,

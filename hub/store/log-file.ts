@@ -7,7 +7,7 @@ import { type AlertCause, toAlertCause, ALERTS } from '../monitoring/alerts';
 import { isDiskFull, type DiskFile } from '../data-dir/disk';
 import { readFully, writeFully } from '../data-dir/durable-file';
 
-const TRIAL_BYTES = 64 * 1024;
+const PROBE_BYTES = 64 * 1024;
 
 export function createDiskFullError(cause: unknown): HubError {
   const message = `The hub's disk is full (${getErrorMessage(cause)}). Nothing was stored.`;
@@ -95,8 +95,8 @@ export class LogFile {
     const advice =
       'Before you stop the hub, put the file back, or save the entries it can still serve: ctx connection listen --journal ' +
       '<file>. You can import them later with ctx hub import <file>.';
-    const fact = `${this.path} ${problem} while the hub had it open. Writing has stopped.`;
-    throw (this.fatalError = new HubError('store_failed', fact, { advice, outcome: 'unknown' }));
+    const message = `${this.path} ${problem} while the hub had it open. Writing has stopped.`;
+    throw (this.fatalError = new HubError('store_failed', message, { advice, outcome: 'unknown' }));
   }
 
   private async findPathProblem(): Promise<string | undefined> {
@@ -109,7 +109,7 @@ export class LogFile {
   async probeFreeSpace(): Promise<void> {
     if (this.diskFullError === undefined || this.fatalError !== undefined) return;
     try {
-      await writeFully(this.file, Buffer.alloc(TRIAL_BYTES), this.length);
+      await writeFully(this.file, Buffer.alloc(PROBE_BYTES), this.length);
       this.diskFullError = undefined;
     } catch (error) {
       if (!isDiskFull(error)) throw this.fail('cannot write to the file', error);
@@ -132,9 +132,9 @@ export class LogFile {
 
   /** Marks the store as failed. The file's contents remain unknown until the hub restarts and rereads the file. */
   fail(problem: string, cause: unknown): HubError {
-    const fact = `${this.path}: ${problem} (${getErrorMessage(cause)}). Writing has stopped.`;
+    const message = `${this.path}: ${problem} (${getErrorMessage(cause)}). Writing has stopped.`;
     const options = { cause, outcome: 'unknown', advice: ALERTS.write_failed } as const;
-    return (this.fatalError = new HubError('store_failed', fact, options));
+    return (this.fatalError = new HubError('store_failed', message, options));
   }
 
   async read(start: number, end: number): Promise<Uint8Array> {

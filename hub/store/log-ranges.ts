@@ -58,7 +58,7 @@ export class LogRanges {
     return [...this.log.alerts, ...this.corruptBlocks.values()];
   }
 
-  protected index(bytes: Uint8Array, newLines: readonly LogLine[]): void {
+  protected indexLines(bytes: Uint8Array, newLines: readonly LogLine[]): void {
     const { lines, ids, marks } = this.tables;
     newLines.forEach((line, index) => {
       ids.add(entryKey(line), lines.count + index);
@@ -71,11 +71,11 @@ export class LogRanges {
   }
 
   private countLinesUpTo(sequence: number): number {
-    let lines = sequence;
+    let lineCount = sequence;
     for (const gap of this.initialMeta.gaps) {
-      if (gap.first <= sequence) lines -= Math.min(gap.last, sequence) - gap.first + 1;
+      if (gap.first <= sequence) lineCount -= Math.min(gap.last, sequence) - gap.first + 1;
     }
-    return Math.min(lines, this.tables.lines.count);
+    return Math.min(lineCount, this.tables.lines.count);
   }
 
   /** Reads at least one whole line, up to roughly `maxBytes`. Stops before a corrupt block. */
@@ -116,7 +116,10 @@ export class LogRanges {
     }
     const nextLine = block.end < lines.count ? await tryReadLine(block.end) : undefined;
     const lastSequence = nextLine === undefined ? previousLine?.sequence : nextLine.sequence - 1;
-    return { lines: intactLines, last: Math.max(lastSequence ?? 0, intactLines.at(-1)?.sequence ?? 0, sequence + 1) };
+    return {
+      lines: intactLines,
+      lastSequence: Math.max(lastSequence ?? 0, intactLines.at(-1)?.sequence ?? 0, sequence + 1),
+    };
   }
 
   /** Reads the blocks that contain these lines. Retries if a redaction ran during the read. */
@@ -169,8 +172,8 @@ export class LogRanges {
   /** @returns an error if the block has changed since the hub verified it */
   private checkBlock(block: ReadBlock): HubError | undefined {
     if (crc32(block.bytes) !== block.crc) this.markCorrupt(block, 'the data changed after the hub verified it');
-    const error = this.corruptBlocks.get(block.number);
-    return error && new HubError('store_failed', error.what, { advice: ALERTS.log_damaged });
+    const alert = this.corruptBlocks.get(block.number);
+    return alert && new HubError('store_failed', alert.what, { advice: ALERTS.log_damaged });
   }
 
   /** Marks the block as corrupt so that it is no longer served. */

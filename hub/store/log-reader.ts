@@ -86,7 +86,7 @@ export function parseMarks(lines: Buffer): readonly Mark[] {
 export interface PartialRead {
   readonly lines: readonly LogLine[];
   /** The last sequence number in the corrupt part. */
-  readonly last: number;
+  readonly lastSequence: number;
 }
 
 export interface LogReader {
@@ -97,11 +97,11 @@ export interface LogReader {
    * @throws HubError if the log is corrupt
    */
   readonly readAfter: (sequence: number, maxBytes: number) => Promise<readonly LogLine[]>;
-  readonly isDamaged?: () => boolean;
+  readonly isCorrupt?: () => boolean;
   /** @returns undefined if there is no known corruption directly after `sequence` */
-  readonly readDamaged?: (sequence: number) => Promise<PartialRead | undefined>;
+  readonly readCorrupt?: (sequence: number) => Promise<PartialRead | undefined>;
   /** Whether the cursor is a position in this log, at or before its head. */
-  readonly knows: (cursor: Cursor) => Promise<boolean>;
+  readonly hasCursor: (cursor: Cursor) => Promise<boolean>;
   readonly find: (entry: Pick<LogLine, 'origin' | 'id'>) => Promise<LogLine | undefined>;
   readonly marks: () => Promise<readonly LogLine[]>;
   /** Calls the listener with the lines of each committed batch. @returns a function that unsubscribes */
@@ -111,8 +111,8 @@ export interface LogReader {
 const PAGE_BYTES = 1024 * 1024;
 
 interface PageRange {
-  readonly after?: number;
-  readonly last?: number;
+  readonly afterSequence?: number;
+  readonly lastSequence?: number;
   /** Called with the last sequence number that was read. */
   readonly onRead?: (sequence: number, lastSequence: number) => void;
 }
@@ -120,7 +120,7 @@ interface PageRange {
 /** Reads the log in order, one page at a time. Reads the whole log by default. */
 export async function* readPages(
   log: Pick<LogReader, 'readAfter' | 'head'>,
-  { after: afterSequence = 0, last: lastSequence = log.head().sequence, onRead }: PageRange = {},
+  { afterSequence = 0, lastSequence = log.head().sequence, onRead }: PageRange = {},
 ): AsyncGenerator<readonly LogLine[]> {
   while (afterSequence < lastSequence) {
     const page = (await log.readAfter(afterSequence, PAGE_BYTES)).filter(({ sequence }) => sequence <= lastSequence);

@@ -24,13 +24,13 @@ import { closeAfter, readFully, writeNewFile } from '../data-dir/durable-file';
 import type { ClientTable } from '../state/client-table';
 import { readDigest, emptyLogEnd, readLineType, toWatermark } from './integrity/hash-chain';
 import { recoverLog } from './integrity/startup-recovery';
-import type { SurveyOptions } from './integrity/find-corruption';
+import type { ScanOptions } from './integrity/find-corruption';
 import { type Checkpoint, createEmptyTables, readCheckpoint } from './checkpoint';
 import { LogFile } from './log-file';
 import { resumeRedaction } from './redaction';
 import { Store } from './store';
 
-export interface StoreOptions extends Pick<SurveyOptions, 'onProgress'> {
+export interface StoreOptions extends Pick<ScanOptions, 'onProgress'> {
   readonly folder: string;
   readonly disk: Disk;
   readonly now: () => number;
@@ -41,7 +41,7 @@ export interface StoreOptions extends Pick<SurveyOptions, 'onProgress'> {
    */
   readonly fullVerifyBytes?: number;
   /** Whether to reject a manually edited `clients.json`. Set in a cluster, where the Raft log controls access. */
-  readonly refuseClientEdits?: boolean | undefined;
+  readonly rejectClientEdits?: boolean | undefined;
   readonly reserve?: DiskReserve | undefined;
 }
 
@@ -64,12 +64,12 @@ async function createFiles(disk: Disk, files: DataFiles, now: Date): Promise<Met
 
 async function openMeta({ disk, now }: StoreOptions, files: DataFiles): Promise<MetaFile> {
   const metaFile = await readMeta(disk, files);
-  const entries = await disk.stat(files.entries);
+  const logInfo = await disk.stat(files.entries);
   if (metaFile === undefined) {
     if (!(await hasData(disk, files))) {
       return { meta: await createFiles(disk, files, new Date(now())), isEdited: false };
     }
-    const problem = `${files.folder} has been in use (entries.jsonl has ${entries?.size ?? 0} bytes)`;
+    const problem = `${files.folder} has been in use (entries.jsonl has ${logInfo?.size ?? 0} bytes)`;
     throw new RepairableError(
       `${files.meta} is missing, but ${problem}. Restore it from a backup, or rebuild it with:`,
       'rebuild-meta',
@@ -78,7 +78,7 @@ async function openMeta({ disk, now }: StoreOptions, files: DataFiles): Promise<
   }
   const mismatch = await findIdentityMismatch(disk, files, metaFile.meta);
   if (mismatch !== undefined) throw mismatch;
-  if (entries === undefined) {
+  if (logInfo === undefined) {
     const { sequence, length } = metaFile.meta.watermark;
     const problem = `${files.entries} is missing, but meta.json records ${sequence} entries (${length} bytes)`;
     throw new RepairableError(
@@ -96,9 +96,9 @@ async function loadUsableCheckpoint(
   files: DataFiles,
   { hub_id }: Meta,
 ): Promise<Checkpoint | undefined> {
-  const size = (await disk.stat(files.entries))?.size ?? 0;
-  const checkpoint = size <= fullVerifyBytes ? undefined : await readCheckpoint(disk, files, hub_id);
-  if (checkpoint === undefined || checkpoint.end.length > size) return undefined;
+  const logBytes = (await disk.stat(files.entries))?.size ?? 0;
+  const checkpoint = logBytes <= fullVerifyBytes ? undefined : await readCheckpoint(disk, files, hub_id);
+  if (checkpoint === undefined || checkpoint.end.length > logBytes) return undefined;
   const { lines, end } = checkpoint;
   const block = lines.blocks.at(-1);
   if (block === undefined) return checkpoint;
@@ -124,7 +124,7 @@ function formatCopyWarning({ entries }: DataFiles, clients: ClientTable): string
 }
 
 export async function openStore(options: StoreOptions): Promise<Store> {
-  const { disk, folder, now, warn, onProgress, reserve, refuseClientEdits = false } = options;
+  const { disk, folder, now, warn, onProgress, reserve, rejectClientEdits = false } = options;
   const files = await prepareDataDirectory(disk, folder);
   const { meta, isEdited } = await openMeta(options, files);
   await resumeRedaction(disk, files);
@@ -153,9 +153,9 @@ export async function openStore(options: StoreOptions): Promise<Store> {
     if (isEdited) {
       warn(`${files.meta} was modified outside the hub. It still matches the log, so the hub is using it.`);
     }
-    const clients = await openClients(disk, files, refuseClientEdits ? 'raft' : (meta.clients ?? 0), warn);
+    const clients = await openClients(disk, files, rejectClientEdits ? 'raft' : (meta.clients ?? 0), warn);
     // In a cluster, the Raft log controls access, so a copied directory is harmless.
-    const logInode = refuseClientEdits ? meta.log_inode : (await disk.stat(files.entries))?.inode;
+    const logInode = rejectClientEdits ? meta.log_inode : (await disk.stat(files.entries))?.inode;
     if (meta.log_inode !== undefined && meta.log_inode !== logInode) warn(formatCopyWarning(files, clients));
     const log = new LogFile(file, files.entries, end.length);
     const tables = { lines, ids, marks };

@@ -46,7 +46,11 @@ export function locateText(bytes: Uint8Array, parts: LineParts, offset: number):
 /** Journals the locations to blank. The journal must be durable before the log is modified. */
 export async function beginRedaction(disk: Disk, files: DataFiles, locations: readonly TextLocation[]): Promise<void> {
   const pendingLocations = (await readPendingRedaction(disk, files)) ?? [];
-  await replaceWholeFile(disk, files.redacting, Buffer.from(JSON.stringify([...pendingLocations, ...locations])));
+  await replaceWholeFile(
+    disk,
+    files.redactionJournal,
+    Buffer.from(JSON.stringify([...pendingLocations, ...locations])),
+  );
   await removeIfExists(disk, files.index);
   await disk.syncFolder(files.folder);
 }
@@ -63,7 +67,7 @@ export async function blankTexts(log: DiskFile, locations: readonly Range[]): Pr
 }
 
 export async function endRedaction(disk: Disk, files: DataFiles): Promise<void> {
-  await removeIfExists(disk, files.redacting);
+  await removeIfExists(disk, files.redactionJournal);
   await disk.syncFolder(files.folder);
 }
 
@@ -131,12 +135,12 @@ export async function blankCopies(
   const names = (await disk.list(files.folder)).filter((name) => COPY_FILE_PATTERN.test(name));
   let texts: readonly (readonly [TextLocation, Uint8Array])[] | undefined;
   for (const name of [...names, DISCARDED_FILE]) {
-    const copy = path.join(files.folder, name);
-    const bytes = await readWholeFile(disk, copy);
+    const copyFile = path.join(files.folder, name);
+    const bytes = await readWholeFile(disk, copyFile);
     if (bytes === undefined || bytes.length === 0) continue;
     texts ??= await Promise.all(locations.map(async (location) => [location, await readContent(location)] as const));
     const ranges = texts.flatMap(([location, text]) => findCopies(bytes, location, text));
-    if (ranges.length > 0) await closeAfter(await disk.open(copy, 'update'), (file) => blankTexts(file, ranges));
+    if (ranges.length > 0) await closeAfter(await disk.open(copyFile, 'update'), (file) => blankTexts(file, ranges));
   }
 }
 
@@ -152,11 +156,11 @@ function findCopies(bytes: Buffer, { id, origin }: TextLocation, text: Uint8Arra
     matchOffset !== -1;
     matchOffset = bytes.indexOf(idPrefix, matchOffset + 1)
   ) {
-    const newline = bytes.indexOf(LF, matchOffset);
-    const lineEnd = newline === -1 ? bytes.length : newline;
-    const content = bytes.indexOf(CONTENT_PREFIX, matchOffset);
-    if (content === -1 || content >= lineEnd) continue;
-    const offset = content + CONTENT_PREFIX.length;
+    const newlineIndex = bytes.indexOf(LF, matchOffset);
+    const lineEnd = newlineIndex === -1 ? bytes.length : newlineIndex;
+    const contentFieldOffset = bytes.indexOf(CONTENT_PREFIX, matchOffset);
+    if (contentFieldOffset === -1 || contentFieldOffset >= lineEnd) continue;
+    const offset = contentFieldOffset + CONTENT_PREFIX.length;
     const closingQuote = findStringEnd(bytes.subarray(0, lineEnd), offset);
     const lineTail = closingQuote === -1 ? '' : bytes.toString('utf8', closingQuote, lineEnd);
     const statedOrigin = /"origin":"([^"]*)"/.exec(lineTail)?.[1] ?? origin;

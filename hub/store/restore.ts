@@ -33,9 +33,11 @@ async function findBackupTime(folder: string, meta: Meta, { records, people }: C
   // the client table first and copies the audit log later.
   if (meta.clients === undefined) return meta.created_at;
   const times = [
-    (await readAuditHistory(listAuditFiles(folder).slice(-1))).last,
+    (await readAuditHistory(listAuditFiles(folder).slice(-1))).lastTime,
     ...records.map(({ created_at, revoked_at }) => revoked_at ?? created_at),
-    ...people.flatMap(({ invitations }) => invitations.map(({ created_at, used }) => used?.at ?? created_at)),
+    ...people.flatMap(({ invitations }) =>
+      invitations.map(({ created_at, used: redemption }) => redemption?.at ?? created_at),
+    ),
   ];
   return times.sort().at(-1) ?? '';
 }
@@ -57,14 +59,14 @@ export type RestorePlan = Awaited<ReturnType<typeof planRestore>>;
 /** @param auditFiles audit logs from outside the data directory @throws HubError if the backup cannot be used here */
 export async function planRestore(
   disk: Disk,
-  backup: string,
+  backupDir: string,
   dataDir: string,
   auditFiles: readonly string[],
   now: Date,
   onProgress?: (doneBytes: number, totalBytes: number) => void,
 ) {
-  const { meta, end } = await requireIntact({ disk, folder: backup, onProgress }, 'Nothing was restored.');
-  const backupFiles = dataFiles(backup);
+  const { meta, end } = await requireIntact({ disk, folder: backupDir, onProgress }, 'Nothing was restored.');
+  const backupFiles = dataFiles(backupDir);
   const targetFiles = await prepareDataDirectory(disk, dataDir);
   const isSameHub = (await readHubId(disk, targetFiles)) === meta.hub_id;
   if (!isSameHub && ((await disk.stat(targetFiles.entries))?.size ?? 0) > 0) {
@@ -85,9 +87,9 @@ export async function planRestore(
   const localLines = new Set(localHistory.lines.map((line) => JSON.stringify(line)));
   const access = restoreAccess({
     hubId: meta.hub_id,
-    backup: backupClients,
-    backupTime: await findBackupTime(backup, meta, backupClients),
-    surviving: survivingClients && { table: survivingClients, isNode },
+    backupTable: backupClients,
+    backupTime: await findBackupTime(backupDir, meta, backupClients),
+    survivingClients: survivingClients && { table: survivingClients, isNode },
     history,
     otherLines: history.lines.filter((line) => !localLines.has(JSON.stringify(line))),
     now: now.toISOString(),
@@ -99,32 +101,37 @@ export async function planRestore(
   const key = keepsKey ? undefined : await readWholeFile(disk, backupFiles.hubKey);
   // Check whether the hub key was replaced after the backup, because a replacement may mean that the old key was
   // leaked.
-  const isReplaced = key !== undefined && access.key !== undefined && parseHubKey(key.toString()).trust !== access.key;
+  const isKeyReplaced =
+    key !== undefined && access.key !== undefined && parseHubKey(key.toString()).trust !== access.key;
   const hasAdminToken = (await disk.stat(targetFiles.adminToken)) !== undefined;
-  const source = history.last === '' ? 'the backup' : 'the backup and the audit log';
+  const accessSource = history.lastTime === '' ? 'the backup' : 'the backup and the audit log';
   return {
-    from: backupFiles,
-    to: targetFiles,
+    backupFiles,
+    targetFiles,
     meta,
     end,
     history,
-    key: isReplaced ? undefined : key,
+    key: isKeyReplaced ? undefined : key,
     clients: access.table,
-    clientsFrom: survivingClients === undefined ? source : 'the replaced hub',
-    redo: [...access.redo, ...(isReplaced ? [REPLACED_KEY] : []), ...(hasAdminToken ? [] : [NEW_ADMIN_TOKEN])],
+    clientsSource: survivingClients === undefined ? accessSource : 'the replaced hub',
+    redoItems: [
+      ...access.redoItems,
+      ...(isKeyReplaced ? [REPLACED_KEY] : []),
+      ...(hasAdminToken ? [] : [NEW_ADMIN_TOKEN]),
+    ],
   };
 }
 
 /** @returns the directory that the replaced files were moved to, if there were any */
 export async function applyRestore(disk: Disk, plan: RestorePlan, now: Date): Promise<string | undefined> {
-  const { from: backupFiles, to: targetFiles, meta, end, key, clients } = plan;
-  const copy = `${targetFiles.entries}.restoring`;
-  await removeIfExists(disk, copy);
+  const { backupFiles, targetFiles, meta, end, key, clients } = plan;
+  const temporaryFile = `${targetFiles.entries}.restoring`;
+  await removeIfExists(disk, temporaryFile);
   await closeAfter(await disk.open(backupFiles.entries, 'read'), (log) =>
-    createFile(disk, copy, (target) => copyRange(log, 0, end.length, target, 0)),
+    createFile(disk, temporaryFile, (target) => copyRange(log, 0, end.length, target, 0)),
   );
   const previousDataDir = await moveOldFilesAside(disk, targetFiles, now);
-  await disk.rename(copy, targetFiles.entries);
+  await disk.rename(temporaryFile, targetFiles.entries);
   await writeHubId(disk, targetFiles, meta.hub_id);
   if (key !== undefined) await replaceWholeFile(disk, targetFiles.hubKey, key);
   await writeClients(disk, targetFiles, clients);

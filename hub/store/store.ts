@@ -61,7 +61,7 @@ export class Store extends LogRanges {
    * Creates the hub state as of the end of the log. If the log ends in a gap, the lost sequence numbers are never
    * reused.
    */
-  newState(): HubState {
+  createState(): HubState {
     const { sequence, digest } = this.durableEnd;
     const gap = this.meta.gaps.find(({ first }) => first === sequence + 1);
     const nextSequence = (gap?.last ?? sequence) + 1;
@@ -77,7 +77,7 @@ export class Store extends LogRanges {
     if (this.meta.closed && this.log.failure === undefined) await this.replaceMeta({ closed: false });
     const batch = concatLines(lines);
     await this.log.append(batch, sync);
-    this.index(batch, lines);
+    this.indexLines(batch, lines);
     const lastLine = lines.at(-1);
     if (lastLine !== undefined)
       this.durableEnd = { sequence: lastLine.sequence, digest: lastLine.digest, length: this.log.length };
@@ -140,9 +140,9 @@ export class Store extends LogRanges {
 
   /**
    * Advances the watermark. Recovery never truncates the log below this point.
-   * @param raft the Raft position to store with the watermark
+   * @param raftWatermark the Raft position to store with the watermark
    */
-  async writeWatermark(state: 'in use' | 'closed', raft: unknown = this.meta.raft): Promise<void> {
+  async writeWatermark(state: 'in use' | 'closed', raftWatermark: unknown = this.meta.raft): Promise<void> {
     const isClosed = state === 'closed';
     if (this.log.failure !== undefined) return;
     await this.log.checkPath();
@@ -150,8 +150,8 @@ export class Store extends LogRanges {
     const { meta, durableEnd: watermark } = this;
     const log_inode = this.deps.logInode;
     const hasAdvanced = watermark.length !== meta.watermark.length || (isClosed && !meta.closed);
-    if (hasAdvanced || raft !== meta.raft || log_inode !== meta.log_inode) {
-      await this.replaceMeta({ closed: isClosed, watermark, log_inode, raft });
+    if (hasAdvanced || raftWatermark !== meta.raft || log_inode !== meta.log_inode) {
+      await this.replaceMeta({ closed: isClosed, watermark, log_inode, raft: raftWatermark });
     }
     const addedBytes = this.log.length - this.checkpointLength;
     if (addedBytes >= CHECKPOINT_EVERY_BYTES || (isClosed && addedBytes > 0) || this.isCorrupt)
@@ -185,9 +185,9 @@ export class Store extends LogRanges {
    * @throws HubError `disk_full`, which is retryable
    */
   async redact(sequences: readonly number[]): Promise<void> {
-    const texts = await this.locateContent(sequences);
-    const allLocations = texts.map(({ location }) => location);
-    const unblankedLocations = texts.filter(({ isBlank }) => !isBlank).map(({ location }) => location);
+    const contentLocations = await this.locateContent(sequences);
+    const allLocations = contentLocations.map(({ location }) => location);
+    const unblankedLocations = contentLocations.filter(({ isBlank }) => !isBlank).map(({ location }) => location);
     try {
       await beginRedaction(this.deps.disk, this.files, unblankedLocations);
       this.checkpointLength = 0;
@@ -205,8 +205,8 @@ export class Store extends LogRanges {
 
   /** Erases content that is marked as redacted but is still in the log because the process was killed. */
   async redactMarked(): Promise<void> {
-    const texts = await this.locateContent(getRedactedSequences((await this.marks()).map(parseMark)));
-    const unblankedSequences = texts.filter(({ isBlank }) => !isBlank).map(({ sequence }) => sequence);
+    const contentLocations = await this.locateContent(getRedactedSequences((await this.marks()).map(parseMark)));
+    const unblankedSequences = contentLocations.filter(({ isBlank }) => !isBlank).map(({ sequence }) => sequence);
     if (unblankedSequences.length > 0) await this.redact(unblankedSequences);
   }
 
@@ -228,7 +228,7 @@ export class Store extends LogRanges {
     return new HubError('disk_full', message, { cause: error, outcome: 'unknown' });
   }
 
-  async knows({ sequence, digest }: Cursor): Promise<boolean> {
+  async hasCursor({ sequence, digest }: Cursor): Promise<boolean> {
     if (sequence === 0) return digest === emptyLogEnd(this.hubId).digest;
     if (sequence === this.durableEnd.sequence) return digest === this.durableEnd.digest;
     return (await this.digestAt(sequence)) === digest;

@@ -36,7 +36,7 @@ export class AdoptionIndex {
   private readonly groups = new Map<string, EntryGroup>();
   /** These maps are keyed by sequence number. */
   private readonly ruleVersions = new Map<number, StoredEntry>();
-  private readonly versions = new Map<number, AdoptionVersion>();
+  private readonly adoptionVersions = new Map<number, AdoptionVersion>();
   private adoptions = new Map<number, Adoption | undefined>();
   private cachedReport: { readonly key: string; readonly report: AdoptionReport } | undefined;
 
@@ -80,15 +80,15 @@ export class AdoptionIndex {
   /** @returns the newest adoption entries among the new lines, which saves reading them again */
   private async readNewLines(): Promise<readonly StoredEntry[]> {
     const { log } = this;
-    if (this.cursor !== undefined && !(await log.knows(this.cursor))) {
-      for (const map of [this.groups, this.ruleVersions, this.versions, this.adoptions]) map.clear();
+    if (this.cursor !== undefined && !(await log.hasCursor(this.cursor))) {
+      for (const map of [this.groups, this.ruleVersions, this.adoptionVersions, this.adoptions]) map.clear();
       this.cursor = undefined;
       this.cachedReport = undefined;
     }
     const head = log.head();
     let newestAdoptions: StoredEntry[] = [];
     for (let position = this.cursor?.sequence ?? 0; position < head.sequence;) {
-      const { lines, last: lastSequence } = await this.readPage(position);
+      const { lines, lastSequence } = await this.readPage(position);
       const newAdoptions = lines
         .filter(({ sequence }) => sequence <= head.sequence)
         .flatMap((line) => this.indexLine(line) ?? []);
@@ -100,12 +100,14 @@ export class AdoptionIndex {
   }
 
   /** Reads a page, skipping any corrupt part of the log. */
-  private async readPage(position: number): Promise<{ readonly lines: readonly LogLine[]; readonly last: number }> {
+  private async readPage(
+    position: number,
+  ): Promise<{ readonly lines: readonly LogLine[]; readonly lastSequence: number }> {
     try {
       const lines = await this.log.readAfter(position, PAGE_BYTES);
-      return { lines, last: lines.at(-1)?.sequence ?? position };
+      return { lines, lastSequence: lines.at(-1)?.sequence ?? position };
     } catch (error) {
-      const intactPart = await this.log.readDamaged?.(position);
+      const intactPart = await this.log.readCorrupt?.(position);
       if (intactPart === undefined) throw error;
       return intactPart;
     }
@@ -129,7 +131,7 @@ export class AdoptionIndex {
     const isAdoption = isAdoptionEntry(version);
     const entry = isAdoption || isRuleVersion({ ...version, type }) ? parseLine(line) : undefined;
     if (entry === undefined || !isValidEntry(entry)) return undefined;
-    if (isAdoption) this.versions.set(sequence, version);
+    if (isAdoption) this.adoptionVersions.set(sequence, version);
     else this.ruleVersions.set(sequence, entry);
     return isAdoption ? entry : undefined;
   }
@@ -138,7 +140,7 @@ export class AdoptionIndex {
   private async selectVersions(newEntries: readonly StoredEntry[]): Promise<readonly AdoptionVersion[]> {
     const contents = new Map(newEntries.map(({ sequence, content }) => [sequence, content]));
     const selectedVersions = selectAdoptionVersions(
-      [...this.versions.values()].filter(({ sequence }) => !this.hiddenSequences.has(sequence)),
+      [...this.adoptionVersions.values()].filter(({ sequence }) => !this.hiddenSequences.has(sequence)),
     );
     const adoptions = new Map<number, Adoption | undefined>();
     for (const { sequence } of selectedVersions) {

@@ -191,41 +191,44 @@ function createRowBuilder(
 }
 
 export class EntryIndex {
-  private readonly entries: EntryCache;
+  private readonly cache: EntryCache;
   /** Cached counts per reader. Recounting after every new entry would take longer than any search. */
-  private readonly countsByReader = new Map<string, { last: number; state: string; counted: readonly EntryCount[] }>();
+  private readonly countsByReader = new Map<
+    string,
+    { lastSequence: number; stateKey: string; counts: readonly EntryCount[] }
+  >();
 
   constructor(file: string) {
-    this.entries = new EntryCache(file);
+    this.cache = new EntryCache(file);
   }
 
   /** Opens the index. @returns the index's log cursor and the first indexed sequence number */
-  async open(): Promise<{ readonly cursor: Cursor | undefined; readonly first: number }> {
-    const { cursor } = await this.entries.begin(undefined, false);
-    await removeAdoptionEntries(this.entries);
-    const first = await this.entries.read((sql) => {
+  async open(): Promise<{ readonly cursor: Cursor | undefined; readonly firstSequence: number }> {
+    const { cursor } = await this.cache.begin(undefined, false);
+    await removeAdoptionEntries(this.cache);
+    const firstSequence = await this.cache.read((sql) => {
       sql.exec(INDEX_STATEMENTS);
       return sql.all('select min(sequence) first from entries')[0]?.['first'];
     });
-    return { cursor, first: Number(first ?? (cursor?.sequence ?? 0) + 1) };
+    return { cursor, firstSequence: Number(firstSequence ?? (cursor?.sequence ?? 0) + 1) };
   }
 
   /** Clears all entries from the index. @param lines all marks up to the cursor */
   async reset(cursor: Cursor, lines: Uint8Array): Promise<void> {
-    await this.entries.remove();
+    await this.cache.remove();
     await this.open();
     const marks = parseLogLines(lines).marks.filter(({ kind }) => kind !== 'shown');
-    await this.entries.applyBatch({ after: 0, entries: [], marks, cursor });
+    await this.cache.applyBatch({ after: 0, entries: [], marks, cursor });
   }
 
   /** Indexes the next log lines. @returns `behind` if the index must be rebuilt */
-  indexLines(after: number, cursor: Cursor, lines: Uint8Array): Promise<'taken' | 'behind'> {
+  indexLines(afterSequence: number, cursor: Cursor, lines: Uint8Array): Promise<'taken' | 'behind'> {
     const { received: entries, marks } = parseLogLines(lines);
-    return this.entries.applyBatch({ after, entries, marks, cursor });
+    return this.cache.applyBatch({ after: afterSequence, entries, marks, cursor });
   }
 
   backfill(lines: Uint8Array): Promise<void> {
-    return this.entries.fill(parseLogLines(lines).received);
+    return this.cache.fill(parseLogLines(lines).received);
   }
 
   list(query: EntryQuery, reader: ReadFilter): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
@@ -310,19 +313,19 @@ export class EntryIndex {
   }
 
   private async read<T>(work: (sql: Sqlite) => T): Promise<T> {
-    const outcome = await this.entries.read((sql) => selectSyncProgress(sql) && { found: work(sql) });
+    const outcome = await this.cache.read((sql) => selectSyncProgress(sql) && { result: work(sql) });
     if (outcome === undefined) throw new HubError('io_failed', 'The hub cannot write to its search index.');
-    return outcome.found;
+    return outcome.result;
   }
 
   private getEntryCounts(sql: Sqlite, reader: ReadFilter): readonly EntryCount[] {
     const key = toLimitParams(reader).join(' ');
     const cachedCounts = this.countsByReader.get(key);
     const validCounts =
-      cachedCounts?.state === computeStateKey(sql, cachedCounts?.last ?? 0) ? cachedCounts : undefined;
-    const counts = (validCounts?.counted ?? []).concat(countEntries(sql, reader, validCounts?.last ?? 0));
+      cachedCounts?.stateKey === computeStateKey(sql, cachedCounts?.lastSequence ?? 0) ? cachedCounts : undefined;
+    const counts = (validCounts?.counts ?? []).concat(countEntries(sql, reader, validCounts?.lastSequence ?? 0));
     const lastSequence = selectSyncProgress(sql)?.cursor?.sequence ?? 0;
-    this.countsByReader.set(key, { last: lastSequence, state: computeStateKey(sql, lastSequence), counted: counts });
+    this.countsByReader.set(key, { lastSequence, stateKey: computeStateKey(sql, lastSequence), counts });
     return counts;
   }
 

@@ -58,10 +58,10 @@ export class HubStats {
   ) {
     const { log } = sources;
     const period = {
-      head: log.head().sequence,
+      headSequence: log.head().sequence,
       endMs: this.sampledAt,
       intervalMs: SAMPLE_INTERVAL_MS,
-      intervals: MAX_SAMPLES,
+      intervalCount: MAX_SAMPLES,
     };
     this.countsBeforeStart = lazy(() => countRecentEntries(log, period).catch(onHubError(() => [])));
     this.unsubscribe = log.onCommit((lines) => {
@@ -71,7 +71,7 @@ export class HubStats {
   }
 
   /** Records the latency of a publish request, whether it succeeded or was rejected. */
-  readonly published = (latencyMs: number): void => {
+  readonly recordPublishLatency = (latencyMs: number): void => {
     if (this.latencies.length < MAX_LATENCIES) this.latencies.push(latencyMs);
   };
 

@@ -156,7 +156,7 @@ export function selectNewestVersion(
 
 const MAX_RECENT_DECISIONS = 5;
 /** The maximum number of rows to scan. The limit applies separately to flagged entries and to old tasks. */
-const MAX_SCANNED = 200;
+const MAX_SCANNED_ROWS = 200;
 
 const WEEK_MS = 7 * DAY_MS;
 /** The offset that makes weeks begin on Monday. The Unix epoch was a Thursday. */
@@ -166,20 +166,20 @@ const toDay = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 /** Builds the project rows, most recently active first. */
 export function buildProjectRows(counts: readonly EntryCount[], nowMs: number): readonly Omit<ProjectRow, 'people'>[] {
-  const rows = [...groupBy(counts, getOrigin)].map(([project, entries]) => {
-    const weeks = new Array<number>(PROJECT_WEEKS).fill(0);
-    for (const { day, count } of entries) {
+  const rows = [...groupBy(counts, getOrigin)].map(([project, projectCounts]) => {
+    const weeklyCounts = new Array<number>(PROJECT_WEEKS).fill(0);
+    for (const { day, count } of projectCounts) {
       const index = PROJECT_WEEKS - 1 - toWeekNumber(nowMs) + toWeekNumber(Date.parse(day));
-      if (index >= 0) weeks[index] = (weeks[index] ?? 0) + count;
+      if (index >= 0) weeklyCounts[index] = (weeklyCounts[index] ?? 0) + count;
     }
-    const last_at = entries.reduce((lastDay, { day }) => (day > lastDay ? day : lastDay), '');
+    const last_at = projectCounts.reduce((lastDay, { day }) => (day > lastDay ? day : lastDay), '');
     return {
       project,
-      weeks,
-      total: sumEntryCounts(entries),
+      weeks: weeklyCounts,
+      total: sumEntryCounts(projectCounts),
       last_at,
-      types: sumByType(entries),
-      kinds: sumByKind(entries),
+      types: sumByType(projectCounts),
+      kinds: sumByKind(projectCounts),
     };
   });
   return rows.sort((a, b) => (a.last_at < b.last_at ? 1 : -1));
@@ -260,8 +260,8 @@ function findEntriesToReview(sql: Sqlite, nowMs: number, reader: ReadFilter): re
   const flagKeys = JSON.stringify(Object.keys(flags).map((key) => key.split('/')));
   const flaggedQuery =
     'select sequence from json_each(?) name cross join entries e on e.id = name.value ->> 1 and +e.origin = name.value ->> 0';
-  const flaggedCondition = `sequence in (${flaggedQuery}) and ${CURRENT_CONDITION} limit ${MAX_SCANNED}`;
-  const taskCondition = `type = 'task' and ${CURRENT_CONDITION} order by written limit ${MAX_SCANNED}`;
+  const flaggedCondition = `sequence in (${flaggedQuery}) and ${CURRENT_CONDITION} limit ${MAX_SCANNED_ROWS}`;
+  const taskCondition = `type = 'task' and ${CURRENT_CONDITION} order by written limit ${MAX_SCANNED_ROWS}`;
   const candidates = new Map<number, StoredEntry & { readonly title: string; readonly flag: Flag | undefined }>();
   for (const entry of [
     ...selectEntriesWhere(sql, reader, taskCondition),

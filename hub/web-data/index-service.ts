@@ -43,7 +43,7 @@ interface IndexServiceDeps {
   /** The index file's path. Files with the same name plus a suffix also belong to the index. */
   readonly file: string;
   readonly log: LogReader;
-  readonly hidden: ReadonlySet<number>;
+  readonly hiddenSequences: ReadonlySet<number>;
   /** Reports a non-fatal error that leaves the web UI's results incomplete. */
   readonly warn: (error: unknown) => void;
   /** Raises the health alert for an unusable index, or clears it. */
@@ -60,7 +60,6 @@ export class IndexService {
   private batchSize = BACKFILL_BATCH_SIZE;
   private pendingUpdate: Promise<void> | undefined;
   private pendingBackfill: Promise<void> | undefined;
-  /** Whether the web UI is in use. */
   private isInUse = false;
   private isClosed = false;
   private readonly unsubscribe: () => void;
@@ -86,7 +85,7 @@ export class IndexService {
 
   async list(query: EntryQuery, reader: ReadFilter): Promise<EntryList> {
     const entryList = await this.runQuery(() => this.worker.call('list', query, reader));
-    const { log, hidden: hiddenSequences } = this.deps;
+    const { log, hiddenSequences } = this.deps;
     const isIncomplete = this.firstSequence > 1 || (this.cursor?.sequence ?? 0) < log.head().sequence;
     const rows = entryList.rows.filter(({ sequence }) => !hiddenSequences.has(sequence));
     const firstEntry = rows[0]?.sequence === entryList.first?.sequence ? entryList.first : undefined;
@@ -95,7 +94,7 @@ export class IndexService {
 
   /** Returns an entry's details, or `undefined` if it doesn't exist or the reader can't read it. */
   async entry(sequence: number, reader: WebReader): Promise<EntryDetail | undefined> {
-    const { log, hidden: hiddenSequences } = this.deps;
+    const { log, hiddenSequences } = this.deps;
     const isHidden = hiddenSequences.has(sequence);
     if (sequence < 1 || sequence > log.head().sequence || (isHidden && !reader.isOperator)) return undefined;
     const [line] = await log.readAfter(sequence - 1, 1);
@@ -121,7 +120,7 @@ export class IndexService {
         : this.worker.call('readForAgent', query, reader),
     );
     // An entry may have been hidden while the query was running.
-    if (sequences.some((sequence) => this.deps.hidden.has(sequence)))
+    if (sequences.some((sequence) => this.deps.hiddenSequences.has(sequence)))
       throw new HubError('going_away', STILL_INDEXING_MESSAGE);
     return this.firstSequence > 1 ? `${text}\n\n${STILL_INDEXING_MESSAGE}` : text;
   }
@@ -188,9 +187,9 @@ export class IndexService {
   /**
    * Waits for an index update. A failed update raises an alert, because searches would otherwise silently miss entries.
    */
-  private async monitor<T>(change: Promise<T>): Promise<T> {
+  private async alertOnFailure<T>(updatePromise: Promise<T>): Promise<T> {
     try {
-      return await change;
+      return await updatePromise;
     } catch (error) {
       // A full disk has its own alert.
       if (error instanceof HubError && error.code !== 'going_away' && error.code !== 'disk_full') {
@@ -211,7 +210,7 @@ export class IndexService {
       const lastLine = lines.at(-1);
       if (lastLine === undefined) return;
       const nextCursor = { sequence: lastLine.sequence, digest: lastLine.digest };
-      const outcome = await this.monitor(
+      const outcome = await this.alertOnFailure(
         this.worker.call('indexLines', cursor.sequence, nextCursor, this.concatVisibleLines(lines)),
       );
       this.cursor = outcome === 'taken' ? nextCursor : undefined;
@@ -224,12 +223,12 @@ export class IndexService {
     // Pause backfilling while the index is reset.
     this.firstSequence = 1;
     await this.pendingBackfill;
-    const { cursor, first: firstSequence } = await this.monitor(this.worker.call('open'));
+    const { cursor, firstSequence } = await this.alertOnFailure(this.worker.call('open'));
     this.firstSequence = firstSequence;
-    if (cursor !== undefined && (await log.knows(cursor))) return cursor;
+    if (cursor !== undefined && (await log.hasCursor(cursor))) return cursor;
     const head = log.head();
     const marks = (await log.marks()).filter(({ sequence }) => sequence <= head.sequence);
-    await this.monitor(this.worker.call('reset', head, concatLines(marks)));
+    await this.alertOnFailure(this.worker.call('reset', head, concatLines(marks)));
     this.firstSequence = head.sequence + 1;
     // Index the newest entries now, so that the first response includes them.
     await this.backfillBatch();
@@ -253,7 +252,7 @@ export class IndexService {
       this.batchSize = Math.ceil(batchSize / 2);
       return this.backfillBatch();
     }
-    await this.monitor(
+    await this.alertOnFailure(
       this.worker.call('backfill', this.concatVisibleLines(lines.filter(({ sequence }) => sequence < firstSequence))),
     );
     if (this.firstSequence === firstSequence) this.firstSequence = afterSequence + 1;
@@ -261,6 +260,6 @@ export class IndexService {
   }
 
   private concatVisibleLines(lines: readonly LogLine[]): Uint8Array {
-    return concatLines(lines.filter(({ sequence }) => !this.deps.hidden.has(sequence)));
+    return concatLines(lines.filter(({ sequence }) => !this.deps.hiddenSequences.has(sequence)));
   }
 }

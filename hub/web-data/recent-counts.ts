@@ -2,12 +2,11 @@
 import { type LogReader, parseLineTail } from '../store/log-reader';
 
 export interface CountedPeriod {
-  /** The sequence number of the last line to count. */
-  readonly head: number;
+  readonly headSequence: number;
   /** The end of the last interval. */
   readonly endMs: number;
   readonly intervalMs: number;
-  readonly intervals: number;
+  readonly intervalCount: number;
 }
 
 /**
@@ -16,12 +15,12 @@ export interface CountedPeriod {
  */
 export async function countRecentEntries(
   log: Pick<LogReader, 'readAfter' | 'marks'>,
-  { head, endMs, intervalMs, intervals }: CountedPeriod,
+  { headSequence, endMs, intervalMs, intervalCount }: CountedPeriod,
 ): Promise<readonly number[]> {
-  const counts = new Array<number>(intervals).fill(0);
+  const counts = new Array<number>(intervalCount).fill(0);
   /** Lines from before the first interval get the index -1. */
   const getIntervalAt = (receivedAt: string): number =>
-    Math.max(-1, intervals - 1 - Math.max(0, Math.floor((endMs - Date.parse(receivedAt)) / intervalMs)));
+    Math.max(-1, intervalCount - 1 - Math.max(0, Math.floor((endMs - Date.parse(receivedAt)) / intervalMs)));
   const readInterval = async (sequence: number): Promise<number> => {
     const [line] = await log.readAfter(sequence - 1, 1);
     return line === undefined ? -1 : getIntervalAt(parseLineTail(line).received_at);
@@ -45,8 +44,8 @@ export async function countRecentEntries(
     await bisect(afterSequence, afterIndex, middle, middleIndex);
     return bisect(middle, middleIndex, lastSequence, lastIndex);
   };
-  if (head > 0) await bisect(0, -1, head, await readInterval(head));
+  if (headSequence > 0) await bisect(0, -1, headSequence, await readInterval(headSequence));
   for (const mark of await log.marks())
-    if (mark.sequence <= head) addCount(getIntervalAt(parseLineTail(mark).received_at), -1);
+    if (mark.sequence <= headSequence) addCount(getIntervalAt(parseLineTail(mark).received_at), -1);
   return counts;
 }

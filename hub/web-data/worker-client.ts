@@ -19,13 +19,13 @@ type IndexMethod =
   | 'readForAgent';
 
 export interface WorkerRequest {
-  readonly number: number;
+  readonly callId: number;
   readonly kind: IndexMethod;
   readonly args: readonly unknown[];
 }
 
 export interface WorkerResponse {
-  readonly number: number;
+  readonly callId: number;
   readonly result?: unknown;
   readonly error?: Pick<HubError, 'code' | 'message'>;
 }
@@ -58,11 +58,11 @@ export class IndexWorker {
     // A worker started during shutdown would keep the process alive.
     if (this.isClosed) return Promise.reject(STOPPING_ERROR) as ReturnType<EntryIndex[K]>;
     const worker = (this.worker ??= this.start());
-    const number = ++this.callCount;
+    const callId = ++this.callCount;
     const buffers = args.flatMap((arg: unknown) => (arg instanceof Uint8Array ? [arg.buffer as ArrayBuffer] : []));
     return new Promise<unknown>((resolve, reject) => {
-      this.pendingCalls.set(number, { resolve, reject });
-      worker.postMessage({ number, kind, args } satisfies WorkerRequest, buffers);
+      this.pendingCalls.set(callId, { resolve, reject });
+      worker.postMessage({ callId, kind, args } satisfies WorkerRequest, buffers);
     }) as ReturnType<EntryIndex[K]>;
   }
 
@@ -92,9 +92,9 @@ export class IndexWorker {
       workerData: this.file,
       resourceLimits: { maxYoungGenerationSizeMb: 2 },
     });
-    worker.on('message', ({ number, result, error }: WorkerResponse) => {
-      const pendingCall = this.pendingCalls.get(number);
-      this.pendingCalls.delete(number);
+    worker.on('message', ({ callId, result, error }: WorkerResponse) => {
+      const pendingCall = this.pendingCalls.get(callId);
+      this.pendingCalls.delete(callId);
       if (error === undefined) pendingCall?.resolve(result);
       else pendingCall?.reject(new HubError(error.code, error.message));
     });

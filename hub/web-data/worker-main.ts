@@ -11,7 +11,7 @@ const index = new EntryIndex(workerData as string) as unknown as Readonly<
   Record<WorkerRequest['kind'], (...args: readonly unknown[]) => Promise<unknown>>
 >;
 
-async function handleRequest({ kind, args }: WorkerRequest): Promise<Omit<WorkerResponse, 'number'>> {
+async function handleRequest({ kind, args }: WorkerRequest): Promise<Omit<WorkerResponse, 'callId'>> {
   try {
     return { result: await index[kind](...args) };
   } catch (error) {
@@ -22,6 +22,6 @@ async function handleRequest({ kind, args }: WorkerRequest): Promise<Omit<Worker
 
 parentPort?.on('message', (message: WorkerRequest) => {
   void handleRequest(message).then((response) => {
-    parentPort?.postMessage({ number: message.number, ...response } satisfies WorkerResponse);
+    parentPort?.postMessage({ callId: message.callId, ...response } satisfies WorkerResponse);
   });
 });

@@ -154,7 +154,7 @@ describe('cluster peer authentication', () => {
     });
     await new Promise((resolve) => place.once('listening', resolve));
     const { port } = place.address() as net.AddressInfo;
-    const common = { channel: 'bulk', secret, identity: other, check: () => undefined } as const;
+    const common = { channel: 'bulk', secret, identity: other, findRejectionReason: () => undefined } as const;
     const link = new PeerLink({ ...common, address: `127.0.0.1:${port}` });
     try {
       await until('it was tried twice', () => closed > 1);
@@ -194,7 +194,7 @@ describe('cluster peer authentication', () => {
     );
     await new Promise<void>((resolve) => between.listen(0, '127.0.0.1', resolve));
     const { port } = between.address() as net.AddressInfo;
-    const common = { channel: 'bulk', secret, identity: other, check: () => undefined } as const;
+    const common = { channel: 'bulk', secret, identity: other, findRejectionReason: () => undefined } as const;
     const direct = new PeerLink({ ...common, address: node.address });
     const cut = new PeerLink({ ...common, address: `127.0.0.1:${port}` });
     try {

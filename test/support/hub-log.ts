@@ -108,7 +108,7 @@ export async function publishEach(hub: HubProcess, token: string, entries: reado
 export async function filledData(count: number, end: 'stop' | 'kill9' = 'stop'): Promise<string> {
   const folder = path.join(tempDir('ctx-data'), 'data');
   const { disk, closeFiles } = faultyDisk(nodeDisk);
-  const engine = await openFileEngine({ folder, disk, warn: () => undefined, later: () => () => undefined });
+  const engine = await openFileEngine({ folder, disk, warn: () => undefined, scheduler: () => () => undefined });
   for (let i = 1; i <= count; i++) await engine.propose(publish(entry(`e-${i}`)));
   await (end === 'stop' ? engine.close() : closeFiles());
   return folder;

@@ -75,7 +75,7 @@ export class MemoryLog implements LogReader {
 
   readonly marks = (): Promise<readonly LogLine[]> => Promise.resolve(this.lines.filter(({ type }) => type === 'mark'));
 
-  readonly knows = async (cursor: Cursor): Promise<boolean> => {
+  readonly hasCursor = async (cursor: Cursor): Promise<boolean> => {
     await this.pause();
     return this.cursorAt(cursor.sequence).digest === cursor.digest;
   };

@@ -24,7 +24,7 @@ export async function openLabHub(server: PostgresServer, schema: string, url?: s
   const warnings: string[] = [];
   const engine = await openPostgresEngine({
     url: parseDatabaseUrl(url ?? server.url(schema, proxy.port)),
-    own: { version: '0.0.0', address: undefined },
+    localNode: { version: '0.0.0', address: undefined },
     maxAuthAgeMs: 60_000,
     warn: (message) => warnings.push(message),
     crash: (error) => crashes.push(error),

@@ -31,7 +31,7 @@ export class SimulatedHub {
       folder: FOLDER,
       disk: this.disk,
       now: () => 1_769_850_000_000 + this.clock,
-      later: (run) => {
+      scheduler: (run) => {
         timer = run;
         return () => (timer = undefined);
       },

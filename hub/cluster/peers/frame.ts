@@ -79,31 +79,31 @@ export const configurationSchema: z.ZodType<Configuration> = z.object({
   autoLeave: z.literal(false),
 });
 
-const envelope = { from: z.int().min(1), to: z.int().min(1), term: countSchema };
+const envelopeFields = { from: z.int().min(1), to: z.int().min(1), term: countSchema };
 const readIdSchema = z.string().max(128);
 
 const messageSchema = z.discriminatedUnion('kind', [
-  z.object({ ...envelope, kind: z.literal('append'), previous: positionSchema, commit: countSchema }),
-  z.object({ ...envelope, kind: z.literal('append-accepted'), index: countSchema }),
-  z.object({ ...envelope, kind: z.literal('append-rejected'), index: countSchema, hint: positionSchema }),
-  z.object({ ...envelope, kind: z.literal('heartbeat'), commit: countSchema, read: readIdSchema.optional() }),
-  z.object({ ...envelope, kind: z.literal('heartbeat-response'), read: readIdSchema.optional() }),
+  z.object({ ...envelopeFields, kind: z.literal('append'), previous: positionSchema, commit: countSchema }),
+  z.object({ ...envelopeFields, kind: z.literal('append-accepted'), index: countSchema }),
+  z.object({ ...envelopeFields, kind: z.literal('append-rejected'), index: countSchema, hint: positionSchema }),
+  z.object({ ...envelopeFields, kind: z.literal('heartbeat'), commit: countSchema, read: readIdSchema.optional() }),
+  z.object({ ...envelopeFields, kind: z.literal('heartbeat-response'), read: readIdSchema.optional() }),
   z.object({
-    ...envelope,
+    ...envelopeFields,
     kind: z.literal('snapshot'),
     snapshot: positionSchema.extend({ configuration: configurationSchema }),
   }),
   z.object({
-    ...envelope,
+    ...envelopeFields,
     kind: z.literal('request-vote'),
     preVote: z.boolean(),
     last: positionSchema,
     transfer: z.boolean(),
   }),
-  z.object({ ...envelope, kind: z.literal('vote'), preVote: z.boolean(), granted: z.boolean() }),
-  z.object({ ...envelope, kind: z.literal('timeout-now') }),
-  z.object({ ...envelope, kind: z.literal('forward-read'), read: readIdSchema }),
-  z.object({ ...envelope, kind: z.literal('read-answer'), read: readIdSchema, index: countSchema }),
+  z.object({ ...envelopeFields, kind: z.literal('vote'), preVote: z.boolean(), granted: z.boolean() }),
+  z.object({ ...envelopeFields, kind: z.literal('timeout-now') }),
+  z.object({ ...envelopeFields, kind: z.literal('forward-read'), read: readIdSchema }),
+  z.object({ ...envelopeFields, kind: z.literal('read-answer'), read: readIdSchema, index: countSchema }),
 ]);
 
 export function encodeMessage(message: Message): Buffer {
@@ -123,9 +123,9 @@ export function encodeMessage(message: Message): Buffer {
 const forwardedTransferSchema = z.object({ kind: z.literal('forward-transfer') });
 
 /** @returns undefined if the message should be ignored @throws HubError `invalid` */
-export function decodeMessage(raft: unknown, parts: Frame['parts']): Message | undefined {
-  if (forwardedTransferSchema.safeParse(raft).success) return undefined;
-  const parseResult = messageSchema.safeParse(raft);
+export function decodeMessage(header: unknown, parts: Frame['parts']): Message | undefined {
+  if (forwardedTransferSchema.safeParse(header).success) return undefined;
+  const parseResult = messageSchema.safeParse(header);
   if (!parseResult.success) throw new HubError('invalid', 'A peer sent an invalid Raft message.');
   const message = parseResult.data;
   if (message.kind === 'append') {

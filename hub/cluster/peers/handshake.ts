@@ -22,16 +22,21 @@ const identitySchema = z.object({
 export type PeerIdentity = Readonly<z.infer<typeof identitySchema>>;
 
 const hashSchema = z.string().regex(/^[0-9a-f]{64}$/);
-const commandVersion = z.int().min(0).default(1);
+const commandVersionSchema = z.int().min(0).default(1);
 
 /** The accepting side sends the first message. */
 export const challengeSchema = z.object({ nonce: hashSchema });
-export const dialSchema = z.object({ nonce: hashSchema, mac: hashSchema, identity: identitySchema, commandVersion });
+export const dialSchema = z.object({
+  nonce: hashSchema,
+  mac: hashSchema,
+  identity: identitySchema,
+  commandVersion: commandVersionSchema,
+});
 /** The handshake result. `refused` gives the rejection reason, and is only sent to peers that know the secret. */
 export const acceptSchema = z.object({
   mac: hashSchema.optional(),
   identity: identitySchema.optional(),
-  commandVersion,
+  commandVersion: commandVersionSchema,
   refused: z.string().max(300).optional(),
 });
 
@@ -66,10 +71,10 @@ const MAX_PROOF_BYTES = 16 * 1024;
 
 /** Limits how much an unauthenticated peer may send. @returns a function that lifts the limit */
 export function limitUnauthenticatedBytes(stream: Duplex, onLimitExceeded: () => void): () => void {
-  let bytes = 0;
+  let receivedBytes = 0;
   const countBytes = (chunk: Buffer): void => {
-    bytes += chunk.length;
-    if (bytes <= MAX_PROOF_BYTES) return;
+    receivedBytes += chunk.length;
+    if (receivedBytes <= MAX_PROOF_BYTES) return;
     stream.off('data', countBytes);
     onLimitExceeded();
   };

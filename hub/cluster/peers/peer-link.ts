@@ -43,7 +43,7 @@ export interface PeerLinkOptions {
   readonly identity: PeerIdentity;
   readonly commandVersion?: number | undefined;
   /** @returns the reason to reject the responding node, or undefined if it is the expected peer */
-  readonly check: (peer: PeerIdentity, commandVersion: number) => string | undefined;
+  readonly findRejectionReason: (peer: PeerIdentity, commandVersion: number) => string | undefined;
   readonly onOpen?: () => void;
   readonly onClose?: () => void;
 }
@@ -68,7 +68,7 @@ export class PeerLink {
   private ws: WebSocket | undefined;
   private openSocket: WebSocket | undefined;
   private isClosing = false;
-  private delayMs = RECONNECT_MIN_MS;
+  private reconnectDelayMs = RECONNECT_MIN_MS;
   private retryTimer: NodeJS.Timeout | undefined;
   private requestCount = 0;
   private readonly pendingRequests = new Map<number, PendingRequest>();
@@ -105,14 +105,14 @@ export class PeerLink {
     const { address } = this.options;
     if (openSocket === undefined)
       throw new HubError('unreachable', `${address} is not connected: ${this.lastDownReason}.`);
-    const request = ++this.requestCount;
-    const response = new Promise<Frame>((resolve, reject) => pendingRequests.set(request, { resolve, reject }));
-    openSocket.send(encodeFrame({ request, name, body }, parts));
+    const requestNumber = ++this.requestCount;
+    const response = new Promise<Frame>((resolve, reject) => pendingRequests.set(requestNumber, { resolve, reject }));
+    openSocket.send(encodeFrame({ request: requestNumber, name, body }, parts));
     const createTimeoutError = (): HubError =>
       new HubError('timeout', `${address} did not respond in time.`, { outcome: 'unknown' });
     return withTimeout(timeoutMs, createTimeoutError, undefined, (signal) => raceAbort(signal, response)).finally(
       () => {
-        pendingRequests.delete(request);
+        pendingRequests.delete(requestNumber);
       },
     );
   }
@@ -124,8 +124,8 @@ export class PeerLink {
   }
 
   private dial(): void {
-    const { text } = parseHubAddress(this.options.address);
-    const ws = new WebSocket(`wss://${text}${PEER_PATHS[this.options.channel]}`, PEER_SUBPROTOCOL, {
+    const { text: hostAndPort } = parseHubAddress(this.options.address);
+    const ws = new WebSocket(`wss://${hostAndPort}${PEER_PATHS[this.options.channel]}`, PEER_SUBPROTOCOL, {
       perMessageDeflate: false,
       maxPayload: MAX_PEER_FRAME_BYTES,
       handshakeTimeout: PEER_HANDSHAKE_MS,
@@ -185,7 +185,7 @@ export class PeerLink {
     if (!verifyProof(mac, this.options.secret, { ...proofInput, side: 'accept', identity })) {
       return this.disconnect(ws, 'it does not know the cluster secret');
     }
-    const mismatchReason = this.options.check(identity, response.commandVersion);
+    const mismatchReason = this.options.findRejectionReason(identity, response.commandVersion);
     if (mismatchReason !== undefined) return this.disconnect(ws, mismatchReason);
     this.peerVersion = response.commandVersion;
     this.handleOpen(ws);
@@ -198,7 +198,7 @@ export class PeerLink {
 
   private handleOpen(ws: WebSocket): void {
     this.openSocket = ws;
-    this.delayMs = RECONNECT_MIN_MS;
+    this.reconnectDelayMs = RECONNECT_MIN_MS;
     watchPeerHeartbeat(ws, 'dial', () => this.disconnect(ws, 'it stopped responding'));
     ws.on('message', (data: Buffer) => this.handleResponse(ws, data));
     this.options.onOpen?.();
@@ -217,18 +217,18 @@ export class PeerLink {
   }
 
   private handleClose(): void {
-    const wasReady = this.openSocket !== undefined;
+    const wasOpen = this.openSocket !== undefined;
     this.openSocket = undefined;
-    const defaultReason = wasReady
+    const defaultReason = wasOpen
       ? 'the connection was lost'
       : 'it closed the connection; check that it has the same cluster secret';
     this.lastDownReason = this.closeReason ?? defaultReason;
     for (const { reject } of this.pendingRequests.values()) {
       reject(new HubError('unreachable', `Lost the connection to ${this.options.address}.`, { outcome: 'unknown' }));
     }
-    if (wasReady) this.options.onClose?.();
+    if (wasOpen) this.options.onClose?.();
     if (this.isClosing) return;
-    this.retryTimer = setTimeout(() => this.dial(), this.delayMs);
-    this.delayMs = Math.min(RECONNECT_MAX_MS, this.delayMs * 2);
+    this.retryTimer = setTimeout(() => this.dial(), this.reconnectDelayMs);
+    this.reconnectDelayMs = Math.min(RECONNECT_MAX_MS, this.reconnectDelayMs * 2);
   }
 }

@@ -38,10 +38,10 @@ export interface PeerServerDeps {
   readonly secret: string;
   readonly identity: PeerIdentity;
   readonly commandVersion?: number | undefined;
-  readonly trust: () => Trust;
+  readonly getTrust: () => Trust;
   /** @returns the reason to reject this peer, or undefined to accept it */
   readonly findRejectionReason: (peer: PeerIdentity, commandVersion: number) => string | undefined;
-  readonly onMessage: (onMessage: Message, from: PeerIdentity) => void;
+  readonly onMessage: (message: Message, from: PeerIdentity) => void;
   /** @throws HubError, which is sent back to the peer */
   readonly handleRequest: (name: string, body: unknown, parts: Frame['parts']) => Promise<PeerResponse>;
   /** Called when a peer's control connection closes or is lost. */
@@ -69,8 +69,8 @@ export class PeerServer {
   private isClosing = false;
 
   constructor(private readonly deps: PeerServerDeps) {
-    this.rejections = new RejectionLog(({ from, why: reason, times }) =>
-      deps.warn(`Rejected a peer at ${from}${times === 1 ? '' : ` ${times} more times`}: ${reason}`),
+    this.rejections = new RejectionLog(({ from, reason, count }) =>
+      deps.warn(`Rejected a peer at ${from}${count === 1 ? '' : ` ${count} more times`}: ${reason}`),
     );
   }
 
@@ -96,7 +96,7 @@ export class PeerServer {
       };
       const liftByteLimit = limitUnauthenticatedBytes(stream, () => reject('too much data before authentication'));
       const handshakeTimer = setTimeout(() => ws.terminate(), PEER_HANDSHAKE_MS);
-      const challenge = { channel, acceptNonce: createNonce(), trust: this.deps.trust() };
+      const challenge = { channel, acceptNonce: createNonce(), trust: this.deps.getTrust() };
       ws.once('message', (data: Buffer) => {
         clearTimeout(handshakeTimer);
         liftByteLimit();
@@ -121,12 +121,12 @@ export class PeerServer {
     remoteAddress: string,
   ): PeerIdentity | undefined {
     const { secret, identity, commandVersion, findRejectionReason } = this.deps;
-    const dial = dialSchema.parse(JSON.parse(data.toString('utf8')));
-    const proofInput = { ...challenge, dialNonce: dial.nonce };
-    if (!verifyProof(dial.mac, secret, { ...proofInput, side: 'dial', identity: dial.identity })) {
+    const dialMessage = dialSchema.parse(JSON.parse(data.toString('utf8')));
+    const proofInput = { ...challenge, dialNonce: dialMessage.nonce };
+    if (!verifyProof(dialMessage.mac, secret, { ...proofInput, side: 'dial', identity: dialMessage.identity })) {
       throw new HubError('unauthenticated', 'wrong cluster secret');
     }
-    const rejectionReason = findRejectionReason(dial.identity, dial.commandVersion);
+    const rejectionReason = findRejectionReason(dialMessage.identity, dialMessage.commandVersion);
     if (rejectionReason !== undefined) {
       this.rejections.record(remoteAddress, rejectionReason);
       ws.send(JSON.stringify({ refused: rejectionReason }));
@@ -135,7 +135,7 @@ export class PeerServer {
     }
     const mac = computeProof(secret, { ...proofInput, side: 'accept', identity });
     ws.send(JSON.stringify({ mac, identity, commandVersion }));
-    return dial.identity;
+    return dialMessage.identity;
   }
 
   private serve(ws: WebSocket, channel: PeerChannel, peer: PeerIdentity): void {
@@ -169,15 +169,15 @@ export class PeerServer {
     }
   }
 
-  private async respond(ws: WebSocket, request: number, responsePromise: Promise<PeerResponse>): Promise<void> {
+  private async respond(ws: WebSocket, requestNumber: number, responsePromise: Promise<PeerResponse>): Promise<void> {
     try {
       const { body, parts } = await responsePromise;
-      ws.send(encodeFrame({ answer: request, body }, parts), () => undefined);
+      ws.send(encodeFrame({ answer: requestNumber, body }, parts), () => undefined);
     } catch (error) {
       if (!(error instanceof HubError)) this.deps.crash(error);
       else {
         const wireError = toWireError(error, toWireCode(error.code));
-        ws.send(encodeFrame({ answer: request, error: wireError }), () => undefined);
+        ws.send(encodeFrame({ answer: requestNumber, error: wireError }), () => undefined);
       }
     }
   }

@@ -10,7 +10,7 @@ import { isDiskFull } from '../../data-dir/disk';
 import { readFully, writeFully } from '../../data-dir/durable-file';
 import { createDiskFullError, LogFile } from '../../store/log-file';
 import type { RaftEntry, HardState, LogPosition } from '../raft/message';
-import type { Recovered } from '../raft/state';
+import type { RecoveredLog } from '../raft/state';
 import {
   encodeEntry,
   encodeJsonPayload,
@@ -58,7 +58,7 @@ export class RaftLog {
     private readonly options: RaftLogOptions,
     private readonly segments: Segment[],
     private file: LogFile,
-    { hardState, base }: Recovered,
+    { hardState, base }: RecoveredLog,
   ) {
     this.hardState = hardState;
     this.base = base;
@@ -73,13 +73,13 @@ export class RaftLog {
     const { disk, folder, createMissingError } = options;
     if (createMissingError !== undefined && (await disk.stat(folder)) === undefined) throw createMissingError();
     await createDataFolders(disk, folder);
-    const { segments, recovered: recoveredLog, durable: durableBytes } = await recoverSegments(options);
+    const { segments, recoveredLog, durableBytes } = await recoverSegments(options);
     const lastSegment = segments.at(-1);
     if (lastSegment === undefined) {
       if (createMissingError !== undefined) throw createMissingError();
       segments.push({ number: 1, lastIndex: 0 });
       const file = await createSegment(options, 1, recoveredLog);
-      return { log: new RaftLog(options, segments, file, recoveredLog), recovered: recoveredLog };
+      return { log: new RaftLog(options, segments, file, recoveredLog), recoveredLog };
     }
     const segmentFile = segmentPath(folder, lastSegment.number);
     const file = await disk.open(segmentFile, 'update');
@@ -91,7 +91,7 @@ export class RaftLog {
     await file.sync();
     return {
       log: new RaftLog(options, segments, new LogFile(file, segmentFile, end), recoveredLog),
-      recovered: recoveredLog,
+      recoveredLog,
     };
   }
 
@@ -151,8 +151,8 @@ export class RaftLog {
       const removableCount = this.segments.findIndex(
         ({ lastIndex }, index) => lastIndex > base.index || index === lastSegmentIndex,
       );
-      for (const { number } of this.segments.slice(0, removableCount)) {
-        await disk.remove(segmentPath(folder, number));
+      for (const { number: segmentNumber } of this.segments.slice(0, removableCount)) {
+        await disk.remove(segmentPath(folder, segmentNumber));
         this.segments.shift();
       }
       // A deleted segment may reappear after a power failure, which is harmless.
@@ -164,15 +164,15 @@ export class RaftLog {
   private async rotate(base: LogPosition): Promise<void> {
     // Flush first, because only the last segment may end in a torn write.
     await this.file.flush();
-    const number = (this.segments.at(-1)?.number ?? 0) + 1;
-    const segmentPromise = createSegment(this.options, number, { hardState: this.hardState, base });
+    const segmentNumber = (this.segments.at(-1)?.number ?? 0) + 1;
+    const segmentPromise = createSegment(this.options, segmentNumber, { hardState: this.hardState, base });
     const file = await segmentPromise.catch((cause: unknown) => {
       throw isDiskFull(cause) ? createDiskFullError(cause) : this.file.fail('cannot create a new segment', cause);
     });
     await this.file.close();
     this.file = file;
     this.durableBytes = file.length;
-    this.segments.push({ number, lastIndex: 0 });
+    this.segments.push({ number: segmentNumber, lastIndex: 0 });
   }
 
   async close(): Promise<void> {
@@ -186,17 +186,17 @@ export class RaftLog {
  * written before its entries, and a commit index is written after the entries that it covers.
  */
 function toRecords({ hardState, restore, entries }: RaftWrite, storedState: HardState): readonly LogRecord[] {
-  const content: readonly LogRecord[] = [
+  const contentRecords: readonly LogRecord[] = [
     ...(restore === undefined ? [] : [{ type: 'restore', payload: encodeJsonPayload(restore) } as const]),
     ...entries.map((entry) => ({ type: 'entry', payload: encodeEntry(entry) }) as const),
   ];
-  if (hardState === undefined) return content;
+  if (hardState === undefined) return contentRecords;
   const lastRetainedIndex = restore === undefined ? (entries[0]?.index ?? Infinity) - 1 : storedState.commit;
   const commit = Math.min(hardState.commit, lastRetainedIndex);
   const firstRecord = toHardStateRecord({ ...hardState, commit });
   return commit === hardState.commit
-    ? [firstRecord, ...content]
-    : [firstRecord, ...content, toHardStateRecord(hardState)];
+    ? [firstRecord, ...contentRecords]
+    : [firstRecord, ...contentRecords, toHardStateRecord(hardState)];
 }
 
 const toHardStateRecord = (hardState: HardState): LogRecord => ({
@@ -206,8 +206,8 @@ const toHardStateRecord = (hardState: HardState): LogRecord => ({
 
 async function createSegment(
   { disk, folder }: RaftLogOptions,
-  number: number,
-  { hardState, base }: Omit<Recovered, 'entries'>,
+  segmentNumber: number,
+  { hardState, base }: Omit<RecoveredLog, 'entries'>,
 ): Promise<LogFile> {
   const records: readonly LogRecord[] = [
     { type: 'header', payload: encodeJsonPayload({ format: RAFT_LOG_FORMAT }) },
@@ -215,7 +215,7 @@ async function createSegment(
     toHardStateRecord(hardState),
   ];
   const bytes = Buffer.concat(records.map((record) => encodeRecord(0, record)));
-  const segmentFile = segmentPath(folder, number);
+  const segmentFile = segmentPath(folder, segmentNumber);
   const file = await disk.open(segmentFile, 'create');
   try {
     await writeFully(file, bytes, 0);

@@ -20,39 +20,39 @@ export interface LogRecord {
 }
 
 export interface ReadRecord extends LogRecord {
-  readonly durable: number;
+  readonly durableBytes: number;
   readonly end: number;
 }
 
 const MAGIC = Buffer.from('ctxr');
 /** The size of a record's header: the magic number, length and CRC. */
-const FRAME_BYTES = 12;
+const RECORD_HEADER_BYTES = 12;
 /** The size of the header inside a record's body: the durable offset (6 bytes) and type (1 byte). */
-const BODY_HEAD_BYTES = 7;
+const BODY_HEADER_BYTES = 7;
 
 export function encodeRecord(durableBytes: number, { type, payload }: LogRecord): Uint8Array {
-  const bytes = Buffer.allocUnsafe(FRAME_BYTES + BODY_HEAD_BYTES + payload.length);
+  const bytes = Buffer.allocUnsafe(RECORD_HEADER_BYTES + BODY_HEADER_BYTES + payload.length);
   bytes.set(MAGIC, 0);
-  bytes.writeUInt32BE(BODY_HEAD_BYTES + payload.length, 4);
-  bytes.writeUIntBE(durableBytes, FRAME_BYTES, 6);
-  bytes[FRAME_BYTES + 6] = RECORD_TYPES.indexOf(type);
-  bytes.set(payload, FRAME_BYTES + BODY_HEAD_BYTES);
-  bytes.writeUInt32BE(crc32(bytes.subarray(FRAME_BYTES)), 8);
+  bytes.writeUInt32BE(BODY_HEADER_BYTES + payload.length, 4);
+  bytes.writeUIntBE(durableBytes, RECORD_HEADER_BYTES, 6);
+  bytes[RECORD_HEADER_BYTES + 6] = RECORD_TYPES.indexOf(type);
+  bytes.set(payload, RECORD_HEADER_BYTES + BODY_HEADER_BYTES);
+  bytes.writeUInt32BE(crc32(bytes.subarray(RECORD_HEADER_BYTES)), 8);
   return bytes;
 }
 
 export function readRecord(bytes: Buffer, offset: number): ReadRecord | undefined {
-  const bodyStart = offset + FRAME_BYTES;
-  if (bodyStart + BODY_HEAD_BYTES > bytes.length || MAGIC.compare(bytes, offset, offset + MAGIC.length) !== 0)
+  const bodyStart = offset + RECORD_HEADER_BYTES;
+  if (bodyStart + BODY_HEADER_BYTES > bytes.length || MAGIC.compare(bytes, offset, offset + MAGIC.length) !== 0)
     return undefined;
   const length = bytes.readUInt32BE(offset + 4);
   const end = bodyStart + length;
-  if (length < BODY_HEAD_BYTES || end > bytes.length) return undefined;
+  if (length < BODY_HEADER_BYTES || end > bytes.length) return undefined;
   if (crc32(bytes.subarray(bodyStart, end)) !== bytes.readUInt32BE(offset + 8)) return undefined;
   const type = RECORD_TYPES[bytes[bodyStart + 6] ?? RECORD_TYPES.length];
   if (type === undefined) return undefined;
-  const payload = bytes.subarray(bodyStart + BODY_HEAD_BYTES, end);
-  return { type, payload, durable: bytes.readUIntBE(bodyStart, 6), end };
+  const payload = bytes.subarray(bodyStart + BODY_HEADER_BYTES, end);
+  return { type, payload, durableBytes: bytes.readUIntBE(bodyStart, 6), end };
 }
 
 export function findRecord(bytes: Buffer, startOffset: number): ReadRecord | undefined {
@@ -69,8 +69,8 @@ export interface Segment {
   lastIndex: number;
 }
 
-export const segmentPath = (folder: string, number: number): string =>
-  path.join(folder, `${String(number).padStart(8, '0')}.log`);
+export const segmentPath = (folder: string, segmentNumber: number): string =>
+  path.join(folder, `${String(segmentNumber).padStart(8, '0')}.log`);
 
 export const parseSegmentNumbers = (names: readonly string[]): readonly number[] =>
   names
@@ -84,7 +84,7 @@ export const encodeJsonPayload = (value: object): Uint8Array => Buffer.from(JSON
 export const decodeJsonPayload = (payload: Uint8Array): unknown => JSON.parse(Buffer.from(payload).toString('utf8'));
 
 /** The size of the header before an entry's data: the term (6 bytes), index (6 bytes) and kind (1 byte). */
-const HEAD_BYTES = 13;
+const ENTRY_HEADER_BYTES = 13;
 const ENTRY_KINDS = ['no-op', 'data', 'configuration'] as const;
 
 /**
@@ -98,8 +98,8 @@ const changeSchema = z.object({
 });
 
 function encodeChange({ kind, node, context }: ConfigurationChange): Uint8Array {
-  const text = context === undefined ? undefined : Buffer.from(context).toString('base64');
-  return encodeJsonPayload({ transition: 'auto', changes: [{ kind, node }], context: text });
+  const encodedContext = context === undefined ? undefined : Buffer.from(context).toString('base64');
+  return encodeJsonPayload({ transition: 'auto', changes: [{ kind, node }], context: encodedContext });
 }
 
 function decodeChange(data: Uint8Array): ConfigurationChange {
@@ -109,11 +109,11 @@ function decodeChange(data: Uint8Array): ConfigurationChange {
 
 export function encodeEntry(entry: RaftEntry): Uint8Array {
   const data = entry.kind === 'configuration' ? encodeChange(entry.change) : entry.kind === 'data' ? entry.data : [];
-  const bytes = Buffer.allocUnsafe(HEAD_BYTES + data.length);
+  const bytes = Buffer.allocUnsafe(ENTRY_HEADER_BYTES + data.length);
   bytes.writeUIntBE(entry.term, 0, 6);
   bytes.writeUIntBE(entry.index, 6, 6);
   bytes[12] = ENTRY_KINDS.indexOf(entry.kind);
-  bytes.set(data, HEAD_BYTES);
+  bytes.set(data, ENTRY_HEADER_BYTES);
   return bytes;
 }
 
@@ -122,7 +122,7 @@ export function decodeEntry(bytes: Uint8Array): RaftEntry {
   const kind = ENTRY_KINDS[buffer[12] ?? ENTRY_KINDS.length];
   if (kind === undefined) throw new HubError('bad_data', 'Invalid Raft entry.');
   const position = { term: buffer.readUIntBE(0, 6), index: buffer.readUIntBE(6, 6) };
-  const data = buffer.subarray(HEAD_BYTES);
+  const data = buffer.subarray(ENTRY_HEADER_BYTES);
   if (kind === 'no-op') return { ...position, kind };
   if (kind === 'data') return { ...position, kind, data };
   try {

@@ -3,7 +3,7 @@ import { HubError } from '../../../core/base/errors';
 import type { Disk } from '../../data-dir/disk';
 import { closeAfter, readWholeFile } from '../../data-dir/durable-file';
 import { type RaftEntry, type HardState, LOG_START, type LogPosition } from '../raft/message';
-import type { Recovered } from '../raft/state';
+import type { RecoveredLog } from '../raft/state';
 import {
   decodeEntry,
   decodeJsonPayload,
@@ -35,13 +35,13 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
   const segments: Segment[] = [];
   /** The number of bytes in the last segment that are known to be durable. */
   let durableBytes = 0;
-  const numbers = parseSegmentNumbers(await disk.list(folder));
-  for (const number of numbers) {
-    const file = segmentPath(folder, number);
+  const segmentNumbers = parseSegmentNumbers(await disk.list(folder));
+  for (const segmentNumber of segmentNumbers) {
+    const file = segmentPath(folder, segmentNumber);
     const bytes = (await readWholeFile(disk, file)) ?? Buffer.alloc(0);
     const records = readRecords(bytes);
     const end = records.at(-1)?.end ?? 0;
-    if (number !== numbers.at(-1)) {
+    if (segmentNumber !== segmentNumbers.at(-1)) {
       if (end < bytes.length) throwCorrupt(file, end);
     } else if (records.length < INITIAL_RECORD_COUNT && findRecord(bytes, end) === undefined) {
       // A crash interrupted the creation of this segment, so it has no entries.
@@ -55,12 +55,12 @@ export async function recoverSegments(options: RecoverSegmentsOptions) {
       .filter(({ type }) => type === 'entry')
       .map(({ payload }) => decodeEntry(payload).index);
     for (const record of records) replay.add(record);
-    durableBytes = records.at(-1)?.durable ?? 0;
-    segments.push({ number, lastIndex: entryIndexes.reduce((a, b) => Math.max(a, b), 0) });
+    durableBytes = records.at(-1)?.durableBytes ?? 0;
+    segments.push({ number: segmentNumber, lastIndex: entryIndexes.reduce((a, b) => Math.max(a, b), 0) });
   }
   // A segment's last index may belong to an entry that was later overwritten, so cap it at the end of the log.
   for (const segment of segments) segment.lastIndex = Math.min(segment.lastIndex, replay.lastIndex);
-  return { segments, durable: durableBytes, recovered: replay.result(folder) };
+  return { segments, durableBytes, recoveredLog: replay.result(folder) };
 }
 
 function readRecords(bytes: Buffer): readonly ReadRecord[] {
@@ -88,7 +88,7 @@ async function truncateTornWrite(
 ): Promise<void> {
   const { disk, readOnly = false, warn } = options;
   for (let record = findRecord(bytes, end); record !== undefined; record = findRecord(bytes, record.end)) {
-    if (record.durable > end) throwCorrupt(file, end);
+    if (record.durableBytes > end) throwCorrupt(file, end);
   }
   if (end === bytes.length || readOnly) return;
   await closeAfter(await disk.open(file, 'update'), async (handle) => {
@@ -136,7 +136,7 @@ class Replay {
   }
 
   /** @throws HubError `bad_data` if committed entries are missing or the log has a gap */
-  result(folder: string): Recovered {
+  result(folder: string): RecoveredLog {
     const { base, entries } = this;
     const commit = Math.max(base.index, this.hardState.commit);
     const lastRequiredIndex = Math.max(commit, this.lastIndex);

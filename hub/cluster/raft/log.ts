@@ -182,9 +182,9 @@ export class MemoryLog {
 
   /** Returns the data for the next disk write. */
   takeUnstable(): UnstablePart {
-    const { pendingSnapshot: snapshot, replacedEntries: replaced } = this;
+    const { pendingSnapshot: snapshot, replacedEntries } = this;
     this.replacedEntries = [];
-    return { snapshot, replaced, entries: this.entries.slice(this.stableIndex + 1 - this.firstIndex) };
+    return { snapshot, replaced: replacedEntries, entries: this.entries.slice(this.stableIndex + 1 - this.firstIndex) };
   }
 
   /**

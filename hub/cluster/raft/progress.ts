@@ -26,7 +26,7 @@ export class Progress {
    * The last index and size of each unacknowledged append. Both the number of appends and their total size are limited
    * (thesis §10.2.1, pipelining).
    */
-  inflight: readonly { readonly through: number; readonly bytes: number }[] = [];
+  inflight: readonly { readonly lastIndex: number; readonly bytes: number }[] = [];
   isFlowPaused = false;
   /** The highest commit index sent to this follower, capped at the last entry sent to it. */
   sentCommit = 0;
@@ -81,7 +81,7 @@ export class Progress {
       // Advance `nextIndex` optimistically. If this append is lost, the next append will fail its consistency check
       // (thesis §10.2.1).
       this.nextIndex += count;
-      this.inflight = [...this.inflight, { through: this.nextIndex - 1, bytes }];
+      this.inflight = [...this.inflight, { lastIndex: this.nextIndex - 1, bytes }];
     }
     this.isFlowPaused = this.isFull;
   }
@@ -99,7 +99,7 @@ export class Progress {
     this.match = index;
     this.nextIndex = Math.max(this.nextIndex, index + 1);
     // Acknowledgments are cumulative.
-    this.inflight = this.inflight.filter(({ through }) => through > index);
+    this.inflight = this.inflight.filter(({ lastIndex }) => lastIndex > index);
     this.isFlowPaused = false;
     return true;
   }
@@ -108,13 +108,13 @@ export class Progress {
    * Handles a rejection. Rejections can arrive out of order, so `nextIndex` never drops to `match` or below (thesis
    * §3.5).
    */
-  reject(rejectedIndex: number, hint: number): boolean {
+  reject(rejectedIndex: number, hintIndex: number): boolean {
     if (this.mode === 'replicate') {
       if (rejectedIndex <= this.match) return false;
       this.nextIndex = this.match + 1;
     } else {
       if (this.nextIndex - 1 !== rejectedIndex) return false;
-      this.nextIndex = Math.max(Math.min(rejectedIndex, hint + 1), this.match + 1);
+      this.nextIndex = Math.max(Math.min(rejectedIndex, hintIndex + 1), this.match + 1);
       this.isFlowPaused = false;
     }
     this.regressSentCommit();

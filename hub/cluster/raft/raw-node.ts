@@ -163,8 +163,8 @@ export class RawNode {
   hasOutput(): boolean {
     const { outbox, log } = this.state;
     if (this.hasSoftStateChanged || outbox.now.length > 0 || outbox.reads.length > 0) return true;
-    const isWaiting = this.needsWrite || outbox.afterPersist.length > 0 || outbox.toSelf.length > 0;
-    return (this.activeWrite === undefined && isWaiting) || log.nextToApply(log.stableIndex).length > 0;
+    const hasPendingWork = this.needsWrite || outbox.afterPersist.length > 0 || outbox.toSelf.length > 0;
+    return (this.activeWrite === undefined && hasPendingWork) || log.nextToApply(log.stableIndex).length > 0;
   }
 
   private get hasSoftStateChanged(): boolean {
@@ -223,9 +223,9 @@ export class RawNode {
     return persist;
   }
 
-  markPersisted(number: number): void {
+  markPersisted(writeNumber: number): void {
     const { activeWrite } = this;
-    invariant(activeWrite?.persist.number === number, () => `write ${number} is not the write in progress`);
+    invariant(activeWrite?.persist.number === writeNumber, () => `write ${writeNumber} is not the write in progress`);
     this.activeWrite = undefined;
     const snapshot = this.state.log.markWritten(activeWrite.persist);
     if (snapshot !== undefined) {

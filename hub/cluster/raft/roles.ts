@@ -126,8 +126,8 @@ export function hasRecentLeader(state: RaftState): boolean {
  */
 export function handleVoteRequest(state: RaftState, request: MessageOf<'request-vote'>): void {
   const { from: candidateId, preVote: isPreVote } = request;
-  const isUncommitted = state.vote === NO_NODE && state.leader === NO_NODE;
-  const maySupport = state.vote === candidateId || isUncommitted || (isPreVote && request.term > state.term);
+  const isUndecided = state.vote === NO_NODE && state.leader === NO_NODE;
+  const maySupport = state.vote === candidateId || isUndecided || (isPreVote && request.term > state.term);
   const isGranted = maySupport && state.log.allowsCandidate(request.last);
   // A granted vote carries the candidate's term. Granting a pre-vote doesn't increase this server's own term (thesis
   // §9.6).

@@ -51,7 +51,7 @@ export interface RaftOptions {
   readonly limits: RaftLimits;
 }
 
-export interface Recovered {
+export interface RecoveredLog {
   readonly hardState: HardState;
   /**
    * The position before the first stored entry. Founding members start from a snapshot, so a new member, which starts
@@ -61,7 +61,7 @@ export interface Recovered {
   readonly entries: readonly RaftEntry[];
 }
 
-export interface RestartState extends Recovered {
+export interface RestartState extends RecoveredLog {
   readonly configuration: Configuration;
   /** The last index that the state machine has applied. Never less than `base`. */
   readonly applied: number;

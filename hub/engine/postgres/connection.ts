@@ -16,7 +16,7 @@ const UNIQUE_VIOLATION = '23505';
 /**
  * Transient SQLSTATE classes: connection, resource, operator intervention, rollback, and transaction or lock timeouts.
  */
-const TRANSIENT = /^(?:08|53|57|40|25P|55P03)/;
+const TRANSIENT_SQLSTATE = /^(?:08|53|57|40|25P|55P03)/;
 const WARNING_CLASS = '01';
 /** SQLSTATE classes for a denied connection, such as a wrong password or a nonexistent database. */
 const ACCESS_DENIED = /^(?:28|3D)/;
@@ -37,7 +37,7 @@ export interface PgConnectionOptions {
   readonly name: string;
   /** Runs first on each new connection. If it fails, the connection is discarded. */
   readonly initialize: (connection: PgConnection) => Promise<unknown>;
-  readonly silenceMs?: number;
+  readonly queryTimeoutMs?: number;
 }
 
 /**
@@ -81,7 +81,7 @@ export class PgConnection {
   private constructor(
     readonly server: DatabaseServer,
     private readonly name: string,
-    private readonly silenceMs: number,
+    private readonly queryTimeoutMs: number,
   ) {
     this.client = new Client({
       connectionString: server.url,
@@ -94,17 +94,17 @@ export class PgConnection {
     this.client.on('error', (error) => this.disconnect(error.message));
     this.client.on('end', () => this.disconnect('the connection was closed'));
     this.client.on('notice', ({ code }) => (this.hasWarning ||= code?.startsWith(WARNING_CLASS) === true));
-    this.socket.on('timeout', () => this.disconnect(`no response for ${this.silenceMs / 1_000} s`));
+    this.socket.on('timeout', () => this.disconnect(`no response for ${this.queryTimeoutMs / 1_000} s`));
   }
 
   /** Connects to the first server that accepts writes. @throws LogUnreachableError, or HubError for permanent errors */
   static async open(
     servers: readonly DatabaseServer[],
-    { name, initialize, silenceMs = QUERY_TIMEOUT_MS }: PgConnectionOptions,
+    { name, initialize, queryTimeoutMs = QUERY_TIMEOUT_MS }: PgConnectionOptions,
   ) {
     const reasons: string[] = [];
     for (const server of servers) {
-      const connection = new PgConnection(server, name, silenceMs);
+      const connection = new PgConnection(server, name, queryTimeoutMs);
       try {
         await connection.connect();
         await initialize(connection);
@@ -144,18 +144,18 @@ export class PgConnection {
     if (serverInfo === undefined) throw this.createUnreachableError('it returned no server information');
     await this.query(TERMINATE_STALE_QUERY, [this.name]);
     if (serverInfo.standby) throw this.createUnreachableError('it is a read-only standby');
-    const standbys =
+    const standbyNote =
       serverInfo.standbys === '' ? 'no synchronous standby' : `synchronous standbys ${serverInfo.standbys}`;
     const hiddenSettings = REQUIRED_SETTINGS.filter((_, index) => (serverInfo.settings[index] ?? '') === '').map(
       ([name]) => name,
     );
     const unverifiedNote = hiddenSettings.length === 0 ? '' : ` (cannot verify ${hiddenSettings.join(' and ')})`;
-    this.description = `PostgreSQL ${serverInfo.version} at ${this.server.place}${unverifiedNote}, ${standbys}`;
+    this.description = `PostgreSQL ${serverInfo.version} at ${this.server.location}${unverifiedNote}, ${standbyNote}`;
     REQUIRED_SETTINGS.forEach(([name, allowedValues], index) => {
       const value = serverInfo.settings[index] ?? '';
       if (value === '' || (allowedValues as readonly string[]).includes(value) || (name === 'fsync' && serverInfo.neon))
         return;
-      const problem = `The database at ${this.server.place} has ${name} = ${value}, but the hub requires ${allowedValues[0]}`;
+      const problem = `The database at ${this.server.location} has ${name} = ${value}, but the hub requires ${allowedValues[0]}`;
       throw new HubError(
         'config',
         `${problem}. Change the setting, then start the hub again. If your provider doesn't allow that, use another database.`,
@@ -176,7 +176,7 @@ export class PgConnection {
     return this.queryQueue.run(async () => {
       if (this.lossError !== undefined) throw new LogUnreachableError(this.lossError.message);
       this.hasWarning = false;
-      this.socket.setTimeout(this.silenceMs);
+      this.socket.setTimeout(this.queryTimeoutMs);
       try {
         const result = await Promise.race([runQuery(), this.lossPromise]);
         // If a commit is canceled while waiting for a standby, PostgreSQL still reports success and only issues a
@@ -198,16 +198,19 @@ export class PgConnection {
     if (!(error instanceof DatabaseError)) return this.disconnect(error.message);
     const { code = '', message } = error;
     if (code === UNIQUE_VIOLATION) return error;
-    const subject = `The database at ${this.server.place}`;
+    const subject = `The database at ${this.server.location}`;
     if (code === DISK_FULL)
       return new HubError('disk_full', `${subject} is out of disk space. Free up space, then try again.`);
-    if (code === READ_ONLY || TRANSIENT.test(code)) return this.disconnect(message, code !== READ_ONLY);
-    const kind = ACCESS_DENIED.test(code) ? 'config' : 'store_failed';
-    return new HubError(kind, `${subject} returned an error: ${message} (SQLSTATE ${code}).`, { cause: error });
+    if (code === READ_ONLY || TRANSIENT_SQLSTATE.test(code)) return this.disconnect(message, code !== READ_ONLY);
+    const errorCode = ACCESS_DENIED.test(code) ? 'config' : 'store_failed';
+    return new HubError(errorCode, `${subject} returned an error: ${message} (SQLSTATE ${code}).`, { cause: error });
   }
 
   private createUnreachableError(reason: string, mayHaveSucceeded = false): LogUnreachableError {
-    return new LogUnreachableError(`The database at ${this.server.place} is unreachable: ${reason}.`, mayHaveSucceeded);
+    return new LogUnreachableError(
+      `The database at ${this.server.location} is unreachable: ${reason}.`,
+      mayHaveSucceeded,
+    );
   }
 
   private disconnect(reason: string, mayHaveSucceeded = true): LogUnreachableError {

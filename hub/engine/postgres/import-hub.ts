@@ -25,7 +25,7 @@ const QUERY_TIMEOUT_MS = 120_000;
 
 async function isAlreadyImported(
   connection: PgConnection,
-  { schema, place: location }: DatabaseUrl,
+  { schema, location }: DatabaseUrl,
   hub: HubDump,
 ): Promise<boolean> {
   const [existingHub] = await connection.query<{
@@ -82,7 +82,7 @@ export async function importHub(url: DatabaseUrl, hub: HubDump, beforeCommit: ()
     const connection = await PgConnection.open(url.servers, {
       name: `ctx hub move ${hub.hubId}`,
       initialize,
-      silenceMs: QUERY_TIMEOUT_MS,
+      queryTimeoutMs: QUERY_TIMEOUT_MS,
     });
     try {
       await connection.run('begin');

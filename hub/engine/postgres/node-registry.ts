@@ -15,7 +15,7 @@ import type { PgConnection, PgConnectionPool } from './connection';
 
 const REFRESH_MS = 5_000;
 /** The handover timeout, which lets a hub stop even when its database is unreachable. */
-const HAND_OVER_MS = 1_000;
+const HAND_OVER_TIMEOUT_MS = 1_000;
 /** How long a killed process remains listed. */
 const LIVE_INTERVAL = "interval '20 seconds'";
 /**
@@ -24,7 +24,7 @@ const LIVE_INTERVAL = "interval '20 seconds'";
  */
 const MAX_MISSED_NOTIFICATIONS = 3;
 /** The status note for a connection that drops notifications, such as PgBouncer in transaction mode. */
-const NO_NOTIFICATIONS = "; notifications are not arriving, so other hubs' entries are delayed by up to a second";
+const NO_NOTIFICATIONS_NOTE = "; notifications are not arriving, so other hubs' entries are delayed by up to a second";
 /** The age at which rows left behind by dead processes are deleted. */
 const STALE_NODE_AGE_SQL = "interval '1 day'";
 
@@ -85,7 +85,7 @@ export class NodeRegistry implements HubProcesses {
 
   /** Refreshes the process list before clients are redirected, because another process may have just started. */
   async handOver(): Promise<void> {
-    await Promise.race([this.refresh(), delay(HAND_OVER_MS, undefined, { ref: false })]);
+    await Promise.race([this.refresh(), delay(HAND_OVER_TIMEOUT_MS, undefined, { ref: false })]);
   }
 
   /** Handles a notification. @returns whether it is only a delivery test; any other notification signals a write */
@@ -108,7 +108,7 @@ export class NodeRegistry implements HubProcesses {
     return this.liveNodes.flatMap(({ id, address }) => (id === this.id ? [] : (address ?? [])));
   }
 
-  running(): readonly RunningNode[] {
+  listRunningNodes(): readonly RunningNode[] {
     return this.liveNodes.map((node) => ({ address: getNodeName(node), commandVersion: node.command_version }));
   }
 
@@ -129,7 +129,7 @@ export class NodeRegistry implements HubProcesses {
 
   describe(): Pick<EngineStatus, 'engine' | 'database'> {
     const count = Math.max(1, this.liveNodes.length);
-    const notificationNote = this.missedNotifications >= MAX_MISSED_NOTIFICATIONS ? NO_NOTIFICATIONS : '';
+    const notificationNote = this.missedNotifications >= MAX_MISSED_NOTIFICATIONS ? NO_NOTIFICATIONS_NOTE : '';
     const database = `${this.serverDescription}; ${count} ${count === 1 ? 'hub process' : 'hub processes'}${notificationNote}`;
     return { engine: 'postgres', database };
   }

@@ -14,7 +14,7 @@ import { PostgresLog } from './postgres-log';
 export interface PostgresEngineOptions {
   readonly url: DatabaseUrl;
   /** This process's registry entry. Absent for a read-only process, which isn't listed. */
-  readonly own: LocalNode | undefined;
+  readonly localNode: LocalNode | undefined;
   readonly maxAuthAgeMs: number;
   readonly warn: (message: string) => void;
   readonly crash: (error: unknown) => void;
@@ -26,7 +26,7 @@ const START_TIMEOUT_MS = 60_000;
 const START_RETRY_MS = 250;
 
 /** Connects to the database for the first time, with retries. @returns the hub ID */
-async function connectFirstTime({ url, own: localNode, warn, signal }: PostgresEngineOptions): Promise<string> {
+async function connectFirstTime({ url, localNode, warn, signal }: PostgresEngineOptions): Promise<string> {
   const deadline = performance.now() + START_TIMEOUT_MS;
   let hubId = '';
   const initialize = async (connection: PgConnection): Promise<void> => {
@@ -49,7 +49,7 @@ async function connectFirstTime({ url, own: localNode, warn, signal }: PostgresE
 
 /** Opens the engine. @throws HubError that explains why the hub can't start and what to do */
 export async function openPostgresEngine(options: PostgresEngineOptions): Promise<LogEngine> {
-  const { url, own: localNode, maxAuthAgeMs, warn, crash } = options;
+  const { url, localNode, maxAuthAgeMs, warn, crash } = options;
   const hubId = await connectFirstTime(options);
   const processes = new NodeRegistry(url.schema, localNode);
   const clock = { now: Date.now, monotonic: () => performance.now(), pause: (ms: number) => delay(ms) };

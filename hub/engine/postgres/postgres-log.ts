@@ -49,7 +49,7 @@ class Statements implements LogStatements {
     private readonly lockedConnection?: PgConnection,
   ) {}
 
-  readonly position = (cursor: Cursor): Promise<Position> =>
+  readonly readPosition = (cursor: Cursor): Promise<Position> =>
     this.read(async (connection) => {
       const { schema, hubId, nodes } = this.log;
       const [row] = await connection.query<{ sequence: string; digest: string; clients: string; own: string | null }>(
@@ -57,13 +57,13 @@ class Statements implements LogStatements {
          from ${schema}.hub where id = $2 and command_version <= $3`,
         [cursor.sequence, hubId, COMMAND_VERSION],
       );
-      if (row === undefined) return { head: cursor, clients: 0, isSameHistory: false };
+      if (row === undefined) return { head: cursor, clientsVersion: 0, isSameHistory: false };
       const isSameHistory = cursor.sequence === 0 || row.own === cursor.digest;
       // After a failover, the former primary still serves reads but can't commit. Attempt a write, which fails and
       // closes the connection if this server is the former primary.
       if (!isSameHistory) await nodes.recordHeartbeat(connection);
       const head = { sequence: Number(row.sequence), digest: row.digest };
-      return { head, clients: Number(row.clients), isSameHistory };
+      return { head, clientsVersion: Number(row.clients), isSameHistory };
     });
 
   readonly append = (
@@ -111,7 +111,7 @@ class Statements implements LogStatements {
    * otherwise.
    */
   private async write(query: string, values: readonly unknown[]): Promise<boolean> {
-    const connection = this.lockedConnection ?? (await this.log.writer.acquire());
+    const connection = this.lockedConnection ?? (await this.log.writePool.acquire());
     try {
       const [row] = await connection.query<{ moved: number }>(query, values);
       if (row?.moved !== 1) return false;
@@ -147,15 +147,15 @@ class Statements implements LogStatements {
     lastSequence: number,
     maxBytes: number,
   ): Promise<readonly LogLine[]> => {
-    const limit = Math.min(maxBytes, Number.MAX_SAFE_INTEGER);
-    const maxRows = Math.min(MAX_ROWS, Math.ceil(limit / MIN_LINE_BYTES) + 1);
+    const byteLimit = Math.min(maxBytes, Number.MAX_SAFE_INTEGER);
+    const maxRows = Math.min(MAX_ROWS, Math.ceil(byteLimit / MIN_LINE_BYTES) + 1);
     const readUpTo = (end: number): Promise<readonly LogLine[]> =>
       this.selectLines(
         `(select *, sum(octet_length(line)) over (order by sequence) as bytes, min(sequence) over () as first
           from (select * from ${this.log.schema}.entries
                 where sequence > $1 and sequence <= $2 order by sequence limit $3) as next
          ) as sized where bytes <= $4 or sequence = first order by sequence`,
-        [sequence, end, maxRows, limit],
+        [sequence, end, maxRows, byteLimit],
       );
     // Query a short range, because a server without table statistics might sort all remaining lines to serve a long
     // one.
@@ -181,22 +181,22 @@ class Statements implements LogStatements {
   private read<T>(runQuery: (connection: PgConnection) => Promise<T>): Promise<T> {
     const { lockedConnection, log } = this;
     return lockedConnection === undefined
-      ? log.readers.read(runQuery)
+      ? log.readPool.read(runQuery)
       : runWithoutSideEffects(() => runQuery(lockedConnection));
   }
 }
 
 const READ_CONNECTIONS = 3;
 /** The number of rows written to test for free space, about 300 KiB in total. */
-const TRIAL_ROWS = 5_000;
+const PROBE_ROWS = 5_000;
 /** The polling interval for new entries. Polling is needed because some proxies don't forward notifications. */
 const POLL_MS = 1_000;
 
 export class PostgresLog implements SharedLog {
   readonly statements: LogStatements;
   readonly schema: string;
-  readonly writer: PgConnectionPool;
-  readonly readers: PgConnectionPool;
+  readonly writePool: PgConnectionPool;
+  readonly readPool: PgConnectionPool;
   private wakeListener: () => void = () => undefined;
   private readonly pollTimer = setInterval(() => {
     this.listen();
@@ -216,10 +216,10 @@ export class PostgresLog implements SharedLog {
       servers = [connection.server, ...servers.filter((server) => server !== connection.server)];
       return connection;
     };
-    this.readers = new PgConnectionPool(READ_CONNECTIONS, (slot) =>
+    this.readPool = new PgConnectionPool(READ_CONNECTIONS, (slot) =>
       open(`reads ${slot}`, (connection) => nodes.recordHeartbeat(connection)),
     );
-    this.writer = new PgConnectionPool(1, () =>
+    this.writePool = new PgConnectionPool(1, () =>
       open('writes', async (connection) => {
         await nodes.recordHeartbeat(connection);
         await connection.listen(this.schema, (payload) => {
@@ -228,18 +228,18 @@ export class PostgresLog implements SharedLog {
       }),
     );
     this.statements = new Statements(this);
-    nodes.startHeartbeat(this.readers);
+    nodes.startHeartbeat(this.readPool);
     this.listen();
   }
 
   /** Opens the write connection early, because notifications arrive on it. */
   private listen(): void {
     // Ignore errors. The same failure affects the read connections, which report it.
-    this.writer.acquire().catch(() => undefined);
+    this.writePool.acquire().catch(() => undefined);
   }
 
   readonly withWriteLock = async <T>(work: (statements: LogStatements) => Promise<T>): Promise<T> => {
-    const connection = await this.writer.acquire();
+    const connection = await this.writePool.acquire();
     // A process that hangs during its turn must not block the other processes.
     const beginQuery = `begin; set local idle_in_transaction_session_timeout = '3s'; select from ${this.schema}.hub for update`;
     await runWithoutSideEffects(() => connection.run(beginQuery));
@@ -257,22 +257,22 @@ export class PostgresLog implements SharedLog {
    */
   async requireVersionFor(clients: ClientTable): Promise<void> {
     const query = `update ${this.schema}.hub set command_version = $1 where command_version < $1 and clients = $2`;
-    await this.readers.read((connection) => connection.query(query, [getMinNodeVersion(clients), clients.version]));
+    await this.readPool.read((connection) => connection.query(query, [getMinNodeVersion(clients), clients.version]));
   }
 
   readonly tryWriting = async (): Promise<void> => {
-    const trialTable = `${this.schema}."trial of ${this.nodes.id}"`;
+    const probeTable = `${this.schema}."trial of ${this.nodes.id}"`;
     // A multi-statement query is one transaction, so an error leaves nothing behind.
-    const createQuery = `create table ${trialTable} as select n, md5(n::text) from generate_series(1, ${TRIAL_ROWS}) n`;
-    await this.readers.read((connection) => connection.run(`${createQuery}; drop table ${trialTable}`));
+    const createQuery = `create table ${probeTable} as select n, md5(n::text) from generate_series(1, ${PROBE_ROWS}) n`;
+    await this.readPool.read((connection) => connection.run(`${createQuery}; drop table ${probeTable}`));
   };
 
   readonly onWake = (listener: () => void): void => void (this.wakeListener = listener);
 
   readonly close = async (): Promise<void> => {
     clearInterval(this.pollTimer);
-    await this.nodes.leave(this.readers);
-    await this.writer.close();
-    await this.readers.close();
+    await this.nodes.leave(this.readPool);
+    await this.writePool.close();
+    await this.readPool.close();
   };
 }

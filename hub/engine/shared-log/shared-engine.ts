@@ -22,7 +22,7 @@ import { type LogStatements, type SharedLog, LogUnreachableError, withChanges } 
 /** The live hub processes that share the log. Only processes that accept clients have an address. */
 export interface HubProcesses extends Pick<LogEngine, 'addresses' | 'otherAddresses' | 'alerts' | 'handOver'> {
   readonly describe: () => Pick<EngineStatus, 'engine' | 'database'>;
-  readonly running: () => readonly RunningNode[];
+  readonly listRunningNodes: () => readonly RunningNode[];
   /** Reloads the process list, which may be a few seconds old. Never rejects. */
   readonly refresh: () => Promise<void>;
 }
@@ -57,30 +57,30 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
     ...loop.engineMethods,
     hubId: log.hubId,
     clients: state.directory,
-    status: () => ({ ...processes.describe(), role: 'leader', writeFault: engine.alerts[0]?.what }),
+    status: () => ({ ...processes.describe(), role: 'leader', writeFailure: engine.alerts[0]?.what }),
     head: () => state.head,
     readAfter: (sequence, maxBytes): Promise<readonly LogLine[]> => {
       const lastSequence = state.head.sequence;
       if (sequence >= lastSequence) return Promise.resolve([]);
       return engine.withRetries(() => log.statements.readAfter(sequence, lastSequence, maxBytes));
     },
-    knows: async (cursor) => {
+    hasCursor: async (cursor) => {
       const { sequence, digest } = cursor;
       if (sequence === 0) return digest === emptyLogEnd(log.hubId).digest;
       // Catch up first if necessary, because a client that was connected to another process may be ahead of this one.
       if (sequence > state.head.sequence) await engine.withRetries(() => engine.catchUp());
       if (sequence >= state.head.sequence) return sequence === state.head.sequence && digest === state.head.digest;
-      return (await engine.withRetries(() => log.statements.position(cursor))).isSameHistory;
+      return (await engine.withRetries(() => log.statements.readPosition(cursor))).isSameHistory;
     },
     find: async ({ origin, id }) => {
       const lines = await engine.withRetries(() => log.statements.findByIds([id]));
       return lines.find((line) => line.origin === origin);
     },
     marks: () => engine.withRetries(() => log.statements.marks()),
-    caughtUp: () => engine.withRetries(() => engine.catchUp()),
+    catchUp: () => engine.withRetries(() => engine.catchUp()),
     refreshClients: () => engine.withRetries(() => engine.catchUp(), 0),
-    tokensUntrustedBecause: () => {
-      if (clock.monotonic() - engine.lastContact <= options.maxAuthAgeMs) return undefined;
+    getTokenTrustError: () => {
+      if (clock.monotonic() - engine.lastContactAt <= options.maxAuthAgeMs) return undefined;
       return new HubError(
         'no_leader',
         'This hub cannot verify tokens because its database has been unreachable for too long.',
@@ -107,18 +107,18 @@ class SharedEngine {
     maxBatchBytes: MAX_BATCH_BYTES,
     write: (batch) => this.write(batch),
     finish: () => this.options.log.close(),
-    elapsed: () => this.options.clock.monotonic(),
+    monotonicNow: () => this.options.clock.monotonic(),
   });
 
   private pendingCatchUp: Promise<void> | undefined;
   private logAlert: AlertCause | undefined;
   /** The reason that the last write failed. Cleared by the next successful write. */
   private writeAlert: AlertCause | undefined;
-  lastContact: number;
+  lastContactAt: number;
 
   constructor(private readonly options: SharedEngineOptions) {
     const { log, clock } = options;
-    this.lastContact = clock.monotonic();
+    this.lastContactAt = clock.monotonic();
     const head = { sequence: 0, digest: emptyLogEnd(log.hubId).digest };
     this.state = new HubState({ head, clients: NO_CLIENTS });
   }
@@ -126,9 +126,9 @@ class SharedEngine {
   /** Loads the log head and the clients, without reading any log lines. */
   async start(): Promise<void> {
     const { log } = this.options;
-    const { head, clients } = await log.statements.position(this.state.head);
+    const { head, clientsVersion } = await log.statements.readPosition(this.state.head);
     const changes = await log.statements.readClientChanges(0);
-    this.state.adopt(head, withChanges(NO_CLIENTS, clients, changes));
+    this.state.adopt(head, withChanges(NO_CLIENTS, clientsVersion, changes));
     log.onWake(() => {
       // Failures are reported through `alerts`. Don't catch up during shutdown, so that busy peers can't delay the
       // exit.
@@ -137,7 +137,7 @@ class SharedEngine {
   }
 
   get alerts(): readonly AlertCause[] {
-    return [this.logAlert, this.writeAlert].filter((logAlert) => logAlert !== undefined);
+    return [this.logAlert, this.writeAlert].filter((alert) => alert !== undefined);
   }
 
   /** Checks whether a full database has free space again. */
@@ -194,22 +194,22 @@ class SharedEngine {
 
   private recordContact(): void {
     this.logAlert = undefined;
-    this.lastContact = this.options.clock.monotonic();
+    this.lastContactAt = this.options.clock.monotonic();
   }
 
   /** Applies the changes that other processes have written since the last read. */
-  private async applyRemoteChanges(log: LogStatements): Promise<void> {
+  private async applyRemoteChanges(statements: LogStatements): Promise<void> {
     const { state } = this;
-    const { head, clients, isSameHistory } = await log.position(state.head);
-    if (!isSameHistory || head.sequence < state.head.sequence || clients < state.clients.version)
+    const { head, clientsVersion, isSameHistory } = await statements.readPosition(state.head);
+    if (!isSameHistory || head.sequence < state.head.sequence || clientsVersion < state.clients.version)
       throw createDivergedError();
-    if (clients > state.clients.version) {
-      const changes = await log.readClientChanges(state.clients.version);
-      state.adopt(state.head, withChanges(state.clients, clients, changes));
+    if (clientsVersion > state.clients.version) {
+      const changes = await statements.readClientChanges(state.clients.version);
+      state.adopt(state.head, withChanges(state.clients, clientsVersion, changes));
       this.loop.emit('clients');
     }
     while (state.head.sequence < head.sequence) {
-      const lines = await log.readAfter(state.head.sequence, head.sequence, PAGE_BYTES);
+      const lines = await statements.readAfter(state.head.sequence, head.sequence, PAGE_BYTES);
       const lastLine = lines.at(-1);
       if (lastLine === undefined) throw createDivergedError();
       state.adopt({ sequence: lastLine.sequence, digest: lastLine.digest });
@@ -222,7 +222,7 @@ class SharedEngine {
     const { processes } = this.options;
     // Refresh the process list, because a hub that is too old for these commands may have just started or stopped.
     if (batch.some(({ command }) => getCommandVersion(command) > 1)) await processes.refresh();
-    await this.settle(rejectUnsupported(batch, processes.running()));
+    await this.settle(rejectUnsupported(batch, processes.listRunningNodes()));
   }
 
   /** Settles every command with its result, or with an error if the log stays unreachable for too long. */
@@ -278,7 +278,7 @@ class SharedEngine {
    * @param existingLines the existing log lines with the batch's IDs, if they were looked up
    */
   private async tryStore(
-    log: LogStatements,
+    statements: LogStatements,
     batch: readonly QueuedCommand[],
     existingLines: readonly LogLine[],
   ): Promise<boolean> {
@@ -288,14 +288,14 @@ class SharedEngine {
     );
     const receivedAt = new Date(this.options.clock.now()).toISOString();
     const plan = this.state.plan(commands, receivedAt, (key) => existingEntries.get(key));
-    const { lines, redacted: redactedSequences, clients } = plan;
+    const { lines, redactedSequences, clients } = plan;
     if (lines.length > 0) {
-      if (!(await log.append(this.state.head, lines, redactedSequences))) return false;
+      if (!(await statements.append(this.state.head, lines, redactedSequences))) return false;
       // Only a successful append clears the alert, because a client change may succeed even when there is no room for
       // entries.
       this.writeAlert = undefined;
-    } else if (clients === undefined) await log.confirm();
-    else if (!(await log.changeClients(this.state.clients, clients))) return false;
+    } else if (clients === undefined) await statements.confirm();
+    else if (!(await statements.changeClients(this.state.clients, clients))) return false;
     plan.commit();
     this.recordContact();
     resolveBatch(batch, plan.results);

@@ -17,8 +17,7 @@ export class LogUnreachableError extends Error {
 
 export interface Position {
   readonly head: Cursor;
-  /** The client table version. */
-  readonly clients: number;
+  readonly clientsVersion: number;
   /** Whether the log still has the line at the given position, unchanged. */
   readonly isSameHistory: boolean;
 }
@@ -37,7 +36,7 @@ export interface ClientChange {
  */
 export interface LogStatements {
   /** Returns the log's current position. @param cursor the last position that the caller has seen */
-  readonly position: (cursor: Cursor) => Promise<Position>;
+  readonly readPosition: (cursor: Cursor) => Promise<Position>;
   /**
    * @param expectedHead the log head that the lines were planned against
    * @param redactedSequences the sequence numbers of the entries to redact in the same step

@@ -6,34 +6,41 @@ import type { Disk } from '../../data-dir/disk';
 import { findIdentityMismatch, type Meta, requireMeta } from '../../data-dir/meta-file';
 import { toWatermark } from './hash-chain';
 import { MISSING_NEWLINE } from './read-chunks';
-import { type BadLine, type BadRegion, type Survey, surveyLog, type SurveyOptions } from './find-corruption';
+import { type BadLine, type BadRegion, type LogScan, scanLog, type ScanOptions } from './find-corruption';
 
 type LogState =
   | { readonly kind: 'sound' }
-  /** The log ends in a torn write. Nothing from `bad` onward was acknowledged. */
-  | { readonly kind: 'torn'; readonly bad: BadLine }
-  | { readonly kind: 'damaged'; readonly bad: BadLine }
+  /** The log ends in a torn write. Nothing from `badLine` onward was acknowledged. */
+  | { readonly kind: 'torn'; readonly badLine: BadLine }
+  | { readonly kind: 'damaged'; readonly badLine: BadLine }
   /**
-   * The log and meta.json come from different points in time or different hubs. `halfLine` is true if the log ends
+   * The log and meta.json come from different points in time or different hubs. `endsMidLine` is true if the log ends
    * mid-line.
    */
-  | { readonly kind: 'mismatch'; readonly reason: string; readonly halfLine: boolean };
+  | { readonly kind: 'mismatch'; readonly reason: string; readonly endsMidLine: boolean };
 
-export type LogExamination = Survey & { readonly state: LogState };
+export type LogExamination = LogScan & { readonly state: LogState };
 
 export async function examineLog(
   disk: Disk,
   files: DataFiles,
   meta: Meta,
-  options: SurveyOptions,
+  options: ScanOptions,
 ): Promise<LogExamination> {
-  const survey = await surveyLog(disk, files, meta.hub_id, meta, options);
-  return { ...survey, state: classifyLog(survey, meta) };
+  const scan = await scanLog(disk, files, meta.hub_id, meta, options);
+  return { ...scan, state: classifyLog(scan, meta) };
 }
 
-function classifyLog({ firstBad: badLine, end, fileBytes, overtaken, markSeen }: Survey, meta: Meta): LogState {
+function classifyLog(
+  { firstBadLine: badLine, end, fileBytes, hasLaterBatch, hasSeenWatermark }: LogScan,
+  meta: Meta,
+): LogState {
   const { watermark, closed: isClosed } = meta;
-  const createMismatch = (reason: string): LogState => ({ kind: 'mismatch', reason, halfLine: badLine !== undefined });
+  const createMismatch = (reason: string): LogState => ({
+    kind: 'mismatch',
+    reason,
+    endsMidLine: badLine !== undefined,
+  });
   const isTruncated = fileBytes < watermark.length;
   // If the file is too short, report the truncation rather than the incomplete last line.
   const durableLength = isTruncated
@@ -43,34 +50,38 @@ function classifyLog({ firstBad: badLine, end, fileBytes, overtaken, markSeen }:
     : isClosed
       ? Infinity
       : watermark.length;
-  if (badLine !== undefined && (overtaken || badLine.offset < durableLength)) return { kind: 'damaged', bad: badLine };
-  const [entries, bytes] = [end.sequence - watermark.sequence, fileBytes - watermark.length];
-  if (isTruncated) return createMismatch(`entries.jsonl is behind meta.json by ${-entries} entries (${-bytes} bytes)`);
-  if (!markSeen) {
+  if (badLine !== undefined && (hasLaterBatch || badLine.offset < durableLength)) return { kind: 'damaged', badLine };
+  const [extraEntries, extraBytes] = [end.sequence - watermark.sequence, fileBytes - watermark.length];
+  if (isTruncated)
+    return createMismatch(`entries.jsonl is behind meta.json by ${-extraEntries} entries (${-extraBytes} bytes)`);
+  if (!hasSeenWatermark) {
     const watermarkText = `sequence ${watermark.sequence} with digest ${watermark.digest} at byte ${watermark.length}`;
     return createMismatch(
       `entries.jsonl and meta.json have different histories: meta.json records ${watermarkText}, which is not in entries.jsonl`,
     );
   }
-  if (isClosed && bytes > 0)
-    return createMismatch(`meta.json is behind entries.jsonl by ${entries} entries (${bytes} bytes)`);
-  return badLine === undefined ? { kind: 'sound' } : { kind: 'torn', bad: badLine };
+  if (isClosed && extraBytes > 0)
+    return createMismatch(`meta.json is behind entries.jsonl by ${extraEntries} entries (${extraBytes} bytes)`);
+  return badLine === undefined ? { kind: 'sound' } : { kind: 'torn', badLine };
 }
 
-export const formatSequenceRange = ({ first, last }: NonNullable<BadRegion['lost']>): string =>
+export const formatSequenceRange = ({ first, last }: NonNullable<BadRegion['lostRange']>): string =>
   first === last ? `sequence ${first}` : `sequences ${first} to ${last}`;
 
-function formatRegion(files: DataFiles, { lineNumber, offset, length, lines, reason, lost }: BadRegion): string {
+function formatRegion(
+  files: DataFiles,
+  { lineNumber, offset, length, lineCount, reason, lostRange }: BadRegion,
+): string {
   const extent =
-    length === 0 ? 'lines are missing' : `${lines} bad ${lines === 1 ? 'line' : 'lines'} (${length} bytes)`;
-  const loss = lost === undefined ? 'no entries' : formatSequenceRange(lost);
+    length === 0 ? 'lines are missing' : `${lineCount} bad ${lineCount === 1 ? 'line' : 'lines'} (${length} bytes)`;
+  const loss = lostRange === undefined ? 'no entries' : formatSequenceRange(lostRange);
   return `${files.entries}: line ${lineNumber} at byte ${offset}: ${reason}; ${extent}, ${loss} lost`;
 }
 
 export type Inspection = Awaited<ReturnType<typeof inspectDataDirectory>>;
-type InspectOptions = { readonly disk: Disk; readonly folder: string } & Pick<SurveyOptions, 'onProgress'>;
+type InspectOptions = { readonly disk: Disk; readonly folder: string } & Pick<ScanOptions, 'onProgress'>;
 
-/** Checks a data directory. `faults` holds error messages. A torn tail isn't an error, but does appear in `regions`. */
+/** Checks a data directory. A torn tail isn't an error, but does appear in `regions`. */
 export async function inspectDataDirectory({ disk, folder, onProgress }: InspectOptions) {
   const files = dataFiles(folder);
   const meta = await requireMeta(disk, files);
@@ -84,7 +95,7 @@ export async function inspectDataDirectory({ disk, folder, onProgress }: Inspect
   const { state, regions } = examination;
   if (state.kind === 'mismatch') problems.push(`${files.folder}: ${state.reason}`);
   if (state.kind === 'damaged') problems.push(...regions.map((region) => formatRegion(files, region)));
-  return { files, meta, examined: examination, regions, faults: problems };
+  return { files, meta, examination, regions, problems };
 }
 
 /**
@@ -92,7 +103,7 @@ export async function inspectDataDirectory({ disk, folder, onProgress }: Inspect
  * @returns the position where the valid lines end. A torn tail may follow that position.
  */
 export async function requireIntact(options: InspectOptions, outcomeNote: string) {
-  const { faults: problems, meta, examined: examination } = await inspectDataDirectory(options);
+  const { problems, meta, examination } = await inspectDataDirectory(options);
   if (problems.length > 0) throw new HubError('bad_data', `${problems.join('\nctx: ')}\n${outcomeNote}`);
   return { meta, end: toWatermark(examination.end) };
 }

@@ -18,12 +18,12 @@ export interface BadRegion {
   readonly offset: number;
   /** The region's length in bytes. The length is 0 if lines were deleted rather than corrupted. */
   readonly length: number;
-  /** The 1-based number of the region's first line. `lines` is the region's line count. */
+  /** The 1-based number of the region's first line. */
   readonly lineNumber: number;
-  readonly lines: number;
+  readonly lineCount: number;
   readonly reason: string;
   /** The lost sequence numbers. Undefined if the region only contains extra lines. */
-  readonly lost: { readonly first: number; readonly last: number } | undefined;
+  readonly lostRange: { readonly first: number; readonly last: number } | undefined;
   /**
    * The SHA-256 of the first valid line after the region. Once the region is removed, the hash chain can no longer
    * verify that line.
@@ -33,8 +33,8 @@ export interface BadRegion {
    * Whether the hash chain verifies the first line after the region. If false, that line looks valid but can't be
    * verified.
    */
-  readonly nextIsProven: boolean;
-  readonly atEnd: boolean;
+  readonly isNextLineVerified: boolean;
+  readonly isAtEnd: boolean;
 }
 
 export interface BadLine {
@@ -42,13 +42,13 @@ export interface BadLine {
   readonly lineNumber: number;
   readonly offset: number;
   readonly reason: string;
-  readonly expected: number;
+  readonly expectedSequence: number;
 }
 
 /** The scan result. `head` is the last valid line in the file, and `end` is the last one before any corruption. */
-export type Survey = ReturnType<Surveyor['finish']>;
+export type LogScan = ReturnType<LogScanner['finish']>;
 
-export interface SurveyOptions {
+export interface ScanOptions {
   /** A verified position to start from. Defaults to the start of the log. */
   readonly from?: LogEnd | undefined;
   /** Called in order with each run of valid lines and their parsed parts, until the first corrupt line is reached. */
@@ -75,14 +75,14 @@ interface OpenRegion extends BadLine {
   lastLaterSequence: number;
 }
 
-class Surveyor {
+class LogScanner {
   private readonly regions: BadRegion[] = [];
   private readonly gaps: Meta['gaps'];
   private readonly watermark: Meta['watermark'] | undefined;
   private lineNumber: number;
   private checker: ChainChecker;
   private openRegion: OpenRegion | undefined;
-  private firstBad: BadLine | undefined;
+  private firstBadLine: BadLine | undefined;
   /** Whether a later batch follows the first bad line. */
   private hasLaterBatch = false;
   /** Whether a valid line ends at the watermark and matches its sequence and digest. */
@@ -91,7 +91,7 @@ class Surveyor {
   constructor(
     private end: LogEnd,
     meta: Pick<Meta, 'gaps' | 'watermark'> | undefined,
-    private readonly onLines: SurveyOptions['onLines'],
+    private readonly onLines: ScanOptions['onLines'],
   ) {
     this.gaps = meta?.gaps ?? [];
     this.watermark = meta?.watermark;
@@ -100,7 +100,7 @@ class Surveyor {
     this.hasSeenWatermark = this.isAtWatermark() || (this.watermark?.length ?? 0) < end.length;
   }
 
-  visit({ bytes, offset, fault: problem }: LineChunk): void {
+  visit({ bytes, offset, problem }: LineChunk): void {
     if (problem !== undefined) {
       this.checkLine(new Uint8Array(0), offset, problem);
       return;
@@ -109,7 +109,7 @@ class Surveyor {
     let nextStart: number;
     for (let start = 0; start < bytes.length; start = nextStart) {
       nextStart = bytes.indexOf(LF, start) + 1;
-      const parts = this.firstBad === undefined ? this.checker.check(bytes, start, nextStart - 1) : '';
+      const parts = this.firstBadLine === undefined ? this.checker.check(bytes, start, nextStart - 1) : '';
       if (typeof parts === 'string') this.checkLine(bytes.subarray(start, nextStart - 1), offset + start);
       else {
         validLines.push(parts);
@@ -128,25 +128,24 @@ class Surveyor {
   }
 
   /** @param problem the reason the bytes aren't a complete line, if any */
-  private checkLine(checkLine: Uint8Array, offset: number, problem?: string): void {
+  private checkLine(line: Uint8Array, offset: number, problem?: string): void {
     this.lineNumber++;
     const { lineNumber, checker } = this;
     const { expectedSequence } = checker;
-    const verdict = problem ?? checker.check(checkLine, 0, checkLine.length);
-    const parts = problem ?? (typeof verdict === 'string' ? splitLine(checkLine) : verdict);
-    if (typeof verdict === 'string')
-      this.firstBad ??= { lineNumber, offset, reason: verdict, expected: expectedSequence };
-    if (typeof parts !== 'string' && parts.batchFirst > (this.firstBad?.expected ?? Infinity))
+    const verdict = problem ?? checker.check(line, 0, line.length);
+    const parts = problem ?? (typeof verdict === 'string' ? splitLine(line) : verdict);
+    if (typeof verdict === 'string') this.firstBadLine ??= { lineNumber, offset, reason: verdict, expectedSequence };
+    if (typeof parts !== 'string' && parts.batchFirst > (this.firstBadLine?.expectedSequence ?? Infinity))
       this.hasLaterBatch = true;
     if (typeof verdict !== 'string') this.closeRegion({ offset, lineNumber });
     else if (typeof parts === 'string') this.handleUnparsableLine(offset, verdict);
-    else this.handleParsedLine(checkLine, parts, this.ensureOpenRegion(offset, verdict), offset);
+    else this.handleParsedLine(line, parts, this.ensureOpenRegion(offset, verdict), offset);
   }
 
   private ensureOpenRegion(offset: number, reason: string): OpenRegion {
     const { lineNumber } = this;
     const { expectedSequence } = this.checker;
-    return (this.openRegion ??= { offset, lineNumber, reason, expected: expectedSequence, lastLaterSequence: 0 });
+    return (this.openRegion ??= { offset, lineNumber, reason, expectedSequence, lastLaterSequence: 0 });
   }
 
   /**
@@ -161,7 +160,7 @@ class Surveyor {
   }
 
   private handleParsedLine(line: Uint8Array, parts: LineParts, openRegion: OpenRegion, offset: number): void {
-    const { statedCursor, unverifiedLine, expected: expectedSequence } = openRegion;
+    const { statedCursor, unverifiedLine, expectedSequence } = openRegion;
     const cursor = { sequence: parts.sequence, digest: readDigest(line, parts) };
     if (
       statedCursor !== undefined &&
@@ -210,12 +209,12 @@ class Surveyor {
 
   /** Ends the corrupt region just before the unverified line, unless that line could be part of a torn write. */
   private acceptUnverifiedLine(): void {
-    const unproven = this.openRegion?.unverifiedLine;
-    if (unproven === undefined) return;
-    const { isInLaterBatch, digest, offset } = unproven;
+    const unverifiedLine = this.openRegion?.unverifiedLine;
+    if (unverifiedLine === undefined) return;
+    const { isInLaterBatch, digest, offset } = unverifiedLine;
     if (!isInLaterBatch && digest !== this.watermark?.digest && offset >= (this.watermark?.length ?? 0)) return;
-    this.checker = new ChainChecker(unproven, this.gaps);
-    this.closeRegion(unproven, false);
+    this.checker = new ChainChecker(unverifiedLine, this.gaps);
+    this.closeRegion(unverifiedLine, false);
   }
 
   /**
@@ -224,24 +223,24 @@ class Surveyor {
    */
   private closeRegion(
     nextLine: Pick<UnverifiedLine, 'offset' | 'lineNumber'> & Partial<UnverifiedLine>,
-    nextIsProven = true,
-    atEnd = false,
+    isNextLineVerified = true,
+    isAtEnd = false,
   ): void {
     const { openRegion } = this;
     if (openRegion === undefined) return;
     this.openRegion = undefined;
-    const { offset, lineNumber, reason, expected: expectedSequence } = openRegion;
+    const { offset, lineNumber, reason, expectedSequence } = openRegion;
     const lastLostSequence = (nextLine.sequence ?? 0) - 1;
     this.regions.push({
       offset,
       length: nextLine.offset - offset,
       lineNumber,
-      lines: nextLine.lineNumber - lineNumber,
+      lineCount: nextLine.lineNumber - lineNumber,
       reason,
-      lost: lastLostSequence < expectedSequence ? undefined : { first: expectedSequence, last: lastLostSequence },
+      lostRange: lastLostSequence < expectedSequence ? undefined : { first: expectedSequence, last: lastLostSequence },
       nextSha256: nextLine.sha256,
-      nextIsProven,
-      atEnd,
+      isNextLineVerified,
+      isAtEnd,
     });
   }
 
@@ -250,34 +249,34 @@ class Surveyor {
     if (this.openRegion?.unverifiedLine?.end === fileBytes) this.acceptUnverifiedLine();
     const lastSequence = Math.max(this.watermark?.sequence ?? 0, this.openRegion?.lastLaterSequence ?? 0);
     this.closeRegion({ offset: fileBytes, lineNumber: this.lineNumber + 1, sequence: lastSequence + 1 }, true, true);
-    const { regions, checker, end, firstBad, hasLaterBatch, hasSeenWatermark } = this;
+    const { regions, checker, end, firstBadLine, hasLaterBatch, hasSeenWatermark } = this;
     return {
       regions,
       head: checker.head,
       fileBytes,
       end,
-      firstBad,
-      overtaken: hasLaterBatch,
-      markSeen: hasSeenWatermark,
+      firstBadLine,
+      hasLaterBatch,
+      hasSeenWatermark,
     };
   }
 }
 
 /** @param meta the log's meta.json, if available */
-export async function surveyLog(
+export async function scanLog(
   disk: Disk,
   files: DataFiles,
   hubId: string,
   meta: Pick<Meta, 'gaps' | 'watermark'> | undefined,
-  { from = emptyLogEnd(hubId), onLines, onProgress }: SurveyOptions,
-): Promise<Survey> {
+  { from = emptyLogEnd(hubId), onLines, onProgress }: ScanOptions,
+): Promise<LogScan> {
   return closeAfter(await openRecoveredLog(disk, files, meta?.watermark.length), async (log) => {
     const fileBytes = await log.size();
-    const surveyor = new Surveyor(from, meta, onLines);
+    const scanner = new LogScanner(from, meta, onLines);
     for await (const chunk of readChunks(log, from.length, fileBytes)) {
       onProgress?.(chunk.offset, fileBytes);
-      surveyor.visit(chunk);
+      scanner.visit(chunk);
     }
-    return surveyor.finish(fileBytes);
+    return scanner.finish(fileBytes);
   });
 }

@@ -26,12 +26,12 @@ export type TextLocation = z.infer<typeof locationSchema>;
 
 /** @returns undefined if no redaction is in progress */
 export async function readPendingRedaction(disk: Disk, files: DataFiles): Promise<readonly TextLocation[] | undefined> {
-  const bytes = await readWholeFile(disk, files.redacting);
+  const bytes = await readWholeFile(disk, files.redactionJournal);
   if (bytes === undefined) return undefined;
   try {
     return z.array(locationSchema).parse(JSON.parse(bytes.toString()));
   } catch (error) {
-    const message = `${files.redacting} is corrupt. Delete it, start the hub, and redact the same entries again.`;
+    const message = `${files.redactionJournal} is corrupt. Delete it, start the hub, and redact the same entries again.`;
     throw new HubError('bad_data', message, { cause: error });
   }
 }

@@ -12,7 +12,7 @@ export interface LineChunk {
   readonly bytes: Buffer;
   readonly offset: number;
   /** Set if the line is too long (`bytes` is then empty) or the file ends mid-line. */
-  readonly fault?: string;
+  readonly problem?: string;
 }
 
 export const MISSING_NEWLINE = 'it does not end with a newline';
@@ -27,9 +27,9 @@ export async function* readChunks(file: DiskFile, startOffset = 0, endOffset = I
   let offset = startOffset;
   /** The number of bytes of the oversized line discarded so far. */
   let skippedBytes = 0;
-  const drop = (bytes: number): void => {
-    window.copyWithin(0, bytes, filledBytes);
-    filledBytes -= bytes;
+  const drop = (byteCount: number): void => {
+    window.copyWithin(0, byteCount, filledBytes);
+    filledBytes -= byteCount;
   };
   for (let position = startOffset; position < endOffset;) {
     if (filledBytes === window.length) window = Buffer.concat([window], 2 * filledBytes);
@@ -43,7 +43,7 @@ export async function* readChunks(file: DiskFile, startOffset = 0, endOffset = I
       skippedBytes += droppedBytes;
       drop(droppedBytes);
       if (end === 0) continue;
-      yield { bytes: window.subarray(0, 0), offset, fault: describeOversizedLine(skippedBytes) };
+      yield { bytes: window.subarray(0, 0), offset, problem: describeOversizedLine(skippedBytes) };
       offset += skippedBytes;
       skippedBytes = 0;
     }
@@ -58,8 +58,8 @@ export async function* readChunks(file: DiskFile, startOffset = 0, endOffset = I
     }
   }
   if (skippedBytes > 0)
-    yield { bytes: window.subarray(0, 0), offset, fault: describeOversizedLine(skippedBytes + filledBytes) };
-  else if (filledBytes > 0) yield { bytes: window.subarray(0, filledBytes), offset, fault: MISSING_NEWLINE };
+    yield { bytes: window.subarray(0, 0), offset, problem: describeOversizedLine(skippedBytes + filledBytes) };
+  else if (filledBytes > 0) yield { bytes: window.subarray(0, filledBytes), offset, problem: MISSING_NEWLINE };
 }
 
 /** Reads a whole file. */

@@ -15,10 +15,10 @@ import {
   writeFully,
 } from '../../data-dir/durable-file';
 import { emptyLogEnd } from './hash-chain';
-import { type BadRegion, type Survey, surveyLog, type SurveyOptions } from './find-corruption';
+import { type BadRegion, type LogScan, scanLog, type ScanOptions } from './find-corruption';
 import { appendMissingNewline } from './interrupted-writes';
 
-export interface RepairOptions extends Pick<SurveyOptions, 'onProgress'> {
+export interface RepairOptions extends Pick<ScanOptions, 'onProgress'> {
   readonly quarantine: boolean;
   readonly acceptGap: boolean;
   readonly rebuildMeta: boolean;
@@ -42,26 +42,26 @@ async function readExistingMeta({ disk, files, rebuildMeta }: RepairOptions): Pr
  * Whether a region is an unacknowledged tail that the hub will truncate on its next start. A clean shutdown never
  * leaves an unacknowledged tail.
  */
-function isTorn({ atEnd, lost, offset }: BadRegion, meta: Meta | undefined): boolean {
+function isTorn({ isAtEnd, lostRange, offset }: BadRegion, meta: Meta | undefined): boolean {
   const mayBeTorn = meta === undefined || (!meta.closed && offset >= meta.watermark.length);
-  return atEnd && lost === undefined && mayBeTorn;
+  return isAtEnd && lostRange === undefined && mayBeTorn;
 }
 
 function checkAllowed({ files, quarantine, acceptGap }: RepairOptions, regions: readonly BadRegion[]): void {
   if (quarantine) return;
-  for (const { lineNumber, offset, reason, length, lost } of regions) {
+  for (const { lineNumber, offset, reason, length, lostRange } of regions) {
     const location = `${files.entries}: line ${lineNumber} at byte ${offset}: ${reason}.`;
     if (length > 0) throw createDataError(`${location} Use --quarantine to move it out of the log.`);
-    if (lost !== undefined && !acceptGap)
+    if (lostRange !== undefined && !acceptGap)
       throw createDataError(`${location} Use --accept-gap to continue without the missing entries.`);
   }
 }
 
-type RepairSurvey = Pick<Survey, 'regions' | 'head' | 'fileBytes'>;
+type RepairScan = Pick<LogScan, 'regions' | 'head' | 'fileBytes'>;
 
-async function surveyForRepair(options: RepairOptions, hubId: string, meta: Meta | undefined): Promise<RepairSurvey> {
+async function scanForRepair(options: RepairOptions, hubId: string, meta: Meta | undefined): Promise<RepairScan> {
   const { disk, files, rebuildMeta } = options;
-  if ((await disk.stat(files.entries)) !== undefined) return surveyLog(disk, files, hubId, meta, options);
+  if ((await disk.stat(files.entries)) !== undefined) return scanLog(disk, files, hubId, meta, options);
   if (!rebuildMeta) throw createDataError(`${files.entries} is missing. Restore it from a backup.`);
   return { regions: [], head: emptyLogEnd(hubId), fileBytes: 0 };
 }
@@ -82,22 +82,22 @@ export async function planRepair(options: RepairOptions) {
   if (matchingMeta === undefined && !rebuildMeta) {
     throw createDataError(`${files.meta} belongs to another hub. Restore the correct file, or add --rebuild-meta.`);
   }
-  const { regions, head, fileBytes } = await surveyForRepair(options, hubId, matchingMeta);
+  const { regions, head, fileBytes } = await scanForRepair(options, hubId, matchingMeta);
   const { sequence, digest } = head;
-  const tail = regions.find((region) => isTorn(region, matchingMeta));
-  const corruptRegions = regions.filter((region) => region !== tail);
+  const tornTail = regions.find((region) => isTorn(region, matchingMeta));
+  const corruptRegions = regions.filter((region) => region !== tornTail);
   checkAllowed(options, corruptRegions);
 
   const recorded_at = now.toISOString();
-  const gaps = corruptRegions.flatMap(({ lost, nextSha256 }): readonly Gap[] =>
-    lost === undefined ? [] : [{ ...lost, recorded_at, next_sha256: nextSha256 }],
+  const gaps = corruptRegions.flatMap(({ lostRange, nextSha256 }): readonly Gap[] =>
+    lostRange === undefined ? [] : [{ ...lostRange, recorded_at, next_sha256: nextSha256 }],
   );
   const knownGaps = matchingMeta?.gaps ?? [];
-  const lastAcknowledged = matchingMeta?.watermark.sequence ?? 0;
+  const lastAcknowledgedSequence = matchingMeta?.watermark.sequence ?? 0;
   // Check for acknowledged entries that are missing from the end of the log.
   if (
-    lastAcknowledged > sequence &&
-    !corruptRegions.some(({ atEnd }) => atEnd) &&
+    lastAcknowledgedSequence > sequence &&
+    !corruptRegions.some(({ isAtEnd }) => isAtEnd) &&
     !knownGaps.some(({ first }) => first === sequence + 1)
   ) {
     if (!acceptGap && !rebuildMeta && !quarantine) {
@@ -105,7 +105,7 @@ export async function planRepair(options: RepairOptions) {
         `Entries are missing at the end of ${files.entries}. Use --accept-gap to continue without them.`,
       );
     }
-    gaps.push({ first: sequence + 1, last: lastAcknowledged, recorded_at });
+    gaps.push({ first: sequence + 1, last: lastAcknowledgedSequence, recorded_at });
   }
   const removedBytes = regions.reduce((sum, { length }) => sum + length, 0);
   const newMeta: Meta = {
@@ -113,7 +113,7 @@ export async function planRepair(options: RepairOptions) {
     hub_id: hubId,
     created_at: matchingMeta?.created_at ?? recorded_at,
     // If there is a torn tail, the log doesn't end at the watermark. The hub truncates the tail on its next start.
-    closed: tail === undefined,
+    closed: tornTail === undefined,
     watermark: { sequence, digest, length: fileBytes - removedBytes },
     gaps: mergeGaps([...knownGaps, ...gaps].sort((a, b) => a.first - b.first)),
   };
@@ -121,7 +121,7 @@ export async function planRepair(options: RepairOptions) {
   return {
     hubId,
     restoresHubId: storedHubId === undefined,
-    moved: corruptRegions,
+    corruptRegions,
     gaps,
     meta: newMeta,
     changesMeta,
@@ -150,7 +150,7 @@ export async function applyRepair(options: RepairOptions, plan: RepairPlan): Pro
   }
   // The plan's offsets assume that the final newline is present.
   await closeAfter(await disk.open(files.entries, 'update'), (log) => appendMissingNewline(log, plan.fileBytes));
-  if (plan.moved.some(({ length }) => length > 0)) await removeRegions(options, plan);
+  if (plan.corruptRegions.some(({ length }) => length > 0)) await removeRegions(options, plan);
   if (!plan.changesMeta) return;
   // The repair may have replaced the log file. Record the file's inode, or the hub would mistake the file for a copy on
   // its next start.
@@ -158,7 +158,7 @@ export async function applyRepair(options: RepairOptions, plan: RepairPlan): Pro
 }
 
 /** Saves the corrupt regions durably to the quarantine file, then rewrites the log without them. */
-async function removeRegions(options: RepairOptions, { moved: corruptRegions, fileBytes }: RepairPlan): Promise<void> {
+async function removeRegions(options: RepairOptions, { corruptRegions, fileBytes }: RepairPlan): Promise<void> {
   const { disk, files } = options;
   const temporaryFile = `${files.entries}.new`;
   await removeIfExists(disk, temporaryFile);
@@ -188,9 +188,9 @@ async function appendToQuarantine(
 ): Promise<void> {
   await appendTo(disk, files.quarantine, async (quarantineFile, end) => {
     let writeOffset = end;
-    for (const { offset, length, lineNumber: line, reason, lost } of corruptRegions) {
+    for (const { offset, length, lineNumber: line, reason, lostRange } of corruptRegions) {
       if (length === 0) continue;
-      const header = { quarantined_at: now.toISOString(), offset, length, line, reason, lost };
+      const header = { quarantined_at: now.toISOString(), offset, length, line, reason, lost: lostRange };
       const headerBytes = Buffer.from(`${JSON.stringify(header)}\n`);
       await writeFully(quarantineFile, headerBytes, writeOffset);
       await copyRange(log, offset, offset + length, quarantineFile, writeOffset + headerBytes.length);
@@ -203,11 +203,11 @@ async function appendToQuarantine(
 /** Appends to a file, and rolls back on failure. */
 async function appendTo(
   disk: Disk,
-  name: string,
+  filePath: string,
   write: (file: DiskFile, end: number) => Promise<void>,
 ): Promise<void> {
-  const exists = (await disk.stat(name)) !== undefined;
-  await closeAfter(await disk.open(name, exists ? 'update' : 'create'), async (file) => {
+  const exists = (await disk.stat(filePath)) !== undefined;
+  await closeAfter(await disk.open(filePath, exists ? 'update' : 'create'), async (file) => {
     const end = await file.size();
     try {
       await write(file, end);
@@ -222,7 +222,7 @@ async function appendTo(
 // An operator can also move corrupt lines to the quarantine file manually. The hub then accepts the resulting gap on
 // its next start.
 
-const HEADER = /^\{"(quarantined|accepted)_at":"[^"]*"(?:,"offset":\d+,"length":(\d+))?/;
+const QUARANTINE_HEADER = /^\{"(quarantined|accepted)_at":"[^"]*"(?:,"offset":\d+,"length":(\d+))?/;
 
 /** Counts the manually quarantined lines that haven't been recorded as a gap yet. */
 function countManuallyQuarantined(quarantineBytes: Buffer): number {
@@ -230,7 +230,7 @@ function countManuallyQuarantined(quarantineBytes: Buffer): number {
   for (let offset = 0; offset < quarantineBytes.length;) {
     const newlineIndex = quarantineBytes.indexOf('\n', offset);
     const end = newlineIndex === -1 ? quarantineBytes.length : newlineIndex;
-    const [, event, length] = HEADER.exec(quarantineBytes.toString('utf8', offset, end)) ?? [];
+    const [, event, length] = QUARANTINE_HEADER.exec(quarantineBytes.toString('utf8', offset, end)) ?? [];
     if (event === 'accepted') count = 0;
     else if (event === undefined && end > offset) count++;
     offset = end + 1 + (event === 'quarantined' ? Number(length) + 1 : 0);

@@ -6,10 +6,10 @@ import type { Meta } from '../../data-dir/meta-file';
 import { copyRange, createFile } from '../../data-dir/durable-file';
 import type { LogEnd } from './hash-chain';
 import { type LogExamination, examineLog } from './diagnose';
-import type { BadLine, SurveyOptions } from './find-corruption';
+import type { BadLine, ScanOptions } from './find-corruption';
 import { appendMissingNewline } from './interrupted-writes';
 
-interface RecoverOptions extends SurveyOptions {
+interface RecoverOptions extends ScanOptions {
   readonly disk: Disk;
   readonly files: DataFiles;
   readonly meta: Meta;
@@ -19,7 +19,7 @@ interface RecoverOptions extends SurveyOptions {
 
 function assertRecoverable(files: DataFiles, { state }: LogExamination): void {
   if (state.kind === 'damaged') {
-    const { lineNumber, offset, reason } = state.bad;
+    const { lineNumber, offset, reason } = state.badLine;
     const hint = lineNumber === 1 ? ' The log and hub.id may belong to different hubs.' : '';
     throw new RepairableError(
       `${files.entries} is corrupt: line ${lineNumber} at byte ${offset}: ${reason}.${hint}\n` +
@@ -33,7 +33,7 @@ function assertRecoverable(files: DataFiles, { state }: LogExamination): void {
   throw new RepairableError(
     `${files.folder} contains inconsistent files: ${state.reason}.\n` +
       'Nothing was changed. Restore both files from the same backup, or accept entries.jsonl as is:\n ',
-    state.halfLine ? 'quarantine' : 'rebuild-meta',
+    state.endsMidLine ? 'quarantine' : 'rebuild-meta',
     files,
   );
 }
@@ -82,7 +82,7 @@ export async function recoverLog(options: RecoverOptions): Promise<{ readonly fi
     if (await appendMissingNewline(file, fileBytes)) {
       warn(`${files.entries}: added a missing newline at the end of the file.`);
     }
-    if (state.kind === 'torn') await truncateTornTail(options, file, examination, state.bad);
+    if (state.kind === 'torn') await truncateTornTail(options, file, examination, state.badLine);
     if (!meta.closed) {
       // After a failed fsync and a crash, data past the watermark may be marked clean in the page cache without ever
       // reaching the disk. Rewrite that data so that the next fdatasync actually flushes it.

@@ -20,7 +20,7 @@ export async function readLastAfterWatermark(disk: Disk, folder: string) {
   if (range === undefined) return undefined;
   return closeAfter(await disk.open(range.file, 'read'), async (log) => {
     let lastLine: { readonly key: string; readonly sequence: number } | undefined;
-    for await (const { bytes, fault: problem } of readChunks(log, range.from, range.to)) {
+    for await (const { bytes, problem } of readChunks(log, range.from, range.to)) {
       if (problem !== undefined) break;
       for (let start = 0; start < bytes.length; start = bytes.indexOf(LF, start) + 1) {
         const parts = splitLine(bytes, start, bytes.indexOf(LF, start));

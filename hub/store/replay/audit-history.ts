@@ -22,10 +22,10 @@ export interface AuditHistory {
   /** The lines that record access changes or marks, oldest first, without duplicates. */
   readonly lines: readonly AuditLine[];
   /** Unreadable lines that may have recorded access changes or marks. */
-  readonly corrupt: readonly CorruptLine[];
+  readonly corruptLines: readonly CorruptLine[];
   /** The timestamps of the oldest and newest lines of any kind. Both are empty if there are no lines. */
-  readonly first: string;
-  readonly last: string;
+  readonly firstTime: string;
+  readonly lastTime: string;
 }
 
 const isRelevant = (event: string): boolean =>
@@ -73,5 +73,5 @@ export async function readAuditHistory(files: readonly string[]): Promise<AuditH
     }
   };
   for (const file of files) await readFile(file).catch(rethrowFileError('read', file));
-  return { lines: [...lines.values()].sort(compareByTime), corrupt: corruptLines, first: firstTime, last: lastTime };
+  return { lines: [...lines.values()].sort(compareByTime), corruptLines, firstTime, lastTime };
 }

@@ -36,25 +36,25 @@ function parseLimits(text: string): ReadLimits {
 }
 
 export class EventReplay {
-  readonly redo: RedoItem[] = [];
+  readonly redoItems: RedoItem[] = [];
 
   constructor(public table: ClientTable) {}
 
   apply(line: AuditLine): void {
     const [id = '', name = '', role = ''] = ['client_id', 'person', 'role'].map((field) => getTextField(line, field));
-    if (line.event === 'revoke') this.accept(withRevoked(this.table, id, line.at));
-    if (line.event === 'role' && isRole(role)) this.accept(withRole(this.table, name, role));
+    if (line.event === 'revoke') this.applyChange(withRevoked(this.table, id, line.at));
+    if (line.event === 'role' && isRole(role)) this.applyChange(withRole(this.table, name, role));
     if (line.event === 'remove') this.remove(name, getTextField(line, 'machine'), line.at);
     if (line.event === 'grant' || line.event === 'approve') this.grant(id, line);
     if (line.event === 'register') this.register(id, line);
     if (line.event === 'invite') this.invite(name, line);
     if (line.event === 'join') this.join(line);
-    if (line.event === 'link') this.redo.push(createLinkRedoItem(getTextField(line, 'project') ?? ''));
+    if (line.event === 'link') this.redoItems.push(createLinkRedoItem(getTextField(line, 'project') ?? ''));
     if (line.event === 'sign_in' || line.event === 'identity') this.linkAccount(line);
   }
 
   /** Applies a change. Errors are ignored: they mean that the table has no matching client or user. */
-  private accept(change: ClientTable | HubError): void {
+  private applyChange(change: ClientTable | HubError): void {
     if (!(change instanceof HubError)) this.table = change;
   }
 
@@ -72,10 +72,10 @@ export class EventReplay {
     // The name may have been reused by a newer user or machine.
     if (person !== undefined && person.created_at > time) return;
     if (person?.machines.some((candidate) => candidate.name === machine && candidate.joined_at > time) === true) return;
-    this.accept(withoutPerson(this.table, { name, machine, at: time }));
+    this.applyChange(withoutPerson(this.table, { name, machine, at: time }));
     for (const { id, client, created_at } of this.table.records) {
       const isRemoved = machine === undefined ? getPersonName(client) === name : client === `${name}@${machine}`;
-      if (isRemoved && created_at <= time) this.accept(withRevoked(this.table, id, time));
+      if (isRemoved && created_at <= time) this.applyChange(withRevoked(this.table, id, time));
     }
   }
 
@@ -88,7 +88,7 @@ export class EventReplay {
     if (isApplied) this.table = grantResult.table;
     if (line.event === 'approve' || (isApplied && text.length < MAX_VALUE_LENGTH)) return;
     const message = `Set the read limits of ${id} again (the audit log has "${text}"): ctx hub client grant ${id}`;
-    this.redo.push({ code: 'read_limits', subject: id, message });
+    this.redoItems.push({ code: 'read_limits', subject: id, message });
   }
 
   /**
@@ -122,7 +122,7 @@ export class EventReplay {
       this.updatePerson(name, (person) => ({ ...person, invitations: [...person.invitations, invitation] }));
       return;
     }
-    this.accept(withInvited(this.table, { name, role, invitation }));
+    this.applyChange(withInvited(this.table, { name, role, invitation }));
     // A new user inherits the read limits of the operator who invited them.
     const limits = this.findPerson(getTextField(line, 'by'))?.access;
     this.updatePerson(name, (person) => restrictReads(person, limits));
@@ -143,7 +143,7 @@ export class EventReplay {
     if (name === undefined || account === undefined || expires_at === undefined) return;
     if (findAccountOwner(this.table, account)?.name !== name) {
       const { role = 'writer' } = this.findPerson(name) ?? {};
-      this.accept(withIdentity(this.table, { name, role, account, expires_at, at: line.at }));
+      this.applyChange(withIdentity(this.table, { name, role, account, expires_at, at: line.at }));
     }
     // This also covers the sign-in's nonce, which the event doesn't record.
     this.updatePerson(name, withUnconfirmedIdentity);
@@ -153,11 +153,11 @@ export class EventReplay {
   private join(line: AuditLine): void {
     const { at } = line;
     const name = getTextField(line, 'machine') ?? '';
-    const start = new Date(Date.parse(at) - MAX_REQUEST_MS).toJSON();
+    const earliestRequestTime = new Date(Date.parse(at) - MAX_REQUEST_MS).toJSON();
     this.updatePerson(getTextField(line, 'by'), (person) => {
       if (person.removed_at !== undefined || person.machines.some((machine) => machine.name === name)) return person;
       const openInvitations = person.invitations.filter(
-        ({ used, expires_at }) => used === undefined && expires_at > start,
+        ({ used: redemption, expires_at }) => redemption === undefined && expires_at > earliestRequestTime,
       );
       const disabledInvitations = openInvitations
         .slice(1)

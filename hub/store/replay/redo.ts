@@ -51,7 +51,7 @@ function listPersonRedoItems(
   { name, machines, invitations, identity }: PersonRecord,
   now: string,
 ): readonly RedoItem[] {
-  const redo = machines.filter(isPlaceholderDigest).map(({ name: machine, is_agent }): RedoItem => {
+  const redoItems = machines.filter(isPlaceholderDigest).map(({ name: machine, is_agent }): RedoItem => {
     const subject = `${name}@${machine}`;
     const advice =
       identity === undefined
@@ -63,13 +63,13 @@ function listPersonRedoItems(
   });
   if (identity?.is_unconfirmed === true) {
     const message = `Let ${name} sign in again, if they should still have access: ctx hub identity ${name} <subject>`;
-    redo.push({ code: 'identity', subject: name, message });
+    redoItems.push({ code: 'identity', subject: name, message });
   }
   const hasOpenInvitation = invitations
     .filter(isPlaceholderDigest)
-    .some(({ used, expires_at }) => used === undefined && expires_at > now);
+    .some(({ used: redemption, expires_at }) => redemption === undefined && expires_at > now);
   const message = `Replace the open invitation for ${name}, if it is still needed: ctx hub invite ${name}`;
-  return hasOpenInvitation ? [...redo, { code: 'invitation', subject: name, message }] : redo;
+  return hasOpenInvitation ? [...redoItems, { code: 'invitation', subject: name, message }] : redoItems;
 }
 
 /**
@@ -79,8 +79,8 @@ function listPersonRedoItems(
 export function dropUnusableTokens(
   { version, records, people }: ClientTable,
   now: string,
-): { readonly table: ClientTable; readonly redo: readonly RedoItem[] } {
-  const redo = [
+): { readonly table: ClientTable; readonly redoItems: readonly RedoItem[] } {
+  const redoItems = [
     ...people
       .filter(({ removed_at }) => removed_at === undefined)
       .flatMap((person) => listPersonRedoItems(person, now)),
@@ -100,5 +100,5 @@ export function dropUnusableTokens(
       invitations: person.invitations.filter((invitation) => !isPlaceholderDigest(invitation)),
     })),
   };
-  return { table, redo };
+  return { table, redoItems };
 }

@@ -33,9 +33,9 @@ export function collectRecords(history: AuditHistory, digests: ReadonlyMap<strin
     const fields = lineSchema.safeParse(line).data;
     if (fields === undefined) continue;
     const { id, row: text, ...header } = fields;
-    const identity = [header.hub, header.key, header.version, header.previous, header.state].join(' ');
-    const record = records.get(identity) ?? { ...header, changes: new Map<string, AccessRow | undefined>() };
-    records.set(identity, record);
+    const recordKey = [header.hub, header.key, header.version, header.previous, header.state].join(' ');
+    const record = records.get(recordKey) ?? { ...header, changes: new Map<string, AccessRow | undefined>() };
+    records.set(recordKey, record);
     if (id === undefined || text === undefined) continue;
     const row = decodeRow(text, digests);
     if (row !== undefined || text === '') record.changes.set(id, row);
@@ -43,12 +43,12 @@ export function collectRecords(history: AuditHistory, digests: ReadonlyMap<strin
   return [...records.values()];
 }
 
-const isComplete = ({ rows, changes }: StateRecord): boolean => changes.size === rows;
+const isComplete = ({ rows: rowCount, changes }: StateRecord): boolean => changes.size === rowCount;
 
 function applyRecords(table: ClientTable, records: readonly StateRecord[]): ClientTable {
-  const start = records.findLastIndex((record) => record.previous === '' && isComplete(record));
-  const changes = new Map(records.slice(Math.max(start, 0)).flatMap((record) => [...record.changes]));
-  return applyRows(start === -1 ? table : { ...table, records: [], people: [] }, changes);
+  const snapshotIndex = records.findLastIndex((record) => record.previous === '' && isComplete(record));
+  const changes = new Map(records.slice(Math.max(snapshotIndex, 0)).flatMap((record) => [...record.changes]));
+  return applyRows(snapshotIndex === -1 ? table : { ...table, records: [], people: [] }, changes);
 }
 
 /**
@@ -63,40 +63,40 @@ function traceBack(newestHash: string, baseHash: string, records: readonly State
     if (bestRecord === undefined || getRank(record) > getRank(bestRecord)) recordsByHash.set(record.state, record);
   }
   const chain: StateRecord[] = [];
-  let state = newestHash;
-  while (state !== baseHash) {
-    const record = recordsByHash.get(state);
+  let stateHash = newestHash;
+  while (stateHash !== baseHash) {
+    const record = recordsByHash.get(stateHash);
     if (record === undefined) break;
     // Visit each state only once, because a change that was later undone creates a cycle.
-    recordsByHash.delete(state);
+    recordsByHash.delete(stateHash);
     chain.push(record);
     if (!isComplete(record)) break;
-    state = record.previous;
+    stateHash = record.previous;
   }
-  return { chain: chain.reverse(), reachesBase: state === baseHash };
+  return { chain: chain.reverse(), reachesBase: stateHash === baseHash };
 }
 
 export interface StateReplay {
   readonly table: ClientTable;
   /** The table includes every change up to this time. */
   readonly time: string;
-  readonly redo: readonly RedoItem[];
+  readonly redoItems: readonly RedoItem[];
 }
 
 function failClosed(table: ClientTable, verifiedIds: ReadonlySet<string>, reason: string): Omit<StateReplay, 'time'> {
   const message =
     `${reason}, so all tokens that it could affect were disabled. To recover them, restore into an empty data ` +
     'directory with a complete audit log. Otherwise, check roles and read limits before you replace the tokens.';
-  return { table: disableUnverified(table, verifiedIds), redo: [{ code: 'tokens_disabled', message }] };
+  return { table: disableUnverified(table, verifiedIds), redoItems: [{ code: 'tokens_disabled', message }] };
 }
 
 function replayUpTo(base: ClientTable, newerRecords: readonly StateRecord[], allRecords: readonly StateRecord[]) {
   const newestRecord = newerRecords.at(-1);
-  if (newestRecord === undefined) return { table: base, redo: [] };
+  if (newestRecord === undefined) return { table: base, redoItems: [] };
   const { chain, reachesBase } = traceBack(newestRecord.state, hashAccess(base), allRecords);
   const replayedTable = applyRecords(reachesBase ? base : applyRecords(base, newerRecords), chain);
   const table = { ...replayedTable, version: newestRecord.version };
-  if (hashAccess(table) === newestRecord.state) return { table, redo: [] };
+  if (hashAccess(table) === newestRecord.state) return { table, redoItems: [] };
   // Only rows written after the gap are known to be current. If the chain has no gap, the hash mismatch means that a
   // row was altered.
   const [oldestRecord] = chain;
@@ -111,10 +111,10 @@ export function replayRecords(
   base: ClientTable,
   baseTime: string,
   records: readonly StateRecord[],
-  { corrupt }: AuditHistory,
+  { corruptLines }: AuditHistory,
 ): StateReplay {
-  const baseState = hashAccess(base);
-  const baseRecords = records.filter(({ state, version }) => state === baseState && version <= base.version);
+  const baseHash = hashAccess(base);
+  const baseRecords = records.filter(({ state, version }) => state === baseHash && version <= base.version);
   // Order the changes by version rather than by time. Clocks differ between nodes, and a node that was offline records
   // changes late.
   const newerRecords = records
@@ -123,7 +123,7 @@ export function replayRecords(
   const replay = replayUpTo(base, newerRecords, records);
   const time = [baseTime, baseRecords.at(-1)?.at ?? '', newerRecords.at(-1)?.at ?? ''].sort().at(-1) ?? '';
 
-  const corruptLine = corrupt.find(({ event, at }) => event === ACCESS_STATE && at > time);
+  const corruptLine = corruptLines.find(({ event, at }) => event === ACCESS_STATE && at > time);
   if (corruptLine !== undefined) {
     return {
       ...failClosed(replay.table, new Set(), `The access change at ${corruptLine.location} is unreadable`),
@@ -131,12 +131,12 @@ export function replayRecords(
     };
   }
   // A later record with a lower version comes from a hub that was rolled back, or from a node that was behind.
-  const state = hashAccess(replay.table);
+  const stateHash = hashAccess(replay.table);
   const seenStates = new Set(
     records.filter(({ at }) => at <= time).map((record) => `${record.version} ${record.state}`),
   );
   const conflicts = records.filter(
-    (record) => record.state !== state && !seenStates.has(`${record.version} ${record.state}`),
+    (record) => record.state !== stateHash && !seenStates.has(`${record.version} ${record.state}`),
   );
   if (conflicts.length === 0) return { ...replay, time };
   const table = conflicts.reduce(
@@ -146,5 +146,5 @@ export function replayRecords(
   const message =
     'The audit log has changes whose order is unclear, so the stricter setting applies. Check roles and read limits: ' +
     'ctx hub people';
-  return { table, time, redo: [...replay.redo, { code: 'audit_log_conflict', message }] };
+  return { table, time, redoItems: [...replay.redoItems, { code: 'audit_log_conflict', message }] };
 }

@@ -89,7 +89,7 @@ export const mutants = [
   {
     name: 'mistakes corruption for a torn tail',
     tests: ['test/unit/hub/cluster/raft-log'],
-    edits: [['truncateTornWrite', 'if (record.durable > end) throwCorrupt(file, end);', '']],
+    edits: [['truncateTornWrite', 'if (record.durableBytes > end) throwCorrupt(file, end);', '']],
   },
   {
     name: 'I2 a torn write commits the entries that it should have replaced',
@@ -110,13 +110,17 @@ export const mutants = [
   {
     name: 'P5 reports that nothing was stored although the leader has the command',
     tests: ENGINE,
-    edits: [['RaftEngine.forward', 'for (const openCommand of batch) openCommand.tries++;', '']],
+    edits: [['RaftEngine.forward', 'for (const openCommand of batch) openCommand.unconfirmedAttempts++;', '']],
   },
   {
     name: 'P5 forgets that an earlier attempt was lost',
     tests: ENGINE,
     edits: [
-      ['RaftEngine.handleForwardFailure', "if (outcome === 'refused') openCommand.tries--;", 'openCommand.tries = 0;'],
+      [
+        'RaftEngine.handleForwardFailure',
+        "if (outcome === 'refused') openCommand.unconfirmedAttempts--;",
+        'openCommand.unconfirmedAttempts = 0;',
+      ],
     ],
   },
   {
@@ -136,7 +140,7 @@ export const mutants = [
     edits: [
       [
         'LeaderlessElection.scheduleAttempt',
-        'if (attempt + 1 < CLOSED_LEADER_TRIES) this.scheduleAttempt(attempt + 1);',
+        'if (attempt + 1 < FAST_ELECTION_ATTEMPTS) this.scheduleAttempt(attempt + 1);',
         '',
       ],
     ],
@@ -144,7 +148,7 @@ export const mutants = [
   {
     name: 'FM-23 votes although applied entries are missing from its log',
     tests: ['test/unit/hub/cluster/lost-log.test.ts'],
-    edits: [['openNodeData', 'await requireLines(disk, folder, raft, watermark.index);', '']],
+    edits: [['openNodeData', 'await requireLines(disk, folder, raftLog, watermark.index);', '']],
   },
   {
     name: 'P1 acknowledges without fdatasync',
@@ -213,7 +217,7 @@ export const mutants = [
     name: 'T16 stores a queued version after its entry was redacted',
     tests: ['test/security/redaction-of-queued-versions.test.ts'],
     grep: 'an operator redacts',
-    edits: [['handlePublish', 'hidden.checkVersion(stampedEntry);', 'void hidden;']],
+    edits: [['handlePublish', 'hiddenEntries.checkVersion(stampedEntry);', 'void hiddenEntries;']],
   },
   {
     name: "T08 a client can retract other users' entries",
@@ -280,7 +284,7 @@ export const mutants = [
   {
     name: 'FM-23 truncates at the first bad line regardless of what follows',
     tests: ['test/fault-injection/simulation/mutations.test.ts'],
-    edits: [['Surveyor.checkLine', 'this.hasLaterBatch = true;', 'this.hasLaterBatch = false;']],
+    edits: [['LogScanner.checkLine', 'this.hasLaterBatch = true;', 'this.hasLaterBatch = false;']],
   },
   {
     name: 'FM-26 mistakes a truncated log for a crash',
@@ -446,7 +450,7 @@ export const mutants = [
     name: 'T03 an invitation admits a second machine',
     tests: PEOPLE,
     grep: 'one node T03',
-    edits: [['withJoined', 'if (used !== undefined) {', 'if (used?.at === "") {']],
+    edits: [['withJoined', 'if (previousRedemption !== undefined) {', 'if (previousRedemption?.at === "") {']],
   },
   {
     name: "T03 a machine joins with another machine's ID",
@@ -486,9 +490,9 @@ export const mutants = [
     name: 'trusts the origin that an entry claims',
     tests: ['test/security/roles.test.ts'],
     edits: [
-      ['stamp', 'if (entry.origin !== undefined && entry.origin !== identity.project) {', 'if (false) {'],
+      ['stampEntry', 'if (entry.origin !== undefined && entry.origin !== identity.project) {', 'if (false) {'],
       [
-        'stamp',
+        'stampEntry',
         'const { project: origin, client } = identity;',
         'const origin = entry.origin ?? identity.project, client = identity.client;',
       ],
@@ -577,7 +581,7 @@ export const mutants = [
       [
         'Replica.tick',
         'this.act((core) => core.tick());',
-        "if (this.deps.machine.current.index < 8 || this.role === 'leader') this.act((core) => core.tick());",
+        "if (this.deps.machine.clusterState.index < 8 || this.role === 'leader') this.act((core) => core.tick());",
       ],
       ['Replica.constructor', '() => this.act((core) => core.campaign()),', '() => undefined,'],
     ],
@@ -608,8 +612,8 @@ export const mutants = [
     edits: [
       [
         'SharedEngine.tryStore',
-        'if (!(await log.append(this.state.head, lines, redactedSequences))) return false;',
-        'await log.append(this.state.head, lines, redactedSequences);',
+        'if (!(await statements.append(this.state.head, lines, redactedSequences))) return false;',
+        'await statements.append(this.state.head, lines, redactedSequences);',
       ],
     ],
   },
@@ -642,7 +646,7 @@ export const mutants = [
     name: 'stays healthy with an unusable search index',
     tests: ['test/fault-injection/failure-modes/alerts.test.ts'],
     grep: 'search_index',
-    edits: [['IndexService.monitor', 'error instanceof HubError &&', 'false &&']],
+    edits: [['IndexService.alertOnFailure', 'error instanceof HubError &&', 'false &&']],
   },
   ...[
     [
@@ -761,7 +765,7 @@ export const mutants = [
   {
     name: 'assumes that an unreachable node is upgraded',
     tests: ['test/compat/mixed-cluster.test.ts'],
-    edits: [['MemberDirectory.running', 'this.requiredVersion()', 'this.commandVersion']],
+    edits: [['MemberDirectory.listRunningNodes', 'this.getRequiredVersion()', 'this.commandVersion']],
   },
   {
     name: 'connects to an old node although restricted tokens exist',

@@ -38,7 +38,7 @@ async function isFounded(disk: SimulatedDisk, lines: readonly string[], clients:
   assert.equal(textOf(disk.peek(FILES.hubId)).trim(), cluster);
   const { store, raft, state } = await openNodeData({ disk, folder: FOLDER, warn: () => undefined });
   assert.deepEqual([state.index, state.members, state.configuration.voters], [1, [{ id: 1, uid, address }], [1]]);
-  assert.deepEqual(raft.recovered.base, { term: 1, index: 1 });
+  assert.deepEqual(raft.recoveredLog.base, { term: 1, index: 1 });
   assert.equal(store.durableEnd.sequence, lines.length);
   assert.equal(store.initialClients.records.length, clients);
   assert.equal(store.initialClients.appliedIndex, undefined);

@@ -38,7 +38,7 @@ async function revoke(hub: SimulatedHub, expected: Expected, id: string): Promis
 /** Acts as the operator: restarts the hub if the store failed, and frees space if the disk is full. */
 async function attend(hub: SimulatedHub): Promise<void> {
   if (hub.disk.isFull) hub.disk.freeSpace();
-  if (hub.opened.status().writeFault === undefined) return;
+  if (hub.opened.status().writeFailure === undefined) return;
   await hub.opened.close();
   await hub.open();
 }

@@ -81,7 +81,7 @@ describe('mutations of cleanly stopped stores', () => {
     checkNamed(refused.message, before, after, kind);
     assert.ok(Buffer.from(after).equals(disk.peek(FILES.entries) ?? NO_BYTES), 'the file was changed');
     if (number % VERIFY_EVERY === 0)
-      assert.notDeepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).faults, []);
+      assert.notDeepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).problems, []);
   }
 
   const each = scaled(150, 11_000);

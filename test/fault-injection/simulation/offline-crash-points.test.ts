@@ -64,7 +64,7 @@ describe('repair, backup and startup crash points', () => {
             [10, 10],
           ],
         );
-        assert.deepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).faults, []);
+        assert.deepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).problems, []);
       },
     });
     assert.ok(happened >= 100, `${happened} faults`);
@@ -103,7 +103,7 @@ describe('repair, backup and startup crash points', () => {
         assert.equal(lines.length, isMarked ? 6 : 5);
         const left = disk.files.filter((name) => textOf(disk.peek(name)).includes('secret'));
         assert.deepEqual(left.length > 0, !isMarked, left.join());
-        assert.deepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).faults, []);
+        assert.deepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).problems, []);
       },
     });
     assert.ok(happened >= 50, `${happened} faults`);
@@ -119,13 +119,13 @@ describe('repair, backup and startup crash points', () => {
     const happened = await atEachOperation({
       files,
       work: async (disk) => {
-        await backUpData({ disk, folder: FOLDER, target, point: watermark });
+        await backUpData({ disk, folder: FOLDER, target, watermark });
       },
       check: async (disk, finished) => {
         const isThere = disk.peek(`${target}/meta.json`) !== undefined;
         assert.ok(isThere || !finished, 'a backup that was reported is there');
         if (isThere) {
-          assert.deepEqual((await inspectDataDirectory({ disk, folder: target })).faults, []);
+          assert.deepEqual((await inspectDataDirectory({ disk, folder: target })).problems, []);
           assert.equal(textOf(disk.peek(`${target}/entries.jsonl`)), textOf(files.get(FILES.entries)));
         }
         assert.deepEqual(await served(disk), linesOf(files));
@@ -154,12 +154,12 @@ describe('repair, backup and startup crash points', () => {
         disk: Object.assign(Object.create(disk) as Disk, { open }),
         folder: FOLDER,
         target,
-        point: engine.durableEnd(),
+        watermark: engine.durableEnd(),
       });
       // The last file is meta.json.
       isOver = opened === at + 1;
       assert.equal(textOf(disk.peek(`${target}/entries.jsonl`)).includes('Title of 3'), isOver, `file ${at}`);
-      assert.deepEqual((await inspectDataDirectory({ disk, folder: target })).faults, []);
+      assert.deepEqual((await inspectDataDirectory({ disk, folder: target })).problems, []);
       await engine.close();
     }
   });
@@ -193,7 +193,7 @@ describe('repair, backup and startup crash points', () => {
       for (let at = 2; at < 8; at++) {
         const disk = diskWith(files);
         disk.restart({ at, what });
-        const failed = await backUpData({ disk, folder: FOLDER, target, point: watermark }).catch((e: unknown) => e);
+        const failed = await backUpData({ disk, folder: FOLDER, target, watermark }).catch((e: unknown) => e);
         if (disk.happened.length === 0) continue;
         assert.ok(failed instanceof HubError, `${what} at ${at}`);
         assert.deepEqual(

@@ -85,7 +85,7 @@ class World {
           otherAddresses: () => [],
           handOver: () => Promise.resolve(),
           refresh: () => Promise.resolve(),
-          running: () => [{ address: name, commandVersion: COMMAND_VERSION }],
+          listRunningNodes: () => [{ address: name, commandVersion: COMMAND_VERSION }],
           alerts: () => [],
         },
         maxAuthAgeMs: Infinity,
@@ -287,13 +287,13 @@ describe('shared log simulation', () => {
     const [hub] = world.processes;
     assert.ok(hub !== undefined);
     const { engine, log } = hub;
-    const { position } = log;
-    const wokenAgain: LogStatements['position'] = (own) => {
+    const { readPosition: position } = log;
+    const wokenAgain: LogStatements['readPosition'] = (own) => {
       log.wake();
       return position(own);
     };
     Object.assign(log, { position: wokenAgain });
-    const [, told] = await world.until(Promise.all([engine.caughtUp(), engine.propose(publish(entry('e-1')))]));
+    const [, told] = await world.until(Promise.all([engine.catchUp(), engine.propose(publish(entry('e-1')))]));
     assert.equal(told.kind, 'published');
     await world.until(engine.close());
   });

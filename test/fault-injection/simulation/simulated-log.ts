@@ -173,11 +173,11 @@ export class SimulatedLog implements SharedLog, LogStatements {
     return 'done';
   }
 
-  readonly position = (own: Cursor): Promise<Position> =>
+  readonly readPosition = (own: Cursor): Promise<Position> =>
     this.read(({ lines, clientVersion }) => {
       const { sequence, digest } = lines.at(-1) ?? EMPTY;
       const isSameHistory = own.sequence === 0 || lines[own.sequence - 1]?.digest === own.digest;
-      return { head: { sequence, digest }, clients: clientVersion, isSameHistory };
+      return { head: { sequence, digest }, clientsVersion: clientVersion, isSameHistory };
     });
 
   readonly append = (after: Cursor, planned: readonly LogLine[], redacted: readonly number[]): Promise<boolean> =>

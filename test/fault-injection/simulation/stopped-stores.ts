@@ -36,7 +36,7 @@ export function openOn(disk: SimulatedDisk, warnings: string[] = [], believeChec
     disk,
     now: () => NOW,
     warn: (message) => warnings.push(message),
-    later: () => () => undefined,
+    scheduler: () => () => undefined,
     ...(believeCheckpoint ? { fullVerifyBytes: 0 } : {}),
   });
 }
@@ -151,7 +151,7 @@ export async function checkRepair(files: Files, damaged: Uint8Array, where: stri
     assert.ok(unproven || good.has(textOf(bytes)), `${where}: line ${sequence} is not as it was`);
   }
   await opened.close();
-  assert.deepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).faults, [], where);
+  assert.deepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).problems, [], where);
 }
 
 /**

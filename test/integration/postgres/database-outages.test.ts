@@ -65,11 +65,11 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     await store(engine, 'before');
     await server.kill9();
     const waiting = store(engine, 'during');
-    const fault = await until('the status says why', () => engine.status().writeFault);
+    const fault = await until('the status says why', () => engine.status().writeFailure);
     assert.match(fault, /^The database at 127\.0\.0\.1:\d+\/postgres is unreachable: /);
     await server.restart();
     assert.equal(await waiting, 'stored');
-    assert.equal(engine.status().writeFault, undefined);
+    assert.equal(engine.status().writeFailure, undefined);
     assert.deepEqual(await ids(), ['before', 'during']);
   });
 
@@ -105,7 +105,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     await store(engine, 'before');
     await setting('default_transaction_read_only', `'on'`);
     const waiting = store(engine, 'during');
-    assert.match(await until('the status says why', () => engine.status().writeFault), /read-only transaction/);
+    assert.match(await until('the status says why', () => engine.status().writeFailure), /read-only transaction/);
     await setting('default_transaction_read_only', `'off'`);
     assert.equal(await waiting, 'stored');
   });
@@ -129,7 +129,7 @@ describe('when PostgreSQL fails (not run where there is none: install the packag
     await until('the write was cancelled', async () => (await server.ask<{ done: boolean }>(cancelled))[0]?.done);
     await until('the server has it alone', async () => (await ids()).includes('during'));
     await until('the hub does not trust it', () =>
-      engine.status().writeFault?.includes('may not have reached a standby'),
+      engine.status().writeFailure?.includes('may not have reached a standby'),
     );
     // Another hub sees the entry, but does not confirm it either.
     await until('the other sees it', () => other.engine.head().sequence === 2);

@@ -28,7 +28,7 @@ export function createMemoryHub(issuer: TestIssuer, trust = 'h'.repeat(43)) {
     hubId: 'hub',
     clients: state.directory,
     propose,
-    caughtUp: () => Promise.resolve(),
+    catchUp: () => Promise.resolve(),
     addresses: () => [],
   };
   const clock = { monotonicMs: 0, offsetMs: 0, retryAfterMs: 0 };
@@ -72,7 +72,7 @@ export function createMemoryHub(issuer: TestIssuer, trust = 'h'.repeat(43)) {
     signInJob: (request: JobSignInRequest) => signInJob(context, request, 'here'),
     signInPerson: (request: SignInRequest, token?: string) =>
       signInPerson(context, sso, request, {
-        from: 'here',
+        remoteAddress: 'here',
         findMachineId: () => {
           const identity = auth.authenticateEvenIfExpired(`Bearer ${token}`);
           return identity?.kind === 'machine' ? identity.id : undefined;

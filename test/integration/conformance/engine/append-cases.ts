@@ -137,7 +137,7 @@ export function appendCases(inLab: InLab): void {
         ['stored', 3],
       ]);
       assert.equal(opened.head().sequence, 3);
-      assert.deepEqual([opened.status().role, opened.status().writeFault], ['leader', undefined]);
+      assert.deepEqual([opened.status().role, opened.status().writeFailure], ['leader', undefined]);
       await opened.close();
       for (const { lines } of await lab.logs())
         assert.deepEqual(

@@ -62,11 +62,11 @@ export function faultCases(inLab: InLab): void {
       assert.deepEqual(await recorder.publish(opened, 'ada@laptop', 'lost'), [{ kind: 'unknown' }]);
       assert.deepEqual(await recorder.publish(opened, 'ada@laptop', 'lost'), [{ kind: 'unknown' }]);
       await refusedWith(opened, 'another', 'store_failed', 'unknown');
-      assert.match(opened.status().writeFault ?? '', /restart/);
+      assert.match(opened.status().writeFailure ?? '', /restart/);
       assert.equal((await opened.readAfter(0, Infinity)).length, 1, 'reads go on, without what is unknown');
       await opened.close();
       const again = await lab.open();
-      assert.equal(again.status().writeFault, undefined);
+      assert.equal(again.status().writeFailure, undefined);
       const [told] = await recorder.publish(again, 'ada@laptop', 'lost');
       assert.equal(told?.kind, 'ok');
       await again.close();

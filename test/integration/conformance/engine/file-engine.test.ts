@@ -32,7 +32,7 @@ function simulated(): EngineLab {
   const kinds = ['lost', 'torn', 'nul', 'kept'] as const;
   let crashes = 0;
   return {
-    open: () => openFileEngine({ folder, disk: faults.disk, warn, later: never }),
+    open: () => openFileEngine({ folder, disk: faults.disk, warn, scheduler: never }),
     crash: async () => {
       disk.crash(kinds[crashes++ % kinds.length] ?? 'lost');
       // Let pending work fail before bringing the simulated disk back.
@@ -54,7 +54,7 @@ function real(): EngineLab {
   const faults = faultyDisk(nodeDisk);
   let opened: LogEngine | undefined;
   return {
-    open: async () => (opened = await openFileEngine({ folder, disk: faults.disk, warn, later: never })),
+    open: async () => (opened = await openFileEngine({ folder, disk: faults.disk, warn, scheduler: never })),
     crash: async () => {
       faults.die();
       await opened?.close().catch(() => undefined);

@@ -67,11 +67,11 @@ export function readCases(inLab: InLab): void {
       await opened.close();
       const again = await lab.open();
       const cursors = [empty, ...lines.map(({ sequence, digest }) => ({ sequence, digest }))];
-      for (const cursor of cursors) assert.equal(await again.knows(cursor), true, String(cursor.sequence));
+      for (const cursor of cursors) assert.equal(await again.hasCursor(cursor), true, String(cursor.sequence));
       const foreign = computeEmptyLogDigest('00000000-0000-4000-8000-000000000000', sha256);
-      for (const { sequence } of cursors) assert.equal(await again.knows({ sequence, digest: foreign }), false);
+      for (const { sequence } of cursors) assert.equal(await again.hasCursor({ sequence, digest: foreign }), false);
       const ahead = { sequence: 21, digest: cursors.at(-1)?.digest ?? '' };
-      assert.equal(await again.knows(ahead), false);
+      assert.equal(await again.hasCursor(ahead), false);
       await again.close();
     }),
   );

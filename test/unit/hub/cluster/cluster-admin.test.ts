@@ -23,7 +23,7 @@ function leading() {
   const identity = { cluster: 'c', node: SELF, uid: 'u', address: '127.0.0.1:1' };
   const admin = new ClusterAdmin(
     replica as unknown as Replica,
-    { current: { configuration: { learners: [] } } } as unknown as StateMachine,
+    { clusterState: { configuration: { learners: [] } } } as unknown as StateMachine,
     { identity, isOpen: () => true } as unknown as MemberDirectory,
   );
   return { asked, follower, replica, admin };

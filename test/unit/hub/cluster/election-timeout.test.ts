@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import {
-  CLOSED_LEADER_MAX_MS,
-  CLOSED_LEADER_MIN_MS,
-  CLOSED_LEADER_TRIES,
+  FAST_ELECTION_MAX_MS,
+  FAST_ELECTION_MIN_MS,
+  FAST_ELECTION_ATTEMPTS,
   LeaderlessElection,
 } from '../../../../hub/cluster/election-timeout';
 
@@ -26,7 +26,7 @@ describe('an election after the leader’s connection closed', () => {
   it('starts after a short delay, so that the other nodes can notice too', () => {
     const { election, campaigns } = newElection(0);
     election.start();
-    mock.timers.tick(CLOSED_LEADER_MIN_MS - 1);
+    mock.timers.tick(FAST_ELECTION_MIN_MS - 1);
     assert.equal(campaigns(), 0);
     mock.timers.tick(1);
     assert.equal(campaigns(), 1);
@@ -35,13 +35,13 @@ describe('an election after the leader’s connection closed', () => {
   it('is retried with increasing delays, a limited number of times', () => {
     const { election, campaigns } = newElection();
     election.start();
-    for (let tries = 0; tries < CLOSED_LEADER_TRIES; tries++) {
+    for (let tries = 0; tries < FAST_ELECTION_ATTEMPTS; tries++) {
       assert.equal(campaigns(), tries);
-      mock.timers.tick(CLOSED_LEADER_MAX_MS * 2 ** tries);
+      mock.timers.tick(FAST_ELECTION_MAX_MS * 2 ** tries);
       assert.equal(campaigns(), tries + 1);
     }
     mock.timers.tick(60_000);
-    assert.equal(campaigns(), CLOSED_LEADER_TRIES);
+    assert.equal(campaigns(), FAST_ELECTION_ATTEMPTS);
   });
 
   it('does not start if there is a leader or it is canceled', () => {

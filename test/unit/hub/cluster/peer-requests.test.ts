@@ -29,7 +29,7 @@ describe('a peer message', () => {
     const warned: string[] = [];
     const remembered: number[] = [];
     const machine = {
-      current: { index: APPLIED },
+      clusterState: { index: APPLIED },
       cacheBatch: (index: number) => void remembered.push(index),
     } as unknown as StateMachine;
     return {

@@ -25,14 +25,14 @@ interface Follower {
 /** Creates a follower whose leader sends these responses, one per request. The last response repeats. */
 function follower(...answers: readonly [Answer, ...Answer[]]): Follower {
   let asked = 0;
-  const replica = { role: 'follower', leader: LEADER, writeFault: undefined };
+  const replica = { role: 'follower', leader: LEADER, writeError: undefined };
   const engine = new RaftEngine(replica as unknown as Replica, {} as unknown as StateMachine, {
     request: () => {
       const answer = answers[asked++] ?? answers[answers.length - 1] ?? answers[0];
       return (asked > MOST_ASKED ? silence : answer)();
     },
     isOpen: (node) => node !== 0,
-    running: () => [{ address: '127.0.0.1:1', commandVersion: 1 }],
+    listRunningNodes: () => [{ address: '127.0.0.1:1', commandVersion: 1 }],
     describeUnreachable: () => '',
   });
   const follow = (leader: number): void => {

@@ -23,12 +23,12 @@ describe('applying entries', () => {
     const applied: number[] = [];
     let current = { term: 1, index: 1, configuration: CONFIGURATION, members: [], nextId: 4 };
     const machine = {
-      get current() {
+      get clusterState() {
         return current;
       },
       durableIndex: 1,
       writeWatermark: () => Promise.resolve(),
-      redactions: 0,
+      redactionCount: 0,
       redact: () => Promise.resolve(),
       apply: ({ index }: RaftEntry) => {
         current = { ...current, index };
@@ -39,7 +39,7 @@ describe('applying entries', () => {
     const replica = new Replica({
       id: 1,
       log: log as unknown as RaftLog,
-      recovered: { hardState: { term: 1, vote: 0, commit: 1 }, base: { term: 1, index: 1 }, entries: [] },
+      recoveredLog: { hardState: { term: 1, vote: 0, commit: 1 }, base: { term: 1, index: 1 }, entries: [] },
       machine: machine as unknown as StateMachine,
       keepEntries: 100,
       send: () => undefined,

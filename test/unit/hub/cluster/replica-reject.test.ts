@@ -32,10 +32,10 @@ describe('entries that a node must discard', () => {
     discarding = undefined;
     const current = { term: 1, index: 1, configuration: CONFIGURATION, members: [], nextId: 4 };
     const machine = {
-      current,
+      clusterState: current,
       durableIndex: 1,
       writeWatermark: () => Promise.resolve(),
-      redactions: 0,
+      redactionCount: 0,
       redact: () => Promise.resolve(),
       install: ({ index }: { index: number }) => {
         done.push(`install ${index}`);
@@ -53,7 +53,7 @@ describe('entries that a node must discard', () => {
     replica = new Replica({
       id: 1,
       log: log as unknown as RaftLog,
-      recovered: { hardState: { term: 1, vote: 0, commit: 1 }, base: { term: 1, index: 1 }, entries: [] },
+      recoveredLog: { hardState: { term: 1, vote: 0, commit: 1 }, base: { term: 1, index: 1 }, entries: [] },
       machine: machine as unknown as StateMachine,
       keepEntries: 100,
       send: () => undefined,

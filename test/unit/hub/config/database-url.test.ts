@@ -16,13 +16,13 @@ describe('database URL', () => {
   it('is displayed with its hosts, database and schema, but never the user or password', () => {
     const url = parseDatabaseUrl('postgres://ada:secret@localhost:5433,127.0.0.1/ctx?schema=team_a');
     assert.equal(url.schema, 'team_a');
-    assert.equal(url.place, 'localhost:5433/ctx, 127.0.0.1:5432/ctx (schema team_a)');
+    assert.equal(url.location, 'localhost:5433/ctx, 127.0.0.1:5432/ctx (schema team_a)');
     assert.deepEqual(
       url.servers.map((server) => new URL(server.url).host),
       ['localhost:5433', '127.0.0.1'],
     );
     assert.equal(
-      parseDatabaseUrl('postgresql:///ctx?host=/run/postgresql').place,
+      parseDatabaseUrl('postgresql:///ctx?host=/run/postgresql').location,
       '/run/postgresql/ctx (schema ctx_hub)',
     );
   });
@@ -54,7 +54,7 @@ describe('database URL', () => {
 
   it('is read from a file or the environment', () => {
     const io = { cwd: '/', env: { CTX_HUB_ENGINE_URL: 'postgres://localhost/ctx\n' } };
-    assert.equal(readDatabaseUrl(undefined, io)?.place, 'localhost:5432/ctx (schema ctx_hub)');
+    assert.equal(readDatabaseUrl(undefined, io)?.location, 'localhost:5432/ctx (schema ctx_hub)');
     assert.equal(readDatabaseUrl(undefined, { ...io, env: {} }), undefined);
   });
 });

@@ -50,10 +50,10 @@ describe('file engine', () => {
       read.map((line) => Buffer.from(line.bytes).toString()),
       [lines(folder)[1]],
     );
-    assert.deepEqual(await Promise.all([second.knows(second.head()), second.knows({ sequence: 9, digest: '1.x' })]), [
-      true,
-      false,
-    ]);
+    assert.deepEqual(
+      await Promise.all([second.hasCursor(second.head()), second.hasCursor({ sequence: 9, digest: '1.x' })]),
+      [true, false],
+    );
     await second.close();
     assert.deepEqual(warnings, []);
     if (process.platform === 'win32') return; // Windows has no permission modes.

@@ -12,8 +12,8 @@ import { entry, publish } from '../../../support/entries';
 
 const clientOf = (person: string, access?: ClientAccess): MarkAuthor => ({
   client: `${person}@laptop`,
-  readable: toReadFilter(access, 'alpha'),
-  own: { project: 'alpha', wrote: (client) => isClientOf(client, person) },
+  readFilter: toReadFilter(access, 'alpha'),
+  ownership: { project: 'alpha', isAuthor: (client) => isClientOf(client, person) },
 });
 
 describe('permissions for marking entries', () => {

@@ -15,7 +15,7 @@ describe('rejected peers and requests', () => {
   beforeEach(() => {
     said = [];
     mock.timers.enable({ apis: ['setInterval'] });
-    refusals = new RejectionLog(({ from, why, times }) => said.push(`${from} ${why} ${times}`));
+    refusals = new RejectionLog(({ from, reason: why, count: times }) => said.push(`${from} ${why} ${times}`));
   });
   afterEach(() => {
     refusals.close();

@@ -77,15 +77,15 @@ describe('publish rate limit', () => {
     log.commit([2_000, 2_000]);
     log.commit([4_000]);
     for (const bytes of [first, open()]) {
-      await bytes.require('ada', 1_000);
-      await assert.rejects(bytes.require('ada', 2_000), { code: 'rate_limited', retryAfterMs: 4 * 3_600_000 });
-      await bytes.require('bob', 10_000);
+      await bytes.assertAvailable('ada', 1_000);
+      await assert.rejects(bytes.assertAvailable('ada', 2_000), { code: 'rate_limited', retryAfterMs: 4 * 3_600_000 });
+      await bytes.assertAvailable('bob', 10_000);
     }
     now += 4 * 3_600_000;
     // A new cluster node receives all entries from earlier days in one batch.
     log.commit([9_000]);
-    await first.require('ada', 10_000);
-    await open().require('ada', 10_000);
+    await first.assertAvailable('ada', 10_000);
+    await open().assertAvailable('ada', 10_000);
   });
 
   it('is disabled by a burst of 0', () => {

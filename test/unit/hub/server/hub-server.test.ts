@@ -34,14 +34,14 @@ async function statusesWith(limits: Partial<ServerLimits>): Promise<readonly num
       gate: { guard: { proxies: new BlockList() }, passesGuard: () => true, identify },
       isStopping: () => false,
       auth: { access: nothing, role: () => 'writer', isCurrent: () => true },
-      engine: { tokensUntrustedBecause: nothing, otherAddresses: () => [] },
+      engine: { getTokenTrustError: nothing, otherAddresses: () => [] },
       lastSeen: { record: nothing },
       hello: () => ({ kind: 'hello' }),
       crash: assert.ifError,
     },
     log,
     alerts: { list: () => [] },
-    ownCertificate: TEST_KEY,
+    hubCertificate: TEST_KEY,
   } as unknown as ConstructorParameters<typeof HubServer>[0]);
   const address = `127.0.0.1:${await server.listen('127.0.0.1', 0)}`;
   try {

@@ -17,12 +17,12 @@ describe('session', () => {
     const context = {
       auth: { access: () => undefined, role: () => 'writer', findOwner: () => IDENTITY },
       isStopping: () => false,
-      count: () => undefined,
+      countEvent: () => undefined,
       clock: { monotonic: () => 0 },
-      engine: { tokensUntrustedBecause: () => undefined, propose: () => new Promise(() => undefined) },
-      hidden: { isRedacted: () => false },
-      rate: { spend: () => undefined },
-      quota: { require: (_owner: string, bytes: number) => Promise.resolve(taken.push(bytes)) },
+      engine: { getTokenTrustError: () => undefined, propose: () => new Promise(() => undefined) },
+      hiddenEntries: { isRedacted: () => false },
+      rateLimiter: { spend: () => undefined },
+      quota: { assertAvailable: (_owner: string, bytes: number) => Promise.resolve(taken.push(bytes)) },
     } as unknown as SessionContext;
     const socket = { isOpen: () => true, unsentBytes: () => 0 } as unknown as SessionSocket;
     const entries = [{ ...shared('e-1'), content: 'ख'.repeat(1_000) }];
@@ -38,7 +38,7 @@ describe('session', () => {
       auth: { access: () => undefined, role: () => 'operator' },
       clock: { now: () => now },
       lastSeen: { record: () => undefined },
-      count: () => undefined,
+      countEvent: () => undefined,
     } as unknown as SessionContext;
     const socket = {
       isOpen: () => true,

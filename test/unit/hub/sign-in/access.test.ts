@@ -279,7 +279,7 @@ describe('access after signing in', () => {
 
     it('with a gap in the audit log blocks links and accounts until an operator confirms them', async () => {
       await enroll('ada');
-      const { table, redo } = dropUnusableTokens(
+      const { table, redoItems: redo } = dropUnusableTokens(
         disableUnverified(hub.state.clients, new Set()),
         '2020-01-01T00:00:00.000Z',
       );

@@ -53,7 +53,7 @@ async function open(disk: Disk, warnings: string[] = []): Promise<LogEngine> {
     folder: FOLDER,
     disk,
     warn: (message) => warnings.push(message),
-    later: () => () => undefined,
+    scheduler: () => () => undefined,
     fullVerifyBytes: 0,
   });
 }

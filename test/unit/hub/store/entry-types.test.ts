@@ -16,7 +16,7 @@ describe('a new entry type', () => {
       folder: '/srv/data',
       disk,
       warn: () => undefined,
-      later: () => () => undefined,
+      scheduler: () => () => undefined,
     });
     const result = await engine.propose(publish(entry('n-1', { type: added })));
     assert.deepEqual(result.kind === 'published' && result.entries.map(({ kind }) => kind), ['stored']);

@@ -17,14 +17,24 @@ describe("the hub's hourly entry count", () => {
     assert.ok(line);
     const receivedMs = Date.parse(parseLineTail(line).received_at);
     const countAt = (intervalsLater: number): Promise<readonly number[]> =>
-      countRecentEntries(engine, { head: 4, endMs: receivedMs + intervalsLater * 1e6, intervalMs: 1e6, intervals: 3 });
+      countRecentEntries(engine, {
+        headSequence: 4,
+        endMs: receivedMs + intervalsLater * 1e6,
+        intervalMs: 1e6,
+        intervalCount: 3,
+      });
     assert.deepEqual(await countAt(1.5), [0, 3, 0]);
     assert.deepEqual(await countAt(3.5), [0, 0, 0]);
 
     const stats = new HubStats({ log: engine, nodes: () => Promise.resolve([]), listeners: () => 0 }, assert.ifError);
     const { shared, at } = await stats.overview();
     stats.close();
-    const period = { head: 4, endMs: Date.parse(at), intervalMs: SAMPLE_INTERVAL_MS, intervals: MAX_SAMPLES };
+    const period = {
+      headSequence: 4,
+      endMs: Date.parse(at),
+      intervalMs: SAMPLE_INTERVAL_MS,
+      intervalCount: MAX_SAMPLES,
+    };
     assert.deepEqual(shared, await countRecentEntries(engine, period));
     await engine.close();
   });

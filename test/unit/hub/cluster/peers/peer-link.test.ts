@@ -20,7 +20,7 @@ async function peerAt(
   dialled: () => void = () => undefined,
 ): Promise<() => Promise<void>> {
   const door = new PeerServer({
-    ...{ secret, identity: { cluster: 'c', node: 2, uid: 'u-2', address: '' }, trust: () => TEST_KEY.trust },
+    ...{ secret, identity: { cluster: 'c', node: 2, uid: 'u-2', address: '' }, getTrust: () => TEST_KEY.trust },
     ...{ findRejectionReason: () => undefined, onMessage: () => undefined, onClose: () => undefined, warn },
     handleRequest: () => Promise.reject(new Error('nobody asks')),
     crash: () => undefined,
@@ -47,7 +47,7 @@ describe('a peer link', function () {
   it('reports the latest error while it is down, and none while it is up', async () => {
     const [port = 0] = await freePorts(1);
     const link = new PeerLink({
-      ...{ address: `127.0.0.1:${port}`, channel: 'bulk', secret: SECRET, check: () => undefined },
+      ...{ address: `127.0.0.1:${port}`, channel: 'bulk', secret: SECRET, findRejectionReason: () => undefined },
       identity: { cluster: 'c', node: 1, uid: 'u-1', address: '' },
     });
     const says = (what: RegExp): Promise<unknown> =>
@@ -81,7 +81,12 @@ describe('a peer link', function () {
       () => dials++,
     );
     const link = new PeerLink({
-      ...{ address: `127.0.0.1:${port}`, channel: 'bulk', secret: 'x'.repeat(40), check: () => undefined },
+      ...{
+        address: `127.0.0.1:${port}`,
+        channel: 'bulk',
+        secret: 'x'.repeat(40),
+        findRejectionReason: () => undefined,
+      },
       identity: { cluster: 'c', node: 1, uid: 'u-1', address: '' },
     });
     try {

@@ -7,7 +7,7 @@ import { HubError } from '../../../../../core/base/errors';
 import type { RaftEntry } from '../../../../../hub/cluster/raft/message';
 import { decodeEntry, encodeEntry } from '../../../../../hub/cluster/raft-log/record';
 import { RaftLog, type OpenedRaftLog, type RaftWrite } from '../../../../../hub/cluster/raft-log/raft-log';
-import type { Recovered } from '../../../../../hub/cluster/raft/state';
+import type { RecoveredLog } from '../../../../../hub/cluster/raft/state';
 import { scaled } from '../../../../support/scale';
 import { SimulatedDisk, seeded, type Crash, type Fault, type Plan } from '../../../../support/simulated-disk';
 
@@ -56,7 +56,7 @@ class Model {
     this.entries.push(...entries);
   }
 
-  check({ hardState, entries, base }: Recovered, at: string): void {
+  check({ hardState, entries, base }: RecoveredLog, at: string): void {
     const { pending } = this;
     const write = pending !== undefined && 'entries' in pending ? pending : undefined;
     assert.ok(hardState.term >= this.term, `${at}: the term went back from ${this.term} to ${hardState.term}`);
@@ -128,7 +128,7 @@ describe('the Raft log on disk', () => {
     const model = new Model();
     await workload(log, model, neverFull);
     await log.close();
-    const { recovered } = await open(disk);
+    const { recoveredLog: recovered } = await open(disk);
     assert.deepEqual(recovered.base, { term: 5, index: 41 });
     assert.deepEqual(
       recovered.entries.map(({ index, term }) => [index, term]),
@@ -154,7 +154,7 @@ describe('the Raft log on disk', () => {
       },
     ];
     await log.write({ entries, sync: true });
-    assert.deepEqual((await open(disk)).recovered.entries, entries);
+    assert.deepEqual((await open(disk)).recoveredLog.entries, entries);
   });
 
   describe('a membership change', () => {
@@ -203,7 +203,7 @@ describe('the Raft log on disk', () => {
         // Simulate power loss after the node exits, even after a failed sync.
         if (!disk.isDead) disk.crash('lost');
         disk.restart();
-        const { recovered } = await open(disk).catch((error: unknown) => {
+        const { recoveredLog: recovered } = await open(disk).catch((error: unknown) => {
           assert.fail(`${where}: refused to start: ${String(error)}`);
         });
         model.check(recovered, where);
@@ -232,7 +232,7 @@ describe('the Raft log on disk', () => {
     });
     disk.poke(file, bytes.subarray(0, bytes.length - 5));
     warnings.length = 0;
-    const { recovered } = await open(disk);
+    const { recoveredLog: recovered } = await open(disk);
     assert.equal(recovered.entries.length, 19);
     assert.match(warnings.join(), /truncated \d+ bytes/);
   });
@@ -247,7 +247,7 @@ describe('the Raft log on disk', () => {
     assert.ok(disk.isFull);
     disk.freeSpace();
     await log.write(replacing);
-    const { recovered } = await open(disk);
+    const { recoveredLog: recovered } = await open(disk);
     assert.deepEqual(
       recovered.entries.map(({ term }) => term),
       [1, 2],
@@ -281,7 +281,7 @@ describe('the Raft log on disk', () => {
       const commits = new Set<number>();
       for (let end = before; end <= bytes.length; end += 1) {
         disk.poke(file, bytes.subarray(0, end));
-        const { log: torn, recovered } = await open(disk, 100_000);
+        const { log: torn, recoveredLog: recovered } = await open(disk, 100_000);
         await torn.close();
         const { base, hardState } = recovered;
         commits.add(hardState.commit);

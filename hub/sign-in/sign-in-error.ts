@@ -1,9 +1,9 @@
-/** The error for a sign-in that the hub refuses. */
+/** The error for a sign-in that the hub rejects. */
 import { HubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
 
-/** The check that failed. The audit log counts refusals by this name. */
-export type RefusalReason =
+/** The check that failed. The audit log counts rejections by this name. */
+export type SignInErrorReason =
   | 'malformed'
   | 'issuer'
   | 'signature'
@@ -19,14 +19,14 @@ export type RefusalReason =
   | 'workflow'
   | 'public repository';
 
-export class SignInRefusal extends HubError {
+export class SignInError extends HubError {
   /** @param advice what to do. It stays out of the audit log, because it may quote an unverified token. */
   constructor(
-    readonly reason: RefusalReason,
-    fact: string,
+    readonly reason: SignInErrorReason,
+    problem: string,
     advice: string,
   ) {
-    super('forbidden', fact, { advice });
+    super('forbidden', problem, { advice });
   }
 }
 
