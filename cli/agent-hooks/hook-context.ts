@@ -32,7 +32,7 @@ export async function loadCurrentEntries(
     env: io.env,
     includesArchived: false,
     needsLineNumbers: false,
-    note: () => undefined,
+    onWarning: () => undefined,
   };
   const { localEntries } = await queryEntries(paths, scope, () => []);
   return localEntries.filter((entry) => entry.flag === undefined && getEntryStatus(entry) === 'holds');

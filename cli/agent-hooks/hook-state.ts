@@ -11,7 +11,7 @@ import { sha256Hex } from '../../core/machine/files/sha256';
 
 const CONVERSATIONS_DIR = 'agent-conversations';
 const RETENTION_MS = 30 * DAY_MS;
-const LOCK_DEADLINE_MS = 3_000;
+const LOCK_TIMEOUT_MS = 3_000;
 
 /** A violation, identified by a hash of its rule and its text. */
 const findingSchema = z.object({ file: z.string(), key: z.string(), amount: z.number().optional() });
@@ -87,7 +87,7 @@ export async function updateConversation<State extends object, Result>(
 ): Promise<{ readonly result: Result; readonly isSaved: boolean }> {
   const file = getHookStateFile(CONVERSATIONS_DIR, key, env);
   const lock = await createPrivateDir(ctxHome(env))
-    .then(() => acquireLock(`${file}.lock`, { deadlineMs: LOCK_DEADLINE_MS }))
+    .then(() => acquireLock(`${file}.lock`, { timeoutMs: LOCK_TIMEOUT_MS }))
     .catch(warn);
   try {
     const state = schema.safeParse(await readHookState(file)).data ?? schema.parse({});

@@ -64,17 +64,17 @@ export async function findPromptCandidates(
     location: `${toSingleLine(entry.file)}:${entry.line}  rule`,
   }));
   const cacheResult = await readProjectCache(await resolveReaderProject(paths, io.env), io.env, warn, (sql, view) => {
-    const { found: matches, others: corpusStats } = selectSearchCandidates(
+    const { candidates: matches, corpusStats } = selectSearchCandidates(
       sql,
       query,
       { limit: MAX_CACHED_CANDIDATES },
       view,
     );
     const flags = selectFlags(sql);
-    const entries = matches.flatMap(({ entry, newest: newestVersion, standing }) => {
+    const entries = matches.flatMap(({ entry, newestId: newestVersion, status }) => {
       const { sequence, origin, type, content } = entry;
       const key = entryKey(entry);
-      const isCurrent = newestVersion === undefined && getEntryStatus({ ...entry, standing }) === 'holds';
+      const isCurrent = newestVersion === undefined && getEntryStatus({ ...entry, standing: status }) === 'holds';
       if (!isCurrent || flags[key] !== undefined || isRuleCopy(entry)) return [];
       const location = `${sequence}  ${type}  ${isOtherProjectConvention(entry) ? formatPractice(origin) : origin}`;
       const isImported = [entry.id, entry.supersedes ?? ''].some(isDerivedId);

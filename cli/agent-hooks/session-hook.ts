@@ -39,8 +39,8 @@ export function forgetMentions(state: ConversationState): void {
 
 async function findRuleUpdates({ paths, io }: HookContext, readerPaths: ProjectPaths) {
   if (!hasRuleFiles(paths.root)) return [];
-  const { countWaitingUpdates } = await import('../../core/client/follow/waiting-updates');
-  return countWaitingUpdates(paths.root, readerPaths, io.env);
+  const { countPendingUpdates } = await import('../../core/client/follow/pending-updates');
+  return countPendingUpdates(paths.root, readerPaths, io.env);
 }
 
 /** @param isCompacted whether the session continues after compaction, in which case it gets the same entries again */

@@ -71,9 +71,9 @@ async function selectAgentCommits<T extends Pick<CommitViolation, 'commit'>>(
       : readCommitLog(root, [`--max-count=${MAX_REPLACED_COMMITS}`, ...baselines, '--not', 'HEAD']),
   ]);
   // Amending, rebasing and cherry-picking recreate the user's commits, but keep their author time.
-  const isAgentCommit = ({ authorTime, message }: LoggedCommit): boolean => {
-    const originalCommits = replacedCommits.filter((commit) => commit.authorTime === authorTime);
-    if (originalCommits.length === 0) return authorTime >= Math.floor(startedAt / 1000);
+  const isAgentCommit = ({ authorTimeSeconds, message }: LoggedCommit): boolean => {
+    const originalCommits = replacedCommits.filter((commit) => commit.authorTimeSeconds === authorTimeSeconds);
+    if (originalCommits.length === 0) return authorTimeSeconds >= Math.floor(startedAt / 1000);
     return originalCommits.every((commit) => commit.message !== message);
   };
   const agentCommitIds = new Set(unpushedCommits.filter(isAgentCommit).map(({ id }) => id));

@@ -101,8 +101,8 @@ const MAX_SHARED_CANDIDATES = 100;
 const MAX_GUARANTEED_MATCHES = 5;
 
 async function selectRelevantEntries(paths: ProjectPaths, scope: EntryScope, query: Query): Promise<EntrySelection> {
-  const { types, project, note: onNotice } = scope;
-  const entriesByType = await Promise.all(types.map((type) => loadLocalEntries(paths, type, project, onNotice)));
+  const { types, project, onWarning } = scope;
+  const entriesByType = await Promise.all(types.map((type) => loadLocalEntries(paths, type, project, onWarning)));
   const localEntries = entriesByType.flat().filter(isActiveEntry);
   const rules = await loadRuleEntries(paths.root, project);
   const findMatches = (entries: readonly ProjectEntry[]) => searchInMemory(query, entries).map(({ entry }) => entry);
@@ -119,7 +119,7 @@ async function selectRelevantEntries(paths: ProjectPaths, scope: EntryScope, que
     includesArchived: true,
     includesLocal: false,
     includesReceived: true,
-    adjust: adjustEntries,
+    adjustCandidates: adjustEntries,
   };
   const hits = await searchEntries(paths, query, searchScope, { limit: MAX_SHARED_CANDIDATES });
   const sharedPacketEntries = hits.map(({ entry, score }) => ({ entry: toPacketEntry(entry), score }));
@@ -167,7 +167,7 @@ export async function printAgentPacket(options: PacketOptions, context: CommandC
     includesArchived: false,
     reader: readerPaths,
     env: io.env,
-    note: createNoticePrinter(io),
+    onWarning: createNoticePrinter(io),
   };
   const selection = await (query === undefined
     ? selectNewestEntries(paths, scope, includeHub)

@@ -38,7 +38,7 @@ export async function collectListing(
     project,
     includesArchived,
     env: io.env,
-    note: createNoticePrinter(io),
+    onWarning: createNoticePrinter(io),
   });
   const entries = listing.entries.filter(
     ({ source, superseded_by: newerId }) =>
@@ -68,7 +68,7 @@ export async function resolveEntryVersions(reference: string, { io }: IoContext,
     project: await resolveProjectName(paths, { io }),
     env,
   };
-  const scope = { ...readerScope, types: ENTRY_TYPES, includesArchived: true, note: createNoticePrinter(io) };
+  const scope = { ...readerScope, types: ENTRY_TYPES, includesArchived: true, onWarning: createNoticePrinter(io) };
   const findEntry = async (id: string): Promise<ProjectEntry> => {
     const [match] = await findEntriesByReference([id], paths, scope);
     if (match !== undefined) return match;

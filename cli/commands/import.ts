@@ -68,7 +68,7 @@ async function shareImportedEntries(paths: ProjectPaths, entries: readonly Impor
       rejections.push({ kind: 'refused', id: addedEntry.id, error });
     }
   }
-  const options = { env: io.env, signal: io.signal, deadlineMs: SHARE_TIMEOUT_MS, onNotice: createNoticePrinter(io) };
+  const options = { env: io.env, signal: io.signal, timeoutMs: SHARE_TIMEOUT_MS, onNotice: createNoticePrinter(io) };
   return [...rejections, ...(nextVersions.length === 0 ? [] : await shareEntries(paths.root, nextVersions, options))];
 }
 

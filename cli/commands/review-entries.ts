@@ -69,7 +69,7 @@ export async function runReview(options: ReviewOptions, context: CommandContext)
     project: await resolveProjectName(paths, context),
     reader: readerPaths,
     env: io.env,
-    note: createNoticePrinter(io),
+    onWarning: createNoticePrinter(io),
   };
   const findings =
     diff === undefined

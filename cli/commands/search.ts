@@ -73,8 +73,9 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     reader: includesReceived ? await syncBeforeRead(paths, io) : paths,
     includesLocal: options.hub !== true && (projectFilter === undefined || projectFilter === project),
     env: io.env,
-    note: createNoticePrinter(io),
-    adjust: rules && ((entries: readonly ProjectEntry[]) => withUnlistedRules(entries, rules, !includesReceived)),
+    onWarning: createNoticePrinter(io),
+    adjustCandidates:
+      rules && ((entries: readonly ProjectEntry[]) => withUnlistedRules(entries, rules, !includesReceived)),
   };
   const allHits = await searchEntries(
     paths,

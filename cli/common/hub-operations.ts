@@ -78,7 +78,7 @@ export async function syncOnce(
         isReader: isReceiveOnly,
         log,
         onEntries: (entries) => (receivedCount += entries.length),
-        onShared: (outcome) => (sharedCount += outcome.shared.length),
+        onShared: (outcome) => (sharedCount += outcome.sharedResults.length),
         onChange: (snapshot) => {
           onProgress?.(snapshot);
           progress.update(snapshot.cursor?.sequence ?? 0, snapshot.head?.sequence ?? 0);

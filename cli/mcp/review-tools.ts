@@ -51,7 +51,7 @@ export async function runReviewTool(
 ): Promise<string> {
   const { paths, project } = await knowledgeBase.resolveWritableProject(folder);
   const { entries } = await knowledgeBase.loadRecentEntries(folder);
-  const scope = { project, env: io.env, note: () => undefined };
+  const scope = { project, env: io.env, onWarning: () => undefined };
   const findings = await reviewProject(paths, scope, new Date());
   const reasonsById = new Map(findings.map(({ entry, why: reasons }) => [entry.id, reasons]));
   const localEntries = entries.filter(({ source }) => source === 'local');

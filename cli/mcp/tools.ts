@@ -270,8 +270,8 @@ export function createMcpServer(io: ProgramIo, project?: string): McpServer {
   const knowledgeBase = new KnowledgeBase({
     cwd: project === undefined ? io.cwd : path.resolve(io.cwd, project),
     env: io.env,
-    note: (message) => io.stderr(`ctx: warning: ${message}\n`),
-    fetch: createBackgroundSync(io),
+    onWarning: (message) => io.stderr(`ctx: warning: ${message}\n`),
+    sync: createBackgroundSync(io),
   });
   const server = new McpServer(
     { name: 'ctx', title: 'ctx Hub', version: CTX_VERSION },

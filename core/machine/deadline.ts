@@ -1,26 +1,26 @@
 /** Timeout and cancellation helpers for promises. */
 
-/** Rejects when the signal is aborted, although the work continues in the background. Calls `undo` on any failure. */
-export async function raceAbort<T>(signal: AbortSignal, work: Promise<T>, undo?: () => unknown): Promise<T> {
-  let abort = (): void => undefined;
+/** Rejects when the signal is aborted, although the work continues in the background. Calls `cleanUp` on any failure. */
+export async function raceAbort<T>(signal: AbortSignal, work: Promise<T>, cleanUp?: () => unknown): Promise<T> {
+  let onAbort = (): void => undefined;
   const abortPromise = new Promise<never>((_resolve, reject) => {
-    abort = () => reject(signal.reason as Error);
+    onAbort = () => reject(signal.reason as Error);
   });
-  signal.addEventListener('abort', abort, { once: true });
-  if (signal.aborted) abort();
+  signal.addEventListener('abort', onAbort, { once: true });
+  if (signal.aborted) onAbort();
   try {
     return await Promise.race([work, abortPromise]);
   } catch (error) {
-    undo?.();
+    cleanUp?.();
     throw error;
   } finally {
-    signal.removeEventListener('abort', abort);
+    signal.removeEventListener('abort', onAbort);
   }
 }
 
 /**
  * Runs `work` with a signal that is aborted when the timeout expires or when `signal` is aborted. After a timeout, the
- * abort reason is the result of `late()`.
+ * abort reason is the result of `createTimeoutError()`.
  */
 export async function withTimeout<T>(
   timeoutMs: number,
@@ -28,10 +28,12 @@ export async function withTimeout<T>(
   signal: AbortSignal | undefined,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const deadline = new AbortController();
-  const timer = setTimeout(() => deadline.abort(createTimeoutError()), timeoutMs);
+  const timeoutController = new AbortController();
+  const timer = setTimeout(() => timeoutController.abort(createTimeoutError()), timeoutMs);
   try {
-    return await work(signal === undefined ? deadline.signal : AbortSignal.any([deadline.signal, signal]));
+    return await work(
+      signal === undefined ? timeoutController.signal : AbortSignal.any([timeoutController.signal, signal]),
+    );
   } finally {
     clearTimeout(timer);
   }

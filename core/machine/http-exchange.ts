@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import http from 'node:http';
 import type { Socket } from 'node:net';
-import { NEVER_OPENED } from './tls-pinning';
+import { DUMMY_SOCKET_PATH } from './tls-pinning';
 
 interface HttpRequest {
   readonly host: string;
@@ -32,7 +32,7 @@ export async function exchangeHttp(
     headers: token === undefined ? headers : { ...headers, authorization: `Bearer ${token}` },
     signal,
     createConnection: () => socket,
-    socketPath: NEVER_OPENED,
+    socketPath: DUMMY_SOCKET_PATH,
   });
   // Ignore request errors here, because the response fails with the same error.
   request.on('error', () => undefined).end(body);

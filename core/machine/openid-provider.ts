@@ -31,10 +31,10 @@ export async function fetchFromProvider(url: string, options: RequestInit = {}):
   const response = await fetch(url, { ...options, redirect: 'manual', signal });
   if (response.body === null) return response;
   const chunks: Uint8Array[] = [];
-  let length = 0;
+  let totalBytes = 0;
   for await (const chunk of response.body as AsyncIterable<Uint8Array>) {
-    length += chunk.length;
-    if (length > MAX_RESPONSE_BYTES) throw new Error('the response is larger than 1 MiB');
+    totalBytes += chunk.length;
+    if (totalBytes > MAX_RESPONSE_BYTES) throw new Error('the response is larger than 1 MiB');
     chunks.push(chunk);
   }
   return new Response(Buffer.concat(chunks), { status: response.status, headers: response.headers });
@@ -77,8 +77,12 @@ export async function discoverProvider({ issuer, client_id, client_secret }: Ope
     });
   const actualIssuer = configuration.serverMetadata().issuer;
   if (actualIssuer === issuer) return configuration;
-  const quoted = escapeLine(actualIssuer.slice(0, MAX_MESSAGE_LENGTH));
-  throw new HubError('config', `The provider at ${issuer} calls itself "${quoted}", and the two must be identical.`, {
-    advice,
-  });
+  const escapedIssuer = escapeLine(actualIssuer.slice(0, MAX_MESSAGE_LENGTH));
+  throw new HubError(
+    'config',
+    `The provider at ${issuer} calls itself "${escapedIssuer}", and the two must be identical.`,
+    {
+      advice,
+    },
+  );
 }

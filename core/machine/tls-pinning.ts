@@ -22,7 +22,7 @@ export const EMPTY_CA_OPTIONS: { readonly ca: string[] } = { ca: [] };
  * A dummy socket path that is never opened. VS Code patches `http.request` for extensions. The patched version ignores
  * a supplied connection and opens its own, without our certificate settings, unless the request has a socket path.
  */
-export const NEVER_OPENED = 'given-connection';
+export const DUMMY_SOCKET_PATH = 'given-connection';
 
 export function computeKeyPin(publicKey: KeyObject): Trust {
   return createHash('sha256')
@@ -54,12 +54,12 @@ const HOST_NAME_ADVICE =
   'If the hub has no CA-issued certificate, use its complete admin.token: the part after the dot identifies the hub key.';
 
 function createWrongHubError(
-  { text }: HubAddress,
+  { text: addressText }: HubAddress,
   trust: Trust | undefined,
   reason: string,
   cause?: unknown,
 ): HubError {
-  const fact = `Cannot verify that the server at ${text} is the hub: ${reason}. Nothing was sent to it.`;
+  const fact = `Cannot verify that the server at ${addressText} is the hub: ${reason}. Nothing was sent to it.`;
   const advice = trust === CERTIFICATE_AUTHORITY ? HOST_NAME_ADVICE : PINNED_KEY_ADVICE;
   return new HubError('wrong_hub', fact, { cause, step: 'tls', advice });
 }

@@ -11,8 +11,8 @@ const SAFE_CHARACTERS = /^[\w.:,[\]/-]+$/;
 /** Whether the text looks like an invitation to a hub with one of these hostnames. */
 export function isInvitationTo(hostnames: readonly string[], text: string): boolean {
   const isSafe = text.length <= MAX_INVITATION_LENGTH && SAFE_CHARACTERS.test(text);
-  const [, hosts = ''] = isSafe ? (INVITATION_PATTERN.exec(text) ?? []) : [];
-  return hosts.split(',').some((address) => hostnames.includes(address.replace(/:\d+$/, '')));
+  const [, addressList = ''] = isSafe ? (INVITATION_PATTERN.exec(text) ?? []) : [];
+  return addressList.split(',').some((address) => hostnames.includes(address.replace(/:\d+$/, '')));
 }
 
 /** Builds a link that opens VS Code, which then asks the user to confirm before joining the hub. */

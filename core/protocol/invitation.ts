@@ -33,18 +33,18 @@ export interface AccessString extends Omit<Invitation, 'code'> {
 
 /** Parses an access string. @returns `undefined` for any other text, including an invitation */
 export function parseAccessString(text: string): AccessString | undefined {
-  const [hosts = '', tokenWithTrust = ''] = extractJoinText(text).split('/');
+  const [addressList = '', tokenWithTrust = ''] = extractJoinText(text).split('/');
   const { token, trust } = splitTrust(tokenWithTrust);
   if (parseToken(token) === undefined || trust === undefined) return undefined;
-  return { addresses: hosts.split(',').map((address) => requireAddress(address)), token, trust };
+  return { addresses: addressList.split(',').map((address) => requireAddress(address)), token, trust };
 }
 
 /** Parses an invitation. @throws HubError `usage` if it is invalid; the message never echoes the input */
 export function parseInvitation(text: string): Invitation {
   const invitation = text.length > MAX_INVITATION_LENGTH ? '' : extractJoinText(text);
-  const [, hosts = '', code = '', trust = '', checksum] = INVITATION_PATTERN.exec(invitation) ?? [];
+  const [, addressList = '', code = '', trust = '', checksum] = INVITATION_PATTERN.exec(invitation) ?? [];
   if (checksum !== undefined && checksum === crc32Hex(invitation.slice(0, invitation.lastIndexOf('.')))) {
-    return { addresses: hosts.split(',').map((address) => requireAddress(address)), code, trust };
+    return { addresses: addressList.split(',').map((address) => requireAddress(address)), code, trust };
   }
   throw new HubError(
     'usage',

@@ -25,9 +25,9 @@ const BASE64URL = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz012345678
  * Formats a digest as `<first sequence of the batch>.<hash>`. The hash is truncated to 16 bytes (21 characters plus two
  * bits).
  */
-export function formatDigest(batchFirst: number, hash: string): string {
+export function formatDigest(batchFirstSequence: number, hash: string): string {
   const lastCharIndex = BASE64URL.indexOf(hash.charAt(21)) & 0b110000;
-  return `${batchFirst}.${hash.slice(0, 21)}${BASE64URL.charAt(lastCharIndex)}`;
+  return `${batchFirstSequence}.${hash.slice(0, 21)}${BASE64URL.charAt(lastCharIndex)}`;
 }
 
 /** Computes the digest of a hub's empty log, which is the starting point of the digest chain. */
@@ -45,11 +45,14 @@ export function computeEmptyLogDigest(hubId: string, sha256: Sha256): string {
 export function computeLineDigest(
   sha256: Sha256,
   previousDigest: string,
-  batchFirst: number,
+  batchFirstSequence: number,
   head: string,
   tail: string,
 ): string {
-  return formatDigest(batchFirst, sha256('base64url', `${previousDigest}\n${batchFirst}\n${head}${tail}`));
+  return formatDigest(
+    batchFirstSequence,
+    sha256('base64url', `${previousDigest}\n${batchFirstSequence}\n${head}${tail}`),
+  );
 }
 
 /** The fields of an entry or mark, without the digest. Optional fields may be `undefined`. */
@@ -108,12 +111,17 @@ function formatTail(entry: LineFields, contentHash: string): string {
  * Encodes an entry with its fields in a fixed order, and chains its digest to the previous line's digest. Only
  * `content`, `meta` and `mark` may contain characters that need escaping in JSON.
  */
-export function encodeLine(sha256: Sha256, entry: LineFields, previousDigest: string, batchFirst: number): EncodedLine {
+export function encodeLine(
+  sha256: Sha256,
+  entry: LineFields,
+  previousDigest: string,
+  batchFirstSequence: number,
+): EncodedLine {
   const { id, type, content } = entry;
   const head = `{"id":"${id}","type":"${type}",`;
   const contentHash = hashContent(sha256, content);
   const tail = formatTail(entry, contentHash);
-  const digest = computeLineDigest(sha256, previousDigest, batchFirst, head, tail);
+  const digest = computeLineDigest(sha256, previousDigest, batchFirstSequence, head, tail);
   const prefixBytes = Buffer.from(`${head}"content":"`);
   const suffixBytes = Buffer.from(`",${tail},"digest":"${digest}"}`);
   const bytes = Buffer.concat([prefixBytes, content, suffixBytes]);
@@ -173,7 +181,7 @@ function buildCharTable(pattern: RegExp): Uint8Array {
 }
 const ID_CHARS = buildCharTable(/[A-Za-z0-9._:-]/);
 const TYPE_CHARS = buildCharTable(/[a-z]/);
-const HASH_CHAR = buildCharTable(/[A-Za-z0-9_-]/);
+const HASH_CHARS = buildCharTable(/[A-Za-z0-9_-]/);
 const DIGITS = buildCharTable(/\d/);
 /** The characters allowed in origin and client names, which never need escaping. */
 const STAMP_CHARS = buildCharTable(/[^"\\\u0000-\u001f]/);
@@ -212,7 +220,7 @@ export function findStringEnd(bytes: Uint8Array, start: number): number {
 function findDigest(bytes: Uint8Array, start: number, end: number): number {
   const hashStart = end - LINE_CLOSE.length - HASH_LENGTH;
   if (hashStart <= start || !hasBytesAt(bytes, end - LINE_CLOSE.length, LINE_CLOSE)) return -1;
-  if (bytes[hashStart - 1] !== DOT || skipChars(bytes, hashStart, HASH_CHAR, HASH_LENGTH) !== hashStart + HASH_LENGTH)
+  if (bytes[hashStart - 1] !== DOT || skipChars(bytes, hashStart, HASH_CHARS, HASH_LENGTH) !== hashStart + HASH_LENGTH)
     return -1;
   let offset = hashStart - 1;
   while (offset > start && hashStart - 1 - offset < MAX_DIGITS && DIGITS[bytes[offset - 1] ?? 0] === 1) offset--;
@@ -275,7 +283,7 @@ export function splitLine(bytes: Uint8Array, start = 0, end = bytes.length): Lin
     return 'the content string is unterminated';
   const tailStart = contentEnd + HEAD_CLOSE.length;
   const contentHashStart = tailStart + CONTENT_HASH_OPEN.length;
-  const contentHashEnd = skipChars(bytes, contentHashStart, HASH_CHAR, CONTENT_HASH_CHARS);
+  const contentHashEnd = skipChars(bytes, contentHashStart, HASH_CHARS, CONTENT_HASH_CHARS);
   const hasHash =
     hasBytesAt(bytes, tailStart, CONTENT_HASH_OPEN) &&
     contentHashEnd === contentHashStart + CONTENT_HASH_CHARS &&

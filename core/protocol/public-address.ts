@@ -21,18 +21,18 @@ export const formatPublicAddress = ({ addresses, trust }: PublicAddress): string
  * @throws HubError `usage` if a host or port is invalid
  */
 export function parsePublicAddress(text: string): PublicAddress | undefined {
-  const [hosts = '', trust = '', ...rest] = extractJoinText(text).split('/');
+  const [addressList = '', trust = '', ...rest] = extractJoinText(text).split('/');
   if (rest.length > 0 || !isTrust(trust)) return undefined;
-  return { addresses: hosts.split(',').map((host) => parseHubAddress(host).text), trust };
+  return { addresses: addressList.split(',').map((host) => parseHubAddress(host).text), trust };
 }
 
-/** @param source where the text came from, such as `--hub` */
-export function requirePublicAddress(text: string, source: string): PublicAddress {
+/** @param sourceLabel where the text came from, such as `--hub` */
+export function requirePublicAddress(text: string, sourceLabel: string): PublicAddress {
   const address = parsePublicAddress(text);
   if (address !== undefined) return address;
   // The text isn't quoted, because it may be a token that was pasted in the wrong place.
   const advice = 'Use the whole line that "ctx hub address" prints, including the part after the slash.';
-  throw new HubError('usage', `${source} is not a hub's public address.`, { advice });
+  throw new HubError('usage', `${sourceLabel} is not a hub's public address.`, { advice });
 }
 
 /** A CI job requests an ID token for this prefix followed by the hub's public address. */

@@ -30,10 +30,10 @@ export function canRead(
  */
 export function toReadFilter({ pending, types, origins }: ClientAccess = {}, project?: string): ReadFilter {
   if (pending === true) return NO_ACCESS;
-  const isEveryType = types === undefined || ENTRY_TYPES.every((type) => types.includes(type));
+  const hasEveryType = types === undefined || ENTRY_TYPES.every((type) => types.includes(type));
   const ownOrigins = project === undefined ? [] : [project];
   return {
-    types: isEveryType ? undefined : new Set(types),
+    types: hasEveryType ? undefined : new Set(types),
     origins: origins === undefined ? undefined : new Set([...origins, ...ownOrigins]),
   };
 }

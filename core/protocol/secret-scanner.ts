@@ -16,7 +16,7 @@ import { isTechnicalName } from './technical-name';
 const WORD_START = '(?<![A-Za-z0-9])';
 
 /** Known secret formats. Each `kind` starts with "a" or "an" so that it can be inserted into messages. */
-const FORMATS = [
+const SECRET_FORMATS = [
   { kind: 'an AWS access key', pattern: '(?<![A-Z0-9])(?:A3T[A-Z0-9]|AKIA|ASIA|ABIA|ACCA)[A-Z0-9]{16}' },
   { kind: 'an AWS access key', pattern: 'ABSK[A-Za-z0-9+/]{40}' },
   { kind: 'a GitHub token', pattern: 'gh[pousr]_[A-Za-z0-9]{30}|github_pat_\\w{30}' },
@@ -56,8 +56,8 @@ const FORMATS = [
   },
 ];
 
-const ANY_FORMAT = new RegExp(FORMATS.map(({ pattern }) => pattern).join('|'));
-const FORMAT_MATCHERS = FORMATS.map(({ kind, pattern }) => ({ kind, pattern: new RegExp(`^(?:${pattern})`) }));
+const ANY_FORMAT = new RegExp(SECRET_FORMATS.map(({ pattern }) => pattern).join('|'));
+const FORMAT_MATCHERS = SECRET_FORMATS.map(({ kind, pattern }) => ({ kind, pattern: new RegExp(`^(?:${pattern})`) }));
 
 /** Matches placeholder values such as `ghp_xxxxxxxx…` and `AKIAIOSFODNN7EXAMPLE`. */
 const FILLER_PATTERN = /(.)\1{7}|EXAMPLE$/;
@@ -98,10 +98,10 @@ interface Candidate {
   /**
    * The number of transitions between character classes. The transition after a word's initial capital isn't counted.
    */
-  readonly transitions: number;
+  readonly transitionCount: number;
 }
 
-const MIN_LENGTH = 8;
+const MIN_CANDIDATE_LENGTH = 8;
 
 /** Returns the class of each UTF-16 code unit. ASCII text is read as bytes, which is several times faster. */
 function classifyCharacters(text: string): Uint8Array {
@@ -118,16 +118,17 @@ function classifyCharacters(text: string): Uint8Array {
 }
 
 function countTransitions(classes: Uint8Array, start: number, end: number): number {
-  let transitions = 0;
+  let transitionCount = 0;
   let previousClass = classes[start];
   for (let offset = start + 1; offset < end; offset++) {
     const currentClass = classes[offset];
     if (currentClass === previousClass || currentClass === CONNECTOR) continue;
-    const isCapital = previousClass === UPPERCASE && currentClass === LOWERCASE && classes[offset - 2] !== UPPERCASE;
-    if (previousClass !== CONNECTOR && !isCapital) transitions++;
+    const isCapitalizedWord =
+      previousClass === UPPERCASE && currentClass === LOWERCASE && classes[offset - 2] !== UPPERCASE;
+    if (previousClass !== CONNECTOR && !isCapitalizedWord) transitionCount++;
     previousClass = currentClass;
   }
-  return transitions;
+  return transitionCount;
 }
 
 /** Placeholders that people write instead of a secret. */
@@ -175,17 +176,17 @@ function getLinePrefix(fullText: string, offset: number): string {
  * Returns the kind of secret if a value looks like one.
  * @param fullText the text that contains the value
  */
-function classifyCandidate({ text, offset, transitions }: Candidate, fullText: string): string | undefined {
+function classifyCandidate({ text, offset, transitionCount }: Candidate, fullText: string): string | undefined {
   // Compute the number of character class transitions per character. The ratio is at least 0.4 for random text and at
   // most 0.2 for identifiers.
-  const transitionRatio = transitions / (text.length - 1);
+  const transitionRatio = transitionCount / (text.length - 1);
   if (transitionRatio < 0.08) return undefined;
   const leadingText = text.slice(0, MAX_EXAMINED_LENGTH);
   const precedingText = getLinePrefix(fullText, offset);
   if (PASSWORD_LABEL.test(precedingText)) return isPlaceholder(leadingText) ? undefined : 'a password';
   if ((transitionRatio >= 0.2 ? text.length >= 12 : MANY_DIGITS.test(leadingText)) && SECRET_LABEL.test(precedingText))
     return isPlaceholder(leadingText) ? undefined : 'a secret value';
-  if (transitions < 3) return undefined;
+  if (transitionCount < 3) return undefined;
   if (transitionRatio < 0.25 || HEXADECIMAL.test(leadingText)) return undefined;
   if (SECRET_MENTION.test(precedingText)) return isPlaceholder(leadingText) ? undefined : 'a secret value';
   const isToken = PREFIXED_TOKEN.test(leadingText) || (precedingText.trim() !== '' && RANDOM_TOKEN.test(text));
@@ -254,9 +255,9 @@ function findSecretValue(text: string): Finding | undefined {
   let start = 0;
   for (let offset = 0; offset <= classes.length; offset++) {
     if (offset < classes.length && classes[offset] !== 0) continue;
-    const transitions = offset - start >= MIN_LENGTH ? countTransitions(classes, start, offset) : 0;
-    if (transitions > 0 || offset - start >= 2 * MIN_LENGTH) {
-      const candidate = { text: text.slice(start, offset), offset: start, transitions };
+    const transitionCount = offset - start >= MIN_CANDIDATE_LENGTH ? countTransitions(classes, start, offset) : 0;
+    if (transitionCount > 0 || offset - start >= 2 * MIN_CANDIDATE_LENGTH) {
+      const candidate = { text: text.slice(start, offset), offset: start, transitionCount };
       const kind = matchKnownFormat(candidate.text) ?? classifyCandidate(candidate, text);
       if (kind !== undefined) return { kind, offset: start };
     }

@@ -14,7 +14,7 @@ export const DEFAULT_REDIRECT_URI = 'http://127.0.0.1/callback';
 export const isLoopbackRedirect = (text: string): boolean =>
   /^http:\/\/(?:127\.0\.0\.1|localhost)(?::[1-9]\d{3,4})?(?:\/[\w./-]*)?$/.test(text) && URL.canParse(text);
 
-const timestamp = z.string().refine(isTimestamp, 'is not a valid time');
+const timestampSchema = z.string().refine(isTimestamp, 'is not a valid time');
 
 /** The client that the hub's operator registered at the company's OpenID provider. Nothing in it is confidential. */
 const openIdClientSchema = z.object({
@@ -26,7 +26,7 @@ const openIdClientSchema = z.object({
 export type OpenIdClient = DeepReadonly<z.infer<typeof openIdClientSchema>>;
 
 export const signInSettingsSchema = z.object({
-  time: timestamp,
+  time: timestampSchema,
   /** Absent if people can't sign in to this hub. */
   provider: openIdClientSchema
     .extend({
@@ -58,8 +58,8 @@ export const signedInSchema = z.object({
   machine_id: z.string(),
   client: z.string(),
   role: z.enum(ROLES),
-  expires_at: timestamp,
-  time: timestamp,
+  expires_at: timestampSchema,
+  time: timestampSchema,
 });
 export type SignedInMachine = DeepReadonly<z.infer<typeof signedInSchema>>;
 
@@ -80,5 +80,5 @@ export const jobSignInRequestSchema = z.object({
 });
 export type JobSignInRequest = DeepReadonly<z.infer<typeof jobSignInRequestSchema>>;
 
-export const jobSignedInSchema = z.object({ project: z.string(), expires_at: timestamp });
+export const jobSignedInSchema = z.object({ project: z.string(), expires_at: timestampSchema });
 export type SignedInJob = DeepReadonly<z.infer<typeof jobSignedInSchema>>;

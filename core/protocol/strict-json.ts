@@ -92,7 +92,7 @@ function enforceLimits(text: string): void {
 }
 
 /** Rejects lone surrogates. Called for every field, like a reviver. */
-function requireUnicode(key: string, value: unknown): void {
+function assertWellFormed(key: string, value: unknown): void {
   if (!key.isWellFormed() || (typeof value === 'string' && !value.isWellFormed()))
     rejectJson('a string contains a lone surrogate');
 }
@@ -105,6 +105,6 @@ export function parseStrictJson(text: string): unknown {
   enforceLimits(text);
   const value = tryParseJson(text);
   if (value === undefined) rejectJson('it cannot be parsed');
-  if (SURROGATE_ESCAPE.test(text) || !text.isWellFormed()) JSON.parse(text, requireUnicode);
+  if (SURROGATE_ESCAPE.test(text) || !text.isWellFormed()) JSON.parse(text, assertWellFormed);
   return value;
 }

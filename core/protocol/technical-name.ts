@@ -43,8 +43,8 @@ interface Evidence {
   readonly bits?: number;
 }
 
-const sum = (pieces: readonly Evidence[], key: keyof Evidence): number =>
-  pieces.reduce((total, piece) => total + (piece[key] ?? 0), 0);
+const sum = (evidence: readonly Evidence[], key: keyof Evidence): number =>
+  evidence.reduce((total, item) => total + (item[key] ?? 0), 0);
 
 const isPronounceable = (word: string): boolean => /[aeiouy]/i.test(word) && !/[^aeiouy]{4}/i.test(word);
 
@@ -58,8 +58,8 @@ function examinePart(part: string, index: number): readonly Evidence[] {
   return Array.from(part.toLowerCase().matchAll(/(?=.)([a-z]*)(\d*)/g), ([, letters = '', digits = '']) => {
     if (digits.length <= MAX_VERSION_DIGITS && (JARGON.has(letters) || COMMON_NAME_WORDS.has(letters))) {
       // Three letters need a version to count in full, because random text and prefixes such as `aws_` contain them.
-      const isStrong = JARGON.has(letters) && letters.length >= (digits === '' ? 4 : 3);
-      return { score: isStrong ? JARGON_SCORE : WEAK_SCORE };
+      const isStrongTerm = JARGON.has(letters) && letters.length >= (digits === '' ? 4 : 3);
+      return { score: isStrongTerm ? JARGON_SCORE : WEAK_SCORE };
     }
     // The first word is often the name of a team or a project.
     const wordBits = index === 0 ? 0 : WORD_BITS;

@@ -16,14 +16,14 @@ export interface RejectedResult {
 
 export interface BatchOutcome {
   /** Entries that the hub stored. These entries move from the outbox to the ledger. */
-  readonly shared: readonly SharedResult[];
+  readonly sharedResults: readonly SharedResult[];
   /** Entries that the hub permanently rejected. These entries move from the outbox to the rejected list. */
-  readonly rejected: readonly RejectedResult[];
+  readonly rejectedResults: readonly RejectedResult[];
   /**
    * The next step. `one by one` means that a single entry caused the whole batch to fail. An error means that the
    * remaining entries must stay queued.
    */
-  readonly nextStep: 'go on' | 'one by one' | HubError;
+  readonly nextStep: 'continue' | 'one by one' | HubError;
 }
 
 /** Errors that are caused by the entry itself and can't be fixed by retrying. */
@@ -43,10 +43,10 @@ export function selectNextBatch(
   pendingEntries: readonly PublishedEntry[],
   limits: Pick<HubLimits, 'batch_entries' | 'frame_bytes'>,
 ): readonly PublishedEntry[] {
-  let bytes = ENVELOPE_BYTES;
+  let messageBytes = ENVELOPE_BYTES;
   const batch = pendingEntries.slice(0, limits.batch_entries);
   const overflowIndex = batch.findIndex(
-    (entry) => (bytes += utf8Length(JSON.stringify(entry)) + 1) > limits.frame_bytes,
+    (entry) => (messageBytes += utf8Length(JSON.stringify(entry)) + 1) > limits.frame_bytes,
   );
   return overflowIndex === -1 ? batch : batch.slice(0, Math.max(1, overflowIndex));
 }
@@ -54,26 +54,27 @@ export function selectNextBatch(
 /** Classifies a response that has per-entry results. An entry without a result stays in the outbox. */
 export function classifyResults(batch: readonly PublishedEntry[], results: readonly PublishResult[]): BatchOutcome {
   const resultsById = new Map(results.map((result) => [result.id, result]));
-  const shared: SharedResult[] = [];
-  const rejected: RejectedResult[] = [];
+  const sharedResults: SharedResult[] = [];
+  const rejectedResults: RejectedResult[] = [];
   let blockingError: HubError | undefined;
   for (const entry of batch) {
     const result = resultsById.get(entry.id);
     if (result !== undefined && 'sequence' in result) {
-      shared.push({ entry, sequence: result.sequence, duplicate: result.duplicate });
+      sharedResults.push({ entry, sequence: result.sequence, duplicate: result.duplicate });
       continue;
     }
     const problem = `The hub returned no result for entry ${entry.id}.`;
     const error = result ? fromWireError(result.error) : new HubError('internal', problem, { outcome: 'unknown' });
-    if (ENTRY_ERROR_CODES.has(error.code)) rejected.push({ entry, error });
+    if (ENTRY_ERROR_CODES.has(error.code)) rejectedResults.push({ entry, error });
     else blockingError ??= error;
   }
-  return { shared, rejected, nextStep: blockingError ?? 'go on' };
+  return { sharedResults, rejectedResults, nextStep: blockingError ?? 'continue' };
 }
 
 export function classifyFailure(batch: readonly PublishedEntry[], error: HubError): BatchOutcome {
   const [entry, ...otherEntries] = batch;
-  if (!ENTRY_ERROR_CODES.has(error.code) || entry === undefined) return { shared: [], rejected: [], nextStep: error };
-  if (otherEntries.length > 0) return { shared: [], rejected: [], nextStep: 'one by one' };
-  return { shared: [], rejected: [{ entry, error }], nextStep: 'go on' };
+  if (!ENTRY_ERROR_CODES.has(error.code) || entry === undefined)
+    return { sharedResults: [], rejectedResults: [], nextStep: error };
+  if (otherEntries.length > 0) return { sharedResults: [], rejectedResults: [], nextStep: 'one by one' };
+  return { sharedResults: [], rejectedResults: [{ entry, error }], nextStep: 'continue' };
 }

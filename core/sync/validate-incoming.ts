@@ -50,8 +50,8 @@ export interface SequencedMark extends Mark {
 }
 
 export interface IncomingBatch {
-  readonly received: readonly StoredEntry[];
-  readonly local: readonly StoredEntry[];
+  readonly receivedEntries: readonly StoredEntry[];
+  readonly localEntries: readonly StoredEntry[];
   /** Adoption entries, including the project's own. They are kept apart, so that they are never cached or listed. */
   readonly adoptions: readonly StoredEntry[];
   readonly marks: readonly SequencedMark[];
@@ -78,8 +78,8 @@ const isSubscribed = ({ type, origin, received_at }: StoredEntry, { types, origi
 
 /** Classifies the entries in a batch. The batch may include entries that the client has already received. */
 export function classifyIncoming(entries: readonly StoredEntry[], filter: IncomingFilter): IncomingBatch {
-  const received: StoredEntry[] = [];
-  const local: StoredEntry[] = [];
+  const receivedEntries: StoredEntry[] = [];
+  const localEntries: StoredEntry[] = [];
   const adoptions: StoredEntry[] = [];
   const marks: SequencedMark[] = [];
   let skippedCount = 0;
@@ -88,8 +88,8 @@ export function classifyIncoming(entries: readonly StoredEntry[], filter: Incomi
       const { sequence, client, content: reason, received_at: receivedAt } = entry;
       marks.push({ ...entry.mark, sequence, client, reason, at: receivedAt });
     } else if (!isValidEntry(entry)) skippedCount += isRetracted(entry) ? 0 : 1;
-    else if (entry.origin === filter.origin) (isAdoptionEntry(entry) ? adoptions : local).push(entry);
-    else if (isSubscribed(entry, filter)) (isAdoptionEntry(entry) ? adoptions : received).push(entry);
+    else if (entry.origin === filter.origin) (isAdoptionEntry(entry) ? adoptions : localEntries).push(entry);
+    else if (isSubscribed(entry, filter)) (isAdoptionEntry(entry) ? adoptions : receivedEntries).push(entry);
   }
-  return { received, local, adoptions, marks, skippedCount };
+  return { receivedEntries, localEntries, adoptions, marks, skippedCount };
 }

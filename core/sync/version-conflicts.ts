@@ -14,9 +14,9 @@ export interface KnownVersion {
 
 export type HubVersion = PublishedEntry & { readonly sequence: number };
 
-export interface VersionConflict {
+export interface VersionConflicts {
   /** Queued entries that aren't based on the hub's newest version. `rootId` is the ID of the first version. */
-  readonly outdated: readonly {
+  readonly outdatedEntries: readonly {
     readonly entry: PublishedEntry;
     readonly newerVersion: HubVersion;
     readonly rootId: string;
@@ -36,7 +36,7 @@ export function findVersionConflicts(
   queuedEntries: readonly PublishedEntry[],
   hubVersions: readonly HubVersion[],
   ledger: readonly KnownVersion[],
-): VersionConflict {
+): VersionConflicts {
   const hubVersionsById = new Map(hubVersions.map((version) => [version.id, version]));
   const ledgerById = new Map(ledger.map((version) => [version.id, version]));
   const versionsById = new Map([...ledger, ...hubVersions, ...queuedEntries].map((version) => [version.id, version]));
@@ -48,8 +48,8 @@ export function findVersionConflicts(
     return ids;
   };
 
-  const outdatedById = new Map<string, VersionConflict['outdated'][number]>();
-  const gaps = new Map<unknown, VersionConflict['gaps'][number]>();
+  const outdatedById = new Map<string, VersionConflicts['outdatedEntries'][number]>();
+  const gapsByChain = new Map<unknown, VersionConflicts['gaps'][number]>();
   for (const entry of queuedEntries.filter(({ id }) => !hubVersionsById.has(id))) {
     const chain = chains.get(entry.id) ?? [];
     const baseIds = collectAncestorIds(entry.id);
@@ -67,10 +67,10 @@ export function findVersionConflicts(
       .sort((a, b) => b.sequence - a.sequence);
     const outdatedParent = outdatedById.get(entry.supersedes ?? '');
     if (outdatedParent !== undefined) outdatedById.set(entry.id, { ...outdatedParent, entry });
-    else if (newerVersion === undefined || newerVersion.content === entry.content) gaps.delete(chain);
+    else if (newerVersion === undefined || newerVersion.content === entry.content) gapsByChain.delete(chain);
     else if (collectAncestorIds(newerVersion.id).has(entry.id))
-      gaps.set(chain, { entries: [...(gaps.get(chain)?.entries ?? []), entry], newerVersion });
+      gapsByChain.set(chain, { entries: [...(gapsByChain.get(chain)?.entries ?? []), entry], newerVersion });
     else outdatedById.set(entry.id, { entry, newerVersion, rootId: [...baseIds].at(-1) ?? entry.id });
   }
-  return { outdated: [...outdatedById.values()], gaps: [...gaps.values()] };
+  return { outdatedEntries: [...outdatedById.values()], gaps: [...gapsByChain.values()] };
 }

@@ -115,7 +115,7 @@ async function getConnectionNames({ paths }: Project): Promise<Omit<Registration
   const [previous, defaults] = [await readPreviousConnection(paths, env), await getDefaultNames(paths, env)];
   const { project, client } = previous ?? defaults;
   const formerClient = previous === undefined ? defaults.accountClient : undefined;
-  return { project, client, formerClient, otherClient: buildFolderClientName(client, paths) };
+  return { project, client, formerClient, fallbackClient: buildFolderClientName(client, paths) };
 }
 
 export async function connectToLocalHub(app: App, project: Project): Promise<void> {

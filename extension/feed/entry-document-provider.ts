@@ -31,7 +31,7 @@ async function loadReferences(
   { paths, origin: project }: Project,
   { origin: owner, content }: Pick<StoredEntry, 'origin' | 'content'>,
 ): Promise<EntryLinks['resolve']> {
-  const scope = { types: ENTRY_TYPES, project, includesArchived: true, env: process.env, note: () => undefined };
+  const scope = { types: ENTRY_TYPES, project, includesArchived: true, env: process.env, onWarning: () => undefined };
   const find = await loadReferencedEntries(findReferences(content), paths, scope);
   return ({ origin = owner, id }) => {
     const referenced = find(origin, id);

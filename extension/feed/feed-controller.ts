@@ -155,7 +155,7 @@ export class FeedController {
   private async findStale(): Promise<void> {
     if (!vscode.workspace.isTrusted) return;
     const findings = this.projects.all.map(({ paths, origin }) => {
-      const options = { project: origin, env: process.env, note: () => undefined };
+      const options = { project: origin, env: process.env, onWarning: () => undefined };
       // Edited entries are listed under "Not shared yet" instead.
       return reviewProject(paths, options, new Date(), { changed: [] }).catch(onHubError(() => []));
     });

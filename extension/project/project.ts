@@ -87,7 +87,7 @@ export class OpenProject {
   ) {
     this.id = paths.root;
     this.logInfo = (message) => services.log.info(`${name}: ${message}`);
-    this.knowledge = new KnowledgeBase({ cwd: paths.root, env, note: this.logInfo });
+    this.knowledge = new KnowledgeBase({ cwd: paths.root, env, onWarning: this.logInfo });
     this.watchers = [
       watchFolder(paths.contextDir, '{*.md,entries/**,rules/**/*.md}', () => this.refresh()),
       watchFolder(paths.hubDir, '*/connection.jsonl', () => this.refresh()),

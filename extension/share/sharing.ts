@@ -27,7 +27,7 @@ const TRUSTED_HUBS_KEY = 'namedHubs';
 const WARN_SETTING = 'ctxHub.connection.warnWhenUnreachable';
 
 /** A longer timeout than usual, because a checklist can send hundreds of entries. */
-const BULK_DEADLINE_MS = 60_000;
+const BULK_TIMEOUT_MS = 60_000;
 
 /** @param project the project to connect. Defaults to the project of the active editor. */
 export const createConnectActions = (project?: Project): readonly MessageAction[] => [
@@ -89,7 +89,7 @@ export class Sharing {
       if (isAllowed !== false) allowedEntries.push(isAllowed === true ? { ...entry, allow_secret: true } : entry);
     }
     if (allowedEntries.length === 0) return [];
-    const options = { env: process.env, deadlineMs: allowedEntries.length > 1 ? BULK_DEADLINE_MS : undefined };
+    const options = { env: process.env, timeoutMs: allowedEntries.length > 1 ? BULK_TIMEOUT_MS : undefined };
     const progress = { location: vscode.ProgressLocation.Window, title: 'Sharing' };
     const outcomes = await vscode.window.withProgress(progress, () =>
       shareEntries(project.paths.root, allowedEntries, options),

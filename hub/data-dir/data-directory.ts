@@ -168,8 +168,8 @@ export async function lockDataDirectory(dataDir: string, onLost?: (error: HubErr
     `ctx hub status --data-dir ${dataDir}`;
   try {
     return await acquireLock(lockFile, {
-      deadlineMs: 0,
-      what: `the data directory ${dataDir}`,
+      timeoutMs: 0,
+      resourceName: `the data directory ${dataDir}`,
       survivesPowerCut: true,
       onLost: () => onLost?.(new HubError('locked', takeoverMessage)),
     });

@@ -136,11 +136,11 @@ function search(
   );
   if (types.length === 0 || reader.origins?.size === 0) return [];
   const filter = { types, kind, project, origins: reader.origins, since, until, limit };
-  const { found: candidates, others: corpusStats } = selectSearchCandidates(sql, searchQuery, filter, {
-    own: [],
+  const { candidates, corpusStats } = selectSearchCandidates(sql, searchQuery, filter, {
+    localSequences: [],
     types,
   });
-  const entries = candidates.flatMap(({ entry, newest: newestVersionId, standing: status }) => {
+  const entries = candidates.flatMap(({ entry, newestId: newestVersionId, status }) => {
     const timestamp = getUtcTimestamp(entry);
     if (!isWithinDays(timestamp.slice(0, 10), entryFilter)) return [];
     return [
@@ -165,7 +165,7 @@ function parseLogLines(lines: Uint8Array): ReturnType<typeof classifyIncoming> {
 
 /** Resolves an entry number or ID, optionally prefixed with a project. */
 const resolveReference = (sql: Sqlite, reference: string, reader: ReadFilter): readonly CachedEntry[] =>
-  selectEntriesByReference(sql, { own: [], types: ENTRY_TYPES }, reference).filter(
+  selectEntriesByReference(sql, { localSequences: [], types: ENTRY_TYPES }, reference).filter(
     ({ entry }) => [entry.id, entryKey(entry), String(entry.sequence)].includes(reference) && canRead(reader, entry),
   );
 
@@ -204,7 +204,7 @@ export class EntryIndex {
 
   /** Opens the index. @returns the index's log cursor and the first indexed sequence number */
   async open(): Promise<{ readonly cursor: Cursor | undefined; readonly firstSequence: number }> {
-    const { cursor } = await this.cache.begin(undefined, false);
+    const { cursor } = await this.cache.beginSync(undefined, false);
     await removeAdoptionEntries(this.cache);
     const firstSequence = await this.cache.read((sql) => {
       sql.exec(INDEX_STATEMENTS);
@@ -218,17 +218,17 @@ export class EntryIndex {
     await this.cache.remove();
     await this.open();
     const marks = parseLogLines(lines).marks.filter(({ kind }) => kind !== 'shown');
-    await this.cache.applyBatch({ after: 0, entries: [], marks, cursor });
+    await this.cache.applyBatch({ afterSequence: 0, entries: [], marks, cursor });
   }
 
   /** Indexes the next log lines. @returns `behind` if the index must be rebuilt */
   indexLines(afterSequence: number, cursor: Cursor, lines: Uint8Array): Promise<'taken' | 'behind'> {
-    const { received: entries, marks } = parseLogLines(lines);
-    return this.cache.applyBatch({ after: afterSequence, entries, marks, cursor });
+    const { receivedEntries: entries, marks } = parseLogLines(lines);
+    return this.cache.applyBatch({ afterSequence, entries, marks, cursor });
   }
 
   backfill(lines: Uint8Array): Promise<void> {
-    return this.cache.fill(parseLogLines(lines).received);
+    return this.cache.backfill(parseLogLines(lines).receivedEntries);
   }
 
   list(query: EntryQuery, reader: ReadFilter): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {
@@ -295,7 +295,7 @@ export class EntryIndex {
     return this.read((sql) => {
       const view = createReaderView(sql, reader);
       const matchesById = ids.map((id) => resolveReference(sql, id, reader));
-      const entries = matchesById.flat().map(({ entry, newest: newestVersionId }) => {
+      const entries = matchesById.flat().map(({ entry, newestId: newestVersionId }) => {
         const content = addReferenceTitles(sql, entry, reader);
         return {
           ...toAgentEntry(view, entry),

@@ -20,7 +20,7 @@ export function createReportLookup(sql: Sqlite, reader: ReadFilter): ReportLooku
     entryKey({ origin: version.origin, id: selectNewestId(sql, version) });
   const getFlags = lazy(() => selectFlags(sql));
   const getReplacements = lazy(() => {
-    const replacingEntries = selectReplacingEntries(sql, { own: [], types: ENTRY_TYPES })
+    const replacingEntries = selectReplacingEntries(sql, { localSequences: [], types: ENTRY_TYPES })
       .filter(({ entry }) => canRead(reader, entry))
       .map(({ entry }) => ({ ...entry, title: getTitle(entry.content), date: getUtcTimestamp(entry) }));
     return indexReplacements(replacingEntries, '', getNewestKey);

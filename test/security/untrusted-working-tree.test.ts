@@ -31,8 +31,8 @@ async function filledFolder(env: NodeJS.ProcessEnv, type: EntryType): Promise<Re
   await outbox.add([planted('waits'), planted('was-refused')]);
   const error = new HubError('invalid', 'Planted reason');
   await outbox.settle({
-    shared: [{ entry: planted('was-shared'), sequence: 1, duplicate: false }],
-    rejected: [{ entry: planted('was-refused'), error }],
+    sharedResults: [{ entry: planted('was-shared'), sequence: 1, duplicate: false }],
+    rejectedResults: [{ entry: planted('was-refused'), error }],
   });
   await mirrorEntries(paths.root, env, [
     { ...planted('came-in'), origin: 'payments', client: 'eve@desk', sequence: ENTRY_TYPES.indexOf(type) + 1 },

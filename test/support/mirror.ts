@@ -33,6 +33,11 @@ export async function mirrorEntries(
   const stored = entries.map((entry) => ({ ...entry, received_at: entry.timestamp, digest: DIGEST }));
   const after = (await received.entries.progress())?.cursor?.sequence ?? 0;
   const sequence = Math.max(...entries.map((entry) => entry.sequence));
-  await received.entries.applyBatch({ after, entries: stored, marks: [], cursor: { sequence, digest: DIGEST } });
+  await received.entries.applyBatch({
+    afterSequence: after,
+    entries: stored,
+    marks: [],
+    cursor: { sequence, digest: DIGEST },
+  });
   await writeExport(ensureHubFolder(paths, env), received, ENTRY_TYPES, '');
 }

@@ -93,9 +93,9 @@ describe('PROTOCOL.md', () => {
     const said = section('## Project directory');
     const project = projectPaths(process.cwd());
     const folder = buildHubFolder(project, {}, Buffer.alloc(32), project.root);
-    const { connection, outbox, rejected, ledger, mirrorState, asideDir, mirrorLock } = folder;
+    const { connection, outbox, rejected, ledger, mirrorState, quarantineDir, mirrorLock } = folder;
     const sealed = [connection, outbox, rejected, ledger, mirrorState].map(({ file }) => file);
-    const others = [asideDir, mirrorLock, folder.outboxLock, folder.drainLock, project.filesLock];
+    const others = [quarantineDir, mirrorLock, folder.outboxLock, folder.sendLock, project.filesLock];
     for (const file of [...Object.values(project.files), ...sealed, ...others]) {
       const name = path.basename(file);
       assert.ok(said.includes(name), name);

@@ -167,7 +167,7 @@ async function runRegister(
       adminToken: text.trim(),
       adminTokenFile: file,
       peers: peers.map((peer) => parseHubAddress(peer).text),
-      otherClient: flags.client === undefined ? buildFolderClientName(client, paths) : undefined,
+      fallbackClient: flags.client === undefined ? buildFolderClientName(client, paths) : undefined,
       formerClient:
         flags.client === undefined && previousConnection === undefined ? defaultNames.accountClient : undefined,
     });

@@ -61,7 +61,7 @@ function describeSkippedMatches({ skipped: skipCounts = {} }: RuleTrial): string
   return parts.length === 0 ? '' : ` (skipped: ${parts.join(', ')})`;
 }
 
-function describeCurrentMatches({ rule, matches, files: fileCount }: RuleTrial): string {
+function describeCurrentMatches({ rule, matches, fileCount }: RuleTrial): string {
   if (matches === undefined && rule.checks.every(({ subject }) => subject === 'commit')) return 'checks commits';
   if (fileCount === 0) return 'applies to no existing file';
   if (matches === undefined) return `applies to ${formatCount(fileCount, 'file')}`;
@@ -105,7 +105,8 @@ const describeUnknownTypes = (trial: RuleTrial): string[] =>
 function formatDetails(trial: RuleTrial, commitCount: number, rebasePath: PathRebaser): string[] {
   const { rule, failedExamples, matches = [], flaggedCommits } = trial;
   const heading = `${rule.id}: ${rule.title}`;
-  if (!hasChecks(rule)) return [heading, `This rule has no check. It applies to ${formatCount(trial.files, 'file')}.`];
+  if (!hasChecks(rule))
+    return [heading, `This rule has no check. It applies to ${formatCount(trial.fileCount, 'file')}.`];
   const exampleCount = countExamples(trial);
   const sample = sampleMatches(matches);
   const [omittedMatchCount, omittedCommitCount] = [
@@ -130,13 +131,13 @@ function formatDetails(trial: RuleTrial, commitCount: number, rebasePath: PathRe
   ];
 }
 
-function formatOverview({ trials, replayedCommits: commitCount }: TrialResult): string[] {
+function formatOverview({ trials, replayedCommitCount }: TrialResult): string[] {
   const width = Math.max(...trials.map(({ rule }) => rule.id.length));
   return trials.map((trial) => {
     const failedCount = trial.failedExamples.length;
     const parts = [
       describeCurrentMatches(trial),
-      describeHistory(trial, commitCount),
+      describeHistory(trial, replayedCommitCount),
       ...(failedCount > 0
         ? [pluralize(failedCount, 'failing example')]
         : countExamples(trial) > 0
@@ -149,7 +150,10 @@ function formatOverview({ trials, replayedCommits: commitCount }: TrialResult): 
 }
 
 export function formatTrials(result: TrialResult, style: 'details' | 'overview', rebasePath: PathRebaser): string[] {
-  const formatTrial = (trial: RuleTrial): string[] => ['', ...formatDetails(trial, result.replayedCommits, rebasePath)];
+  const formatTrial = (trial: RuleTrial): string[] => [
+    '',
+    ...formatDetails(trial, result.replayedCommitCount, rebasePath),
+  ];
   const lines = style === 'overview' ? formatOverview(result) : result.trials.flatMap(formatTrial).slice(1);
   return [...lines, ...result.historyGaps.map((gap) => `The history is incomplete. ${gap}`)];
 }
@@ -159,14 +163,14 @@ function toMatchJson(match: FileViolation): object {
   return { file, line, column, check: kind, source: getExcerpt(match, MAX_JSON_EXCERPT_LENGTH), detail };
 }
 
-export const toTrialsJson = ({ trials, replayedCommits, historyGaps, problems }: TrialResult): object => ({
+export const toTrialsJson = ({ trials, replayedCommitCount, historyGaps, problems }: TrialResult): object => ({
   rules: trials.map((trial) => ({
     id: trial.rule.id,
     title: trial.rule.title,
     hasCheck: hasChecks(trial.rule),
     examples: countExamples(trial),
     failedExamples: trial.failedExamples.map(({ message }) => message),
-    files: trial.files,
+    files: trial.fileCount,
     matches: trial.matches?.map(toMatchJson) ?? null,
     skipped: trial.skipped ?? null,
     unknownFileTypes: trial.unknownFileTypes,
@@ -181,7 +185,7 @@ export const toTrialsJson = ({ trials, replayedCommits, historyGaps, problems }:
       })),
     })),
   })),
-  replayedCommits,
+  replayedCommits: replayedCommitCount,
   historyGaps,
   problems,
 });

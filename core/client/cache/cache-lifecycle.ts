@@ -23,7 +23,7 @@ import {
   createProjectCache,
 } from './project-cache';
 
-const ignore = (): undefined => undefined;
+const doNothing = (): undefined => undefined;
 
 /**
  * Deletes cache databases that no connection uses, because retracted text would never be erased from them.
@@ -35,10 +35,10 @@ export async function pruneCaches(env: Env, currentConnection?: Connection): Pro
     .concat(currentConnection ?? []);
   const usedFileNames = new Set(connections.map((connection) => path.basename(getCachePath(env, connection))));
   // A rollback journal can outlive its database.
-  const databases = listDirectory(ctxHome(env, 'received')).flatMap(
+  const databaseNames = listDirectory(ctxHome(env, 'received')).flatMap(
     (name) => /^\w{16}\.db(?=$|-journal$)/.exec(name) ?? [],
   );
-  for (const name of databases) {
+  for (const name of databaseNames) {
     if (!usedFileNames.has(name)) await new EntryCache(ctxHome(env, 'received', name)).remove();
   }
 }
@@ -47,17 +47,20 @@ export async function pruneCaches(env: Env, currentConnection?: Connection): Pro
  * Deletes the database that a project is switching away from, unless another project on this machine still reads from
  * it.
  */
-export async function releaseCache(env: Env, { connection: { token }, entries }: ProjectCache): Promise<void> {
-  const isShared = (await listConnectedProjects(env)).some(
+export async function releaseCache(
+  env: Env,
+  { connection: { token }, entries: entryCache }: ProjectCache,
+): Promise<void> {
+  const isUsedByOtherProject = (await listConnectedProjects(env)).some(
     ({ connection, folder }) =>
-      folder !== undefined && connection.token !== token && getCachePath(env, connection) === entries.file,
+      folder !== undefined && connection.token !== token && getCachePath(env, connection) === entryCache.file,
   );
-  if (!isShared) await entries.remove();
+  if (!isUsedByOtherProject) await entryCache.remove();
 }
 
 /** Copies the entries that match the new subscription, so that they can be searched before the next sync. */
 async function copySubscribedEntries(sourceCache: EntryCache, env: Env, connection: Connection): Promise<void> {
-  const targetCache = createProjectCache(env, connection, ignore).entries;
+  const targetCache = createProjectCache(env, connection, doNothing).entries;
   if (targetCache.file === sourceCache.file) return;
   const { project, types, origins, days } = connection;
   const startTime = days === undefined ? undefined : new Date(Date.now() - days * DAY_MS).toISOString();
@@ -80,12 +83,14 @@ export async function replaceConnection(
   // The cache can be rebuilt from the hub, so a cache error must not prevent the connection from being replaced.
   const sourceCache =
     previousConnection !== undefined && isSameHub(previousConnection, newConnection)
-      ? await openProjectCache(ensureHubFolder(paths, env), env, previousConnection, ignore).catch(onHubError(ignore))
+      ? await openProjectCache(ensureHubFolder(paths, env), env, previousConnection, doNothing).catch(
+          onHubError(doNothing),
+        )
       : undefined;
   await writeConnection(paths, env, newConnection);
   if (sourceCache !== undefined)
-    await copySubscribedEntries(sourceCache.entries, env, newConnection).catch(onHubError(ignore));
-  if (previousConnection !== undefined) await pruneCaches(env, newConnection).catch(onHubError(ignore));
+    await copySubscribedEntries(sourceCache.entries, env, newConnection).catch(onHubError(doNothing));
+  if (previousConnection !== undefined) await pruneCaches(env, newConnection).catch(onHubError(doNothing));
 }
 
 /** Deletes the connection and the project's copies of received entries. @returns whether the project was connected */
@@ -105,11 +110,11 @@ export async function disconnect(paths: ProjectPaths, env: Env): Promise<boolean
  */
 export async function freezeCache(
   env: Env,
-  { connection, entries }: ProjectCache,
+  { connection, entries: entryCache }: ProjectCache,
   lastSequence: number,
 ): Promise<void> {
   const file = getFrozenCachePath(env, connection);
-  if (!fs.existsSync(file)) await new EntryCache(file).snapshotFrom(entries, lastSequence);
+  if (!fs.existsSync(file)) await new EntryCache(file).snapshotFrom(entryCache, lastSequence);
 }
 
 /** Switches a project back to the shared database after the hub has accepted its token. */

@@ -136,10 +136,13 @@ export class CacheWriter {
     const { journal, connection, log, onEntries, onMarks } = this.options;
     const startSequence = getSequence(this.appliedCursor);
     const isAhead = cursor.sequence > startSequence;
-    const { received, local, adoptions, marks, skippedCount } = classifyIncoming(entries, this.incomingFilter);
+    const { receivedEntries, localEntries, adoptions, marks, skippedCount } = classifyIncoming(
+      entries,
+      this.incomingFilter,
+    );
     if (isAhead) {
-      const sortedEntries = [...received, ...local].sort((a, b) => a.sequence - b.sequence);
-      const batch = { after: startSequence, entries: sortedEntries, marks, cursor };
+      const sortedEntries = [...receivedEntries, ...localEntries].sort((a, b) => a.sequence - b.sequence);
+      const batch = { afterSequence: startSequence, entries: sortedEntries, marks, cursor };
       if ((await this.cache.entries.applyBatch(batch)) === 'behind') {
         await this.reloadProgress();
         return 'rebased';
@@ -147,16 +150,19 @@ export class CacheWriter {
     }
     if (marks.some(({ kind }) => kind === 'redacted')) this.exporter.requestSweep();
     await journal?.append(entries, cursor);
-    await this.ledger.recordEntries([...local, ...adoptions.filter(({ origin }) => origin === connection.project)]);
+    await this.ledger.recordEntries([
+      ...localEntries,
+      ...adoptions.filter(({ origin }) => origin === connection.project),
+    ]);
     await this.ledger.applyMarks(marks.filter(({ origin }) => origin === connection.project));
-    const arrivals = [...received, ...(await this.filterNotInFiles(local))];
+    const incomingEntries = [...receivedEntries, ...(await this.filterNotInFiles(localEntries))];
     if (isAhead) this.appliedCursor = cursor;
     if (isAhead && skippedCount > 0) log(`Skipped ${skippedCount} entries that this version of ctx can't read.`);
     // Re-export the types of local entries too, because an export that was already running would have mistaken those
     // entries for another project's.
-    this.exporter.schedule([...received, ...local, ...marks].map(({ type }) => type));
+    this.exporter.schedule([...receivedEntries, ...localEntries, ...marks].map(({ type }) => type));
     const isNew = ({ sequence }: { readonly sequence: number }): boolean => sequence > this.reportedSequence;
-    const [newEntries, newMarks] = [arrivals.filter(isNew), marks.filter(isNew)];
+    const [newEntries, newMarks] = [incomingEntries.filter(isNew), marks.filter(isNew)];
     this.reportedSequence = Math.max(this.reportedSequence, cursor.sequence);
     if (newEntries.length > 0) onEntries(newEntries);
     if (newMarks.length > 0) onMarks?.(newMarks);
@@ -185,7 +191,7 @@ export class CacheWriter {
     const isCurrent = head.sequence <= getSequence(this.progress?.cursor);
     const isFirstSync = this.progress === undefined || (isSeeded(this.progress) && connection.types?.length !== 0);
     if (isFirstSync || (isCurrent && !isSyncTimeFresh(this.progress)))
-      this.progress = await this.cache.entries.begin(since, isCurrent);
+      this.progress = await this.cache.entries.beginSync(since, isCurrent);
     this.exporter.schedule(readExportPosition(folder.project) === this.exportPosition ? [] : ENTRY_TYPES);
   }
 
@@ -215,9 +221,9 @@ export class CacheWriter {
     for (const origin of this.progress?.lacks ?? []) {
       if (origin === project || endCursor === undefined) continue;
       for await (const page of readSyncPages(session, { ...this.filter, origins: [origin], to: endCursor })) {
-        const { received } = classifyIncoming(page.entries, { ...this.incomingFilter, origins: [origin] });
-        await this.cache.entries.fill(received, page.more ? undefined : origin);
-        this.options.onEntries(received);
+        const { receivedEntries } = classifyIncoming(page.entries, { ...this.incomingFilter, origins: [origin] });
+        await this.cache.entries.backfill(receivedEntries, page.more ? undefined : origin);
+        this.options.onEntries(receivedEntries);
       }
       this.exporter.schedule(ENTRY_TYPES);
     }
@@ -282,7 +288,9 @@ export class CacheWriter {
     if (firstEntry === undefined) return [];
     const { connection, entries } = this.cache;
     const view = await buildCacheView(this.options.folder, connection, entries, firstEntry.sequence - 1);
-    return projectEntries.filter(({ sequence, type }) => !view.own.includes(sequence) && view.types.includes(type));
+    return projectEntries.filter(
+      ({ sequence, type }) => !view.localSequences.includes(sequence) && view.types.includes(type),
+    );
   }
 
   private get incomingFilter(): IncomingFilter {

@@ -26,7 +26,7 @@ import { getExportPath, writeExport } from './markdown-export';
 import { isSameHub, getCachePath, createProjectCache, type ProjectCache } from './project-cache';
 
 type RetractedIds = Pick<Retraction, 'origin' | 'ids'>;
-type LineTest = (line: string) => boolean;
+type LinePredicate = (line: string) => boolean;
 
 interface StoredText {
   readonly id?: unknown;
@@ -36,7 +36,7 @@ interface StoredText {
 }
 
 /** Builds a predicate for JSON lines that contain a retracted entry, either directly or in their `entry` field. */
-function matchRetracted(retractions: readonly RetractedIds[]): LineTest {
+function createRetractedLineMatcher(retractions: readonly RetractedIds[]): LinePredicate {
   const ids = new Set(retractions.flatMap((retraction) => retraction.ids));
   return (line) => {
     const record = (tryParseJson(line) ?? {}) as StoredText & { readonly entry?: StoredText | null };
@@ -52,7 +52,7 @@ function matchRetracted(retractions: readonly RetractedIds[]): LineTest {
 const readLines = async (file: string): Promise<readonly string[]> =>
   splitCompleteLines((await readRegularFile(file))?.bytes);
 
-async function filterFiles(files: readonly string[], isRetracted: LineTest): Promise<string[]> {
+async function findFilesWithMatch(files: readonly string[], isRetracted: LinePredicate): Promise<string[]> {
   const matchingFiles: string[] = [];
   for (const file of files) {
     const isFile = fs.lstatSync(file, { throwIfNoEntry: false })?.isFile() === true;
@@ -70,14 +70,17 @@ const listJsonLineFiles = (dir: string): string[] =>
  */
 async function eraseFromLegacyMirror(folder: HubFolder, retractions: readonly RetractedIds[]): Promise<void> {
   if (retractions.length === 0) return;
-  const affectedFiles = await filterFiles(listLegacyMirrorFiles(folder), matchRetracted(retractions));
+  const affectedFiles = await findFilesWithMatch(
+    listLegacyMirrorFiles(folder),
+    createRetractedLineMatcher(retractions),
+  );
   if (affectedFiles.length > 0) await removeLegacyMirror(folder);
 }
 
-async function eraseFromExport(folder: HubFolder, env: Env, connection: Connection, isRetracted: LineTest) {
+async function eraseFromExport(folder: HubFolder, env: Env, connection: Connection, isRetracted: LinePredicate) {
   const types: EntryType[] = [];
   for (const type of ENTRY_TYPES) {
-    if ((await filterFiles([getExportPath(folder.project, type)], isRetracted)).length > 0) types.push(type);
+    if ((await findFilesWithMatch([getExportPath(folder.project, type)], isRetracted)).length > 0) types.push(type);
   }
   if (types.length === 0) return;
   await assertNotTracked(folder.project);
@@ -92,8 +95,8 @@ async function eraseFromLedger(
 ) {
   const retractions = allRetractions.filter(({ origin }) => origin === connection.project);
   if (retractions.length === 0) return;
-  const isRetracted = matchRetracted(retractions);
-  const files = await filterFiles(listJsonLineFiles(backupDir), isRetracted);
+  const isRetracted = createRetractedLineMatcher(retractions);
+  const files = await findFilesWithMatch(listJsonLineFiles(backupDir), isRetracted);
   if (files.length === 0) return;
   if (folder !== undefined) {
     const outbox = new Outbox(folder);
@@ -134,7 +137,7 @@ export async function eraseRetracted(
   for (const file of new Set(connections.map((connection) => getCachePath(env, connection)))) {
     await collectFailure(file, new EntryCache(file).erase(retractions));
   }
-  const isRetracted = matchRetracted(retractions);
+  const isRetracted = createRetractedLineMatcher(retractions);
   for (const project of projects) {
     const { folder, connection, backupDir } = project;
     await collectFailure(folder?.dir ?? backupDir, eraseFromLedger(project, retractions));
@@ -170,7 +173,7 @@ export async function sweepRetractions(
 }
 
 /** Whether a journal contains a retracted entry. Streams the file, because a journal is as large as the hub's log. */
-async function journalContains(file: string, isRetracted: LineTest): Promise<boolean> {
+async function journalContains(file: string, isRetracted: LinePredicate): Promise<boolean> {
   const input = fs.createReadStream(file);
   try {
     let line = '';
@@ -190,7 +193,7 @@ async function journalContains(file: string, isRetracted: LineTest): Promise<boo
  * and the ledgers of other users or previous connections.
  */
 export async function findRemainingCopies(folder: HubFolder, env: Env, retraction: RetractedIds): Promise<string[]> {
-  const isRetracted = matchRetracted([retraction]);
+  const isRetracted = createRetractedLineMatcher([retraction]);
   const projects = await listConnectedProjects(env);
   const connectedDirs = new Set(projects.map(({ backupDir }) => backupDir));
   const otherDirs = listOtherFolders(folder.project, folder).map((name) => path.join(folder.project.hubDir, name));
@@ -203,7 +206,7 @@ export async function findRemainingCopies(folder: HubFolder, env: Env, retractio
   const matchingFiles: string[] = [];
   // List unreadable files too, because they may contain the retracted text.
   for (const file of [...dirs, ...disconnectedDirs].flatMap(listJsonLineFiles)) {
-    matchingFiles.push(...(await filterFiles([file], isRetracted).catch(() => [file])));
+    matchingFiles.push(...(await findFilesWithMatch([file], isRetracted).catch(() => [file])));
   }
   for (const file of await listJournals(env)) {
     if (await journalContains(file, isRetracted).catch(() => true)) matchingFiles.push(file);

@@ -77,7 +77,7 @@ export class ExportScheduler {
     const { position, isAuthorized } = this.getSource();
     if (types.length === 0 && (position === this.exportedPosition || !isAuthorized)) return;
     this.exportedPosition = position;
-    const startUsage = process.cpuUsage();
+    const startCpuUsage = process.cpuUsage();
     const { folder, isBrief = false } = this.options;
     if (isBrief) await assertNotTracked(folder.project);
     await writeExport(folder, this.getSource().cache, types, position).catch((error: unknown) => {
@@ -86,7 +86,7 @@ export class ExportScheduler {
     });
     // Throttle exports, which would otherwise take up most of the time during the first sync with a large hub.
     // Count only CPU time, so that waiting for a lock, a slow disk or a sleeping laptop doesn't delay the next export.
-    const { user: userMicroseconds, system: systemMicroseconds } = process.cpuUsage(startUsage);
+    const { user: userMicroseconds, system: systemMicroseconds } = process.cpuUsage(startCpuUsage);
     this.delayMs = Math.max(MIN_DELAY_MS, (DELAY_PER_CPU_TIME * (userMicroseconds + systemMicroseconds)) / 1_000);
   }
 

@@ -16,7 +16,7 @@ export const listJournals = async (env: Env): Promise<readonly string[]> =>
   (await readPaths(env)).filter((file) => fs.existsSync(file));
 
 export function recordJournal(env: Env, path: string): Promise<void> {
-  return withLock(`${getListPath(env)}.lock`, { what: 'the journal list' }, async () => {
+  return withLock(`${getListPath(env)}.lock`, { resourceName: 'the journal list' }, async () => {
     if (!(await readPaths(env)).includes(path)) await appendValues(getListPath(env), [{ path }]);
   });
 }

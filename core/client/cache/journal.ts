@@ -40,20 +40,20 @@ async function readLastLine(file: string): Promise<{ readonly line: string; read
   const { handle, stats } = await openRegularFile(file, fs.constants.O_RDONLY);
   try {
     // A line is never longer than a hub message.
-    const length = Math.min(stats.size, 2 * MAX_FRAME_BYTES);
-    const { buffer } = await handle.read(Buffer.alloc(length), 0, length, stats.size - length);
+    const tailBytes = Math.min(stats.size, 2 * MAX_FRAME_BYTES);
+    const { buffer } = await handle.read(Buffer.alloc(tailBytes), 0, tailBytes, stats.size - tailBytes);
     const end = buffer.lastIndexOf(LF);
     if (end === -1) return undefined;
     const start = end === 0 ? 0 : buffer.lastIndexOf(LF, end - 1) + 1;
-    return { line: buffer.toString('utf8', start, end), bytes: stats.size - length + end + 1 };
+    return { line: buffer.toString('utf8', start, end), bytes: stats.size - tailBytes + end + 1 };
   } finally {
     await handle.close();
   }
 }
 
 function parseCursor(line: string, file: string): Cursor {
-  const entry = cursorSchema.extend({ id: z.string() }).safeParse(tryParseJson(line)).data;
-  if (entry !== undefined) return { sequence: entry.sequence, digest: entry.digest };
+  const cursorFields = cursorSchema.extend({ id: z.string() }).safeParse(tryParseJson(line)).data;
+  if (cursorFields !== undefined) return { sequence: cursorFields.sequence, digest: cursorFields.digest };
   throw new HubError('bad_data', `${file} is not a journal: its last line is not an entry. Choose a different file.`);
 }
 
@@ -81,7 +81,10 @@ export class Journal {
   static async open(file: string): Promise<Journal> {
     let journal: Journal | undefined;
     try {
-      journal = new Journal(file, await acquireLock(`${file}.lock`, { deadlineMs: 0, what: `the journal ${file}` }));
+      journal = new Journal(
+        file,
+        await acquireLock(`${file}.lock`, { timeoutMs: 0, resourceName: `the journal ${file}` }),
+      );
       const lastLine = await readLastLine(file);
       const checkpoint = await readCheckpoint(journal.checkpointFile);
       const lastLineCursor = lastLine && parseCursor(lastLine.line, file);
@@ -113,8 +116,13 @@ export class Journal {
     const lastEntry = newEntries.at(-1);
     const isCursorInLastLine = lastEntry?.sequence === cursor.sequence && lastEntry.digest === cursor.digest;
     if (isCursorInLastLine && this.entryKeys === undefined && accessKey(this.access) === '') return;
-    const bytes = fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
-    const checkpoint: Checkpoint = { bytes, cursor, byId: this.entryKeys !== undefined, access: this.access };
+    const fileBytes = fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
+    const checkpoint: Checkpoint = {
+      bytes: fileBytes,
+      cursor,
+      byId: this.entryKeys !== undefined,
+      access: this.access,
+    };
     await writeFileAtomic(this.checkpointFile, JSON.stringify(checkpoint), { mode: PRIVATE_FILE_MODE, lockHeld: true });
   }
 

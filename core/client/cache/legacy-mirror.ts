@@ -81,7 +81,7 @@ export async function readLegacyMirror({ dir, mirrorState }: HubFolder, connecti
   if (state.cursor === null || !matchesConnection(state, connection)) return undefined;
   const entries = await readAllEntries(dir, state);
   const { access, cursor, since, shown, flags = {} } = state;
-  return entries && { entries, flags, access, reading: { cursor, since, shown } };
+  return entries && { entries, flags, access, progress: { cursor, since, shown } };
 }
 
 /** Lists the mirror's JSON files that can contain entries. The Markdown files are generated from these files. */
@@ -92,7 +92,7 @@ export const listLegacyMirrorFiles = ({ dir }: HubFolder): readonly string[] => 
 
 /** Deletes the legacy mirror, unless an older version of ctx is using it. */
 export async function removeLegacyMirror({ dir, mirrorLock, mirrorState }: HubFolder): Promise<void> {
-  const lock = await acquireLock(mirrorLock, { deadlineMs: 0 }).catch(() => undefined);
+  const lock = await acquireLock(mirrorLock, { timeoutMs: 0 }).catch(() => undefined);
   if (lock === undefined) return;
   const names = ENTRY_TYPES.flatMap((type) => [`${type}s.md`, `${type}s.jsonl`]);
   for (const name of [...names, 'archive', path.basename(mirrorState.file)])

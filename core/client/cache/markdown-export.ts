@@ -36,9 +36,9 @@ function readExportState(paths: ProjectPaths) {
   const file = getStatePath(paths);
   const stats = fs.lstatSync(file, { throwIfNoEntry: false });
   if (stats?.isFile() !== true || stats.size > MAX_STATE_BYTES) return undefined;
-  const [position, fingerprint, contents = '{}'] = fs.readFileSync(file, 'utf8').split('\n');
-  return fingerprint === computeFingerprint(paths, contents)
-    ? { position, contents: JSON.parse(contents) as ExportContents }
+  const [position, fingerprint, contentsJson = '{}'] = fs.readFileSync(file, 'utf8').split('\n');
+  return fingerprint === computeFingerprint(paths, contentsJson)
+    ? { position, contents: JSON.parse(contentsJson) as ExportContents }
     : undefined;
 }
 
@@ -130,7 +130,7 @@ export async function writeExport(
   const view = await buildCacheView(folder, connection, cache);
   await createIgnoredDir(paths, getExportDir(paths));
   // Any command that receives entries also exports them, so several processes may write at the same time.
-  await withLock(joinNormalized(getExportDir(paths), '.lock'), { what: 'the Markdown export' }, async () => {
+  await withLock(joinNormalized(getExportDir(paths), '.lock'), { resourceName: 'the Markdown export' }, async () => {
     const epoch = position === undefined ? (await cache.progress())?.epoch : undefined;
     const lastSequence = position === undefined ? (readExportedSequence(paths, epoch) ?? 0) : Infinity;
     const { contents } = readExportState(paths) ?? {};
@@ -152,15 +152,16 @@ async function exportType(
   type: EntryType,
   cache: EntryCache,
   view: CacheView & { readonly upTo: number },
-  [count, hash]: NonNullable<ExportContents[EntryType]> = [0, ''],
+  [previousCount, previousHash]: NonNullable<ExportContents[EntryType]> = [0, ''],
 ): Promise<ExportContents[EntryType]> {
   // The transaction blocks other processes, so run only the queries inside it.
-  const queryResult = await cache.read((sql) => {
+  const exportUpdate = await cache.read((sql) => {
     const sequences = view.types.includes(type) ? selectExportedSequences(sql, view, type) : [];
     const [exportedSequences, flags] = [sequences.filter((sequence) => sequence <= view.upTo), selectFlags(sql)];
     const epoch = selectSyncProgress(sql)?.epoch;
     const hashSequences = (subset: readonly number[]): string => sha256Hex(JSON.stringify([epoch, flags, subset]));
-    const unchangedCount = hashSequences(exportedSequences.slice(0, count)) === hash ? count : 0;
+    const unchangedCount =
+      hashSequences(exportedSequences.slice(0, previousCount)) === previousHash ? previousCount : 0;
     return {
       flags,
       unchangedCount,
@@ -169,15 +170,15 @@ async function exportType(
     };
   });
   const [jsonPath, markdownPath] = [getExportPath(paths, type), getMarkdownPath(paths, type)];
-  if (queryResult === undefined || queryResult.summary[0] === 0) {
+  if (exportUpdate === undefined || exportUpdate.summary[0] === 0) {
     for (const file of [jsonPath, markdownPath]) fs.rmSync(file, { recursive: true, force: true });
     return undefined;
   }
-  const { flags, unchangedCount, lines, summary } = queryResult;
-  const write = unchangedCount === 0 ? replaceExportFile : appendToExportFile;
-  await write(jsonPath, Buffer.concat(lines.map((line) => Buffer.from(`${line}\n`))));
+  const { flags, unchangedCount, lines, summary } = exportUpdate;
+  const writeFile = unchangedCount === 0 ? replaceExportFile : appendToExportFile;
+  await writeFile(jsonPath, Buffer.concat(lines.map((line) => Buffer.from(`${line}\n`))));
   const entries = lines.map(parseStoredEntry).map((entry) => ({ ...entry, flag: flags[entryKey(entry)] }));
-  await write(
+  await writeFile(
     markdownPath,
     renderMarkdownExport(type, entries).subarray(unchangedCount === 0 ? 0 : Buffer.byteLength(formatHeader(type))),
   );

@@ -66,7 +66,7 @@ export async function loadLastSync(
       const [savedFingerprint, etag = ''] = fs.readFileSync(file, 'utf8').split(' ');
       const signal = AbortSignal.timeout(Math.min(timeoutMs, FAST_SESSION_MS));
       if (savedFingerprint !== localFingerprint || !(await isUnchanged(connection, etag, signal))) return false;
-      if (!isSyncTimeFresh(progress)) await entries.begin(undefined, true);
+      if (!isSyncTimeFresh(progress)) await entries.beginSync(undefined, true);
       return true;
     },
     /**
@@ -80,8 +80,8 @@ export async function loadLastSync(
         finalSnapshot.isAwaitingApproval !== true &&
         exportPosition === formatExportPosition(progress?.epoch, progress?.cursor);
       // Record the sync only if it used the primary address, because a fallback node may be cut off from its cluster.
-      const isFastPrimary = durationMs < FAST_SESSION_MS && finalSnapshot?.address === connection.hub_addr;
-      if (!isComplete || !isFastPrimary || finalSnapshot.etag === undefined)
+      const wasFastOnPrimary = durationMs < FAST_SESSION_MS && finalSnapshot?.address === connection.hub_addr;
+      if (!isComplete || !wasFastOnPrimary || finalSnapshot.etag === undefined)
         await fs.promises.rm(file, { force: true });
       else await fs.promises.writeFile(file, `${localFingerprint} ${finalSnapshot.etag}`, { mode: PRIVATE_FILE_MODE });
     },

@@ -23,12 +23,13 @@ import { getArchivedLedgerName } from '../outbox/share-ledger';
 import { readVersions } from '../outbox/entry-versions';
 
 /** Identifies a hub by its ID plus its key or address. The ID alone isn't enough, because anyone can copy it. */
-const getHubKey = ({ hub_id, trust, hub_addr }: Connection): readonly string[] => [
+const getHubIdentity = ({ hub_id, trust, hub_addr }: Connection): readonly string[] => [
   hub_id,
   trust === CERTIFICATE_AUTHORITY ? hub_addr : trust,
 ];
 
-export const isSameHub = (a: Connection, b: Connection): boolean => getHubKey(a).join() === getHubKey(b).join();
+export const isSameHub = (a: Connection, b: Connection): boolean =>
+  getHubIdentity(a).join() === getHubIdentity(b).join();
 
 const computeShortHash = (key: unknown): string => sha256Hex(JSON.stringify(key)).slice(0, 16);
 const getDatabasePath = (env: Env, key: readonly unknown[]): string =>
@@ -39,7 +40,7 @@ const getDatabasePath = (env: Env, key: readonly unknown[]): string =>
  * the hub accepts the project's token again.
  */
 export const getFrozenCachePath = (env: Env, connection: Connection): string =>
-  getDatabasePath(env, [...getHubKey(connection), connection.token]);
+  getDatabasePath(env, [...getHubIdentity(connection), connection.token]);
 
 export function getCachePath(env: Env, connection: Connection): string {
   const frozenPath = getFrozenCachePath(env, connection);
@@ -47,14 +48,14 @@ export function getCachePath(env: Env, connection: Connection): string {
   const { project, access, types, origins, days } = connection;
   // A hub always sends a project's own entries to that project, so projects can't share a cache that is filtered by
   // origin.
-  const isLimited = origins !== undefined || access?.origins !== undefined;
+  const isFilteredByOrigin = origins !== undefined || access?.origins !== undefined;
   const subscriptionKey = accessKey({ types, origins });
   return getDatabasePath(env, [
-    ...getHubKey(connection),
+    ...getHubIdentity(connection),
     accessKey(access),
     subscriptionKey,
     days,
-    isLimited && project,
+    isFilteredByOrigin && project,
   ]);
 }
 
@@ -95,7 +96,7 @@ export async function openProjectCache(
   if (legacyMirror === undefined) return cache;
   const mirrorConnection = { ...connection, access: legacyMirror.access };
   const migratedCache = createProjectCache(env, mirrorConnection, onWarning);
-  await migratedCache.entries.adopt(folder.dir, connection.project, legacyMirror);
+  await migratedCache.entries.importLegacyMirror(folder.dir, connection.project, legacyMirror);
   if (legacyMirror.access !== undefined) await writeConnection(folder.project, env, mirrorConnection);
   await removeLegacyMirror(folder);
   return migratedCache;
@@ -143,34 +144,36 @@ export async function buildCacheView(
   const candidates = await cache.read((sql) =>
     selectPossiblyLocalEntries(sql, projectNames, [...localTexts.keys()], afterSequence),
   );
-  if (candidates === undefined) return { own: [], types };
+  if (candidates === undefined) return { localSequences: [], types };
   const versions = await readVersions(folder);
   const isLocalId = (id: string): boolean =>
     localTexts.has(id) ||
     versions.get(id)?.some((version) => version.entry !== undefined || localTexts.has(version.id)) === true;
   // Don't classify rules as local. Search doesn't read rule files, so it can find the project's own rules only if they
   // are treated as received entries.
-  const sameOriginEntries = candidates.named.filter(({ id }) => !isRuleEntryId(id));
+  const sameOriginEntries = candidates.sameOriginVersions.filter(({ id }) => !isRuleEntryId(id));
   const chains = projectNames.flatMap((name) => [
     ...buildVersionChains(sameOriginEntries.filter(({ origin }) => origin === name)),
   ]);
   /** Returns the entries for which none of the version IDs passes `isRecognized`. */
-  const listUnrecognized = (isRecognized: (id: string) => boolean): typeof sameOriginEntries => {
+  const listUnrecognizedEntries = (isRecognized: (id: string) => boolean): typeof sameOriginEntries => {
     const recognizedEntries = new Set(chains.flatMap(([id, chain]) => (isRecognized(id) ? chain : [])));
     return sameOriginEntries.filter((entry) => !recognizedEntries.has(entry));
   };
-  const needsBranchIds = origins?.includes(project) !== false && listUnrecognized(isLocalId).length > 0;
+  const needsBranchIds = origins?.includes(project) !== false && listUnrecognizedEntries(isLocalId).length > 0;
   const branchIds = needsBranchIds ? await readBranchIds(folder, projectNames) : undefined;
   const nonLocalEntries = new Set(
-    branchIds === undefined ? [] : listUnrecognized((id) => isLocalId(id) || branchIds.has(id)),
+    branchIds === undefined ? [] : listUnrecognizedEntries((id) => isLocalId(id) || branchIds.has(id)),
   );
   // IDs are unique only within a project, so also compare the text of entries from other projects.
-  const copies = candidates.others.filter(({ id, content }) => localTexts.get(id) === content);
+  const forkCopies = candidates.sameIdEntries.filter(({ id, content }) => localTexts.get(id) === content);
   return {
-    own: [...sameOriginEntries.filter((entry) => !nonLocalEntries.has(entry)), ...copies].map(
+    localSequences: [...sameOriginEntries.filter((entry) => !nonLocalEntries.has(entry)), ...forkCopies].map(
       ({ sequence }) => sequence,
     ),
-    ownRules: candidates.named.filter(({ id }) => isRuleEntryId(id)).map(({ sequence }) => sequence),
+    localRuleSequences: candidates.sameOriginVersions
+      .filter(({ id }) => isRuleEntryId(id))
+      .map(({ sequence }) => sequence),
     types,
   };
 }

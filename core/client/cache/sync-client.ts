@@ -147,9 +147,9 @@ export class SyncClient {
   private async shutDown(graceMs: number | undefined): Promise<void> {
     this.stopWatching?.();
     clearInterval(this.liveMarkerTimer);
-    const sessionClose = this.session?.close(graceMs);
+    const sessionCloseTask = this.session?.close(graceMs);
     this.attemptController.abort(new HubError('going_away', 'The client was closed.'));
-    await Promise.all([sessionClose, this.sender.sendTask, this.runTask]);
+    await Promise.all([sessionCloseTask, this.sender.sendTask, this.runTask]);
     await this.fileChangeQueue.settled();
     await this.writer?.close();
   }
@@ -194,9 +194,11 @@ export class SyncClient {
     const addresses = [...new Set([...this.preferredAddresses, ...listAddresses(connection)])];
     this.status.update({ phase: 'connecting', address: addresses[0], cursor: writer.cursor });
     const failures: HubError[] = [];
-    const open = (): Promise<HubSession> =>
+    const openHubSession = (): Promise<HubSession> =>
       openFirstReachable(addresses, connection, REQUEST_TIMEOUT_MS, signal, (failure) => failures.push(failure));
-    const session = await openWithRenewal({ env: this.options.env, signal }, connection, open).catch(asHubError);
+    const session = await openWithRenewal({ env: this.options.env, signal }, connection, openHubSession).catch(
+      asHubError,
+    );
     const result = session instanceof HubError ? session : await this.useSession(session, writer, ledger, signal);
     if (result === 'reconnect now') return result;
     // Another node may still accept this client.

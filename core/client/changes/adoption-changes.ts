@@ -73,10 +73,10 @@ function readLocalAdoption(root: string, project: string): LocalAdoption | undef
 }
 
 /** Returns when the files were last edited, pulled or committed, in milliseconds. */
-async function readChangeTime(root: string, files: readonly string[]): Promise<number> {
-  const editTimes = files.map((file) => fs.lstatSync(path.join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0);
+async function readChangeTimeMs(root: string, files: readonly string[]): Promise<number> {
+  const editTimesMs = files.map((file) => fs.lstatSync(path.join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0);
   const commit = await readLastCommit(root, files).catch(onHubError(() => undefined));
-  return Math.max(commit?.timeMs ?? 0, ...editTimes);
+  return Math.max(commit?.timeMs ?? 0, ...editTimesMs);
 }
 
 interface Difference {
@@ -117,7 +117,7 @@ export async function planAdoption(reporter: AdoptionReporter, log: ProjectLog):
   if (isRepository ? !isMerged : log.hasRepositoryToken) return EMPTY_PLAN;
   const localAdoption = readLocalAdoption(root, log.project);
   if (localAdoption === undefined) return EMPTY_PLAN;
-  const changedAtMs = isRepository ? Infinity : await readChangeTime(root, localAdoption.files);
+  const changedAtMs = isRepository ? Infinity : await readChangeTimeMs(root, localAdoption.files);
   // Files that are older than the hub's version may just lack a teammate's change.
   const differences = listDifferences(localAdoption, log, isRepository).filter(
     ({ newestVersion }) => newestVersion === undefined || Date.parse(getUtcTimestamp(newestVersion)) < changedAtMs,

@@ -104,7 +104,7 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
   );
   const differences = shareableEntries.flatMap((localEntry) => compareWithNewest(localEntry, versions, now));
   const history = new VersionHistory(folder, project);
-  let isBehindDefault: Promise<boolean> | undefined;
+  let behindDefaultCheck: Promise<boolean> | undefined;
   /**
    * Whether this checkout may override the newest version. The default branch may override a draft from another branch,
    * but an old checkout must not override a correction.
@@ -112,13 +112,13 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
   const mayOverride = async ({ type }: Pick<EntryVersion, 'type'>, newestVersion: EntryVersion): Promise<boolean> => {
     const branch = await history.readHistory(type);
     if (branch === undefined || !isCommittedAfter(newestVersion, branch.lastCommitMs)) return false;
-    return !(await (isBehindDefault ??= isBehindDefaultBranch(folder.project.root)));
+    return !(await (behindDefaultCheck ??= isBehindDefaultBranch(folder.project.root)));
   };
 
-  const changed: ChangedEntry[] = [];
-  const contested: NamedEntry[] = [];
-  const behind: NamedEntry[] = [];
-  const retracted: NamedEntry[] = [];
+  const changedEntries: ChangedEntry[] = [];
+  const contestedEntries: NamedEntry[] = [];
+  const behindEntries: NamedEntry[] = [];
+  const retractedEntries: NamedEntry[] = [];
   for (const difference of differences) {
     const { localEntry, entry, chain, newestVersion, isOlderVersion } = difference;
     if (await history.isReformatted(entry, chain)) continue;
@@ -132,18 +132,20 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
       newestVersion.sha256 === sha256Hex(setStatusField(entry.content, REMOVED_STATUS)) &&
       isCommittedAfter(newestVersion, branch?.lastCommitMs);
     // The hub may already have this exact version but be withholding it from readers.
-    if (nextVersion === undefined || versions.has(nextVersion.id)) retracted.push(namedEntry);
-    else if ((await history.findBase(entry, chain)) !== 'older') changed.push({ ...namedEntry, state, nextVersion });
-    else if (isOlderVersion) behind.push({ ...namedEntry, versionOnMerge: isRestored ? nextVersion : undefined });
+    if (nextVersion === undefined || versions.has(nextVersion.id)) retractedEntries.push(namedEntry);
+    else if ((await history.findBase(entry, chain)) !== 'older')
+      changedEntries.push({ ...namedEntry, state, nextVersion });
+    else if (isOlderVersion)
+      behindEntries.push({ ...namedEntry, versionOnMerge: isRestored ? nextVersion : undefined });
     else
-      contested.push({
+      contestedEntries.push({
         ...namedEntry,
         versionOnMerge: (await mayOverride(entry, newestVersion)) ? nextVersion : undefined,
       });
   }
 
   const neverSharedEntries = new Set(shareableEntries.filter(({ id }) => !versions.has(id)));
-  const removed: NamedEntry[] = [];
+  const absentEntries: NamedEntry[] = [];
   const missingEntries: (MissingEntry & { readonly id: string })[] = [];
   for (const chain of missingChains) {
     const newestVersion = chain.at(-1);
@@ -177,7 +179,7 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
           id,
           ids: chain.flatMap((version) => [version.id, version.supersedes ?? version.id]),
         });
-      removed.push({
+      absentEntries.push({
         type,
         title,
         id,
@@ -189,9 +191,9 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
       const nextVersion = { ...toPublishedEntry(successor, now), supersedes: id };
       const renamedEntry = { type, title: successor.entry.title, id: successor.id };
       if ((await history.findBase(nextVersion, chain)) !== 'older')
-        changed.push({ ...renamedEntry, state, nextVersion });
+        changedEntries.push({ ...renamedEntry, state, nextVersion });
       else
-        contested.push({
+        contestedEntries.push({
           ...renamedEntry,
           supersedes: id,
           versionOnMerge: (await mayOverride(nextVersion, newestVersion)) ? nextVersion : undefined,
@@ -213,7 +215,15 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
   });
   const moveMessages = await findMovedEntries(folder.project, project, missingEntries);
   const movedIds = new Set([...moveMessages.keys()].map(({ id }) => id));
-  const deletedEntries = removed.filter(({ id }) => !movedIds.has(id));
+  const deletedEntries = absentEntries.filter(({ id }) => !movedIds.has(id));
   const conflicts = [...new Set(allEntries.flatMap(({ blocker }) => blocker?.message ?? [])), ...moveMessages.values()];
-  return { changed, contested, removed: deletedEntries, behind, unshared: unsharedEntries, retracted, conflicts };
+  return {
+    changed: changedEntries,
+    contested: contestedEntries,
+    removed: deletedEntries,
+    behind: behindEntries,
+    unshared: unsharedEntries,
+    retracted: retractedEntries,
+    conflicts,
+  };
 }

@@ -49,9 +49,10 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
     if (isRepository) return !isOutdated;
     if (newestVersion === undefined || editedRuleIds.has(ruleId)) return true;
     // A teammate may have shared a correction that this user's clone doesn't have yet.
-    const isSuperseded =
-      newestVersion.client === connection.client || Date.parse(newestVersion.received_at) < (head?.seconds ?? 0) * 1000;
-    return !isOutdated && isSuperseded;
+    const isCheckoutNewer =
+      newestVersion.client === connection.client ||
+      Date.parse(newestVersion.received_at) < (head?.timeSeconds ?? 0) * 1000;
+    return !isOutdated && isCheckoutNewer;
   };
 
   const missingRuleIds = new Set(
@@ -68,7 +69,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   });
 
   const entries: PublishedEntry[] = [];
-  const [behind, retracted]: [LocalChanges['behind'][number][], LocalChanges['behind'][number][]] = [[], []];
+  const [behindRules, retractedRules]: [LocalChanges['behind'][number][], LocalChanges['behind'][number][]] = [[], []];
   for (const ruleId of [...localRules.keys(), ...deletedRuleIds]) {
     const { rule, content = formatDeletedRuleEntry(ruleId) } = localRules.get(ruleId) ?? {};
     const newestVersion = hubChains.get(ruleId)?.at(-1);
@@ -82,14 +83,14 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
         (await withSession(connect(), (session) => isWithdrawnRuleText(session, log, { ruleId, content, chain }))));
     const nextVersion = isBlocked ? undefined : createRuleVersion(ruleId, content, chain);
     const namedRule = { type: 'convention', id: ruleId, title: rule?.title ?? ruleId } as const;
-    if (nextVersion === undefined) retracted.push(namedRule);
-    else if (!mayOverride(ruleId, newestVersion)) behind.push(namedRule);
+    if (nextVersion === undefined) retractedRules.push(namedRule);
+    else if (!mayOverride(ruleId, newestVersion)) behindRules.push(namedRule);
     else entries.push(head === undefined ? nextVersion : { ...nextVersion, meta: { via: head.via } });
   }
   const adoption = await planAdoption({ root, isRepository, isMerged: true }, log);
   return {
     entries: [...entries, ...adoption.entries],
     notices: adoption.notices,
-    skipped: { behind, retracted, conflicts: errors },
+    skipped: { behind: behindRules, retracted: retractedRules, conflicts: errors },
   };
 }

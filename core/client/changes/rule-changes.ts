@@ -16,7 +16,7 @@ import { type CommittedRule, readRuleHistory } from './rule-history';
 import { createRuleVersion, readRuleVersions, requireRuleVersion, type RuleVersions } from './rule-versions';
 import { containsNewestVersion } from './version-base';
 
-const dropRestatements = (chain: readonly EntryVersion[]): EntryVersion[] =>
+const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
 
 interface RuleDifference {
@@ -61,7 +61,7 @@ function isBasedOnNewest(
 ): boolean {
   const isEdit = rule !== undefined && !isOlderVersion;
   if (branchCommits === undefined) return newestVersion.entry !== undefined || isEdit;
-  if (containsNewestVersion(branchCommits, dropRestatements(chain))) return true;
+  if (containsNewestVersion(branchCommits, dropRepeatedVersions(chain))) return true;
   // If the newest version was shared from this folder, the local text is an edit of that version, unless the user has
   // since switched branches or stashed the file.
   const isOnOtherBranch = ({ sha256 }: CommittedRule): boolean =>
@@ -85,8 +85,8 @@ export async function findRuleChanges(versions: RuleVersions): Promise<LocalChan
     ? await readRuleHistory(query, ['--all', ...(await listStashCommits(root)), '^HEAD'])
     : undefined;
 
-  const changed: LocalChanges['changed'][number][] = [];
-  const [contested, behind, retracted]: [NamedEntry[], NamedEntry[], NamedEntry[]] = [[], [], []];
+  const changedRules: LocalChanges['changed'][number][] = [];
+  const [contestedRules, behindRules, retractedRules]: [NamedEntry[], NamedEntry[], NamedEntry[]] = [[], [], []];
   const unsharedRules = new Map([...localRules].filter(([ruleId]) => !chains.has(ruleId)));
   const toNamedEntry = (id: string, title: string): NamedEntry => ({ type: 'convention', id, title });
   for (const difference of differences) {
@@ -97,18 +97,18 @@ export async function findRuleChanges(versions: RuleVersions): Promise<LocalChan
     if (rule !== undefined) {
       const namedRule = toNamedEntry(ruleId, rule.title);
       // After a retraction, the rule is shared again only if the user explicitly asks for it.
-      if (nextVersion === undefined || newestVersion.redacted === true) retracted.push(namedRule);
-      else if (isOnNewestVersion) changed.push({ ...namedRule, state: undefined, nextVersion });
-      else (isOlderVersion ? behind : contested).push(namedRule);
+      if (nextVersion === undefined || newestVersion.redacted === true) retractedRules.push(namedRule);
+      else if (isOnNewestVersion) changedRules.push({ ...namedRule, state: undefined, nextVersion });
+      else (isOlderVersion ? behindRules : contestedRules).push(namedRule);
     } else if (isOnNewestVersion && nextVersion !== undefined) {
       const deletedRule = parseSharedRule(newestVersion) ?? commits?.find((commit) => commit.rule !== undefined)?.rule;
-      changed.push({ ...toNamedEntry(ruleId, deletedRule?.title ?? ruleId), state: undefined, nextVersion });
+      changedRules.push({ ...toNamedEntry(ruleId, deletedRule?.title ?? ruleId), state: undefined, nextVersion });
       // If the rule was renamed, also share it under its new name. Otherwise, followers would see only the deletion.
       const [id, renamedRule] =
         [...unsharedRules].find(([, candidate]) => deletedRule && isRenameOf(deletedRule, candidate.rule)) ?? [];
       if (id === undefined || renamedRule === undefined) continue;
       unsharedRules.delete(id);
-      changed.push({
+      changedRules.push({
         ...toNamedEntry(id, renamedRule.rule.title),
         state: undefined,
         nextVersion: requireRuleVersion(id, renamedRule.content, []),
@@ -119,7 +119,15 @@ export async function findRuleChanges(versions: RuleVersions): Promise<LocalChan
     ...toNamedEntry(id, rule.title),
     versionOnMerge: createRuleVersion(id, content, []),
   }));
-  return { changed, contested, removed: [], behind, unshared: neverSharedRules, retracted, conflicts: errors };
+  return {
+    changed: changedRules,
+    contested: contestedRules,
+    removed: [],
+    behind: behindRules,
+    unshared: neverSharedRules,
+    retracted: retractedRules,
+    conflicts: errors,
+  };
 }
 
 /**
@@ -148,8 +156,8 @@ export async function resolveRuleEntry(
   const advice = formatOverwriteAdvice(ruleId);
   if (newestVersion.sha256 === '')
     throw new HubError('id_conflict', `${ruleId} was retracted on another machine.`, { advice });
-  const { changed, retracted } = await findRuleChanges(versions);
-  if ([...changed, ...retracted].some(({ id }) => id === ruleId)) return entry;
+  const { changed: changedRules, retracted: retractedRules } = await findRuleChanges(versions);
+  if ([...changedRules, ...retractedRules].some(({ id }) => id === ruleId)) return entry;
   const problem = `A newer version of ${ruleId} was shared from another branch or machine, and yours isn't based on it.`;
   throw new HubError('id_conflict', problem, { advice });
 }

@@ -48,16 +48,16 @@ async function readHistory(
     const ruleId = toRuleEntryId(getRuleNameFromPath(pathInFolder) ?? '', sha256Hex);
     return ruleIds.has(ruleId) ? [{ ruleId, blob, file, pathInFolder }] : [];
   });
-  const blobs = [...new Set(changes.map(({ blob }) => blob))].filter((blob) => !/^0+$/.test(blob));
-  const contents = new Map<string | undefined, Uint8Array | undefined>();
-  for await (const content of readGitBlobs(root, blobs, MAX_RULE_FILE_BYTES)) {
-    contents.set(blobs[contents.size], content.size > MAX_RULE_FILE_BYTES ? undefined : content.bytes);
+  const blobIds = [...new Set(changes.map(({ blob }) => blob))].filter((blob) => !/^0+$/.test(blob));
+  const bytesByBlobId = new Map<string | undefined, Uint8Array | undefined>();
+  for await (const content of readGitBlobs(root, blobIds, MAX_RULE_FILE_BYTES)) {
+    bytesByBlobId.set(blobIds[bytesByBlobId.size], content.size > MAX_RULE_FILE_BYTES ? undefined : content.bytes);
   }
   const history = new Map<string, CommittedRule[]>();
   for (const { ruleId, blob, ...location } of changes) {
-    const bytes = contents.get(blob);
+    const bytes = bytesByBlobId.get(blob);
     const [rule] = bytes === undefined ? [] : parseRuleFolders([{ ...location, read: () => bytes }]).rules;
-    if (rule === undefined && contents.has(blob)) continue;
+    if (rule === undefined && bytesByBlobId.has(blob)) continue;
     const sha256 = sha256Hex(rule === undefined ? formatDeletedRuleEntry(ruleId) : formatRuleEntry(rule));
     history.set(ruleId, [...(history.get(ruleId) ?? []), { sha256, rule }]);
   }

@@ -89,25 +89,25 @@ export class VersionHistory {
     const commits = await this.listCommits(localText, chain);
     if (containsNewestVersion(commits, chain)) return 'newest';
 
-    const textsByHash = [...(await this.readVersionTexts(chain, commits))];
-    const texts = new Map(textsByHash.map(([hash, text]) => [hash, removeStaleWarning(text)]));
-    const newestText = texts.get(newestVersion.sha256);
+    const rawTextsByHash = [...(await this.readVersionTexts(chain, commits))];
+    const textsByHash = new Map(rawTextsByHash.map(([hash, text]) => [hash, removeStaleWarning(text)]));
+    const newestText = textsByHash.get(newestVersion.sha256);
     if (originalText !== undefined && removeStaleWarning(originalText) === newestText) return 'newest';
     const earlierVersions = chain.slice(0, -1).filter(({ sha256 }) => sha256 !== newestVersion.sha256);
     const lastCommittedVersion = earlierVersions.findLast(({ sha256 }) =>
       commits.some((commit) => commit.sha256 === sha256),
     );
     const baseTexts = (lastCommittedVersion ? [lastCommittedVersion] : earlierVersions).flatMap(
-      ({ sha256 }) => texts.get(sha256) ?? [],
+      ({ sha256 }) => textsByHash.get(sha256) ?? [],
     );
     if (baseTexts.length === 0 && commits[0] !== undefined) baseTexts.push(removeStaleWarning(commits[0].content));
-    const includesNewest = (text: string): boolean =>
+    const includesNewestChange = (text: string): boolean =>
       newestText !== undefined &&
       baseTexts.length > 0 &&
       baseTexts.every((base) => includesChange(base, newestText, removeStaleWarning(text)));
     const sha256 = sha256Hex(localText.content);
     const isOlderVersion = earlierVersions.some((version) => version.sha256 === sha256);
-    if (!isOlderVersion && includesNewest(localText.content)) return 'newest';
+    if (!isOlderVersion && includesNewestChange(localText.content)) return 'newest';
 
     const branch = await this.readHistory(localText.type);
     if (newestVersion.entry !== undefined) {
@@ -116,7 +116,8 @@ export class VersionHistory {
       if (branch === undefined) return 'newest';
       const isNewer = (text: CommittedText): boolean =>
         text.sha256 === newestVersion.sha256 ||
-        (!commits.some((commit) => commit.sha256 === text.sha256) && (isOlderVersion || includesNewest(text.content)));
+        (!commits.some((commit) => commit.sha256 === text.sha256) &&
+          (isOlderVersion || includesNewestChange(text.content)));
       return (await this.isNewestOnOtherBranch(localText, chain, isNewer, isOlderVersion)) ? 'older' : 'newest';
     }
     const text = removeStaleWarning(localText.content);
@@ -189,8 +190,9 @@ export class VersionHistory {
     if (firstNewerCommit === undefined) return false;
     if (isOlderVersion) return true;
     // After an amend or a rebase, the original commit is still on the remote branch.
-    const tips = await (this.previousTips ??= listPreviousTips(root));
-    const rewrittenCommits = tips.length === 0 ? [] : await this.listCommits(localText, chain, [...tips, '^HEAD']);
+    const previousTips = await (this.previousTips ??= listPreviousTips(root));
+    const rewrittenCommits =
+      previousTips.length === 0 ? [] : await this.listCommits(localText, chain, [...previousTips, '^HEAD']);
     if (rewrittenCommits.some(({ commit }) => commit === firstNewerCommit.commit)) return false;
     // A squash merge contains only the branch's final text.
     const laterCommits = await this.listCommits(localText, chain, [

@@ -54,14 +54,14 @@ export async function listRuleOffers(context: FetchContext): Promise<RuleOffer[]
  * Resolves a Git address. A relative path is stored relative to the project, so that it works from any folder and in
  * any clone.
  */
-function resolveGitAddress(argument: string, root: string, cwd: string) {
-  if (classifyGitAddress(argument) === 'remote') {
-    return { git: argument, name: argument.split(/[/:]/).findLast((part) => part !== '') ?? '' };
+function resolveGitAddress(address: string, root: string, cwd: string) {
+  if (classifyGitAddress(address) === 'remote') {
+    return { git: address, name: address.split(/[/:]/).findLast((part) => part !== '') ?? '' };
   }
-  const folder = path.resolve(cwd, argument);
+  const folder = path.resolve(cwd, address);
   const relativePath = toRelativePath(root, folder);
   const gitAddress =
-    path.isAbsolute(argument) || path.isAbsolute(relativePath) ? folder : relativePath.replace(/^(?!\.\.)/, './');
+    path.isAbsolute(address) || path.isAbsolute(relativePath) ? folder : relativePath.replace(/^(?!\.\.)/, './');
   return { git: gitAddress, name: path.basename(folder) };
 }
 
@@ -76,18 +76,18 @@ const toConfigItem = ({ name, git, project, ref, folder, only }: SourceSettings)
 
 /** Validates and normalizes the arguments by passing them through the `rules.yml` parser. */
 export function parseSourceArgument(
-  argument: string,
+  sourceArgument: string,
   options: SourceOptions,
   root: string,
   cwd: string,
 ): SourceSettings {
-  const isGit = /[/\\:]|^\./.test(argument);
-  const { git, name } = isGit ? resolveGitAddress(argument, root, cwd) : { git: undefined, name: argument };
+  const isGit = /[/\\:]|^\./.test(sourceArgument);
+  const { git, name } = isGit ? resolveGitAddress(sourceArgument, root, cwd) : { git: undefined, name: sourceArgument };
   const { ref, folder, only = [] } = options;
-  if ([argument, ref, folder, ...only].some((value) => value?.replaceAll(',', '').trim() === '')) {
+  if ([sourceArgument, ref, folder, ...only].some((value) => value?.replaceAll(',', '').trim() === '')) {
     throw new HubError('usage', "The source, --ref, --folder and --only can't be empty.");
   }
-  const project = isGit ? undefined : normalizeProjectName(argument);
+  const project = isGit ? undefined : normalizeProjectName(sourceArgument);
   const newItem = { name: options.name ?? toRuleName(name.replace(/\.git$/, '')), git, project, ref, folder, only };
   const [source] = parseRulesConfig(editRulesConfig('', { list: 'sources', remove: [], add: newItem })).config.sources;
   if (source === undefined) throw new Error('the edit has added a source');

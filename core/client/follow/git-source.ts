@@ -31,8 +31,8 @@ const MAX_AUTHOR_COMMITS = 200;
  */
 async function readFiles({ commit, run }: SourceRepository, files: readonly string[]): Promise<(Buffer | undefined)[]> {
   const prefix = (await run(['rev-parse', '--show-prefix'])).toString().replace(/\n$/, '');
-  const names = files.map((file) => `${commit}:${prefix}${file}\n`);
-  const output = await run(['cat-file', '--batch', '--follow-symlinks'], names.join(''));
+  const objectNames = files.map((file) => `${commit}:${prefix}${file}\n`);
+  const output = await run(['cat-file', '--batch', '--follow-symlinks'], objectNames.join(''));
   let offset = 0;
   return files.map(() => {
     const start = output.indexOf('\n', offset) + 1;
@@ -98,16 +98,16 @@ async function readAuthors(
     '--',
     ...folders,
   ]);
-  const authors = new Map<string, string>();
+  const authorsByRule = new Map<string, string>();
   for (const record of log.toString().split(/\0{2,}/)) {
     const [header = '', ...files] = record.split(/\0\n?/);
     if (isShallow && header.startsWith(' ')) continue;
     const author = toSingleLine(header.replace(/^(?:[0-9a-f]{40,} )+/, ''), 60);
     for (const { name } of files.flatMap((file) => locateRule(folders, file))) {
-      if (!authors.has(name)) authors.set(name, author);
+      if (!authorsByRule.has(name)) authorsByRule.set(name, author);
     }
   }
-  return authors;
+  return authorsByRule;
 }
 
 /**
@@ -133,9 +133,9 @@ async function failWithoutRules(
 
 function createNotFolderError(file: string): HubError {
   const name = getRuleNameFromPath(path.posix.basename(file));
-  const options = toSingleLine(`--folder ${path.posix.dirname(file)} --only ${name ?? ''}`);
+  const suggestedFlags = toSingleLine(`--folder ${path.posix.dirname(file)} --only ${name ?? ''}`);
   const advice =
-    name === undefined ? 'Select a folder of Markdown files.' : `To follow only that file, use ${options}.`;
+    name === undefined ? 'Select a folder of Markdown files.' : `To follow only that file, use ${suggestedFlags}.`;
   return new HubError('bad_data', `${toSingleLine(file)} is a file, not a folder.`, { advice });
 }
 
@@ -145,7 +145,7 @@ async function readRules(
   isFollowed: boolean,
 ): Promise<FetchedSource> {
   const folders = source.folder === undefined ? await listRuleFolders(repository) : [source.folder];
-  const blobIds = new Map<string, string | undefined>();
+  const blobIdsByFile = new Map<string, string | undefined>();
   const notices: string[] = [];
   for (const folder of folders) {
     const { files, isFile, blobs, links } = await listFolder(repository, folder);
@@ -158,19 +158,19 @@ async function readRules(
     if (files.length === 0 && (folder !== RULES_DIR || links.length > 0)) {
       return failWithoutRules(repository, [folder], isFollowed);
     }
-    for (const file of files) blobIds.set(file, blobs.get(file));
+    for (const file of files) blobIdsByFile.set(file, blobs.get(file));
     for (const link of links.filter((file) => getRuleNameFromPath(file) === undefined)) {
       notices.push(`Skipped ${toSingleLine(link)}: linked folders and submodules can't be followed.`);
     }
   }
-  const allRuleFiles = [...blobIds.keys()].flatMap((file) => locateRule(folders, file));
+  const allRuleFiles = [...blobIdsByFile.keys()].flatMap((file) => locateRule(folders, file));
   if (allRuleFiles.length === 0) return failWithoutRules(repository, folders, isFollowed);
   const selectedFiles = allRuleFiles.filter(({ name }) => source.only.length === 0 || source.only.includes(name));
   if (selectedFiles.length > MAX_RULES) {
     throw new HubError('too_large', `It has more than ${MAX_RULES} rule files. Select some with --folder or --only.`);
   }
 
-  await repository.download(selectedFiles.flatMap(({ file }) => blobIds.get(file) ?? []));
+  await repository.download(selectedFiles.flatMap(({ file }) => blobIdsByFile.get(file) ?? []));
   const contents = await readFiles(
     repository,
     selectedFiles.map(({ file }) => file),
@@ -198,14 +198,14 @@ async function readRules(
     const name = selectedFiles.find((ruleFile) => ruleFile.file === file)?.name ?? '';
     if (severity === 'error') errorsByName.set(name, `${toSingleLine(file)}:${line}: ${message}`);
   }
-  const authors = await readAuthors(repository, folders);
-  const deletedRules = [...authors].filter(([name]) => !allRuleFiles.some((ruleFile) => ruleFile.name === name));
+  const authorsByRule = await readAuthors(repository, folders);
+  const deletedRules = [...authorsByRule].filter(([name]) => !allRuleFiles.some((ruleFile) => ruleFile.name === name));
   return {
     version: repository.commit,
     reviewed: true,
     rules: parsedFolders.rules
       .filter(({ name }) => !errorsByName.has(name))
-      .map((rule) => ({ rule, entryId: undefined, author: authors.get(rule.name) })),
+      .map((rule) => ({ rule, entryId: undefined, author: authorsByRule.get(rule.name) })),
     errorsByName,
     removals: new Map(
       deletedRules.map(([name, author]): [string, RuleRemoval] => [name, { reason: 'deleted', author }]),

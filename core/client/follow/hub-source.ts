@@ -117,19 +117,19 @@ export function resolveHubSource(
   }
   let totalSize = 0;
   for (const [ruleId, { current: currentVersion, draftAuthor, flag }] of selectedRules) {
-    const label = pinnedNames.get(ruleId) ?? getRuleKey(ruleId);
+    const ruleName = pinnedNames.get(ruleId) ?? getRuleKey(ruleId);
     if (draftAuthor !== undefined)
-      notices.push(`Ignored a draft of "${label}" by ${draftAuthor}: it isn't merged yet.`);
+      notices.push(`Ignored a draft of "${ruleName}" by ${draftAuthor}: it isn't merged yet.`);
     if (currentVersion === undefined) continue;
     const entry = parseRuleEntry(currentVersion.content);
     if (entry === undefined || toRuleEntryId(entry.name, sha256Hex) !== ruleId) {
-      errorsByName.set(label, `Entry #${currentVersion.sequence} has no valid rule settings.`);
+      errorsByName.set(ruleName, `Entry #${currentVersion.sequence} has no valid rule settings.`);
     } else if (folder === '.' || entry.file.startsWith(`${folder}/`)) {
       const location = { file: getFollowedFile(source.name), name: entry.name, source: source.name };
       const { rule, problems, compiledSize } = parseRuleFile(entry.text, location);
       totalSize += compiledSize;
       if (totalSize > MAX_TOTAL_RULE_SIZE) throw createSourceSizeError();
-      if (rule === undefined) errorsByName.set(label, problems.at(-1)?.message ?? 'The rule has no text.');
+      if (rule === undefined) errorsByName.set(ruleName, problems.at(-1)?.message ?? 'The rule has no text.');
       else rules.push({ rule, entryId: currentVersion.id, author: currentVersion.client, flag });
     }
   }

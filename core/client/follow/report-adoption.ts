@@ -34,8 +34,8 @@ async function sendReport({ paths, env, signal }: FetchContext): Promise<readonl
     for (const entry of entries) {
       checkForSecrets(entry);
       const {
-        shared: sharedEntries,
-        rejected: rejectedEntries,
+        sharedResults: sharedEntries,
+        rejectedResults: rejectedEntries,
         nextStep,
       } = classifyResults([entry], await session.publish([entry]));
       const error = rejectedEntries[0]?.error ?? nextStep;

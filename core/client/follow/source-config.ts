@@ -35,17 +35,16 @@ async function listSettings(cwd: string, context: FetchContext): Promise<(GitSet
 export async function readConnectionSettings(
   temporaryFolder: string,
   context: FetchContext,
-): Promise<{ readonly settings: readonly GitSetting[]; readonly ignored: readonly string[] }> {
+): Promise<{ readonly settings: readonly GitSetting[]; readonly ignoredKeys: readonly string[] }> {
   const [projectSettings, generalSettings] = await Promise.all([
     listSettings(context.paths.root, context),
     listSettings(temporaryFolder, context),
   ]);
   const trustedSettings = projectSettings.filter(({ isTrusted }) => isTrusted);
   const ignoredKeys = [...new Set(projectSettings.filter(({ isTrusted }) => !isTrusted).map(({ key }) => key))];
-  if (JSON.stringify(trustedSettings) === JSON.stringify(generalSettings))
-    return { settings: [], ignored: ignoredKeys };
-  const resets = generalSettings.filter(({ key }) => LIST_KEY.test(key)).map(({ key }) => ({ key, value: '' }));
-  return { settings: [...resets, ...trustedSettings], ignored: ignoredKeys };
+  if (JSON.stringify(trustedSettings) === JSON.stringify(generalSettings)) return { settings: [], ignoredKeys };
+  const listResets = generalSettings.filter(({ key }) => LIST_KEY.test(key)).map(({ key }) => ({ key, value: '' }));
+  return { settings: [...listResets, ...trustedSettings], ignoredKeys };
 }
 
 /** Formats settings as the text of a Git configuration file. */

@@ -31,8 +31,16 @@ export async function runSourceGit(
   const program = requireGit('Following a Git repository requires Git. Install it.');
   context.signal.throwIfAborted();
   // The list of allowed protocols also applies to redirects and to `insteadOf` rewrites.
-  const protocols = { GIT_ALLOW_PROTOCOL: isRemote ? 'https:ssh' : 'none', GIT_NO_LAZY_FETCH: isRemote ? '0' : '1' };
-  const env = { ...omitRepositoryVariables(context.env), ...NO_PROMPTS, ...protocols, GIT_LITERAL_PATHSPECS: '1' };
+  const protocolVariables = {
+    GIT_ALLOW_PROTOCOL: isRemote ? 'https:ssh' : 'none',
+    GIT_NO_LAZY_FETCH: isRemote ? '0' : '1',
+  };
+  const env = {
+    ...omitRepositoryVariables(context.env),
+    ...NO_PROMPTS,
+    ...protocolVariables,
+    GIT_LITERAL_PATHSPECS: '1',
+  };
   const { stopReason, hasStarted, exitCode, description, stdout, stderr } = await runGitWithLimits(
     { program, cwd, args: [...NO_MAINTENANCE, ...args], env, input, isDetached: true },
     { timeoutMs: TIMEOUT_MS, maxOutputBytes: MAX_OUTPUT_BYTES, signal: context.signal },

@@ -52,14 +52,14 @@ async function withTemporaryClone<T>(
     // Don't create a bare repository, because the user's `safe.bareRepository` setting could make Git reject it. The
     // working tree stays empty.
     await runSourceGit({ cwd, args: ['init', '--quiet', '--template='] }, context);
-    const { settings, ignored: ignoredKeys } = await readConnectionSettings(cwd, context);
+    const { settings, ignoredKeys } = await readConnectionSettings(cwd, context);
     const configFile = path.join(cwd, '.git', 'config');
-    const text = formatGitConfig([...settings, { key: `remote.${REMOTE}.url`, value: address }]);
-    await fsp.appendFile(configFile, text).catch(rethrowFileError('write', configFile));
+    const configText = formatGitConfig([...settings, { key: `remote.${REMOTE}.url`, value: address }]);
+    await fsp.appendFile(configFile, configText).catch(rethrowFileError('write', configFile));
     const explainFailure = (error: HubError): never => {
       if (ignoredKeys.length === 0 || !isGitFailure(error)) throw error;
-      const names = toSingleLine(ignoredKeys.join(', '));
-      const advice = `ctx doesn't use ${names} from this repository's .git/config. Set it in your own Git configuration, with includeIf to limit it to a folder.`;
+      const keyList = toSingleLine(ignoredKeys.join(', '));
+      const advice = `ctx doesn't use ${keyList} from this repository's .git/config. Set it in your own Git configuration, with includeIf to limit it to a folder.`;
       throw new HubError(error.code, error.message, { advice });
     };
     return await work((args, input) =>
@@ -84,12 +84,12 @@ async function withRemoteRepository<T>(
   context: FetchContext,
   work: (repository: SourceRepository) => Promise<T>,
 ): Promise<T> {
-  const progress = { hasCommit: false };
+  const fetchState = { hasCommit: false };
   const fetchAndRun = (filterArgs: readonly string[]): Promise<T> =>
     withTemporaryClone(address, context, async (run) => {
       await run([...FETCH_ARGS, ...filterArgs, `--depth=${FETCH_DEPTH}`, '--', REMOTE, ref ?? 'HEAD']);
       const commit = await resolveCommit(run, 'FETCH_HEAD', ref);
-      progress.hasCommit = true;
+      fetchState.hasCommit = true;
       const download = async (blobs: readonly string[]): Promise<void> => {
         if (filterArgs.length === 0 || blobs.length === 0) return;
         // Without negotiation, the server can't conclude from our commits that we already have their files.
@@ -104,7 +104,7 @@ async function withRemoteRepository<T>(
   } catch (error) {
     if (!isGitFailure(error)) throw error;
     // Some servers support filters, but reject requests for single files.
-    if (progress.hasCommit) return fetchAndRun([]);
+    if (fetchState.hasCommit) return fetchAndRun([]);
     if (ref === undefined || !isShortCommitId(ref)) throw error;
     return withRemoteRepository(address, await expandCommitId(address, ref, context), context, work);
   }

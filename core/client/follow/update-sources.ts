@@ -46,7 +46,7 @@ export function requireValidConfig(root: string): RulesConfig {
 /** Runs `work` under a lock that serializes changes to the project's rules. Don't fetch while holding the lock. */
 export async function withRulesLock<T>(paths: ProjectPaths, work: () => Promise<T>): Promise<T> {
   await createHubDir(paths);
-  return withLock(paths.filesLock, { deadlineMs: 2 * REQUEST_TIMEOUT_MS, what: RULES_CONFIG_FILE }, work);
+  return withLock(paths.filesLock, { timeoutMs: 2 * REQUEST_TIMEOUT_MS, resourceName: RULES_CONFIG_FILE }, work);
 }
 
 /**
@@ -95,9 +95,10 @@ export async function prepareUpdate(source: SourceSettings, context: FetchContex
   const prepare = async (): Promise<PreparedUpdate> => {
     const { pinned: pinnedSource, problems, isNewerFormat } = readFollowedFile(context.paths.root, source.name);
     if (isNewerFormat) throw new HubError('unsupported_version', problems[0]?.message ?? '');
-    const sameOriginPin = pinnedSource !== undefined && isPinnedFrom(pinnedSource, source) ? pinnedSource : undefined;
+    const sameOriginPinnedSource =
+      pinnedSource !== undefined && isPinnedFrom(pinnedSource, source) ? pinnedSource : undefined;
     const fetchedSource = await (source.git === undefined
-      ? withReaderSession(context, (session) => fetchHubSource(session, source, sameOriginPin))
+      ? withReaderSession(context, (session) => fetchHubSource(session, source, sameOriginPinnedSource))
       : fetchGitSource(source.git, source, context));
     const update = planSourceUpdate(source, pinnedSource, fetchedSource);
     const { root } = context.paths;
@@ -136,9 +137,9 @@ function resolveFollowedFolder(root: string): string {
  * together, which would make every check in this project fail.
  */
 function assertWithinLimits(root: string, updates: readonly Pick<SourceUpdate, 'source' | 'next'>[]): void {
-  const names = new Set(updates.map(({ source }) => source.name));
+  const updatedSourceNames = new Set(updates.map(({ source }) => source.name));
   const { rules: currentRules, shadowed: shadowedRules } = loadProjectRules(root).set;
-  const isFromOtherSource = ({ source = '' }: Rule): boolean => !names.has(source);
+  const isFromOtherSource = ({ source = '' }: Rule): boolean => !updatedSourceNames.has(source);
   const rules = [
     ...currentRules.filter(isFromOtherSource),
     ...updates.flatMap(({ next: nextSource }) => nextSource.rules.map(({ rule }) => rule)),

@@ -46,11 +46,11 @@ export async function watchHubSources(
     );
   };
   for (let failureCount = 0; !signal.aborted;) {
-    const startTime = performance.now();
+    const startMs = performance.now();
     await withReaderSession(context, listen).catch((error: unknown) => {
       if (!signal.aborted) listener.onError(getErrorMessage(error));
     });
-    if (performance.now() - startTime >= HEALTHY_AFTER_MS) failureCount = 0;
+    if (performance.now() - startMs >= HEALTHY_AFTER_MS) failureCount = 0;
     await delay(pickBackoffMs(failureCount++, Math.random), undefined, { signal }).catch(() => undefined);
   }
 }

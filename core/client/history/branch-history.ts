@@ -88,7 +88,7 @@ async function readTexts(
   needsFullHistory: boolean,
 ): Promise<BranchHistory> {
   const { root } = paths;
-  const texts = new Map<string, { commits: CommittedText[]; title: string; content: string }>();
+  const historiesById = new Map<string, { commits: CommittedText[]; title: string; content: string }>();
   const isShallow = await hasShallowHistory(root);
   const files = types.flatMap((type) => getEntryPaths(paths, type));
   const lastCommitMs = (await readLastCommit(root, files))?.timeMs ?? 0;
@@ -103,16 +103,20 @@ async function readTexts(
       for (const entry of parseContext(type, version.slice(commit.length + 1)).entries) {
         const id = getLocalId(entry, project);
         const content = getSharedContent(entry);
-        const textHistory = texts.get(id) ?? { commits: [], title: entry.title, content };
+        const textHistory = historiesById.get(id) ?? { commits: [], title: entry.title, content };
         const newerCommit = textHistory.commits.at(-1);
         // Most commits don't change a given entry, so reuse one copy of its text.
         const text = newerCommit?.content === content ? newerCommit : { content, sha256: sha256Hex(content) };
         textHistory.commits.push({ ...text, commit, position });
-        texts.set(id, textHistory);
+        historiesById.set(id, textHistory);
       }
     }
   }
-  return { texts, lastCommitMs, shallowCommitMs: needsFullHistory && !isShallow ? undefined : lastCommitMs };
+  return {
+    texts: historiesById,
+    lastCommitMs,
+    shallowCommitMs: needsFullHistory && !isShallow ? undefined : lastCommitMs,
+  };
 }
 
 /**
@@ -181,22 +185,22 @@ export async function isBehindDefaultBranch(root: string): Promise<boolean> {
 
 /** Returns the IDs of all entries ever committed to the branch, or `undefined` if the history is unavailable. */
 export async function readBranchIds(
-  { project: paths, branch }: HubFolder,
+  { project: paths, branchIds }: HubFolder,
   projectNames: readonly string[],
 ): Promise<ReadonlySet<string> | undefined> {
   const { root } = paths;
   const ids = new Set<string>();
   if (findRepositoryRoot(root) === undefined) return ids;
   // The query fails if the repository has no commits yet or Git isn't installed.
-  const revParseOutput = await Promise.all([hasShallowHistory(root), queryGit(root, ['rev-parse', 'HEAD'])]).catch(
+  const repositoryState = await Promise.all([hasShallowHistory(root), queryGit(root, ['rev-parse', 'HEAD'])]).catch(
     onHubError(() => undefined),
   );
-  if (revParseOutput === undefined) return ids;
-  const [isShallow, head] = revParseOutput;
+  if (repositoryState === undefined) return ids;
+  const [isShallow, head] = repositoryState;
   if (isShallow) return undefined;
   // The last word keeps us from using a list written by version 0.1.0, which doesn't read the entry folders.
   const cacheKey = [head.trim(), ...projectNames, 'entries/'].join(' ');
-  const [cachedRecord] = (await branch.read()).values as readonly {
+  const [cachedRecord] = (await branchIds.read()).values as readonly {
     readonly key: string;
     readonly ids?: readonly string[];
   }[];
@@ -211,6 +215,6 @@ export async function readBranchIds(
     }
   }
   // Cache failures too, because Git may take a long time to fail.
-  await branch.replace([{ key: cacheKey, ids: patchesByType && [...ids] }], false).catch(() => undefined);
+  await branchIds.replace([{ key: cacheKey, ids: patchesByType && [...ids] }], false).catch(() => undefined);
   return patchesByType && ids;
 }

@@ -6,14 +6,14 @@ import { isBehindDefaultBranch } from './branch-history';
 
 export interface CheckoutCommit {
   readonly hash: string;
-  readonly seconds: number;
+  readonly timeSeconds: number;
   /** The form that is stored in an entry's `meta.via`. */
   readonly via: string;
 }
 
 export function parseCheckoutCommit(text = ''): CheckoutCommit | undefined {
   const [via = '', hash, seconds] = /^commit ([0-9a-f]{40,64}) (\d+)$/.exec(text.trim()) ?? [];
-  return hash === undefined ? undefined : { hash, seconds: Number(seconds), via };
+  return hash === undefined ? undefined : { hash, timeSeconds: Number(seconds), via };
 }
 
 /** @returns `undefined` if there is no repository or commit */
@@ -28,13 +28,13 @@ export async function readCheckoutCommit(root: string): Promise<CheckoutCommit |
 export async function isOutdatedCheckout(
   root: string,
   head: CheckoutCommit,
-  lastPublished: CheckoutCommit | undefined,
+  lastPublishedCommit: CheckoutCommit | undefined,
 ): Promise<boolean> {
   if (await isBehindDefaultBranch(root)) return true;
   // A shallow clone has no information about the default branch, so compare against the commit published by the last CI
   // job.
-  if (lastPublished === undefined || lastPublished.seconds <= head.seconds) return false;
-  return queryGit(root, ['merge-base', '--is-ancestor', lastPublished.hash, 'HEAD']).then(
+  if (lastPublishedCommit === undefined || lastPublishedCommit.timeSeconds <= head.timeSeconds) return false;
+  return queryGit(root, ['merge-base', '--is-ancestor', lastPublishedCommit.hash, 'HEAD']).then(
     () => false,
     onHubError(() => true),
   );

@@ -55,9 +55,9 @@ export class BackgroundSender {
   private async run(session: HubSession, stopSignal: AbortSignal): Promise<void> {
     const { outbox, random } = this.options;
     // Stop waiting for another process's lock once the session has closed.
-    const sessionEnd = new AbortController();
-    void session.closed.then(({ error }) => sessionEnd.abort(error));
-    const signal = AbortSignal.any([stopSignal, sessionEnd.signal]);
+    const sessionEndController = new AbortController();
+    void session.closed.then(({ error }) => sessionEndController.abort(error));
+    const signal = AbortSignal.any([stopSignal, sessionEndController.signal]);
     const pause = (delayMs: number, ...wakeSignals: AbortSignal[]): Promise<void> =>
       delay(Math.min(delayMs, MAX_TIMER_MS), undefined, {
         signal: AbortSignal.any([signal, ...wakeSignals]),
@@ -65,8 +65,8 @@ export class BackgroundSender {
       }).catch(() => undefined);
     let consecutiveFailures = 0;
     const onBatch = (outcome: BatchOutcome): void => {
-      if (outcome.shared.length > 0) consecutiveFailures = 0;
-      for (const { entry, error } of outcome.rejected)
+      if (outcome.sharedResults.length > 0) consecutiveFailures = 0;
+      for (const { entry, error } of outcome.rejectedResults)
         this.options.log(`Entry ${entry.id} was rejected and will not be retried: ${error.message}`);
       this.options.onShared(outcome);
     };

@@ -100,7 +100,7 @@ interface OutboxOptions {
   readonly maxBytes?: number;
 }
 
-const LOCK_DEADLINE_MS = 4_000;
+const LOCK_TIMEOUT_MS = 4_000;
 /** The ledger is rewritten only if it has at least this many unneeded lines. */
 const LEDGER_SLACK_LINES = 256;
 
@@ -172,19 +172,19 @@ export class Outbox {
    * crash in between only causes a resend, which the hub deduplicates.
    */
   async settle(batchOutcome: {
-    readonly shared: readonly SharedResult[];
-    readonly rejected: readonly RejectedResult[];
+    readonly sharedResults: readonly SharedResult[];
+    readonly rejectedResults: readonly RejectedResult[];
   }): Promise<void> {
-    const { shared, rejected } = batchOutcome;
-    if (shared.length + rejected.length === 0) return;
+    const { sharedResults, rejectedResults } = batchOutcome;
+    if (sharedResults.length + rejectedResults.length === 0) return;
     await this.withOutboxLock(async ({ pendingById, lineCount }) => {
       const { ledger, outbox } = this.folder;
       await ledger.append(
-        shared.map(({ entry, sequence }) => ({ ...createSeenRecord({ ...entry, sequence }), entry })),
+        sharedResults.map(({ entry, sequence }) => ({ ...createSeenRecord({ ...entry, sequence }), entry })),
       );
       const rejectedAt = new Date().toISOString();
       // Don't write entries back to disk if they were retracted in the meantime.
-      const pendingRejections = rejected.filter(({ entry }) => pendingById.has(entry.id));
+      const pendingRejections = rejectedResults.filter(({ entry }) => pendingById.has(entry.id));
       const rejections = pendingRejections.map(({ entry, error: { code, message } }): Rejection => ({
         entry,
         code,
@@ -193,7 +193,7 @@ export class Outbox {
       }));
       await this.folder.rejected.append(rejections);
       // If an entry was replaced while its old version was in flight, the new version stays queued.
-      const settledResults = [...shared, ...rejected].filter(({ entry }) =>
+      const settledResults = [...sharedResults, ...rejectedResults].filter(({ entry }) =>
         isSameEntry(pendingById.get(entry.id), entry),
       );
       const remainingById = new Map(pendingById);
@@ -209,8 +209,8 @@ export class Outbox {
         unverifiedLines: [],
       };
       this.cache = { stamp: getFileStamp(outbox.file), contents };
-      await this.dropRejections(new Set(shared.map(({ entry }) => entry.id)));
-      const duplicates = shared.filter(({ duplicate }) => duplicate);
+      await this.dropRejections(new Set(sharedResults.map(({ entry }) => entry.id)));
+      const duplicates = sharedResults.filter(({ duplicate }) => duplicate);
       if (duplicates.length === 0) return;
       // The hub already had these entries, and their text may have been redacted in the meantime.
       const savedLedger = await readLedger(this.folder);
@@ -247,9 +247,9 @@ export class Outbox {
 
   /** Removes all queued versions of an entry. @returns whether any version was queued */
   async removeQueuedVersions(id: string): Promise<boolean> {
-    const pendingById = await this.listPending();
-    const versionIds = collectVersionIds([id], pendingById);
-    const queuedIds = pendingById.flatMap((entry) => (versionIds.has(entry.id) ? [entry.id] : []));
+    const pendingEntries = await this.listPending();
+    const versionIds = collectVersionIds([id], pendingEntries);
+    const queuedIds = pendingEntries.flatMap((entry) => (versionIds.has(entry.id) ? [entry.id] : []));
     if (queuedIds.length > 0) await this.eraseText(queuedIds);
     return queuedIds.length > 0;
   }
@@ -320,11 +320,11 @@ export class Outbox {
     const { values, unverifiedLines } = await signedFile.read();
     const newLines = transformLines(values as readonly T[]);
     if (unverifiedLines.length > 0) {
-      const { project, asideDir } = this.folder;
+      const { project, quarantineDir } = this.folder;
       // The unverified lines most likely came from a Git checkout.
       await assertNotTracked(project);
-      await fsp.mkdir(asideDir, { recursive: true });
-      const quarantinePath = path.join(asideDir, path.basename(signedFile.file));
+      await fsp.mkdir(quarantineDir, { recursive: true });
+      const quarantinePath = path.join(quarantineDir, path.basename(signedFile.file));
       await appendLines(quarantinePath, unverifiedLines);
       const problem = `${signedFile.file} contained ${pluralize(unverifiedLines.length, 'line')} without a valid signature for this user`;
       const advice = `To inspect the ignored content, run: ctx share --dry-run --from ${quarantinePath}`;
@@ -344,7 +344,7 @@ export class Outbox {
   private async withOutboxLock<T>(task: (contents: OutboxContents) => Promise<T>): Promise<T> {
     const { folder } = this;
     await createHubFolder(folder);
-    return withLock(folder.outboxLock, { deadlineMs: LOCK_DEADLINE_MS, what: 'the outbox' }, async () => {
+    return withLock(folder.outboxLock, { timeoutMs: LOCK_TIMEOUT_MS, resourceName: 'the outbox' }, async () => {
       if ((await this.read()).unverifiedLines.length > 0) await this.rewriteFile(folder.outbox, () => undefined);
       try {
         return await task(await this.read());

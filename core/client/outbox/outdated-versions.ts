@@ -11,7 +11,7 @@ import { sha256 } from '../../machine/files/sha256';
 import { DAY_MS } from '../../base/units';
 import { findSecret } from '../../protocol/secret-scanner';
 import type { RejectedResult } from '../../sync/outbox-batches';
-import { findVersionConflicts, type HubVersion, type VersionConflict } from '../../sync/version-conflicts';
+import { findVersionConflicts, type HubVersion, type VersionConflicts } from '../../sync/version-conflicts';
 import { isBackfilling } from './backfill-marker';
 import { readProjectName } from '../state/connection-file';
 import type { HubSession } from '../transport/hub-session';
@@ -33,8 +33,8 @@ function createRejection(entry: PublishedEntry, newerVersion: HubVersion, id: st
  * unknown.
  */
 function findStartTime(ids: readonly string[], ledger: Ledger): string | undefined {
-  const times = ids.map((id) => Date.parse(ledger.get(id)?.received_at ?? ledger.get(id)?.entry?.timestamp ?? ''));
-  const startMs = times.reduce((earliestMs, time) => Math.min(earliestMs, time), Infinity) - DAY_MS;
+  const timesMs = ids.map((id) => Date.parse(ledger.get(id)?.received_at ?? ledger.get(id)?.entry?.timestamp ?? ''));
+  const startMs = timesMs.reduce((earliestMs, timeMs) => Math.min(earliestMs, timeMs), Infinity) - DAY_MS;
   return startMs > 0 && Number.isFinite(startMs) ? new Date(startMs).toISOString() : undefined;
 }
 
@@ -79,8 +79,10 @@ export class OutdatedVersions {
       onHubError(() => undefined, 'forbidden'),
     );
 
-    const { outdated, gaps } = this.findConflicts(pendingEntries, ledger);
-    const rejections = outdated.map(({ entry, newerVersion, rootId }) => createRejection(entry, newerVersion, rootId));
+    const { outdatedEntries, gaps } = this.findConflicts(pendingEntries, ledger);
+    const rejections = outdatedEntries.map(({ entry, newerVersion, rootId }) =>
+      createRejection(entry, newerVersion, rootId),
+    );
     for (const { entries, newerVersion } of gaps) {
       const { id: supersedes, type, content, timestamp } = newerVersion;
       const id = deriveRevisionId({ supersedes, type, content }, sha256);
@@ -102,8 +104,8 @@ export class OutdatedVersions {
     this.cursor = cursor;
     await this.fetchVersions(findStartTime([entry.id], ledger));
     // Ignore the ledger: its sequence numbers may refer to a log that no longer exists.
-    const { outdated, gaps } = this.findConflicts([entry], new Map());
-    return outdated.length + gaps.length > 0;
+    const { outdatedEntries, gaps } = this.findConflicts([entry], new Map());
+    return outdatedEntries.length + gaps.length > 0;
   }
 
   /** Sets the IDs to fetch, and rereads the log if earlier reads may have skipped any of those IDs. */
@@ -114,7 +116,7 @@ export class OutdatedVersions {
     this.hasWholeLog = false;
   }
 
-  private findConflicts(entries: readonly PublishedEntry[], ledger: Ledger): VersionConflict {
+  private findConflicts(entries: readonly PublishedEntry[], ledger: Ledger): VersionConflicts {
     const sendableEntries = entries.filter(({ id }) => !this.withheldIds.has(id));
     return findVersionConflicts(sendableEntries, [...this.hubVersions.values()], [...ledger.values()]);
   }

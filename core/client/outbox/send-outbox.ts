@@ -12,7 +12,7 @@ import { endBackfill, isBackfilling } from './backfill-marker';
 import type { Outbox } from './outbox';
 import { OutdatedVersions } from './outdated-versions';
 
-const LOCK_DEADLINE_MS = 6_000;
+const LOCK_TIMEOUT_MS = 6_000;
 /** Several nodes may go down in a row while entries are being sent. */
 const MAX_CONNECTION_ATTEMPTS = 3;
 /** Applies even if the hub would allow an earlier retry. */
@@ -33,9 +33,9 @@ interface BatchOptions {
 interface SendOptions extends BatchOptions {
   /**
    * The time until `signal` is aborted. Within that time, sending fails over to another node if its node goes down.
-   * Without a deadline, only one session is opened.
+   * Without a timeout, only one session is opened.
    */
-  readonly deadlineMs?: number | undefined;
+  readonly timeoutMs?: number | undefined;
 }
 
 /**
@@ -44,18 +44,21 @@ interface SendOptions extends BatchOptions {
  * @throws HubError if no session can be opened
  */
 export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<HubError | undefined> {
-  const { signal, deadlineMs } = options;
+  const { signal, timeoutMs } = options;
   const { project: paths, env } = outbox.folder;
-  const hasDeadline = deadlineMs !== undefined;
+  const hasTimeout = timeoutMs !== undefined;
   const startMs = performance.now();
   const connection = await requireConnection(paths, env);
-  const maxAttempts = hasDeadline && listAddresses(connection).length > 1 ? MAX_CONNECTION_ATTEMPTS : 1;
+  const maxAttempts = hasTimeout && listAddresses(connection).length > 1 ? MAX_CONNECTION_ATTEMPTS : 1;
   for (let attempt = 1; ; attempt++) {
-    const timeoutMs = hasDeadline ? startMs + deadlineMs - performance.now() : REQUEST_TIMEOUT_MS;
-    const error = await withSession(openProjectSession({ paths, env }, connection, timeoutMs, signal), (session) => {
-      if (hasDeadline) signal.addEventListener('abort', () => session.terminate(), { once: true });
-      return sendBatches(session, outbox, options);
-    });
+    const connectTimeoutMs = hasTimeout ? startMs + timeoutMs - performance.now() : REQUEST_TIMEOUT_MS;
+    const error = await withSession(
+      openProjectSession({ paths, env }, connection, connectTimeoutMs, signal),
+      (session) => {
+        if (hasTimeout) signal.addEventListener('abort', () => session.terminate(), { once: true });
+        return sendBatches(session, outbox, options);
+      },
+    );
     const isNodeDown = error?.code === 'going_away' || error?.code === 'unreachable';
     if (!isNodeDown || attempt === maxAttempts || signal.aborted) return error;
   }
@@ -71,22 +74,22 @@ export async function sendBatches(
   { signal, onBatch, onRateLimit }: BatchOptions,
 ): Promise<HubError | undefined> {
   const { limits } = session.hello;
-  const lockOptions = { deadlineMs: LOCK_DEADLINE_MS, signal, what: 'sending the outbox' };
+  const lockOptions = { timeoutMs: LOCK_TIMEOUT_MS, signal, resourceName: 'sending the outbox' };
   let outdatedVersions = new OutdatedVersions(session, outbox);
   // If one entry makes a whole batch fail, that many entries are sent singly to find it.
-  let singleSendsLeft = 0;
+  let remainingSingleSends = 0;
   for (;;) {
     signal.throwIfAborted();
-    const outcome = await withLock(outbox.folder.drainLock, lockOptions, async () => {
+    const outcome = await withLock(outbox.folder.sendLock, lockOptions, async () => {
       const pendingEntries = await outbox.listPending();
       if (pendingEntries.length === 0) return undefined;
-      const batch = singleSendsLeft > 0 ? pendingEntries.slice(0, 1) : selectNextBatch(pendingEntries, limits);
+      const batch = remainingSingleSends > 0 ? pendingEntries.slice(0, 1) : selectNextBatch(pendingEntries, limits);
       const wasBackfilling = isBackfilling(outbox.folder);
       const rejections = await outdatedVersions.check(pendingEntries).catch(onHubError((error) => error));
-      if (rejections instanceof HubError) return { shared: [], rejected: [], nextStep: rejections };
+      if (rejections instanceof HubError) return { sharedResults: [], rejectedResults: [], nextStep: rejections };
       const batchOutcome: BatchOutcome =
         rejections.length > 0
-          ? { shared: [], rejected: rejections, nextStep: 'go on' }
+          ? { sharedResults: [], rejectedResults: rejections, nextStep: 'continue' }
           : await publishBatch(session, batch);
       await outbox.settle(batchOutcome);
       if (wasBackfilling && (await outbox.count()) === 0) endBackfill(outbox.folder);
@@ -96,7 +99,7 @@ export async function sendBatches(
     onBatch(outcome);
     const { nextStep } = outcome;
     if (!(nextStep instanceof HubError)) {
-      singleSendsLeft = nextStep === 'one by one' ? limits.batch_entries : Math.max(0, singleSendsLeft - 1);
+      remainingSingleSends = nextStep === 'one by one' ? limits.batch_entries : Math.max(0, remainingSingleSends - 1);
       continue;
     }
     if (onRateLimit === undefined || !isShortPause(nextStep)) return nextStep;
@@ -104,7 +107,7 @@ export async function sendBatches(
     await delay(Math.max(nextStep.retryAfterMs ?? 0, MIN_PAUSE_MS), undefined, { signal });
     // The rate limit may have interrupted the check halfway, so start afresh.
     outdatedVersions = new OutdatedVersions(session, outbox);
-    singleSendsLeft = 0;
+    remainingSingleSends = 0;
   }
 }
 

@@ -29,9 +29,9 @@ export function getDefaultClientName(
   host = os.hostname(),
   gitName = '',
 ): string {
-  const person = sanitizePart(transliterate(gitName));
+  const gitUserName = sanitizePart(transliterate(gitName));
   const parts = [
-    person === '' ? sanitizePart(readUserName(env)) : person,
+    gitUserName === '' ? sanitizePart(readUserName(env)) : gitUserName,
     sanitizePart(host.split('.')[0] ?? ''),
   ].filter((part) => part !== '');
   const name = parts.join('@');

@@ -70,7 +70,7 @@ export async function readContextFiles(paths: ProjectPaths, type: EntryType): Pr
 }
 
 export interface UpdateFileOptions {
-  readonly deadlineMs?: number;
+  readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
   /** Report the changes without writing them. */
   readonly dryRun?: boolean;
@@ -111,7 +111,7 @@ export async function updateContextFiles<T>(
   };
   if (options.dryRun === true) return attemptUpdate();
   await createHubDir(paths);
-  return withLock(paths.filesLock, { ...options, what: paths.files[type] }, async () => {
+  return withLock(paths.filesLock, { ...options, resourceName: paths.files[type] }, async () => {
     for (let attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
       const outcome = await attemptUpdate().then(
         (result) => ({ result }),
@@ -155,8 +155,8 @@ export async function addEntries(
   });
   // Install the merge driver, because a fresh clone doesn't have it configured, and an older project has no
   // `.gitattributes` file to select it.
-  const isChanged = addOutcomes.some((outcome) => !(outcome instanceof HubError) && outcome.added);
-  if (isChanged && options.dryRun !== true) installMergeDriver(paths);
+  const hasAddedEntry = addOutcomes.some((outcome) => !(outcome instanceof HubError) && outcome.added);
+  if (hasAddedEntry && options.dryRun !== true) installMergeDriver(paths);
   return addOutcomes;
 }
 

@@ -29,15 +29,15 @@ export const usesOneFilePerEntry = (paths: ProjectPaths): boolean => fs.existsSy
 /** Makes the project write new entries to their own files. @returns the files that were created */
 export async function enableOneFilePerEntry(paths: ProjectPaths): Promise<readonly string[]> {
   if (usesOneFilePerEntry(paths)) return [];
-  const readme = getReadmePath(paths);
+  const readmePath = getReadmePath(paths);
   try {
     rejectLinkedFolder(paths.entriesDir);
     await fsp.mkdir(paths.entriesDir, { recursive: true });
-    await fsp.writeFile(readme, README, { flag: 'wx', flush: true });
+    await fsp.writeFile(readmePath, README, { flag: 'wx', flush: true });
   } catch (error) {
-    throw toFileError(error, 'create', readme);
+    throw toFileError(error, 'create', readmePath);
   }
-  return [readme];
+  return [readmePath];
 }
 
 /** Matches the host of a remote URL in either form: `https://host/…` or `user@host:…`. */
@@ -88,14 +88,14 @@ const isTextFileName = (name: string): boolean => isEntryFileName(name) || /^[^.
 export function describeUnreadEntryFiles(paths: ProjectPaths): readonly string[] {
   withFileErrors('read', paths.entriesDir, () => rejectLinkedFolder(paths.entriesDir));
   // Compare real paths, because the file system may ignore the case of a folder's name.
-  const resolve = (file: string): string => (fs.existsSync(file) ? fs.realpathSync.native(file) : file);
-  const readFolders = ENTRY_TYPES.map((type) => resolve(paths.entryFolders[type]) + path.sep);
-  const isRead = (file: string): boolean =>
-    isEntryFileName(path.basename(file)) && readFolders.some((folder) => file.startsWith(folder));
-  const folders = ENTRY_TYPES.map((type) => path.basename(paths.entryFolders[type])).join(', ');
-  return listFiles(resolve(paths.entriesDir), isTextFileName)
-    .filter((file) => !isRead(file))
-    .map((file) => `${file} is not read. An entry file must end in .md and be in one of these folders: ${folders}.`);
+  const toRealPath = (file: string): string => (fs.existsSync(file) ? fs.realpathSync.native(file) : file);
+  const entryFolderPrefixes = ENTRY_TYPES.map((type) => toRealPath(paths.entryFolders[type]) + path.sep);
+  const isEntryFile = (file: string): boolean =>
+    isEntryFileName(path.basename(file)) && entryFolderPrefixes.some((folder) => file.startsWith(folder));
+  const folderList = ENTRY_TYPES.map((type) => path.basename(paths.entryFolders[type])).join(', ');
+  return listFiles(toRealPath(paths.entriesDir), isTextFileName)
+    .filter((file) => !isEntryFile(file))
+    .map((file) => `${file} is not read. An entry file must end in .md and be in one of these folders: ${folderList}.`);
 }
 
 /** Keeps paths well below the Windows limit of 260 characters. */

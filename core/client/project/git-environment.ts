@@ -12,17 +12,20 @@ const REPOSITORY_VARIABLES =
 /** Variables that change how Git reads our paths or formats a diff. Some editors set them. */
 const FORMAT_VARIABLES = /^GIT_(?:\w+_PATHSPECS|DIFF_OPTS)$/i;
 
-const omitVariables = (env: Env, names: RegExp): Env =>
-  Object.fromEntries(Object.entries(env).filter(([name]) => !names.test(name)));
+const omitVariables = (env: Env, namePattern: RegExp): Env =>
+  Object.fromEntries(Object.entries(env).filter(([name]) => !namePattern.test(name)));
 
 /** Returns an environment in which Git finds the repository from its working directory alone. */
 export const omitRepositoryVariables = (env: Env): Env =>
   omitVariables(omitVariables(env, FORMAT_VARIABLES), REPOSITORY_VARIABLES);
 
 /** Returns the index that a hook was given, unless the hook runs for another repository, such as a superproject. */
-function findHookIndex(repository: string, { GIT_INDEX_FILE: index = '', GIT_DIR: gitDir }: Env): string | undefined {
-  if (index === '') return undefined;
-  const file = path.resolve(repository, index);
+function findHookIndex(
+  repository: string,
+  { GIT_INDEX_FILE: indexPath = '', GIT_DIR: gitDir }: Env,
+): string | undefined {
+  if (indexPath === '') return undefined;
+  const file = path.resolve(repository, indexPath);
   try {
     const ownGitDir = fs.realpathSync.native(findGitDir(repository));
     const folder = fs.realpathSync.native(path.dirname(file));

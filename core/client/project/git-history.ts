@@ -45,18 +45,18 @@ export async function readFirstCommitDates(
   try {
     const [isShallow, prefix] = await Promise.all([hasShallowHistory(root), readFolderPrefix(root)]);
     if (isShallow) return datesByFile;
-    const names = new Map(files.map((file) => [`${prefix}${file}`, file]));
-    const paths = files.length > MAX_PATHS ? [] : [...new Set(files.map(toAnyFolderPathspec))];
+    const filesByHistoricalPath = new Map(files.map((file) => [`${prefix}${file}`, file]));
+    const pathspecs = files.length > MAX_PATHS ? [] : [...new Set(files.map(toAnyFolderPathspec))];
     const logOptions = ['--no-relative', '--name-status', '-M', '--diff-filter=AR', '--date=short', '--format=%x01%ad'];
     let day = '';
-    for (const line of splitNonEmpty(await queryGit(root, [...PLAIN_LOG, ...logOptions, '--', ...paths]), '\n')) {
+    for (const line of splitNonEmpty(await queryGit(root, [...PLAIN_LOG, ...logOptions, '--', ...pathspecs]), '\n')) {
       if (line.startsWith('\u0001')) day = line.slice(1);
       const [, oldPath, newPath] = line.split('\t');
-      const file = names.get(newPath ?? oldPath ?? '');
+      const file = filesByHistoricalPath.get(newPath ?? oldPath ?? '');
       if (file === undefined || oldPath === undefined) continue;
       // The log lists the newest commit first, so the value that remains at the end is the earliest commit's date.
       datesByFile.set(file, day);
-      names.set(oldPath, file);
+      filesByHistoricalPath.set(oldPath, file);
     }
   } catch {
     // The dates are unknown without Git.
@@ -86,11 +86,11 @@ const MAX_COMMITS = 20_000;
 
 /**
  * Returns a project's current and removed files.
- * @param commits revisions in `git log` syntax
+ * @param revisions revisions in `git log` syntax
  * @throws HubError `config` if Git isn't installed or there is no commit
  */
-export const readFileHistory = (cwd: string, commits: readonly string[]): Promise<FileHistory> =>
-  findRemovedFiles(cwd, [...PLAIN_LOG, `--max-count=${MAX_COMMITS}`, '--format=%x01%cs %ct', ...commits]);
+export const readFileHistory = (cwd: string, revisions: readonly string[]): Promise<FileHistory> =>
+  findRemovedFiles(cwd, [...PLAIN_LOG, `--max-count=${MAX_COMMITS}`, '--format=%x01%cs %ct', ...revisions]);
 
 /** Finds deleted and renamed files. @param args arguments for `git log`, or for `git diff` from `buildDiffArgs` */
 export async function findRemovedFiles(cwd: string, args: readonly string[]): Promise<FileHistory> {
@@ -139,8 +139,8 @@ export interface CommittedLine {
 /** @throws HubError `config` */
 export async function readCommittedLines(file: string): Promise<readonly CommittedLine[]> {
   const blame = await queryGit(path.dirname(file), ['blame', '--line-porcelain', '--', path.basename(file)]);
-  const lines = blame.matchAll(/^committer-time (\d+)\n(?:[^\t].*\n)*\t(.*)$/gm);
-  return Array.from(lines, ([, seconds, text = '']) => ({ text, timeMs: Number(seconds) * 1_000 }));
+  const lineMatches = blame.matchAll(/^committer-time (\d+)\n(?:[^\t].*\n)*\t(.*)$/gm);
+  return Array.from(lineMatches, ([, seconds, text = '']) => ({ text, timeMs: Number(seconds) * 1_000 }));
 }
 
 export interface FileVersion {
@@ -197,7 +197,7 @@ export async function suggestProjectName(root: string, takenName: string): Promi
   // In a monorepo, use the repository's name as the prefix.
   if (prefix !== '')
     return toProjectName(`${getDefaultProjectName(path.join(mainRoot, path.relative(prefix, '')))}-${takenName}`);
-  const remote = (await queryGit(root, ['config', '--get', 'remote.origin.url']).catch(() => '')).trim();
-  const owner = remote.match(/[^/:\\]+/g)?.at(-2);
+  const remoteUrl = (await queryGit(root, ['config', '--get', 'remote.origin.url']).catch(() => '')).trim();
+  const owner = remoteUrl.match(/[^/:\\]+/g)?.at(-2);
   return toProjectName(`${owner ?? getDefaultProjectName(path.dirname(mainRoot))}-${takenName}`);
 }

@@ -45,9 +45,9 @@ export function installMergeDriver({ root, contextDir }: ProjectPaths): void {
     if (getErrno(error) !== 'EEXIST') return;
   }
   const repository = findRepositoryRoot(root);
-  const git = findGit();
+  const gitProgram = findGit();
   const script = path.join(__dirname, 'ctx.js');
-  if (repository === undefined || git === undefined || !fs.existsSync(script)) return;
+  if (repository === undefined || gitProgram === undefined || !fs.existsSync(script)) return;
   try {
     const config = fs.readFileSync(path.join(findGitCommonDir(repository), 'config'), 'utf8');
     const [, configuredNode = '', configuredScript = ''] = /'([^'\n]+)' '([^'\n]+)' merge-file %A/.exec(config) ?? [];
@@ -55,17 +55,25 @@ export function installMergeDriver({ root, contextDir }: ProjectPaths): void {
     const settings = { name: 'entries of .context, one by one', driver: buildDriverCommand(script) };
     const options = { cwd: repository, env: buildGitEnvironment(repository), stdio: 'pipe' } as const;
     for (const [name, value] of Object.entries(settings))
-      runGitSync(git, ['config', '--local', `merge.ctx.${name}`, value], options);
+      runGitSync(gitProgram, ['config', '--local', `merge.ctx.${name}`, value], options);
   } catch {
     // Installation can fail if, for example, the repository is read-only for this user.
   }
 }
 
 /** Merges line by line with `git merge-file`. @returns the merged text, and whether it is free of conflicts */
-function mergeByLines(git: string, ours: string, base: string, theirs: string): { text: string; isClean: boolean } {
+function mergeByLines(
+  gitProgram: string,
+  oursFile: string,
+  baseFile: string,
+  theirsFile: string,
+): { text: string; isClean: boolean } {
   const labelArgs = ['-L', 'ours', '-L', 'base', '-L', 'theirs'];
   try {
-    return { text: runGitSync(git, ['merge-file', '-p', ...labelArgs, ours, base, theirs]), isClean: true };
+    return {
+      text: runGitSync(gitProgram, ['merge-file', '-p', ...labelArgs, oursFile, baseFile, theirsFile]),
+      isClean: true,
+    };
   } catch (error) {
     const { status, stdout } = error as { readonly status?: number | null; readonly stdout?: Buffer };
     // The exit code is the number of conflicts, up to 127. Higher codes are errors.
@@ -77,13 +85,13 @@ function mergeByLines(git: string, ours: string, base: string, theirs: string): 
 
 /** Runs the `merge=ctx` driver. If Git's line merge is clean, its result is used unchanged. @returns the exit code */
 export function runMergeDriver(args: readonly string[], cwd: string): number {
-  const [ours, base, theirs, name] = args.map((arg) => path.resolve(cwd, arg));
-  if (ours === undefined || base === undefined || theirs === undefined || name === undefined) {
+  const [oursFile, baseFile, theirsFile, targetPath] = args.map((arg) => path.resolve(cwd, arg));
+  if (oursFile === undefined || baseFile === undefined || theirsFile === undefined || targetPath === undefined) {
     throw new HubError('usage', 'Git runs this command to merge .context files: ctx merge-file %A %O %B %P');
   }
-  const git = requireGit('ctx needs Git to merge files. Install Git and try again.');
-  const lineMerge = mergeByLines(git, ours, base, theirs);
-  const type = ENTRY_TYPES.find((entryType) => getTypeInfo(entryType).file === path.basename(name));
+  const gitProgram = requireGit('ctx needs Git to merge files. Install Git and try again.');
+  const lineMerge = mergeByLines(gitProgram, oursFile, baseFile, theirsFile);
+  const type = ENTRY_TYPES.find((entryType) => getTypeInfo(entryType).file === path.basename(targetPath));
   let result = lineMerge;
   if (!lineMerge.isClean && type !== undefined) {
     const tempFolder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-merge-'));
@@ -93,18 +101,21 @@ export function runMergeDriver(args: readonly string[], cwd: string): number {
         fs.writeFileSync(file, `${text}\n`);
         return file;
       }) as [string, string, string];
-      const mergeResult = mergeByLines(git, files[1], files[0], files[2]);
+      const mergeResult = mergeByLines(gitProgram, files[1], files[0], files[2]);
       return { ...mergeResult, text: mergeResult.text.replace(/\n$/, '') };
     };
     try {
       const readText = (file: string): string => fs.readFileSync(file, 'utf8');
       result =
-        mergeContext(type, { base: readText(base), ours: readText(ours), theirs: readText(theirs) }, mergeLines) ??
-        lineMerge;
+        mergeContext(
+          type,
+          { base: readText(baseFile), ours: readText(oursFile), theirs: readText(theirsFile) },
+          mergeLines,
+        ) ?? lineMerge;
     } finally {
       fs.rmSync(tempFolder, { recursive: true, force: true });
     }
   }
-  fs.writeFileSync(ours, result.text);
+  fs.writeFileSync(oursFile, result.text);
   return result.isClean ? 0 : CONFLICT_EXIT_CODE;
 }

@@ -117,22 +117,22 @@ export async function runGitWithLimits(command: GitCommand, limits: GitLimits): 
     git.stop();
   };
   const chunks: Buffer[] = [];
-  let size = 0;
+  let outputBytes = 0;
   git.stdout?.on('data', (chunk: Buffer) => {
     chunks.push(chunk);
-    size += chunk.length;
-    if (size > limits.maxOutputBytes) stop('too_large');
+    outputBytes += chunk.length;
+    if (outputBytes > limits.maxOutputBytes) stop('too_large');
   });
-  const timeout = AbortSignal.timeout(limits.timeoutMs);
+  const timeoutSignal = AbortSignal.timeout(limits.timeoutMs);
   const onTimeout = (): void => stop('timeout');
   const onAbort = (): void => stop('aborted');
-  timeout.addEventListener('abort', onTimeout);
+  timeoutSignal.addEventListener('abort', onTimeout);
   limits.signal?.addEventListener('abort', onAbort);
   if (limits.signal?.aborted === true) onAbort();
   const exit = await git.exit;
-  timeout.removeEventListener('abort', onTimeout);
+  timeoutSignal.removeEventListener('abort', onTimeout);
   limits.signal?.removeEventListener('abort', onAbort);
-  return { ...exit, stdout: Buffer.concat(chunks, Math.min(size, limits.maxOutputBytes)), stopReason };
+  return { ...exit, stdout: Buffer.concat(chunks, Math.min(outputBytes, limits.maxOutputBytes)), stopReason };
 }
 
 export const hasGitSucceeded = ({ exitCode, stopReason }: GitResult): boolean =>

@@ -54,14 +54,14 @@ export const tryGit = (repository: string, args: readonly string[]): Promise<str
 type GitReader = (repository: string, args: readonly string[], input?: string) => Promise<string>;
 
 /** Calls `work` with a function that runs Git on a temporary index, and with the path of that index. */
-export async function withTemporaryIndex<T>(work: (git: GitReader, file: string) => Promise<T>): Promise<T> {
+export async function withTemporaryIndex<T>(work: (runOnIndex: GitReader, file: string) => Promise<T>): Promise<T> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-check-'));
   const env = { GIT_INDEX_FILE: path.join(folder, 'index') };
   // Disable the split index, because Git would otherwise write part of the temporary index to the repository.
-  const git: GitReader = (repository, args, input) =>
+  const runOnIndex: GitReader = (repository, args, input) =>
     readGit(repository, ['-c', 'core.splitIndex=false', ...args], { env, input });
   try {
-    return await work(git, env.GIT_INDEX_FILE);
+    return await work(runOnIndex, env.GIT_INDEX_FILE);
   } finally {
     fs.rmSync(folder, { recursive: true, force: true });
   }

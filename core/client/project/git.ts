@@ -57,8 +57,8 @@ export async function buildNoFilterArgs(cwd: string): Promise<readonly string[]>
   const pattern = String.raw`^filter\..*\.(clean|smudge|process|required)$`;
   const result = await runGit(cwd, ['config', '--null', '--name-only', '--get-regexp', pattern]);
   const keys = (result?.stdout.toString() ?? '').split('\0').filter((key) => key !== '');
-  const names = new Set(keys.map((key) => key.slice('filter.'.length, key.lastIndexOf('.'))));
-  const disableFilter = (name: string): readonly string[] => {
+  const filterNames = new Set(keys.map((key) => key.slice('filter.'.length, key.lastIndexOf('.'))));
+  const toDisablingArgs = (name: string): readonly string[] => {
     if (/[=\n]/.test(name)) {
       const problem = 'This repository configures a Git filter with an unsupported name';
       throw new HubError('config', `${problem}, so ctx can't safely read its changes.`);
@@ -66,7 +66,7 @@ export async function buildNoFilterArgs(cwd: string): Promise<readonly string[]>
     const disablingSettings = ['clean=', 'smudge=', 'process=', 'required=false'];
     return disablingSettings.flatMap((setting) => ['-c', `filter.${name}.${setting}`]);
   };
-  return [...names].flatMap(disableFilter);
+  return [...filterNames].flatMap(toDisablingArgs);
 }
 
 /** Builds `git diff` arguments that compare the working tree against the merge base of `HEAD` and `ref`. */
@@ -83,12 +83,12 @@ export async function buildDiffArgs(cwd: string, ref: string): Promise<readonly 
  * @param excludedPatterns patterns of tracked files to exclude
  */
 export async function readDiff(cwd: string, diffArgs: readonly string[], excludedPatterns: readonly string[] = []) {
-  const paths = [':/', ...excludedPatterns.map((pattern) => `:/!${pattern}`)];
-  const changedOutput = await queryGit(cwd, [...diffArgs, '--name-only', '-z', '--', ...paths]);
+  const pathspecs = [':/', ...excludedPatterns.map((pattern) => `:/!${pattern}`)];
+  const changedOutput = await queryGit(cwd, [...diffArgs, '--name-only', '-z', '--', ...pathspecs]);
   const untrackedOutput = await queryGit(cwd, ['ls-files', '--others', '--exclude-standard', '--full-name', '-z']);
-  const text = await queryGit(cwd, [...diffArgs, '--unified=0', '--', ...paths]);
+  const patch = await queryGit(cwd, [...diffArgs, '--unified=0', '--', ...pathspecs]);
   return {
     files: `${changedOutput}\0${untrackedOutput}`.split('\0').filter((name) => name !== ''),
-    lines: text.split('\n').flatMap((line) => (/^[+-](?![+-]{2} )/.test(line) ? [line.slice(1)] : [])),
+    lines: patch.split('\n').flatMap((line) => (/^[+-](?![+-]{2} )/.test(line) ? [line.slice(1)] : [])),
   };
 }

@@ -28,10 +28,12 @@ export async function listGuidelineFiles(root: string): Promise<string[]> {
 
 export async function findGuidelineSources(root: string): Promise<GuidelineSources> {
   const files = await listGuidelineFiles(root);
-  const instructions = files.filter(isAgentInstructions);
+  const instructionFiles = files.filter(isAgentInstructions);
   return {
-    instructionFiles: instructions.filter((file) => getAgentRuleFolder(file) === undefined && hasOwnText(root, file)),
+    instructionFiles: instructionFiles.filter(
+      (file) => getAgentRuleFolder(file) === undefined && hasOwnText(root, file),
+    ),
     guides: files.filter((file) => !isAgentInstructions(file)),
-    ruleFolders: [...new Set(instructions.flatMap((file) => getAgentRuleFolder(file) ?? []))],
+    ruleFolders: [...new Set(instructionFiles.flatMap((file) => getAgentRuleFolder(file) ?? []))],
   };
 }

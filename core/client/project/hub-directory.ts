@@ -35,8 +35,8 @@ export async function createHubDir({ contextDir, hubDir }: ProjectPaths): Promis
     rejectLinkedFolder(contextDir);
     rejectLinkedFolder(hubDir);
     await fsp.mkdir(hubDir, { recursive: true });
-    const files = { '.gitignore': IGNORE_ALL, '.ignore': ALLOW_SEARCHING_EXPORT };
-    for (const [name, text] of Object.entries(files)) {
+    const ignoreFiles = { '.gitignore': IGNORE_ALL, '.ignore': ALLOW_SEARCHING_EXPORT };
+    for (const [name, text] of Object.entries(ignoreFiles)) {
       await fsp.writeFile(path.join(hubDir, name), text, { flag: 'wx' }).catch(ignoreErrno('EEXIST'));
     }
   } catch (error) {
@@ -44,7 +44,7 @@ export async function createHubDir({ contextDir, hubDir }: ProjectPaths): Promis
   }
 }
 
-async function isIgnored(dir: string): Promise<boolean> {
+async function hasIgnoreAllFile(dir: string): Promise<boolean> {
   const ignoreFile = await readRegularFile(path.join(dir, '.gitignore'));
   return ignoreFile?.bytes.toString('latin1') === IGNORE_ALL;
 }
@@ -56,7 +56,7 @@ async function isIgnored(dir: string): Promise<boolean> {
 export async function createIgnoredDir(paths: ProjectPaths, dir: string): Promise<void> {
   await createHubDir(paths);
   rejectLinkedFolder(dir);
-  if ((await isIgnored(paths.hubDir)) && (await isIgnored(dir))) return;
+  if ((await hasIgnoreAllFile(paths.hubDir)) && (await hasIgnoreAllFile(dir))) return;
   await assertNotTracked(paths);
   await fsp.mkdir(dir, { recursive: true, mode: PRIVATE_DIR_MODE }).catch(rethrowFileError('create', dir));
   // Don't change the permissions on the parent folder's ignore file, because other users of this working tree read it
@@ -71,10 +71,10 @@ export async function createIgnoredDir(paths: ProjectPaths, dir: string): Promis
  * because nothing can be committed in that case.
  */
 export async function findTrackedFile({ contextDir, hubDir }: ProjectPaths): Promise<string | undefined> {
-  const context = fs.realpathSync(contextDir);
-  const repository = findRepositoryRoot(context);
+  const realContextDir = fs.realpathSync(contextDir);
+  const repository = findRepositoryRoot(realContextDir);
   if (repository === undefined) return undefined;
-  const folder = toRelativePath(repository, path.join(context, path.basename(hubDir)));
+  const folder = toRelativePath(repository, path.join(realContextDir, path.basename(hubDir)));
   // The repository may belong to another user, for example in a container.
   const args = ['-c', 'safe.directory=*', 'ls-files', '-z', '--', `:(top,literal,icase)${folder}`];
   const env = { GIT_INDEX_FILE: undefined };

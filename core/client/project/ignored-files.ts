@@ -24,9 +24,11 @@ export async function findIgnoredFiles(
 ): Promise<IgnoredFiles | undefined> {
   const repository = findRepositoryRoot(paths.root);
   if (repository === undefined || files.length === 0) return undefined;
-  const names = files.map((file) => toRelativePath(paths.root, path.resolve(paths.root, file)));
-  const root = repository === paths.root ? undefined : `../${path.basename(paths.root)}`;
-  const input = [...(root === undefined ? [] : [root]), ...names].map((name) => `${name}\0`).join('');
+  const relativePaths = files.map((file) => toRelativePath(paths.root, path.resolve(paths.root, file)));
+  const rootPathspec = repository === paths.root ? undefined : `../${path.basename(paths.root)}`;
+  const input = [...(rootPathspec === undefined ? [] : [rootPathspec]), ...relativePaths]
+    .map((name) => `${name}\0`)
+    .join('');
   // Git exits with an error if no path is ignored.
   const output = await queryGit(paths.root, ['check-ignore', '--verbose', '--stdin', '-z'], input).catch(
     onHubError(() => ''),
@@ -34,13 +36,13 @@ export async function findIgnoredFiles(
   const [firstMatch, ...otherMatches] = [...output.matchAll(IGNORE_RECORD)].filter(
     ([, , , pattern = '']) => !pattern.startsWith('!'),
   );
-  const [, source = '', line = '', pattern = '', file] = firstMatch ?? [];
+  const [, ignoreFile = '', line = '', pattern = '', file] = firstMatch ?? [];
   // If the whole project is ignored, it isn't part of that repository, as when the home folder is a repository.
-  if (file === undefined || file === root) return undefined;
+  if (file === undefined || file === rootPathspec) return undefined;
   const [subject, pronoun] =
     otherMatches.length === 0 ? [file, 'it'] : [`${file} and ${otherMatches.length} more`, 'they'];
   return {
     problem: escapeLine(`Git ignores ${subject}, so ${pronoun} won't be committed`),
-    advice: escapeLine(`Remove or narrow the pattern "${pattern}" in ${source}:${line}.`),
+    advice: escapeLine(`Remove or narrow the pattern "${pattern}" in ${ignoreFile}:${line}.`),
   };
 }

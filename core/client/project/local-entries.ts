@@ -49,14 +49,14 @@ export async function readLocalEntries(paths: ProjectPaths, project: string): Pr
 
 /** Blocks entries that have the same ID but different text, because the hub would take one as an edit of the other. */
 function blockDuplicates(entries: readonly LocalEntry[]): LocalEntry[] {
-  const errors = new Map<string, HubError>();
+  const errorsById = new Map<string, HubError>();
   // Both sides of a merge conflict usually have the same ID.
   for (const group of findDuplicateIds(entries.filter(({ blocker }) => blocker === undefined))) {
     if (new Set(group.map(({ entry }) => `${entry.type} ${getSharedContent(entry)}`)).size === 1) continue;
-    errors.set(group[0]?.id ?? '', new HubError('bad_data', describeDuplicateId(group)));
+    errorsById.set(group[0]?.id ?? '', new HubError('bad_data', describeDuplicateId(group)));
   }
   return entries.map((localEntry) => {
-    const blocker = localEntry.blocker ?? errors.get(localEntry.id);
+    const blocker = localEntry.blocker ?? errorsById.get(localEntry.id);
     return blocker === localEntry.blocker ? localEntry : { ...localEntry, blocker };
   });
 }

@@ -108,8 +108,8 @@ export function transliterate(name: string): string {
   if (!/[^\p{Script=Latin}\p{Script=Common}\p{Script=Inherited}]/u.test(name)) return name;
   // Loaded lazily, because the table is large and few projects need it.
   // oxlint-disable-next-line typescript/no-require-imports
-  const table = loadInstalledFile(() => require('any-ascii') as { readonly default: (text: string) => string });
-  return table.default(name);
+  const anyAscii = loadInstalledFile(() => require('any-ascii') as { readonly default: (text: string) => string });
+  return anyAscii.default(name);
 }
 
 /** Returns the default project name, which other projects see as an entry's origin. */

@@ -12,7 +12,7 @@ const SKIPPED_FOLDER = /^(?:node_modules|\.git|\.context|\.?venv|target|dist|bui
 /** Lists a folder's files recursively, with `/` separators. */
 export async function listFilesRecursively(
   root: string,
-  skippedFolder: RegExp,
+  skippedFolderPattern: RegExp,
   maxDepth = Infinity,
   folder = '',
 ): Promise<string[]> {
@@ -22,10 +22,10 @@ export async function listFilesRecursively(
   });
   const files: string[] = [];
   for (const dirent of dirents.sort((a, b) => compareStrings(a.name, b.name))) {
-    const name = folder === '' ? dirent.name : `${folder}/${dirent.name}`;
-    if (!dirent.isDirectory()) files.push(name);
-    else if (maxDepth > 0 && !skippedFolder.test(dirent.name))
-      files.push(...(await listFilesRecursively(root, skippedFolder, maxDepth - 1, name)));
+    const relativePath = folder === '' ? dirent.name : `${folder}/${dirent.name}`;
+    if (!dirent.isDirectory()) files.push(relativePath);
+    else if (maxDepth > 0 && !skippedFolderPattern.test(dirent.name))
+      files.push(...(await listFilesRecursively(root, skippedFolderPattern, maxDepth - 1, relativePath)));
   }
   return files;
 }

@@ -126,9 +126,13 @@ interface ChecklistPlan extends Pick<LocalChanges, 'contested' | 'conflicts'> {
 /** Plans the editor's checklist, from which the user picks the entries and rules to share. */
 export async function planChecklistShare(folder: HubFolder, project: string): Promise<ChecklistPlan> {
   const entryChanges = await findLocalChanges(folder, project, new Date());
-  const { changed, unshared, contested } = await addRuleChanges(folder, entryChanges);
-  const edits = changed.map((entry): ShareCandidate => ({ entry, nextVersion: entry.nextVersion, state: 'edited' }));
-  const additions = unshared.flatMap((entry): ShareCandidate[] =>
+  const { changed: changedEntries, unshared: unsharedEntries, contested } = await addRuleChanges(folder, entryChanges);
+  const edits = changedEntries.map((entry): ShareCandidate => ({
+    entry,
+    nextVersion: entry.nextVersion,
+    state: 'edited',
+  }));
+  const additions = unsharedEntries.flatMap((entry): ShareCandidate[] =>
     entry.versionOnMerge === undefined ? [] : [{ entry, nextVersion: entry.versionOnMerge, state: 'new' }],
   );
   return { candidates: [...edits, ...additions], contested, conflicts: entryChanges.conflicts };
@@ -197,7 +201,7 @@ async function findChangesWithWarnings({
   const changes = await findLocalChanges(folder, project, new Date());
   // Loaded on demand, because sharing a single entry doesn't need it.
   const { reviewProject } = await import('../query/review');
-  const findings = await reviewProject(paths, { project, env, note: () => undefined }, new Date(), changes);
+  const findings = await reviewProject(paths, { project, env, onWarning: () => undefined }, new Date(), changes);
   let hasEditedFiles = false;
   for (const { entry, doubt: warning } of findings) {
     if (warning === undefined || getStaleNote(entry.content) !== undefined || entry.shared_as === undefined) continue;

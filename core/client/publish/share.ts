@@ -33,7 +33,7 @@ export type ShareOutcome =
 export interface ShareOptions {
   readonly env: Env;
   /** The total timeout for locking, connecting and waiting for the hub's response. Defaults to 5 seconds. */
-  readonly deadlineMs?: number | undefined;
+  readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onNotice?: ((message: string) => void) | undefined;
 }
@@ -45,32 +45,36 @@ export interface ShareOptions {
 export async function shareEntries(
   projectDir: string,
   entries: readonly PublishedEntry[],
-  { env, deadlineMs = REQUEST_TIMEOUT_MS, signal, onNotice }: ShareOptions,
+  { env, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice }: ShareOptions,
 ): Promise<readonly ShareOutcome[]> {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), env), { onNotice });
   const outcomes = new Map<string, ShareOutcome>();
-  const recordOutcomes = ({ shared, rejected }: Pick<BatchOutcome, 'shared' | 'rejected'>): void => {
-    for (const { entry, sequence, duplicate } of shared)
+  const recordOutcomes = ({
+    sharedResults,
+    rejectedResults,
+  }: Pick<BatchOutcome, 'sharedResults' | 'rejectedResults'>): void => {
+    for (const { entry, sequence, duplicate } of sharedResults)
       outcomes.set(entry.id, { kind: 'shared', id: entry.id, sequence, duplicate });
-    for (const { entry, error } of rejected) outcomes.set(entry.id, { kind: 'refused', id: entry.id, error });
+    for (const { entry, error } of rejectedResults) outcomes.set(entry.id, { kind: 'refused', id: entry.id, error });
   };
-  recordOutcomes({ shared: [], rejected: await queueEntries(outbox, entries) });
+  recordOutcomes({ sharedResults: [], rejectedResults: await queueEntries(outbox, entries) });
   if (entries.length > 0 && outcomes.size === entries.length) return [...outcomes.values()];
 
   const createTimeoutError = (): HubError =>
-    new HubError('timeout', `Sharing timed out after ${formatSeconds(deadlineMs)}.`, { outcome: 'unknown' });
-  const sendError = await withTimeout(deadlineMs, createTimeoutError, signal, (timeoutSignal) =>
-    raceAbort(timeoutSignal, sendOutbox(outbox, { deadlineMs, signal: timeoutSignal, onBatch: recordOutcomes })),
+    new HubError('timeout', `Sharing timed out after ${formatSeconds(timeoutMs)}.`, { outcome: 'unknown' });
+  const sendError = await withTimeout(timeoutMs, createTimeoutError, signal, (timeoutSignal) =>
+    raceAbort(timeoutSignal, sendOutbox(outbox, { timeoutMs, signal: timeoutSignal, onBatch: recordOutcomes })),
   ).catch(asHubError);
 
   if (entries.some(({ id }) => !outcomes.has(id))) {
     // Another process may have sent these entries in the meantime.
     const pendingIds = new Set((await outbox.listPending()).map(({ id }) => id));
-    const wasSentElsewhere = ({ id }: { readonly id: string }): boolean => !pendingIds.has(id) && !outcomes.has(id);
-    for (const { id, sequence } of [...(await readLedger(outbox.folder)).values()].filter(wasSentElsewhere))
+    const wasSentByOtherProcess = ({ id }: { readonly id: string }): boolean =>
+      !pendingIds.has(id) && !outcomes.has(id);
+    for (const { id, sequence } of [...(await readLedger(outbox.folder)).values()].filter(wasSentByOtherProcess))
       outcomes.set(id, { kind: 'shared', id, sequence, duplicate: false });
-    const rejections = (await outbox.listRejected()).filter(({ entry }) => wasSentElsewhere(entry));
-    recordOutcomes({ shared: [], rejected: rejections });
+    const rejections = (await outbox.listRejected()).filter(({ entry }) => wasSentByOtherProcess(entry));
+    recordOutcomes({ sharedResults: [], rejectedResults: rejections });
   }
   const reason =
     sendError ?? new HubError('unreachable', "The hub hasn't acknowledged the entry yet.", { outcome: 'unknown' });
@@ -115,10 +119,10 @@ export async function shareInBulk(
 
   let sharedCount = 0;
   let sentCount = 0;
-  const onBatch = ({ shared, rejected }: BatchOutcome): void => {
-    sharedCount += shared.length;
-    sentCount += shared.length + rejected.length;
-    rejections.push(...rejected);
+  const onBatch = ({ sharedResults, rejectedResults }: BatchOutcome): void => {
+    sharedCount += sharedResults.length;
+    sentCount += sharedResults.length + rejectedResults.length;
+    rejections.push(...rejectedResults);
     onProgress(sentCount, totalCount);
   };
   const sendOptions = { signal, onBatch, onRateLimit: () => onRateLimit(sharedCount) };

@@ -18,8 +18,8 @@ import type { ProjectPaths } from '../project/project-directory';
 import { findProjectCache } from '../cache/project-cache';
 
 /** @throws HubError if the project has a cache that cannot be opened */
-async function requireUsableCache(reader: ProjectPaths, env: EntryScope['env']): Promise<void> {
-  const cache = await findProjectCache(reader, env, () => undefined).catch(onHubError(() => undefined));
+async function requireUsableCache(readerProject: ProjectPaths, env: EntryScope['env']): Promise<void> {
+  const cache = await findProjectCache(readerProject, env, () => undefined).catch(onHubError(() => undefined));
   await cache?.entries.progress().catch(
     onHubError((cause) => {
       throw new HubError(cause.code, `Cannot search entries from other projects. ${cause.message}`, { cause });
@@ -31,7 +31,9 @@ export interface SearchScope extends EntryScope {
   readonly includesLocal: boolean;
   readonly includesReceived: boolean;
   /** Adds or removes candidates before they are ranked. */
-  readonly adjust?: ((entries: readonly ProjectEntry[], isLocalOnly: boolean) => readonly ProjectEntry[]) | undefined;
+  readonly adjustCandidates?:
+    | ((entries: readonly ProjectEntry[], isLocalOnly: boolean) => readonly ProjectEntry[])
+    | undefined;
 }
 
 /** @throws HubError if the cache is unusable, since an empty result would wrongly suggest that nothing matches */
@@ -44,11 +46,11 @@ export async function searchEntries(
   let corpusStats: CorpusStats = EMPTY_CORPUS_STATS;
   const { localEntries, receivedEntries } = await queryEntries(paths, scope, (sql, view) => {
     if (!scope.includesReceived) return [];
-    const candidates = selectSearchCandidates(sql, query, filter, view);
-    ({ others: corpusStats } = candidates);
-    return candidates.found;
+    const selection = selectSearchCandidates(sql, query, filter, view);
+    ({ corpusStats } = selection);
+    return selection.candidates;
   });
-  const entries = scope.adjust?.([...localEntries, ...receivedEntries], !scope.includesReceived) ?? [
+  const entries = scope.adjustCandidates?.([...localEntries, ...receivedEntries], !scope.includesReceived) ?? [
     ...localEntries,
     ...receivedEntries,
   ];
@@ -74,7 +76,7 @@ export async function findSimilarEntries(
   { id, title, content }: Pick<ProjectEntry, 'id' | 'title' | 'content'>,
   { project, env }: Pick<EntryScope, 'project' | 'env'>,
 ): Promise<ProjectEntry[]> {
-  const baseScope = { types: ENTRY_TYPES, project, env, includesArchived: false, note: () => undefined };
+  const baseScope = { types: ENTRY_TYPES, project, env, includesArchived: false, onWarning: () => undefined };
   const scope = { ...baseScope, includesLocal: true, includesReceived: true };
   const query = extractTopic([title], content);
   // A failed search must not prevent the new entry from being added.

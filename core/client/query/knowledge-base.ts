@@ -23,9 +23,9 @@ interface KnowledgeOptions {
   readonly cwd: string;
   readonly env: Env;
   /** Receives warnings about the project's files. Each warning is reported only once. */
-  readonly note: (message: string) => void;
+  readonly onWarning: (message: string) => void;
   /** Syncs with the hub before each query. */
-  readonly fetch?: ((reader: ProjectPaths) => Promise<CacheFreshness>) | undefined;
+  readonly sync?: ((reader: ProjectPaths) => Promise<CacheFreshness>) | undefined;
 }
 
 export class KnowledgeBase {
@@ -61,7 +61,7 @@ export class KnowledgeBase {
     query: Query,
     filter: SearchFilter,
     directory?: string,
-    adjust?: SearchScope['adjust'],
+    adjustCandidates?: SearchScope['adjustCandidates'],
   ): Promise<readonly Hit<ProjectEntry>[]> {
     const { paths, scope } = await this.syncAndResolveScope(directory);
     const isLocalOnly = filter.project === scope.project;
@@ -69,7 +69,7 @@ export class KnowledgeBase {
     return searchEntries(
       paths,
       query,
-      { includesLocal: true, includesReceived: !isLocalOnly, adjust, ...scope },
+      { includesLocal: true, includesReceived: !isLocalOnly, adjustCandidates, ...scope },
       effectiveFilter,
     );
   }
@@ -118,23 +118,23 @@ export class KnowledgeBase {
   }
 
   private readonly warnOnce = (message: string): void => {
-    if (!this.reportedWarnings.has(message)) this.options.note(message);
+    if (!this.reportedWarnings.has(message)) this.options.onWarning(message);
     this.reportedWarnings.add(message);
   };
 
   private async syncAndResolveScope(directory = this.options.cwd) {
-    const { env, fetch } = this.options;
-    const note = this.warnOnce;
+    const { env, sync } = this.options;
+    const onWarning = this.warnOnce;
     const paths =
-      fetch === undefined ? requireProject(directory, userHome(env)) : await requireReadableProject(directory, env);
-    const reader = fetch === undefined ? paths : await resolveReaderProject(paths, env);
-    const freshness = await fetch?.(reader);
+      sync === undefined ? requireProject(directory, userHome(env)) : await requireReadableProject(directory, env);
+    const reader = sync === undefined ? paths : await resolveReaderProject(paths, env);
+    const freshness = await sync?.(reader);
     this.syncTimes.set(directory, freshness?.isCurrent === true ? new Date().toISOString() : undefined);
     this.syncFailures.set(directory, freshness?.failure);
-    const project = await readProjectName(paths, env, note);
+    const project = await readProjectName(paths, env, onWarning);
     return {
       paths,
-      scope: { types: ENTRY_TYPES, project, includesArchived: false, needsLineNumbers: false, reader, env, note },
+      scope: { types: ENTRY_TYPES, project, includesArchived: false, needsLineNumbers: false, reader, env, onWarning },
     };
   }
 }

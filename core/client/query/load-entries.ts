@@ -123,13 +123,21 @@ export async function loadLocalEntries(
 }
 
 function toProjectEntry(
-  { entry, newest: newestId, standing }: CachedEntry,
+  { entry, newestId, status }: CachedEntry,
   exportPaths: Readonly<Record<EntryType, string>>,
   flags: EntryFlags,
   getLineNumber: (entry: StoredEntry) => number,
 ): ProjectEntry {
   const { id, type, content, timestamp, origin, client, sequence, received_at, supersedes } = entry;
-  const entryFields = { id, type, title: getTitle(content), date: timestamp.slice(0, 10), content, tags: [], standing };
+  const entryFields = {
+    id,
+    type,
+    title: getTitle(content),
+    date: timestamp.slice(0, 10),
+    content,
+    tags: [],
+    standing: status,
+  };
   const hubFields = { origin, client, sequence, received_at, supersedes, superseded_by: newestId };
   return {
     source: 'hub',
@@ -168,7 +176,7 @@ export interface EntryScope {
   /** Set to false to skip the slow line number lookup for received entries. */
   readonly needsLineNumbers?: boolean | undefined;
   readonly env: Env;
-  readonly note: (message: string) => void;
+  readonly onWarning: (message: string) => void;
 }
 
 /**
@@ -184,7 +192,7 @@ function dropForkCopies(entries: readonly ProjectEntry[]): readonly ProjectEntry
 }
 
 /** Identifies a version of an entry. Local entries have no origin. */
-type VersionName = Pick<ProjectEntry, 'origin' | 'id' | 'superseded_by'>;
+type VersionIdentity = Pick<ProjectEntry, 'origin' | 'id' | 'superseded_by'>;
 
 /**
  * Creates a function that lists the entries that replace an entry.
@@ -195,15 +203,15 @@ function createReplacementLookup(
   project: string,
   versions: VersionIndex | undefined,
   findNewestId: (version: Pick<StoredEntry, 'origin' | 'id'>) => string = ({ id }) => id,
-): (entry: VersionName) => readonly Replacement[] {
+): (entry: VersionIdentity) => readonly Replacement[] {
   // A local file has the first version's ID, while another project refers to whichever version it read.
   const findLocalId = (origin: string, id: string): string | undefined =>
     origin === project ? versions?.get(id)?.[0]?.id : undefined;
-  const index = indexReplacements(replacingEntries, project, ({ origin, id }) =>
+  const replacementsByKey = indexReplacements(replacingEntries, project, ({ origin, id }) =>
     entryKey({ origin, id: findLocalId(origin, id) ?? findNewestId({ origin, id }) }),
   );
   return ({ origin = project, id, superseded_by: newestId = id }) =>
-    index.get(entryKey({ origin, id: findLocalId(origin, id) ?? newestId })) ?? [];
+    replacementsByKey.get(entryKey({ origin, id: findLocalId(origin, id) ?? newestId })) ?? [];
 }
 
 /** Loads local entries and the cached entries that `selectEntries` returns, along with their flags and replacements. */
@@ -212,12 +220,12 @@ export async function queryEntries(
   scope: EntryScope & { readonly includesLocal?: boolean },
   selectEntries: (sql: Sqlite, view: CacheView) => readonly CachedEntry[],
 ) {
-  const { types, project, note: onWarning, env, reader = paths } = scope;
+  const { types, project, onWarning, env, reader = paths } = scope;
   const includesLocal = scope.includesLocal !== false;
-  const localLoads = types.map((type) =>
+  const localEntryTasks = types.map((type) =>
     loadLocalEntries(paths, type, project, includesLocal ? onWarning : () => undefined),
   );
-  const localEntries = (await Promise.all(localLoads)).flat();
+  const localEntries = (await Promise.all(localEntryTasks)).flat();
   const folder = findHubFolder(paths, env);
   // Ignore unreadable files here, because they are reported when the user shares an entry.
   const versions = folder && (await readVersions(folder).catch(() => undefined));
@@ -243,12 +251,11 @@ export async function queryEntries(
     return {
       entries,
       flags,
-      replacedBy: findReplacements,
+      findReplacements,
       ambiguousIds: selectAmbiguousIds(sql, view, localEntries, entries),
     };
   });
-  const { flags = {}, replacedBy: findReplacements = createReplacementLookup(localEntries, project, versions) } =
-    cacheResult ?? {};
+  const { flags = {}, findReplacements = createReplacementLookup(localEntries, project, versions) } = cacheResult ?? {};
   const annotate = (entry: ProjectEntry): ProjectEntry => {
     const { origin = project, id } = entry;
     const replacements = toProjectReplacements(findReplacements(entry), origin, project);
@@ -261,7 +268,7 @@ export async function queryEntries(
     receivedEntries: dropForkCopies(cacheResult?.entries ?? []).map(annotate),
     versions,
     flags,
-    replacedBy: findReplacements,
+    findReplacements,
   };
 }
 
@@ -279,9 +286,9 @@ export async function loadReports(paths: ProjectPaths, project: string, env: Env
     includesArchived: false,
     needsLineNumbers: false,
     includesLocal: false,
-    note: () => undefined,
+    onWarning: () => undefined,
   };
-  const { flags, replacedBy: findReplacements } = await queryEntries(paths, scope, () => []);
+  const { flags, findReplacements } = await queryEntries(paths, scope, () => []);
   return {
     flags,
     getReports: (entry) => ({
@@ -298,18 +305,17 @@ export async function loadReports(paths: ProjectPaths, project: string, env: Env
  */
 export async function loadEntriesWithReplacements(paths: ProjectPaths, scope: EntryScope, ids: readonly string[] = []) {
   let isPartial = false as boolean;
-  const {
-    localEntries,
-    receivedEntries,
-    replacedBy: findReplacements,
-    versions,
-  } = await queryEntries(paths, scope, (sql, view) => {
-    isPartial = ids.length === 0 && !scope.includesArchived && hasArchivedEntries(sql, view);
-    if (ids.length === 0) return selectNewestEntries(sql, view, scope.includesArchived);
-    const matches = ids.flatMap((id) => selectEntriesByReference(sql, view, id));
-    return [...new Map(matches.map((cachedEntry) => [cachedEntry.entry.sequence, cachedEntry])).values()];
-  });
-  return { entries: [...localEntries, ...receivedEntries], replacedBy: findReplacements, versions, isPartial };
+  const { localEntries, receivedEntries, findReplacements, versions } = await queryEntries(
+    paths,
+    scope,
+    (sql, view) => {
+      isPartial = ids.length === 0 && !scope.includesArchived && hasArchivedEntries(sql, view);
+      if (ids.length === 0) return selectNewestEntries(sql, view, scope.includesArchived);
+      const matches = ids.flatMap((id) => selectEntriesByReference(sql, view, id));
+      return [...new Map(matches.map((cachedEntry) => [cachedEntry.entry.sequence, cachedEntry])).values()];
+    },
+  );
+  return { entries: [...localEntries, ...receivedEntries], findReplacements, versions, isPartial };
 }
 
 export const loadEntries = async (paths: ProjectPaths, scope: EntryScope): Promise<ProjectEntry[]> =>
@@ -318,22 +324,22 @@ export const loadEntries = async (paths: ProjectPaths, scope: EntryScope): Promi
 /**
  * Resolves a reference to an entry. Numbers take precedence over IDs, so that an entry can't hijack another entry's
  * number by using that number as its ID.
- * @param id a number, an ID or an ID prefix
+ * @param reference a number, an ID or an ID prefix
  * @param versions the versions of local entries. The file has the first version's ID, but readers may cite a later one.
  * @param requiresFullId whether to disable prefix matching. Agents never shorten IDs, but they do mistype them.
  * @throws HubError `usage` if several entries match
  */
 export function matchEntry(
   entries: readonly ProjectEntry[],
-  id: string,
+  reference: string,
   versions?: VersionIndex,
   requiresFullId = false,
 ): ProjectEntry | undefined {
-  const ids = new Set(versions?.get(id)?.map((version) => version.id));
+  const versionIds = new Set(versions?.get(reference)?.map((version) => version.id));
   const matchers: readonly ((entry: ProjectEntry) => boolean)[] = [
-    ({ sequence, shared_as = [] }) => [...shared_as, sequence].some((number) => String(number) === id),
-    (entry) => entry.id === id || (entry.source === 'local' && ids.has(entry.id)),
-    (entry) => !requiresFullId && entry.id.startsWith(id),
+    ({ sequence, shared_as = [] }) => [...shared_as, sequence].some((number) => String(number) === reference),
+    (entry) => entry.id === reference || (entry.source === 'local' && versionIds.has(entry.id)),
+    (entry) => !requiresFullId && entry.id.startsWith(reference),
   ];
   const matches = matchers.map((matcher) => entries.filter(matcher)).find(({ length }) => length > 0) ?? [];
   const names = [...new Set(matches.map((entry) => entry.name ?? entry.id))];
@@ -341,7 +347,7 @@ export function matchEntry(
   const sampleNames = [...names.slice(0, 5), ...(names.length > 5 ? ['…'] : [])].join(', ');
   throw new HubError(
     'usage',
-    `${names.length} entries match the ID "${escapeLine(id)}". Use one of these: ${sampleNames}`,
+    `${names.length} entries match the ID "${escapeLine(reference)}". Use one of these: ${sampleNames}`,
   );
 }
 

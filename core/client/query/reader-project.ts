@@ -43,13 +43,13 @@ export async function resolveReaderProject(paths: ProjectPaths, env: Env): Promi
 
 /**
  * Explains why entries from other projects are missing, if the cause is the project's connection.
- * @param reader the result of {@link resolveReaderProject}
+ * @param readerProject the result of {@link resolveReaderProject}
  */
-export async function describeMissingConnection(reader: ProjectPaths, env: Env): Promise<string | undefined> {
-  if (await usesRepositoryToken(reader, env))
+export async function describeMissingConnection(readerProject: ProjectPaths, env: Env): Promise<string | undefined> {
+  if (await usesRepositoryToken(readerProject, env))
     return "This project is connected with a repository token, which can't read other projects' entries.";
-  if (await isConnected(reader, env)) return undefined;
-  return `Entries from other projects are not included. ${(await createNotConnectedError(reader, env)).message}`;
+  if (await isConnected(readerProject, env)) return undefined;
+  return `Entries from other projects are not included. ${(await createNotConnectedError(readerProject, env)).message}`;
 }
 
 /** Like `requireProject`, but for commands that only read. Outside a project, only received entries are available. */

@@ -11,17 +11,17 @@ export async function loadReferencedEntries(
 ): Promise<(origin: string, id: string) => ProjectEntry | undefined> {
   if (references.length === 0) return () => undefined;
   const { project } = scope;
-  const load = (ids: readonly string[]) =>
-    loadEntriesWithReplacements(paths, { ...scope, needsLineNumbers: false, note: () => undefined }, ids);
-  const { entries, versions } = await load(references.map(({ id }) => id));
+  const loadByIds = (ids: readonly string[]) =>
+    loadEntriesWithReplacements(paths, { ...scope, needsLineNumbers: false, onWarning: () => undefined }, ids);
+  const { entries, versions } = await loadByIds(references.map(({ id }) => id));
   const newestIds = entries.flatMap(({ superseded_by: newestId }) => newestId ?? []);
-  const allEntries = newestIds.length === 0 ? entries : [...entries, ...(await load(newestIds)).entries];
+  const allEntries = newestIds.length === 0 ? entries : [...entries, ...(await loadByIds(newestIds)).entries];
   const findEntry = (origin: string, ids: readonly string[]): ProjectEntry | undefined =>
     allEntries.find((entry) => (entry.origin ?? project) === origin && ids.includes(entry.id));
   return (origin, id) => {
     // A local file has the first version's ID, while another project refers to whichever version it read.
-    const aliases = origin === project ? (versions?.get(id) ?? []).map((version) => version.id) : [];
-    const match = findEntry(origin, [id, ...aliases]);
+    const versionIds = origin === project ? (versions?.get(id) ?? []).map((version) => version.id) : [];
+    const match = findEntry(origin, [id, ...versionIds]);
     return match?.superseded_by === undefined ? match : (findEntry(origin, [match.superseded_by]) ?? match);
   };
 }

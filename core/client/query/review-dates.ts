@@ -12,12 +12,12 @@ import { toRelativePath } from '../../machine/files/relative-path';
  * Returns the time when a line was written. If the date has no time of day, this function uses the end of that day or
  * the commit time, whichever is earlier.
  */
-function estimateWriteTime(date: string | undefined, commitTime: number | undefined, id?: string): readonly number[] {
+function estimateWriteTimesMs(date: string | undefined, commitMs: number | undefined, id?: string): readonly number[] {
   const [, day = '', hour = '23', minute = '59', second = '59'] =
     /^(\d{4}-\d\d-\d\d)(?:-(\d\d)(\d\d)(\d\d))?/.exec(date ?? '') ?? [];
-  const statedTime = getEntryTime({ id, date: `${day}-${hour}${minute}${second}` });
-  const times = [statedTime, commitTime].flatMap((time) => time ?? []);
-  return times.length === 0 ? [] : [Math.min(...times)];
+  const statedMs = getEntryTime({ id, date: `${day}-${hour}${minute}${second}` });
+  const timesMs = [statedMs, commitMs].flatMap((time) => time ?? []);
+  return timesMs.length === 0 ? [] : [Math.min(...timesMs)];
 }
 
 /** Without Git, only the dates in the text are known. */
@@ -54,10 +54,10 @@ export async function readReviewDates(
   return (entry) => {
     const commits = getCommits(entry);
     const confirmedDate = getMetadataField(entry.content, 'confirmed');
-    const times = [
-      ...estimateWriteTime(entry.date, commits.added?.timeMs, entry.id),
-      ...(confirmedDate === undefined ? [] : estimateWriteTime(confirmedDate, commits.confirmed?.timeMs)),
+    const timesMs = [
+      ...estimateWriteTimesMs(entry.date, commits.added?.timeMs, entry.id),
+      ...(confirmedDate === undefined ? [] : estimateWriteTimesMs(confirmedDate, commits.confirmed?.timeMs)),
     ];
-    return times.length === 0 ? undefined : Math.max(...times);
+    return timesMs.length === 0 ? undefined : Math.max(...timesMs);
   };
 }

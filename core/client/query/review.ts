@@ -39,15 +39,15 @@ export async function reviewProject(
   now: Date,
   changes?: Pick<LocalChanges, 'changed'>,
 ): Promise<readonly ReviewFinding<ProjectEntry>[]> {
-  const { entries, replacedBy: findReplacements } = await loadEntriesWithReplacements(paths, {
+  const { entries, findReplacements } = await loadEntriesWithReplacements(paths, {
     ...scope,
     types: ENTRY_TYPES,
     includesArchived: false,
   });
   const localEntries = entries.filter(({ source }) => source === 'local');
-  const getReviewDate = await readReviewDates(paths, localEntries);
-  const [earliestDate] = localEntries.flatMap((entry) => getReviewDate(entry) ?? []).sort((a, b) => a - b);
-  const earliestDay = earliestDate === undefined ? undefined : formatLocalDay(new Date(earliestDate));
+  const getReviewTimeMs = await readReviewDates(paths, localEntries);
+  const [earliestMs] = localEntries.flatMap((entry) => getReviewTimeMs(entry) ?? []).sort((a, b) => a - b);
+  const earliestDay = earliestMs === undefined ? undefined : formatLocalDay(new Date(earliestMs));
   const history =
     earliestDay === undefined
       ? undefined
@@ -58,7 +58,7 @@ export async function reviewProject(
   const unsentIds = new Set(changedEntries.map(({ id }) => id));
   return computeFindings(localEntries, {
     history,
-    getConfirmedMs: getReviewDate,
+    getConfirmedMs: getReviewTimeMs,
     getReplacements: findReplacements,
     hasUnsharedEdits: ({ id }) => unsentIds.has(id),
     now,
@@ -70,7 +70,7 @@ async function loadUnchangedEntries(
   paths: ProjectPaths,
   ref: string,
   changedFiles: readonly string[],
-  { project, note: onWarning }: Pick<EntryScope, 'project' | 'note'>,
+  { project, onWarning }: Pick<EntryScope, 'project' | 'onWarning'>,
 ): Promise<readonly ProjectEntry[]> {
   const unchangedEntries: ProjectEntry[] = [];
   for (const type of ENTRY_TYPES) {
@@ -83,9 +83,9 @@ async function loadUnchangedEntries(
       const baseText = isChanged
         ? ((await ignoreGitError(queryGit(paths.root, ['show', `${ref}:./${relativePath}`]))) ?? '')
         : undefined;
-      const texts =
+      const baseContents =
         baseText === undefined ? undefined : parseContext(type, baseText).entries.map(({ content }) => content);
-      unchangedEntries.push(...fileEntries.filter(({ content }) => texts?.includes(content) !== false));
+      unchangedEntries.push(...fileEntries.filter(({ content }) => baseContents?.includes(content) !== false));
     }
   }
   return unchangedEntries;
@@ -116,24 +116,24 @@ export async function reviewDiff(
   ref: string,
   scope: Omit<EntryScope, 'types' | 'includesArchived'>,
 ): Promise<readonly ReviewFinding<ProjectEntry>[]> {
-  const diff = await buildDiffArgs(paths.root, ref);
-  const { files, lines } = await readDiff(paths.root, diff, GENERATED_FILES);
-  const history = await findRemovedFiles(paths.root, diff);
+  const diffArgs = await buildDiffArgs(paths.root, ref);
+  const { files, lines } = await readDiff(paths.root, diffArgs, GENERATED_FILES);
+  const history = await findRemovedFiles(paths.root, diffArgs);
   const changedWords = new Set(lines.flatMap((line) => line.match(/[A-Za-z_][\w-]*/g) ?? []));
   const localFindings: ReviewFinding<ProjectEntry>[] = [];
-  for (const entry of (await loadUnchangedEntries(paths, diff.at(-1) ?? ref, files, scope)).filter(isActiveEntry)) {
-    const names = findMissingFiles(entry.content, 0, history).flatMap((file) =>
+  for (const entry of (await loadUnchangedEntries(paths, diffArgs.at(-1) ?? ref, files, scope)).filter(isActiveEntry)) {
+    const removedNames = findMissingFiles(entry.content, 0, history).flatMap((file) =>
       file.newPath === undefined ? [file.path] : [],
     );
     for (const name of extractCodeNames(entry.content)) {
-      if (changedWords.has(name) && (await isRemovedFromCode(paths.root, name))) names.push(name);
+      if (changedWords.has(name) && (await isRemovedFromCode(paths.root, name))) removedNames.push(name);
     }
-    const removedNames = names.join(', ');
-    if (removedNames !== '')
+    const removedNameList = removedNames.join(', ');
+    if (removedNameList !== '')
       localFindings.push({
         entry,
-        about: removedNames,
-        why: [`This change removes code that the entry mentions: ${removedNames}.`],
+        about: removedNameList,
+        why: [`This change removes code that the entry mentions: ${removedNameList}.`],
       });
   }
   if (files.length === 0) return localFindings;
@@ -146,9 +146,9 @@ export async function reviewDiff(
     paths,
     { ...scope, types, includesArchived: true, includesLocal: false },
     (sql, view) => {
-      const candidates = selectSearchCandidates(sql, topic, { limit: 100 }, view);
-      ({ others: corpusStats } = candidates);
-      return candidates.found;
+      const selection = selectSearchCandidates(sql, topic, { limit: 100 }, view);
+      ({ corpusStats } = selection);
+      return selection.candidates;
     },
   );
   const otherProjectEntries = receivedEntries.filter(

@@ -28,14 +28,14 @@ export interface RuleEntries {
 function toEntry(rule: Rule, origin: string | undefined): EntryOrRule {
   const { title, body, globs, file, line } = rule;
   const id = toRuleEntryId(rule.name, sha256Hex);
-  const scope = globs.length === 0 ? '' : `**Applies to**: ${globs.map((glob) => `\`${glob}\``).join(', ')}`;
+  const scopeLine = globs.length === 0 ? '' : `**Applies to**: ${globs.map((glob) => `\`${glob}\``).join(', ')}`;
   return {
     source: 'local',
     id,
     type: 'convention',
     kind: 'rule',
     title,
-    content: [title, body, scope].filter((part) => part !== '').join('\n\n'),
+    content: [title, body, scopeLine].filter((part) => part !== '').join('\n\n'),
     date: undefined,
     file,
     line,
@@ -50,12 +50,12 @@ export async function loadRuleEntries(root: string, project: string): Promise<Ru
   if (!hasRuleFiles(root)) return { project, entries: [], isCopy: isLocalRuleCopy };
   const { config, set: ruleSet } = (await import('../rules/load-rules')).loadProjectRules(root);
   const { findRuleException } = await import('../../rules/rule-set');
-  const origins = new Map(config.sources.map((source) => [source.name, source.project ?? source.name]));
-  const convertRule = (rule: Rule): EntryOrRule => toEntry(rule, rule.source && origins.get(rule.source));
+  const originsBySource = new Map(config.sources.map((source) => [source.name, source.project ?? source.name]));
+  const convertRule = (rule: Rule): EntryOrRule => toEntry(rule, rule.source && originsBySource.get(rule.source));
   const allEntries = [...ruleSet.rules, ...ruleSet.shadowed.map(({ rule }) => rule)].map(convertRule);
-  const names = new Set(allEntries.map(({ name }) => name));
+  const qualifiedNames = new Set(allEntries.map(({ name }) => name));
   // A Git source can have another name on the hub, so also recognize a rule by its name and title.
-  const titles = new Set(allEntries.map(({ id, title }) => `${id} ${title}`));
+  const idsWithTitles = new Set(allEntries.map(({ id, title }) => `${id} ${title}`));
   return {
     project,
     entries: ruleSet.rules.filter((rule) => findRuleException(ruleSet, rule) === undefined).map(convertRule),
@@ -64,8 +64,8 @@ export async function loadRuleEntries(root: string, project: string): Promise<Ru
       if (id === undefined) return isLocalRuleCopy(entry);
       return (
         isLocalRuleCopy(entry) ||
-        names.has(`${entry.origin ?? ''}/${id}`) ||
-        titles.has(`${id} ${getTitle(entry.content)}`)
+        qualifiedNames.has(`${entry.origin ?? ''}/${id}`) ||
+        idsWithTitles.has(`${id} ${getTitle(entry.content)}`)
       );
     },
   };
@@ -80,10 +80,10 @@ export function withUnlistedRules(
   rules: RuleEntries,
   isLocalOnly: boolean,
 ): readonly ProjectEntry[] {
-  const copies = groupBy(entries.filter(rules.isCopy), ({ id }) => getRuleEntryId(id));
+  const copiesByRuleId = groupBy(entries.filter(rules.isCopy), ({ id }) => getRuleEntryId(id));
   // Rules from different projects can have the same name, and a Git source can have another name on the hub.
   const isListed = ({ id, origin, title }: ProjectEntry): boolean =>
-    (copies.get(id) ?? []).some((copy) =>
+    (copiesByRuleId.get(id) ?? []).some((copy) =>
       origin === undefined ? copy.origin === rules.project : copy.origin === origin || copy.title === title,
     );
   const unlistedRules = rules.entries.filter((rule) => !isListed(rule) && (!isLocalOnly || rule.origin === undefined));

@@ -27,11 +27,11 @@ export async function findUnreadEntries<E extends ReceivedEntry>(
   env: Env,
   entries: readonly E[],
 ): Promise<readonly E[]> {
-  return filterUnread(entries, await loadReadSequences(findHubFolder(paths, env)?.seen));
+  return filterUnread(entries, await loadReadSequences(findHubFolder(paths, env)?.readSequences));
 }
 
 export async function markEntriesRead(paths: ProjectPaths, env: Env, entries: readonly ReceivedEntry[]): Promise<void> {
-  const file = findHubFolder(paths, env)?.seen;
+  const file = findHubFolder(paths, env)?.readSequences;
   const readSequences = await loadReadSequences(file);
   const unreadEntries = filterUnread(entries, readSequences);
   if (unreadEntries.length === 0) return;

@@ -21,10 +21,10 @@ import { readVersions } from '../outbox/entry-versions';
 type MarkOptions = Omit<ShareOptions, 'onNotice'>;
 
 async function sendMark(projectDir: string, request: MarkRequest, options: MarkOptions): Promise<MarkReport> {
-  const { env, deadlineMs = REQUEST_TIMEOUT_MS, signal } = options;
+  const { env, timeoutMs = REQUEST_TIMEOUT_MS, signal } = options;
   const paths = projectPaths(projectDir);
   const connection = await requireConnection(paths, env);
-  return withSession(openProjectSession({ paths, env }, connection, deadlineMs, signal), (session) =>
+  return withSession(openProjectSession({ paths, env }, connection, timeoutMs, signal), (session) =>
     session.mark({ ...request, of: { origin: connection.project, ...request.of } }),
   );
 }
@@ -55,7 +55,7 @@ export async function flagEntry(
   );
 }
 
-const SEND_LOCK_DEADLINE_MS = 10_000;
+const SEND_LOCK_TIMEOUT_MS = 10_000;
 
 /**
  * Retracts all versions of an entry that this user shared. The operation is idempotent. The entry stays in its local
@@ -78,8 +78,8 @@ export async function retractEntry(projectDir: string, id: string, options: Mark
 
 async function retractVersions(projectDir: string, id: string, options: MarkOptions) {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), options.env));
-  const lockOptions = { deadlineMs: SEND_LOCK_DEADLINE_MS, what: 'the outbox' };
-  const wasQueued = await withLock(outbox.folder.drainLock, lockOptions, () => outbox.removeQueuedVersions(id));
+  const lockOptions = { timeoutMs: SEND_LOCK_TIMEOUT_MS, resourceName: 'the outbox' };
+  const wasQueued = await withLock(outbox.folder.sendLock, lockOptions, () => outbox.removeQueuedVersions(id));
   try {
     const report = await sendMark(projectDir, { mark: 'redacted', reason: '', of: { id } }, options);
     const ids = report.entries.map((entry) => entry.id);
@@ -112,9 +112,9 @@ async function retractVersions(projectDir: string, id: string, options: MarkOpti
     if (copies.length > 0)
       throw new HubError(error.code, `${error.message}\n${describeQuotingEntries(copies).trimEnd()}`, { cause: error });
     if (!wasQueued) throw error;
-    const partialResult = 'The queued version will not be sent, but older versions may still be on the hub';
+    const partialResultMessage = 'The queued version will not be sent, but older versions may still be on the hub';
     const explanation = error.codeInfo.retry ? `${error.fact} Try again when the hub is reachable.` : error.message;
-    throw new HubError(error.code, `${partialResult}: ${explanation}`, { cause: error });
+    throw new HubError(error.code, `${partialResultMessage}: ${explanation}`, { cause: error });
   }
 }
 

@@ -31,7 +31,12 @@ function findPreviousStatus(type: EntryType, versions: readonly EntryVersion[]):
 }
 
 /** @param originalEntry the entry before its status was restored @returns whether the new version was sent or queued */
-async function shareRestored(folder: HubFolder, project: string, originalEntry: LocalEntry, options: ShareOptions) {
+async function shareRestoredEntry(
+  folder: HubFolder,
+  project: string,
+  originalEntry: LocalEntry,
+  options: ShareOptions,
+) {
   const restoredEntry = (await readLocalEntries(folder.project, project)).find(({ id }) => id === originalEntry.id);
   if (restoredEntry === undefined) return false;
   const entry = toPublishedEntry(restoredEntry, new Date());
@@ -63,7 +68,7 @@ export async function restoreSuperseded(
     const isSent =
       isOnHub &&
       newestVersion.sha256 === sha256Hex(getSharedContent(entry)) &&
-      (await shareRestored(folder, project, localEntry, options).catch(onHubError(() => false)));
+      (await shareRestoredEntry(folder, project, localEntry, options).catch(onHubError(() => false)));
     restoredEntries.push({ id, title, unshared: isOnHub && !isSent });
   }
   return restoredEntries;

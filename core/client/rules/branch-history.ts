@@ -11,7 +11,7 @@ import { type FileSelection, listSelection, type SelectionOptions } from './proj
 export interface LoggedCommit extends BranchCommit {
   readonly parents: readonly string[];
   /** In seconds since the epoch. Amending or rebasing a commit keeps this time. */
-  readonly authorTime: number;
+  readonly authorTimeSeconds: number;
 }
 
 interface Branch {
@@ -48,16 +48,14 @@ export async function readCommitLog(repository: string, revisions: readonly stri
   for (let start = 1; start < fields.length;) {
     const nextRecordStart = fields.indexOf('', start + LOG_FIELDS.length);
     const end = nextRecordStart === -1 ? fields.length : nextRecordStart;
-    const [id = '', parentIds = '', time, authorName = '', authorEmail = '', body = '', ...paths] = fields.slice(
-      start,
-      end,
-    );
+    const [id = '', parentIds = '', authorTimeText, authorName = '', authorEmail = '', body = '', ...paths] =
+      fields.slice(start, end);
     const parents = parentIds === '' ? [] : parentIds.split(' ');
     commits.push({
       id,
       parents,
       isMerge: parents.length > 1,
-      authorTime: Number(time),
+      authorTimeSeconds: Number(authorTimeText),
       authorName,
       authorEmail,
       message: normalizeNewlines(body).trimEnd(),
@@ -78,10 +76,10 @@ async function findDefaultBranch(repository: string): Promise<string | undefined
   const refs = new Set(refList.split('\n'));
   const remotes = remoteList.split('\n').filter((name) => name !== '');
   const remote = remotes.includes('origin') ? 'origin' : remotes[0];
-  const names = [...(configuredBranch === undefined ? [] : [configuredBranch]), ...USUAL_DEFAULT_BRANCHES];
+  const branchNames = [...(configuredBranch === undefined ? [] : [configuredBranch]), ...USUAL_DEFAULT_BRANCHES];
   const candidates = [
-    ...(remote === undefined ? [] : ['HEAD', ...names].map((name) => `refs/remotes/${remote}/${name}`)),
-    ...names.map((name) => `refs/heads/${name}`),
+    ...(remote === undefined ? [] : ['HEAD', ...branchNames].map((name) => `refs/remotes/${remote}/${name}`)),
+    ...branchNames.map((name) => `refs/heads/${name}`),
     ...(remote === undefined && refs.size === 1 ? refs : []),
   ];
   return candidates.find((ref) => refs.has(ref));
@@ -119,8 +117,8 @@ export function createBranchHistory(root: string, selection: FileSelection, opti
     // Work that was just committed on the default branch itself isn't merged yet, so start from before that work.
     const mergeBase = await tryGit(topFolder, ['merge-base', defaultBranch, ...baselines]);
     if (mergeBase === undefined) return undefined;
-    const branch = await listSelection(root, { base: mergeBase, staged, baselines: [mergeBase] });
-    return { selection: branch, commits: await readCommitsSince(topFolder, branch.baselines) };
+    const branchSelection = await listSelection(root, { base: mergeBase, staged, baselines: [mergeBase] });
+    return { selection: branchSelection, commits: await readCommitsSince(topFolder, branchSelection.baselines) };
   });
   return { readCommits, readBranch };
 }

@@ -24,8 +24,8 @@ interface TextVersion {
 export type ChangedText =
   | {
       readonly kind: 'text';
-      readonly current: TextVersion;
-      readonly previous: readonly TextVersion[];
+      readonly currentVersion: TextVersion;
+      readonly previousVersions: readonly TextVersion[];
       /** True if the previous version is in Git LFS, so that there is no way to tell which lines are new. */
       readonly isPreviousUnknown: boolean;
     }
@@ -41,7 +41,7 @@ interface StoredVersion {
 
 export const LOOKS_BINARY_MESSAGE = 'The file looks binary. Save it as text, or exclude it from the rules.';
 const NO_TEXT: ChangedText = { kind: 'nothing' };
-const warn = (reason: string): ChangedText => ({ kind: 'unreadable', severity: 'warning', reason });
+const createWarning = (reason: string): ChangedText => ({ kind: 'unreadable', severity: 'warning', reason });
 
 function decodeVersion({ path: file, content, attributes }: StoredVersion, encoding?: string): TextVersion | undefined {
   const text = decodeCheckedContent(content, encoding);
@@ -52,22 +52,22 @@ function decodeVersion({ path: file, content, attributes }: StoredVersion, encod
 function describeLfsPointer(root: string, file: string): ChangedText {
   const workingCopy = readWorkingTreeFile(root, file, 0);
   if (hasBinaryExtension(file) || (workingCopy !== undefined && looksBinary(workingCopy.bytes))) return NO_TEXT;
-  return warn('Its content is in Git LFS. Check a downloaded copy with --all, or exclude it from the rules.');
+  return createWarning('Its content is in Git LFS. Check a downloaded copy with --all, or exclude it from the rules.');
 }
 
-/** @param blob the content, unless it is to be read from the working tree @throws HubError if the file is unreadable */
-function decodeChange(root: string, blob: StoredVersion, storedVersions: readonly StoredVersion[]): ChangedText {
-  const { path: file, attributes } = blob;
+/** @param newVersion the content, unless it is to be read from the working tree @throws HubError if the file is unreadable */
+function decodeChange(root: string, newVersion: StoredVersion, storedVersions: readonly StoredVersion[]): ChangedText {
+  const { path: file, attributes } = newVersion;
   const { filter } = attributes;
-  const isInGit = blob.content !== undefined;
+  const isInGit = newVersion.content !== undefined;
   const encoding = isInGit ? undefined : attributes['working-tree-encoding'];
-  const content = blob.content ?? readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES, encoding !== undefined);
+  const content = newVersion.content ?? readWorkingTreeFile(root, file, MAX_CHECKED_FILE_BYTES, encoding !== undefined);
   // Git stores the filter's output, such as encrypted text, and we never run a filter to convert it back.
   if (filter !== undefined && filter !== 'lfs' && (isInGit || storedVersions.length > 0)) {
-    return warn(`Git stores this file through the "${filter}" filter. Check it with --all.`);
+    return createWarning(`Git stores this file through the "${filter}" filter. Check it with --all.`);
   }
   if (content === undefined) return NO_TEXT;
-  const currentVersion = decodeVersion({ ...blob, content }, encoding);
+  const currentVersion = decodeVersion({ ...newVersion, content }, encoding);
   if (currentVersion === undefined) {
     const wasText = ({ content: oldContent }: StoredVersion): boolean =>
       oldContent !== undefined &&
@@ -76,23 +76,24 @@ function decodeChange(root: string, blob: StoredVersion, storedVersions: readonl
       !isLfsPointer(oldContent.bytes.toString('latin1'));
     const shouldBeText =
       getLanguageName(file) !== undefined || (!hasBinaryExtension(file) && storedVersions.some(wasText));
-    return shouldBeText ? warn(LOOKS_BINARY_MESSAGE) : NO_TEXT;
+    return shouldBeText ? createWarning(LOOKS_BINARY_MESSAGE) : NO_TEXT;
   }
   if (isGeneratedFile(file, currentVersion.text)) return NO_TEXT;
   if (filter === 'lfs' && isLfsPointer(currentVersion.text)) return describeLfsPointer(root, file);
   const previousVersions = storedVersions.flatMap((version) => decodeVersion(version) ?? []);
-  const hashes = filter === 'lfs' ? previousVersions.flatMap(({ text }) => readLfsHash(text) ?? []) : [];
-  if (hashes.length > 0 && (hasBinaryExtension(file) || hashes.includes(sha256Hex(content.bytes)))) return NO_TEXT;
-  return { kind: 'text', current: currentVersion, previous: previousVersions, isPreviousUnknown: hashes.length > 0 };
+  const lfsHashes = filter === 'lfs' ? previousVersions.flatMap(({ text }) => readLfsHash(text) ?? []) : [];
+  if (lfsHashes.length > 0 && (hasBinaryExtension(file) || lfsHashes.includes(sha256Hex(content.bytes))))
+    return NO_TEXT;
+  return { kind: 'text', currentVersion, previousVersions, isPreviousUnknown: lfsHashes.length > 0 };
 }
 
 /** Returns functions that look up the attributes of a project-relative path, after and before the change. */
 async function readChangeAttributes(changes: ProjectChanges, files: readonly ChangedFile[]) {
   const { repository, folder, previousFolder, baselines, hasChangedAttributes } = changes;
-  const join = (parent: string, file: string): string => (parent === '' ? file : path.posix.join(parent, file));
-  const paths = files.map((file) => join(folder, file.path));
-  const previousPaths = files.flatMap(({ previous: previousVersions }) =>
-    previousVersions.map((file) => join(previousFolder, file.path)),
+  const joinPath = (parent: string, file: string): string => (parent === '' ? file : path.posix.join(parent, file));
+  const paths = files.map((file) => joinPath(folder, file.path));
+  const previousPaths = files.flatMap(({ previousVersions }) =>
+    previousVersions.map((file) => joinPath(previousFolder, file.path)),
   );
   const currentAttributes: AttributesByPath =
     repository === undefined ? new Map() : await readAttributes(repository, [...new Set([...paths, ...previousPaths])]);
@@ -102,8 +103,8 @@ async function readChangeAttributes(changes: ProjectChanges, files: readonly Cha
       ? await readCommittedAttributes(repository, baseline, previousPaths)
       : currentAttributes;
   return {
-    getCurrent: (file: string): FileAttributes => currentAttributes.get(join(folder, file)) ?? {},
-    getPrevious: (file: string): FileAttributes => previousAttributes.get(join(previousFolder, file)) ?? {},
+    getCurrent: (file: string): FileAttributes => currentAttributes.get(joinPath(folder, file)) ?? {},
+    getPrevious: (file: string): FileAttributes => previousAttributes.get(joinPath(previousFolder, file)) ?? {},
   };
 }
 
@@ -117,7 +118,7 @@ export async function* readChangedTexts<File extends ChangedFile>(
 ): AsyncGenerator<readonly [File, ChangedText], void> {
   const { root, repository } = changes;
   const attributes = await readChangeAttributes(changes, files);
-  const blobIds = files.flatMap((file) => [file, ...file.previous].flatMap(({ blob }) => blob ?? []));
+  const blobIds = files.flatMap((file) => [file, ...file.previousVersions].flatMap(({ blob }) => blob ?? []));
   // The Git process isn't started until the first blob is needed.
   const blobs = readGitBlobs(repository ?? root, blobIds, MAX_CHECKED_FILE_BYTES);
   const readNextBlob = async (): Promise<FileContent> => {
@@ -129,9 +130,13 @@ export async function* readChangedTexts<File extends ChangedFile>(
     for (const file of files) {
       const content = file.blob === undefined ? undefined : await readNextBlob();
       const previousVersions: StoredVersion[] = [];
-      for (const { path: name, blob } of file.previous) {
+      for (const { path: previousPath, blob } of file.previousVersions) {
         if (blob === undefined) continue;
-        previousVersions.push({ path: name, content: await readNextBlob(), attributes: attributes.getPrevious(name) });
+        previousVersions.push({
+          path: previousPath,
+          content: await readNextBlob(),
+          attributes: attributes.getPrevious(previousPath),
+        });
       }
       let text: ChangedText;
       try {

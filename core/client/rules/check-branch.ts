@@ -38,7 +38,7 @@ const NO_MERGE_BASE_REASON =
 
 const isInProject = (file: string): boolean => !file.startsWith('../');
 
-function toPathChanges({ path, status, previous: previousVersions, isEdited, isModeOnly }: ChangedFile): PathChange[] {
+function toPathChanges({ path, status, previousVersions, isEdited, isModeOnly }: ChangedFile): PathChange[] {
   if (status === 'edited' && isModeOnly === true) return [{ path, type: 'edit', isModeOnly }];
   if (status !== 'renamed')
     return [{ path, type: ({ added: 'add', edited: 'edit', deleted: 'delete' } as const)[status] }];
@@ -67,11 +67,11 @@ function toProjectCommits(commits: readonly BranchCommit[], folder: string): Bra
 
 /** @returns findings whose `violations` include the text violations that no commit message excuses */
 export async function checkBranch(
-  set: RuleSet,
+  ruleSet: RuleSet,
   { root, folder, files, isWholeFiles }: ProjectChanges,
   { history, isComplete, ...options }: BranchCheckOptions,
 ): Promise<BranchCheck> {
-  if (isWholeFiles || !set.rules.some(({ checks }) => checks.some(acceptsCommitIgnore))) {
+  if (isWholeFiles || !ruleSet.rules.some(({ checks }) => checks.some(acceptsCommitIgnore))) {
     const emptyFindings = {
       commitViolations: [],
       commitIgnores: [],
@@ -88,7 +88,7 @@ export async function checkBranch(
     commits,
     isUpdateFile: (file) => isUpdateFile(root, file),
   };
-  const findingsWithoutBranch = evaluateChange(set, evidence);
+  const findingsWithoutBranch = evaluateChange(ruleSet, evidence);
   // The branch can only excuse, so most checks don't need to read it.
   if (!findingsWithoutBranch.violations.some(({ check }) => acceptsCommitIgnore(check)))
     return { ...findingsWithoutBranch, notices: [] };
@@ -98,20 +98,20 @@ export async function checkBranch(
     files: listPathChanges(toProjectChanges(root, wholeBranch.selection).files),
     commits: toProjectCommits(wholeBranch.commits, folder),
   };
-  const findings = evaluateChange(set, { ...evidence, branch });
-  const findReason = ({ check, changes = [] }: FileViolation): string | undefined => {
+  const findings = evaluateChange(ruleSet, { ...evidence, branch });
+  const findNoticeReason = ({ check, changes = [] }: FileViolation): string | undefined => {
     if (isComplete || check.subject !== 'change') return undefined;
     if (check.canBeMetLater === true) return MET_LATER_REASON;
     // The edited or deleted file may be one that the branch itself added.
     return branch === undefined && changes.some(({ type }) => type !== 'add') ? NO_MERGE_BASE_REASON : undefined;
   };
   const notices = findings.violations.flatMap((violation) => {
-    const reason = findReason(violation);
+    const reason = findNoticeReason(violation);
     return reason === undefined ? [] : [{ ...violation, reason }];
   });
   return {
     ...findings,
     notices,
-    violations: findings.violations.filter((violation) => findReason(violation) === undefined),
+    violations: findings.violations.filter((violation) => findNoticeReason(violation) === undefined),
   };
 }

@@ -46,7 +46,7 @@ export interface ProjectCheckOptions extends SelectionOptions {
   readonly isComplete?: boolean | undefined;
   /** The rules before the change, if they differ. A file that moves along with a rule's globs isn't new to the rule. */
   readonly previousRules?: readonly CheckedRules[] | undefined;
-  readonly onProgress?: ((completed: number, total: number) => void) | undefined;
+  readonly onProgress?: ((completedCount: number, totalCount: number) => void) | undefined;
 }
 
 export interface ProjectCheck extends BranchCheck {
@@ -76,13 +76,13 @@ export const isUncheckedFile = ({ message }: RuleProblem): boolean => message.st
  * in memory.
  */
 function selectNewFindings<T extends RuleViolation | RuleIgnore>(findings: readonly T[], file: string) {
-  const lines: string[] = [];
+  const copiedLines: string[] = [];
   return findings
     .filter(({ isNew }) => isNew)
     .map((finding) => ({
       ...finding,
       file,
-      lineText: finding.lineText && (lines[finding.line] ??= Buffer.from(finding.lineText).toString()),
+      lineText: finding.lineText && (copiedLines[finding.line] ??= Buffer.from(finding.lineText).toString()),
     }));
 }
 
@@ -90,16 +90,16 @@ function selectNewFindings<T extends RuleViolation | RuleIgnore>(findings: reado
 function findNewlyAppliedRules(
   file: ChangedFile,
   rules: readonly Rule[],
-  versions: readonly CheckedRules[],
+  ruleVersions: readonly CheckedRules[],
 ): Set<Rule> {
   if (file.status !== 'renamed') return new Set();
-  const previousRules = file.previous
+  const previousRules = file.previousVersions
     .filter(({ path }) => !path.startsWith('../'))
     .flatMap(({ path }) =>
-      versions.flatMap(({ set, isRuleFile }) => (isRuleFile(path) ? [] : getRulesForPath(set, path))),
+      ruleVersions.flatMap(({ set, isRuleFile }) => (isRuleFile(path) ? [] : getRulesForPath(set, path))),
     );
-  const ids = new Set(previousRules.map(({ id }) => id));
-  return new Set(rules.filter(({ id }) => !ids.has(id)));
+  const previousRuleIds = new Set(previousRules.map(({ id }) => id));
+  return new Set(rules.filter(({ id }) => !previousRuleIds.has(id)));
 }
 
 /** Checks a project's changes against a set of rules. */
@@ -109,7 +109,7 @@ async function checkChanges(
   options: ProjectCheckOptions & { readonly history: BranchEvidence },
 ): Promise<ProjectCheck> {
   const { isRuleFile } = checkedRules;
-  const set = {
+  const ruleSet = {
     ...checkedRules.set,
     rules: checkedRules.set.rules.filter((rule) => isNamedRule(rule, options.ruleNames)),
   };
@@ -117,11 +117,11 @@ async function checkChanges(
   const selectedFiles = selectFilesWithContent(changes.files, options.paths);
   const matchedFiles =
     options.matchedFiles ??
-    matchFilesToRules(selectedFiles, { set, isRuleFile }, (completed, total) =>
-      options.onProgress?.(completed, 4 * total),
+    matchFilesToRules(selectedFiles, { set: ruleSet, isRuleFile }, (completedCount, totalCount) =>
+      options.onProgress?.(completedCount, 4 * totalCount),
     );
   const uncheckedRules = findUncheckedRules(matchedFiles);
-  const targets = matchedFiles.filter(({ rules }) => rules.some(hasPatterns));
+  const filesToScan = matchedFiles.filter(({ rules }) => rules.some(hasPatterns));
 
   const violations: ProjectCheck['violations'][number][] = [];
   const ignores: ProjectCheck['ignores'][number][] = [];
@@ -130,9 +130,9 @@ async function checkChanges(
   let skipCounts: SkipCounts = {};
   let visitedFileCount = 0;
   // If AGENTS.md is a symbolic link, its target contains the generated block.
-  const linkedInstructions = resolveInstructionFile(changes.root);
-  for await (const [target, content] of readChangedTexts(changes, targets)) {
-    const { path: file, rules } = target;
+  const instructionLinkTarget = resolveInstructionFile(changes.root);
+  for await (const [matchedFile, content] of readChangedTexts(changes, filesToScan)) {
+    const { path: file, rules } = matchedFile;
     const reportUnchecked = (severity: RuleSeverity, reason: string): void =>
       void problems.push({ file, line: 1, severity, message: `${NOT_CHECKED_PREFIX} ${reason}` });
     if (violations.length >= MAX_VIOLATIONS) {
@@ -141,19 +141,19 @@ async function checkChanges(
       break;
     }
     // Glob matching counts as the first 25% of the reported progress.
-    options.onProgress?.(targets.length + 3 * visitedFileCount++, 4 * targets.length);
+    options.onProgress?.(filesToScan.length + 3 * visitedFileCount++, 4 * filesToScan.length);
     if (content.kind === 'unreadable') reportUnchecked(content.severity, content.reason);
     if (content.kind !== 'text') continue;
     try {
-      const path = file === linkedInstructions ? MAIN_INSTRUCTION_FILE : file;
-      const previousTexts = content.previous.map(({ text }) => text);
-      const previousPaths = content.previous.map((version) => (version.path === file ? path : version.path));
-      const hasGeneratedAttribute = [content.current, ...content.previous].every(
+      const path = file === instructionLinkTarget ? MAIN_INSTRUCTION_FILE : file;
+      const previousTexts = content.previousVersions.map(({ text }) => text);
+      const previousPaths = content.previousVersions.map((version) => (version.path === file ? path : version.path));
+      const hasGeneratedAttribute = [content.currentVersion, ...content.previousVersions].every(
         (version) => version.isMarkedGenerated,
       );
       const textCheck = checkText(
-        set,
-        { path, text: content.current.text, previous: previousTexts, previousPaths, hasGeneratedAttribute },
+        ruleSet,
+        { path, text: content.currentVersion.text, previous: previousTexts, previousPaths, hasGeneratedAttribute },
         rules,
       );
       if (content.isPreviousUnknown && textCheck.violations.length > 0) {
@@ -164,10 +164,13 @@ async function checkChanges(
         continue;
       }
       textPaths.push(file);
-      const enteredRules = findNewlyAppliedRules(target, rules, [checkedRules, ...(options.previousRules ?? [])]);
+      const newlyAppliedRules = findNewlyAppliedRules(matchedFile, rules, [
+        checkedRules,
+        ...(options.previousRules ?? []),
+      ]);
       skipCounts = addSkipCounts(skipCounts, textCheck.skipped);
       const fileViolations = textCheck.violations.map((violation) =>
-        enteredRules.has(violation.rule) ? { ...violation, isNew: true } : violation,
+        newlyAppliedRules.has(violation.rule) ? { ...violation, isNew: true } : violation,
       );
       for (const violation of selectNewFindings(fileViolations, file)) violations.push(violation);
       for (const ignore of selectNewFindings(textCheck.ignores, file)) ignores.push(ignore);
@@ -177,16 +180,25 @@ async function checkChanges(
     }
   }
   const { isWholeFiles } = changes;
-  const branch = await checkBranch(set, changes, {
+  const branchCheck = await checkBranch(ruleSet, changes, {
     history: options.history,
     isComplete: options.isComplete === true || (options.base ?? options.commit) !== undefined,
     textViolations: violations,
     isSelected: isSelected('') ? undefined : isSelected,
     isRuleFile,
   });
-  const checkedPaths = [...new Set([...textPaths, ...branch.checkedPaths])];
+  const checkedPaths = [...new Set([...textPaths, ...branchCheck.checkedPaths])];
   const counts = { selectedFiles: selectedFiles.length, checkedFiles: checkedPaths.length };
-  return { ...branch, ...counts, isWholeFiles, checkedPaths, ignores, skipped: skipCounts, problems, uncheckedRules };
+  return {
+    ...branchCheck,
+    ...counts,
+    isWholeFiles,
+    checkedPaths,
+    ignores,
+    skipped: skipCounts,
+    problems,
+    uncheckedRules,
+  };
 }
 
 /**

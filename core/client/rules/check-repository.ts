@@ -37,7 +37,7 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
     const allProjectRoots = new Set([...scope.projectRoots, ...(await listNestedProjects(root))]);
     assertRulesExist(
       ruleNames,
-      [...allProjectRoots].map((project) => loadProjectRules(project)),
+      [...allProjectRoots].map((projectRoot) => loadProjectRules(projectRoot)),
     );
   }
   // An ignore for a rule that didn't run would look unused.
@@ -47,12 +47,12 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
   const checks: ProjectCheck[] = [];
   const weakenedRules: WeakenedRule[] = [];
   let hasRules = false;
-  for await (const { root: project, rules, paths, rebase } of loadScopedProjects(scope, options)) {
+  for await (const { root: projectRoot, rules, paths, rebase } of loadScopedProjects(scope, options)) {
     hasRules ||= rules.set.rules.length > 0;
     if (paths.length === 0) continue;
-    const check = await checkProjectChange(project, rules, { ...options, paths, selection, history });
+    const check = await checkProjectChange(projectRoot, rules, { ...options, paths, selection, history });
     const problems = [...listRuleProblems(rules, ruleNames), ...check.problems];
-    checks.push(project === root ? { ...check, problems } : rebaseCheck({ ...check, problems }, rebase));
+    checks.push(projectRoot === root ? { ...check, problems } : rebaseCheck({ ...check, problems }, rebase));
     weakenedRules.push(...check.weakenedRules.map((weakenedRule) => rebaseWeakenedRule(weakenedRule, rebase)));
   }
 

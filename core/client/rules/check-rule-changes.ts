@@ -51,8 +51,8 @@ async function loadPreviousRules(changes: ProjectChanges, rules: ProjectRules): 
   const { repository, baselines, folder, previousFolder } = changes;
   if (repository === undefined) return [];
   const projects = baselines.map((commit) => ({ repository, commit, folder: previousFolder }));
-  const unchangedFlags = await Promise.all(projects.map((project) => areRulesCommitted(project, rules)));
-  return folder === previousFolder && unchangedFlags.includes(true)
+  const committedResults = await Promise.all(projects.map((project) => areRulesCommitted(project, rules)));
+  return folder === previousFolder && committedResults.includes(true)
     ? []
     : Promise.all(projects.map(loadCommittedRules));
 }
@@ -74,13 +74,13 @@ async function findHiddenViolations(
   const selectHiddenViolations = <T extends Violation | CommitViolation>(
     previousViolations: readonly T[],
     currentViolations: readonly T[],
-    locate: (violation: T) => string,
+    getLocationKey: (violation: T) => string,
   ): T[] => {
-    const toKey = (violation: T, { id }: Rule): string => `${id} ${violation.check.kind} ${locate(violation)}`;
-    const keys = new Set(currentViolations.map((violation) => toKey(violation, violation.rule)));
+    const toKey = (violation: T, { id }: Rule): string => `${id} ${violation.check.kind} ${getLocationKey(violation)}`;
+    const reportedKeys = new Set(currentViolations.map((violation) => toKey(violation, violation.rule)));
     return previousViolations.filter((violation) => {
       const successor = successors.get(violation.rule);
-      if (successor === undefined || !keys.has(toKey(violation, successor))) return true;
+      if (successor === undefined || !reportedKeys.has(toKey(violation, successor))) return true;
       return violation.rule.severity === 'error' && successor.severity === 'warning';
     });
   };
@@ -122,7 +122,7 @@ function attachHiddenViolations(
 }
 
 /** Returns the weakenings that a confirmed update explains. */
-async function findUpdates(
+async function findConfirmedWeakenings(
   { root, files, baselines }: ProjectChanges,
   [previousRules, currentRules]: readonly [CommittedRules, ProjectRules],
   weakenedRules: readonly WeakenedRule[],
@@ -155,7 +155,7 @@ async function findWeakenedRules(
   options: ChangeCheckOptions,
 ): Promise<WeakenedRule[]> {
   const { paths, confirmUpdate } = options;
-  const compare = async (previousRules: CommittedRules): Promise<WeakenedRule[]> => {
+  const compareWithBaseline = async (previousRules: CommittedRules): Promise<WeakenedRule[]> => {
     const weakenings = [
       ...findWeakenings(previousRules, rules, previousRules.paths),
       ...findFollowedFileEdits(changes.root, previousRules),
@@ -166,19 +166,20 @@ async function findWeakenedRules(
     );
   };
   // During a merge, what one of the branches did isn't part of the change.
-  const [firstList = [], ...otherLists] = await Promise.all(baselineRules.map(compare));
-  const weakenedRules = firstList.filter(({ id }) =>
-    otherLists.every((list) => list.some((weakenedRule) => weakenedRule.id === id)),
+  const [firstComparison = [], ...otherComparisons] = await Promise.all(baselineRules.map(compareWithBaseline));
+  const weakenedRules = firstComparison.filter(({ id }) =>
+    otherComparisons.every((comparison) => comparison.some((weakenedRule) => weakenedRule.id === id)),
   );
   const [previousRules] = baselineRules;
-  const updates =
+  const confirmedWeakenings =
     previousRules && confirmUpdate
-      ? await findUpdates(changes, [previousRules, rules], weakenedRules, confirmUpdate)
+      ? await findConfirmedWeakenings(changes, [previousRules, rules], weakenedRules, confirmUpdate)
       : [];
   const isSelected = createPathFilter(paths ?? []);
   return weakenedRules.filter(
     (weakenedRule) =>
-      !updates.includes(weakenedRule) && (countHiddenViolations(weakenedRule) > 0 || isSelected(weakenedRule.file)),
+      !confirmedWeakenings.includes(weakenedRule) &&
+      (countHiddenViolations(weakenedRule) > 0 || isSelected(weakenedRule.file)),
   );
 }
 

@@ -18,7 +18,7 @@ const GENERATED_FILES: readonly (readonly [path: RegExp, start: RegExp])[] = [
 
 /** Whether ctx generated a file. The path alone isn't enough, because any code can be put in such a folder. */
 export const isGeneratedFile = (file: string, text: string): boolean =>
-  GENERATED_FILES.some(([name, start]) => name.test(file) && start.test(text));
+  GENERATED_FILES.some(([pathPattern, headerPattern]) => pathPattern.test(file) && headerPattern.test(text));
 
 /**
  * Decodes a file's content. Returns undefined for binary content.
@@ -28,8 +28,8 @@ export const isGeneratedFile = (file: string, text: string): boolean =>
 export function decodeCheckedContent(content: FileContent | undefined, encoding?: string): string | undefined {
   if (content === undefined || (encoding === undefined && looksBinary(content.bytes))) return undefined;
   if (content.size <= MAX_CHECKED_FILE_BYTES) return decodeSourceText(content.bytes, encoding);
-  const limit = `${MAX_CHECKED_FILE_BYTES / 1024 / 1024} MiB`;
-  throw new HubError('too_large', `The file is larger than ${limit}. Exclude it from the rules that apply to it.`);
+  const limitText = `${MAX_CHECKED_FILE_BYTES / 1024 / 1024} MiB`;
+  throw new HubError('too_large', `The file is larger than ${limitText}. Exclude it from the rules that apply to it.`);
 }
 
 /** Returns the project-relative path of `AGENTS.md` after resolving symbolic links, if the file exists. */
@@ -42,8 +42,8 @@ export function resolveInstructionFile(root: string): string | undefined {
 export function isUpdateFile(root: string, file: string): boolean {
   if (FOLLOWED_FILE.test(file) || isInstructionFile(file)) return true;
   const folders = file.split('/').map((_, depth, names) => path.join(root, ...names.slice(0, depth)));
-  const links = folders.flatMap((folder) => ROOT_INSTRUCTION_FILES.map((name) => path.join(folder, name)));
-  return links.some((link) => resolveExistingPart(link) === path.join(root, file));
+  const instructionPaths = folders.flatMap((folder) => ROOT_INSTRUCTION_FILES.map((name) => path.join(folder, name)));
+  return instructionPaths.some((instructionPath) => resolveExistingPart(instructionPath) === path.join(root, file));
 }
 
 /** Resolves the symbolic links in an absolute path that doesn't need to exist. */

@@ -50,11 +50,11 @@ function isSameOnDisk(repository: string, { path: file, blob, isLink }: TreeEntr
   const content = isLink ? undefined : readWorkingTreeFile(repository, file, MAX_FOLLOWED_FILE_BYTES);
   if (content === undefined) return false;
   const algorithm = blob.length === SHA1_LENGTH ? 'sha1' : 'sha256';
-  const isBlob = (text: string): boolean =>
+  const matchesBlobId = (text: string): boolean =>
     createHash(algorithm).update(`blob ${text.length}\0${text}`, 'latin1').digest('hex') === blob;
   const text = content.bytes.toString('latin1');
   // Git may have converted the line endings on checkout.
-  return isBlob(text) || isBlob(text.replaceAll('\r\n', '\n'));
+  return matchesBlobId(text) || matchesBlobId(text.replaceAll('\r\n', '\n'));
 }
 
 /**
@@ -95,17 +95,19 @@ async function readRuleFolder(tree: CommittedTree, projectFolder: string, folder
 export async function loadCommittedRules({ repository, commit, folder }: CommittedProject): Promise<CommittedRules> {
   const tree = await CommittedTree.open(repository, commit);
   const readText = async (file: string, maxBytes: number): Promise<string | undefined> => {
-    const name = path.posix.join(folder, file);
-    const entries = (await tree.list(name)).filter((entry) => entry.path === name);
-    const bytes = (await tree.read(entries, maxBytes)).get(name);
+    const repositoryPath = path.posix.join(folder, file);
+    const entries = (await tree.list(repositoryPath)).filter((entry) => entry.path === repositoryPath);
+    const bytes = (await tree.read(entries, maxBytes)).get(repositoryPath);
     return bytes && decodeTextFile(bytes);
   };
   const configText = await readText(RULES_CONFIG_FILE, MAX_RULE_FILE_BYTES);
   const parsedConfig =
     configText === undefined ? { config: EMPTY_RULES_CONFIG, problems: [] } : parseRulesConfig(configText);
   const { config } = parsedConfig;
-  const folders = await Promise.all(listRuleFolders({ config }).map((name) => readRuleFolder(tree, folder, name)));
-  const parsedFolders = parseRuleFolders(folders.flat());
+  const filesPerFolder = await Promise.all(
+    listRuleFolders({ config }).map((name) => readRuleFolder(tree, folder, name)),
+  );
+  const parsedFolders = parseRuleFolders(filesPerFolder.flat());
   const problems = [...parsedConfig.problems, ...parsedFolders.problems];
 
   const followedTexts = new Map<string, string>();
@@ -119,18 +121,18 @@ export async function loadCommittedRules({ repository, commit, folder }: Committ
     problems.push(...fileProblems);
   }
   const today = formatLocalDay(new Date());
-  const set = createRuleSet([...parsedFolders.rules, ...followedRules], config.exceptions, today);
+  const ruleSet = createRuleSet([...parsedFolders.rules, ...followedRules], config.exceptions, today);
   const ruleFiles = new Set([
     RULES_CONFIG_FILE,
-    ...folders.flat().map(({ file }) => file),
+    ...filesPerFolder.flat().map(({ file }) => file),
     ...config.sources.map(({ name }) => getFollowedFile(name)),
   ]);
   const prefix = folder === '' ? '' : `${folder}/`;
   return {
     config,
-    set,
+    set: ruleSet,
     localRules: parsedFolders.rules,
-    problems: [...problems, ...set.problems],
+    problems: [...problems, ...ruleSet.problems],
     skipped: parsedFolders.skipped,
     isRuleFile: (file) => ruleFiles.has(file),
     followedTexts,

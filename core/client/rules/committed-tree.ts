@@ -46,19 +46,19 @@ export class CommittedTree {
     const files: TreeEntry[] = [];
     const visitedFolders = new Set<string>();
     const pendingPaths = [startPath];
-    for (const name of pendingPaths) {
-      const realPath = await this.resolve(name);
+    for (const pendingPath of pendingPaths) {
+      const realPath = await this.resolve(pendingPath);
       if (realPath === undefined || visitedFolders.has(realPath) || pendingPaths.length > MAX_RULE_FOLDER_ENTRIES)
         continue;
       const file = this.entriesByPath.get(realPath);
       if (file !== undefined) {
-        files.push({ ...file, path: name });
+        files.push({ ...file, path: pendingPath });
         continue;
       }
       visitedFolders.add(realPath);
       const prefix = realPath === '.' ? '' : `${realPath}/`;
       for (const entry of this.entries.filter((candidate) => candidate.path.startsWith(prefix))) {
-        const reachedPath = path.posix.join(name, entry.path.slice(prefix.length));
+        const reachedPath = path.posix.join(pendingPath, entry.path.slice(prefix.length));
         if (entry.isLink) pendingPaths.push(reachedPath);
         else files.push({ ...entry, path: reachedPath });
       }
@@ -70,9 +70,9 @@ export class CommittedTree {
   async read(files: readonly TreeEntry[], maxBytes: number): Promise<Map<string, Buffer>> {
     const contents = new Map<string, Buffer>();
     if (files.length === 0) return contents;
-    const blobs = files.map(({ blob }) => blob);
+    const blobIds = files.map(({ blob }) => blob);
     let index = 0;
-    for await (const { bytes, size } of readGitBlobs(this.repository, blobs, maxBytes)) {
+    for await (const { bytes, size } of readGitBlobs(this.repository, blobIds, maxBytes)) {
       const file = files[index++];
       if (file !== undefined && size <= maxBytes) contents.set(file.path, bytes);
     }

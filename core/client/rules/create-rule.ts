@@ -16,11 +16,11 @@ export function buildRuleFile(
   definition: RuleDefinition,
 ): { readonly rule: Rule; readonly text: string; readonly warnings: readonly string[] } {
   const text = formatRuleFile(definition, { hideMappings: true });
-  const file = { file: `${RULES_DIR}/${name}.md`, pathInFolder: `${name}.md`, read: () => Buffer.from(text) };
+  const ruleFile = { file: `${RULES_DIR}/${name}.md`, pathInFolder: `${name}.md`, read: () => Buffer.from(text) };
   const {
     rules: [rule],
     problems,
-  } = parseRuleFolders([file]);
+  } = parseRuleFolders([ruleFile]);
   const [problem] =
     rule === undefined ? problems.filter(({ severity }) => severity === 'error') : checkRuleExamples(rule);
   if (problem !== undefined) throw new HubError('bad_data', problem.message);

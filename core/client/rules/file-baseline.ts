@@ -25,7 +25,9 @@ async function findPreviousBlobs(repository: string, folder: string, file: strin
   const { files } = await listChangedFiles(repository, folder, {});
   const change = files.find((candidate) => candidate.path.normalize('NFC') === file.normalize('NFC'));
   return (
-    change?.previous.flatMap(({ path: name, blob }) => (blob === undefined ? [] : [{ path: name, blob }])) ?? versions
+    change?.previousVersions.flatMap(({ path: previousPath, blob }) =>
+      blob === undefined ? [] : [{ path: previousPath, blob }],
+    ) ?? versions
   );
 }
 
@@ -48,20 +50,20 @@ export async function readFileBaseline(root: string, file: string): Promise<File
   }
   const repositoryPath = path.posix.join(folder, file);
   if (repositoryPath.startsWith('.git/') || (await isFolderIgnored(repository, repositoryPath))) return undefined;
-  const [attributes, blobs] = await Promise.all([
+  const [attributes, previousBlobs] = await Promise.all([
     readAttributes(repository, [repositoryPath]),
     findPreviousBlobs(repository, folder, repositoryPath),
   ]);
-  const isMarked = attributes.get(repositoryPath)?.['linguist-generated'] !== undefined;
-  if (blobs.length === 0) return { previous: [], hasGeneratedAttribute: isMarked };
+  const isMarkedGenerated = attributes.get(repositoryPath)?.['linguist-generated'] !== undefined;
+  if (previousBlobs.length === 0) return { previous: [], hasGeneratedAttribute: isMarkedGenerated };
   const filter = attributes.get(repositoryPath)?.filter;
   if (filter !== undefined && filter !== 'lfs') return undefined;
-  const paths = blobs.map((version) => version.path);
+  const paths = previousBlobs.map((version) => version.path);
   const [previousTexts, previousPaths]: [string[], string[]] = [[], []];
   let index = 0;
   for await (const content of readGitBlobs(
     repository,
-    blobs.map(({ blob }) => blob),
+    previousBlobs.map(({ blob }) => blob),
     MAX_CHECKED_FILE_BYTES,
   )) {
     const previousPath = path.posix.relative(`/${folder}`, `/${paths[index++] ?? repositoryPath}`);
@@ -76,6 +78,6 @@ export async function readFileBaseline(root: string, file: string): Promise<File
   return {
     previous: previousTexts,
     previousPaths,
-    hasGeneratedAttribute: isMarked && (await wereMarkedGenerated(repository, paths)),
+    hasGeneratedAttribute: isMarkedGenerated && (await wereMarkedGenerated(repository, paths)),
   };
 }

@@ -50,9 +50,9 @@ function createProtectionLookup(root: string, { base, home }: FixOptions): (file
   const getAddedFiles = lazy(() => listAddedFiles(root, base));
   return async (file) => {
     const rules = listEnclosingProjects(path.dirname(file), home).flatMap((project) => {
-      const set = ruleSetsByProject.get(project) ?? loadProjectRules(project).set;
-      ruleSetsByProject.set(project, set);
-      return getRulesForPath(set, toRelativePath(project, file));
+      const ruleSet = ruleSetsByProject.get(project) ?? loadProjectRules(project).set;
+      ruleSetsByProject.set(project, ruleSet);
+      return getRulesForPath(ruleSet, toRelativePath(project, file));
     });
     const rule = rules.find(forbidsEdits);
     return rule === undefined || (await getAddedFiles()).has(file) ? undefined : rule;
@@ -76,13 +76,13 @@ export async function fixFiles(
   options: FixOptions,
 ): Promise<FixResult> {
   const root = fs.realpathSync.native(folder);
-  const findProtection = createProtectionLookup(root, options);
+  const findProtectingRule = createProtectionLookup(root, options);
   const fixedViolations: (readonly FileViolation[])[] = [];
   const unfixedFiles: FixResult['unfixedFiles'][number][] = [];
   for (const [file, fileViolations] of groupBy(violations, (violation) => violation.file)) {
     const absolutePath = path.join(root, file);
     try {
-      const protectingRule = await findProtection(absolutePath);
+      const protectingRule = await findProtectingRule(absolutePath);
       if (protectingRule === undefined) fixedViolations.push(await fixFile(absolutePath, fileViolations));
       else unfixedFiles.push({ file, reason: `The rule ${protectingRule.id} forbids editing it.` });
     } catch (error) {

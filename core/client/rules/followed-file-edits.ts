@@ -6,7 +6,7 @@ import type { Weakening } from '../../rules/weakening';
 import type { CommittedRules } from './committed-rules';
 import { readWorkingTreeFile } from './working-tree';
 
-const readOrigin = (text: string): string | undefined => /^source: .*\r?\nversion: .*/m.exec(text)?.[0];
+const readVersionHeader = (text: string): string | undefined => /^source: .*\r?\nversion: .*/m.exec(text)?.[0];
 /** Formatters and Git's line ending conversion may change whitespace. */
 const removeWhitespace = (text = ''): string => text.replaceAll(/\s+/g, '');
 
@@ -16,10 +16,10 @@ export function findFollowedFileEdits(root: string, { followedTexts }: Committed
     const file = getFollowedFile(id);
     const bytes = readWorkingTreeFile(root, file, MAX_FOLLOWED_FILE_BYTES)?.bytes;
     const currentText = (bytes && decodeTextFile(bytes)) ?? '';
-    const origin = removeWhitespace(readOrigin(previousText));
+    const versionHeader = removeWhitespace(readVersionHeader(previousText));
     const isEdited =
-      origin !== '' &&
-      origin === removeWhitespace(readOrigin(currentText)) &&
+      versionHeader !== '' &&
+      versionHeader === removeWhitespace(readVersionHeader(currentText)) &&
       removeWhitespace(previousText) !== removeWhitespace(currentText);
     const message = `Edits the rules from ${id} without a new version of that source`;
     return isEdited ? [{ id, kind: 'edited', file, line: 1, message }] : [];

@@ -65,8 +65,8 @@ export function loadFollowedRules(root: string, config: RulesConfig, problems: R
     const rules = pinnedSource?.rules.map(({ rule }) => rule) ?? [];
     totalSize += measureRules(rules);
     if (totalSize <= MAX_TOTAL_RULE_SIZE) return rules;
-    const limit = `${MAX_TOTAL_RULE_SIZE} characters of patterns and globs`;
-    const message = `The followed rules exceed ${limit}. This and later sources are not applied.`;
+    const limitText = `${MAX_TOTAL_RULE_SIZE} characters of patterns and globs`;
+    const message = `The followed rules exceed ${limitText}. This and later sources are not applied.`;
     problems.push({ file: getFollowedFile(source.name), line: 1, severity: 'error', message });
     return [];
   });
@@ -76,18 +76,20 @@ export function loadFollowedRules(root: string, config: RulesConfig, problems: R
  * Warns if the rule index is out of date. There is no warning if the project follows no sources and has no ctx block,
  * because such a project hasn't opted in to an index.
  */
-export function findIndexProblems(root: string, config: RulesConfig, set: RuleSet): RuleProblem[] {
+export function findIndexProblems(root: string, config: RulesConfig, ruleSet: RuleSet): RuleProblem[] {
   const { file } = findInstructionSource(root, MAIN_INSTRUCTION_FILE);
-  const warn = (line: number, message: string): RuleProblem[] => [{ file, line, severity: 'warning', message }];
+  const createWarning = (line: number, message: string): RuleProblem[] => [
+    { file, line, severity: 'warning', message },
+  ];
   try {
     const text = readGeneratedText(root, file) ?? '';
     const block = findAgentBlock(text);
     if (block === undefined && config.sources.length === 0) return [];
-    if (hasRuleIndex(block, buildRuleIndex(set, config.indexLines, block?.instructions ?? []))) return [];
+    if (hasRuleIndex(block, buildRuleIndex(ruleSet, config.indexLines, block?.instructions ?? []))) return [];
     const line = text.slice(0, block?.start ?? 0).split('\n').length;
-    return warn(line, 'The rule index is out of date. Run "ctx rules update --offline".');
+    return createWarning(line, 'The rule index is out of date. Run "ctx rules update --offline".');
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
-    return set.rules.length === 0 ? [] : warn(1, `Can't read the rule index: ${error.message}`);
+    return ruleSet.rules.length === 0 ? [] : createWarning(1, `Can't read the rule index: ${error.message}`);
   }
 }

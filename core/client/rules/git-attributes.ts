@@ -39,7 +39,7 @@ export const readCommittedAttributes = (
   commit: string,
   files: readonly string[],
 ): Promise<AttributesByPath> =>
-  withTemporaryIndex(async (git) => {
-    await git(repository, ['read-tree', commit]);
-    return parseAttributes(await git(repository, [...CHECK_ATTRIBUTES, '--cached'], toInput(files)));
+  withTemporaryIndex(async (runOnIndex) => {
+    await runOnIndex(repository, ['read-tree', commit]);
+    return parseAttributes(await runOnIndex(repository, [...CHECK_ATTRIBUTES, '--cached'], toInput(files)));
   });

@@ -46,9 +46,9 @@ async function adviseOnMissingBase(repository: string, base: string, isShallow: 
   const isSingleBranch = !refspecs.some((refspec) => refspec.includes('*'));
   if (!isSingleBranch && !isShallow) return undefined;
   // A CI system may fetch one commit by its ID, whatever the refspecs say.
-  const kind = isSingleBranch ? 'single-branch' : 'shallow';
+  const cloneKind = isSingleBranch ? 'single-branch' : 'shallow';
   const fetchCommand = `git fetch ${isShallow ? '--unshallow ' : ''}${remote} ${branch}:refs/remotes/${remote}/${branch}`;
-  return `This is a ${kind} clone: run "${fetchCommand}", or set "fetch-depth: 0" in GitHub Actions.${remoteAdvice}`;
+  return `This is a ${cloneKind} clone: run "${fetchCommand}", or set "fetch-depth: 0" in GitHub Actions.${remoteAdvice}`;
 }
 
 async function createBaseError(repository: string, base: string, isBaseKnown: boolean): Promise<HubError> {
@@ -68,18 +68,18 @@ export async function resolveBaselines(repository: string, selection: ChangeSele
   if (commit !== undefined) return baselines ?? readLines(repository, ['rev-parse', `${commit}^@`]);
   if (base === '' || base?.startsWith('-') === true)
     throw new HubError('usage', `"${base}" is not a commit or branch.`);
-  const resolve = (ref: string): Promise<string | undefined> => resolveCommit(repository, ref);
+  const resolveRef = (ref: string): Promise<string | undefined> => resolveCommit(repository, ref);
   const isMerging = fs.existsSync(path.join(findGitDir(repository), 'MERGE_HEAD'));
-  const [head, mergeHead, target] = await Promise.all([
-    resolve('HEAD'),
-    isMerging ? resolve('MERGE_HEAD') : undefined,
-    base && resolve(base),
+  const [head, mergeHead, baseCommit] = await Promise.all([
+    resolveRef('HEAD'),
+    isMerging ? resolveRef('MERGE_HEAD') : undefined,
+    base && resolveRef(base),
   ]);
   const heads = [...(baselines ?? [head]), mergeHead].filter((id) => id !== undefined);
   if (base === undefined) return heads;
-  const mergeBase = head && target && (await tryGit(repository, ['merge-base', target, ...heads]));
+  const mergeBase = head && baseCommit && (await tryGit(repository, ['merge-base', baseCommit, ...heads]));
   if (mergeBase !== undefined) return [mergeBase];
-  const error = await createBaseError(repository, base, target !== undefined);
+  const error = await createBaseError(repository, base, baseCommit !== undefined);
   throw head === undefined
     ? new HubError('config', 'This branch has no commits yet. Run the check without --base.')
     : error;

@@ -32,7 +32,7 @@ export interface ChangedFile {
   /** The ID of the file's blob in Git. If undefined, the content is read from the working tree. */
   readonly blob?: string | undefined;
   /** The file before the change. A new file has no previous version, and a file that is being merged has two. */
-  readonly previous: readonly PreviousFile[];
+  readonly previousVersions: readonly PreviousFile[];
 }
 
 export interface GitChanges {
@@ -67,7 +67,8 @@ function parseRawDiff(output: string): DiffRecord[] {
       hasContent: newMode.startsWith('100'),
       // Git prints an all-zero blob ID if the file in the working tree differs from the index.
       blob: /^0+$/.test(newBlob ?? '') ? undefined : newBlob,
-      previous: status === 'added' ? [] : [{ path: oldPath, blob: oldMode.startsWith('100') ? oldBlob : undefined }],
+      previousVersions:
+        status === 'added' ? [] : [{ path: oldPath, blob: oldMode.startsWith('100') ? oldBlob : undefined }],
       isUnmerged: statusCode === 'U',
       hasNewMode: statusCode === 'M' && oldMode !== newMode,
     });
@@ -78,19 +79,19 @@ function parseRawDiff(output: string): DiffRecord[] {
 /** Git's diff has no blob ID for a file in the working tree, so those with a new mode have to be hashed. */
 async function markModeChanges(
   repository: string,
-  settings: readonly string[],
+  configArgs: readonly string[],
   records: readonly DiffRecord[],
 ): Promise<DiffRecord[]> {
   const unhashedRecords = records.filter(
     ({ hasNewMode, blob, path: file }) => hasNewMode && blob === undefined && !file.includes('\n'),
   );
   const input = unhashedRecords.map(({ path: file }) => `./${file}\n`).join('');
-  const hashArgs = [...settings, 'hash-object', '--stdin-paths'];
+  const hashArgs = [...configArgs, 'hash-object', '--stdin-paths'];
   // An unreadable file is reported when its text is checked.
   const output = input === '' ? '' : await readGit(repository, hashArgs, { input }).catch(onHubError(() => ''));
-  const hashes = new Map(output.split('\n').map((id, index) => [unhashedRecords[index], id]));
+  const blobIdsByRecord = new Map(output.split('\n').map((id, index) => [unhashedRecords[index], id]));
   return records.map((record) =>
-    record.hasNewMode && (record.blob ?? hashes.get(record)) === record.previous[0]?.blob
+    record.hasNewMode && (record.blob ?? blobIdsByRecord.get(record)) === record.previousVersions[0]?.blob
       ? { ...record, isModeOnly: true }
       : record,
   );
@@ -117,8 +118,8 @@ export async function isFolderIgnored(repository: string, folder: string): Promi
 export async function isKnownToGit(projectRoot: string, file: string, base: string): Promise<boolean> {
   const repository = findRepositoryRoot(projectRoot);
   if (repository === undefined) return false;
-  const folder = toRelativePath(repository, path.join(projectRoot, file));
-  const args = ['ls-files', '--error-unmatch', ...toPathspec(folder)];
+  const repositoryPath = toRelativePath(repository, path.join(projectRoot, file));
+  const args = ['ls-files', '--error-unmatch', ...toPathspec(repositoryPath)];
   const output =
     (await tryGit(repository, args)) ?? (await tryGit(repository, args.toSpliced(1, 0, `--with-tree=${base}`)));
   return output !== undefined;
@@ -136,16 +137,16 @@ async function diffWithUntracked(
   untrackedFiles: readonly string[],
   placeholderBlob: string,
 ): Promise<DiffRecord[]> {
-  const index = path.resolve(repository, (await readGit(repository, ['rev-parse', '--git-path', 'index'])).trim());
-  return withTemporaryIndex(async (git, file) => {
-    if (fs.existsSync(index)) fs.copyFileSync(index, file);
+  const indexFile = path.resolve(repository, (await readGit(repository, ['rev-parse', '--git-path', 'index'])).trim());
+  return withTemporaryIndex(async (runOnIndex, temporaryIndexFile) => {
+    if (fs.existsSync(indexFile)) fs.copyFileSync(indexFile, temporaryIndexFile);
     const input = untrackedFiles.map((name) => `100644 ${placeholderBlob}\t${name}\0`).join('');
-    await git(
+    await runOnIndex(
       repository,
       [...diffArgs.slice(0, diffArgs.indexOf('diff')), 'update-index', '-z', '--index-info'],
       input,
     );
-    return parseRawDiff(await git(repository, diffArgs));
+    return parseRawDiff(await runOnIndex(repository, diffArgs));
   });
 }
 
@@ -158,7 +159,7 @@ async function addUntrackedFiles(
 ): Promise<ChangedFile[]> {
   const deletedFiles = records.filter(({ status }) => status === 'deleted');
   const placeholderBlob = deletedFiles
-    .map(({ previous: previousVersions }) => previousVersions[0]?.blob)
+    .map(({ previousVersions }) => previousVersions[0]?.blob)
     .find((blob) => blob !== undefined);
   const isMovePossible = untrackedFiles.length > 0 && placeholderBlob !== undefined;
   const recordsWithUntracked = isMovePossible
@@ -166,23 +167,23 @@ async function addUntrackedFiles(
     : [];
   const moves = recordsWithUntracked.filter(({ status }) => status === 'renamed');
   // After `git rm --cached`, a path is both deleted and untracked.
-  const origins = new Map(
-    [...moves, ...deletedFiles].map(({ path: file, previous: previousVersions }) => [file, previousVersions]),
+  const previousVersionsByPath = new Map(
+    [...moves, ...deletedFiles].map(({ path: file, previousVersions }) => [file, previousVersions]),
   );
-  const editedMoves = new Set(moves.filter(({ isEdited }) => isEdited === true).map((move) => move.path));
+  const editedMovePaths = new Set(moves.filter(({ isEdited }) => isEdited === true).map((move) => move.path));
   const addedFiles = untrackedFiles.map((file): ChangedFile => {
-    const previousVersions = origins.get(file) ?? [];
+    const previousVersions = previousVersionsByPath.get(file) ?? [];
     const status =
       previousVersions[0] === undefined ? 'added' : previousVersions[0].path === file ? 'edited' : 'renamed';
     return {
       path: file,
       status,
       hasContent: true,
-      previous: previousVersions,
-      ...(editedMoves.has(file) && { isEdited: true }),
+      previousVersions,
+      ...(editedMovePaths.has(file) && { isEdited: true }),
     };
   });
-  const presentPaths = new Set(addedFiles.map(({ previous: previousVersions }) => previousVersions[0]?.path));
+  const presentPaths = new Set(addedFiles.map(({ previousVersions }) => previousVersions[0]?.path));
   // In a sparse checkout, a changed file may be missing from the working tree.
   const preferWorkingTree = (file: ChangedFile): ChangedFile =>
     fs.existsSync(path.join(repository, file.path)) ? { ...file, blob: undefined } : file;
@@ -207,7 +208,7 @@ function intersectDiffs([firstDiff = [], ...remainingDiffs]: readonly (readonly 
   return [...indexByPath(firstDiff).values()].flatMap((file) => {
     const versions = otherDiffs.flatMap((diff) => diff.get(file.path) ?? []);
     if (versions.length < otherDiffs.length) return [];
-    return [{ ...file, previous: [file, ...versions].flatMap(({ previous: previousVersions }) => previousVersions) }];
+    return [{ ...file, previousVersions: [file, ...versions].flatMap(({ previousVersions }) => previousVersions) }];
   });
 }
 
@@ -221,23 +222,23 @@ export async function listChangedFiles(
   folder: string,
   selection: ChangeSelection,
 ): Promise<GitChanges> {
-  const target = selection.commit ?? (selection.staged === true ? '--cached' : undefined);
-  const [baselines, settings, untrackedFiles] = await Promise.all([
+  const diffTarget = selection.commit ?? (selection.staged === true ? '--cached' : undefined);
+  const [baselines, configArgs, untrackedFiles] = await Promise.all([
     resolveBaselines(repository, selection),
     selection.commit === undefined ? buildNoFilterArgs(repository) : [],
-    target === undefined ? listRepositoryFiles(repository, folder, 'untracked') : [],
+    diffTarget === undefined ? listRepositoryFiles(repository, folder, 'untracked') : [],
   ]);
   const diffAgainst = async (baseline: string): Promise<ChangedFile[]> => {
     const diffArgs = [
-      ...settings,
+      ...configArgs,
       ...RAW_DIFF,
       ...DIFF_OPTIONS,
       baseline,
-      ...(target === undefined ? [] : [target]),
+      ...(diffTarget === undefined ? [] : [diffTarget]),
       '--',
     ];
-    const records = await markModeChanges(repository, settings, parseRawDiff(await readGit(repository, diffArgs)));
-    if (target === undefined) return addUntrackedFiles(repository, diffArgs, records, untrackedFiles);
+    const records = await markModeChanges(repository, configArgs, parseRawDiff(await readGit(repository, diffArgs)));
+    if (diffTarget === undefined) return addUntrackedFiles(repository, diffArgs, records, untrackedFiles);
     const unmergedRecord = records.find(({ isUnmerged }) => isUnmerged);
     if (unmergedRecord === undefined) return records;
     throw new HubError(
@@ -260,12 +261,12 @@ export interface FileContent {
 /** Reads blobs in order through one Git process, keeping only one blob in memory at a time. */
 export async function* readGitBlobs(
   repository: string,
-  blobs: readonly string[],
+  blobIds: readonly string[],
   maxBytes: number,
 ): AsyncGenerator<FileContent, void> {
   let header = '';
-  let blob: { readonly size: number; readonly parts: Buffer[]; received: number } | undefined;
-  const input = blobs.map((id) => `${id}\n`).join('');
+  let blob: { readonly size: number; readonly parts: Buffer[]; receivedBytes: number } | undefined;
+  const input = blobIds.map((id) => `${id}\n`).join('');
   for await (let chunk of streamGit(repository, ['cat-file', '--batch', '--buffer'], { input })) {
     while (chunk.length > 0) {
       if (blob === undefined) {
@@ -275,16 +276,16 @@ export async function* readGitBlobs(
         const [id, type, size] = header.split(' ');
         if (type !== 'blob')
           throw new HubError('config', `Git doesn't have the object ${id ?? ''}. Use a complete clone.`);
-        blob = { size: Number(size), parts: [], received: 0 };
+        blob = { size: Number(size), parts: [], receivedBytes: 0 };
         header = '';
         chunk = chunk.subarray(end + 1);
       }
       // Git prints a line feed after each blob's content.
-      const part = chunk.subarray(0, blob.size + 1 - blob.received);
-      if (blob.received < maxBytes) blob.parts.push(part);
-      blob.received += part.length;
+      const part = chunk.subarray(0, blob.size + 1 - blob.receivedBytes);
+      if (blob.receivedBytes < maxBytes) blob.parts.push(part);
+      blob.receivedBytes += part.length;
       chunk = chunk.subarray(part.length);
-      if (blob.received <= blob.size) continue;
+      if (blob.receivedBytes <= blob.size) continue;
       yield { bytes: Buffer.concat(blob.parts).subarray(0, blob.size), size: blob.size };
       blob = undefined;
     }

@@ -30,10 +30,11 @@ export function loadProjectRules(root: string): ProjectRules {
   const { config, files, problems, ...localFolders } = loadLocalRules(root);
   const followedRules = loadFollowedRules(root, config, problems);
   const today = formatLocalDay(new Date());
-  const set = createRuleSet([...localFolders.rules, ...followedRules], config.exceptions, today);
-  problems.push(...set.problems);
+  const ruleSet = createRuleSet([...localFolders.rules, ...followedRules], config.exceptions, today);
+  problems.push(...ruleSet.problems);
   // Check the rule index only if all of the rules could be read.
-  if (problems.every(({ severity }) => severity !== 'error')) problems.push(...findIndexProblems(root, config, set));
+  if (problems.every(({ severity }) => severity !== 'error'))
+    problems.push(...findIndexProblems(root, config, ruleSet));
   const ruleFiles = new Set([
     RULES_CONFIG_FILE,
     ...files.map(({ file }) => file).filter((file) => getRuleNameFromPath(file) !== undefined),
@@ -41,7 +42,7 @@ export function loadProjectRules(root: string): ProjectRules {
   ]);
   return {
     config,
-    set,
+    set: ruleSet,
     localRules: localFolders.rules,
     problems,
     skipped: localFolders.skipped,

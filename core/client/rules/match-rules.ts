@@ -23,7 +23,7 @@ export function selectFilesWithContent(files: readonly ChangedFile[], paths: rea
 export function matchFilesToRules(
   files: readonly ChangedFile[],
   { set, isRuleFile }: CheckedRules,
-  onProgress?: (completedCount: number, total: number) => void,
+  onProgress?: (completedCount: number, totalCount: number) => void,
 ): MatchedFile[] {
   return files
     .filter((file) => !isRuleFile(file.path))

@@ -9,10 +9,10 @@ import type { WeakenedRule } from './check-rule-changes';
 /** Converts every path in a check, including those of the rule files. */
 export function rebaseCheck(check: ProjectCheck, rebase: (file: string) => string): ProjectCheck {
   // Callers group findings by the identity of their rule.
-  const rules = new Map<Rule, Rule>();
+  const rebasedRules = new Map<Rule, Rule>();
   const rebaseRule = (rule: Rule): Rule => {
-    const rebasedRule = rules.get(rule) ?? { ...rule, file: rebase(rule.file) };
-    rules.set(rule, rebasedRule);
+    const rebasedRule = rebasedRules.get(rule) ?? { ...rule, file: rebase(rule.file) };
+    rebasedRules.set(rule, rebasedRule);
     return rebasedRule;
   };
   const rebaseFile = <T extends { readonly file: string }>(item: T): T => ({ ...item, file: rebase(item.file) });
@@ -39,7 +39,7 @@ export const rebaseWeakenedRule = (weakenedRule: WeakenedRule, rebase: (file: st
   hiddenViolations: weakenedRule.hiddenViolations.map((violation) => ({ ...violation, file: rebase(violation.file) })),
 });
 
-const keepFirst = <T>(items: readonly T[], getKey: (item: T) => readonly unknown[]): T[] =>
+const uniqueBy = <T>(items: readonly T[], getKey: (item: T) => readonly unknown[]): T[] =>
   [...groupBy(items, (item) => getKey(item).join('\0')).values()].flatMap((group) => group.slice(0, 1));
 
 /** An ignore is unused only if no project has a use for it. */
@@ -56,7 +56,7 @@ export function mergeChecks(checks: readonly ProjectCheck[]): Omit<ProjectCheck,
   const collect = <T>(select: (check: ProjectCheck) => Iterable<T>): T[] =>
     checks.flatMap((check) => [...select(check)]);
   const mergeViolations = <T extends FileViolation>(violations: readonly T[]): T[] =>
-    keepFirst(violations, ({ file, line, rule, kind, pattern }) => [
+    uniqueBy(violations, ({ file, line, rule, kind, pattern }) => [
       file,
       line,
       rule.id,
@@ -71,7 +71,7 @@ export function mergeChecks(checks: readonly ProjectCheck[]): Omit<ProjectCheck,
     checkedCommits: [...new Set(collect((check) => check.checkedCommits))],
     violations: mergeViolations(collect((check) => check.violations)),
     notices: mergeViolations(collect((check) => check.notices)),
-    commitViolations: keepFirst(
+    commitViolations: uniqueBy(
       collect((check) => check.commitViolations),
       ({ commit, rule, check }) => [commit.id, rule.id, rule.severity, check.kind, check.pattern],
     ),
@@ -83,7 +83,7 @@ export function mergeChecks(checks: readonly ProjectCheck[]): Omit<ProjectCheck,
       collect((check) => check.commitIgnores),
       ({ commit, reference }) => [commit.id, reference],
     ),
-    problems: keepFirst(
+    problems: uniqueBy(
       collect((check) => check.problems),
       ({ file, line, message }) => [file, line, message],
     ),

@@ -56,18 +56,18 @@ export async function listSelection(root: string, options: SelectionOptions): Pr
   const selectWholeFiles = (paths: readonly string[]) => ({
     isWholeFiles: true,
     baselines: [],
-    files: paths.map((file): ChangedFile => ({ path: file, status: 'added', hasContent: true, previous: [] })),
+    files: paths.map((file): ChangedFile => ({ path: file, status: 'added', hasContent: true, previousVersions: [] })),
   });
   if (repository === undefined || (await isFolderIgnored(repository, folder))) {
     if (options.base === undefined && options.staged !== true && options.commit === undefined)
       return { topFolder: root, repository: undefined, ...selectWholeFiles(listFilesWithoutGit(root)) };
     throw new HubError('config', "Git doesn't track this project, so --base and --staged have nothing to compare.");
   }
-  const files =
+  const listing =
     options.all === true
       ? selectWholeFiles(await listRepositoryFiles(repository, folder, 'all'))
       : { isWholeFiles: false, ...(await listChangedFiles(repository, folder, options)) };
-  return { topFolder: repository, repository, ...files };
+  return { topFolder: repository, repository, ...listing };
 }
 
 /** Returns a function that makes a path relative to a folder. macOS may spell the folder's name in decomposed form. */
@@ -84,31 +84,36 @@ const isOutside = (file: string): boolean => file.startsWith('../');
 /** Finds where a project was before the change. It has moved if every changed rule file came from one other project. */
 function findPreviousFolder(folder: string, files: readonly ChangedFile[]): string {
   const rulesFolder = path.posix.join(folder, CONTEXT_DIR, 'rules');
-  const origins = files
+  const previousFolders = files
     .filter(({ path: file, status }) => file.startsWith(rulesFolder) && status !== 'added')
-    .map(({ previous: previousVersions }) => /^(?:(.*)\/)?\.context\/rules/.exec(previousVersions[0]?.path ?? ''))
+    .map(({ previousVersions }) => /^(?:(.*)\/)?\.context\/rules/.exec(previousVersions[0]?.path ?? ''))
     .map((match) => (match === null ? folder : (match[1] ?? '')));
-  return new Set(origins).size === 1 ? (origins[0] ?? folder) : folder;
+  return new Set(previousFolders).size === 1 ? (previousFolders[0] ?? folder) : folder;
 }
 
 /** @param root the project's real path */
 export function toProjectChanges(root: string, { topFolder, files, ...selection }: FileSelection): ProjectChanges {
   const folder = toRelativePath(topFolder, root);
-  const origin = findPreviousFolder(folder, files);
-  const hasMoved = origin !== folder && !fs.existsSync(path.join(topFolder, origin, CONTEXT_DIR));
-  const previousFolder = hasMoved ? origin : folder;
-  const [toCurrent, toPrevious] = [createRelativizer(folder), createRelativizer(previousFolder)];
+  const candidateFolder = findPreviousFolder(folder, files);
+  const hasMoved = candidateFolder !== folder && !fs.existsSync(path.join(topFolder, candidateFolder, CONTEXT_DIR));
+  const previousFolder = hasMoved ? candidateFolder : folder;
+  const [toCurrentPath, toPreviousPath] = [createRelativizer(folder), createRelativizer(previousFolder)];
   const projectFiles = files.flatMap((change): ChangedFile[] => {
-    const file = toCurrent(change.path);
-    const previousVersions = change.previous.map((version) => ({ ...version, path: toPrevious(version.path) }));
-    if (!isOutside(file)) return [{ ...change, path: file, previous: previousVersions }];
+    const file = toCurrentPath(change.path);
+    const previousVersions = change.previousVersions.map((version) => ({
+      ...version,
+      path: toPreviousPath(version.path),
+    }));
+    if (!isOutside(file)) return [{ ...change, path: file, previousVersions }];
     const [previousVersion] = previousVersions;
     return previousVersion === undefined || isOutside(previousVersion.path)
       ? []
-      : [{ path: previousVersion.path, status: 'deleted', hasContent: false, previous: previousVersions }];
+      : [{ path: previousVersion.path, status: 'deleted', hasContent: false, previousVersions }];
   });
   const isAttributesFile = ({ path: file }: { path: string }): boolean => file.endsWith('.gitattributes');
-  const hasChangedAttributes = files.some((file) => isAttributesFile(file) || file.previous.some(isAttributesFile));
+  const hasChangedAttributes = files.some(
+    (file) => isAttributesFile(file) || file.previousVersions.some(isAttributesFile),
+  );
   return { ...selection, root, folder, previousFolder, hasChangedAttributes, files: projectFiles };
 }
 
@@ -133,19 +138,22 @@ export async function findUnreachablePaths(root: string, paths: readonly string[
   const existingPaths = [...new Set(paths)].filter((file) => {
     const absolutePath = path.join(root, file);
     // There is nothing to check in a deleted file or a symbolic link.
-    const isReal = fs.existsSync(absolutePath) && fs.realpathSync.native(absolutePath) === absolutePath;
-    return isReal && file !== '' && file.split('/')[0] !== '..';
+    const isRealPath = fs.existsSync(absolutePath) && fs.realpathSync.native(absolutePath) === absolutePath;
+    return isRealPath && file !== '' && file.split('/')[0] !== '..';
   });
   if (existingPaths.length === 0) return [];
   const listedFiles = await listProjectFiles(root, existingPaths);
   const files = new Set(listedFiles.map((file) => file.normalize('NFC')));
   const folders = collectParentFolders(files);
   const isReachable = (file: string): boolean => {
-    const [absolutePath, name] = [path.join(root, file), file.normalize('NFC')];
-    if (!fs.statSync(absolutePath).isDirectory()) return files.has(name);
+    const [absolutePath, normalizedPath] = [path.join(root, file), file.normalize('NFC')];
+    if (!fs.statSync(absolutePath).isDirectory()) return files.has(normalizedPath);
     // Git lists a submodule as if it were a file.
-    if (files.has(name)) return false;
-    return folders.has(name) || withFileErrors('read', absolutePath, () => fs.readdirSync(absolutePath)).length === 0;
+    if (files.has(normalizedPath)) return false;
+    return (
+      folders.has(normalizedPath) ||
+      withFileErrors('read', absolutePath, () => fs.readdirSync(absolutePath)).length === 0
+    );
   };
   const message = 'Not checked. The path is ignored, or belongs to a submodule or another repository.';
   return existingPaths

@@ -16,8 +16,8 @@ export async function readAdoptionInput(session: HubSession): Promise<AdoptionIn
   // Entries of every type are needed, because any project that has shared one is listed.
   for await (const page of readSyncPages(session, {})) {
     const batch = classifyIncoming(page.entries, { origin: '', types: ENTRY_TYPES });
-    for (const { origin } of [...batch.received, ...batch.adoptions]) projects.add(origin);
-    ruleVersions.push(...batch.received.filter(isRuleVersion));
+    for (const { origin } of [...batch.receivedEntries, ...batch.adoptions]) projects.add(origin);
+    ruleVersions.push(...batch.receivedEntries.filter(isRuleVersion));
     adoptions = selectAdoptionVersions([...adoptions, ...batch.adoptions]);
     for (const { kind, origin, ids } of batch.marks) {
       for (const key of ids.map((id) => entryKey({ origin, id }))) {

@@ -17,8 +17,15 @@ export async function readHeadCommit(root: string): Promise<string | undefined> 
 
 /** Reads the moves of this working tree's HEAD, newest first. */
 async function readReflog(repository: string, sinceMs: number) {
-  const format = ['--no-show-signature', '--date=unix', '--format=%H%x00%P%x00%gd%x00%gs'];
-  const reflog = await tryGit(repository, ['log', '--walk-reflogs', `-${MAX_REFLOG_ENTRIES}`, ...format, 'HEAD', '--']);
+  const formatArgs = ['--no-show-signature', '--date=unix', '--format=%H%x00%P%x00%gd%x00%gs'];
+  const reflog = await tryGit(repository, [
+    'log',
+    '--walk-reflogs',
+    `-${MAX_REFLOG_ENTRIES}`,
+    ...formatArgs,
+    'HEAD',
+    '--',
+  ]);
   return (reflog?.split('\n') ?? [])
     .filter((line) => line !== '')
     .map((line) => {
@@ -28,8 +35,8 @@ async function readReflog(repository: string, sinceMs: number) {
         commit,
         parents: parents === '' ? [] : parents.split(' '),
         isRecent,
-        isCreated: NEW_COMMIT_MESSAGE.test(message),
-        isPicked: CHERRY_PICK_MESSAGE.test(message),
+        isNewCommit: NEW_COMMIT_MESSAGE.test(message),
+        isCherryPick: CHERRY_PICK_MESSAGE.test(message),
       };
     });
 }
@@ -47,14 +54,16 @@ export async function listPickedCommits(repository: string, sinceMs: number): Pr
     readReflog(repository, sinceMs),
     tryGit(repository, ['rev-parse', '--quiet', '--verify', 'CHERRY_PICK_HEAD']),
   ]);
-  const pickedCommits = reflog.filter(({ isRecent, isPicked }) => isRecent && isPicked).map(({ commit }) => commit);
+  const pickedCommits = reflog
+    .filter(({ isRecent, isCherryPick }) => isRecent && isCherryPick)
+    .map(({ commit }) => commit);
   if (unfinishedPick !== undefined) pickedCommits.push(unfinishedPick);
   if (pickedCommits.length === 0) return [];
-  const format = ['--no-walk', '--no-show-signature', '--format=%H%x00%at%x00%ae%x00%ce'];
-  const log = await tryGit(repository, ['log', ...format, ...pickedCommits, '--']);
+  const formatArgs = ['--no-walk', '--no-show-signature', '--format=%H%x00%at%x00%ae%x00%ce'];
+  const log = await tryGit(repository, ['log', ...formatArgs, ...pickedCommits, '--']);
   return (log?.split('\n') ?? []).flatMap((line) => {
-    const [commit = '', time, author, committer] = line.split('\0');
-    return Number(time) < Math.floor(sinceMs / 1000) || author !== committer ? [commit] : [];
+    const [commit = '', authorTimeSeconds, authorEmail, committerEmail] = line.split('\0');
+    return Number(authorTimeSeconds) < Math.floor(sinceMs / 1000) || authorEmail !== committerEmail ? [commit] : [];
   });
 }
 
@@ -63,7 +72,7 @@ export async function findCommitAt(root: string, timeMs: number): Promise<string
   const repository = findRepositoryRoot(root);
   const reflog = repository === undefined ? [] : await readReflog(repository, timeMs);
   const entry = reflog.find(({ isRecent }) => !isRecent) ?? reflog.at(-1);
-  return entry?.isRecent === true && entry.isCreated ? undefined : entry?.commit;
+  return entry?.isRecent === true && entry.isNewCommit ? undefined : entry?.commit;
 }
 
 /**
@@ -80,7 +89,7 @@ export async function findBaselinesSince(
   const head = await readHeadCommit(root);
   if (repository === undefined || head === undefined || head === startCommit) return undefined;
   const recentEntries = (await readReflog(repository, sinceMs)).filter(
-    ({ isRecent, isCreated }) => isRecent && isCreated,
+    ({ isRecent, isNewCommit }) => isRecent && isNewCommit,
   );
   const parentsByNewCommit = new Map(recentEntries.map(({ commit, parents }) => [commit, parents]));
   // The start commit is always a baseline, because an amend or a rebase recreates commits that are older than it.

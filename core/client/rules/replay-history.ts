@@ -40,7 +40,7 @@ async function replayCommit(root: string, repository: string, rules: CheckedRule
 export async function replayHistory(
   projectRoot: string,
   rules: CheckedRules,
-  onProgress?: (completed: number, total: number) => void,
+  onProgress?: (completedCount: number, totalCount: number) => void,
 ): Promise<HistoryReplay> {
   const root = fs.realpathSync.native(projectRoot);
   const repository = findRepositoryRoot(root);

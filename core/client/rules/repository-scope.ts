@@ -55,9 +55,9 @@ async function selectFiles(root: string, { home, paths = [], ...options }: Scope
   const outerProjects = listEnclosingProjects(root, home).filter(
     (project) => project !== root && hasRuleFiles(project),
   );
-  const leavesRoot = !paths.every(isInsideFolder);
+  const hasPathOutsideRoot = !paths.every(isInsideFolder);
   const repository = findRepositoryRoot(root);
-  if (repository === undefined && !leavesRoot) {
+  if (repository === undefined && !hasPathOutsideRoot) {
     // Walking an outer project could take long, and its other files don't matter without Git.
     const { files, ...selection } = await listSelection(root, options);
     const topFolder = outerProjects.at(-1) ?? root;
@@ -65,28 +65,30 @@ async function selectFiles(root: string, { home, paths = [], ...options }: Scope
       ...file,
       path: path.posix.join(toRelativePath(topFolder, root), file.path),
     }));
-    return { outer: outerProjects, listedFolder: root, selection: { ...selection, topFolder, files: rebasedFiles } };
+    return { outerProjects, listedFolder: root, selection: { ...selection, topFolder, files: rebasedFiles } };
   }
   const isStandalone =
-    !leavesRoot &&
+    !hasPathOutsideRoot &&
     (outerProjects.length === 0 ||
       (await isFolderIgnored(repository ?? root, toRelativePath(repository ?? root, root))));
   // An untracked file anywhere in an outer project can meet its `requireChange`.
   const listedFolder = isStandalone ? root : (findWorkspaceRoot(root, home) ?? root);
   return {
-    outer: isStandalone ? [] : outerProjects,
+    outerProjects: isStandalone ? [] : outerProjects,
     listedFolder,
     selection: await listSelection(listedFolder, options),
   };
 }
 
 /** Finds the projects that hold a selected file. That includes a project whose rules are deleted or not checked out. */
-async function findChangedProjects(selection: FileSelection, targets: readonly string[]): Promise<string[]> {
+async function findChangedProjects(selection: FileSelection, targetPaths: readonly string[]): Promise<string[]> {
   const { topFolder, repository, files } = selection;
-  const isSelected = createPathFilter(targets.map((target) => toRelativePath(topFolder, target)));
-  const paths = files.flatMap((file) => [file, ...file.previous].map((version) => version.path)).filter(isSelected);
+  const isSelected = createPathFilter(targetPaths.map((targetPath) => toRelativePath(topFolder, targetPath)));
+  const paths = files
+    .flatMap((file) => [file, ...file.previousVersions].map((version) => version.path))
+    .filter(isSelected);
   const emptiedFolders = files
-    .flatMap(({ status, previous: previousVersions }) => (status === 'edited' ? [] : previousVersions))
+    .flatMap(({ status, previousVersions }) => (status === 'edited' ? [] : previousVersions))
     .flatMap(({ path: file }) => /^((?:.+\/)?)\.context\/(?:rules|followed)\b/.exec(file)?.[1] ?? []);
   const omittedFolders = repository === undefined ? [] : await listOmittedProjects(repository);
   const foldersWithoutRules = [...new Set([...emptiedFolders, ...omittedFolders])]
@@ -96,14 +98,17 @@ async function findChangedProjects(selection: FileSelection, targets: readonly s
 }
 
 /** Makes the selected paths relative to a project. A path that contains the project selects all of it. */
-const toProjectPaths = (project: string, targets: readonly string[]): string[] =>
-  targets.flatMap((target) => {
-    if (isInsideFolder(toRelativePath(target, project))) return [''];
-    const relativePath = toRelativePath(project, target);
+const toProjectPaths = (project: string, targetPaths: readonly string[]): string[] =>
+  targetPaths.flatMap((targetPath) => {
+    if (isInsideFolder(toRelativePath(targetPath, project))) return [''];
+    const relativePath = toRelativePath(project, targetPath);
     return isInsideFolder(relativePath) ? [relativePath] : [];
   });
 
-const listTargets = ({ root, requestedPaths }: Pick<RepositoryScope, 'root' | 'requestedPaths'>): readonly string[] =>
+const listTargetPaths = ({
+  root,
+  requestedPaths,
+}: Pick<RepositoryScope, 'root' | 'requestedPaths'>): readonly string[] =>
   requestedPaths.length === 0 ? [root] : requestedPaths;
 
 /**
@@ -113,8 +118,8 @@ const listTargets = ({ root, requestedPaths }: Pick<RepositoryScope, 'root' | 'r
 export async function resolveRepositoryScope(folder: string, options: ScopeOptions): Promise<RepositoryScope> {
   const root = fs.realpathSync.native(folder);
   const requestedPaths = (options.paths ?? []).map((file) => path.join(root, file));
-  const { outer: outerProjects, listedFolder, selection } = await selectFiles(root, options);
-  const changedProjects = await findChangedProjects(selection, listTargets({ root, requestedPaths }));
+  const { outerProjects, listedFolder, selection } = await selectFiles(root, options);
+  const changedProjects = await findChangedProjects(selection, listTargetPaths({ root, requestedPaths }));
   const projectRoots = [...new Set([root, ...outerProjects, ...changedProjects])].sort(
     (a, b) => b.length - a.length || (a < b ? -1 : 1),
   );
@@ -127,7 +132,7 @@ export async function* loadScopedProjects(
   { loadRules = loadProjectRules }: ScopeOptions,
 ): AsyncGenerator<ScopedProject> {
   for (const root of scope.projectRoots) {
-    const paths = toProjectPaths(root, listTargets(scope));
+    const paths = toProjectPaths(root, listTargetPaths(scope));
     if (paths.length === 0 && root !== scope.root) continue;
     const checkedOutRules = await loadRules(root);
     const rules = (await loadOmittedRules(root, checkedOutRules)) ?? checkedOutRules;
@@ -158,7 +163,9 @@ export async function listUnreachablePaths({
 
 export function countSelectedFiles(scope: RepositoryScope): number {
   const { topFolder, files, isWholeFiles } = scope.selection;
-  const isSelected = createPathFilter(listTargets(scope).map((target) => toRelativePath(topFolder, target)));
+  const isSelected = createPathFilter(
+    listTargetPaths(scope).map((targetPath) => toRelativePath(topFolder, targetPath)),
+  );
   // A deleted file or a link has no text to check, but it is a change.
   return files.filter((file) => (file.hasContent || !isWholeFiles) && isSelected(file.path)).length;
 }

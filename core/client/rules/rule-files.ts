@@ -16,9 +16,9 @@ import { findRepositoryRoot } from '../project/project-directory';
  * repository.
  */
 function resolveInsideRepository(root: string, file: string): string {
-  const boundary = fs.realpathSync.native(findRepositoryRoot(root) ?? root);
+  const realRepositoryRoot = fs.realpathSync.native(findRepositoryRoot(root) ?? root);
   const target = withFileErrors('read', file, () => fs.realpathSync.native(path.join(root, file)));
-  if (`${target}${path.sep}`.startsWith(path.join(boundary, path.sep))) return target;
+  if (`${target}${path.sep}`.startsWith(path.join(realRepositoryRoot, path.sep))) return target;
   throw new HubError('bad_data', `${file} links to a location outside the repository. Replace it with a copy.`);
 }
 
@@ -50,21 +50,22 @@ function isPresent(root: string, file: string): boolean {
 }
 
 export function loadRulesConfig(root: string, problems: RuleProblem[]): RulesConfig {
-  const fail = (file: string, message: string): RulesConfig => {
+  const reportProblem = (file: string, message: string): RulesConfig => {
     problems.push({ file, line: 1, severity: 'error', message });
     return EMPTY_RULES_CONFIG;
   };
   const misnamedFile = RULES_CONFIG_FILE.replace(/yml$/, 'yaml');
-  if (isPresent(root, misnamedFile)) fail(misnamedFile, `This file is not read. Rename it to ${RULES_CONFIG_FILE}.`);
+  if (isPresent(root, misnamedFile))
+    reportProblem(misnamedFile, `This file is not read. Rename it to ${RULES_CONFIG_FILE}.`);
   if (!isPresent(root, RULES_CONFIG_FILE)) return EMPTY_RULES_CONFIG;
   try {
     const text = decodeTextFile(readRuleBytes(root, RULES_CONFIG_FILE));
-    if (text === undefined) return fail(RULES_CONFIG_FILE, 'The file is not text. Save it as UTF-8.');
+    if (text === undefined) return reportProblem(RULES_CONFIG_FILE, 'The file is not text. Save it as UTF-8.');
     const parsedConfig = parseRulesConfig(text);
     problems.push(...parsedConfig.problems);
     return parsedConfig.config;
   } catch (error) {
-    if (error instanceof HubError) return fail(RULES_CONFIG_FILE, error.message);
+    if (error instanceof HubError) return reportProblem(RULES_CONFIG_FILE, error.message);
     throw error;
   }
 }

@@ -51,7 +51,7 @@ export async function readRuleLogs(session: HubSession, project?: string): Promi
   const projectsWithToken = new Set<string>();
   for await (const page of readSyncPages(session, filter)) {
     const batch = classifyIncoming(page.entries, { origin: '', types: ENTRY_TYPES, origins: filter.origins });
-    for (const entry of [...batch.received, ...batch.adoptions]) {
+    for (const entry of [...batch.receivedEntries, ...batch.adoptions]) {
       if (isReviewedVersion(entry)) projectsWithToken.add(entry.origin);
       if (isRuleVersion(entry)) versions.push(entry);
     }

@@ -37,15 +37,15 @@ export async function loadOmittedRules(root: string, checkedOutRules: ProjectRul
   const pathspecs = listRulePaths(checkedOutRules).map((file) => `:(literal)${path.posix.join(folder, file)}`);
   const [omittedFile] = await listOmittedFiles(repository, pathspecs);
   if (omittedFile === undefined) return undefined;
-  const incompleteError = new HubError(
+  const sparseCheckoutError = new HubError(
     'config',
     `This sparse checkout leaves out ${omittedFile}, so its rules can't be checked.`,
     {
       advice: `Run "git sparse-checkout add ${path.posix.dirname(omittedFile)}" in the repository's root.`,
     },
   );
-  if (hasRuleFiles(root)) throw incompleteError;
+  if (hasRuleFiles(root)) throw sparseCheckoutError;
   return loadCommittedRules({ repository, commit: 'HEAD', folder }).catch(async (error: unknown) => {
-    throw (await isPartialClone(repository)) ? incompleteError : error;
+    throw (await isPartialClone(repository)) ? sparseCheckoutError : error;
   });
 }

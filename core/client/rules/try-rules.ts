@@ -16,7 +16,7 @@ export interface RuleTrial {
   readonly rule: Rule;
   readonly failedExamples: readonly RuleProblem[];
   /** The number of files that the rule applies to. */
-  readonly files: number;
+  readonly fileCount: number;
   /** Undefined if the rule only looks at changes or commits. */
   readonly matches: readonly FileViolation[] | undefined;
   /** Counted only if this is the only rule in the trial. */
@@ -29,7 +29,7 @@ export interface RuleTrial {
 
 export interface TrialResult {
   readonly trials: readonly RuleTrial[];
-  readonly replayedCommits: number;
+  readonly replayedCommitCount: number;
   readonly historyGaps: readonly string[];
   /** Files in today's code that couldn't be checked. */
   readonly problems: readonly RuleProblem[];
@@ -72,7 +72,7 @@ export async function tryRules(
     return {
       rule,
       failedExamples: checkRuleExamples(rule),
-      files: files.length,
+      fileCount: files.length,
       matches: hasPatterns(rule) ? (matchesByRule.get(rule.id) ?? []) : undefined,
       skipped: rules.set.rules.length === 1 ? currentCheck.skipped : undefined,
       unknownFileTypes: listUnknownFileTypes(rule, files),
@@ -81,7 +81,7 @@ export async function tryRules(
   });
   return {
     trials,
-    replayedCommits: history.commits.length,
+    replayedCommitCount: history.commits.length,
     historyGaps: history.gaps,
     problems: currentCheck.problems,
   };

@@ -69,12 +69,12 @@ export function getScopeParameters(provider: openid.Configuration, settings: Pro
  * Okta and Entra renew the ID token only if the request names `openid`, and a request may not exceed the granted scopes.
  * Entra doesn't list `offline_access` as granted.
  */
-function getRenewalScope(requested: string, granted = requested): string {
-  const essentialScopes = requested.split(' ').filter((scope) => ['openid', 'offline_access'].includes(scope));
-  return [...new Set([...essentialScopes, ...granted.split(' ')])].join(' ');
+function getRenewalScope(requestedScope: string, grantedScope = requestedScope): string {
+  const essentialScopes = requestedScope.split(' ').filter((scope) => ['openid', 'offline_access'].includes(scope));
+  return [...new Set([...essentialScopes, ...grantedScope.split(' ')])].join(' ');
 }
 
-async function getProviderTokens(
+async function requestProviderTokens(
   settings: ProviderSettings,
   { address, nonce }: { readonly address: string; readonly nonce: string },
   { signal, showBrowser }: SignInOptions,
@@ -84,18 +84,23 @@ async function getProviderTokens(
     throw new HubError('config', `The sign-in page of ${settings.issuer} does not use HTTPS, so ctx won't open it.`);
   const [state, verifier] = [openid.randomState(), openid.randomPKCECodeVerifier()];
   const pkce = { code_challenge: await openid.calculatePKCECodeChallenge(verifier), code_challenge_method: 'S256' };
-  const { uri: redirectUri, redirect, acceptPasted, close } = await listenForRedirect(settings.redirect_uri, state);
+  const {
+    uri: redirectUri,
+    redirect: redirectPromise,
+    acceptPasted,
+    close,
+  } = await listenForRedirect(settings.redirect_uri, state);
   const parameters = { ...getScopeParameters(provider, settings), ...pkce, redirect_uri: redirectUri, state, nonce };
-  const browserDone = new AbortController();
+  const browserController = new AbortController();
   const advice = `Try again. To check the hub's sign-in settings, run: ctx doctor --hub ${address}`;
   const createTimeoutError = (): HubError =>
     new HubError('timeout', 'The sign-in took more than 10 minutes.', { advice });
   const redirectUrl = await withTimeout(BROWSER_TIMEOUT_MS, createTimeoutError, signal, (timeoutSignal) => {
     const url = openid.buildAuthorizationUrl(provider, parameters).href;
-    const browser = showBrowser({ url, redirectUri, acceptPasted, signal: browserDone.signal });
-    return raceAbort(timeoutSignal, Promise.race([redirect, browser.then(() => redirect)]));
+    const browserTask = showBrowser({ url, redirectUri, acceptPasted, signal: browserController.signal });
+    return raceAbort(timeoutSignal, Promise.race([redirectPromise, browserTask.then(() => redirectPromise)]));
   }).finally(() => {
-    browserDone.abort();
+    browserController.abort();
     close();
   });
   const checks = { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce };
@@ -122,17 +127,17 @@ export async function signInWithBrowser(
   const previousToken = (await readJoinedHubs(env)).findLast((joinedHub) => isSameHub(joinedHub, hub))?.token;
   const newToken = mintToken('mac');
   const machine = { id: newToken.id, name: getMachineName(), token_digest: newToken.digest };
-  const enroll = { machine, address: formatPublicAddress(hub), challenge: provider.challenge };
-  const nonce = deriveNonce({ ...enroll, token_digest: machine.token_digest }, sha256Hex);
-  const { id_token, refresh_token, scope } = await getProviderTokens(
+  const enrollment = { machine, address: formatPublicAddress(hub), challenge: provider.challenge };
+  const nonce = deriveNonce({ ...enrollment, token_digest: machine.token_digest }, sha256Hex);
+  const { id_token, refresh_token, scope } = await requestProviderTokens(
     provider,
-    { address: enroll.address, nonce },
+    { address: enrollment.address, nonce },
     options,
   );
 
-  const call = { path: SIGN_IN_PATH, body: { id_token, enroll }, token: previousToken, signal };
+  const request = { path: SIGN_IN_PATH, body: { id_token, enroll: enrollment }, token: previousToken, signal };
   const { response } = await sendSignInRequest(hub, {
-    ...call,
+    ...request,
     responseSchema: signedInSchema,
     retryMs: SIGN_IN_RETRY_MS,
   });

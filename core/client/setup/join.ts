@@ -29,8 +29,8 @@ interface JoinContext {
  */
 export async function describeInvitation({ addresses, trust }: Invitation, env: Env) {
   // A certificate authority vouches for many hubs, so only a pinned key proves that this is the same hub.
-  const joined = (await readJoinedHubs(env)).find((hub) => trust !== CERTIFICATE_AUTHORITY && hub.trust === trust);
-  return { addresses, joined };
+  const joinedHub = (await readJoinedHubs(env)).find((hub) => trust !== CERTIFICATE_AUTHORITY && hub.trust === trust);
+  return { addresses, joined: joinedHub };
 }
 
 export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinContext): Promise<HubSession> {

@@ -42,7 +42,7 @@ export async function migrateMovedProject(previousFolder: HubFolder, env: Env): 
 export async function findOrphanedOutboxes(folder: HubFolder, origin: string) {
   const pendingEntries = await new Outbox(folder).listPending();
   const knownIds = new Set([...(await readLedger(folder)).keys(), ...pendingEntries.map(({ id }) => id)]);
-  const outboxes = listOtherFolders(folder.project, folder).map(async (name) => {
+  const outboxTasks = listOtherFolders(folder.project, folder).map(async (name) => {
     const file = path.join(folder.project.hubDir, name, OUTBOX_FILE);
     const text = (await readRegularFile(file).catch(() => undefined))?.bytes.toString('utf8') ?? '';
     const lines = parseEntryLines(text, file, origin);
@@ -51,5 +51,5 @@ export async function findOrphanedOutboxes(folder: HubFolder, origin: string) {
     );
     return { file, entries };
   });
-  return (await Promise.all(outboxes)).filter(({ entries }) => entries.length > 0);
+  return (await Promise.all(outboxTasks)).filter(({ entries }) => entries.length > 0);
 }

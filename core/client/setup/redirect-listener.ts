@@ -29,8 +29,8 @@ const formatPage = ([heading, text]: readonly [string, string]): string =>
 export async function listenForRedirect(registeredUri: string, state: string): Promise<RedirectListener> {
   const uri = new URL(registeredUri);
   let onRedirect: (url: URL) => void = () => undefined;
-  const redirect = new Promise<URL>((resolve) => (onRedirect = resolve));
-  const accept = (text: string): boolean => {
+  const redirectPromise = new Promise<URL>((resolve) => (onRedirect = resolve));
+  const acceptRedirect = (text: string): boolean => {
     const parameters = new URLSearchParams(/\?([^#"'<>]*)/.exec(text.replaceAll(/\s/g, ''))?.[1] ?? '');
     // The address of the sign-in page has the same state, and is likely to be on the clipboard.
     if (parameters.get('state') !== state || !(parameters.has('code') || parameters.has('error'))) return false;
@@ -38,7 +38,7 @@ export async function listenForRedirect(registeredUri: string, state: string): P
     return true;
   };
   const server = http.createServer(({ url = '' }, response) => {
-    const isAccepted = url.startsWith(`${uri.pathname}?`) && accept(url);
+    const isAccepted = url.startsWith(`${uri.pathname}?`) && acceptRedirect(url);
     const page = !isAccepted ? PAGES.unknown : /[?&]error=/.test(url) ? PAGES.refused : PAGES.received;
     const headers = { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store', connection: 'close' };
     response.writeHead(isAccepted ? 200 : 400, headers).end(formatPage(page));
@@ -50,5 +50,5 @@ export async function listenForRedirect(registeredUri: string, state: string): P
   uri.port = String((server.address() as AddressInfo).port);
   // A browser may keep a spare connection open, which must not keep this process alive.
   server.on('connection', (socket) => socket.unref());
-  return { uri: uri.href, redirect, acceptPasted: accept, close: () => void server.close() };
+  return { uri: uri.href, redirect: redirectPromise, acceptPasted: acceptRedirect, close: () => void server.close() };
 }

@@ -42,7 +42,7 @@ export interface Registration extends RegistrationOptions {
    * The client name to use if another folder is already connected as `client`. Using a different name avoids revoking
    * that folder's token.
    */
-  readonly otherClient?: string | undefined;
+  readonly fallbackClient?: string | undefined;
   /**
    * The client name to use instead if the hub already knows this project under it. Keeping that name lets the user
    * retract the entries that they shared before.
@@ -113,7 +113,17 @@ async function saveRegistration(
   if (previousConnection === undefined) await checkConnectionWritable(paths, env);
   else await writeConnection(paths, env, previousConnection);
   const issuedToken = await issueToken(previousConnection, await readRepositoryId(paths.root));
-  const { token, hub, client, address, peers, trust, wasRegistered, others, strangers = [] } = issuedToken;
+  const {
+    token,
+    hub,
+    client,
+    address,
+    peers,
+    trust,
+    wasRegistered,
+    others: sharingUsers,
+    strangers: otherRepositoryUsers = [],
+  } = issuedToken;
   const wasSameClient =
     previousConnection?.hub_id === hub &&
     previousConnection.project === project &&
@@ -135,24 +145,36 @@ async function saveRegistration(
     peers: [...new Set([...peers, ...nodeAddresses])].filter((peer) => peer !== address),
     trust,
     admin_token_file: issuedToken.adminTokenFile,
-    ...(others === undefined ? {} : { sharing: others }),
+    ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),
   };
   await replaceConnection(paths, env, previousConnection, connection);
   const nameConflict =
-    strangers.length === 0 ? undefined : { by: strangers, free: await suggestProjectName(paths.root, project) };
-  const replaced = wasRegistered && !wasSameClient;
-  const otherUsers = filterOtherUsers(others ?? [], connection);
-  return { connection, clientId: issuedToken.client_id, replaced, others: otherUsers, taken: nameConflict };
+    otherRepositoryUsers.length === 0
+      ? undefined
+      : { by: otherRepositoryUsers, free: await suggestProjectName(paths.root, project) };
+  const wasReplaced = wasRegistered && !wasSameClient;
+  const otherUsers = filterOtherUsers(sharingUsers ?? [], connection);
+  return {
+    connection,
+    clientId: issuedToken.client_id,
+    replaced: wasReplaced,
+    others: otherUsers,
+    taken: nameConflict,
+  };
 }
 
-type ClientNames = Pick<Registration, 'client' | 'otherClient'>;
+type ClientNames = Pick<Registration, 'client' | 'fallbackClient'>;
 
 /** @param clientNames the names of the project's clients on the hub */
-function chooseClientNames(paths: ProjectPaths, registration: Registration, known: readonly string[]): ClientNames {
+function chooseClientNames(
+  paths: ProjectPaths,
+  registration: Registration,
+  clientNames: readonly string[],
+): ClientNames {
   const { formerClient } = registration;
-  if (formerClient === undefined || !known.map(toUserAndMachine).includes(toUserAndMachine(formerClient)))
+  if (formerClient === undefined || !clientNames.map(toUserAndMachine).includes(toUserAndMachine(formerClient)))
     return registration;
-  return { client: formerClient, otherClient: buildFolderClientName(formerClient, paths) };
+  return { client: formerClient, fallbackClient: buildFolderClientName(formerClient, paths) };
 }
 
 /** Registers a project using the hub's admin token. */
@@ -171,16 +193,16 @@ export function registerWithAdminToken(
       }
       const clients = (await session.listClients()).filter((clientInfo) => clientInfo.project === project);
       const clientNames = clients.map((clientInfo) => clientInfo.client);
-      const { client, otherClient } = chooseClientNames(paths, registration, clientNames);
+      const { client, fallbackClient } = chooseClientNames(paths, registration, clientNames);
       const isNameTaken = clients.some(
         (clientInfo) => clientInfo.client === client && clientInfo.revoked_at === undefined,
       );
       const isSameClient = previousConnection?.project === project && previousConnection.client === client;
-      const fallbackName = isNameTaken && !isSameClient ? otherClient : undefined;
-      const name = fallbackName ?? client;
-      const issuedToken = await session.register(project, { client: name, repository });
+      const fallbackName = isNameTaken && !isSameClient ? fallbackClient : undefined;
+      const clientName = fallbackName ?? client;
+      const issuedToken = await session.register(project, { client: clientName, repository });
       const wasRegistered = isNameTaken && fallbackName === undefined;
-      return { ...issuedToken, client: name, address, peers, trust, wasRegistered, adminTokenFile };
+      return { ...issuedToken, client: clientName, address, peers, trust, wasRegistered, adminTokenFile };
     }),
   );
 }

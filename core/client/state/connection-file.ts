@@ -61,10 +61,10 @@ interface ConnectionRecord {
 export const getClientId = ({ token }: Pick<Connection, 'token'>): string => parseToken(token)?.id ?? '<id>';
 
 export async function readFolderConnection({ connection, signer }: HubFolder): Promise<Connection | undefined> {
-  const { values, unverifiedLines: foreign } = await connection.read();
+  const { values, unverifiedLines } = await connection.read();
   const [record] = values as readonly ConnectionRecord[];
   if (record !== undefined) return { ...record.connection, token: signer.decrypt(record.connection.token) };
-  if (foreign.length === 0) return undefined;
+  if (unverifiedLines.length === 0) return undefined;
   const reason = "it is corrupt, or wasn't created in this folder by this user";
   const advice = 'Register again: ctx connection register.';
   throw new HubError('config', `${connection.file} cannot be used: ${reason}.`, { advice });

@@ -43,16 +43,16 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     rejected: createSignedFile('rejected.jsonl'),
     ledger: createSignedFile('shared.jsonl'),
     /** The entry IDs from the current branch's history. They are cached so that Git runs only once per commit. */
-    branch: createSignedFile('branch.jsonl'),
-    seen: createSignedFile('seen.jsonl'),
+    branchIds: createSignedFile('branch.jsonl'),
+    readSequences: createSignedFile('seen.jsonl'),
     /** The state of the legacy mirror, which was written by older versions of ctx. */
     mirrorState: createSignedFile('mirror.jsonl'),
     mirrorLock: joinNormalized(dir, '.mirror.lock'),
-    asideDir: joinNormalized(dir, 'set-aside'),
+    quarantineDir: joinNormalized(dir, 'set-aside'),
     /** Held briefly while the outbox, rejected list or ledger is updated. */
     outboxLock: joinNormalized(dir, '.outbox.lock'),
     /** Held while an outbox batch is being sent to the hub. */
-    drainLock: joinNormalized(dir, '.drain.lock'),
+    sendLock: joinNormalized(dir, '.drain.lock'),
     /**
      * A folder in `~/.ctx` with hard links to the connection, outbox, rejected list and ledger. The links serve as a
      * backup in case Git deletes ignored files.
@@ -114,12 +114,12 @@ export function backUpFolderFiles(folder: HubFolder): void {
     fs.mkdirSync(folder.backupDir, { recursive: true, mode: PRIVATE_DIR_MODE });
     for (const signedFile of listBackedUpFiles(folder)) {
       const backupPath = getBackupPath(folder, signedFile);
-      const [fileStats, backupStats] = [signedFile.file, backupPath].map((name) =>
-        fs.lstatSync(name, { throwIfNoEntry: false }),
+      const [fileStats, backupStats] = [signedFile.file, backupPath].map((file) =>
+        fs.lstatSync(file, { throwIfNoEntry: false }),
       );
       if (fileStats?.isFile() !== true || fileStats.ino === backupStats?.ino) continue;
-      const isCopied = fileStats.size === backupStats?.size && backupStats.mtimeMs >= fileStats.mtimeMs;
-      if (isCopied) continue;
+      const isBackupCurrent = fileStats.size === backupStats?.size && backupStats.mtimeMs >= fileStats.mtimeMs;
+      if (isBackupCurrent) continue;
       fs.rmSync(backupPath, { force: true });
       linkOrCopy(signedFile.file, backupPath);
     }

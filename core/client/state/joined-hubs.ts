@@ -88,7 +88,7 @@ export async function updateKnownHubs(
 ): Promise<void> {
   const signer = createSigner(env);
   const file = joinedHubsPath(env);
-  await withLock(`${file}.lock`, { what: file }, async () => {
+  await withLock(`${file}.lock`, { resourceName: file }, async () => {
     const hubs = updateHubs(await readKnownHubs(env)).map((hub) => mapSecrets(hub, (secret) => signer.encrypt(secret)));
     const text = `${JSON.stringify({ format: 1, hubs }, undefined, 2)}\n`;
     await writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, forceMode: true });

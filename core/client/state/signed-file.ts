@@ -55,8 +55,8 @@ export class SignedFile {
   }
 
   replace(values: readonly object[], isLockHeld = true): Promise<void> {
-    const text = this.signLines(values).map((line) => `${line}\n`);
-    return writeFileAtomic(this.file, text.join(''), {
+    const lines = this.signLines(values).map((line) => `${line}\n`);
+    return writeFileAtomic(this.file, lines.join(''), {
       mode: PRIVATE_FILE_MODE,
       forceMode: true,
       lockHeld: isLockHeld,
@@ -121,8 +121,8 @@ export class Signer {
     const bytes = Buffer.from(ciphertext, 'base64url');
     const decipher = createDecipheriv(CIPHER, this.key, bytes.subarray(0, NONCE_BYTES));
     decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
-    const text = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
-    return Buffer.concat([text, decipher.final()]).toString('utf8');
+    const plaintext = decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES));
+    return Buffer.concat([plaintext, decipher.final()]).toString('utf8');
   }
 
   private computeSignature(file: string, fields: string): string {

@@ -65,11 +65,11 @@ export async function openFirstReachable(
       throw error;
     }
   };
-  let nextStart: Promise<unknown> = Promise.resolve();
+  let nextAttemptStart: Promise<unknown> = Promise.resolve();
   const attempts = addresses.map((address) => {
-    const attempt = nextStart.then(() => openAddress(address));
-    const staggerDelay = nextStart.then(() => delay(staggerMs, undefined, { signal: attemptSignal }));
-    nextStart = Promise.race([attempt, staggerDelay]).catch(() => undefined);
+    const attempt = nextAttemptStart.then(() => openAddress(address));
+    const staggerDelay = nextAttemptStart.then(() => delay(staggerMs, undefined, { signal: attemptSignal }));
+    nextAttemptStart = Promise.race([attempt, staggerDelay]).catch(() => undefined);
     return attempt;
   });
   return Promise.any(attempts).catch(() => {

@@ -17,7 +17,7 @@ import { parseToken, type Trust } from '../../protocol/token';
 import { SUBPROTOCOL } from '../../protocol/responses';
 import { raceAbort } from '../../machine/deadline';
 import { getErrno } from '../../machine/files/file-errors';
-import { NEVER_OPENED, openTls } from '../../machine/tls-pinning';
+import { DUMMY_SOCKET_PATH, openTls } from '../../machine/tls-pinning';
 import { findProxy, connectThroughProxy } from './http-proxy';
 import { formatPublicAddress } from '../../protocol/public-address';
 
@@ -92,10 +92,10 @@ async function dialDirectly({ address, signal, onStep }: DialOptions): Promise<n
   onStep?.(net.isIP(address.host) === 0 ? 'dns' : 'tcp');
   const socket = net.connect({ host: address.host, port: address.port, noDelay: true });
   socket.once('lookup', () => onStep?.('tcp')).on('error', () => undefined);
-  const connectEvent = once(socket, 'connect').catch((error: unknown) => {
+  const connectPromise = once(socket, 'connect').catch((error: unknown) => {
     throw createConnectError(address.text, isDnsError(error) ? 'dns' : 'tcp', describeSocketError(error), error);
   });
-  await raceAbort(signal, connectEvent, () => socket.destroy());
+  await raceAbort(signal, connectPromise, () => socket.destroy());
   return socket;
 }
 
@@ -188,8 +188,8 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
     return createConnectError(address, 'protocol', 'the hub does not support this version (HTTP 426)');
   if (status === 429) {
     // `Retry-After` can also be an HTTP date, but only a number of seconds is supported here.
-    const seconds = Number(headers['retry-after']);
-    const retryAfterMs = (seconds > 0 ? Math.min(seconds, MAX_RETRY_AFTER_S) : 1) * 1_000;
+    const retryAfterSeconds = Number(headers['retry-after']);
+    const retryAfterMs = (retryAfterSeconds > 0 ? Math.min(retryAfterSeconds, MAX_RETRY_AFTER_S) : 1) * 1_000;
     const problem = `The hub at ${address} rejected the session (rate limited, HTTP 429): this token has too many open sessions.`;
     const advice = `Close an editor or command that uses the token, or try again in ${formatSeconds(retryAfterMs)}.`;
     return new HubError('rate_limited', `${problem} ${advice}`, { step: 'http', retryAfterMs });
@@ -211,14 +211,14 @@ export async function connectToHub(options: ConnectOptions): Promise<WebSocket> 
   const { text: address } = options.address;
   const socket = await dialHub(options);
   onStep?.('http');
-  const ws = new WebSocket(`ws+unix:${NEVER_OPENED}:/`, SUBPROTOCOL, {
+  const ws = new WebSocket(`ws+unix:${DUMMY_SOCKET_PATH}:/`, SUBPROTOCOL, {
     createConnection: () => socket,
     headers: { host: address, authorization: `Bearer ${token}` },
     perMessageDeflate: false,
     maxPayload: MAX_FRAME_BYTES,
     followRedirects: false,
   });
-  const openEvent = new Promise<WebSocket>((resolve, reject) => {
+  const openPromise = new Promise<WebSocket>((resolve, reject) => {
     ws.once('open', () => {
       // The first frame may arrive in the same packet as the upgrade response, so pause until a listener is attached.
       ws.pause();
@@ -229,7 +229,7 @@ export async function connectToHub(options: ConnectOptions): Promise<WebSocket> 
     });
     ws.on('error', (error) => reject(createConnectError(address, 'http', describeSocketError(error), error)));
   });
-  return raceAbort(signal, openEvent, () => {
+  return raceAbort(signal, openPromise, () => {
     ws.terminate();
     socket.destroy();
   });

@@ -13,8 +13,8 @@ const readProxyVariable = (env: Env, name: string): string => env[name] ?? env[n
 function matchesNoProxy({ host, port }: HubAddress, noProxyList: string): boolean {
   return noProxyList.split(/[\s,]+/).some((pattern) => {
     if (pattern === '*') return true;
-    const [, name = pattern, onlyPort] = /^(\[.*\]|[^:]*):(\d+)$/.exec(pattern) ?? [];
-    if (name === '' || (onlyPort !== undefined && Number(onlyPort) !== port)) return false;
+    const [, name = pattern, patternPort] = /^(\[.*\]|[^:]*):(\d+)$/.exec(pattern) ?? [];
+    if (name === '' || (patternPort !== undefined && Number(patternPort) !== port)) return false;
     if (net.isIP(host) !== 0 && name.includes('/')) return isInRange(host, name);
     const domain = name
       .toLowerCase()
@@ -25,20 +25,24 @@ function matchesNoProxy({ host, port }: HubAddress, noProxyList: string): boolea
 }
 
 function isInRange(host: string, range: string): boolean {
-  const [address = '', bits = ''] = range.split('/');
+  const [address = '', prefixText = ''] = range.split('/');
   const family = net.isIP(address);
-  const prefixLength = Number(bits);
-  if (family === 0 || bits === '' || !(prefixLength <= (family === 4 ? 32 : 128))) return false;
+  const prefixLength = Number(prefixText);
+  if (family === 0 || prefixText === '' || !(prefixLength <= (family === 4 ? 32 : 128))) return false;
   const blockList = new net.BlockList();
   blockList.addSubnet(address, prefixLength, family === 4 ? 'ipv4' : 'ipv6');
   return blockList.check(host, net.isIPv6(host) ? 'ipv6' : 'ipv4');
 }
 
 export function findProxy(address: HubAddress, env: Env): URL | undefined {
-  const text = readProxyVariable(env, 'HTTPS_PROXY') || readProxyVariable(env, 'ALL_PROXY');
-  if (text === '' || isLoopbackHost(address.host) || matchesNoProxy(address, readProxyVariable(env, 'NO_PROXY')))
+  const proxySetting = readProxyVariable(env, 'HTTPS_PROXY') || readProxyVariable(env, 'ALL_PROXY');
+  if (
+    proxySetting === '' ||
+    isLoopbackHost(address.host) ||
+    matchesNoProxy(address, readProxyVariable(env, 'NO_PROXY'))
+  )
     return undefined;
-  const url = text.includes('://') ? text : `http://${text}`;
+  const url = proxySetting.includes('://') ? proxySetting : `http://${proxySetting}`;
   return URL.canParse(url) ? new URL(url) : undefined;
 }
 
@@ -57,17 +61,23 @@ function describeRejection(status: string): string {
  * Opens a CONNECT tunnel. Doesn't use `http.request`, because VS Code patches that function.
  * @throws an Error that names the proxy and explains the failure
  */
-export async function connectThroughProxy(proxy: URL, { text }: HubAddress, signal: AbortSignal): Promise<net.Socket> {
-  const name = `the proxy ${proxy.host} (HTTPS_PROXY)`;
-  if (proxy.protocol !== 'http:') throw new Error(`${name} can't be used: only http:// proxy URLs are supported`);
+export async function connectThroughProxy(
+  proxy: URL,
+  { text: hubAddress }: HubAddress,
+  signal: AbortSignal,
+): Promise<net.Socket> {
+  const proxyLabel = `the proxy ${proxy.host} (HTTPS_PROXY)`;
+  if (proxy.protocol !== 'http:') throw new Error(`${proxyLabel} can't be used: only http:// proxy URLs are supported`);
   const credentials = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
   const authorizationHeader =
     credentials === ':' ? '' : `Proxy-Authorization: Basic ${Buffer.from(credentials).toString('base64')}\r\n`;
   const port = proxy.port === '' ? DEFAULT_PORT : Number(proxy.port);
   const socket = net.connect({ host: proxy.hostname.replace(/^\[(.*)\]$/, '$1'), port, noDelay: true });
-  socket.once('connect', () => socket.write(`CONNECT ${text} HTTP/1.1\r\nHost: ${text}\r\n${authorizationHeader}\r\n`));
+  socket.once('connect', () =>
+    socket.write(`CONNECT ${hubAddress} HTTP/1.1\r\nHost: ${hubAddress}\r\n${authorizationHeader}\r\n`),
+  );
   const tunnelResponse = new Promise<void>((resolve, reject) => {
-    const fail = (reason: string, cause?: Error): void => reject(new Error(`${name} ${reason}`, { cause }));
+    const fail = (reason: string, cause?: Error): void => reject(new Error(`${proxyLabel} ${reason}`, { cause }));
     let response = '';
     // A hub sends nothing before the TLS handshake, so no data follows the proxy's response.
     socket.on('data', (chunk: Buffer) => {

@@ -50,8 +50,8 @@ interface SessionOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-type WithoutNumber<R> = R extends Request ? Omit<R, 'request'> : never;
-export type RequestBody = WithoutNumber<Request>;
+type WithoutRequestNumber<R> = R extends Request ? Omit<R, 'request'> : never;
+export type RequestBody = WithoutRequestNumber<Request>;
 type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>;
 type ResponseOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>;
 export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor'>;
@@ -77,8 +77,8 @@ export async function openSession(options: SessionOptions): Promise<HubSession> 
       const ws = await connectToHub({ address, token, trust: options.trust ?? trust, signal, onStep });
       step = 'protocol';
       const session = new HubSession(ws, address.text, timeoutMs);
-      const { hub } = await raceAbort(signal, session.helloReceived, () => session.terminate());
-      if (hubId === undefined || hubId === hub) return session;
+      const { hub: actualHubId } = await raceAbort(signal, session.helloReceived, () => session.terminate());
+      if (hubId === undefined || hubId === actualHubId) return session;
       session.terminate();
       const fact = `The hub at ${address.text} has a different ID than the hub that this project was connected to.`;
       const advice = 'If the hub was replaced, reconnect this project: ctx connection register.';
@@ -121,7 +121,7 @@ export class HubSession {
   private requestCount = 0;
   private onEntries: EntriesHandler | undefined;
   private readonly inbox: ServerMessage[] = [];
-  private isBusy = false;
+  private isDraining = false;
   private isPaused = false;
   private suggestedAddresses: readonly string[] = [];
   private failure: HubError | undefined;
@@ -157,7 +157,7 @@ export class HubSession {
     try {
       if (isBinary) throw createConnectError(this.address, 'protocol', 'the hub sent a binary frame');
       this.inbox.push(parseServerMessage(JSON.parse(data.toString('utf8'))));
-      if (!this.isBusy) void this.drainInbox();
+      if (!this.isDraining) void this.drainInbox();
     } catch (error) {
       const parseError = createConnectError(this.address, 'protocol', 'the hub sent a message that is not JSON', error);
       this.fail(error instanceof HubError ? error : parseError);
@@ -166,7 +166,7 @@ export class HubSession {
 
   /** Handles messages in order. The socket is paused while a handler is busy, so that messages don't pile up. */
   private async drainInbox(): Promise<void> {
-    this.isBusy = true;
+    this.isDraining = true;
     try {
       for (let message = this.inbox.shift(); message !== undefined; message = this.inbox.shift()) {
         const handlerPromise = this.handleMessage(message);
@@ -179,7 +179,7 @@ export class HubSession {
       this.inbox.length = 0;
       this.fail(asHubError(error));
     }
-    this.isBusy = false;
+    this.isDraining = false;
     if (this.isPaused) this.ws.resume();
     this.isPaused = false;
   }
@@ -231,18 +231,22 @@ export class HubSession {
     if (this.ws.readyState !== WebSocket.OPEN) {
       throw new HubError('unreachable', `The session with the hub at ${this.address} has ended.`);
     }
-    const request = ++this.requestCount;
+    const requestNumber = ++this.requestCount;
     const createTimeoutError = (): HubError => {
       const message = `The hub at ${this.address} did not respond to "${body.kind}" within ${formatSeconds(this.timeoutMs)}.`;
       return new HubError('timeout', message, { outcome: 'unknown' });
     };
     const responsePromise = new Promise<HubResponse>((resolve, reject) =>
-      this.pendingRequests.set(request, { resolve, reject }),
+      this.pendingRequests.set(requestNumber, { resolve, reject }),
     );
-    this.ws.send(body.kind === 'publish' ? encodePublish(request, body.entries) : JSON.stringify({ ...body, request }));
+    this.ws.send(
+      body.kind === 'publish'
+        ? encodePublish(requestNumber, body.entries)
+        : JSON.stringify({ ...body, request: requestNumber }),
+    );
     const response = await withTimeout(this.timeoutMs, createTimeoutError, undefined, (signal) =>
       raceAbort(signal, responsePromise),
-    ).finally(() => this.pendingRequests.delete(request));
+    ).finally(() => this.pendingRequests.delete(requestNumber));
     if (response.kind === 'error') throw fromWireError(response.error);
     if (response.kind === kind) return response as ResponseOf<K>;
     const message = `The hub sent an unexpected "${response.kind}" response to "${body.kind}".`;
@@ -254,8 +258,8 @@ export class HubSession {
     return (await this.request({ kind: 'publish', entries }, 'published')).results;
   }
 
-  syncPage(request: BodyOf<'sync'>): Promise<ResponseOf<'page'>> {
-    return this.request({ kind: 'sync', ...request }, 'page');
+  syncPage(requestNumber: BodyOf<'sync'>): Promise<ResponseOf<'page'>> {
+    return this.request({ kind: 'sync', ...requestNumber }, 'page');
   }
 
   /**
@@ -268,8 +272,8 @@ export class HubSession {
   }
 
   /** @throws HubError `forbidden`, or `invalid` if no entry matches */
-  mark(request: MarkRequest): Promise<MarkReport> {
-    return this.request({ kind: 'mark', ...request }, 'marked');
+  mark(requestNumber: MarkRequest): Promise<MarkReport> {
+    return this.request({ kind: 'mark', ...requestNumber }, 'marked');
   }
 
   async status(): Promise<StatusInfo> {
@@ -290,9 +294,9 @@ export class HubSession {
 
   /** Resolves when the hub responds to a ping or the session ends. */
   async ping(): Promise<void> {
-    const pongEvent = new Promise<void>((resolve) => this.ws.once('pong', () => resolve()));
+    const pongPromise = new Promise<void>((resolve) => this.ws.once('pong', () => resolve()));
     this.ws.ping(undefined, undefined, () => undefined);
-    await Promise.race([pongEvent, this.closed]);
+    await Promise.race([pongPromise, this.closed]);
   }
 
   /** Closes the session immediately, skipping the closing handshake that an unresponsive hub wouldn't complete. */

@@ -50,21 +50,21 @@ export function watchHubHeartbeat(
   isPaused: () => boolean,
   onSilence: (silentMs: number) => void,
 ): () => void {
-  const limitMs = Math.min(2 * intervalMs, HEARTBEAT_TIMEOUT_MS);
-  const checkMs = Math.max(1, Math.floor(limitMs / (2 * CHECKS_PER_INTERVAL)));
+  const timeoutMs = Math.min(2 * intervalMs, HEARTBEAT_TIMEOUT_MS);
+  const checkIntervalMs = Math.max(1, Math.floor(timeoutMs / (2 * CHECKS_PER_INTERVAL)));
   let previousBytes = getBytesRead(ws);
-  let lastActivityAt = performance.now();
+  let lastActivityMs = performance.now();
   const timer = setInterval(() => {
     const currentBytes = getBytesRead(ws);
     if (currentBytes !== previousBytes || isPaused()) {
       previousBytes = currentBytes;
-      lastActivityAt = performance.now();
+      lastActivityMs = performance.now();
       return;
     }
-    const silentMs = performance.now() - lastActivityAt;
+    const silentMs = performance.now() - lastActivityMs;
     // Time out now if the next check would be too late. The extra half interval allows for timer jitter.
-    if (silentMs + 1.5 * checkMs > limitMs) onSilence(Math.round(silentMs));
-    else if (silentMs >= limitMs / 2) ws.ping();
-  }, checkMs).unref();
+    if (silentMs + 1.5 * checkIntervalMs > timeoutMs) onSilence(Math.round(silentMs));
+    else if (silentMs >= timeoutMs / 2) ws.ping();
+  }, checkIntervalMs).unref();
   return () => clearInterval(timer);
 }

@@ -39,11 +39,15 @@ export function scheduleRenewal({ expires_at, time }: SignedInMachine): Pick<Sig
 }
 
 /** Providers rotate refresh tokens, and may end the sign-in if they see one twice. */
-export function withRenewalLock<T>(env: Env, deadlineMs: number, work: () => Promise<T>): Promise<T> {
-  return withLock(`${joinedHubsPath(env)}.renewal.lock`, { what: 'renewing your sign-in', deadlineMs }, work);
+export function withRenewalLock<T>(env: Env, timeoutMs: number, work: () => Promise<T>): Promise<T> {
+  return withLock(`${joinedHubsPath(env)}.renewal.lock`, { resourceName: 'renewing your sign-in', timeoutMs }, work);
 }
 
-async function refresh(hub: JoinedHub, state: SignInState, save: (change: Partial<SignInState>) => Promise<void>) {
+async function refreshSignIn(
+  hub: JoinedHub,
+  state: SignInState,
+  saveState: (change: Partial<SignInState>) => Promise<void>,
+) {
   const [{ refreshTokenGrant }, { sendSignInRequest }, { SIGN_IN_PATH, signedInSchema }] = await Promise.all([
     import('openid-client'),
     import('./sign-in-request'),
@@ -55,20 +59,20 @@ async function refresh(hub: JoinedHub, state: SignInState, save: (change: Partia
   const tokens = await refreshTokenGrant(provider, state.refresh_token ?? '', parameters).catch(
     async (error: unknown) => {
       if ((Object(error) as { readonly error?: unknown }).error === 'invalid_grant')
-        await save({ refresh_token: undefined });
+        await saveState({ refresh_token: undefined });
       throw new HubError('forbidden', `The provider did not renew it (${describeProviderError(error)}).`, {
         cause: error,
       });
     },
   );
-  if (tokens.refresh_token !== undefined) await save({ refresh_token: tokens.refresh_token });
+  if (tokens.refresh_token !== undefined) await saveState({ refresh_token: tokens.refresh_token });
   if (tokens.id_token === undefined) {
-    await save({ refresh_token: undefined });
+    await saveState({ refresh_token: undefined });
     throw new HubError('forbidden', "The provider doesn't issue new ID tokens without a browser.");
   }
-  const call = { path: SIGN_IN_PATH, body: { id_token: tokens.id_token }, token: hub.token };
-  const { response } = await sendSignInRequest(hub, { ...call, responseSchema: signedInSchema });
-  await save({ ...scheduleRenewal(response), retry_at: undefined, problem: undefined });
+  const request = { path: SIGN_IN_PATH, body: { id_token: tokens.id_token }, token: hub.token };
+  const { response } = await sendSignInRequest(hub, { ...request, responseSchema: signedInSchema });
+  await saveState({ ...scheduleRenewal(response), retry_at: undefined, problem: undefined });
 }
 
 /**
@@ -86,14 +90,16 @@ async function renewIfDue(env: Env, machine: Machine, hasExpired: boolean): Prom
     if (hub === undefined || !isDue(state) || (state.retry_at ?? 0) > Date.now()) return;
     // Another process has renewed it in the meantime.
     if (state.expires_at !== stateBeforeLock.expires_at) return;
-    const save = (change: Partial<SignInState>): Promise<void> =>
+    const saveState = (change: Partial<SignInState>): Promise<void> =>
       updateKnownHubs(env, (hubs) =>
-        hubs.map((other) =>
-          other.token === hub.token ? { ...other, sign_in: { ...(other.sign_in ?? state), ...change } } : other,
+        hubs.map((knownHub) =>
+          knownHub.token === hub.token
+            ? { ...knownHub, sign_in: { ...(knownHub.sign_in ?? state), ...change } }
+            : knownHub,
         ),
       );
-    await save({ retry_at: Date.now() + RETRY_DELAY_MS });
-    await refresh(hub, state, save).catch(onHubError(({ fact }) => save({ problem: fact })));
+    await saveState({ retry_at: Date.now() + RETRY_DELAY_MS });
+    await refreshSignIn(hub, state, saveState).catch(onHubError(({ fact }) => saveState({ problem: fact })));
   });
 }
 

@@ -48,26 +48,33 @@ function parseResponse<T>(address: string, { status, body }: HttpResponse, schem
     : fromWireError(error);
 }
 
-async function sendToAddress<T>(text: string, { trust }: PublicAddress, call: SignInCall<T>): Promise<T> {
-  const address = parseHubAddress(text);
+async function sendToAddress<T>(addressText: string, { trust }: PublicAddress, call: SignInCall<T>): Promise<T> {
+  const address = parseHubAddress(addressText);
   let step: ConnectStep = 'dns';
   const onStep = (nextStep: ConnectStep): void => void (step = nextStep);
   const socket = await withTimeout(
     CONNECT_TIMEOUT_MS,
-    () => createConnectTimeoutError(text, step, CONNECT_TIMEOUT_MS),
+    () => createConnectTimeoutError(addressText, step, CONNECT_TIMEOUT_MS),
     call.signal,
     (signal) => dialHub({ address, trust, signal, onStep }),
   );
-  const request = { host: text, path: call.path, body: call.body && JSON.stringify(call.body), token: call.token };
+  const request = {
+    host: addressText,
+    path: call.path,
+    body: call.body && JSON.stringify(call.body),
+    token: call.token,
+  };
   const response = await withTimeout(
     RESPONSE_TIMEOUT_MS,
-    () => createConnectTimeoutError(text, 'http', RESPONSE_TIMEOUT_MS),
+    () => createConnectTimeoutError(addressText, 'http', RESPONSE_TIMEOUT_MS),
     call.signal,
     (signal) => raceAbort(signal, exchangeHttp(socket, request, signal), () => socket.destroy()),
   ).catch((error: unknown) => {
-    throw error instanceof HubError ? error : createConnectError(text, 'http', describeSocketError(error), error);
+    throw error instanceof HubError
+      ? error
+      : createConnectError(addressText, 'http', describeSocketError(error), error);
   });
-  return parseResponse(text, response, call.responseSchema);
+  return parseResponse(addressText, response, call.responseSchema);
 }
 
 /** Another node may not have the problem, for example if this one hasn't been upgraded. */
@@ -93,8 +100,8 @@ export async function sendSignInRequest<T>(
     const failure = failures.find(({ step }) => step === undefined) ?? failures[0];
     if (failure === undefined) throw new HubError('config', 'The hub has no address.');
     const retryDelayMs = failure.retryAfterMs ?? RETRY_DELAY_MS;
-    const mayPass = failure.codeInfo.retry && failure.code !== 'wrong_hub';
-    if (!mayPass || performance.now() + retryDelayMs > deadline) throw failure;
+    const isTransient = failure.codeInfo.retry && failure.code !== 'wrong_hub';
+    if (!isTransient || performance.now() + retryDelayMs > deadline) throw failure;
     await delay(retryDelayMs, undefined, { signal: call.signal });
   }
 }

@@ -14,12 +14,12 @@ export async function* readSyncPages(
   request: SyncRequest,
 ): AsyncGenerator<SyncPage, void> {
   const { since, cursor: startCursor, ...filter } = request;
-  for (let cursor = startCursor, more = true; more;) {
+  for (let cursor = startCursor, hasMore = true; hasMore;) {
     const page = await session.syncPage({ ...filter, ...(cursor === undefined ? { since } : { cursor }) });
     if (page.more && page.cursor.sequence <= (cursor?.sequence ?? 0)) {
       throw new HubError('internal', 'The hub keeps returning the same page of entries.');
     }
-    ({ cursor, more } = page);
+    ({ cursor, more: hasMore } = page);
     yield page;
   }
 }

@@ -51,7 +51,7 @@ export const isSyncTimeFresh = (progress: SyncProgress | undefined): boolean =>
 /** The contents of one message from the hub. */
 export interface ReceivedBatch {
   /** The position just before this batch, or 0 for the start of the log. The entries follow it without a gap. */
-  readonly after: number;
+  readonly afterSequence: number;
   /** Validated entries, in log order. */
   readonly entries: readonly StoredEntry[];
   readonly marks: readonly SequencedMark[];
@@ -62,11 +62,11 @@ export interface ReceivedBatch {
 export interface LegacyCacheData {
   readonly entries: readonly StoredEntry[];
   readonly flags: EntryFlags;
-  readonly reading: Partial<SyncProgress> & { readonly cursor: Cursor };
+  readonly progress: Partial<SyncProgress> & { readonly cursor: Cursor };
 }
 
 /** The number of entries copied per transaction. The limit lets other processes search during a long copy. */
-const BATCH_SIZE = 500;
+const COPY_BATCH_SIZE = 500;
 
 /** The number of export slots per entry type. Projects take turns filling the slots with their newest entries. */
 const EXPORT_SLOTS = 1_000;
@@ -100,8 +100,8 @@ function linkVersions(sql: Sqlite, entry: StoredEntry): void {
   if (entry.supersedes === undefined && sql.all(successorQuery, origin, id).length === 0) return;
   // The unary plus stops SQLite from using the index on `origin`. With that index, the query would scan all of the
   // project's entries.
-  const selectNewestIds = 'select coalesce(newest, id) from entries where';
-  const chainHeadsQuery = `${selectNewestIds} +origin = ? and id in (?, ?) union ${selectNewestIds} origin = ? and supersedes in (?, ?)`;
+  const newestIdsQueryPrefix = 'select coalesce(newest, id) from entries where';
+  const chainHeadsQuery = `${newestIdsQueryPrefix} +origin = ? and id in (?, ?) union ${newestIdsQueryPrefix} origin = ? and supersedes in (?, ?)`;
   const rows = sql.all(
     `select id from entries where +origin = ? and id in (${chainHeadsQuery}) order by sequence desc`,
     ...[origin, origin, id, supersedes, origin, id, supersedes],
@@ -174,7 +174,7 @@ function trimExportSet(sql: Sqlite): void {
       readonly origin: string;
       readonly places: number;
     }[];
-    const retainedEntries = selectFairShare(candidates, EXPORT_SLOTS, ({ places }) => places);
+    const retainedEntries = selectFairShare(candidates, EXPORT_SLOTS, ({ places: slotCount }) => slotCount);
     for (const candidate of candidates) {
       if (!retainedEntries.has(candidate))
         sql.run('delete from copied where type = ? and sequence = ?', type, candidate.sequence);
@@ -259,9 +259,9 @@ type EntryPredicate = (entry: StoredEntry) => boolean;
 const REINDEXING = Symbol('reindexing');
 
 /** Repeats a transaction until the index is complete. Concurrent processes take turns and share the batches. */
-async function afterReindexing<T>(transact: () => Promise<T | typeof REINDEXING>): Promise<T> {
+async function retryWhileReindexing<T>(runTransaction: () => Promise<T | typeof REINDEXING>): Promise<T> {
   for (;;) {
-    const result = await transact();
+    const result = await runTransaction();
     if (result !== REINDEXING) return result;
   }
 }
@@ -275,7 +275,7 @@ export class EntryCache {
   ) {
     this.database = new Database({
       file,
-      what: 'the local cache',
+      resourceName: 'the local cache',
       schema: CACHE_SCHEMA,
       onCorrupt: () => onNotice?.(`${file} was corrupt. ctx will rebuild it from the hub.`),
     });
@@ -283,13 +283,13 @@ export class EntryCache {
 
   /** Runs `work` on a consistent snapshot. @returns `undefined` if nothing has been received yet */
   read<T>(work: (sql: Sqlite) => T): Promise<T | undefined> {
-    return afterReindexing(() =>
+    return retryWhileReindexing(() =>
       this.database.read((sql) => (updateIndexUnlessReadOnly(sql) ? work(sql) : REINDEXING)),
     );
   }
 
   private write<T>(work: (sql: Sqlite) => T): Promise<T> {
-    return afterReindexing(() => this.database.write((sql) => (updateIndex(sql) ? work(sql) : REINDEXING)));
+    return retryWhileReindexing(() => this.database.write((sql) => (updateIndex(sql) ? work(sql) : REINDEXING)));
   }
 
   progress(): Promise<SyncProgress | undefined> {
@@ -301,7 +301,7 @@ export class EntryCache {
    * @param since used only for the first sync
    * @param isCurrent whether the hub has nothing new
    */
-  begin(since: string | undefined, isCurrent: boolean): Promise<SyncProgress> {
+  beginSync(since: string | undefined, isCurrent: boolean): Promise<SyncProgress> {
     return this.write((sql) => {
       const syncTime = isCurrent ? { at: new Date().toISOString() } : {};
       // Seeded entries were never checked against the hub's history, which a restore may have changed.
@@ -317,7 +317,7 @@ export class EntryCache {
    * resolves.
    * @returns `behind` if the cache was cleared and the batch would leave a gap. Read again from the cache's cursor.
    */
-  applyBatch({ after: afterSequence, entries, marks, cursor }: ReceivedBatch): Promise<'taken' | 'behind'> {
+  applyBatch({ afterSequence, entries, marks, cursor }: ReceivedBatch): Promise<'taken' | 'behind'> {
     return this.write((sql) => {
       const progress = selectSyncProgress(sql) ?? createProgress({});
       const cachedSequence = progress.cursor?.sequence ?? 0;
@@ -350,7 +350,7 @@ export class EntryCache {
    * Backfills entries from before the cursor.
    * @param completedProject a project whose entries have now all been fetched
    */
-  fill(entries: readonly StoredEntry[], completedProject?: string): Promise<void> {
+  backfill(entries: readonly StoredEntry[], completedProject?: string): Promise<void> {
     return this.write((sql) => {
       addUnlessRetracted(sql, entries);
       const progress = selectSyncProgress(sql);
@@ -364,18 +364,18 @@ export class EntryCache {
    * entries.
    * @param folder the mirror's folder name, recorded so that it's imported only once
    */
-  async adopt(folder: string, project: string, legacyData: LegacyCacheData): Promise<void> {
-    const { entries, flags, reading: progress } = legacyData;
-    for (let offset = 0; offset < entries.length; offset += BATCH_SIZE) {
-      await this.fill(entries.slice(offset, offset + BATCH_SIZE));
+  async importLegacyMirror(folder: string, project: string, legacyData: LegacyCacheData): Promise<void> {
+    const { entries, flags, progress } = legacyData;
+    for (let offset = 0; offset < entries.length; offset += COPY_BATCH_SIZE) {
+      await this.backfill(entries.slice(offset, offset + COPY_BATCH_SIZE));
     }
     await this.write((sql) => {
       const currentProgress = selectSyncProgress(sql);
-      const adoptedFolders = [...(currentProgress?.adopted ?? []), folder];
+      const importedFolders = [...(currentProgress?.adopted ?? []), folder];
       if (currentProgress?.cursor === undefined) {
         saveProgress(
           sql,
-          createProgress({ ...currentProgress, ...progress, lacks: [project], adopted: adoptedFolders }),
+          createProgress({ ...currentProgress, ...progress, lacks: [project], adopted: importedFolders }),
         );
         for (const [key, flag] of Object.entries(flags)) {
           const [origin = '', id = ''] = key.split('/');
@@ -383,11 +383,11 @@ export class EntryCache {
         }
         return;
       }
-      const isAhead = progress.cursor.sequence >= currentProgress.cursor.sequence;
-      const missingProjects = isAhead
+      const isMirrorAhead = progress.cursor.sequence >= currentProgress.cursor.sequence;
+      const missingProjects = isMirrorAhead
         ? currentProgress.lacks?.filter((origin) => origin === project)
         : currentProgress.lacks;
-      saveProgress(sql, { ...currentProgress, lacks: missingProjects, adopted: adoptedFolders });
+      saveProgress(sql, { ...currentProgress, lacks: missingProjects, adopted: importedFolders });
     });
   }
 
@@ -424,7 +424,7 @@ export class EntryCache {
     const batchQuery = 'select line from entries where sequence > ? order by sequence limit ?';
     let lastEntry: StoredEntry | undefined;
     for (let afterSequence = 0; ;) {
-      const rows = await source.read((sql) => sql.all(batchQuery, afterSequence, BATCH_SIZE));
+      const rows = await source.read((sql) => sql.all(batchQuery, afterSequence, COPY_BATCH_SIZE));
       const batch = (rows ?? []).map(({ line }) => parseStoredEntry(line));
       if (batch.length === 0) return lastEntry;
       afterSequence = batch.at(-1)?.sequence ?? afterSequence;

@@ -42,14 +42,14 @@ const getRowKey = (row: SqlRow): string => entryKey({ origin: String(row['origin
 
 /** Selects the last mark on each version, including earlier versions that the subscription doesn't cover. */
 function selectMarks(sql: Sqlite, versions: readonly StoredEntry[], flags: EntryFlags): FlagMark[] {
-  const sequences = new Map(versions.map(({ id, sequence }) => [id, sequence]));
+  const sequencesById = new Map(versions.map(({ id, sequence }) => [id, sequence]));
   return versions.flatMap(({ origin, type, id: versionId, supersedes }) => {
-    const ids = supersedes === undefined || sequences.has(supersedes) ? [versionId] : [supersedes, versionId];
+    const ids = supersedes === undefined || sequencesById.has(supersedes) ? [versionId] : [supersedes, versionId];
     return ids.flatMap((id) => {
       const flag = flags[entryKey({ origin, id })];
       const position = selectMarkPosition(sql, origin, id);
       // Flags that an earlier release stored, or that were copied from another cache, have no recorded position.
-      const sequence = position?.type === type ? position.sequence : flag && sequences.get(id);
+      const sequence = position?.type === type ? position.sequence : flag && sequencesById.get(id);
       return sequence === undefined ? [] : [{ id, sequence, flag }];
     });
   });

@@ -12,12 +12,12 @@ export type IndexText = readonly [telling: string, rest: string, labels: string]
 // Unicode private use characters never occur in search terms, so they can safely prefix other kinds of terms.
 const toTypeTerm = (type: EntryType): string => `\uE000${type}`;
 const toOriginTerm = (origin: string): string => `\uE001${Buffer.from(origin).toString('hex')}`;
-const GERMAN_STEM = '\uE002';
+const GERMAN_STEM_PREFIX = '\uE002';
 /** Prefixes the suffixes of German nouns, so that a prefix query finds any part of a compound. */
-const COMPOUND_SUFFIX = '\uE003';
+const COMPOUND_SUFFIX_PREFIX = '\uE003';
 /** Suffixes are truncated to keep the index small. */
 const SUFFIX_LENGTH = 12;
-const toSuffixTerm = (suffix: string): string => `${COMPOUND_SUFFIX}${suffix.slice(0, SUFFIX_LENGTH)}`;
+const toSuffixTerm = (suffix: string): string => `${COMPOUND_SUFFIX_PREFIX}${suffix.slice(0, SUFFIX_LENGTH)}`;
 
 function extractBasicTerms(text: string): string {
   let terms = '';
@@ -42,7 +42,7 @@ const getExtraTokenTerms = memoizeByWord((token) => {
 const getExtraGermanTerms = memoizeByWord((word) => {
   const stem = toGermanStem(stemWord(word));
   return joinTerms([
-    ...(stem === undefined ? [] : [GERMAN_STEM + stem]),
+    ...(stem === undefined ? [] : [GERMAN_STEM_PREFIX + stem]),
     ...toCompoundSuffixes(word).map(toSuffixTerm),
   ]);
 });
@@ -61,18 +61,18 @@ export function buildExtraIndexText({ origin, content }: StoredEntry): IndexText
 }
 
 const quoteTerm = (term: string): string => `"${term}"`;
-export const joinWithOr = (matches: readonly string[]): string => `(${matches.join(' OR ')})`;
+export const joinWithOr = (expressions: readonly string[]): string => `(${expressions.join(' OR ')})`;
 const matchAnyLabel = (terms: readonly string[]): string => joinWithOr(terms.map(quoteTerm));
 
 /** Builds an FTS5 match expression. @param excludedProjects the projects to exclude */
 export function buildMatchExpression(
-  match: string,
+  termExpression: string,
   { types, project, origins }: SearchFilter,
   excludedProjects: readonly string[],
 ): string {
   const includedProjects = project === undefined ? origins && [...origins] : [project];
   const expression = [
-    match,
+    termExpression,
     // Omit the type filter if it includes every type, because SQLite would needlessly scan the index for all entries.
     ...(types && types.length < ENTRY_TYPES.length ? [matchAnyLabel(types.map(toTypeTerm))] : []),
     ...(includedProjects ? [matchAnyLabel(includedProjects.map(toOriginTerm))] : []),
@@ -99,20 +99,22 @@ export function lookUpTerms(sql: Sqlite, terms: readonly string[]): readonly Ter
   const findGermanForms = (term: string): readonly string[] => {
     const [stem, needle] = [toGermanStem(term), toCompoundNeedle(term)];
     return [
-      ...(stem !== undefined && countEntries(GERMAN_STEM + stem) > 0 ? [quoteTerm(GERMAN_STEM + stem)] : []),
+      ...(stem !== undefined && countEntries(GERMAN_STEM_PREFIX + stem) > 0
+        ? [quoteTerm(GERMAN_STEM_PREFIX + stem)]
+        : []),
       ...(needle !== undefined && hasPrefix(toSuffixTerm(needle)) ? [`${quoteTerm(toSuffixTerm(needle))} *`] : []),
     ];
   };
-  const hasGerman = hasPrefix(GERMAN_STEM);
+  const hasGerman = hasPrefix(GERMAN_STEM_PREFIX);
   return terms.map((term) => {
     const exactLookup = { match: quoteTerm(term), count: countEntries(term) };
-    const forms = hasGerman ? findGermanForms(term) : [];
-    if (forms.length === 0) return exactLookup;
-    const otherFormsExpression = `${joinWithOr(forms)} NOT ${exactLookup.match}`;
+    const germanForms = hasGerman ? findGermanForms(term) : [];
+    if (germanForms.length === 0) return exactLookup;
+    const otherFormsExpression = `${joinWithOr(germanForms)} NOT ${exactLookup.match}`;
     const count = Number(sql.all('select count(*) n from words where words match ?', otherFormsExpression)[0]?.['n']);
     // BM25 adds up the weights of an expression's terms, so leave out forms that would find nothing new.
     return count === 0
       ? exactLookup
-      : { match: joinWithOr([exactLookup.match, ...forms]), count: exactLookup.count + count };
+      : { match: joinWithOr([exactLookup.match, ...germanForms]), count: exactLookup.count + count };
   });
 }

@@ -12,8 +12,8 @@ import { REPLACING_CONDITION } from './schema';
 export interface CachedEntry {
   readonly entry: StoredEntry;
   /** The ID of the entry's newest version. */
-  readonly newest: string | undefined;
-  readonly standing: EntryStatus | undefined;
+  readonly newestId: string | undefined;
+  readonly status: EntryStatus | undefined;
 }
 
 const ENTRY_COLUMNS = 'line, newest, standing';
@@ -23,9 +23,9 @@ type EntryVersion = Pick<StoredEntry, 'id' | 'origin' | 'sequence' | 'supersedes
 /** Defines which cached entries a project sees. */
 export interface CacheView {
   /** The sequence numbers of the project's own entries, which are read from its files instead. */
-  readonly own: readonly number[];
+  readonly localSequences: readonly number[];
   /** The sequence numbers of the project's own shared rules. These rules are searchable, but aren't reported as new. */
-  readonly ownRules?: readonly number[];
+  readonly localRuleSequences?: readonly number[];
   readonly types: readonly EntryType[];
 }
 
@@ -45,15 +45,15 @@ export function buildKindCondition(kind: EntryKind | undefined, column = 'sequen
 const NOT_LOCAL_CONDITION = 'sequence not in (select value from json_each(?))';
 const buildViewCondition = ({ types }: CacheView): string =>
   `${NOT_LOCAL_CONDITION} and type in (${toPlaceholders(types)})`;
-const getViewValues = ({ own: localSequences, types }: CacheView): readonly SqlValue[] => [
+const getViewValues = ({ localSequences, types }: CacheView): readonly SqlValue[] => [
   JSON.stringify(localSequences),
   ...types,
 ];
 
 const toCachedEntry = ({ line, newest, standing: status }: SqlRow): CachedEntry => ({
   entry: parseStoredEntry(line),
-  newest: (newest as string | null) ?? undefined,
-  standing: (status as EntryStatus | null) ?? undefined,
+  newestId: (newest as string | null) ?? undefined,
+  status: (status as EntryStatus | null) ?? undefined,
 });
 
 /** Selects the newest entries of each type, which are the entries included in the export. */
@@ -93,7 +93,7 @@ export function selectNewestId(sql: Sqlite, { origin, id }: Pick<StoredEntry, 'o
 /** Selects the sequence numbers of a type's exported entries, in file order. Only newest versions are exported. */
 export function selectExportedSequences(
   sql: Sqlite,
-  { own: localSequences }: CacheView,
+  { localSequences }: CacheView,
   type: EntryType,
 ): readonly number[] {
   const supersededQuery = `select 1 from entries indexed by replacing where ${REPLACING_CONDITION} and sequence = copied.sequence and newest > ''`;
@@ -114,10 +114,10 @@ export const selectLines = (sql: Sqlite, sequences: readonly number[]): readonly
 
 /** Creates a function that returns an entry's 1-based line number in the export, or 0 if the entry isn't exported. */
 export function createExportLineLookup(sql: Sqlite, view: CacheView): (entry: StoredEntry) => number {
-  const lines = view.types.flatMap((type) =>
+  const sequenceLinePairs = view.types.flatMap((type) =>
     selectExportedSequences(sql, view, type).map((sequence, index) => [sequence, index + 1] as const),
   );
-  const lineNumbers = new Map(lines);
+  const lineNumbers = new Map(sequenceLinePairs);
   return ({ sequence }) => lineNumbers.get(sequence) ?? 0;
 }
 
@@ -163,14 +163,17 @@ export function selectEntriesSince(
 ): NewEntries {
   const cursorRow =
     reportedCursor && sql.all('select line from entries where sequence = ?', reportedCursor.sequence)[0];
-  const [endRow] = sql.all('select max(sequence) last from entries');
+  const [lastRow] = sql.all('select max(sequence) last from entries');
   const isFromOtherLog =
     cursorRow === undefined
-      ? Number(endRow?.['last']) < (reportedCursor?.sequence ?? 0)
+      ? Number(lastRow?.['last']) < (reportedCursor?.sequence ?? 0)
       : parseStoredEntry(cursorRow['line']).digest !== reportedCursor?.digest;
   const afterSequence = isFromOtherLog ? 0 : (reportedCursor?.sequence ?? 0);
   const newEntryCondition = `${buildViewCondition(view)} and sequence > ?`;
-  const values = [...getViewValues({ ...view, own: [...view.own, ...(view.ownRules ?? [])] }), afterSequence];
+  const values = [
+    ...getViewValues({ ...view, localSequences: [...view.localSequences, ...(view.localRuleSequences ?? [])] }),
+    afterSequence,
+  ];
   const count = Number(sql.all(`select count(*) n from entries where ${newEntryCondition}`, ...values)[0]?.['n']);
   return { entries: selectNewestRoundRobin(sql, `${newEntryCondition} and newest is null`, values, limit), count };
 }
@@ -217,7 +220,7 @@ export function selectAmbiguousIds(
   const [localIds = '', ids = ''] = [localEntries, receivedEntries].map((entries) =>
     JSON.stringify(entries.map(({ id }) => id)),
   );
-  return new Set(sql.all(query, localIds, JSON.stringify(view.own), ids).map(({ id }) => id));
+  return new Set(sql.all(query, localIds, JSON.stringify(view.localSequences), ids).map(({ id }) => id));
 }
 
 /** Selects entries that may belong to the project, because they have a matching origin or ID. */
@@ -226,15 +229,15 @@ export function selectPossiblyLocalEntries(
   projectNames: readonly string[],
   ids: readonly string[],
   afterSequence: number,
-): { readonly named: readonly EntryVersion[]; readonly others: readonly StoredEntry[] } {
+): { readonly sameOriginVersions: readonly EntryVersion[]; readonly sameIdEntries: readonly StoredEntry[] } {
   const byOriginQuery = `select id, origin, sequence, supersedes from entries where origin in (${toPlaceholders(projectNames)}) and sequence > ? order by sequence`;
   const byIdQuery = `select line from entries where id in (select value from json_each(?)) and origin not in (${toPlaceholders(projectNames)})`;
   return {
-    named: sql.all(byOriginQuery, ...projectNames, afterSequence).map(({ supersedes, ...row }) => ({
+    sameOriginVersions: sql.all(byOriginQuery, ...projectNames, afterSequence).map(({ supersedes, ...row }) => ({
       ...(row as unknown as EntryVersion),
       ...(supersedes === null ? {} : { supersedes: String(supersedes) }),
     })),
-    others: sql.all(byIdQuery, JSON.stringify(ids), ...projectNames).map(({ line }) => parseStoredEntry(line)),
+    sameIdEntries: sql.all(byIdQuery, JSON.stringify(ids), ...projectNames).map(({ line }) => parseStoredEntry(line)),
   };
 }
 
@@ -248,7 +251,7 @@ export function selectProjectEntries(sql: Sqlite, origin: string, excludedIds: R
 }
 
 /** The minimum number of candidates scored per query. Scoring more candidates than this doesn't change the results. */
-const MIN_SCORED = 50;
+const MIN_CANDIDATES = 50;
 /**
  * The number of candidates scored per requested hit. Extra candidates are needed because some are superseded and others
  * come from a project that has reached its quota.
@@ -286,17 +289,17 @@ function buildMatchExpressions(terms: readonly TermLookup[]): readonly string[] 
   /**
    * Takes terms in order of rarity until their combined entry count would exceed `limit`. Always takes at least one.
    */
-  const selectRarest = (limit: number, startIndex = 0): string[] => {
-    let sum = 0;
+  const selectRarestTerms = (limit: number, startIndex = 0): string[] => {
+    let totalCount = 0;
     const rarestTerms = indexedTerms
       .slice(startIndex)
-      .filter(({ count }, index) => ((sum += count) <= limit && count < MAX_SELECTIVE_COUNT) || index === 0);
+      .filter(({ count }, index) => ((totalCount += count) <= limit && count < MAX_SELECTIVE_COUNT) || index === 0);
     return rarestTerms.map(({ match }) => match);
   };
-  const selectiveTerms = selectRarest(MAX_SELECTIVE_COUNT);
-  const commonTerms = selectRarest(2 * MAX_SELECTIVE_COUNT, selectiveTerms.length);
+  const selectiveTerms = selectRarestTerms(MAX_SELECTIVE_COUNT);
+  const commonTerms = selectRarestTerms(2 * MAX_SELECTIVE_COUNT, selectiveTerms.length);
   if (commonTerms.length === 0) return selectiveTerms.length === 0 ? [] : [joinWithOr(selectiveTerms)];
-  const rareTerms = (indexedTerms[0]?.count ?? 0) > MAX_RARE_COUNT ? [] : selectRarest(MAX_RARE_COUNT);
+  const rareTerms = (indexedTerms[0]?.count ?? 0) > MAX_RARE_COUNT ? [] : selectRarestTerms(MAX_RARE_COUNT);
   return [
     `${joinWithOr(selectiveTerms)} AND ${joinWithOr([...rareTerms, ...matchAnyTwo(selectiveTerms.slice(rareTerms.length)), ...commonTerms])}`,
     joinWithOr(selectiveTerms),
@@ -306,14 +309,14 @@ function buildMatchExpressions(terms: readonly TermLookup[]): readonly string[] 
 /** Returns the best matches' sequence numbers as JSON. Ranking the matches accounts for most of a search's time. */
 function rankMatches(
   sql: Sqlite,
-  match: string,
+  expression: string,
   filter: SearchFilter,
-  { own: localSequences }: CacheView,
+  { localSequences }: CacheView,
   excludedProjects: string[],
   limit: number,
 ) {
   const { since, until } = filter;
-  const values: SqlValue[] = [buildMatchExpression(match, filter, excludedProjects)];
+  const values: SqlValue[] = [buildMatchExpression(expression, filter, excludedProjects)];
   let condition = `words match ? and ${buildKindCondition(filter.kind, 'rowid')}`;
   if (localSequences.length > 0) {
     condition += ' and rowid not in (select value from json_each(?))';
@@ -329,7 +332,7 @@ function rankMatches(
     ...values,
     limit,
   );
-  return { sequences: String(row?.['ranked']), isAll: Number(row?.['n']) < limit };
+  return { sequencesJson: String(row?.['ranked']), isComplete: Number(row?.['n']) < limit };
 }
 
 /**
@@ -342,28 +345,30 @@ const TOP_RANKED_QUERY = `select sequence, origin from json_each(?) cross join e
 function addBestMatches(
   sequences: Set<number>,
   sql: Sqlite,
-  match: string,
+  expression: string,
   filter: SearchFilter,
   view: CacheView,
   maxCandidates: number,
 ): void {
   const limit = Math.max(maxCandidates, RANKED_PER_QUERY);
   const excludedProjects: string[] = [];
-  let ranking = rankMatches(sql, match, filter, view, excludedProjects, limit);
+  let ranking = rankMatches(sql, expression, filter, view, excludedProjects, limit);
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const selectTopRows = (): readonly SqlRow[] =>
-      sql.all(TOP_RANKED_QUERY, ranking.sequences, JSON.stringify(excludedProjects), maxCandidates);
+      sql.all(TOP_RANKED_QUERY, ranking.sequencesJson, JSON.stringify(excludedProjects), maxCandidates);
     let topRows = selectTopRows();
-    if (topRows.length < maxCandidates && !ranking.isAll) {
-      ranking = rankMatches(sql, match, filter, view, excludedProjects, limit);
+    if (topRows.length < maxCandidates && !ranking.isComplete) {
+      ranking = rankMatches(sql, expression, filter, view, excludedProjects, limit);
       topRows = selectTopRows();
     }
-    const counts = new Map<string, number>();
+    const countsByProject = new Map<string, number>();
     for (const { sequence, origin } of topRows as readonly EntryVersion[]) {
       sequences.add(sequence);
-      counts.set(origin, (counts.get(origin) ?? 0) + 1);
+      countsByProject.set(origin, (countsByProject.get(origin) ?? 0) + 1);
     }
-    const dominantProjects = [...counts].filter(([, count]) => count > maxCandidates / 3).map(([origin]) => origin);
+    const dominantProjects = [...countsByProject]
+      .filter(([, count]) => count > maxCandidates / 3)
+      .map(([origin]) => origin);
     if (topRows.length < maxCandidates || dominantProjects.length === 0) break;
     excludedProjects.push(...dominantProjects);
   }
@@ -392,10 +397,11 @@ export function selectSearchCandidates(sql: Sqlite, searchQuery: Query, filter: 
   const documentFrequencies = terms.map(({ count }) => count);
   const viewFilter = { ...filter, types: filter.types?.filter((type) => view.types.includes(type)) ?? view.types };
   const { limit = Infinity } = filter;
-  const maxCandidates = Math.min(Math.max(MIN_SCORED, limit * CANDIDATES_PER_HIT), Number.MAX_SAFE_INTEGER);
+  const maxCandidates = Math.min(Math.max(MIN_CANDIDATES, limit * CANDIDATES_PER_HIT), Number.MAX_SAFE_INTEGER);
   const bestSequences = new Set<number>();
-  for (const match of buildMatchExpressions(terms))
-    if (bestSequences.size < maxCandidates) addBestMatches(bestSequences, sql, match, viewFilter, view, maxCandidates);
+  for (const expression of buildMatchExpressions(terms))
+    if (bestSequences.size < maxCandidates)
+      addBestMatches(bestSequences, sql, expression, viewFilter, view, maxCandidates);
   const candidates = sql
     .all(
       `select ${ENTRY_COLUMNS} from entries where sequence in (select value from json_each(?))`,
@@ -417,5 +423,5 @@ export function selectSearchCandidates(sql: Sqlite, searchQuery: Query, filter: 
     length: Number(totals?.['length']),
     documentFrequencies,
   };
-  return { found: candidates, others: corpusStats };
+  return { candidates, corpusStats };
 }

@@ -5,11 +5,11 @@ import { type EntryCache, parseStoredEntry } from './entry-cache';
 
 /** @returns whether the cache contained any adoption entry */
 export async function removeAdoptionEntries(cache: EntryCache): Promise<boolean> {
-  const range = [ADOPTION_ID_PREFIX, `${ADOPTION_ID_PREFIX}~`];
-  const rows = await cache.read((sql) => sql.all('select line from entries where id between ? and ?', ...range));
+  const idRange = [ADOPTION_ID_PREFIX, `${ADOPTION_ID_PREFIX}~`];
+  const rows = await cache.read((sql) => sql.all('select line from entries where id between ? and ?', ...idRange));
   const entries = (rows ?? []).map(({ line }) => parseStoredEntry(line)).filter(isAdoptionEntry);
   if (entries.length === 0) return false;
-  const byProject = [...groupBy(entries, ({ origin }) => origin)];
-  await cache.erase(byProject.map(([origin, versions]) => ({ origin, ids: versions.map(({ id }) => id), at: '' })));
+  const projectGroups = [...groupBy(entries, ({ origin }) => origin)];
+  await cache.erase(projectGroups.map(([origin, versions]) => ({ origin, ids: versions.map(({ id }) => id), at: '' })));
   return true;
 }

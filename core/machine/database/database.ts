@@ -3,7 +3,7 @@
  * and runs one short transaction under our own lock, so a killed process or a deleted or replaced file doesn't affect
  * other processes.
  *
- *     const notes = new Database({ file, what: 'the notes', schema: ['create table notes (text)'] });
+ *     const notes = new Database({ file, resourceName: 'the notes', schema: ['create table notes (text)'] });
  *     await notes.write((sql) => sql.run('insert into notes values (?)', 'hello'));
  *     await notes.read((sql) => sql.all('select text from notes'));
  */
@@ -21,12 +21,12 @@ import { loadInstalledFile } from '../files/installed-files';
 export interface DatabaseOptions {
   readonly file: string;
   /** The database's name in messages, such as `the local cache`. */
-  readonly what: string;
+  readonly resourceName: string;
   /** The migrations, oldest first. New versions append to this list. */
   readonly schema: readonly string[];
   /** Called after a corrupt file was deleted and replaced with an empty one. */
   readonly onCorrupt?: (() => void) | undefined;
-  readonly build?: SqliteDriver | undefined;
+  readonly driver?: SqliteDriver | undefined;
 }
 
 /**
@@ -117,7 +117,7 @@ export class Database {
         const isReadOnlyDisk =
           error instanceof HubError && (error.code === 'cannot_create' || error.message.startsWith('Cannot lock'));
         if (!isReadOnlyDisk || fs.existsSync(`${file}-journal`)) throw error;
-        return this.open(true, work);
+        return this.withOpenFile(true, work);
       }
     });
   }
@@ -140,37 +140,37 @@ export class Database {
       return work();
     });
     // The burst ends if no other transaction is queued within `LOCK_POLL_MS` after this one finishes.
-    const queueDrained = fileQueue.queue.settled();
-    void queueDrained.then(() =>
-      setTimeout(() => fileQueue.queue.settled() === queueDrained && queuesByFile.delete(file), LOCK_POLL_MS).unref(),
+    const drainPromise = fileQueue.queue.settled();
+    void drainPromise.then(() =>
+      setTimeout(() => fileQueue.queue.settled() === drainPromise && queuesByFile.delete(file), LOCK_POLL_MS).unref(),
     );
     return result;
   }
 
   private withLock<T>(work: () => T): Promise<T> {
-    const { file, what: name, build } = this.options;
-    loadInstalledFile(() => loadSqlite(build));
-    const options = { what: name, pauseMs: LOCK_POLL_MS, deadlineMs: LOCK_TIMEOUT_MS };
+    const { file, resourceName, driver } = this.options;
+    loadInstalledFile(() => loadSqlite(driver));
+    const options = { resourceName, pauseMs: LOCK_POLL_MS, timeoutMs: LOCK_TIMEOUT_MS };
     return withLock(`${file}-lock`, options, () => Promise.resolve(work()));
   }
 
   private runTransaction<T>(work: (sql: Sqlite) => T): T {
     try {
-      return this.open(false, (sql) => this.runInTransaction(sql, work));
+      return this.withOpenFile(false, (sql) => this.runInTransaction(sql, work));
     } catch (error) {
       if (!isCorruptionError(error)) throw error;
-      this.discard();
-      return this.open(false, (sql) => this.runInTransaction(sql, work));
+      this.discardCorruptFile();
+      return this.withOpenFile(false, (sql) => this.runInTransaction(sql, work));
     }
   }
 
-  private open<T>(isReadOnly: boolean, work: (sql: Sqlite) => T): T {
-    const { file, build } = this.options;
+  private withOpenFile<T>(isReadOnly: boolean, work: (sql: Sqlite) => T): T {
+    const { file, driver } = this.options;
     let sql: Sqlite | undefined;
     try {
       // Create the file ourselves, because SQLite would make it readable by other users.
       if (!isReadOnly) fs.closeSync(fs.openSync(file, 'a', PRIVATE_FILE_MODE));
-      sql = openSqlite(file, isReadOnly, build);
+      sql = openSqlite(file, isReadOnly, driver);
       return work(sql);
     } catch (error) {
       if ((isCorruptionError(error) && !isReadOnly) || !(isSqliteError(error) || getErrno(error) !== undefined))
@@ -202,7 +202,7 @@ export class Database {
   }
 
   /** Deletes a corrupt file. No backup is kept, because later retractions couldn't erase text from a backup. */
-  private discard(): void {
+  private discardCorruptFile(): void {
     this.deleteFiles();
     this.options.onCorrupt?.();
   }

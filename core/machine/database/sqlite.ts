@@ -34,19 +34,19 @@ interface Statement {
   readonly finalize?: () => void;
 }
 
-interface Handle {
+interface DatabaseHandle {
   readonly exec: (sql: string) => void;
   readonly prepare: (sql: string) => Statement;
   readonly close: () => void;
 }
 
-interface Build {
-  readonly open: (file: string, isReadOnly: boolean) => Handle;
+interface SqliteBuild {
+  readonly open: (file: string, isReadOnly: boolean) => DatabaseHandle;
   readonly toArguments: (values: readonly SqlValue[]) => readonly unknown[];
 }
 
 /** Tests the full-text search features that our schema uses, then closes the handle. @throws if a feature is missing */
-function probeFeatures(handle: Handle): void {
+function probeFeatures(handle: DatabaseHandle): void {
   try {
     handle.exec(`begin; create virtual table a using fts5(b); insert into a (a, rank) values ('secure-delete', 1);
       insert into a values (1); select * from a; commit`);
@@ -65,18 +65,21 @@ const PROBE_URI = 'file:///probe?mode=memory';
  * Converts a path to a SQLite URI. `pathToFileURL` would turn the server of a Windows network path into the URI's host,
  * which SQLite rejects, so the server stays in the path.
  */
-export function toSqliteUri(file: string, paths: path.PlatformPath = path): string {
-  const escapedPath = paths.resolve(file).replaceAll(paths.sep, '/').replaceAll(/[%?#]/g, encodeURIComponent);
+export function toSqliteUri(file: string, platformPath: path.PlatformPath = path): string {
+  const escapedPath = platformPath
+    .resolve(file)
+    .replaceAll(platformPath.sep, '/')
+    .replaceAll(/[%?#]/g, encodeURIComponent);
   return `file://${escapedPath.startsWith('/') ? '' : '/'}${escapedPath}`;
 }
 
 /** @returns `undefined` if `node:sqlite` is missing or lacks a feature: Node 22.13 to 22.15 and 23 have no FTS5 */
-function loadNodeBuild(): Build | undefined {
+function loadNodeBuild(): SqliteBuild | undefined {
   const emitWarning = process.emitWarning.bind(process);
   try {
     // Suppress the "experimental feature" warning that Node would otherwise print on every run.
     process.emitWarning = () => undefined;
-    const { DatabaseSync } = require('node:sqlite') as { readonly DatabaseSync: new (name: string) => Handle };
+    const { DatabaseSync } = require('node:sqlite') as { readonly DatabaseSync: new (name: string) => DatabaseHandle };
     probeFeatures(new DatabaseSync(PROBE_URI));
     return {
       // OS file locks are unreliable on network drives, and we already hold our own lock.
@@ -101,12 +104,12 @@ function disableWasmOptimization(): void {
   process.prependOnceListener('exit', () => setFlagsFromString('--wasm-dynamic-tiering --wasm-tier-up'));
 }
 
-function loadWasmBuild(): Build {
+function loadWasmBuild(): SqliteBuild {
   // The hub searches in a long-running worker thread, where optimization pays off.
   if ((require('node:worker_threads') as typeof threads).isMainThread) disableWasmOptimization();
   // Load the WebAssembly build lazily, because loading is slow and most processes don't need this build.
   const { Database } = require('node-sqlite3-wasm') as {
-    readonly Database: new (file: string, options: { readonly readOnly: boolean }) => Handle;
+    readonly Database: new (file: string, options: { readonly readOnly: boolean }) => DatabaseHandle;
   };
   // Trigger lazy compilation now, so that it doesn't happen later while other processes are waiting for the lock.
   probeFeatures(new Database(':memory:', { readOnly: false }));
@@ -135,20 +138,20 @@ function loadWasmBuild(): Build {
 /** `node` uses the built-in SQLite if it's usable. Tests pass `wasm` to force the fallback. */
 export type SqliteDriver = 'node' | 'wasm';
 
-const builds = new Map<SqliteDriver, Build>();
+const builds = new Map<SqliteDriver, SqliteBuild>();
 
-function getBuild(name: SqliteDriver): Build {
-  const build = builds.get(name) ?? (name === 'node' ? loadNodeBuild() : undefined) ?? loadWasmBuild();
-  builds.set(name, build);
+function getBuild(driver: SqliteDriver): SqliteBuild {
+  const build = builds.get(driver) ?? (driver === 'node' ? loadNodeBuild() : undefined) ?? loadWasmBuild();
+  builds.set(driver, build);
   return build;
 }
 
 /** Preloads a SQLite build. Loading can take longer than any transaction, so call this before taking the lock. */
-export const loadSqlite = (build: SqliteDriver = 'node'): void => void getBuild(build);
+export const loadSqlite = (driver: SqliteDriver = 'node'): void => void getBuild(driver);
 
 /** Opens a database, creating the file if it's missing. */
-export function openSqlite(file: string, isReadOnly: boolean, build: SqliteDriver = 'node'): Sqlite {
-  const { open, toArguments } = getBuild(build);
+export function openSqlite(file: string, isReadOnly: boolean, driver: SqliteDriver = 'node'): Sqlite {
+  const { open, toArguments } = getBuild(driver);
   const handle = open(file, isReadOnly);
   const statements = new Map<string, Statement>();
   const prepare = (sql: string): Statement => {

@@ -47,14 +47,14 @@ function hasSameStats(a: Stats | undefined, b: Stats | undefined): boolean {
   return a.ino === b.ino && a.size === b.size && a.mtimeMs === b.mtimeMs && a.ctimeMs === b.ctimeMs;
 }
 
-function checkExpected(file: string, options: AtomicWriteOptions): void {
+function assertUnchanged(file: string, options: AtomicWriteOptions): void {
   if (options.expected === undefined) return;
   const currentStats = fs.lstatSync(file, { throwIfNoEntry: false });
   if (hasSameStats(currentStats, options.expected.stats)) return;
   throw new HubError('locked', `${file} was changed by another program while ctx was updating it. Try again.`);
 }
 
-async function writeTemporary(
+async function writeTemporaryFile(
   temporaryFile: string,
   data: string | Uint8Array,
   previousStats: Stats | undefined,
@@ -77,7 +77,7 @@ async function writeTemporary(
 }
 
 /** Lists the temporary files of other writes to a file. A process that was killed leaves its temporary file behind. */
-async function listOtherTemporaries(file: string): Promise<string[]> {
+async function listOtherTemporaryFiles(file: string): Promise<string[]> {
   const [dir, prefix] = [path.dirname(file), `.${path.basename(file)}.`];
   const names = await fsp.readdir(dir).catch(() => []);
   return names
@@ -98,23 +98,29 @@ export async function writeFileAtomic(
     const previousStats = await statReplaceableFile(file);
     if (options.lockHeld === true) await fsp.rm(temporaryFile, { force: true });
     // Any other write that expects the old content can't succeed after this one, so its file is safe to remove.
-    const leftovers =
-      options.expected === undefined || options.lockHeld === true ? [] : await listOtherTemporaries(file);
+    const leftoverFiles =
+      options.expected === undefined || options.lockHeld === true ? [] : await listOtherTemporaryFiles(file);
     try {
-      await writeTemporary(temporaryFile, data, previousStats, options);
-      await replaceFile(temporaryFile, file, () => checkExpected(file, options));
+      await writeTemporaryFile(temporaryFile, data, previousStats, options);
+      await replaceFile(temporaryFile, file, () => assertUnchanged(file, options));
     } catch (error) {
       if (getErrno(error) !== 'EEXIST') await fsp.rm(temporaryFile, { force: true }).catch(() => undefined);
       throw error;
     }
-    for (const leftover of leftovers) await fsp.rm(leftover, { force: true }).catch(() => undefined);
+    for (const leftoverFile of leftoverFiles) await fsp.rm(leftoverFile, { force: true }).catch(() => undefined);
     await syncDirectory(dir);
   } catch (error) {
     throw toFileError(error, 'write', file);
   }
 }
 
-const NO_HARD_LINKS: ReadonlySet<string | undefined> = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK']);
+const NO_HARD_LINK_ERRORS: ReadonlySet<string | undefined> = new Set([
+  'EPERM',
+  'ENOTSUP',
+  'EOPNOTSUPP',
+  'ENOSYS',
+  'EMLINK',
+]);
 
 /**
  * Atomically creates a private file with the given content.
@@ -130,7 +136,7 @@ export function createOnce(file: string, content: string | Uint8Array, shouldFlu
     try {
       fs.linkSync(temporaryFile, file);
     } catch (error) {
-      if (!NO_HARD_LINKS.has(getErrno(error))) throw error;
+      if (!NO_HARD_LINK_ERRORS.has(getErrno(error))) throw error;
       // On file systems without hard links (FAT and some network drives), readers may briefly see an empty file.
       write(file);
     }

@@ -35,8 +35,8 @@ export function getErrno(error: unknown): string | undefined {
 /** @param verb a verb such as `write`, for "Cannot write /a/b: …" */
 export function toFileError(error: unknown, verb: string, file: string): HubError {
   if (error instanceof HubError) return error;
-  const [code, text] = ERRNO_EXPLANATIONS[getErrno(error) ?? ''] ?? ['io_failed', getErrorMessage(error)];
-  return new HubError(code, `Cannot ${verb} ${file}: ${text}.`, { cause: error });
+  const [code, explanation] = ERRNO_EXPLANATIONS[getErrno(error) ?? ''] ?? ['io_failed', getErrorMessage(error)];
+  return new HubError(code, `Cannot ${verb} ${file}: ${explanation}.`, { cause: error });
 }
 
 /** Returns a `catch` handler that rethrows the error using {@link toFileError}. */

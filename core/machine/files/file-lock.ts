@@ -24,14 +24,11 @@ export interface FileLock {
 }
 
 interface LockOptions {
-  readonly deadlineMs?: number;
+  readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
   readonly pauseMs?: number;
-  /**
-   * The text that replaces <what> in the message "Another process is working on <what>". Defaults to the lock file's
-   * path.
-   */
-  readonly what?: string;
+  /** What the lock protects, for error messages. Defaults to the lock file's path. */
+  readonly resourceName?: string;
   /**
    * Whether to flush the lock file to disk. Use this for long-held locks, since a power loss could leave an empty file
    * that blocks other processes.
@@ -56,7 +53,7 @@ interface Holder {
   readonly modifiedMs: number;
 }
 
-const DEFAULT_DEADLINE_MS = 10_000;
+const DEFAULT_TIMEOUT_MS = 10_000;
 const DEFAULT_PAUSE_MS = 40;
 /**
  * How often a holder touches its file as a heartbeat. The heartbeat matters only if the holder's PID and start time
@@ -131,38 +128,38 @@ type FileClock = () => Promise<number>;
 const createFileClock =
   (file: string): FileClock =>
   async () => {
-    const probe = `${file}.${randomBytes(8).toString('hex')}.now`;
+    const probeFile = `${file}.${randomBytes(8).toString('hex')}.now`;
     try {
-      await fsp.writeFile(probe, '');
-      return (await fsp.stat(probe)).mtimeMs;
+      await fsp.writeFile(probeFile, '');
+      return (await fsp.stat(probeFile)).mtimeMs;
     } finally {
-      await fsp.rm(probe, { force: true });
+      await fsp.rm(probeFile, { force: true });
     }
   };
 
 /** The last result of {@link isStillHolder}, which is reused briefly because a waiting process asks repeatedly. */
-let lastLookup: { readonly nonce: string; readonly until: number; readonly isHolder: boolean } | undefined;
+let lastLookup: { readonly nonce: string; readonly expiresAtMs: number; readonly isHolder: boolean } | undefined;
 
 /**
  * Whether the live process with the holder's PID is the holder itself, which may be suspended. A process that reused
  * the PID would have started after the holder's last heartbeat.
  */
 async function isStillHolder({ nonce, pid, modifiedMs }: Holder): Promise<boolean> {
-  if (lastLookup?.nonce === nonce && nowMs() < lastLookup.until) return lastLookup.isHolder;
+  if (lastLookup?.nonce === nonce && nowMs() < lastLookup.expiresAtMs) return lastLookup.isHolder;
   const isHolder = ((await lookUpProcessStart(pid)) ?? Infinity) <= modifiedMs;
-  lastLookup = { nonce, until: nowMs() + TOUCH_INTERVAL_MS, isHolder };
+  lastLookup = { nonce, expiresAtMs: nowMs() + TOUCH_INTERVAL_MS, isHolder };
   return isHolder;
 }
 
-async function isDead(holder: Holder, clock: FileClock): Promise<boolean> {
+async function isDead(holder: Holder, readFileClock: FileClock): Promise<boolean> {
   if (holder.machine === machineId()) {
     if (!isProcessAlive(holder.pid)) return true;
     const startTime = processStartTime(holder.pid);
     if (startTime !== undefined && holder.started !== undefined) return startTime !== holder.started;
   }
-  const isSilent = (await clock()) - holder.modifiedMs > HEARTBEAT_TIMEOUT_MS;
+  const isHeartbeatStale = (await readFileClock()) - holder.modifiedMs > HEARTBEAT_TIMEOUT_MS;
   // On Linux, the start times above have already identified any holder that can be identified.
-  if (!isSilent || holder.machine !== machineId() || process.platform === 'linux') return isSilent;
+  if (!isHeartbeatStale || holder.machine !== machineId() || process.platform === 'linux') return isHeartbeatStale;
   return !(await isStillHolder(holder));
 }
 
@@ -173,43 +170,43 @@ async function isDead(holder: Holder, clock: FileClock): Promise<boolean> {
  * @returns a function that calculates when an inactive holder will be presumed dead
  */
 function createHeartbeatWatcher(watchMs: number): (holder: Holder) => number {
-  let watchedLock: { readonly holder: Holder; readonly since: number } | undefined;
+  let watchedLock: { readonly holder: Holder; readonly sinceMs: number } | undefined;
   let isAlive = false;
   return (holder) => {
     const [host] = machineId().split('/');
     if (isAlive || holder.machine === machineId() || holder.machine.split('/')[0] !== host) return Infinity;
-    if (watchedLock?.holder.nonce !== holder.nonce) watchedLock = { holder, since: nowMs() };
+    if (watchedLock?.holder.nonce !== holder.nonce) watchedLock = { holder, sinceMs: nowMs() };
     isAlive = watchedLock.holder.modifiedMs !== holder.modifiedMs;
-    return isAlive ? Infinity : watchedLock.since + watchMs;
+    return isAlive ? Infinity : watchedLock.sinceMs + watchMs;
   };
 }
 
 /** Removes a dead holder's lock file, if this process wins the claim. @returns whether the file is gone */
-async function removeDeadLock(file: string, deadHolder: Holder, clock: FileClock): Promise<boolean> {
-  const claims: string[] = [];
-  for (let lastHolder = deadHolder; claims.length < MAX_CLAIM_CHAIN;) {
-    const claim = `${file}.${lastHolder.nonce}.claim`;
-    claims.push(claim);
-    if (createExclusive(claim, randomBytes(8).toString('hex'))) {
+async function removeDeadLock(file: string, deadHolder: Holder, readFileClock: FileClock): Promise<boolean> {
+  const claimFiles: string[] = [];
+  for (let lastHolder = deadHolder; claimFiles.length < MAX_CLAIM_CHAIN;) {
+    const claimPath = `${file}.${lastHolder.nonce}.claim`;
+    claimFiles.push(claimPath);
+    if (createExclusive(claimPath, randomBytes(8).toString('hex'))) {
       const currentHolder = await readHolder(file);
       if (currentHolder?.nonce === deadHolder.nonce) await fsp.rm(file, { force: true });
-      for (const claimFile of claims) await fsp.rm(claimFile, { force: true });
+      for (const claimFile of claimFiles) await fsp.rm(claimFile, { force: true });
       return true;
     }
-    const claimant = await readHolder(claim);
-    if (claimant === undefined || !(await isDead(claimant, clock))) return false;
+    const claimant = await readHolder(claimPath);
+    if (claimant === undefined || !(await isDead(claimant, readFileClock))) return false;
     lastHolder = claimant;
   }
   return false;
 }
 
 /** Removes files that killed processes left next to the lock. These files are harmless and don't block any process. */
-async function removeLeftovers(file: string, fileMs: number): Promise<void> {
+async function removeLeftovers(file: string, fileClockMs: number): Promise<void> {
   const dir = path.dirname(file);
   for (const name of await fsp.readdir(dir)) {
     if (!name.startsWith(`${path.basename(file)}.`)) continue;
-    const { mtimeMs } = (await fsp.stat(path.join(dir, name)).catch(() => undefined)) ?? { mtimeMs: fileMs };
-    if (fileMs - mtimeMs > HEARTBEAT_TIMEOUT_MS) await fsp.rm(path.join(dir, name), { force: true });
+    const { mtimeMs } = (await fsp.stat(path.join(dir, name)).catch(() => undefined)) ?? { mtimeMs: fileClockMs };
+    if (fileClockMs - mtimeMs > HEARTBEAT_TIMEOUT_MS) await fsp.rm(path.join(dir, name), { force: true });
   }
 }
 
@@ -272,11 +269,11 @@ function createLockedError(file: string, holder: Holder, resourceName = file): H
 
 /** @throws HubError `locked` on timeout, or `cannot_create` or `io_failed` if the lock file can't be created */
 export async function acquireLock(file: string, options: LockOptions = {}): Promise<FileLock> {
-  const { deadlineMs = DEFAULT_DEADLINE_MS, pauseMs = DEFAULT_PAUSE_MS, signal, what: resourceName, onLost } = options;
+  const { timeoutMs = DEFAULT_TIMEOUT_MS, pauseMs = DEFAULT_PAUSE_MS, signal, resourceName, onLost } = options;
   const startMs = nowMs();
   const nonce = randomBytes(8).toString('hex');
-  const getPresumedDeadAt = createHeartbeatWatcher(options.watchMs ?? 3 * TOUCH_INTERVAL_MS);
-  const clock = createFileClock(file);
+  const getPresumedDeadAtMs = createHeartbeatWatcher(options.watchMs ?? 3 * TOUCH_INTERVAL_MS);
+  const readFileClock = createFileClock(file);
   try {
     fs.mkdirSync(path.dirname(file), { recursive: true });
     for (;;) {
@@ -284,22 +281,25 @@ export async function acquireLock(file: string, options: LockOptions = {}): Prom
       if (createExclusive(file, nonce, options.survivesPowerCut)) return createHeldLock(file, nonce, onLost);
       const holder = await readHolder(file);
       if (holder === undefined) continue;
-      const deadAt = getPresumedDeadAt(holder);
+      const deadAtMs = getPresumedDeadAtMs(holder);
       // Use the same timestamp for the takeover check and the timeout check, so that a process never times out without
       // first attempting an allowed takeover.
       const now = nowMs();
-      if ((now >= deadAt || (await isDead(holder, clock))) && (await removeDeadLock(file, holder, clock))) {
-        await removeLeftovers(file, await clock());
+      if (
+        (now >= deadAtMs || (await isDead(holder, readFileClock))) &&
+        (await removeDeadLock(file, holder, readFileClock))
+      ) {
+        await removeLeftovers(file, await readFileClock());
         continue;
       }
-      const deadline = deadAt === Infinity ? startMs + deadlineMs : Math.max(startMs + deadlineMs, deadAt);
+      const deadline = deadAtMs === Infinity ? startMs + timeoutMs : Math.max(startMs + timeoutMs, deadAtMs);
       if (now >= deadline || (now >= startMs + SUSPENDED_TIMEOUT_MS && isHolderSuspended(holder)))
         throw createLockedError(file, holder, resourceName);
       // Checking whether the lock file exists is much cheaper than trying to take the lock, so poll frequently only for
       // its existence.
-      const nextAttemptAt = nowMs() + DEFAULT_PAUSE_MS;
+      const nextAttemptMs = nowMs() + DEFAULT_PAUSE_MS;
       do await delay(1 + Math.random() * pauseMs, undefined, { signal });
-      while (nowMs() < nextAttemptAt && fs.existsSync(file));
+      while (nowMs() < nextAttemptMs && fs.existsSync(file));
     }
   } catch (error) {
     if (signal?.aborted === true) throw error;

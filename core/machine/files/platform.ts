@@ -42,21 +42,21 @@ export function syncDirectorySync(dir: string): void {
   }
 }
 
-const BUSY_ON_WINDOWS: ReadonlySet<string | undefined> = new Set(['EPERM', 'EACCES', 'EBUSY']);
-const MAX_RENAME_TRIES = 10;
+const WINDOWS_BUSY_ERRORS: ReadonlySet<string | undefined> = new Set(['EPERM', 'EACCES', 'EBUSY']);
+const MAX_RENAME_ATTEMPTS = 10;
 
 /**
  * Renames a file, retrying on Windows while a virus scanner or editor has `target` open.
- * @param check runs just before the rename
+ * @param beforeRename runs just before the rename
  */
-export async function replaceFile(source: string, target: string, check?: () => void): Promise<void> {
+export async function replaceFile(source: string, target: string, beforeRename?: () => void): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     try {
-      check?.();
+      beforeRename?.();
       fs.renameSync(source, target);
       return;
     } catch (error) {
-      if (!isWindows || attempt === MAX_RENAME_TRIES || !BUSY_ON_WINDOWS.has(getErrorCode(error))) throw error;
+      if (!isWindows || attempt === MAX_RENAME_ATTEMPTS || !WINDOWS_BUSY_ERRORS.has(getErrorCode(error))) throw error;
       await delay(attempt * 20);
     }
   }
@@ -164,14 +164,15 @@ export type Env = Readonly<Record<string, string | undefined>>;
 export const joinNormalized = (...parts: readonly string[]): string => parts.join(path.sep);
 
 /** The cached home path. ctx never changes its working directory, so a relative path always resolves the same way. */
-let cachedHome: { readonly given: string; readonly resolved: string } | undefined;
+let cachedHome: { readonly configuredPath: string; readonly absolutePath: string } | undefined;
 
 /** Returns `$CTX_HOME` (by default `~/.ctx`), or a path inside it. */
 export function ctxHome(env: Env, ...names: readonly string[]): string {
   const { CTX_HOME: configuredHome = '' } = env;
   const homePath = configuredHome === '' ? joinNormalized(userHome(env), '.ctx') : configuredHome;
-  if (cachedHome?.given !== homePath) cachedHome = { given: homePath, resolved: path.resolve(homePath) };
-  return joinNormalized(cachedHome.resolved, ...names);
+  if (cachedHome?.configuredPath !== homePath)
+    cachedHome = { configuredPath: homePath, absolutePath: path.resolve(homePath) };
+  return joinNormalized(cachedHome.absolutePath, ...names);
 }
 
 /**

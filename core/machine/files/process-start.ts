@@ -19,6 +19,6 @@ export async function lookUpProcessStart(pid: number): Promise<number | undefine
   const output = await new Promise<string>((resolve) => {
     execFile(program, args, options, (error, stdout) => resolve(error === null ? stdout.trim() : ''));
   });
-  const time = output === '' ? NaN : Date.parse(`${output} GMT`);
-  return Number.isNaN(time) ? undefined : time;
+  const startMs = output === '' ? NaN : Date.parse(`${output} GMT`);
+  return Number.isNaN(startMs) ? undefined : startMs;
 }

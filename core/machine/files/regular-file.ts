@@ -38,11 +38,11 @@ export async function openRegularFile(
  * Reads a file synchronously. Most files are small, so the four thread pool calls of an asynchronous read would take
  * longer than the I/O itself.
  */
-export function readChecked(file: string, flags = 0, check?: (stats: Stats) => void) {
+export function readChecked(file: string, flags = 0, validateStats?: (stats: Stats) => void) {
   const fd = fs.openSync(file, fs.constants.O_RDONLY | NO_WAIT | flags);
   try {
     const stats = fs.fstatSync(fd);
-    check?.(stats);
+    validateStats?.(stats);
     return { stats, bytes: fs.readFileSync(fd) };
   } finally {
     fs.closeSync(fd);
@@ -51,12 +51,12 @@ export function readChecked(file: string, flags = 0, check?: (stats: Stats) => v
 
 /** Returns `undefined` if the file is missing. @throws HubError `cannot_create`, `too_large` or `io_failed` */
 export function readRegularFile(file: string) {
-  const check = (stats: Stats): void => {
+  const validateStats = (stats: Stats): void => {
     if (!stats.isFile()) throw createNotAFileError(file, stats);
     const problem = `${file} is ${stats.size} bytes, which exceeds the limit of ${MAX_FILE_BYTES}`;
     if (stats.size > MAX_FILE_BYTES) throw new HubError('too_large', `${problem}. Shorten it.`);
   };
-  const readPromise = Promise.resolve().then(() => readChecked(file, NO_FOLLOW, check));
+  const readPromise = Promise.resolve().then(() => readChecked(file, NO_FOLLOW, validateStats));
   return readPromise.catch(ignoreErrno('ENOENT')).catch(rethrowFileError('read', file));
 }
 
@@ -74,25 +74,25 @@ export function listDirectory(dir: string): readonly string[] {
  * changes.
  */
 export function createParseCache<T>(): (key: string, bytes: Buffer, parse: () => T) => T {
-  const cache = new Map<string, { readonly bytes: Buffer; readonly parsed: T }>();
+  const cache = new Map<string, { readonly bytes: Buffer; readonly value: T }>();
   return (key, bytes, parse) => {
     let cachedFile = cache.get(key);
-    if (cachedFile?.bytes.equals(bytes) !== true) cache.set(key, (cachedFile = { bytes, parsed: parse() }));
-    return cachedFile.parsed;
+    if (cachedFile?.bytes.equals(bytes) !== true) cache.set(key, (cachedFile = { bytes, value: parse() }));
+    return cachedFile.value;
   };
 }
 
-const MAX_SMALL_BYTES = 1024 * 1024;
+const MAX_SMALL_FILE_BYTES = 1024 * 1024;
 
 /** Reads a small file passed as an option, such as a token file. Follows links, but rejects pipes and devices. */
 export function readSmallFileBytes(file: string): Buffer {
-  const check = (stats: Stats): void => {
-    if (stats.isFile() && stats.size <= MAX_SMALL_BYTES) return;
-    const sizeProblem = `it is ${stats.size} bytes, which exceeds the limit of ${MAX_SMALL_BYTES}`;
+  const validateStats = (stats: Stats): void => {
+    if (stats.isFile() && stats.size <= MAX_SMALL_FILE_BYTES) return;
+    const sizeProblem = `it is ${stats.size} bytes, which exceeds the limit of ${MAX_SMALL_FILE_BYTES}`;
     const reason = stats.isFile() ? sizeProblem : 'it is not a regular file';
     throw new HubError('io_failed', `Cannot read ${file}: ${reason}. Choose a different file.`);
   };
-  return withFileErrors('read', file, () => readChecked(file, 0, check).bytes);
+  return withFileErrors('read', file, () => readChecked(file, 0, validateStats).bytes);
 }
 
 export const readSmallFile = (file: string): string => readSmallFileBytes(file).toString('utf8');

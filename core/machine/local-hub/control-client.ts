@@ -53,8 +53,8 @@ export async function findLocalHub(dataDir: string): Promise<LocalHub> {
     return { kind: 'running', file, degraded: health.degraded };
   } catch (error) {
     // A crashed hub leaves `hub.json` behind. A hub that is alive but not responding may be hung or shutting down.
-    const isSilent = mayBeAlive(file, error) && readHubFile(dataDir)?.nonce === file.nonce;
-    return isSilent ? { kind: 'silent', file } : { kind: 'stopped' };
+    const isUnresponsive = mayBeAlive(file, error) && readHubFile(dataDir)?.nonce === file.nonce;
+    return isUnresponsive ? { kind: 'silent', file } : { kind: 'stopped' };
   }
 }
 
@@ -80,11 +80,11 @@ export async function requestLocalHub(
   }
   try {
     const { status, body } = await sendControlRequest(hub.file, action, parameters, timeoutMs);
-    const value = JSON.parse(body) as { readonly error?: WireError<ErrorCode> };
-    if (status === 200) return value;
-    throw value.error === undefined
+    const responseBody = JSON.parse(body) as { readonly error?: WireError<ErrorCode> };
+    if (status === 200) return responseBody;
+    throw responseBody.error === undefined
       ? new HubError('internal', `The hub returned HTTP ${status}.`)
-      : fromWireError(value.error);
+      : fromWireError(responseBody.error);
   } catch (error) {
     if (error instanceof HubError) throw error;
     const problem = `The hub on ${dataDir} did not respond: ${(error as Error).message}`;
@@ -142,14 +142,23 @@ interface HttpRequest {
 }
 
 /** Sends one request after verifying the hub's identity, then closes the connection. */
-async function send(address: string, path: string, request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
-  const hub = parseHubAddress(address);
-  return exchangeHttp(await openTls(hub, request.trust, signal), { ...request, host: hub.text, path }, signal);
+async function sendOverTls(
+  address: string,
+  path: string,
+  request: HttpRequest,
+  signal: AbortSignal,
+): Promise<HttpResponse> {
+  const hubAddress = parseHubAddress(address);
+  return exchangeHttp(
+    await openTls(hubAddress, request.trust, signal),
+    { ...request, host: hubAddress.text, path },
+    signal,
+  );
 }
 
 export function sendHttpRequest(address: string, path: string, options: HttpRequest): Promise<HttpResponse> {
   const createTimeoutError = (): Error => new Error(`no response within ${formatSeconds(options.timeoutMs)}`);
   return withTimeout(options.timeoutMs, createTimeoutError, undefined, (signal) =>
-    raceAbort(signal, send(address, path, options, signal)),
+    raceAbort(signal, sendOverTls(address, path, options, signal)),
   );
 }

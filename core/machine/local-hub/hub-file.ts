@@ -10,7 +10,7 @@ import { PRIVATE_FILE_MODE } from '../files/platform';
 import { readChecked } from '../files/regular-file';
 import { tryParseJson } from '../../base/try-parse-json';
 
-const schema = z.object({
+const hubFileSchema = z.object({
   pid: z.int().min(1),
   started_at: z.string(),
   /** The process start time according to the OS, used to detect PID reuse. */
@@ -25,30 +25,30 @@ const schema = z.object({
   waiting: z.string().optional(),
 });
 
-export type HubFile = z.infer<typeof schema>;
+export type HubFile = z.infer<typeof hubFileSchema>;
 
-const hubFilePath = (dataDir: string): string => path.join(dataDir, 'hub.json');
+const getHubFilePath = (dataDir: string): string => path.join(dataDir, 'hub.json');
 
-export async function writeHubFile(dataDir: string, value: HubFile): Promise<void> {
-  const text = `${JSON.stringify(value, undefined, 2)}\n`;
-  await writeFileAtomic(hubFilePath(dataDir), text, { mode: PRIVATE_FILE_MODE, forceMode: true });
+export async function writeHubFile(dataDir: string, hubFile: HubFile): Promise<void> {
+  const text = `${JSON.stringify(hubFile, undefined, 2)}\n`;
+  await writeFileAtomic(getHubFilePath(dataDir), text, { mode: PRIVATE_FILE_MODE, forceMode: true });
 }
 
 /** Reads `hub.json`. Returns `undefined` if it's missing or invalid, such as after a crash during the write. */
 export function readHubFile(dataDir: string): HubFile | undefined {
   try {
-    const text = readChecked(hubFilePath(dataDir)).bytes.toString('utf8');
+    const text = readChecked(getHubFilePath(dataDir)).bytes.toString('utf8');
     // If the file is incomplete or wasn't written by ctx, the caller reports that no hub is running.
-    return schema.safeParse(tryParseJson(text)).data;
+    return hubFileSchema.safeParse(tryParseJson(text)).data;
   } catch (error) {
     const errno = getErrno(error);
     if (errno === 'ENOENT' || errno === 'ENOTDIR') return undefined;
-    throw toFileError(error, 'read', hubFilePath(dataDir));
+    throw toFileError(error, 'read', getHubFilePath(dataDir));
   }
 }
 
 export function removeHubFile(dataDir: string): void {
-  fs.rmSync(hubFilePath(dataDir), { force: true });
+  fs.rmSync(getHubFilePath(dataDir), { force: true });
 }
 
 export const deriveInstanceId = (nonce: string): string =>

@@ -29,11 +29,11 @@ const QUERY_TIMEOUT_MS = 5_000;
 function getRedirectFile(env: ProgramIo['env']): string {
   const snapsDir = path.join(userHome(env), 'snap');
   if (process.platform === 'linux' && fs.existsSync(snapsDir)) {
-    const query = spawnSync('xdg-mime', ['query', 'default', 'text/html'], { env, timeout: QUERY_TIMEOUT_MS });
+    const mimeQuery = spawnSync('xdg-mime', ['query', 'default', 'text/html'], { env, timeout: QUERY_TIMEOUT_MS });
     // A snap's desktop file is named <snap>_<app>.desktop.
-    const snap = query.status === 0 ? /^([a-z0-9-]+)_/.exec(query.stdout.toString())?.[1] : undefined;
-    if (snap !== undefined && fs.existsSync(path.join(snapsDir, snap, 'common')))
-      return path.join(snapsDir, snap, 'common', 'ctx-open-page.html');
+    const snapName = mimeQuery.status === 0 ? /^([a-z0-9-]+)_/.exec(mimeQuery.stdout.toString())?.[1] : undefined;
+    if (snapName !== undefined && fs.existsSync(path.join(snapsDir, snapName, 'common')))
+      return path.join(snapsDir, snapName, 'common', 'ctx-open-page.html');
   }
   return ctxHome(env, 'open-page.html');
 }
@@ -50,14 +50,14 @@ export function hasDesktop(env: ProgramIo['env']): boolean {
  * @returns whether a browser was started
  */
 export async function openLink(link: string, env: ProgramIo['env']): Promise<boolean> {
-  const target = link.replaceAll('&', '&amp;').replaceAll('"', '&quot;');
-  const text = `<!doctype html><meta charset="utf-8"><title>ctx Hub</title><meta http-equiv="refresh" content="0;url=${target}">\n`;
+  const escapedLink = link.replaceAll('&', '&amp;').replaceAll('"', '&quot;');
+  const html = `<!doctype html><meta charset="utf-8"><title>ctx Hub</title><meta http-equiv="refresh" content="0;url=${escapedLink}">\n`;
   const file = getRedirectFile(env);
   // Signing in may be the first thing that ctx does on this machine.
   withFileErrors('create', path.dirname(file), () =>
     fs.mkdirSync(path.dirname(file), { recursive: true, mode: PRIVATE_DIR_MODE }),
   );
-  await writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, forceMode: true });
+  await writeFileAtomic(file, html, { mode: PRIVATE_FILE_MODE, forceMode: true });
   return startBrowser(file, env);
 }
 

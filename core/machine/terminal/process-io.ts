@@ -4,27 +4,27 @@ import { Writable } from 'node:stream';
 import type { ProgramIo, StdinWait } from '../../base/program-io';
 import { toFileError, withFileErrors } from '../files/file-errors';
 
-async function readStdin(wait?: StdinWait): Promise<string> {
+async function readStdin(waitOptions?: StdinWait): Promise<string> {
   const chunks: Buffer[] = [];
   const { stdin } = process;
   const getText = (): string => Buffer.concat(chunks).toString('utf8');
   let timer: NodeJS.Timeout | undefined;
-  if (wait !== undefined) {
+  if (waitOptions !== undefined) {
     timer = setTimeout(() => {
       // On a busy machine the timer can fire while input is waiting, so poll for input once more before giving up.
       const chunkCount = chunks.length;
       setImmediate(() => chunks.length === chunkCount && stdin.destroy());
-    }, wait.idleMs);
+    }, waitOptions.idleMs);
   }
   try {
     for await (const chunk of stdin as AsyncIterable<Buffer>) {
       chunks.push(chunk);
       timer?.refresh();
       // A full buffer means that more input follows, so skip the test.
-      if (chunk.length < stdin.readableHighWaterMark && wait?.isComplete(getText()) === true) break;
+      if (chunk.length < stdin.readableHighWaterMark && waitOptions?.isComplete(getText()) === true) break;
     }
   } catch (error) {
-    if (!stdin.destroyed || wait === undefined) throw error;
+    if (!stdin.destroyed || waitOptions === undefined) throw error;
   } finally {
     clearTimeout(timer);
   }

@@ -46,14 +46,17 @@ async function score(
   const received = new EntryCache(path.join(bench.place.dir('recall'), 'entries.db'));
   const at = '2026-01-31T09:30:00.000Z';
   const facts = { client: 'ada@laptop', timestamp: at, received_at: at, digest: '' };
-  await received.fill(known.map((entry, index) => ({ ...entry, ...facts, sequence: index + 1 })));
+  await received.backfill(known.map((entry, index) => ({ ...entry, ...facts, sequence: index + 1 })));
   let [recall, mrr] = [0, 0];
   await received.read((sql) => {
     for (const { text, answers } of questions) {
       const [question, filter] = [parseQuery(text), { limit: RANKED }];
-      const { found, others } = selectSearchCandidates(sql, question, filter, { own: [], types: ENTRY_TYPES });
-      const entries = found.map(({ entry }) => entry);
-      const hits = searchInMemory(question, entries, filter, others).map(({ entry }) => answers.has(entry.id));
+      const { candidates, corpusStats } = selectSearchCandidates(sql, question, filter, {
+        localSequences: [],
+        types: ENTRY_TYPES,
+      });
+      const entries = candidates.map(({ entry }) => entry);
+      const hits = searchInMemory(question, entries, filter, corpusStats).map(({ entry }) => answers.has(entry.id));
       const held = hits.slice(0, FIRST).filter(Boolean).length;
       recall += part ? held / answers.size : Math.min(held, 1);
       mrr += hits.includes(true) ? 1 / (hits.indexOf(true) + 1) : 0;

@@ -165,7 +165,7 @@ export const mutants = [
   {
     name: 'logs content in an encoding that JSON.stringify does not produce',
     tests: ['test/unit/core/protocol/log-line.test.ts'],
-    edits: [['decodeJsonString', ' && JSON.stringify(text) === quoted', '']],
+    edits: [['decodeJsonString', ' && JSON.stringify(text) === quotedText', '']],
   },
   {
     name: 'P3 stores the same ID twice in one batch',
@@ -309,7 +309,7 @@ export const mutants = [
     tests: ['test/integration/cli/changed-entries.test.ts'],
     grep: 'claims to supersede',
     edits: [
-      ['linkVersions', '`${selectNewestIds} +origin = ?', '`${selectNewestIds} (origin = ? or 1)'],
+      ['linkVersions', '`${newestIdsQueryPrefix} +origin = ?', '`${newestIdsQueryPrefix} (origin = ? or 1)'],
       ['linkVersions', 'select id from entries where +origin = ?', 'select id from entries where (origin = ? or 1)'],
       ['linkVersions', 'where +origin = ? and id = ?', 'where (origin = ? or 1) and id = ?'],
     ],
@@ -419,12 +419,12 @@ export const mutants = [
   {
     name: "file: overwrites an editor's concurrent save",
     tests: FILES,
-    edits: [['checkExpected', 'if (hasSameStats(currentStats, options.expected.stats)) return;', 'return;']],
+    edits: [['assertUnchanged', 'if (hasSameStats(currentStats, options.expected.stats)) return;', 'return;']],
   },
   {
     name: 'atomic write: renames before the new text is on disk',
     tests: FILES,
-    edits: [['writeTemporary', 'await handle.sync();', '']],
+    edits: [['writeTemporaryFile', 'await handle.sync();', '']],
   },
   {
     name: 'lock: steals the lock from a live holder',
@@ -521,7 +521,7 @@ export const mutants = [
   {
     name: "Git runs a repository's filters",
     tests: ['test/security/git-config-execution.test.ts'],
-    edits: [['buildNoFilterArgs', '(disableFilter)', '(() => [])']],
+    edits: [['buildNoFilterArgs', '(toDisablingArgs)', '(() => [])']],
   },
   {
     name: 'a guest can read more than the operator who invited them',
@@ -989,7 +989,7 @@ export const mutants = [
       'coverage',
       'moves into',
       'findNewlyAppliedRules',
-      '!ids.has(id)',
+      '!previousRuleIds.has(id)',
       'false',
     ],
     [

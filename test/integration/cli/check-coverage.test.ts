@@ -154,7 +154,7 @@ describe('ctx check, coverage of changed files', () => {
     writeFiles(project, { added: 'three\n', edited: 'four\n' });
     for (const staged of [false, true]) {
       const { files } = await listSelection(fs.realpathSync(project.dir), { staged });
-      const statuses = files.map((file) => `${file.path} ${file.status} ${file.previous[0]?.path ?? '-'}`);
+      const statuses = files.map((file) => `${file.path} ${file.status} ${file.previousVersions[0]?.path ?? '-'}`);
       const expected = ['added added -', 'deleted deleted deleted', 'edited edited edited', 'renamed renamed old'];
       assert.deepEqual(statuses.sort(), expected);
       git(project, 'add', '-A');

@@ -32,7 +32,7 @@ async function write(name: string, root: string, count: number): Promise<void> {
       fields,
     });
     checkDraft(draft);
-    await addEntry(projectPaths(root), draft, { deadlineMs: 120_000 });
+    await addEntry(projectPaths(root), draft, { timeoutMs: 120_000 });
     process.stdout.write(`${title}\n`);
   }
 }

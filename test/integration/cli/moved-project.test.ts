@@ -60,7 +60,10 @@ describe('a connected project', () => {
     const refused = shared('refused', { content: 'Only here' });
     const outbox = new Outbox(ensureHubFolder(projectPaths(project.dir), project.env));
     await outbox.add([refused]);
-    await outbox.settle({ shared: [], rejected: [{ entry: refused, error: new HubError('invalid', 'No') }] });
+    await outbox.settle({
+      sharedResults: [],
+      rejectedResults: [{ entry: refused, error: new HubError('invalid', 'No') }],
+    });
     const dir = `${project.dir}-moved`;
     fs.renameSync(project.dir, dir);
     const moved = projectAt(dir, String(project.env['HOME']));

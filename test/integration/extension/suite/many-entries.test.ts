@@ -109,7 +109,7 @@ describe('10,000 entries of 30 projects', () => {
   });
 
   it('returns search results within 100 ms once the entries are loaded', async () => {
-    const knowledge = new KnowledgeBase({ cwd: dir, env: process.env, note: say });
+    const knowledge = new KnowledgeBase({ cwd: dir, env: process.env, onWarning: say });
     for (const question of ['r', 'backoff', 'which backoff for a webhook']) {
       const ms = await fastest(() => knowledge.search(parseQuery(question), { limit: 50 }));
       say(`the hits for "${question}": ${ms.toFixed(1)} ms`);

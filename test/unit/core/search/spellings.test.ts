@@ -58,7 +58,7 @@ describe('technical names and word forms', () => {
   let cache: EntryCache;
   before(async () => {
     cache = new EntryCache(path.join(tempDir(), 'entries.db'));
-    await cache.fill(ENTRIES);
+    await cache.backfill(ENTRIES);
   });
   after(removeTempDirs);
 
@@ -66,9 +66,14 @@ describe('technical names and word forms', () => {
   async function findFirstHits(text: string): Promise<readonly (string | undefined)[]> {
     const query = parseQuery(text);
     const cached = await cache.read((sql) => {
-      const { found, others } = selectSearchCandidates(sql, query, {}, { own: [], types: ENTRY_TYPES });
-      const entries = found.map(({ entry }) => entry);
-      return searchInMemory(query, entries, {}, others);
+      const { candidates, corpusStats } = selectSearchCandidates(
+        sql,
+        query,
+        {},
+        { localSequences: [], types: ENTRY_TYPES },
+      );
+      const entries = candidates.map(({ entry }) => entry);
+      return searchInMemory(query, entries, {}, corpusStats);
     });
     return [searchInMemory(query, ENTRIES), cached].map((hits) => hits?.[0]?.entry.content);
   }

@@ -53,45 +53,49 @@ describe('publish response handling', () => {
       { id: 'e1', sequence: 3, duplicate: true },
     ]);
     assert.deepEqual(
-      outcome.shared.map(({ entry: { id }, sequence, duplicate }) => [id, sequence, duplicate]),
+      outcome.sharedResults.map(({ entry: { id }, sequence, duplicate }) => [id, sequence, duplicate]),
       [
         ['e0', 7, false],
         ['e1', 3, true],
       ],
     );
-    assert.equal(outcome.nextStep, 'go on');
+    assert.equal(outcome.nextStep, 'continue');
   });
 
   it('rejects invalid entries and keeps entries with transient errors queued', () => {
     const faults = new Set<ErrorCode>(['invalid', 'too_large', 'id_conflict', 'secret_found', 'origin_mismatch']);
     for (const code of WIRE_CODES) {
-      const { rejected, nextStep: next } = classifyResults([entry('a')], [refused('a', code, 1_234)]);
-      assert.equal(rejected.length, faults.has(code) ? 1 : 0, code);
-      assert.equal(next instanceof HubError ? next.retryAfterMs : next, faults.has(code) ? 'go on' : 1_234, code);
+      const { rejectedResults, nextStep: next } = classifyResults([entry('a')], [refused('a', code, 1_234)]);
+      assert.equal(rejectedResults.length, faults.has(code) ? 1 : 0, code);
+      assert.equal(next instanceof HubError ? next.retryAfterMs : next, faults.has(code) ? 'continue' : 1_234, code);
     }
   });
 
   it('keeps an entry that is missing from the response, and retries it after a delay', () => {
     const outcome = classifyResults(entries(2), [{ id: 'e0', sequence: 1, duplicate: false }]);
-    assert.equal(outcome.shared.length, 1);
-    assert.ok(outcome.rejected.length === 0 && outcome.nextStep instanceof HubError);
+    assert.equal(outcome.sharedResults.length, 1);
+    assert.ok(outcome.rejectedResults.length === 0 && outcome.nextStep instanceof HubError);
   });
 
   it('resends a rejected batch one entry at a time, so that only the bad entry is rejected', () => {
     const error = new HubError('invalid', 'entries.1.supersedes');
-    assert.deepEqual(classifyFailure(entries(2), error), { shared: [], rejected: [], nextStep: 'one by one' });
+    assert.deepEqual(classifyFailure(entries(2), error), {
+      sharedResults: [],
+      rejectedResults: [],
+      nextStep: 'one by one',
+    });
     const [one] = entries(1);
     assert.ok(one);
     assert.deepEqual(classifyFailure([one], error), {
-      shared: [],
-      rejected: [{ entry: one, error }],
-      nextStep: 'go on',
+      sharedResults: [],
+      rejectedResults: [{ entry: one, error }],
+      nextStep: 'continue',
     });
   });
 
   it('keeps all entries queued if the outcome is unknown', () => {
     const error = new HubError('timeout', 'no answer', { outcome: 'unknown' });
-    const { shared, rejected, nextStep: next } = classifyFailure(entries(3), error);
-    assert.deepEqual([shared.length, rejected.length, next], [0, 0, error]);
+    const { sharedResults, rejectedResults, nextStep: next } = classifyFailure(entries(3), error);
+    assert.deepEqual([sharedResults.length, rejectedResults.length, next], [0, 0, error]);
   });
 });

@@ -21,9 +21,13 @@ const stored = (entries: readonly PublishedEntry[]): HubVersion[] =>
 describe('queued versions', () => {
   it('are rejected with their successors if the hub has a sibling', () => {
     const hub = stored([version('a'), version('b', 'a')]);
-    const { outdated } = findVersionConflicts([version('c', 'a'), version('d', 'c'), version('other', 'x')], hub, []);
+    const { outdatedEntries } = findVersionConflicts(
+      [version('c', 'a'), version('d', 'c'), version('other', 'x')],
+      hub,
+      [],
+    );
     assert.deepEqual(
-      outdated.map(({ entry, newerVersion, rootId }) => [entry.id, newerVersion.id, rootId]),
+      outdatedEntries.map(({ entry, newerVersion, rootId }) => [entry.id, newerVersion.id, rootId]),
       [
         ['c', 'b', 'a'],
         ['d', 'b', 'a'],
@@ -34,7 +38,7 @@ describe('queued versions', () => {
   it('may follow a retracted version, although an earlier one is still readable', () => {
     const hub = stored([version('a'), version('b', 'a')]);
     const ledger = [...hub, { id: 'c', supersedes: 'b', sequence: 3, redacted: true }];
-    assert.deepEqual(findVersionConflicts([version('d', 'a')], hub, ledger), { outdated: [], gaps: [] });
+    assert.deepEqual(findVersionConflicts([version('d', 'a')], hub, ledger), { outdatedEntries: [], gaps: [] });
   });
 
   it('converge on the newest text after a restore, for every split between two machines', () => {
@@ -44,8 +48,8 @@ describe('queued versions', () => {
         const log = history.slice(0, kept);
         for (const machine of [0, 1]) {
           const queued = history.filter((_, index) => ((split >> index) & 1) === machine);
-          const { outdated, gaps } = findVersionConflicts(queued, stored(log), []);
-          assert.deepEqual(outdated, []);
+          const { outdatedEntries, gaps } = findVersionConflicts(queued, stored(log), []);
+          assert.deepEqual(outdatedEntries, []);
           log.push(...queued.filter((entry) => !log.includes(entry)));
           log.push(
             ...gaps.map(({ newerVersion }) =>

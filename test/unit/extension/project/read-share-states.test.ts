@@ -33,13 +33,16 @@ describe('local entry share states', () => {
       return [states['a']?.kind, times['a']?.slice(0, 10)];
     };
     const share = (each: PublishedEntry, sequence: number): Promise<void> =>
-      outbox.settle({ shared: [{ entry: each, sequence, duplicate: false }], rejected: [] });
+      outbox.settle({ sharedResults: [{ entry: each, sequence, duplicate: false }], rejectedResults: [] });
     await share(first, 1);
     await share(second, 2);
     assert.deepEqual(await now(), ['shared', '2026-01-02']);
     await outbox.add([third]);
     assert.deepEqual(await now(), ['pending', '2026-01-03']);
-    await outbox.settle({ shared: [], rejected: [{ entry: third, error: new HubError('invalid', 'No.') }] });
+    await outbox.settle({
+      sharedResults: [],
+      rejectedResults: [{ entry: third, error: new HubError('invalid', 'No.') }],
+    });
     assert.deepEqual(await now(), ['refused', '2026-01-03']);
     // A corrected version replaces the rejected one.
     await share(fourth, 3);

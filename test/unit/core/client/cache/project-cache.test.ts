@@ -54,7 +54,7 @@ describe('local cache', () => {
       includesArchived: true,
     };
     const note = (message: string): void => assert.fail(message);
-    const hits = await searchEntries(paths, ask(words), { ...scope, env, note }, filter);
+    const hits = await searchEntries(paths, ask(words), { ...scope, env, onWarning: note }, filter);
     return hits.map(({ entry: { id } }) => id);
   }
 

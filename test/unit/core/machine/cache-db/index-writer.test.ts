@@ -57,18 +57,19 @@ describe('a cache that is shared with an older version', () => {
 
   before(async () => {
     const fresh = new EntryCache(path.join(tempDir(), 'entries.db'));
-    await fresh.fill(OTHERS);
+    await fresh.backfill(OTHERS);
     withoutSecret = await fresh.read(dumpIndex);
   });
   beforeEach(() => {
     cache = new EntryCache(path.join(tempDir(), 'entries.db'));
-    older = new Database({ file: cache.file, what: 'the cache', schema: CACHE_SCHEMA.slice(0, 6) });
+    older = new Database({ file: cache.file, resourceName: 'the cache', schema: CACHE_SCHEMA.slice(0, 6) });
   });
   after(removeTempDirs);
 
   const countHits = (text: string): Promise<number | undefined> =>
     cache.read(
-      (sql) => selectSearchCandidates(sql, parseQuery(text), {}, { own: [], types: ENTRY_TYPES }).found.length,
+      (sql) =>
+        selectSearchCandidates(sql, parseQuery(text), {}, { localSequences: [], types: ENTRY_TYPES }).candidates.length,
     );
 
   it('is reindexed from its own text', async () => {
@@ -103,8 +104,13 @@ describe('a cache that is shared with an older version', () => {
     const sql = openSqlite(cache.file, true);
     try {
       updateIndexUnlessReadOnly(sql);
-      const { found } = selectSearchCandidates(sql, parseQuery('password'), {}, { own: [], types: ENTRY_TYPES });
-      assert.equal(found.length, 1);
+      const { candidates } = selectSearchCandidates(
+        sql,
+        parseQuery('password'),
+        {},
+        { localSequences: [], types: ENTRY_TYPES },
+      );
+      assert.equal(candidates.length, 1);
     } finally {
       sql.close();
     }
@@ -112,7 +118,7 @@ describe('a cache that is shared with an older version', () => {
 
   for (const remover of ['older', 'current']) {
     it(`indexes what the older version adds, and keeps no trace of what the ${remover} version erases`, async () => {
-      await cache.fill(OTHERS);
+      await cache.backfill(OTHERS);
       await older.write((sql) => addAsOlderVersion(sql, SECRET));
       assert.deepEqual([await countHits('C#'), await countHits('Wort')], [1, 1]);
       if (remover === 'older') await older.write((sql) => removeAsOlderVersion(sql, SECRET));
@@ -123,9 +129,9 @@ describe('a cache that is shared with an older version', () => {
   }
 
   it('can be cleared by the older version', async () => {
-    await cache.fill([SECRET, ...OTHERS]);
+    await cache.backfill([SECRET, ...OTHERS]);
     await older.write((sql) => sql.exec(CLEAR_STATEMENTS));
-    await cache.fill(OTHERS);
+    await cache.backfill(OTHERS);
     assert.equal(await cache.read(dumpIndex), withoutSecret);
   });
 });

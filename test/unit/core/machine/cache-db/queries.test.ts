@@ -35,7 +35,7 @@ describe('candidates among many entries', () => {
     const facts = { type: 'learning', client: 'ada@laptop', timestamp: at, received_at: at, digest: '' } as const;
     const originOf = (content: string): string => (content.startsWith('Of another') ? 'shop' : 'busy');
     received = new EntryCache(path.join(tempDir(), 'entries.db'));
-    await received.fill(
+    await received.backfill(
       texts.map((content, at) => ({ ...facts, id: `e-${at}`, sequence: at + 1, origin: originOf(content), content })),
     );
   });
@@ -52,9 +52,12 @@ describe('candidates among many entries', () => {
     it(`"${text}" finds "${title}"`, async () => {
       const [question, filter] = [parseQuery(text), { limit: 5, project }];
       const hits = await received.read((sql) => {
-        const { found, others } = selectSearchCandidates(sql, question, filter, { own: [], types: ENTRY_TYPES });
-        const entries = found.map(({ entry }) => entry);
-        return searchInMemory(question, entries, filter, others);
+        const { candidates, corpusStats } = selectSearchCandidates(sql, question, filter, {
+          localSequences: [],
+          types: ENTRY_TYPES,
+        });
+        const entries = candidates.map(({ entry }) => entry);
+        return searchInMemory(question, entries, filter, corpusStats);
       });
       assert.equal(hits?.[0]?.entry.content.split('\n')[0], title);
     });

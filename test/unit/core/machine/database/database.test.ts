@@ -19,7 +19,7 @@ const BUILDS = ['node', 'wasm'] as const;
 const SCHEMA = ['create table notes (id integer primary key, text); create table sums (total)'] as const;
 
 const notesIn = (file: string, build?: SqliteDriver, onCorrupt?: () => void): Database =>
-  new Database({ file, what: 'the notes', schema: SCHEMA, build, onCorrupt });
+  new Database({ file, resourceName: 'the notes', schema: SCHEMA, driver: build, onCorrupt });
 
 /** Updates two tables, which must change atomically. */
 function add(sql: Sqlite): void {
@@ -139,7 +139,11 @@ if (asked === 'add') {
     it('migrates an older file, and rejects a file from a newer version', async () => {
       const at = path.join(tempDir(), 'notes.db');
       await notesIn(at).write(add);
-      const later = new Database({ file: at, what: 'the notes', schema: [...SCHEMA, 'alter table notes add by'] });
+      const later = new Database({
+        file: at,
+        resourceName: 'the notes',
+        schema: [...SCHEMA, 'alter table notes add by'],
+      });
       await later.write((sql) => sql.run("update notes set by = 'ada'"));
       await assert.rejects(totals(notesIn(at)), (error) => error instanceof HubError && error.code === 'config');
     });

@@ -28,24 +28,24 @@ describe('file lock', () => {
   it('admits one holder at a time, and the next one after release', async () => {
     const file = path.join(tempDir(), 'a', 'lock');
     const lock = await acquireLock(file);
-    await assert.rejects(acquireLock(file, { deadlineMs: 30, what: 'DECISIONS.md' }), (error: unknown) => {
+    await assert.rejects(acquireLock(file, { timeoutMs: 30, resourceName: 'DECISIONS.md' }), (error: unknown) => {
       assert.ok(locked(error));
       assert.match(String(error), new RegExp(`Process ${process.pid} is working on DECISIONS.md`));
       return true;
     });
     await lock.release();
     await lock.release();
-    await (await acquireLock(file, { deadlineMs: 0 })).release();
+    await (await acquireLock(file, { timeoutMs: 0 })).release();
     assert.deepEqual(fs.readdirSync(path.dirname(file)), [], 'nothing is left behind');
   });
 
   it('takes over from a dead process, even if its PID was reused', async () => {
     const file = path.join(tempDir(), 'lock');
     plant(file, { pid: deadPid(), started: '1' });
-    await (await acquireLock(file, { deadlineMs: 0 })).release();
+    await (await acquireLock(file, { timeoutMs: 0 })).release();
     if (processStartTime(process.pid) === undefined) return;
     plant(file, { pid: process.pid, started: '1' });
-    await (await acquireLock(file, { deadlineMs: 0 })).release();
+    await (await acquireLock(file, { timeoutMs: 0 })).release();
     assert.deepEqual(fs.readdirSync(path.dirname(file)), []);
   });
 
@@ -62,10 +62,10 @@ describe('file lock', () => {
     try {
       plant(file, { nonce: 'a1', pid: process.pid });
       fs.utimesSync(file, new Date(), new Date(Date.now() + 5_000));
-      await assert.rejects(acquireLock(file, { deadlineMs: 0 }), locked);
+      await assert.rejects(acquireLock(file, { timeoutMs: 0 }), locked);
       plant(file, { nonce: 'a2', pid: process.pid });
       fs.utimesSync(file, new Date(), new Date(performance.timeOrigin - 3_600_000));
-      await (await acquireLock(file, { deadlineMs: 0 })).release();
+      await (await acquireLock(file, { timeoutMs: 0 })).release();
     } finally {
       mock.restoreAll();
       Object.defineProperty(process, 'platform', { value: platform });
@@ -76,7 +76,7 @@ describe('file lock', () => {
     const file = path.join(tempDir(), 'lock');
     plant(file, { pid: deadPid() });
     plant(`${file}.abcdef0123456789.claim`, { nonce: '77', pid: deadPid() });
-    await (await acquireLock(file, { deadlineMs: 0 })).release();
+    await (await acquireLock(file, { timeoutMs: 0 })).release();
     assert.deepEqual(fs.readdirSync(path.dirname(file)), []);
   });
 
@@ -85,17 +85,17 @@ describe('file lock', () => {
     plant(file, { pid: deadPid() });
     plant(`${file}.abcdef0123456789.claim`, { nonce: '77', pid: process.pid, started: processStartTime(process.pid) });
     // This process must not remove the lock, so the wait ends only at the deadline.
-    await assert.rejects(acquireLock(file, { deadlineMs: 50 }), locked);
+    await assert.rejects(acquireLock(file, { timeoutMs: 50 }), locked);
     assert.ok(fs.existsSync(file));
   });
 
   it('waits for a holder on another machine until its heartbeat times out', async () => {
     const file = path.join(tempDir(), 'lock');
     plant(file, { pid: deadPid(), machine: 'elsewhere/1' });
-    await assert.rejects(acquireLock(file, { deadlineMs: 30 }), locked);
+    await assert.rejects(acquireLock(file, { timeoutMs: 30 }), locked);
     const longAgo = new Date(Date.now() - 120_000);
     fs.utimesSync(file, longAgo, longAgo);
-    await (await acquireLock(file, { deadlineMs: 0 })).release();
+    await (await acquireLock(file, { timeoutMs: 0 })).release();
   });
 
   describe('held during another boot of this machine', () => {
@@ -107,7 +107,7 @@ describe('file lock', () => {
       const file = path.join(tempDir(), 'lock');
       plant(file, { pid: deadPid(), machine: `${host ?? ''}/before` });
       fs.utimesSync(file, ahead, ahead);
-      await (await acquireLock(file, { deadlineMs: 0, watchMs: 100 })).release();
+      await (await acquireLock(file, { timeoutMs: 0, watchMs: 100 })).release();
       assert.deepEqual(fs.readdirSync(path.dirname(file)), []);
     });
 
@@ -117,7 +117,7 @@ describe('file lock', () => {
       let touches = 0;
       const touching = setInterval(() => fs.utimesSync(file, ahead, new Date(ahead.getTime() + ++touches)), 5);
       try {
-        await assert.rejects(acquireLock(file, { deadlineMs: 0, watchMs: 3_000 }), locked);
+        await assert.rejects(acquireLock(file, { timeoutMs: 0, watchMs: 3_000 }), locked);
         assert.ok(touches > 0);
       } finally {
         clearInterval(touching);
@@ -127,17 +127,17 @@ describe('file lock', () => {
     it('does not watch the heartbeat of another machine', async () => {
       const file = path.join(tempDir(), 'lock');
       plant(file, { pid: deadPid(), machine: 'elsewhere/1' });
-      await assert.rejects(acquireLock(file, { deadlineMs: 0, watchMs: 0 }), locked);
+      await assert.rejects(acquireLock(file, { timeoutMs: 0, watchMs: 0 }), locked);
     });
   });
 
   it('treats a half-written lock as being acquired at first, and later as stale', async () => {
     const file = path.join(tempDir(), 'lock');
     fs.writeFileSync(file, '{"non');
-    await assert.rejects(acquireLock(file, { deadlineMs: 30 }), locked);
+    await assert.rejects(acquireLock(file, { timeoutMs: 30 }), locked);
     const longAgo = new Date(Date.now() - 120_000);
     fs.utimesSync(file, longAgo, longAgo);
-    await (await acquireLock(file, { deadlineMs: 0 })).release();
+    await (await acquireLock(file, { timeoutMs: 0 })).release();
   });
 
   it('cleans up files left by killed processes, but not files in use', async () => {
@@ -149,7 +149,7 @@ describe('file lock', () => {
       fs.utimesSync(path.join(path.dirname(file), name), longAgo, longAgo);
     }
     fs.writeFileSync(`${file}.44.new`, '');
-    await (await acquireLock(file, { deadlineMs: 0 })).release();
+    await (await acquireLock(file, { timeoutMs: 0 })).release();
     assert.deepEqual(fs.readdirSync(path.dirname(file)).sort(), ['lock.44.new', 'other']);
   });
 
@@ -168,7 +168,7 @@ describe('file lock', () => {
       arrived = true;
     };
     try {
-      await assert.rejects(acquireLock(file, { deadlineMs: 0 }), locked);
+      await assert.rejects(acquireLock(file, { timeoutMs: 0 }), locked);
     } finally {
       fs.linkSync = linkSync;
     }
@@ -205,7 +205,7 @@ describe('file lock', () => {
       withLock(file, {}, () => Promise.reject(new Error('no'))),
       /no/,
     );
-    await (await acquireLock(file, { deadlineMs: 0 })).release();
+    await (await acquireLock(file, { timeoutMs: 0 })).release();
   });
 
   it('provides mutual exclusion when many tasks race for a stale lock', async () => {
@@ -219,7 +219,7 @@ describe('file lock', () => {
       inside--;
       done++;
     };
-    await Promise.all(Array.from({ length: 40 }, () => withLock(file, { deadlineMs: 20_000 }, work)));
+    await Promise.all(Array.from({ length: 40 }, () => withLock(file, { timeoutMs: 20_000 }, work)));
     assert.equal(done, 40);
   });
 });

@@ -36,12 +36,12 @@ const readCachedLog = (readerProject: ProjectPaths, env: Env, project: string): 
  * rules, such as when the project isn't subscribed to it.
  * @param readerProject the project whose cache is read
  */
-export async function countWaitingUpdates(
+export async function countPendingUpdates(
   root: string,
   readerProject: ProjectPaths,
   env: Env,
 ): Promise<{ readonly source: string; readonly count: number }[]> {
-  const counts = loadRulesConfig(root, []).sources.map(async (source) => {
+  const countTasks = loadRulesConfig(root, []).sources.map(async (source) => {
     if (source.project === undefined) return [];
     const { pinned: pinnedSource } = readFollowedFile(root, source.name);
     const log = await readCachedLog(readerProject, env, source.project);
@@ -49,5 +49,5 @@ export async function countWaitingUpdates(
     const { changes } = planSourceUpdate(source, pinnedSource, resolveHubSource(log, source, pinnedSource));
     return changes.length === 0 ? [] : [{ source: source.name, count: changes.length }];
   });
-  return (await Promise.all(counts.map((count) => count.catch(onHubError(() => []))))).flat();
+  return (await Promise.all(countTasks.map((count) => count.catch(onHubError(() => []))))).flat();
 }
