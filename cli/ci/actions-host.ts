@@ -105,8 +105,8 @@ export function createActionsHost(
       api.request('POST', '/pulls', restPullSchema, { head, base, ...text }).then(
         convertRestPull,
         onHubError((cause) => {
-          if (!cause.fact.includes(createDenial.text)) throw cause;
-          throw new HubError('forbidden', cause.fact, { cause, advice: createDenial.advice });
+          if (!cause.problem.includes(createDenial.text)) throw cause;
+          throw new HubError('forbidden', cause.problem, { cause, advice: createDenial.advice });
         }),
       ),
     updatePullRequest: (pullNumber, text) => api.call('PATCH', `/pulls/${pullNumber}`, text),

@@ -92,7 +92,7 @@ export function createGiteaHost({ env, signal }: Pick<ProgramIo, 'env' | 'signal
         const isAccepted = await api.call('POST', `/pulls/${pullNumber}/merge`, fields).then(
           () => true,
           onHubError((error) => {
-            if (MERGE_CHECK_PENDING_PATTERN.test(error.fact)) return false;
+            if (MERGE_CHECK_PENDING_PATTERN.test(error.problem)) return false;
             throw error;
           }),
         );

@@ -33,7 +33,7 @@ export const failedResult = (message: string, advice: string, code: ErrorCode): 
   exitCode: ERROR_CODE_INFO[code].exit,
 });
 
-export const describeFailure = (error: HubError): string => sanitizeLine(error.fact.replace(/\.$/, ''));
+export const describeFailure = (error: HubError): string => sanitizeLine(error.problem.replace(/\.$/, ''));
 
 export const errorResult = (error: HubError): CheckResult =>
   failedResult(describeFailure(error), error.advice ?? 'Try again.', error.code);

@@ -127,14 +127,14 @@ export class HubError extends Error {
   readonly retryAfterMs: number | undefined;
   readonly step: ConnectStep | undefined;
   /** The message without the advice. */
-  readonly fact: string;
+  readonly problem: string;
   readonly advice: string | undefined;
 
-  constructor(code: ErrorCode, fact: string, options: HubErrorOptions = {}) {
+  constructor(code: ErrorCode, problem: string, options: HubErrorOptions = {}) {
     const { cause, advice } = options;
-    super(advice === undefined ? fact : `${fact} ${advice}`, cause === undefined ? undefined : { cause });
+    super(advice === undefined ? problem : `${problem} ${advice}`, cause === undefined ? undefined : { cause });
     this.code = code;
-    this.fact = fact;
+    this.problem = problem;
     this.advice = advice;
     this.outcome = options.outcome ?? 'refused';
     this.retryAfterMs = options.retryAfterMs;

@@ -59,9 +59,9 @@ function createWrongHubError(
   reason: string,
   cause?: unknown,
 ): HubError {
-  const fact = `Cannot verify that the server at ${addressText} is the hub: ${reason}. Nothing was sent to it.`;
+  const problem = `Cannot verify that the server at ${addressText} is the hub: ${reason}. Nothing was sent to it.`;
   const advice = trust === CERTIFICATE_AUTHORITY ? HOST_NAME_ADVICE : PINNED_KEY_ADVICE;
-  return new HubError('wrong_hub', fact, { cause, step: 'tls', advice });
+  return new HubError('wrong_hub', problem, { cause, step: 'tls', advice });
 }
 
 const SOCKET_ERRORS: ReadonlySet<string | undefined> = new Set(['ECONNRESET', 'EPIPE', 'ETIMEDOUT', 'ECONNREFUSED']);

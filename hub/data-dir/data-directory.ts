@@ -177,7 +177,9 @@ export async function lockDataDirectory(dataDir: string, onLost?: (error: HubErr
     if (!(error instanceof HubError) || error.code !== 'locked') throw error;
     const originalLockFile = await findOriginalLockPath(lockFile);
     if (originalLockFile === undefined) {
-      throw new HubError('locked', `${error.fact} Stop it first: ctx hub stop --data-dir ${dataDir}`, { cause: error });
+      throw new HubError('locked', `${error.problem} Stop it first: ctx hub stop --data-dir ${dataDir}`, {
+        cause: error,
+      });
     }
     // The lock file was copied, so don't suggest `ctx hub stop`, which would stop the hub in the source directory.
     const originalDir = path.dirname(originalLockFile);

@@ -37,9 +37,9 @@ interface Alert extends AlertCause {
   readonly since: string;
 }
 
-export const toAlertCause = (name: AlertName, { fact, advice }: HubError): AlertCause => ({
+export const toAlertCause = (name: AlertName, { problem, advice }: HubError): AlertCause => ({
   name,
-  what: fact,
+  what: problem,
   next: advice,
 });
 

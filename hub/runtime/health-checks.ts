@@ -59,7 +59,7 @@ export function watchCertificate(
     } catch (error) {
       // Keep using the old certificate until the new key and certificate match.
       if (!(error instanceof HubError)) throw error;
-      report({ name: 'certificate', what: error.fact });
+      report({ name: 'certificate', what: error.problem });
     }
   }, intervalMs);
 }

@@ -26,7 +26,7 @@ function buildRejection(status: RejectionStatus, reason: string | HubError = REJ
   const error =
     typeof reason === 'string'
       ? { ...REJECTIONS[status], message: reason }
-      : { code: reason.code, message: reason.fact };
+      : { code: reason.code, message: reason.problem };
   const body = `${JSON.stringify({ error })}\n`;
   const headers = {
     connection: 'close',

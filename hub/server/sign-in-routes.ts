@@ -51,7 +51,9 @@ export async function handleSignIn(
   } catch (error) {
     if (error instanceof HubError) {
       const reason = error instanceof SignInError ? error.reason : error.code;
-      gate.rejections.record(remoteAddress, `${isJob ? 'job sign-in' : 'sign-in'}: ${reason}`, { message: error.fact });
+      gate.rejections.record(remoteAddress, `${isJob ? 'job sign-in' : 'sign-in'}: ${reason}`, {
+        message: error.problem,
+      });
     }
     throw error;
   }

@@ -22,7 +22,7 @@ export async function getSignInSettings(context: SignInContext, sso: SsoConfig |
   if (sso === undefined) return { time: context.now().toISOString() };
   const problem = await context.keys.checkAvailable(sso.client.issuer).then(
     () => undefined,
-    onHubError(({ fact }) => fact),
+    onHubError(({ problem }) => problem),
   );
   const claimNames = sso.requiredClaims.map(({ claim }) => claim);
   const challenge = createChallenge(context.hubKey, context.now());

@@ -48,8 +48,8 @@ class IssuerKeys {
     if (this.lastFetch === undefined || startedAt - this.lastFetch.startedAt >= COOLDOWN_MS) {
       const result = fetchKeys(this.issuer).then(
         (findKey) => (this.keys = { fetchedAt: startedAt, findKey }),
-        onHubError(({ code, fact, advice = '' }) => {
-          throw new HubError(code, `The hub can't verify ID tokens. ${fact}`, { advice, retryAfterMs: COOLDOWN_MS });
+        onHubError(({ code, problem, advice = '' }) => {
+          throw new HubError(code, `The hub can't verify ID tokens. ${problem}`, { advice, retryAfterMs: COOLDOWN_MS });
         }),
       );
       this.lastFetch = { startedAt, result };

@@ -194,7 +194,7 @@ export class IndexService {
       // A full disk has its own alert.
       if (error instanceof HubError && error.code !== 'going_away' && error.code !== 'disk_full') {
         const { file, report } = this.deps;
-        report({ name: 'search_index', what: `The search index ${file} is unusable. ${error.fact}` });
+        report({ name: 'search_index', what: `The search index ${file} is unusable. ${error.problem}` });
         clearTimeout(this.retryTimer);
         this.retryTimer = setTimeout(() => void this.update(), RETRY_MS).unref();
       }

@@ -55,9 +55,9 @@ async function sendReport({ paths, env, signal }: FetchContext): Promise<readonl
  */
 export function reportAdoption(context: FetchContext): Promise<readonly string[]> {
   const createTimeoutError = (): HubError => new HubError('timeout', "The hub didn't respond in time.");
-  const explainError = ({ code, fact }: HubError): string[] =>
+  const explainError = ({ code, problem }: HubError): string[] =>
     // Readers and read-only tokens can follow rules, but aren't expected to publish.
-    code === 'forbidden' ? [] : [`Rule adoption wasn't reported. ${fact} To try again, run "ctx rules update".`];
+    code === 'forbidden' ? [] : [`Rule adoption wasn't reported. ${problem} To try again, run "ctx rules update".`];
   return withTimeout(2 * REQUEST_TIMEOUT_MS, createTimeoutError, context.signal, (signal) =>
     raceAbort(signal, sendReport({ ...context, signal })),
   ).catch(onHubError(explainError));

@@ -113,7 +113,7 @@ async function retractVersions(projectDir: string, id: string, options: MarkOpti
       throw new HubError(error.code, `${error.message}\n${describeQuotingEntries(copies).trimEnd()}`, { cause: error });
     if (!wasQueued) throw error;
     const partialResultMessage = 'The queued version will not be sent, but older versions may still be on the hub';
-    const explanation = error.codeInfo.retry ? `${error.fact} Try again when the hub is reachable.` : error.message;
+    const explanation = error.codeInfo.retry ? `${error.problem} Try again when the hub is reachable.` : error.message;
     throw new HubError(error.code, `${partialResultMessage}: ${explanation}`, { cause: error });
   }
 }

@@ -105,8 +105,8 @@ async function requestProviderTokens(
   });
   const checks = { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce };
   const tokens = await openid.authorizationCodeGrant(provider, redirectUrl, checks).catch((error: unknown) => {
-    const fact = `The sign-in at ${settings.issuer} failed: ${describeProviderError(error)}.`;
-    throw new HubError('forbidden', fact, { advice, cause: error });
+    const problem = `The sign-in at ${settings.issuer} failed: ${describeProviderError(error)}.`;
+    throw new HubError('forbidden', problem, { advice, cause: error });
   });
   return { ...tokens, scope: getRenewalScope(parameters.scope, tokens.scope) };
 }

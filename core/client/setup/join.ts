@@ -35,12 +35,12 @@ export async function describeInvitation({ addresses, trust }: Invitation, env: 
 
 export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinContext): Promise<HubSession> {
   const explainRejection = onHubError((cause) => {
-    const fact = `The hub at ${hub.addresses[0] ?? ''} no longer accepts this machine (${hub.client}).`;
+    const problem = `The hub at ${hub.addresses[0] ?? ''} no longer accepts this machine (${hub.client}).`;
     const advice =
       hub.sign_in === undefined
         ? 'Ask a hub operator for a new invitation, then run: ctx join <invitation>.'
         : `To sign in again, run: ctx join ${formatPublicAddress(hub)}`;
-    throw new HubError('unauthenticated', fact, { cause, advice });
+    throw new HubError('unauthenticated', problem, { cause, advice });
   }, 'unauthenticated');
   const { token, trust } = hub;
   const session = await openWithRenewal({ env, signal }, hub, () =>
@@ -112,7 +112,7 @@ export async function joinWithToken(
       if (!(error instanceof HubError) || error.code !== 'unauthenticated') throw error;
       // The usual advice is to register again, which a CI job can't do.
       const advice = 'It may have been revoked or replaced. Ask a hub operator for a new token.';
-      throw new HubError(error.code, error.fact, { cause: error, step: 'auth', advice });
+      throw new HubError(error.code, error.problem, { cause: error, step: 'auth', advice });
     },
   );
   const { hub: hub_id, identity } = await withSession(sessionPromise, ({ hello }) => Promise.resolve(hello));

@@ -44,8 +44,8 @@ export async function listenForRedirect(registeredUri: string, state: string): P
     response.writeHead(isAccepted ? 200 : 400, headers).end(formatPage(page));
   });
   await once(server.listen(Number(uri.port), '127.0.0.1'), 'listening').catch((error: unknown) => {
-    const fact = `Cannot listen at ${registeredUri} for the provider's response: ${getErrorMessage(error)}.`;
-    throw new HubError('cannot_create', fact, { advice: 'Stop the program that uses the port, and try again.' });
+    const problem = `Cannot listen at ${registeredUri} for the provider's response: ${getErrorMessage(error)}.`;
+    throw new HubError('cannot_create', problem, { advice: 'Stop the program that uses the port, and try again.' });
   });
   uri.port = String((server.address() as AddressInfo).port);
   // A browser may keep a spare connection open, which must not keep this process alive.

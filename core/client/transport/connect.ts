@@ -58,14 +58,14 @@ function getStepAdvice(address: string, step: ConnectStep, cause: unknown): stri
 
 export function createConnectError(address: string, step: ConnectStep, reason: string, cause?: unknown): HubError {
   const code = step === 'auth' ? 'unauthenticated' : step === 'protocol' ? 'unsupported_version' : 'unreachable';
-  const fact = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step} failed: ${reason}.`;
-  return new HubError(code, fact, { cause, step, advice: getStepAdvice(address, step, cause) });
+  const problem = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step} failed: ${reason}.`;
+  return new HubError(code, problem, { cause, step, advice: getStepAdvice(address, step, cause) });
 }
 
 export function createConnectTimeoutError(address: string, step: ConnectStep, timeoutMs: number): HubError {
   const reason = `no response within ${formatSeconds(timeoutMs)}`;
-  const fact = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step}: ${reason}.`;
-  return new HubError('unreachable', fact, { step, advice: STEP_ADVICE[step] });
+  const problem = `Cannot connect to the hub at ${address}, ${STEP_NAMES[step] ?? step}: ${reason}.`;
+  return new HubError('unreachable', problem, { step, advice: STEP_ADVICE[step] });
 }
 
 const ERRNO_DESCRIPTIONS: Readonly<Record<string, string>> = {
@@ -175,13 +175,13 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
   }
   if (status === 401 && parseToken(token)?.kind === 'adm') {
     const advice = `The token may have been rotated. Use the one in admin.token on the hub's machine, or create a new one with "ctx hub token rotate".`;
-    const fact = `The hub at ${address} does not accept this admin token.`;
-    return new HubError('unauthenticated', fact, { step: 'auth', advice });
+    const problem = `The hub at ${address} does not accept this admin token.`;
+    return new HubError('unauthenticated', problem, { step: 'auth', advice });
   }
   if (status === 401 && parseToken(token)?.kind === 'mac') {
-    const { fact } = createConnectError(address, 'auth', 'the hub does not accept the token');
+    const { problem } = createConnectError(address, 'auth', 'the hub does not accept the token');
     const advice = 'You may have been removed from the hub. Ask an operator for a new invitation.';
-    return new HubError('unauthenticated', fact, { step: 'auth', advice });
+    return new HubError('unauthenticated', problem, { step: 'auth', advice });
   }
   if (status === 401) return createConnectError(address, 'auth', 'the hub does not accept the token');
   if (status === 426)
@@ -198,9 +198,9 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
     const hubMessage = (await readRejection(response))?.message;
     if (hubMessage !== undefined)
       return new HubError('unreachable', `${address}: ${escapeLine(hubMessage)}`, { step: 'http' });
-    const fact = `No hub is available at ${address}: a proxy or load balancer returned HTTP 503.`;
+    const problem = `No hub is available at ${address}: a proxy or load balancer returned HTTP 503.`;
     const advice = 'Check that the hub behind this address is running.';
-    return new HubError('unreachable', fact, { step: 'http', advice });
+    return new HubError('unreachable', problem, { step: 'http', advice });
   }
   return createConnectError(address, 'http', `the server returned HTTP ${status} instead of a WebSocket upgrade`);
 }

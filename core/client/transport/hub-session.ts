@@ -80,9 +80,9 @@ export async function openSession(options: SessionOptions): Promise<HubSession> 
       const { hub: actualHubId } = await raceAbort(signal, session.helloReceived, () => session.terminate());
       if (hubId === undefined || hubId === actualHubId) return session;
       session.terminate();
-      const fact = `The hub at ${address.text} has a different ID than the hub that this project was connected to.`;
+      const problem = `The hub at ${address.text} has a different ID than the hub that this project was connected to.`;
       const advice = 'If the hub was replaced, reconnect this project: ctx connection register.';
-      throw new HubError('wrong_hub', fact, { step: 'protocol', advice });
+      throw new HubError('wrong_hub', problem, { step: 'protocol', advice });
     });
   } catch (error) {
     if (error instanceof HubError) throw error;

@@ -99,7 +99,7 @@ async function renewIfDue(env: Env, machine: Machine, hasExpired: boolean): Prom
         ),
       );
     await saveState({ retry_at: Date.now() + RETRY_DELAY_MS });
-    await refreshSignIn(hub, state, saveState).catch(onHubError(({ fact }) => saveState({ problem: fact })));
+    await refreshSignIn(hub, state, saveState).catch(onHubError(({ problem }) => saveState({ problem })));
   });
 }
 
@@ -120,8 +120,8 @@ export async function openWithRenewal(
     });
     const state = (await findMachineHub(env, machine))?.sign_in;
     if (state?.refresh_token !== undefined && state.problem === undefined) return open();
-    const { code, fact, advice = '' } = expiredError;
-    throw new HubError(code, `${fact} ${state?.problem ?? ''}`.trim(), { step: 'auth', advice });
+    const { code, problem, advice = '' } = expiredError;
+    throw new HubError(code, `${problem} ${state?.problem ?? ''}`.trim(), { step: 'auth', advice });
   };
   const session = await open().catch(onHubError(renewAndReopen, 'sign_in_expired'));
   if ((await findMachineHub(env, machine).catch(onHubError(() => undefined)))?.sign_in === undefined) return session;

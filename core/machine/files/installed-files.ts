@@ -5,9 +5,9 @@ import { getErrno } from './file-errors';
 /** Converts an error from loading one of ctx's own files. @returns `undefined` if the file isn't missing */
 export function toRestartError(cause: unknown): HubError | undefined {
   if (!['MODULE_NOT_FOUND', 'ERR_MODULE_NOT_FOUND', 'ENOENT'].includes(getErrno(cause) ?? '')) return undefined;
-  const fact =
+  const problem =
     "One of ctx's program files is missing, probably because ctx was updated while this process was running.";
-  return new HubError('config', fact, { cause, advice: "Restart it. If that doesn't help, reinstall ctx." });
+  return new HubError('config', problem, { cause, advice: "Restart it. If that doesn't help, reinstall ctx." });
 }
 
 /** Runs a function that loads one of ctx's own files on demand. @throws HubError `config` if the file is missing */
