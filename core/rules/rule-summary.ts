@@ -1,4 +1,5 @@
 /** Describes a rule's settings in plain words, for its page in the editor and in the web UI. */
+import { describeFix, describePattern, joinTexts, type SummaryText } from './pattern-summary';
 
 interface SummarizedCheck {
   /** May quote `pattern`. */
@@ -15,9 +16,6 @@ export interface SummarizedRule {
   readonly examples: { readonly pass: readonly string[]; readonly fail: readonly string[] };
 }
 
-/** Prose and code. Both are untrusted, and code can have several lines. */
-export type SummaryText = readonly (string | { readonly code: string })[];
-
 interface SummaryItem {
   readonly text: SummaryText;
   readonly notes: readonly SummaryText[];
@@ -30,24 +28,11 @@ export interface SummaryField {
 
 const toSummaryItem = (...text: SummaryText): SummaryItem => ({ text, notes: [] });
 
-const joinTexts = (texts: readonly SummaryText[], separator: string): SummaryText =>
-  texts.flatMap((text, index) => (index === 0 ? text : [separator, ...text]));
-
-/** Shows a pattern as the text that it finds, unless it has wildcards. */
-function describePattern(pattern: string): SummaryText {
-  const source = pattern.replace(/^\(\?i\)/, '');
-  const caseNote = source === pattern ? [] : [' in any letter case'];
-  const isLiteral = /^(?:[^\\^$.*+?()[\]{}|]|\\[^\w]|\\b|\\s\+)*$/.test(source);
-  if (!isLiteral) return ['the pattern ', { code: source }, ...caseNote];
-  const unescapeSequence = (_escape: string, text: string): string => (text === 'b' ? '' : text === 's+' ? ' ' : text);
-  return [{ code: source.replaceAll(/\\(s\+|.)/g, unescapeSequence) }, ...caseNote];
-}
-
 const describePatterns = (patternList: string): SummaryText =>
   joinTexts(patternList.split(' or ').map(describePattern), ' or ');
 
 /** @param note one of the notes that `describePatternCheck` writes */
-function describeNote(note: string): SummaryText {
+function describeNote(note: string, pattern: string): SummaryText {
   const {
     when: whenPatterns,
     unless: unlessPatterns,
@@ -56,7 +41,7 @@ function describeNote(note: string): SummaryText {
   {};
   if (whenPatterns !== undefined) return ['In files that contain ', ...describePatterns(whenPatterns)];
   if (unlessPatterns !== undefined) return ['Unless ', ...describePatterns(unlessPatterns), ' matches'];
-  return fix === undefined ? [note.charAt(0).toUpperCase() + note.slice(1)] : ['The fix is ', { code: fix }];
+  return fix === undefined ? [note.charAt(0).toUpperCase() + note.slice(1)] : describeFix(fix, pattern);
 }
 
 function summarizeCheck({ description, pattern, message }: SummarizedCheck): SummaryItem {
@@ -74,7 +59,15 @@ function summarizeCheck({ description, pattern, message }: SummarizedCheck): Sum
     target === ' a change to'
       ? [`${verb}${target} `, { code: pattern }]
       : [`${verb} `, ...describePattern(pattern), target];
-  return { text, notes: [...notes.map(describeNote), ...messages] };
+  return { text, notes: [...notes.map((note) => describeNote(note, pattern)), ...messages] };
+}
+
+/** Describes a check in one line, for a place that can't format code. */
+export function formatCheckSummary(check: SummarizedCheck): string {
+  const { text, notes } = summarizeCheck(check);
+  return joinTexts([text, ...notes], '. ')
+    .map((part) => (typeof part === 'string' ? part : `"${part.code}"`))
+    .join('');
 }
 
 function describeFiles({ scope, globs }: SummarizedRule): SummaryText {

@@ -1,6 +1,7 @@
 /** Suggests checks from the code that a guideline quotes. This module has no side effects. */
 import { findCodeSpans } from '../../core/markdown/code-spans';
 import type { CheckDefinition } from '../../core/rules/check-base';
+import { OPERATOR_END, OPERATOR_START } from '../../core/rules/operator-pattern';
 import { suggestPattern } from './suggestions';
 
 const MAX_QUOTES = 8;
@@ -82,7 +83,7 @@ const withoutCall = (code: string): string => code.replace(EMPTY_CALL, '');
 
 /** Returns a pattern that finds the code as a whole. `print()` finds any call, and `==` doesn't find `===`. */
 function toPattern(code: string): string {
-  if (OPERATOR.test(code)) return `(^|[^-=!<>&|+*?])${suggestPattern(code)}($|[^-=!<>&|+*?])`;
+  if (OPERATOR.test(code)) return OPERATOR_START + suggestPattern(code) + OPERATOR_END;
   return suggestPattern(code.replace(EMPTY_CALL, '('));
 }
 

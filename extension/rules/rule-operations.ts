@@ -37,6 +37,7 @@ import type { RuleDefinition } from '../../core/rules/format-rule';
 import { hasChecks, type Rule, RULES_DIR } from '../../core/rules/model';
 import { formatRuleEntry } from '../../core/rules/rule-entry';
 import { findRuleException, type RuleSet } from '../../core/rules/rule-set';
+import { formatCheckSummary } from '../../core/rules/rule-summary';
 import type { SourceSettings } from '../../core/rules/source-update';
 import type { RuleAddress } from '../language/rule-links';
 import { findEnclosingProjects } from '../language/rules/document-projects';
@@ -70,7 +71,7 @@ function toRuleDetails(root: string, rule: Rule, off: string | undefined): RuleD
     excerpt: body.length > MAX_EXCERPT_LENGTH ? `${body.slice(0, MAX_EXCERPT_LENGTH).toWellFormed()}…` : body,
     scope: describeRuleScope(rule),
     severity: hasChecks(rule) ? rule.severity : undefined,
-    checks: rule.checks.map(({ description }) => description),
+    checks: rule.checks.map(formatCheckSummary),
     path: path.join(root, rule.file),
     entry:
       source === undefined

@@ -1,7 +1,8 @@
 /** Renders a rule's page. All of the rule's text is untrusted. Does not import `vscode`. */
 import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
-import { type SummaryField, type SummaryText, summarizeRule } from '../../core/rules/rule-summary';
+import type { SummaryText } from '../../core/rules/pattern-summary';
+import { type SummaryField, summarizeRule } from '../../core/rules/rule-summary';
 import { formatMatchTotal } from './match-lists';
 import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from './page-html';
 import type { MatchList, RulePageData } from './rule-info';

@@ -1,7 +1,8 @@
 /** The editor and the web UI describe a rule in the same plain words. */
 import assert from 'node:assert/strict';
+import type { SummaryText } from '../../../../core/rules/pattern-summary';
 import { parseRuleFile } from '../../../../core/rules/rule-file';
-import { type SummaryText, summarizeRule } from '../../../../core/rules/rule-summary';
+import { formatCheckSummary, summarizeRule } from '../../../../core/rules/rule-summary';
 
 const toMarkdown = (text: SummaryText): string =>
   text.map((part) => (typeof part === 'string' ? part : `\`${part.code}\``)).join('');
@@ -26,13 +27,40 @@ describe("a rule's summary", () => {
       'Forbids `fetch(`',
       'Unless `api.fetch` matches',
       'Skips comments',
-      'The fix is `get(`',
+      'The fix replaces it with `get(`',
       'Message: Ask',
+    ],
+    [
+      "forbid: { pattern: '(^|[^-=!<>&|+*?])==($|[^-=!<>&|+*?])', fix: '${1}===${2}' }",
+      'Forbids the operator `==`',
+      'The fix replaces `==` with `===`',
     ],
   ] as const;
   for (const [setting, ...expected] of checks) {
     it(setting, () => assert.deepEqual(describeField('Checks', `globs: 'src/**'\n${setting}`), expected));
   }
+
+  const fixes = [
+    [String.raw`\bcost\b`, '$$cost', 'The fix replaces it with `$cost`'],
+    [String.raw`(?i)(\s)FLOAT\b`, '$1NUMERIC', 'The fix replaces `FLOAT` with `NUMERIC`'],
+    [String.raw`\.only(?P<call>[(])`, '${call}', 'The fix removes `.only`'],
+    [String.raw`\bTODO\b`, '$0(name)', 'The fix replaces it with `$0(name)`, where `$0` is the whole match'],
+    [String.raw`(a)=(b)`, '$2=$1', 'where `$2` is the text that matches `(b)` and `$1` is the text that matches `(a)`'],
+    [String.raw`(?:x|[(])\((\w+(\d))\)`, 'y($1)', 'with `y($1)`, where `$1` is the text that matches `(\\w+(\\d))`'],
+    // The group repeats, so the fix drops more than the text after it.
+    [String.raw`(a)+b`, '$1c', 'with `$1c`, where `$1` is the text that matches `(a)`'],
+  ] as const;
+  for (const [pattern, fix, expected] of fixes) {
+    it(`explains the fix ${fix} for ${pattern}`, () => {
+      const [, note = ''] = describeField('Checks', `globs: '*.ts'\nforbid: { pattern: '${pattern}', fix: '${fix}' }`);
+      assert.equal(note.slice(-expected.length), expected);
+    });
+  }
+
+  it('fits a check in one line of plain text', () => {
+    const check = { description: String.raw`Forbids: \bvar\b (the fix is let)`, pattern: String.raw`\bvar\b` };
+    assert.equal(formatCheckSummary(check), 'Forbids "var". The fix replaces it with "let"');
+  });
 
   it('lists excluded files in words', () => {
     assert.deepEqual(describeField('Files', "globs: ['*.ts', '!vendor/**']"), ['`*.ts`, except `vendor/**`']);
