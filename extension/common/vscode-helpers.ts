@@ -70,7 +70,7 @@ export function setContext(key: `ctxHub.${string}`, value: boolean | string): vo
   void vscode.commands.executeCommand('setContext', key, value);
 }
 
-/** Calls `changed` when a matching file is created, changed or deleted. */
+/** Calls `onChange` when a matching file is created, changed or deleted. */
 export function watchFolder(dir: string, pattern: string, onChange: () => unknown): vscode.Disposable {
   const watcher = vscode.workspace.createFileSystemWatcher(new vscode.RelativePattern(vscode.Uri.file(dir), pattern));
   const events = [watcher.onDidCreate, watcher.onDidChange, watcher.onDidDelete];

@@ -7,11 +7,11 @@ import { getEntryStatus } from '../../core/entry/status';
 import { getMetadataField } from '../../core/markdown/metadata-fields';
 import { parseContext } from '../../core/markdown/parse';
 import { withoutIcons } from '../common/safe-text';
+import { throttle } from '../common/throttle';
 import { classifyContextFile } from '../language/context-file';
 import type { WorkspaceProjects } from '../project/projects';
 import { entryUri } from './entry-document-provider';
 import type { SourceId } from './feed-model';
-import { throttle } from './relative-time';
 
 const SELECTOR: vscode.DocumentSelector = { scheme: 'file', pattern: '**/.context/**/*.md' };
 const REFRESH_MS = 300;

@@ -5,13 +5,13 @@ import { reviewProject } from '../../core/client/query/review';
 import { ENTRY_TYPES, entryKey } from '../../core/entry/entry';
 import { onHubError } from '../../core/base/errors';
 import { getEntryStatus } from '../../core/entry/status';
+import { throttle } from '../common/throttle';
 import type { FeedEvent, Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { getCachedNotice, computeFeedState, getOfflineReason } from '../project/connection-status';
 import type { findUnsharedEntries } from '../share/unshared-entries';
 import { type Arrangement, isFiltering, SHOW_ALL } from './feed-groups';
 import { EVERYTHING_READ, type FeedEntry, type FeedModel, type ReadMark, toReceivedEntries } from './feed-model';
-import { throttle } from './relative-time';
 import type { FeedView } from './feed-view';
 import type { UnsharedRow } from './unshared-items';
 

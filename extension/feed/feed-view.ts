@@ -10,11 +10,12 @@ import { pluralize } from '../../core/base/units';
 import type { ReviewFinding } from '../../core/review/findings';
 import type { WorkspaceProjects } from '../project/projects';
 import type { FeedState } from '../project/connection-status';
+import { throttle } from '../common/throttle';
 import { setContext, getSetting } from '../common/vscode-helpers';
 import { buildHover, canClearFlag } from './entry-document-provider';
 import { type Arrangement, arrangeRows, type FeedGroup, getRowTime, isFiltering, SHOW_ALL } from './feed-groups';
 import { type FeedEntry, FeedModel, type FeedRow } from './feed-model';
-import { throttle, formatRelativeTime, formatShortAge } from './relative-time';
+import { formatRelativeTime, formatShortAge } from './relative-time';
 import { provideUnreadDecorations, UNREAD_URI } from './unread-decorations';
 import { createUnsharedGroupItem, createUnsharedItem, type UnsharedRow } from './unshared-items';
 

@@ -1,4 +1,4 @@
-/** Relative time formatting and update throttling for the feed. */
+/** Relative time formatting for the feed. */
 const UNITS: readonly (readonly [Intl.RelativeTimeFormatUnit, number])[] = [
   ['year', 31_557_600],
   ['month', 2_629_800],
@@ -30,23 +30,4 @@ export function formatShortAge(timestamp: string, nowMs: number, language: strin
   return new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'narrow' }).format(
     Math.floor(seconds / size),
   );
-}
-
-/** Throttles a callback. The first call runs immediately, and further calls within `pauseMs` are batched. */
-export function throttle(
-  intervalMs: number,
-  callback: () => void,
-): { readonly changed: () => void; readonly close: () => void } {
-  let timer: NodeJS.Timeout | undefined;
-  let isPending = false;
-  const changed = (): void => {
-    isPending = timer !== undefined;
-    if (isPending) return;
-    callback();
-    timer = setTimeout(() => {
-      timer = undefined;
-      if (isPending) changed();
-    }, intervalMs);
-  };
-  return { changed, close: () => clearTimeout(timer) };
 }

@@ -3,7 +3,7 @@ import { groupBy } from '../../core/base/group-by';
 import { checkProject } from '../../core/client/rules/check-project';
 import { isGeneratedFile } from '../../core/client/rules/checked-files';
 import { loadProjectRules } from '../../core/client/rules/load-rules';
-import { listProjectFiles } from '../../core/client/rules/project-changes';
+import { createPathFilter, listProjectFiles } from '../../core/client/rules/project-changes';
 import { checkText, type RuleViolation } from '../../core/rules/check';
 import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/limits';
 import { hasPatterns, type Rule } from '../../core/rules/model';
@@ -45,6 +45,21 @@ export async function findProjectMatches(
   return rules.map((rule) =>
     hasPatterns(rule) ? toMatchList(byRule.get(rule.id) ?? [], problems.length === 0) : undefined,
   );
+}
+
+/**
+ * Whether a change to some files or folders can change a rule's matches. Runs Git.
+ * @param matchedFiles the files that had a match before the change, which may have been deleted
+ */
+export async function canAffectMatches(
+  root: string,
+  rule: Rule,
+  changedPaths: readonly string[],
+  matchedFiles: readonly string[],
+): Promise<boolean> {
+  if (matchedFiles.some(createPathFilter(changedPaths))) return true;
+  if (changedPaths.some((file) => /(?:^|\/)\.git(?:ignore|attributes)$/.test(file))) return true;
+  return (await listProjectFiles(root, changedPaths)).some((file) => rule.matchesPath(file.normalize('NFC')));
 }
 
 /** Searches unsaved text, skipping the files that {@link findProjectMatches} would skip. Runs Git. */

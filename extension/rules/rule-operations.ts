@@ -44,7 +44,7 @@ import { findEnclosingProjects } from '../language/rules/document-projects';
 import { findUnsharedEntries, type UnsharedEntry } from '../share/unshared-entries';
 import { type TrialRequest, trySuggestedChecks } from './check-trials';
 import { findGuidelineAt, readProjectGuidelines } from './guideline-files';
-import { findMatchesInUnsaved, findProjectMatches } from './project-matches';
+import { canAffectMatches, findMatchesInUnsaved, findProjectMatches } from './project-matches';
 import type {
   CheckTrial,
   Guideline,
@@ -193,6 +193,16 @@ export class RuleOperations {
   ): Promise<MatchList | undefined> {
     const rule = resolveReference(root, reference);
     return rule && findMatchesInUnsaved(root, rule, unsaved);
+  }
+
+  async areMatchesStale(
+    root: string,
+    reference: RuleReference,
+    changedPaths: readonly string[],
+    matchedFiles: readonly string[],
+  ): Promise<boolean> {
+    const rule = resolveReference(root, reference);
+    return rule === undefined || canAffectMatches(root, rule, changedPaths, matchedFiles);
   }
 
   /** Lists the guidelines that don't have a rule yet. */

@@ -5,18 +5,20 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import { getWarnings } from '../../core/entry/entry-warnings';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { getPersonName } from '../../core/protocol/roles';
+import { throttle } from '../common/throttle';
 import { findEntry, parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-document-provider';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import { isWithinFolder } from '../language/rules/document-projects';
 import type { WorkspaceProjects } from '../project/projects';
-import { mergeMatchLists } from './match-lists';
+import { MatchSearch } from './match-search';
 import { markdownToHtml, textToHtml, toHtmlDocument } from './page-html';
-import type { MatchList, RuleDetails, RulePageData, RuleReference, UnsavedFile } from './rule-info';
+import type { RuleDetails, RulePageData, RuleReference, UnsavedFile } from './rule-info';
 import { type FileRange, OPEN_MATCH_COMMAND, renderRulePage, type RulePageContent } from './rule-page-html';
 import { WITHDRAWN_NOTE } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
 
 const TYPING_PAUSE_MS = 500;
+const DISK_CHANGE_INTERVAL_MS = 2_000;
 
 type Matches = RulePageContent['matches'];
 
@@ -75,22 +77,14 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     let drawCount = 0;
     let typingTimer: NodeJS.Timeout | undefined;
     let matches: Matches;
-    /** Searching the saved files reads the whole project, so typing repeats only the search of the unsaved ones. */
-    let savedSearch: { readonly key: string; readonly result: Promise<MatchList | undefined> } | undefined;
+    let hasSearched = false;
     const { service } = this.workspace;
-    const search = async ({ root, reference }: PageSubject, rule: RulePageData): Promise<Matches> => {
+    const matchSearch = new MatchSearch(service);
+    const search = async ({ root, reference }: PageSubject, rule: RulePageData): Promise<Matches> =>
       // Listing the project's files runs Git.
-      if (!vscode.workspace.isTrusted) return "Matches aren't listed in Restricted Mode.";
-      const unsaved = listUnsavedFiles(root);
-      const unsavedPaths = unsaved.map(({ file }) => file);
-      const key = JSON.stringify([rule.checks, rule.globs, unsavedPaths]);
-      if (savedSearch?.key !== key)
-        savedSearch = { key, result: service.call('findMatches', root, reference, unsavedPaths) };
-      const saved = await savedSearch.result;
-      const edited =
-        saved && unsaved.length > 0 && (await service.call('findUnsavedMatches', root, reference, unsaved));
-      return edited ? mergeMatchLists(saved, edited) : saved;
-    };
+      vscode.workspace.isTrusted
+        ? matchSearch.find({ root, reference, rule, unsaved: listUnsavedFiles(root) })
+        : "Matches aren't listed in Restricted Mode.";
     const draw = async (): Promise<void> => {
       const currentDraw = ++drawCount;
       const show = (html: string): void => {
@@ -103,25 +97,34 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
           show(markdownToHtml(subject?.fallback ?? 'This rule is no longer available.'));
           return;
         }
-        if (savedSearch === undefined && rule.checks.length > 0) matches ??= 'Searching this project…';
+        if (!hasSearched && rule.checks.length > 0) matches = 'Searching this project…';
         show(renderRulePage({ ...subject, rule, matches }));
         if (!panel.visible || currentDraw !== drawCount) return;
         const result = await search(subject, rule).catch(
           (error: unknown) => `Couldn't search this project. ${getErrorMessage(error)}`,
         );
-        if (currentDraw === drawCount) matches = result;
+        if (currentDraw !== drawCount) return;
+        [matches, hasSearched] = [result, true];
         show(renderRulePage({ ...subject, rule, matches }));
       } catch (error) {
         show(`<p>Couldn't show the rule. ${textToHtml(getErrorMessage(error))}</p>`);
       }
     };
+    const diskThrottle = throttle(DISK_CHANGE_INTERVAL_MS, () => void draw());
+    const onDiskChange = ({ path, fsPath }: vscode.Uri): void => {
+      if (path.includes('/.git/')) return;
+      matchSearch.recordChange(fsPath);
+      if (panel.visible) diskThrottle.changed();
+    };
+    // A pattern without a base folder uses the workspace's existing watcher.
+    const watcher = vscode.workspace.createFileSystemWatcher('**');
     const listeners = vscode.Disposable.from(
+      watcher,
+      ...[watcher.onDidCreate, watcher.onDidChange, watcher.onDidDelete].map((subscribe) => subscribe(onDiskChange)),
+      // Don't rely on the watcher alone, because it drops events under load and users can disable it.
+      vscode.workspace.onDidSaveTextDocument(({ uri: savedUri }) => onDiskChange(savedUri)),
       this.workspace.onDidChange(draw),
       this.projects.onFeedEvent(([, { kind }]) => kind === 'marked' && draw()),
-      vscode.workspace.onDidSaveTextDocument(() => {
-        savedSearch = undefined;
-        void draw();
-      }),
       vscode.workspace.onDidChangeTextDocument(({ document }) => {
         if (!panel.visible || document.uri.scheme !== 'file') return;
         clearTimeout(typingTimer);
@@ -131,6 +134,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     );
     panel.onDidDispose(() => {
       listeners.dispose();
+      diskThrottle.close();
       clearTimeout(typingTimer);
       drawCount = Number.NaN;
     });

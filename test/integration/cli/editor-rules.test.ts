@@ -6,6 +6,7 @@ import { projectPaths } from '../../../core/client/project/project-directory';
 import { createIgnoredCheck } from '../../../extension/project/ignored-check';
 import { suggestChecks } from '../../../extension/rules/guideline-checks';
 import { mergeMatchLists } from '../../../extension/rules/match-lists';
+import { MatchSearch } from '../../../extension/rules/match-search';
 import { RuleOperations } from '../../../extension/rules/rule-operations';
 import { RuleServiceClient } from '../../../extension/rules/service-client';
 import { SourceChecks } from '../../../extension/rules/source-checks';
@@ -214,6 +215,35 @@ describe('rules in the editor', function () {
       [count, listed.map(({ file, line }) => `${file}:${line}`)],
       [3, ['a.sql:2', 'a.sql:3', 'b.sql:1']],
     );
+  });
+
+  it('counts the matches again after a change on disk, but only if the rule covers it', async function () {
+    if (!hasGit) this.skip();
+    const shop = await newRepository('shop');
+    writeRule(shop, 'no-drop', "---\nglobs: '*.sql'\nforbid: DROP\n---\n# Never drop\n");
+    writeProjectFile(shop, '.gitignore', 'build/\n');
+    const operations = operationsFor(shop);
+    let searchCount = 0;
+    const call = (method: keyof RuleOperations, ...args: unknown[]): unknown => {
+      if (method === 'findMatches') searchCount++;
+      return Reflect.apply(operations[method].bind(operations), undefined, args);
+    };
+    const search = new MatchSearch({ call } as Pick<RuleServiceClient, 'call'>);
+    const query = { root: shop.dir, reference: { id: 'no-drop' }, rule: { checks: [], globs: [] }, unsaved: [] };
+    const countAfterChange = async (...files: string[]): Promise<unknown> => {
+      for (const file of files) search.recordChange(path.join(shop.dir, file));
+      return { matches: (await search.find(query))?.count, searches: searchCount };
+    };
+    assert.deepEqual(await countAfterChange(), { matches: 0, searches: 1 });
+
+    for (const file of ['build/a.sql', 'server.log']) writeProjectFile(shop, file, 'DROP\n');
+    assert.deepEqual(await countAfterChange('build/a.sql', 'server.log', '../other'), { matches: 0, searches: 1 });
+    writeProjectFile(shop, 'db/a.sql', 'DROP\n');
+    assert.deepEqual(await countAfterChange('db'), { matches: 1, searches: 2 });
+    fs.rmSync(path.join(shop.dir, 'db'), { recursive: true });
+    assert.deepEqual(await countAfterChange('db'), { matches: 0, searches: 3 });
+    writeProjectFile(shop, '.gitignore', '');
+    assert.deepEqual(await countAfterChange('.gitignore'), { matches: 1, searches: 4 });
   });
 
   it('tries a guideline against the code, and lists it once after it has become a rule', async () => {

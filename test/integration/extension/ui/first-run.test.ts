@@ -118,6 +118,13 @@ story('the first run', function () {
     assert.equal(read('src/cart.ts'), SHOP['src/cart.ts'].replace('console.log(', 'logger.info('));
   });
 
+  it("updates the rule's page when another program adds or deletes a match", async () => {
+    writeFiles({ dir: shop }, { 'src/tax.ts': "console.log('taxed');\n" });
+    await window.webview.getByText("console.log('taxed')").waitFor({ timeout: 40_000 });
+    fs.rmSync(path.join(shop, 'src/tax.ts'));
+    await window.webview.getByText('1 match in this project').waitFor();
+  });
+
   it("goes from the rule's page to a match and to the rule's file", async () => {
     await window.webview.getByText("console.log('paid')").click();
     await window.page.locator('.tab.active', { hasText: 'pay.ts' }).waitFor();

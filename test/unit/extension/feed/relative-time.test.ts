@@ -1,23 +1,6 @@
-/** Update throttling and relative time formatting. */
+/** Relative time formatting. */
 import assert from 'node:assert/strict';
-import { throttle, formatRelativeTime } from '../../../../extension/feed/relative-time';
-import { until } from '../../../support/processes';
-
-describe('throttling', () => {
-  it('fires the first change immediately and batches the rest of a burst', async () => {
-    let calls = 0;
-    const gatherer = throttle(40, () => (calls += 1));
-    gatherer.changed();
-    assert.equal(calls, 1, 'the first change is not delayed');
-    for (let at = 0; at < 100; at++) gatherer.changed();
-    assert.equal(calls, 1);
-    await until('the batch fires', () => calls === 2);
-    gatherer.changed();
-    assert.equal(calls, 2, 'still throttled after the second call');
-    await until('the late change fires', () => calls === 3);
-    gatherer.close();
-  });
-});
+import { formatRelativeTime } from '../../../../extension/feed/relative-time';
 
 describe('relative time', () => {
   const now = Date.UTC(2026, 0, 31, 12, 0, 0);
