@@ -27,10 +27,9 @@ async function reviewAndAccept(
   update: PendingUpdate,
   retry: () => unknown,
 ): Promise<void> {
-  const { notices, promptPage, reviews, service } = app.rules;
+  const { promptPage, reviews, service } = app.rules;
   const { id, source, summary, before, after, isNewSource } = update;
   const question = formatReviewQuestion(update, project.name, project.connection !== undefined);
-  notices.dismiss(project.id, update);
   let only: readonly string[] | undefined;
   if (isNewSource) {
     const offer = await service.call('describeOffer', project.id, source);

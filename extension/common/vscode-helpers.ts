@@ -16,6 +16,9 @@ export const createAction = (title: string, command: `ctxHub.${string}`, ...args
   run: () => vscode.commands.executeCommand(command, ...args),
 });
 
+/** VS Code cuts a notification off after one line unless it has a button. */
+export const DISMISS_ACTION: MessageAction = { title: 'Dismiss', run: () => undefined };
+
 type ShowMessage = (message: string, ...titles: string[]) => Thenable<string | undefined>;
 
 /**

@@ -55,7 +55,6 @@ export interface PendingUpdate {
   readonly source: string;
   /** Whether the project doesn't follow the source yet. */
   readonly isNewSource: boolean;
-  readonly changeCount: number;
   /** For example, "platform updated 2 rules". */
   readonly summary: string;
   /** The two sides of the diff, as Markdown. */

@@ -24,7 +24,6 @@ export interface RulesFeature {
   readonly service: RuleServiceClient;
   readonly reviews: ReviewEditor;
   readonly promptPage: PromptPage;
-  readonly notices: UpdateNotices;
   readonly thisFile: ThisFileView;
   readonly overview: RulesView;
   /** Lists a project's unshared entries. If that involves compiling rules, the service does it. */
@@ -47,7 +46,6 @@ export function createRulesFeature(
     new RulesView(workspace),
   ];
   const promptPage = new PromptPage();
-  const notices = new UpdateNotices(workspace, workspaceState);
   subscriptions.push(
     promptPage,
     provideCountBadges(),
@@ -59,11 +57,11 @@ export function createRulesFeature(
     reviews,
     thisFile,
     overview,
-    notices,
+    new UpdateNotices(workspace, workspaceState),
     provideShareLens(workspace),
     trackActiveRuleFile(workspace),
   );
   const findUnshared: RulesFeature['findUnshared'] = ({ id, folder, origin }) =>
     hasRuleFiles(id) ? service.call('findUnshared', id, origin) : findUnsharedEntries(folder, origin);
-  return { workspace, service, reviews, promptPage, notices, thisFile, overview, findUnshared };
+  return { workspace, service, reviews, promptPage, thisFile, overview, findUnshared };
 }

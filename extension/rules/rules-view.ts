@@ -1,6 +1,7 @@
 /** The Rules view: each project's pending updates, problems, own rules and followed sources. */
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { pluralize } from '../../core/base/units';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { MAIN_INSTRUCTION_FILE } from '../../core/rules/agent-block';
 import type { RuleProblem } from '../../core/rules/model';
@@ -117,6 +118,10 @@ export class RulesView implements vscode.Disposable {
     );
     setContext('ctxHub.followsRules', follows);
     this.tree.view.message = follows && !vscode.workspace.isTrusted ? "Updates aren't checked in Restricted Mode." : '';
+    // The badge also appears on the Activity Bar, where it is visible while the view is closed.
+    const updateCount = this.workspace.updates.length;
+    this.tree.view.badge =
+      updateCount === 0 ? undefined : { value: updateCount, tooltip: pluralize(updateCount, 'rule update') };
     this.tree.refresh();
   }
 }

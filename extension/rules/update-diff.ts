@@ -59,7 +59,6 @@ export function describeRuleUpdate(update: SourceUpdate, isNewSource: boolean): 
   return {
     source: source.name,
     isNewSource,
-    changeCount: changes.length,
     summary,
     // Withdrawn text may contain a secret.
     before: formatSide(({ before, reason }) => (isWithdrawn(reason) ? undefined : before)),

@@ -1,25 +1,21 @@
-/** Announces pending updates: in the status bar until they are accepted, and once each in a notification. */
+/**
+ * Announces pending updates in the status bar until they are accepted. A notification can't ask for the review, because
+ * an extension can't close its own notification once the review has begun.
+ */
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import { queueNotification } from '../common/notification-queue';
-import { showInfo, showWarning } from '../common/vscode-helpers';
-import type { PendingUpdate } from './rule-info';
+import { DISMISS_ACTION, showWarning } from '../common/vscode-helpers';
 import type { ProjectUpdate, WorkspaceRules } from './workspace-rules';
 
-/** How long a source must stay unchanged before a notification, so that a batch of shared rules causes only one. */
+/** How long a source must stay unchanged before a warning, so that a batch of retractions causes only one. */
 const SETTLE_MS = 1_500;
-
-const getUpdateKey = (root: string, { id }: PendingUpdate): string => `${root}:${id}`;
 
 export class UpdateNotices implements vscode.Disposable {
   private readonly item = vscode.window.createStatusBarItem('ctxHub.ruleUpdates', vscode.StatusBarAlignment.Left, 8);
   private readonly subscriptions: vscode.Disposable;
   private shownIds = '';
-  /** The updates that the user has opened. */
-  private readonly reviewedKeys = new Set<string>();
-  /** The updates whose notification hasn't been answered. */
-  private readonly notifiedKeys = new Set<string>();
-  private timer: NodeJS.Timeout | undefined;
+  private warningTimer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly workspace: WorkspaceRules,
@@ -34,16 +30,8 @@ export class UpdateNotices implements vscode.Disposable {
     );
   }
 
-  /** Stops asking the user to review an update, because its review has begun. */
-  dismiss(root: string, update: PendingUpdate): void {
-    const key = getUpdateKey(root, update);
-    this.reviewedKeys.add(key);
-    // An extension can't close its own notification. Hidden ones stay in the notification center.
-    if (this.notifiedKeys.delete(key)) void vscode.commands.executeCommand('notifications.hideToasts');
-  }
-
   dispose(): void {
-    clearTimeout(this.timer);
+    clearTimeout(this.warningTimer);
     this.subscriptions.dispose();
   }
 
@@ -52,7 +40,7 @@ export class UpdateNotices implements vscode.Disposable {
     const ids = updates.map(({ id }) => id).join();
     if (ids === this.shownIds) return;
     this.shownIds = ids;
-    clearTimeout(this.timer);
+    clearTimeout(this.warningTimer);
     const [first] = updates;
     if (first === undefined) return this.item.hide();
     const text = updates.length === 1 ? first.summary : pluralize(updates.length, 'rule update');
@@ -61,35 +49,22 @@ export class UpdateNotices implements vscode.Disposable {
     this.item.accessibilityInformation = { label: text };
     this.item.backgroundColor = isUrgent ? new vscode.ThemeColor('statusBarItem.warningBackground') : undefined;
     this.item.show();
-    this.timer = setTimeout(() => {
-      for (const pending of this.workspace.updates) this.announce(pending);
+    this.warningTimer = setTimeout(() => {
+      for (const pending of this.workspace.updates) this.warnIfWithdrawn(pending);
     }, SETTLE_MS);
   }
 
-  private announce({ state: { project }, update }: ProjectUpdate): void {
-    const { id, source, summary, withdrawn, changeCount } = update;
+  /** Warns once per update, because withdrawn text may contain a secret. */
+  private warnIfWithdrawn({ state: { project }, update: { id, source, withdrawn } }: ProjectUpdate): void {
     const storageKey = `ruleUpdate:${project.id}:${source}`;
-    if (changeCount === 0 || this.workspaceState.get(storageKey) === id) return;
+    if (withdrawn.length === 0 || this.workspaceState.get(storageKey) === id) return;
     void this.workspaceState.update(storageKey, id);
     const prefix = this.workspace.all.length > 1 ? `${project.name}: ` : '';
-    const updateKey = getUpdateKey(project.id, update);
-    const review = {
-      title: 'Review Changes',
-      run: () => {
-        this.notifiedKeys.delete(updateKey);
-        // Don't wait for the review, which would hold up the notification queue.
-        void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate', { target: { root: project.id, source } });
-      },
-    };
     const names = withdrawn.map((rule) => `"${rule.slice(source.length + 1)}"`).join(', ');
-    const warning = `${source} withdrew ${names}. Update to remove your pinned copy. If you committed the text, it stays in your Git history.`;
+    const warning = `${prefix}${source} withdrew ${names}. To remove your pinned copy, accept the update in the status bar. If you committed the text, it stays in your Git history.`;
     void queueNotification(async () => {
-      // The update may have been opened or accepted while another notification was showing.
-      if (this.reviewedKeys.has(updateKey) || !this.workspace.updates.some((pending) => pending.update.id === id))
-        return;
-      this.notifiedKeys.add(updateKey);
-      await (withdrawn.length === 0 ? showInfo(`${prefix}${summary}.`, review) : showWarning(prefix + warning, review));
-      this.notifiedKeys.delete(updateKey);
+      // The update may have been accepted while another notification was showing.
+      if (this.workspace.updates.some(({ update }) => update.id === id)) await showWarning(warning, DISMISS_ACTION);
     });
   }
 }

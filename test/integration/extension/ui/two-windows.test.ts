@@ -276,10 +276,10 @@ story('two windows', function () {
     await alpha.clickEditorAction('Share');
     await beta.viewRow('Rules', 'alpha updated 1 rule').waitFor();
     const pending = beta.page.locator('.statusbar-item', { hasText: 'alpha updated 1 rule' });
-    await beta.toasts('alpha updated 1 rule').waitFor();
+    await beta.page.locator('.activitybar a[aria-label*="1 rule update"]').waitFor();
     await pending.click();
     await beta.page.locator('.monaco-diff-editor .view-line', { hasText: 'Two regions' }).waitFor();
-    assert.ok(await isIn(beta.toasts('alpha updated 1 rule'), 'detached', 5_000), 'the review hides its notification');
+    assert.equal(await beta.toasts('alpha updated 1 rule').count(), 0, 'no notification asks for the open review');
     await beta.screenshotThemes('12-rule-update');
     assert.doesNotMatch(textOf('beta', 'followed/alpha.md'), /Two regions/);
     await beta.clickEditorAction('Accept Update');
