@@ -1,8 +1,7 @@
-/** Adds a rule's reason to the hover of a violation. A diagnostic's own message can't be formatted. */
+/** Adds a rule's formatted text to the hover of a violation. A diagnostic's own message can't be formatted. */
 import * as vscode from 'vscode';
-import { escapeInvisible } from '../../core/entry/untrusted-text';
-import { sanitizeMarkdown } from '../feed/entry-markdown';
 import { getLinkedRule } from '../language/rule-links';
+import { formatRuleHover } from './rule-hover-text';
 import type { RuleServiceClient } from './service-client';
 
 export function provideRuleHover(service: RuleServiceClient): vscode.Disposable {
@@ -13,8 +12,8 @@ export function provideRuleHover(service: RuleServiceClient): vscode.Disposable 
         .filter(({ range }) => range.contains(position))
         .flatMap((diagnostic) => getLinkedRule(diagnostic) ?? []);
       const rules = await Promise.all(locations.map((location) => service.call('findRule', location)));
-      const reasons = [...new Set(rules.map((rule) => rule?.excerpt ?? ''))].filter((text) => text !== '');
-      const contents = reasons.map((text) => new vscode.MarkdownString(sanitizeMarkdown(escapeInvisible(text))));
+      const texts = new Set(rules.map((rule) => (rule === undefined ? '' : formatRuleHover(rule))));
+      const contents = [...texts].filter((text) => text !== '').map((text) => new vscode.MarkdownString(text));
       return contents.length === 0 ? undefined : new vscode.Hover(contents);
     },
   });

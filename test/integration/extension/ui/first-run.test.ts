@@ -106,6 +106,7 @@ story('the first run', function () {
     const hover = window.page.locator('.monaco-hover:visible', { hasText: 'never `console.log`' });
     const reason = hover.locator('code', { hasText: /^logger$/ });
     await window.screenshotThemes('first-run-hover', () => pressUntil(['Escape', 'Control+K', 'Control+I'], reason));
+    await hover.locator('code', { hasText: /^console\.log$/ }).waitFor({ timeout: 10_000 });
     const fix = window.page.locator('.action-widget .monaco-list-row.focused', {
       hasText: 'Replace with "logger.info"',
     });
