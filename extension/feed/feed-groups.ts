@@ -59,9 +59,11 @@ function createPeriodLookup(now: Date): (timestamp: string) => string {
 const getSortTime = ({ entry, isNews }: FeedRow, by: Arrangement['by']): string =>
   isNews === true && !(by === 'date' && isBacklog(entry)) ? entry.receivedAt : entry.writtenAt;
 
-/** Returns the time from which a row's age is counted. In the date view, the age agrees with the row's heading. */
-export const getRowTime = (row: FeedRow, by: Arrangement['by']): string =>
-  by === 'date' ? getSortTime(row, by) : row.entry.writtenAt;
+/** Whether a new arrival is listed under a later period than the one in which it was written. */
+export function isListedByArrival(row: FeedRow, by: Arrangement['by'], now: Date): boolean {
+  const getPeriod = createPeriodLookup(now);
+  return by === 'date' && getPeriod(getSortTime(row, by)) !== getPeriod(row.entry.writtenAt);
+}
 
 /**
  * Filters, sorts and groups rows.

@@ -13,7 +13,7 @@ import type { FeedState } from '../project/connection-status';
 import { throttle } from '../common/throttle';
 import { setContext, getSetting } from '../common/vscode-helpers';
 import { buildHover, canClearFlag } from './entry-document-provider';
-import { type Arrangement, arrangeRows, type FeedGroup, getRowTime, isFiltering, SHOW_ALL } from './feed-groups';
+import { type Arrangement, arrangeRows, type FeedGroup, isFiltering, isListedByArrival, SHOW_ALL } from './feed-groups';
 import { type FeedEntry, FeedModel, type FeedRow } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
 import { provideUnreadDecorations, UNREAD_URI } from './unread-decorations';
@@ -99,8 +99,9 @@ function createEntryItem(node: EntryNode, by: Arrangement['by'], projects: Works
     ...(standing === 'holds' ? [] : [getStatusLabel(standing)]),
     ...reportedWarnings.map(formatWarning),
   ];
-  const timestamp = getRowTime(node, by);
-  const prefix = entry.isUpdated ? 'updated ' : '';
+  const timestamp = entry.writtenAt;
+  // Without "written", an age of three days would contradict the heading "Today".
+  const prefix = entry.isUpdated ? 'updated ' : isListedByArrival(node, by, new Date()) ? 'written ' : '';
   const details = [
     ...warnings,
     ...(own === undefined || own.state === 'shared' ? [] : [STATE_LABELS[own.state]]),

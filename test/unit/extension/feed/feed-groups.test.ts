@@ -6,7 +6,7 @@ import {
   arrangeRows,
   type Arrangement,
   type FeedGroup,
-  getRowTime,
+  isListedByArrival,
   SHOW_ALL,
 } from '../../../../extension/feed/feed-groups';
 import { FeedModel, type FeedRow, toFeedEntry } from '../../../../extension/feed/feed-model';
@@ -72,8 +72,9 @@ describe('feed groups', () => {
     const rows = [row(4, 'web', 'task'), { ...late, entry: { ...late.entry, receivedAt: NOW.toISOString() } }];
     const groups = arrangeRows(rows, { ...SHOW_ALL, by: 'date' }, NOW);
     assert.deepEqual(groups.map(format), ['Today: 1', 'Yesterday: 4']);
-    const ages = groups.flatMap((group) => group.rows).map((listed) => getRowTime(listed, 'date'));
-    assert.deepEqual(ages, [NOW.toISOString(), rows[0]?.entry.writtenAt], 'each age agrees with its heading');
+    const listMarked = (by: Arrangement['by']): number[] =>
+      rows.filter((listed) => isListedByArrival(listed, by, NOW)).map(({ entry }) => entry.sequence);
+    assert.deepEqual([listMarked('date'), listMarked('project')], [[1], []], 'the row says that it is older');
   });
 
   it('filters rules and conventions separately', () => {
