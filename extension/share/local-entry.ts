@@ -10,6 +10,7 @@ import type { ContextEntry, Draft } from '../../core/markdown/model';
 import { parseContext, getSharedContent } from '../../core/markdown/parse';
 import { renderDraft } from '../../core/markdown/render';
 import type { EntryType, PublishedEntry, StoredEntry } from '../../core/entry/entry';
+import { toEntryTimestamp } from '../../core/entry/entry-time';
 import { HubError } from '../../core/base/errors';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
@@ -108,7 +109,7 @@ export function toPublishable(
     id,
     type: entry.type,
     content: getSharedContent(entry),
-    timestamp: new Date().toISOString(),
+    timestamp: toEntryTimestamp(entry, new Date()),
   };
   return planEntryShare(project.folder, { ...publishedEntry, meta: { tool: 'vscode' } }, options);
 }
