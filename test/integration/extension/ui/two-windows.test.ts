@@ -264,6 +264,7 @@ story('two windows', function () {
     await beta.viewRow('Shared Feed', 'Use TIMESTAMPTZ').click();
     await beta.webview.getByText(/Hub project alpha, shared by/).waitFor();
     await beta.webview.getByText(/match(es)? in this project/).waitFor();
+    await beta.page.locator('.editor-actions .action-label[aria-label^="Follow"]').waitFor();
     await beta.screenshotThemes('12-feed-rule', (theme) => beta.webviewHasTheme(theme));
   });
 
