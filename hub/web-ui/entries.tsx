@@ -97,7 +97,7 @@ function EmptyState({ all }: { readonly all: number }): JSX.Element {
       <h2>No shared entries yet</h2>
       <p>To share one, run this in a project folder:</p>
       <pre tabIndex={0}>
-        ctx init{'\n'}ctx connection register{'\n'}ctx add convention "Write dates as YYYY-MM-DD" --share
+        ctx init --share{'\n'}ctx add convention "Write dates as YYYY-MM-DD" --share
       </pre>
     </div>
   ) : (
