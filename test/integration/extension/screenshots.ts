@@ -20,6 +20,8 @@ import { openWorkbench } from './support/workbench';
 const WINDOW_HEIGHT = 540;
 /** Wide enough for each row's project and age. */
 const FEED_WIDTH = 370;
+/** Wide enough for each rule's severity. */
+const RULES_WIDTH = 400;
 const SIDE_BAR_WIDTH = 300;
 
 const FEATURED = 'Store money as integer cents';
@@ -90,6 +92,7 @@ async function shareSamples(hub: HubProcess, samples: readonly Sample[]): Promis
 
 /** Crops the window to one part. The walkthrough shows an image about 425 px wide, too small for a whole window. */
 const FRAMES = {
+  wideWindow: { width: 1000, part: '.monaco-workbench', height: WINDOW_HEIGHT },
   window: { width: 940, part: '.monaco-workbench', height: WINDOW_HEIGHT },
   sidebar: { width: 940, part: '.part.sidebar', height: 332 },
   welcome: { width: 940, part: '.part.sidebar', height: 286 },
@@ -189,7 +192,9 @@ async function captureAgentSetup(window: Camera): Promise<void> {
   await window.openFile('AGENTS.md');
   // The editor may have opened the file before the command wrote it.
   await window.page.locator('.view-line', { hasText: 'search_team_knowledge' }).first().waitFor();
-  await window.capture({ name: 'agents', frame: 'editor' });
+  // The file's own line breaks would wrap badly in such a narrow picture.
+  await window.page.keyboard.press('Control+Shift+V');
+  await window.capture({ name: 'agents', frame: 'editor', isReady: previewShows(window, 'search_team_knowledge') });
 }
 
 async function captureWebUi(window: Driver, hub: HubProcess, shots: string): Promise<void> {
@@ -223,8 +228,9 @@ async function captureRuleViolation(window: Camera, hub: HubProcess, folder: str
     for (const key of ['Escape', 'Control+K', 'Control+I']) await page.keyboard.press(key);
     await page.locator('.monaco-hover:visible', { hasText: /Two regions[^]*Quick Fix/ }).waitFor();
   };
-  await window.capture({ name: 'rules', frame: 'window', isReady });
   await window.capture({ name: 'violation', frame: 'editor', isReady });
+  await window.resizeSideBar(RULES_WIDTH);
+  await window.capture({ name: 'rules', frame: 'wideWindow', isReady });
 }
 
 export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<void> {
@@ -235,7 +241,7 @@ export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<voi
     for (const dir of [path.dirname(dataDir), folder]) fs.mkdirSync(dir, { recursive: true });
     // Quick Open caches the list of files, so create the files before the window opens.
     writeProjectFile(projectAt(folder, bench.home), 'db/0007_orders.sql', MIGRATION);
-    writeProjectFile(projectAt(folder, bench.home), 'AGENTS.md', '');
+    writeProjectFile(projectAt(folder, bench.home), 'AGENTS.md', '## Instructions for agents\n');
     hub = await startHub({ dataDir });
     const window = new Camera(await bench.openWindow({ open: folder }), shots);
     try {
