@@ -96,9 +96,7 @@ function EmptyState({ all }: { readonly all: number }): JSX.Element {
     <div class="nothing">
       <h2>No shared entries yet</h2>
       <p>To share one, run this in a project folder:</p>
-      <pre tabIndex={0}>
-        ctx init --share{'\n'}ctx add convention "Write dates as YYYY-MM-DD" --share
-      </pre>
+      <pre tabIndex={0}>ctx init --share{'\n'}ctx add convention "Write dates as YYYY-MM-DD" --share</pre>
     </div>
   ) : (
     <div class="nothing">
