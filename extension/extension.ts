@@ -33,10 +33,11 @@ let shutDown: (() => Promise<unknown>) | undefined;
 
 /** Updates the context keys that control which menu items are shown. */
 function updateContextKeys({ all }: WorkspaceProjects): void {
-  const set = (key: `ctxHub.${string}`, test: (project: Project) => boolean): void => setContext(key, all.some(test));
-  set('ctxHub.hasContext', ({ status }) => status.kind !== 'noContext');
-  set('ctxHub.connected', ({ connection }) => connection !== undefined);
-  set('ctxHub.usesLocalHub', ({ connection }) => connection?.isLocal === true);
+  const setIfAnyProject = (key: `ctxHub.${string}`, test: (project: Project) => boolean): void =>
+    setContext(key, all.some(test));
+  setIfAnyProject('ctxHub.hasContext', ({ status }) => status.kind !== 'noContext');
+  setIfAnyProject('ctxHub.connected', ({ connection }) => connection !== undefined);
+  setIfAnyProject('ctxHub.usesLocalHub', ({ connection }) => connection?.isLocal === true);
   setContext('ctxHub.allConnected', all.length > 0 && all.every(({ connection }) => connection !== undefined));
 }
 
@@ -59,9 +60,9 @@ function watchLocalHub({ context, hub, projects }: App): void {
  */
 async function startLocalHubIfUsed({ hub, projects, log }: App): Promise<void> {
   try {
-    await hub.offerCommandLine();
-    const id = await hub.localId();
-    if (id === undefined || !projects.all.some(({ connection }) => connection?.hubId === id)) return;
+    await hub.addCliToPath();
+    const localHubId = await hub.localId();
+    if (localHubId === undefined || !projects.all.some(({ connection }) => connection?.hubId === localHubId)) return;
     const runningHub = await hub.find();
     if (runningHub !== undefined) void hub.offerRestart(runningHub);
     else if ((await hub.startOnDemand()) !== undefined) await projects.refreshAll();
@@ -77,16 +78,20 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const projects = new WorkspaceProjects(log, hub);
   const sharing = new Sharing(hub, workspaceState, log, projects);
   const statusBar = new StatusBar(projects);
-  const view = new FeedView(projects, (count) => statusBar.showNew(count));
+  const view = new FeedView(projects, (count) => statusBar.setNewCount(count));
   const rules = createRulesFeature(context, projects, log);
   const feed = new FeedController(view, projects, workspaceState, rules.findUnshared);
   const app: App = { rules, context, log, projects, view, feed, hub, sharing };
-  const language = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
+  const languageService = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
   const agentServers = new AgentServers(projects, hub, log);
   projects.onDidChange((project) => {
     updateContextKeys(projects);
     if (project === undefined) return;
-    void language.notifyShares({ root: project.paths.root, project: project.origin, states: project.shares.states });
+    void languageService.notifyShares({
+      root: project.paths.root,
+      project: project.origin,
+      states: project.shares.states,
+    });
     void showFirstRunOffers(app, project);
   });
   rules.workspace.onDidChange(() => {
@@ -98,7 +103,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
       );
     }
   });
-  shutDown = () => Promise.all([projects.close(), language.close()]);
+  shutDown = () => Promise.all([projects.close(), languageService.close()]);
   watchLocalHub(app);
   const handleUri = ({ path: action, query }: vscode.Uri): void => {
     if (action === '/join') void vscode.commands.executeCommand('ctxHub.connect', query);
@@ -108,7 +113,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     await startLocalHubIfUsed(app);
   };
   subscriptions.push(
-    ...[log, projects, view, statusBar, language, provideDocuments(projects), agentServers.register()],
+    ...[log, projects, view, statusBar, languageService, provideDocuments(projects), agentServers.register()],
     provideEntryWarnings(projects),
     registerCommands(createCommandTable(app), log),
     watchImports(app),

@@ -8,10 +8,10 @@ import { readHubFile } from '../core/machine/local-hub/hub-file';
 
 const home = ctxHome(process.env);
 try {
-  const started = readStartedHub(home);
+  const startedHub = readStartedHub(home);
   // Compare the nonce, because the user may have started a different hub in the meantime.
-  if (started !== undefined && readHubFile(started.dataDir)?.nonce === started.nonce) {
-    const args = [path.join(__dirname, 'ctx.js'), 'hub', 'stop', '--data-dir', started.dataDir];
+  if (startedHub !== undefined && readHubFile(startedHub.dataDir)?.nonce === startedHub.nonce) {
+    const args = [path.join(__dirname, 'ctx.js'), 'hub', 'stop', '--data-dir', startedHub.dataDir];
     execFileSync(process.execPath, args, { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' } });
   }
 } finally {

@@ -9,8 +9,8 @@ import { CursorServers } from './editor-forks';
 const SERVER_ENV = { ELECTRON_RUN_AS_NODE: '1' };
 
 export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.McpStdioServerDefinition> {
-  private readonly changed = new vscode.EventEmitter<void>();
-  readonly onDidChangeMcpServerDefinitions = this.changed.event;
+  private readonly changeEmitter = new vscode.EventEmitter<void>();
+  readonly onDidChangeMcpServerDefinitions = this.changeEmitter.event;
   private reportedRoots = '';
 
   constructor(
@@ -23,26 +23,26 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
   register(): vscode.Disposable {
     this.projects.onDidChange(() => {
       const roots = this.servedProjects.map(({ id }) => id).join('\n');
-      if (roots !== this.reportedRoots) this.changed.fire();
+      if (roots !== this.reportedRoots) this.changeEmitter.fire();
       this.reportedRoots = roots;
     });
     try {
-      const cursor = CursorServers.find(vscode);
+      const cursorServers = CursorServers.find(vscode);
       const registration =
-        cursor === undefined
+        cursorServers === undefined
           ? vscode.lm.registerMcpServerDefinitionProvider('ctxHub.agentServers', this)
-          : this.registerWithCursor(cursor);
-      return vscode.Disposable.from(registration, this.changed);
+          : this.registerWithCursor(cursorServers);
+      return vscode.Disposable.from(registration, this.changeEmitter);
     } catch (error) {
       this.logFailure(error);
-      return vscode.Disposable.from(this.changed);
+      return vscode.Disposable.from(this.changeEmitter);
     }
   }
 
   async provideMcpServerDefinitions(): Promise<vscode.McpStdioServerDefinition[]> {
     const servedProjects = this.servedProjects;
     if (servedProjects.length === 0) return [];
-    const { script } = await this.hub.commandLine();
+    const { script } = await this.hub.installCli();
     return servedProjects.map(({ name, paths }) => {
       const { McpStdioServerDefinition } = vscode;
       const args = [script, 'mcp'];
@@ -54,7 +54,7 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
 
   private registerWithCursor(cursor: CursorServers): vscode.Disposable {
     const update = async (): Promise<void> => {
-      const { script } = await this.hub.commandLine();
+      const { script } = await this.hub.installCli();
       // Cursor has no option for the working directory.
       const servers = this.servedProjects.map(({ name, paths }) => {
         const server = { command: process.execPath, args: [script, 'mcp', '--project', paths.root], env: SERVER_ENV };
@@ -62,7 +62,7 @@ export class AgentServers implements vscode.McpServerDefinitionProvider<vscode.M
       });
       cursor.update(new Map(servers));
     };
-    this.changed.event(() => update().catch((error: unknown) => this.logFailure(error)));
+    this.changeEmitter.event(() => update().catch((error: unknown) => this.logFailure(error)));
     return new vscode.Disposable(() => cursor.update(new Map()));
   }
 

@@ -24,12 +24,12 @@ interface InstallResult {
 /** Sets up the agents that ctx detects, and the editor's own agent if that agent needs a configuration file. */
 async function install({ hub }: App, { paths }: Project, ...flags: readonly string[]): Promise<InstallResult> {
   const run = (...extraArgs: readonly string[]): Promise<InstallResult> =>
-    hub.ask(paths.root, ['agent', '--install', ...flags, ...extraArgs], SETUP_TIMEOUT_MS);
-  const detected = await run();
+    hub.runJsonCommand(paths.root, ['agent', '--install', ...flags, ...extraArgs], SETUP_TIMEOUT_MS);
+  const detectedResult = await run();
   const agent = findBuiltInAgent(vscode.env.appName);
-  if (agent === undefined) return detected;
+  if (agent === undefined) return detectedResult;
   const { changed, next } = await run('--client', agent);
-  return { changed: [...new Set([...detected.changed, ...changed])], next: detected.next ?? next };
+  return { changed: [...new Set([...detectedResult.changed, ...changed])], next: detectedResult.next ?? next };
 }
 
 /** Completes the walkthrough's step. VS Code doesn't notice a command that the extension runs itself. */
@@ -46,8 +46,8 @@ export async function setUpAgents(app: App, project: Project): Promise<void> {
   const { changed, next } = await install(app, project);
   markAgentsSetUp(app);
   if (next !== null) {
-    const copy = { title: 'Copy', run: () => vscode.env.clipboard.writeText(next.replace(/^[^:]+: /, '')) };
-    void queueNotification(() => showInfo(`Agents outside VS Code can't run ctx yet. ${next}`, copy));
+    const copyAction = { title: 'Copy', run: () => vscode.env.clipboard.writeText(next.replace(/^[^:]+: /, '')) };
+    void queueNotification(() => showInfo(`Agents outside VS Code can't run ctx yet. ${next}`, copyAction));
   }
   const { name } = project;
   showSuccess(

@@ -39,38 +39,38 @@ export async function pickWhileCounting<T extends vscode.QuickPickItem>(
   options: Pick<vscode.QuickPick<T>, 'title' | 'placeholder' | 'items'>,
   pendingCounts: Promise<readonly T[]>,
 ): Promise<T | undefined> {
-  const pick = Object.assign(vscode.window.createQuickPick<T>(), options, { busy: true, ignoreFocusOut: true });
+  const quickPick = Object.assign(vscode.window.createQuickPick<T>(), options, { busy: true, ignoreFocusOut: true });
   let isOpen = true;
   pendingCounts
     .then((items) => {
       if (!isOpen) return;
-      const [active] = pick.activeItems;
-      const hasMoved = active !== undefined && active.label !== options.items[0]?.label;
-      Object.assign(pick, { items, busy: false });
-      if (hasMoved) pick.activeItems = items.filter(({ label }) => label === active.label).slice(0, 1);
+      const [activeItem] = quickPick.activeItems;
+      const hasMoved = activeItem !== undefined && activeItem.label !== options.items[0]?.label;
+      Object.assign(quickPick, { items, busy: false });
+      if (hasMoved) quickPick.activeItems = items.filter(({ label }) => label === activeItem.label).slice(0, 1);
     })
     .catch((error: unknown) => {
-      if (isOpen) pick.busy = false;
+      if (isOpen) quickPick.busy = false;
       void showWarning(`Couldn't count the matches. ${getErrorMessage(error)}`);
     });
-  const chosen = await new Promise<T | undefined>((resolve) => {
-    pick.onDidAccept(() => resolve(pick.selectedItems[0]));
-    pick.onDidHide(() => resolve(undefined));
-    pick.show();
+  const chosenItem = await new Promise<T | undefined>((resolve) => {
+    quickPick.onDidAccept(() => resolve(quickPick.selectedItems[0]));
+    quickPick.onDidHide(() => resolve(undefined));
+    quickPick.show();
   });
   isOpen = false;
-  pick.dispose();
-  return chosen;
+  quickPick.dispose();
+  return chosenItem;
 }
 
 const toLabel = (code: string): string => withoutIcons(toSingleLine(code));
 
 function describeMatches(matches: MatchList): Pick<CheckItem, 'description' | 'detail'> {
-  const [first] = matches.listed;
-  if (first === undefined) return { description: formatMatchTotal(matches) };
+  const [firstMatch] = matches.listed;
+  if (firstMatch === undefined) return { description: formatMatchTotal(matches) };
   return {
     description: `${formatMatchTotal(matches)} in ${pluralize(matches.files.length, 'file')}`,
-    detail: toLabel(`${first.file}:${first.line}: ${first.text}`),
+    detail: toLabel(`${firstMatch.file}:${firstMatch.line}: ${firstMatch.text}`),
   };
 }
 
@@ -82,7 +82,7 @@ export async function chooseCheck({ rules }: App, root: string, draft: RuleDraft
       root,
       checks.map((suggestion) => ({ suggestion, globs: draft.globs })),
     );
-  const useTrial = (trial: CheckTrial | undefined): ChosenCheck | undefined =>
+  const toChosenCheck = (trial: CheckTrial | undefined): ChosenCheck | undefined =>
     trial && { trial, definition: toDraftDefinition({ ...draft, globs: trial.globs }, [trial.check]) };
   const askText = async (): Promise<ChosenCheck | undefined> => {
     const text = await vscode.window.showInputBox({
@@ -95,7 +95,7 @@ export async function chooseCheck({ rules }: App, root: string, draft: RuleDraft
     const code = text?.trim();
     if (code === undefined) return undefined;
     const suggestion = { code, replacement: undefined, isDiscouraged: true, check: createCodeCheck(code) };
-    return useTrial((await tryChecks([suggestion]))[0]);
+    return toChosenCheck((await tryChecks([suggestion]))[0]);
   };
   const askPattern = async (): Promise<ChosenCheck | undefined> => {
     const definition = await askGlobsAndPattern(TITLE, draft, '');
@@ -112,9 +112,9 @@ export async function chooseCheck({ rules }: App, root: string, draft: RuleDraft
           ? `$(circle-slash) Forbid ${toLabel(code)}`
           : `$(wand) Forbid ${toLabel(code)}, and offer ${toLabel(replacement)} as the fix`,
       ...(trials[index] && describeMatches(trials[index].matches)),
-      choose: async () => useTrial((await pendingCounts)[index]),
+      choose: async () => toChosenCheck((await pendingCounts)[index]),
     }));
-    const mentioned = items.filter(({ isDiscouraged }) => !isDiscouraged);
+    const mentionedItems = items.filter(({ isDiscouraged }) => !isDiscouraged);
     return [
       ...items.filter(({ isDiscouraged }) => isDiscouraged),
       createSeparator(''),
@@ -125,7 +125,7 @@ export async function chooseCheck({ rules }: App, root: string, draft: RuleDraft
         description: 'agents read the rule, but nothing is underlined',
         choose: () => Promise.resolve({ definition: toDraftDefinition(draft, []) }),
       },
-      ...(mentioned.length === 0 ? [] : [createSeparator('also mentioned'), ...mentioned]),
+      ...(mentionedItems.length === 0 ? [] : [createSeparator('also mentioned'), ...mentionedItems]),
     ];
   };
   const options = { title: toQuickPickText(draft.title), placeholder: 'What breaks this rule?', items: listItems([]) };

@@ -33,9 +33,9 @@ const isUnsharedRow = (row: unknown): row is UnsharedRow =>
 
 export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`, CommandHandler>> {
   const withProject =
-    (find: typeof chooseTrustedProject, run: ProjectCommand): CommandHandler =>
+    (chooseProject: typeof chooseTrustedProject, run: ProjectCommand): CommandHandler =>
     async () => {
-      const project = await find(app);
+      const project = await chooseProject(app);
       return project && run(app, project);
     };
   const inConnectedProject = (run: ProjectCommand): CommandHandler => withProject(requireConnected, run);
@@ -50,7 +50,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     (type: EntryType): CommandHandler =>
     (args) =>
       share.createEntry(app, type, parseFieldArguments(type, args));
-  const onRow =
+  const withSelectedRow =
     (run: (app: App, row: feed.SelectedRow) => unknown): CommandHandler =>
     async (argument) => {
       const row = await feed.resolveRow(app, argument);
@@ -91,19 +91,19 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.showAllEntries': () => app.feed.arrange(SHOW_ALL),
     'ctxHub.groupByProject': () => app.feed.arrange({ by: 'project' }),
     'ctxHub.groupByDay': () => app.feed.arrange({ by: 'date' }),
-    'ctxHub.feed.openEntry': onRow(feed.openEntry),
-    'ctxHub.feed.copyIntoProject': onRow(feed.copyIntoProject),
-    'ctxHub.feed.copyEntry': onRow(feed.copyEntry),
-    'ctxHub.feed.markOutdated': onRow(feed.markOutdated),
-    'ctxHub.feed.clearFlag': onRow(feed.clearFlag),
-    'ctxHub.feed.takeBack': onRow(feed.retractFromFeed),
-    'ctxHub.feed.markRead': onRow((_, { entry }) => app.feed.markRead(entry)),
+    'ctxHub.feed.openEntry': withSelectedRow(feed.openEntry),
+    'ctxHub.feed.copyIntoProject': withSelectedRow(feed.copyIntoProject),
+    'ctxHub.feed.copyEntry': withSelectedRow(feed.copyEntry),
+    'ctxHub.feed.markOutdated': withSelectedRow(feed.markOutdated),
+    'ctxHub.feed.clearFlag': withSelectedRow(feed.clearFlag),
+    'ctxHub.feed.takeBack': withSelectedRow(feed.retractFromFeed),
+    'ctxHub.feed.markRead': withSelectedRow((_, { entry }) => app.feed.markRead(entry)),
     'ctxHub.feed.shareEntry': (row) => shareUnsharedRow(app, row),
     'ctxHub.feed.loadMore': (group) => app.view.loadMore(String(group)),
     'ctxHub.feed.hideProject': (group) => feed.hideProject(app, group),
     'ctxHub.feed.turnIntoRule': (row) =>
-      isUnsharedRow(row) ? turnLocalRowIntoRule(app, row) : onRow(turnRowIntoRule)(row),
-    'ctxHub.feed.followRules': onRow(follow.followFromFeed),
+      isUnsharedRow(row) ? turnLocalRowIntoRule(app, row) : withSelectedRow(turnRowIntoRule)(row),
+    'ctxHub.feed.followRules': withSelectedRow(follow.followFromFeed),
     'ctxHub.newRule': () => rules.newRule(app),
     'ctxHub.turnIntoRule': (row) => turnIntoRule(app, row),
     'ctxHub.draftRules': inNamedProject(draftRulesWithAgent),

@@ -36,29 +36,33 @@ async function connect(app: App, project: Project, registerAs: Register, customN
   await ensureContextFolder(project);
   const { connection, taken } = await registerAs(customName);
   const { hub_addr: address, project: name, hub_id: hubId } = connection;
-  const previous = project.connection;
+  const previousConnection = project.connection;
   await app.sharing.trustHub(project, address);
   await project.refresh();
   completeWalkthroughStep(app, 'share');
   app.log.info(`${project.name}: connected to ${address} as ${name}`);
-  if (previous === undefined || previous.hubId === hubId) showSuccess(`${name} is connected to ${address}`);
-  else void showInfo(`${name} now shares with ${address}. Entries already shared with ${previous.address} stay there.`);
+  if (previousConnection === undefined || previousConnection.hubId === hubId)
+    showSuccess(`${name} is connected to ${address}`);
+  else
+    void showInfo(
+      `${name} now shares with ${address}. Entries already shared with ${previousConnection.address} stay there.`,
+    );
   if (taken !== undefined) {
-    const { by, free } = taken;
-    const rename = { title: `Rename to ${free}`, run: () => connect(app, project, registerAs, free) };
-    const message = `Another repository, shared by ${by.join(', ')}, is also named ${name}.`;
-    void queueNotification(() => showInfo(message, rename));
+    const { by: otherOwners, free: freeName } = taken;
+    const renameAction = { title: `Rename to ${freeName}`, run: () => connect(app, project, registerAs, freeName) };
+    const message = `Another repository, shared by ${otherOwners.join(', ')}, is also named ${name}.`;
+    void queueNotification(() => showInfo(message, renameAction));
   }
   void offerOrphanedEntries(project, name);
 }
 
-const connectWith = (app: App, project: Project, registration: Registration): Promise<void> =>
+const connectWithAdminToken = (app: App, project: Project, registration: Registration): Promise<void> =>
   connect(app, project, (name = registration.project) =>
     registerWithAdminToken(project.paths, env, { ...registration, project: name }),
   );
 
 /** Connects a project using this machine's existing hub credentials, so no token prompt is needed. */
-const connectJoined = (app: App, project: Project, hub: JoinedHub): Promise<void> =>
+const connectToJoinedHub = (app: App, project: Project, hub: JoinedHub): Promise<void> =>
   connect(app, project, async (customName) => {
     const name = customName ?? (await getConnectionNames(project)).project;
     return registerWithJoinedHub(project.paths, env, hub, { project: name });
@@ -91,23 +95,23 @@ async function joinHub(text: string): Promise<JoinedHub | undefined> {
 export async function followInvitation(app: App, invitation: string): Promise<void> {
   const hub = (await requireTrust()) ? await joinHub(invitation) : undefined;
   const project = hub === undefined || app.projects.all.length === 0 ? undefined : await chooseTrustedProject(app);
-  if (hub !== undefined && project !== undefined) await connectJoined(app, project, hub);
+  if (hub !== undefined && project !== undefined) await connectToJoinedHub(app, project, hub);
 }
 
 /** Offers to share entries that were queued under a previous user key. The key changes when a container is rebuilt. */
 async function offerOrphanedEntries(project: Project, origin: string): Promise<void> {
-  const orphaned = (await findOrphanedOutboxes(project.folder, origin)).flatMap(({ entries }) => entries);
-  if (orphaned.length === 0) return;
-  const items = orphaned.map((entry) => ({
+  const orphanedEntries = (await findOrphanedOutboxes(project.folder, origin)).flatMap(({ entries }) => entries);
+  if (orphanedEntries.length === 0) return;
+  const items = orphanedEntries.map((entry) => ({
     label: toMessageText(getTitle(entry.content)),
     description: entry.type,
     entry,
   }));
   const title = 'These entries were queued by a previous connection or another user. Share them now?';
-  const picked = (await vscode.window.showQuickPick(items, { title, canPickMany: true })) ?? [];
-  if (picked.length === 0) return;
-  await new Outbox(project.folder).add(picked.map(({ entry }) => entry));
-  project.nudge();
+  const pickedItems = (await vscode.window.showQuickPick(items, { title, canPickMany: true })) ?? [];
+  if (pickedItems.length === 0) return;
+  await new Outbox(project.folder).add(pickedItems.map(({ entry }) => entry));
+  project.syncNow();
 }
 
 /** The default project and client names for a connection. */
@@ -130,7 +134,7 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
     const problem = `The local hub's admin token wasn't found in ${app.hub.dataDir}.`;
     throw new HubError('config', `${problem} Run "Connect to a Hub…" to enter it manually.`);
   }
-  await connectWith(app, project, { address, adminToken, ...(await getConnectionNames(project)) });
+  await connectWithAdminToken(app, project, { address, adminToken, ...(await getConnectionNames(project)) });
 }
 
 /** Distinguishes an invitation or a public address from a plain address by its slash. */
@@ -169,8 +173,8 @@ async function promptForAdminToken(connectWithToken: (token: string) => Promise<
 /** @param projectId a project whose sign-in has expired. The default is the current project, or else any such project. */
 export async function signInAgain(app: App, projectId: unknown): Promise<void> {
   const { projects } = app;
-  const preferred = typeof projectId === 'string' ? projects.byId(projectId) : projects.current;
-  const project = [preferred, ...projects.all].find(
+  const preferredProject = typeof projectId === 'string' ? projects.byId(projectId) : projects.current;
+  const project = [preferredProject, ...projects.all].find(
     (candidate) => candidate !== undefined && isSignInExpired(candidate.status),
   );
   if (project === undefined) {
@@ -181,16 +185,16 @@ export async function signInAgain(app: App, projectId: unknown): Promise<void> {
   const hub = await signInToHub({ addresses: listAddresses(connection), trust: connection.trust });
   if (hub === undefined) return;
   // The project's token works again, unless it belonged to another machine record or to none.
-  if (hub.client !== connection.client) await connectJoined(app, project, hub);
-  for (const openProject of projects.all) openProject.nudge();
+  if (hub.client !== connection.client) await connectToJoinedHub(app, project, hub);
+  for (const openProject of projects.all) openProject.syncNow();
 }
 
 /**
  * Prompts for an invitation or a hub address. Also prompts for the admin token if this machine hasn't joined the hub.
  */
 export async function connectToRemoteHub(app: App, project: Project): Promise<void> {
-  const joined = await readJoinedHubs(env);
-  const defaultAddress = joined[0]?.addresses[0] ?? getSetting('ctxHub.connection.defaultAddress');
+  const joinedHubs = await readJoinedHubs(env);
+  const defaultAddress = joinedHubs[0]?.addresses[0] ?? getSetting('ctxHub.connection.defaultAddress');
   const input = await promptStep(1, {
     prompt: "Paste your invitation or your hub's public address, or enter its host name",
     value: project.connection?.address ?? defaultAddress,
@@ -199,9 +203,9 @@ export async function connectToRemoteHub(app: App, project: Project): Promise<vo
   });
   if (input === undefined) return;
   const address = isInvitation(input) ? '' : parseHubAddress(input).text;
-  const joinedHub = joined.find(({ addresses }) => addresses.includes(address));
+  const joinedHub = joinedHubs.find(({ addresses }) => addresses.includes(address));
   const hub = address === '' ? await joinHub(input) : joinedHub;
-  if (hub !== undefined) return connectJoined(app, project, hub);
+  if (hub !== undefined) return connectToJoinedHub(app, project, hub);
   if (address === '') return;
   const names = await getConnectionNames(project);
   const name = await promptStep(2, {
@@ -214,6 +218,6 @@ export async function connectToRemoteHub(app: App, project: Project): Promise<vo
   });
   if (name === undefined) return;
   await promptForAdminToken((adminToken) =>
-    connectWith(app, project, { ...names, address, project: name.trim(), adminToken }),
+    connectWithAdminToken(app, project, { ...names, address, project: name.trim(), adminToken }),
   );
 }

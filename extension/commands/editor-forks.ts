@@ -15,7 +15,7 @@ interface ServerCommand {
 /** Keeps the servers that are registered with Cursor in step with the window's projects. */
 export class CursorServers {
   /** The command of each registered server as JSON, by name. */
-  private readonly registered = new Map<string, string>();
+  private readonly registeredCommands = new Map<string, string>();
 
   private constructor(private readonly api: CursorMcpApi) {}
 
@@ -27,22 +27,22 @@ export class CursorServers {
   }
 
   update(servers: ReadonlyMap<string, ServerCommand>): void {
-    for (const [name, command] of this.registered) {
+    for (const [name, command] of this.registeredCommands) {
       if (JSON.stringify(servers.get(name)) === command) continue;
       this.api.unregisterServer(name);
-      this.registered.delete(name);
+      this.registeredCommands.delete(name);
     }
     for (const [name, server] of servers) {
-      if (this.registered.has(name)) continue;
+      if (this.registeredCommands.has(name)) continue;
       this.api.registerServer({ name, server });
-      this.registered.set(name, JSON.stringify(server));
+      this.registeredCommands.set(name, JSON.stringify(server));
     }
   }
 }
 
 /** Editors whose agent reads MCP servers from its own configuration file, named as in `ctx agent install --client <name>`. */
-const CONFIGURED_BY_FILE = ['kiro', 'windsurf'];
+const FILE_CONFIGURED_EDITORS = ['kiro', 'windsurf'];
 
 /** Returns the agent to set up in addition to the detected ones, because it is part of this editor. */
 export const findBuiltInAgent = (appName: string): string | undefined =>
-  CONFIGURED_BY_FILE.find((agent) => appName.toLowerCase().includes(agent));
+  FILE_CONFIGURED_EDITORS.find((agent) => appName.toLowerCase().includes(agent));

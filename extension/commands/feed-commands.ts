@@ -105,8 +105,8 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedRow):
   const detail =
     'The text will be deleted from the hub and other projects. Your local copy is kept. If it contains a secret, rotate the secret first: someone may already have read it.';
   if (!(await showConfirmation(`Retract "${toPlainTitle(entry.title)}"?`, detail, 'Retract'))) return;
-  const local = await loadLocalEntries(project.paths, entry.type, project.origin, () => undefined);
-  const hasSecret = findSecret(local.find(({ id }) => id === entry.id)?.content ?? '') !== undefined;
+  const localEntries = await loadLocalEntries(project.paths, entry.type, project.origin, () => undefined);
+  const hasSecret = findSecret(localEntries.find(({ id }) => id === entry.id)?.content ?? '') !== undefined;
   const report = await retractEntry(project.paths.root, entry.id, { env: process.env });
   await project.refreshShares();
   const message = describeRetraction(report);
@@ -114,10 +114,10 @@ export async function retractFromFeed(app: App, { source, entry }: SelectedRow):
     void showInfo(message);
     return;
   }
-  const page = vscode.Uri.joinPath(app.context.extensionUri, 'docs', 'secret-shared.md');
+  const guideUri = vscode.Uri.joinPath(app.context.extensionUri, 'docs', 'secret-shared.md');
   void showWarning(`${message} It appears to contain a secret, which backups and Git history may still hold.`, {
     title: 'How to Remove a Leaked Secret',
-    run: () => vscode.commands.executeCommand('markdown.showPreview', page),
+    run: () => vscode.commands.executeCommand('markdown.showPreview', guideUri),
   });
 }
 
@@ -164,7 +164,7 @@ interface FlagTarget {
 export async function clearFlag(app: App, { source, entry }: FlagTarget): Promise<void> {
   const project = app.projects.byId(source);
   if (project === undefined || !(await requireTrust())) return;
-  const { flag } = project.reportsOf(entry);
+  const { flag } = project.getReports(entry);
   if (flag === undefined || !canClearFlag(project, entry)) {
     void showInfo(
       flag === undefined ? "This entry isn't flagged." : `Ask ${flag.client} or the entry's author to clear this flag.`,
@@ -177,34 +177,40 @@ export async function clearFlag(app: App, { source, entry }: FlagTarget): Promis
 
 interface FilterItem extends vscode.QuickPickItem {
   /** Returns the changes to apply to the feed's arrangement when the user selects this filter. */
-  readonly add?: ((current: Arrangement) => Partial<Arrangement>) | undefined;
+  readonly apply?: ((current: Arrangement) => Partial<Arrangement>) | undefined;
 }
 
 export async function filterFeed({ view, feed }: App): Promise<void> {
   const { by, unreadOnly, kinds, projects, hidden } = view.arrangement;
   const origins = view.model.rows.map(({ entry }) => entry.origin);
-  const names = [...new Set([...origins, ...projects])].filter((name) => !hidden.includes(name)).sort();
-  const separator = (label: string): FilterItem => ({ label, kind: vscode.QuickPickItemKind.Separator });
-  const choice = (label: string, picked: boolean, add: FilterItem['add']): FilterItem => ({ label, picked, add });
+  const projectNames = [...new Set([...origins, ...projects])].filter((name) => !hidden.includes(name)).sort();
+  const createSeparator = (label: string): FilterItem => ({ label, kind: vscode.QuickPickItemKind.Separator });
+  const createFilterItem = (label: string, picked: boolean, apply: FilterItem['apply']): FilterItem => ({
+    label,
+    picked,
+    apply,
+  });
   const items = [
-    choice('Unread only', unreadOnly, () => ({ unreadOnly: true })),
-    separator('Types'),
+    createFilterItem('Unread only', unreadOnly, () => ({ unreadOnly: true })),
+    createSeparator('Types'),
     ...ENTRY_KINDS.map((kind) =>
-      choice(getKindInfo(kind).plural, kinds.includes(kind), (current) => ({ kinds: [...current.kinds, kind] })),
+      createFilterItem(getKindInfo(kind).plural, kinds.includes(kind), (current) => ({
+        kinds: [...current.kinds, kind],
+      })),
     ),
     // List hidden projects first, because the project list can be long.
-    ...(hidden.length === 0 ? [] : [separator('Hidden projects')]),
-    ...hidden.map((name) => choice(name, true, (current) => ({ hidden: [...current.hidden, name] }))),
-    separator('Projects'),
-    ...names.map((name) =>
-      choice(name, projects.includes(name), (current) => ({ projects: [...current.projects, name] })),
+    ...(hidden.length === 0 ? [] : [createSeparator('Hidden projects')]),
+    ...hidden.map((name) => createFilterItem(name, true, (current) => ({ hidden: [...current.hidden, name] }))),
+    createSeparator('Projects'),
+    ...projectNames.map((name) =>
+      createFilterItem(name, projects.includes(name), (current) => ({ projects: [...current.projects, name] })),
     ),
   ];
   const placeHolder = 'Select filters, or clear them all to show every entry';
-  const picked = await vscode.window.showQuickPick(items, { canPickMany: true, placeHolder });
+  const pickedItems = await vscode.window.showQuickPick(items, { canPickMany: true, placeHolder });
   const unfiltered: Arrangement = { ...SHOW_ALL, by };
-  if (picked !== undefined)
-    feed.arrange(picked.reduce((current, { add }) => ({ ...current, ...add?.(current) }), unfiltered));
+  if (pickedItems !== undefined)
+    feed.arrange(pickedItems.reduce((current, { apply }) => ({ ...current, ...apply?.(current) }), unfiltered));
 }
 
 /** @param node a project's group, or the row of one of its entries */

@@ -30,17 +30,17 @@ async function reviewAndAccept(
   const { promptPage, reviews, service } = app.rules;
   const { id, source, summary, before, after, isNewSource } = update;
   const question = formatReviewQuestion(update, project.name, project.connection !== undefined);
-  let only: readonly string[] | undefined;
+  let selectedNames: readonly string[] | undefined;
   if (isNewSource) {
     const offer = await service.call('describeOffer', project.id, source);
     const pendingMatches = service.call('countOfferMatches', project.id, source);
-    const chosen = await chooseRulesToFollow(promptPage, { update, offer, question, pendingMatches });
-    if (chosen === undefined) return;
-    if (chosen.length < offer.rules.length) only = chosen;
-    const owner = app.projects.byId(project.id);
-    if (owner !== undefined) await ensureContextFolder(owner);
+    const chosenNames = await chooseRulesToFollow(promptPage, { update, offer, question, pendingMatches });
+    if (chosenNames === undefined) return;
+    if (chosenNames.length < offer.rules.length) selectedNames = chosenNames;
+    const workspaceProject = app.projects.byId(project.id);
+    if (workspaceProject !== undefined) await ensureContextFolder(workspaceProject);
   } else if (!(await reviews.ask({ kind: 'update', title: summary, question, before, after }))) return;
-  if (!(await service.call('accept', project.id, { id, source }, only))) {
+  if (!(await service.call('accept', project.id, { id, source }, selectedNames))) {
     void showWarning(`The rules from ${source} changed during your review, so nothing was written.`, {
       title: 'Review Again',
       run: retry,
@@ -107,49 +107,49 @@ export async function followRules(app: App, project: Project): Promise<unknown> 
     ),
     run: () => followAddress(app, project, name),
   });
-  const git: SourceItem = {
+  const gitItem: SourceItem = {
     label: '$(repo) Git Repository…',
     description: 'by address or path',
     alwaysShow: true,
     run: () => followGitRepository(app, project),
   };
-  const connect: SourceItem = {
+  const connectItem: SourceItem = {
     label: '$(plug) Connect to a Hub…',
     description: 'to see the rules that its projects share',
     run: () => vscode.commands.executeCommand('ctxHub.connect', undefined, project.id),
   };
-  const pick = vscode.window.createQuickPick<SourceItem>();
-  Object.assign(pick, {
+  const quickPick = vscode.window.createQuickPick<SourceItem>();
+  Object.assign(quickPick, {
     title: `Follow Rules in ${project.name}`,
     placeholder: 'Select a source',
     busy: true,
     ignoreFocusOut: true,
-    items: [git],
+    items: [gitItem],
   });
   app.rules.service
     .call('listOffers', project.id)
     .then((offers) => {
       const items = offers.filter((offer) => offer.project !== project.connection?.project).map(toItem);
-      if (items.length === 0) pick.placeholder = 'No other project on the hub shares rules yet';
-      pick.items = [...items, git];
+      if (items.length === 0) quickPick.placeholder = 'No other project on the hub shares rules yet';
+      quickPick.items = [...items, gitItem];
     })
     .catch((error: unknown) => {
       const hasNoHub = error instanceof HubError && error.code === 'config';
-      const failure: SourceItem = {
+      const failureItem: SourceItem = {
         label: "$(warning) Couldn't list the hub's projects",
         detail: toQuickPickText(getErrorMessage(error)),
         run: () => showErrorAsWarning(error),
       };
-      pick.items = [git, hasNoHub ? connect : failure];
+      quickPick.items = [gitItem, hasNoHub ? connectItem : failureItem];
     })
-    .finally(() => (pick.busy = false));
-  const chosen = await new Promise<SourceItem | undefined>((resolve) => {
-    pick.onDidAccept(() => resolve(pick.selectedItems[0]));
-    pick.onDidHide(() => resolve(undefined));
-    pick.show();
+    .finally(() => (quickPick.busy = false));
+  const chosenItem = await new Promise<SourceItem | undefined>((resolve) => {
+    quickPick.onDidAccept(() => resolve(quickPick.selectedItems[0]));
+    quickPick.onDidHide(() => resolve(undefined));
+    quickPick.show();
   });
-  pick.dispose();
-  return chosen?.run?.();
+  quickPick.dispose();
+  return chosenItem?.run?.();
 }
 
 /** Asks only if there is a choice. */
@@ -182,12 +182,12 @@ export async function reviewRuleUpdate(app: App, argument: unknown): Promise<voi
     showSuccess('No rule updates are pending');
     return;
   }
-  const chosen = await chooseOne(updates, 'Select an update to review', ({ state, update }) => ({
+  const chosenUpdate = await chooseOne(updates, 'Select an update to review', ({ state, update }) => ({
     label: update.summary,
     description: state.project.name,
   }));
-  if (chosen === undefined) return;
-  const { state, update } = chosen;
+  if (chosenUpdate === undefined) return;
+  const { state, update } = chosenUpdate;
   const row = { target: { root: state.project.id, source: update.source } };
   await reviewAndAccept(app, state.project, update, () =>
     vscode.commands.executeCommand('ctxHub.checkRuleUpdates', row),
@@ -228,15 +228,15 @@ export async function unfollowRules(app: App, argument: unknown): Promise<void> 
     showNoSources();
     return;
   }
-  const chosen = await chooseOne(sources, 'Select a source to unfollow', ({ state, name }) => ({
+  const chosenSource = await chooseOne(sources, 'Select a source to unfollow', ({ state, name }) => ({
     label: name,
     description: state.project.name,
   }));
-  if (chosen === undefined) return;
-  const { state, name } = chosen;
+  if (chosenSource === undefined) return;
+  const { state, name } = chosenSource;
   const detail = `Its rules, and your exceptions to them, will be removed from ${state.project.name}.`;
   if (!(await showConfirmation(`Stop following ${name}?`, detail, 'Unfollow'))) return;
-  await app.hub.ask(state.project.id, ['rules', 'unfollow', name], RULE_COMMAND_TIMEOUT_MS);
+  await app.hub.runJsonCommand(state.project.id, ['rules', 'unfollow', name], RULE_COMMAND_TIMEOUT_MS);
   await state.reload();
   showSuccess(`Stopped following ${name}`);
 }

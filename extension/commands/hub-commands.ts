@@ -39,14 +39,16 @@ export async function stopLocalHubCommand({ hub, projects }: App): Promise<void>
 }
 
 export async function openWebUi({ context }: App, { paths }: Project): Promise<void> {
-  const page = await createWebUiLink(paths, env);
+  const webUiLink = await createWebUiLink(paths, env);
   // The browser connects through the relay, so keep the relay open until this VS Code window closes.
-  if (page.close !== undefined) context.subscriptions.push({ dispose: page.close });
+  if (webUiLink.close !== undefined) context.subscriptions.push({ dispose: webUiLink.close });
   // In a remote window, `openExternal` forwards the port of a `localhost` link. VS Code in a browser would forward it
   // under an address that the hub rejects, so there we use the name that works if the browser is on this machine.
-  const isLocalFromBrowser = vscode.env.uiKind === vscode.UIKind.Web && page.address.startsWith('http:');
-  const address = isLocalFromBrowser ? page.address.replace('//localhost:', `//${WEB_UI_HOST}:`) : page.address;
-  await vscode.env.openExternal(vscode.Uri.parse(buildSignInLink({ ...page, address }), true));
+  const isLocalFromBrowser = vscode.env.uiKind === vscode.UIKind.Web && webUiLink.address.startsWith('http:');
+  const address = isLocalFromBrowser
+    ? webUiLink.address.replace('//localhost:', `//${WEB_UI_HOST}:`)
+    : webUiLink.address;
+  await vscode.env.openExternal(vscode.Uri.parse(buildSignInLink({ ...webUiLink, address }), true));
   if (isLocalFromBrowser)
     void showInfo(
       "If the web UI doesn't load, open this workspace in desktop VS Code. The hub accepts only local addresses, and VS Code in a browser forwards ports under a public one.",
@@ -60,14 +62,17 @@ export async function chooseSubscriptions(_: App, project: Project): Promise<voi
     type,
     picked: types?.includes(type) === true,
   }));
-  const picked = await vscode.window.showQuickPick(items, {
+  const pickedItems = await vscode.window.showQuickPick(items, {
     title: `Choose Subscriptions: ${project.name}`,
     placeHolder: 'Select the entry types to receive from other projects',
     canPickMany: true,
   });
-  if (picked === undefined) return;
+  if (pickedItems === undefined) return;
   const connection = await requireConnection(project.paths, env);
-  await replaceConnection(project.paths, env, connection, { ...connection, types: picked.map(({ type }) => type) });
+  await replaceConnection(project.paths, env, connection, {
+    ...connection,
+    types: pickedItems.map(({ type }) => type),
+  });
   await project.refresh();
 }
 
@@ -80,14 +85,14 @@ export async function publishPending({ log }: App, project: Project): Promise<vo
   // Sharing an empty list sends only the entries that are already in the outbox.
   await shareEntries(project.paths.root, [], { env });
   // If the hub is reachable again, reconnect the feed too.
-  project.nudge();
+  project.syncNow();
   await project.refresh();
-  const remaining = project.shares.pending;
+  const remainingCount = project.shares.pending;
   const error = project.status.kind === 'connected' ? project.status.sync.lastError?.message : undefined;
   const reason = isLocalHubStopped(project.status) ? 'The local hub is stopped.' : error;
-  if (remaining === 0) showSuccess(`Shared ${pluralize(pendingBefore, 'entry', 'entries')}`);
+  if (remainingCount === 0) showSuccess(`Shared ${pluralize(pendingBefore, 'entry', 'entries')}`);
   else
-    void showWarning(`${pluralize(remaining, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, {
+    void showWarning(`${pluralize(remainingCount, 'entry is', 'entries are')} still pending. ${reason ?? ''}`, {
       title: 'Show Log',
       run: () => log.show(),
     });
@@ -102,7 +107,7 @@ export async function copyDiagnostics({ context, hub, projects }: App): Promise<
   const runningHub = await hub.find();
   const { address, pid, version, started_at, degraded } = runningHub ?? {};
   const { configuration } = (context.extension.packageJSON as Manifest).contributes;
-  const names = configuration.flatMap(({ properties }) => Object.keys(properties));
+  const settingNames = configuration.flatMap(({ properties }) => Object.keys(properties));
   const lines = [
     `ctx Hub ${hub.version}`,
     `${vscode.env.appName} ${vscode.version}, Node ${process.version}, ${os.platform()} ${os.arch()}`,
@@ -111,7 +116,7 @@ export async function copyDiagnostics({ context, hub, projects }: App): Promise<
       ? 'Local hub: not running'
       : `Local hub: ${address}, pid ${pid}, version ${version}, since ${started_at}${degraded === true ? ', degraded' : ''}`,
     ...projects.all.flatMap((project) => describeConnection(project).map(([label, value]) => `${label}: ${value}`)),
-    ...names.map((name) => `${name}: ${JSON.stringify(vscode.workspace.getConfiguration().get(name))}`),
+    ...settingNames.map((name) => `${name}: ${JSON.stringify(vscode.workspace.getConfiguration().get(name))}`),
   ];
   await vscode.env.clipboard.writeText(lines.join('\n'));
   showSuccess('Diagnostics copied');

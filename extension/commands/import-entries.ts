@@ -30,7 +30,7 @@ interface ImportResult {
 
 /** Runs `ctx import`. Invalid files are reported in the result and don't prevent valid files from being imported. */
 export const importWith = ({ hub }: App, { paths }: Project, ...args: readonly string[]): Promise<ImportResult> =>
-  hub.ask(paths.root, ['import', ...args], IMPORT_TIMEOUT_MS, true);
+  hub.runJsonCommand(paths.root, ['import', ...args], IMPORT_TIMEOUT_MS, true);
 
 const listChangedEntries = ({ entries }: ImportResult): ImportResult['entries'] =>
   entries.filter(({ added, updated }) => added || updated);
@@ -44,9 +44,11 @@ const formatCounts = (entries: ImportResult['entries']): string =>
   [...groupBy(entries, ({ type }) => type)].map(([type, { length }]) => pluralize(length, type)).join(', ');
 
 async function showFirstImported({ paths, origin }: Project, result: ImportResult): Promise<void> {
-  const [first] = listChangedEntries(result);
-  if (first === undefined) return;
-  const entry = (await loadLocalEntries(paths, first.type, origin, () => undefined)).find(({ id }) => id === first.id);
+  const [firstEntry] = listChangedEntries(result);
+  if (firstEntry === undefined) return;
+  const entry = (await loadLocalEntries(paths, firstEntry.type, origin, () => undefined)).find(
+    ({ id }) => id === firstEntry.id,
+  );
   if (entry !== undefined) await showLocalEntry(entry);
 }
 
@@ -57,27 +59,33 @@ function createFolderItems(
   const changedEntries = listChangedEntries(result);
   const getFolder = (source: string): string => source.slice(0, source.lastIndexOf('/') + 1) || source;
   return [...new Set(changedEntries.map(({ source }) => getFolder(source)))].map((folder) => {
-    const inFolder = changedEntries.filter(({ source }) => getFolder(source) === folder);
-    const files = [...new Set(inFolder.map(({ source }) => source))];
+    const folderEntries = changedEntries.filter(({ source }) => getFolder(source) === folder);
+    const files = [...new Set(folderEntries.map(({ source }) => source))];
     const warnings = result.notes.filter((note) => note.warnings && files.includes(note.source));
     const detail = warnings.map(({ source, text }) => `${source}: ${text}`).join(' · ');
     const label = files.length === 1 ? (files[0] ?? folder) : folder;
-    return { label, description: formatCounts(inFolder), files, picked: true, ...(detail === '' ? {} : { detail }) };
+    return {
+      label,
+      description: formatCounts(folderEntries),
+      files,
+      picked: true,
+      ...(detail === '' ? {} : { detail }),
+    };
   });
 }
 
 /** Shows a quick pick of everything that `ctx import` found, imports the selected items and offers to share them. */
 export async function runImport(app: App, project: Project): Promise<void> {
   const { name } = project;
-  const rows = createFolderItems(await importWith(app, project, '--dry-run'));
-  if (rows.length === 0) return showInfo(`Nothing new to import in ${name}.`);
-  const picked = await vscode.window.showQuickPick(rows, {
+  const folderItems = createFolderItems(await importWith(app, project, '--dry-run'));
+  if (folderItems.length === 0) return showInfo(`Nothing new to import in ${name}.`);
+  const pickedItems = await vscode.window.showQuickPick(folderItems, {
     canPickMany: true,
     title: 'Import into .context',
     placeHolder: "Your original files won't be changed",
   });
-  if (picked === undefined || picked.length === 0) return;
-  const args = picked.length === rows.length ? ['--yes'] : picked.flatMap(({ files }) => files);
+  if (pickedItems === undefined || pickedItems.length === 0) return;
+  const args = pickedItems.length === folderItems.length ? ['--yes'] : pickedItems.flatMap(({ files }) => files);
   await ensureContextFolder(project);
   const result = await importWith(app, project, ...args);
   setContext('ctxHub.hasImported', true);
@@ -95,7 +103,7 @@ export async function offerImported(app: App, project: Project, result: ImportRe
   const offerToShare = async (): Promise<void> => {
     if (project.connection === undefined) return;
     const title = `${summary}. Select the ones to share`;
-    await showShareChecklist(app, [project], { title, includes: ({ id }) => ids.has(id), ifEmpty: summary });
+    await showShareChecklist(app, [project], { title, includes: ({ id }) => ids.has(id), emptyMessage: summary });
   };
   showSuccess(summary);
   if (project.connection !== undefined) return offerToShare();

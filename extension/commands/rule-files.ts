@@ -22,7 +22,7 @@ export const getRuleTarget = (argument: unknown): RuleTarget | undefined =>
  * produces a warning.
  */
 export async function refreshAgentIndex({ hub, rules }: App, { id }: RuleProject): Promise<void> {
-  await hub.ask(id, ['rules', 'update', '--offline'], RULE_COMMAND_TIMEOUT_MS).catch((error: unknown) => {
+  await hub.runJsonCommand(id, ['rules', 'update', '--offline'], RULE_COMMAND_TIMEOUT_MS).catch((error: unknown) => {
     void showWarning(`Couldn't update the rule index for agents. ${getErrorMessage(error)}`);
   });
   await rules.workspace.byRoot(id)?.reload();

@@ -5,9 +5,9 @@ export const MAX_SEARCH_HITS = 50;
 const MAX_QUERY_LENGTH = 200;
 
 /** Converts selected code to a one-line query. Quotes are removed, because they would require an exact phrase. */
-export function toSearchText(selected: string): string {
-  const start = selected.trimStart().slice(0, 10 * MAX_QUERY_LENGTH);
-  const line = start.replaceAll(/["“”„\s]+/g, ' ').trim();
+export function toSearchText(selectedText: string): string {
+  const leadingText = selectedText.trimStart().slice(0, 10 * MAX_QUERY_LENGTH);
+  const line = leadingText.replaceAll(/["“”„\s]+/g, ' ').trim();
   return line.length <= MAX_QUERY_LENGTH ? line : line.slice(0, MAX_QUERY_LENGTH).replace(/ \S*$/, '');
 }
 

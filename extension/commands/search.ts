@@ -15,7 +15,7 @@ import type { App } from './app';
 import { MAX_SEARCH_HITS, searchAsTyped, toSearchText } from './search-batches';
 
 /** Debounces the preview, so that typing or holding down an arrow key doesn't open every result. */
-const PREVIEW_AFTER_MS = 300;
+const PREVIEW_DELAY_MS = 300;
 
 /** A search hit and the workspace project it was found in. */
 interface ProjectHit {
@@ -68,9 +68,9 @@ async function searchProjects(
       return hits.map((hit): ProjectHit => ({ project, hit }));
     }),
   );
-  const seen = new Set(knownHits.map(getHitKey));
+  const seenKeys = new Set(knownHits.map(getHitKey));
   const sortedHits = hitsByProject.flat().toSorted((a, b) => b.hit.score - a.hit.score);
-  return sortedHits.filter((result) => seen.size < seen.add(getHitKey(result)).size);
+  return sortedHits.filter((result) => seenKeys.size < seenKeys.add(getHitKey(result)).size);
 }
 
 /** Previews the highlighted result, and returns to the previous editor if the user cancels. */
@@ -87,7 +87,7 @@ class Preview {
       // If the entry was already open before the preview, leave it open afterward.
       if (findTab(uri) === undefined) this.openedUri = uri;
       this.pendingPreview = show(true);
-    }, PREVIEW_AFTER_MS);
+    }, PREVIEW_DELAY_MS);
   }
 
   async close(chosen: HitItem | undefined): Promise<void> {
@@ -129,9 +129,9 @@ async function updateResults(
     );
     for await (const items of isEmpty ? [] : batches) {
       if (pick.value !== text) break;
-      const chosen = pick.activeItems.filter((item) => items.includes(item));
+      const activeItems = pick.activeItems.filter((item) => items.includes(item));
       pick.items = items;
-      if (chosen.length > 0) pick.activeItems = chosen;
+      if (activeItems.length > 0) pick.activeItems = activeItems;
       onHits();
     }
     pick.title = isEmpty || pick.items.length > 0 ? undefined : 'No results. Try different keywords.';
@@ -151,42 +151,42 @@ function readSelection(fallsBackToWord: boolean): string {
 export async function showSearch(app: App, fallsBackToWord = false): Promise<void> {
   const projects = app.projects.all.filter(({ status }) => status.kind !== 'noContext');
   if (projects.length === 0) return showInfo('There are no entries yet.', ...CONNECT_ACTIONS);
-  const pick = vscode.window.createQuickPick<HitItem>();
+  const quickPick = vscode.window.createQuickPick<HitItem>();
   // Turn off `sortByLabel` so that VS Code doesn't re-sort the results by match position. This property is missing from
   // the type definitions.
-  Object.assign(pick, { sortByLabel: false });
-  pick.placeholder = 'Search entries from all projects';
-  pick.value = readSelection(fallsBackToWord);
+  Object.assign(quickPick, { sortByLabel: false });
+  quickPick.placeholder = 'Search entries from all projects';
+  quickPick.value = readSelection(fallsBackToWord);
   const preview = new Preview();
   try {
-    const chosen = await new Promise<HitItem | undefined>((resolve, reject) => {
+    const chosenItem = await new Promise<HitItem | undefined>((resolve, reject) => {
       /** The query that produced the current results. This value lags behind the input box while the user is typing. */
       let resultsQuery = '';
-      let isAccepted = false;
+      let isAcceptPending = false;
       const accept = (): void => {
-        isAccepted = resultsQuery !== pick.value;
-        if (isAccepted) return;
-        const item = pick.activeItems.find((active) => pick.items.includes(active)) ?? pick.items[0];
+        isAcceptPending = resultsQuery !== quickPick.value;
+        if (isAcceptPending) return;
+        const item = quickPick.activeItems.find((active) => quickPick.items.includes(active)) ?? quickPick.items[0];
         if (item !== undefined) resolve(item);
       };
       const onHits = (): void => {
-        resultsQuery = pick.value;
-        if (isAccepted) accept();
+        resultsQuery = quickPick.value;
+        if (isAcceptPending) accept();
       };
-      pick.onDidChangeValue(() => {
-        isAccepted = false;
-        if (!pick.busy) updateResults(projects, pick, onHits).catch(reject);
+      quickPick.onDidChangeValue(() => {
+        isAcceptPending = false;
+        if (!quickPick.busy) updateResults(projects, quickPick, onHits).catch(reject);
       });
-      pick.onDidChangeActive(([item]) => {
+      quickPick.onDidChangeActive(([item]) => {
         if (item !== undefined) preview.schedule(item);
       });
-      pick.onDidAccept(accept);
-      pick.onDidHide(() => resolve(undefined));
-      pick.show();
-      if (pick.value !== '') updateResults(projects, pick, onHits).catch(reject);
+      quickPick.onDidAccept(accept);
+      quickPick.onDidHide(() => resolve(undefined));
+      quickPick.show();
+      if (quickPick.value !== '') updateResults(projects, quickPick, onHits).catch(reject);
     });
-    await preview.close(chosen);
+    await preview.close(chosenItem);
   } finally {
-    pick.dispose();
+    quickPick.dispose();
   }
 }

@@ -33,9 +33,9 @@ interface Checklist {
   /** Selects the entries to list, by their ID and state. */
   readonly includes: (entry: Pick<UnsharedEntry, 'id' | 'state'>) => boolean;
   /** The status bar message if there is nothing to list. */
-  readonly ifEmpty: string | undefined;
+  readonly emptyMessage: string | undefined;
   /** Whether the user has already chosen the entries, and only needs to confirm them. */
-  readonly isChosen?: boolean;
+  readonly isPreselected?: boolean;
 }
 
 /** Saves the project's entries first, so that the shared text is the text on the screen. */
@@ -54,9 +54,9 @@ function toHeading({ kind, state }: UnsharedEntry): string {
 function toItems(choices: readonly Choice[]): readonly ChecklistItem[] {
   const hasSeveralProjects = new Set(choices.map(({ project }) => project)).size > 1;
   const toItem = (choice: Choice): ChecklistItem => {
-    const { kind, title, next, state } = choice.entry;
-    const body = getPreviewText(kind, next.content)
-      .slice(getTitle(next.content).length)
+    const { kind, title, nextVersion, state } = choice.entry;
+    const body = getPreviewText(kind, nextVersion.content)
+      .slice(getTitle(nextVersion.content).length)
       .replace(/^\s*\*\*Status\*\*: Accepted\n/, '');
     const description = hasSeveralProjects ? choice.project.name : '';
     const detail = state === 'deleted' ? 'Sharing removes this rule for its followers.' : toExcerpt(body, title);
@@ -69,49 +69,56 @@ function toItems(choices: readonly Choice[]): readonly ChecklistItem[] {
 }
 
 /** Shows the checklist, and opens the highlighted entry behind it. @returns no entries if the user canceled */
-async function pickEntries(choices: readonly Choice[], { title, isChosen }: Checklist): Promise<readonly Choice[]> {
+async function pickEntries(
+  choices: readonly Choice[],
+  { title, isPreselected }: Checklist,
+): Promise<readonly Choice[]> {
   const reveal = async (choice: Choice | undefined): Promise<void> => {
     if (choice?.entry.location !== undefined) await showLocalEntry(choice.entry.location, true);
   };
   if (choices.length === 1) await reveal(choices[0]);
-  const pick = vscode.window.createQuickPick<ChecklistItem>();
+  const quickPick = vscode.window.createQuickPick<ChecklistItem>();
   const items = toItems(choices);
-  pick.title = title;
-  pick.placeholder = 'Everyone on the hub can read the entries you select';
-  pick.canSelectMany = true;
-  pick.ignoreFocusOut = true;
-  pick.items = items;
-  pick.selectedItems = items.filter(({ choice }) => choice && (isChosen ?? isSuggestedForSharing(choice.entry)));
-  pick.onDidChangeActive(([item]) => reveal(item?.choice));
+  quickPick.title = title;
+  quickPick.placeholder = 'Everyone on the hub can read the entries you select';
+  quickPick.canSelectMany = true;
+  quickPick.ignoreFocusOut = true;
+  quickPick.items = items;
+  quickPick.selectedItems = items.filter(
+    ({ choice }) => choice && (isPreselected ?? isSuggestedForSharing(choice.entry)),
+  );
+  quickPick.onDidChangeActive(([item]) => reveal(item?.choice));
   return new Promise<readonly Choice[]>((resolve) => {
-    pick.onDidAccept(() => resolve(pick.selectedItems.flatMap(({ choice }) => choice ?? [])));
-    pick.onDidHide(() => resolve([]));
-    pick.show();
-  }).finally(() => pick.dispose());
+    quickPick.onDidAccept(() => resolve(quickPick.selectedItems.flatMap(({ choice }) => choice ?? [])));
+    quickPick.onDidHide(() => resolve([]));
+    quickPick.show();
+  }).finally(() => quickPick.dispose());
 }
 
 /** @param projects connected projects in a trusted workspace */
 export async function showShareChecklist(app: App, projects: readonly Project[], checklist: Checklist): Promise<void> {
-  const { includes, ifEmpty } = checklist;
-  const shareable = await Promise.all(
+  const { includes, emptyMessage } = checklist;
+  const projectChanges = await Promise.all(
     projects.map(async (project) => ({ project, ...(await loadShareable(app, project)) })),
   );
-  const choices = shareable.flatMap(({ project, entries }) =>
+  const choices = projectChanges.flatMap(({ project, entries }) =>
     entries.filter(includes).map((entry) => ({ project, entry })),
   );
-  const blocked = shareable.flatMap(({ contested }) => contested).filter(({ id }) => includes({ id, state: 'edited' }));
-  const [conflict, ...otherConflicts] = shareable.flatMap(({ conflicts }) => conflicts);
+  const contestedEntries = projectChanges
+    .flatMap(({ contested }) => contested)
+    .filter(({ id }) => includes({ id, state: 'edited' }));
+  const [conflict, ...otherConflicts] = projectChanges.flatMap(({ conflicts }) => conflicts);
   if (conflict !== undefined) {
     void showWarning(
       otherConflicts.length === 0 ? conflict : `${conflict} Run "ctx status" to see ${otherConflicts.length} more.`,
     );
   }
-  if (blocked.length > 0) {
-    const titles = blocked.map(({ title }) => `"${toPlainTitle(title)}"`).join(', ');
+  if (contestedEntries.length > 0) {
+    const titles = contestedEntries.map(({ title }) => `"${toPlainTitle(title)}"`).join(', ');
     void showWarning(
       `These edits aren't based on the newest shared version, so they won't be shared: ${titles}. Merge or rebase first, or share an entry from its file to overwrite that version.`,
     );
-  } else if (choices.length === 0 && conflict === undefined && ifEmpty !== undefined) showSuccess(ifEmpty);
+  } else if (choices.length === 0 && conflict === undefined && emptyMessage !== undefined) showSuccess(emptyMessage);
   if (choices.length === 0) return;
   for (const [project, picked] of groupBy(await pickEntries(choices, checklist), (choice) => choice.project)) {
     const entries = picked.map(({ entry }) => entry);
@@ -122,15 +129,15 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
 /** Asks again about an entry that changed while the checklist was open, because an agent or Git may have changed it. */
 async function sharePicked(app: App, project: Project, picked: readonly UnsharedEntry[]): Promise<void> {
   const { unchanged, changed } = matchPickedEntries(picked, (await loadShareable(app, project)).entries);
-  const outgoing = unchanged.map(({ next }) => ({ ...next, meta: { tool: 'vscode' } }));
-  await app.sharing.shareAll(project, outgoing);
+  const entriesToShare = unchanged.map(({ nextVersion }) => ({ ...nextVersion, meta: { tool: 'vscode' } }));
+  await app.sharing.shareAll(project, entriesToShare);
   if (changed.length === 0) return;
   const ids = new Set(changed.map(({ id }) => id));
   await showShareChecklist(app, [project], {
     title: 'These Entries Just Changed. Share the New Text?',
     includes: ({ id }) => ids.has(id),
-    ifEmpty: 'Nothing to share',
-    isChosen: true,
+    emptyMessage: 'Nothing to share',
+    isPreselected: true,
   });
 }
 
@@ -141,11 +148,11 @@ export async function shareUnshared(app: App): Promise<void> {
   const pendingSends = listConnected()
     .filter(({ shares }) => shares.pending > 0)
     .map((project) => publishPending(app, project));
-  const ifEmpty = pendingSends.length === 0 ? 'Nothing to share' : undefined;
+  const emptyMessage = pendingSends.length === 0 ? 'Nothing to share' : undefined;
   // Don't wait for an unreachable hub before showing the checklist.
   await Promise.all([
     ...pendingSends,
-    showShareChecklist(app, listConnected(), { title: 'Share Entries', includes: () => true, ifEmpty }),
+    showShareChecklist(app, listConnected(), { title: 'Share Entries', includes: () => true, emptyMessage }),
   ]);
 }
 
@@ -154,7 +161,7 @@ export const shareEdited = (app: App, project: Project): Promise<void> =>
   showShareChecklist(app, [project], {
     title: 'Share Edited Entries',
     includes: ({ state }) => state === 'edited' || state === 'deleted',
-    ifEmpty: 'No edited entries to share',
+    emptyMessage: 'No edited entries to share',
   });
 
 /** Opens the entry of a row in "Not shared yet", and asks for confirmation. */
@@ -165,7 +172,7 @@ export async function shareUnsharedRow(app: App, row: unknown): Promise<void> {
   await showShareChecklist(app, [project], {
     title: 'Share This Entry?',
     includes: (entry) => entry.id === id,
-    ifEmpty: 'Nothing to share',
-    isChosen: true,
+    emptyMessage: 'Nothing to share',
+    isPreselected: true,
   });
 }

@@ -55,8 +55,8 @@ export async function createEntry(app: App, type: EntryType, values: FieldValues
   const entry = await addLocally(project, type, { ...values, title });
   saveDraft();
   // Skip the prompts when a keybinding or another extension provides every value.
-  const next = isComplete ? entry : await promptForReplacedEntries(project, entry, app.sharing);
-  return next && app.sharing.share(project, next);
+  const entryToShare = isComplete ? entry : await promptForReplacedEntries(project, entry, app.sharing);
+  return entryToShare && app.sharing.share(project, entryToShare);
 }
 
 /**
@@ -64,26 +64,26 @@ export async function createEntry(app: App, type: EntryType, values: FieldValues
  * @param saveDraft called whenever the text changes, because `showInputBox` would report the final change too late
  */
 function askTitle(type: EntryType, draft: string, saveDraft: (text: string) => void): Promise<string | undefined> {
-  const box = vscode.window.createInputBox();
+  const inputBox = vscode.window.createInputBox();
   const [[, prompt, example] = []] = FIELD_STEPS[type];
-  box.title = `Share ${getTypeInfo(type).name}`;
-  box.prompt = prompt;
-  box.placeholder = example;
-  box.value = draft;
-  box.ignoreFocusOut = true;
+  inputBox.title = `Share ${getTypeInfo(type).name}`;
+  inputBox.prompt = prompt;
+  inputBox.placeholder = example;
+  inputBox.value = draft;
+  inputBox.ignoreFocusOut = true;
   const title = new Promise<string | undefined>((resolve) => {
-    box.onDidChangeValue((text) => {
-      box.validationMessage = undefined;
+    inputBox.onDidChangeValue((text) => {
+      inputBox.validationMessage = undefined;
       saveDraft(text);
     });
-    box.onDidAccept(() => {
-      if (isPlaceholder(box.value)) box.validationMessage = 'Enter a descriptive title.';
-      else resolve(box.value.trim());
+    inputBox.onDidAccept(() => {
+      if (isPlaceholder(inputBox.value)) inputBox.validationMessage = 'Enter a descriptive title.';
+      else resolve(inputBox.value.trim());
     });
-    box.onDidHide(() => resolve(undefined));
-    box.show();
+    inputBox.onDidHide(() => resolve(undefined));
+    inputBox.show();
   });
-  return title.finally(() => box.dispose());
+  return title.finally(() => inputBox.dispose());
 }
 
 /** Inserts an entry template with tab stops for the missing values. The user then shares the entry via its CodeLens. */
@@ -93,8 +93,8 @@ async function insertDraft(
   values: FieldValues,
   code?: CodeSelection,
 ): Promise<void> {
-  const empty = createEmptyDraft({ type, id: uuid(), date: formatLocalDate(new Date()) }, values);
-  const draft = cleanDraft(code === undefined ? empty : addCodeSelection(empty, code));
+  const emptyDraft = createEmptyDraft({ type, id: uuid(), date: formatLocalDate(new Date()) }, values);
+  const draft = cleanDraft(code === undefined ? emptyDraft : addCodeSelection(emptyDraft, code));
   checkDraftStructure(draft, (field) => field);
   await ensureContextFolder(project);
   const file = await prepareFileForDraft(project.paths, { ...draft, title: values['title'] ?? '' });
@@ -155,7 +155,7 @@ export async function shareSelection(app: App, argument: unknown): Promise<void>
   const parts = editor === undefined ? [] : readSelectedParts(editor);
   if (editor === undefined || parts.length === 0) return showInfo('Select the text to share first.');
   const project = await chooseTrustedProject(app);
-  const type = project && (ENTRY_TYPES.find((known) => known === argument) ?? (await pickEntryType()));
+  const type = project && (ENTRY_TYPES.find((entryType) => entryType === argument) ?? (await pickEntryType()));
   if (project === undefined || type === undefined) return;
   const { languageId, uri } = editor.document;
   await insertDraft(project, type, {}, { language: languageId, file: toProjectPath(project, uri), parts });
@@ -174,7 +174,7 @@ function getLocation(argument: unknown): { readonly uri: vscode.Uri; readonly of
 export async function shareExisting(app: App, argument: unknown): Promise<unknown> {
   const location = getLocation(argument);
   const file = location && classifyContextFile(location.uri.fsPath);
-  const project = location && app.projects.of(location.uri);
+  const project = location && app.projects.findByUri(location.uri);
   if (location === undefined || file?.role !== 'own' || project === undefined)
     return showInfo('Place the cursor in an entry in a .context file first.');
   if (!belongsToProject(file, project.paths.root))
@@ -182,27 +182,27 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   if (!(await requireTrust())) return undefined;
   const entry = await saveAndFindEntry(file.type, location.uri, location.offset);
   if (entry === undefined) return showInfo('There is no entry at the cursor.');
-  const missing = listUnfilledFields(entry).join(', ');
-  if (missing !== '') return showInfo(`Fill in these fields before sharing: ${missing}.`);
+  const missingFields = listUnfilledFields(entry).join(', ');
+  if (missingFields !== '') return showInfo(`Fill in these fields before sharing: ${missingFields}.`);
   await requireShareable(project.paths, project.origin, getLocalId(entry, project.origin));
   return shareLocalEntry(app.sharing, project, entry);
 }
 
 /**
  * Shares an entry. If the entry isn't based on the newest shared version, asks before overwriting that version.
- * @param before the entry's previous text, if the extension made the edit itself
+ * @param originalText the entry's previous text, if the extension made the edit itself
  */
 async function shareLocalEntry(
   sharing: Sharing,
   project: Project,
   entry: ContextEntry,
-  before?: string,
+  originalText?: string,
 ): Promise<unknown> {
   try {
-    const published = await toPublishable(project, entry, { originalText: before });
-    const isNew = project.shares.states[published.id] === undefined && published.supersedes === undefined;
-    const next = isNew ? await promptForReplacedEntries(project, published, sharing) : published;
-    return next && (await sharing.share(project, next));
+    const publishedEntry = await toPublishable(project, entry, { originalText });
+    const isNew = project.shares.states[publishedEntry.id] === undefined && publishedEntry.supersedes === undefined;
+    const entryToShare = isNew ? await promptForReplacedEntries(project, publishedEntry, sharing) : publishedEntry;
+    return entryToShare && (await sharing.share(project, entryToShare));
   } catch (error) {
     if (!(error instanceof HubError) || error.code !== 'id_conflict') throw error;
   }
@@ -225,8 +225,8 @@ async function promptForReplacedEntries(
   const { paths, origin } = project;
   const { id, content } = entry;
   const title = getTitle(content);
-  const similar = await findSimilarEntries(paths, { id, title, content }, { project: origin, env: process.env });
-  const candidates = similar.filter(
+  const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project: origin, env: process.env });
+  const candidates = similarEntries.filter(
     (candidate) => candidate.source === 'local' && getEntryStatus(candidate) !== 'past',
   );
   if (candidates.length === 0) return entry;
@@ -235,25 +235,25 @@ async function promptForReplacedEntries(
     description: candidate.type,
     candidate,
   }));
-  const picked = await vscode.window.showQuickPick(items, {
+  const pickedItems = await vscode.window.showQuickPick(items, {
     title: 'Does the new entry replace one of these?',
     placeHolder: 'Select any entries this replaces, then press Enter to share',
     canPickMany: true,
     ignoreFocusOut: true,
   });
-  if (picked === undefined) {
+  if (pickedItems === undefined) {
     showSuccess('Saved in .context, not shared');
     return undefined;
   }
-  if (picked.length === 0) return entry;
+  if (pickedItems.length === 0) return entry;
   await saveContextFiles(project);
-  const replaces = picked.map(({ candidate }) => formatReference(candidate)).join('; ');
+  const replaces = pickedItems.map(({ candidate }) => formatReference(candidate)).join('; ');
   await setLocalMetadata(paths, entry, { replaces }, { project: origin });
   const today = formatLocalDay(new Date());
-  for (const { candidate } of picked)
+  for (const { candidate } of pickedItems)
     await setLocalMetadata(paths, candidate, buildRetiredFields(today, '', { id }), { project: origin });
   const savedEntries = new Map((await readLocalEntries(paths, origin)).map((local) => [local.id, local.entry]));
-  for (const { candidate } of picked) {
+  for (const { candidate } of pickedItems) {
     const replacedEntry = savedEntries.get(candidate.id);
     if (replacedEntry === undefined || project.shares.states[candidate.id] === undefined) continue;
     await shareLocalEntry(sharing, project, replacedEntry, getSharedContent(candidate));

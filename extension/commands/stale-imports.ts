@@ -98,13 +98,15 @@ class ProjectWatcher implements vscode.Disposable {
       });
       this.diagnostics.set(vscode.Uri.file(path.join(paths.root, change.source)), [diagnostic]);
     }
-    const [first, ...otherChanges] = changes;
-    if (first === undefined || this.hasNotified) return;
+    const [firstChange, ...otherChanges] = changes;
+    if (firstChange === undefined || this.hasNotified) return;
     this.hasNotified = true;
-    const files = otherChanges.length === 0 ? `${first.source} has` : `${changes.length} files in ${name} have`;
+    const subject = otherChanges.length === 0 ? `${firstChange.source} has` : `${changes.length} files in ${name} have`;
     // Don't wait for the update, which would hold up the notification queue.
     const run = (): void => void vscode.commands.executeCommand('ctxHub.updateImports', id);
-    void queueNotification(() => showInfo(`${files} changed since the last import.`, { title: 'Update Entries', run }));
+    void queueNotification(() =>
+      showInfo(`${subject} changed since the last import.`, { title: 'Update Entries', run }),
+    );
   }
 }
 
@@ -116,7 +118,7 @@ export function watchImports(app: App): vscode.Disposable {
     hasImportsByProject.set(project, hasImported);
     setContext(
       'ctxHub.hasImported',
-      app.projects.all.some((open) => hasImportsByProject.get(open) === true),
+      app.projects.all.some((openProject) => hasImportsByProject.get(openProject) === true),
     );
   };
   const update = (): void => {

@@ -38,21 +38,21 @@ import { createRuleFile, refreshAgentIndex } from './rule-files';
  */
 async function createFromDraft(app: App, project: Project, draft: RuleDraft, origin?: string): Promise<void> {
   const root = project.id;
-  const chosen = await chooseCheck(app, root, draft);
-  const name = chosen && (await askRuleName(app, root, chosen));
-  if (chosen === undefined || name === undefined) return;
+  const chosenCheck = await chooseCheck(app, root, draft);
+  const name = chosenCheck && (await askRuleName(app, root, chosenCheck));
+  if (chosenCheck === undefined || name === undefined) return;
   if (origin !== undefined) {
     const question = `This text comes from ${origin}. Make it a rule in ${project.name}? Your AI agents will follow it too.`;
-    const rule = await app.rules.service.call('describeDraft', name, chosen.definition, `An entry from ${origin}`);
-    const text = formatRuleFile(chosen.definition);
+    const rule = await app.rules.service.call('describeDraft', name, chosenCheck.definition, `An entry from ${origin}`);
+    const text = formatRuleFile(chosenCheck.definition);
     if (!(await confirmRule(app.rules.promptPage, { kind: 'create', question, rule, text }))) return;
   }
   revealExistingViolations(path.join(root, RULES_DIR, `${name}.md`));
-  await createRuleFile(app, project, chosen.definition, name);
-  const [first] = chosen.trial?.matches.listed ?? [];
-  if (first !== undefined) await openRuleMatch({ ...first, file: path.join(root, first.file) });
-  const beside = { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true };
-  await showRulePage({ root, id: name }, { preview: false, ...(first && beside) });
+  await createRuleFile(app, project, chosenCheck.definition, name);
+  const [firstMatch] = chosenCheck.trial?.matches.listed ?? [];
+  if (firstMatch !== undefined) await openRuleMatch({ ...firstMatch, file: path.join(root, firstMatch.file) });
+  const besideOptions = { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true };
+  await showRulePage({ root, id: name }, { preview: false, ...(firstMatch && besideOptions) });
   await refreshAgentIndex(app, project);
   showSuccess('Rule created');
 }
@@ -78,8 +78,8 @@ async function pickGuideline(app: App): Promise<void> {
     items: rankGuidelines(guidelines).map(toItem),
   };
   const countedItems = countGuidelineMatches(service, project.id, guidelines).then((ranked) => ranked.map(toItem));
-  const chosen = await pickWhileCounting(options, countedItems);
-  if (chosen !== undefined) await createFromDraft(app, project, chosen.guideline.draft);
+  const chosenItem = await pickWhileCounting(options, countedItems);
+  if (chosenItem !== undefined) await createFromDraft(app, project, chosenItem.guideline.draft);
 }
 
 /** @returns undefined if the cursor is in neither an entry nor a guideline */
@@ -102,7 +102,7 @@ export async function turnIntoRule(app: App, argument: unknown): Promise<void> {
   const editor = vscode.window.activeTextEditor;
   const { root, guideline } = (argument ?? {}) as { readonly root?: string; readonly guideline?: Guideline };
   if (!(await requireTrust())) return;
-  const project = root === undefined ? editor && app.projects.of(editor.document.uri) : app.projects.byId(root);
+  const project = root === undefined ? editor && app.projects.findByUri(editor.document.uri) : app.projects.byId(root);
   const draft = guideline?.draft ?? (project && editor && (await draftAtCursor(app, project, editor)));
   await (project === undefined || draft === undefined ? pickGuideline(app) : createFromDraft(app, project, draft));
 }

@@ -48,7 +48,7 @@ export async function askGlobsAndPattern(
     (text) => compileGlobs(splitGlobList(text).filter((glob) => glob !== '')),
   );
   if (globList === undefined) return undefined;
-  const forbid = await askSetting(
+  const forbidPattern = await askSetting(
     {
       title: `${command}: Check`,
       prompt: 'Which text breaks the rule? Enter a regular expression, or leave empty for no check.',
@@ -57,16 +57,19 @@ export async function askGlobsAndPattern(
     },
     (text) => compilePattern(text, 'forbid'),
   );
-  if (forbid === undefined) return undefined;
+  if (forbidPattern === undefined) return undefined;
   const globs = splitGlobList(globList).filter((glob) => glob !== '');
-  return toDraftDefinition({ ...draft, globs }, forbid.trim() === '' ? [] : [{ kind: 'forbid', value: forbid }]);
+  return toDraftDefinition(
+    { ...draft, globs },
+    forbidPattern.trim() === '' ? [] : [{ kind: 'forbid', value: forbidPattern }],
+  );
 }
 
 async function createAndOpen(app: App, project: Project, definition: RuleDefinition): Promise<void> {
   const file = await createRuleFile(app, project, definition);
   const document = await vscode.workspace.openTextDocument(file);
-  const end = document.lineAt(document.lineCount - 1).range;
-  await vscode.window.showTextDocument(document, { preview: false, selection: end });
+  const lastLineRange = document.lineAt(document.lineCount - 1).range;
+  await vscode.window.showTextDocument(document, { preview: false, selection: lastLineRange });
   await refreshAgentIndex(app, project);
   showSuccess('Rule created. Add the reason below its title.');
 }
@@ -128,8 +131,8 @@ async function reviewAndShare(app: App, project: Project, name: string, replace:
   const { service } = app.rules;
   const { entry, previous } = await service.call('prepareShare', project.id, name, replace);
   if (!(await confirmShare(app, project, name, { content: entry.content, previous }))) return;
-  const latest = await service.call('prepareShare', project.id, name, replace);
-  if (latest.entry.content === entry.content) await app.sharing.share(project, latest.entry);
+  const latestShare = await service.call('prepareShare', project.id, name, replace);
+  if (latestShare.entry.content === entry.content) await app.sharing.share(project, latestShare.entry);
   else await reviewAndShare(app, project, name, replace);
 }
 
@@ -148,7 +151,9 @@ export async function shareRule(app: App, argument: unknown): Promise<void> {
   const uri = argument instanceof vscode.Uri ? argument : vscode.window.activeTextEditor?.document.uri;
   const file = getRuleTarget(argument)?.path ?? uri?.fsPath ?? '';
   if (!(await requireTrust())) return;
-  const document = vscode.workspace.textDocuments.find((open) => open.isDirty && open.uri.fsPath === file);
+  const document = vscode.workspace.textDocuments.find(
+    (openDocument) => openDocument.isDirty && openDocument.uri.fsPath === file,
+  );
   if (document !== undefined && !(await document.save())) return;
   await Promise.all(workspace.all.map((state) => state.reload()));
   const rule = workspace.findLocalRule(file);

@@ -29,18 +29,18 @@ const INLINE_MARKUP: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Placeholders in the private use area, which protect the characters of code spans while markup is removed. */
-const PROTECTED = '_*~<[';
+const PROTECTED_CHARACTERS = '_*~<[';
 const protect = (code: string): string =>
-  code.replaceAll(/[_*~<[]/g, (character) => String.fromCharCode(0xf8f0 + PROTECTED.indexOf(character)));
+  code.replaceAll(/[_*~<[]/g, (character) => String.fromCharCode(0xf8f0 + PROTECTED_CHARACTERS.indexOf(character)));
 const unprotect = (text: string): string =>
-  text.replaceAll(/[\uF8F0-\uF8F4]/g, (character) => PROTECTED.charAt(character.charCodeAt(0) - 0xf8f0));
+  text.replaceAll(/[\uF8F0-\uF8F4]/g, (character) => PROTECTED_CHARACTERS.charAt(character.charCodeAt(0) - 0xf8f0));
 
 /** Formats a title or a line of an entry for a quick pick, without its inline Markdown. */
 export function toQuickPickText(markdown: string): string {
   let text = markdown.slice(0, MAX_CONVERTED_LENGTH);
   for (const { start, end } of findCodeSpans(text).toReversed())
     text = text.slice(0, start) + protect(text.slice(start, end).replaceAll(/^`+|(?<!`)`+$/g, '')) + text.slice(end);
-  for (const [markup, plain] of INLINE_MARKUP) text = text.replaceAll(markup, plain);
+  for (const [markup, replacement] of INLINE_MARKUP) text = text.replaceAll(markup, replacement);
   return withoutIcons(unprotect(toPlainTitle(text)));
 }
 

@@ -27,8 +27,8 @@ type ShowMessage = (message: string, ...titles: string[]) => Thenable<string | u
 const createNotifier =
   (show: ShowMessage) =>
   async (message: string, ...actions: MessageAction[]): Promise<void> => {
-    const chosen = await show(toMessageText(message, MAX_MESSAGE_LENGTH), ...actions.map(({ title }) => title));
-    await actions.find(({ title }) => title === chosen)?.run();
+    const chosenTitle = await show(toMessageText(message, MAX_MESSAGE_LENGTH), ...actions.map(({ title }) => title));
+    await actions.find(({ title }) => title === chosenTitle)?.run();
   };
 export const showInfo = createNotifier(vscode.window.showInformationMessage);
 export const showWarning = createNotifier(vscode.window.showWarningMessage);
@@ -90,7 +90,7 @@ export function registerCommands(
   table: Readonly<Record<`ctxHub.${string}`, CommandHandler>>,
   log: vscode.LogOutputChannel,
 ): vscode.Disposable {
-  const registered = Object.entries(table).map(([name, handler]) =>
+  const registrations = Object.entries(table).map(([name, handler]) =>
     vscode.commands.registerCommand(name, async (...args: unknown[]) => {
       try {
         return await handler(...args);
@@ -102,5 +102,5 @@ export function registerCommands(
       }
     }),
   );
-  return vscode.Disposable.from(...registered);
+  return vscode.Disposable.from(...registrations);
 }

@@ -32,10 +32,10 @@ async function loadReferences(
   { origin: owner, content }: Pick<StoredEntry, 'origin' | 'content'>,
 ): Promise<EntryLinks['resolve']> {
   const scope = { types: ENTRY_TYPES, project, includesArchived: true, env: process.env, onWarning: () => undefined };
-  const find = await loadReferencedEntries(findReferences(content), paths, scope);
+  const findReferenced = await loadReferencedEntries(findReferences(content), paths, scope);
   return ({ origin = owner, id }) => {
-    const referenced = find(origin, id);
-    return referenced && { ...referenced, origin };
+    const referencedEntry = findReferenced(origin, id);
+    return referencedEntry && { ...referencedEntry, origin };
   };
 }
 
@@ -52,10 +52,10 @@ async function renderEntry(
   const { getExcerpt = (content: string): string => content, note } = options;
   const { origin, type, id } = name;
   const isOwn = origin === project.origin;
-  const local = isOwn ? await loadLocalEntries(project.paths, type, origin, () => undefined) : [];
-  const fullEntry = local.find((entry) => entry.id === id) ?? (await project.findReceived(name));
+  const localEntries = isOwn ? await loadLocalEntries(project.paths, type, origin, () => undefined) : [];
+  const fullEntry = localEntries.find((entry) => entry.id === id) ?? (await project.findReceived(name));
   if (fullEntry === undefined) return undefined;
-  const excerpt = { origin, content: getExcerpt(fullEntry.content), ...project.reportsOf(name) };
+  const excerpt = { origin, content: getExcerpt(fullEntry.content), ...project.getReports(name) };
   const links = { ...options, resolve: await loadReferences(project, excerpt) };
   if ('digest' in fullEntry) return renderEntryDocument({ ...fullEntry, ...excerpt }, links);
   return renderEntryMarkdown({ type, ...excerpt }, [], note ?? 'From this project.', links);
@@ -96,16 +96,16 @@ export function parseEntryUri(uri: vscode.Uri): EntryAddress | undefined {
 }
 
 export function provideDocuments(projects: WorkspaceProjects): vscode.Disposable {
-  const changed = new vscode.EventEmitter<vscode.Uri>();
+  const changeEmitter = new vscode.EventEmitter<vscode.Uri>();
   // Refresh open documents, because they may still show retracted text or be missing a new flag.
   const refreshListener = projects.onFeedEvent(([, { kind }]) => {
     const openDocuments = vscode.workspace.textDocuments.filter(
       ({ uri }) => kind === 'marked' && uri.scheme === SCHEME,
     );
-    for (const { uri } of openDocuments) changed.fire(uri);
+    for (const { uri } of openDocuments) changeEmitter.fire(uri);
   });
   const provider = vscode.workspace.registerTextDocumentContentProvider(SCHEME, {
-    onDidChange: changed.event,
+    onDidChange: changeEmitter.event,
     provideTextDocumentContent: async (uri) => {
       const address = parseEntryUri(uri);
       const project = address && projects.byId(address.source);
@@ -114,7 +114,7 @@ export function provideDocuments(projects: WorkspaceProjects): vscode.Disposable
       return text ?? 'This entry is no longer available.';
     },
   });
-  return vscode.Disposable.from(changed, refreshListener, provider);
+  return vscode.Disposable.from(changeEmitter, refreshListener, provider);
 }
 
 /** @param preserveFocus keeps the focus in the quick pick while previewing */
@@ -151,9 +151,9 @@ const MAX_HOVER_LINES = 12;
 const MAX_HOVER_LENGTH = 1_200;
 
 function truncateForHover(content: string): string {
-  const start = content.slice(0, MAX_HOVER_LENGTH).replace(/[\uD800-\uDBFF]$/, '');
-  const lines = start.split('\n', MAX_HOVER_LINES).join('\n');
-  return lines.length === content.length ? content : `${lines.trimEnd()}\n…`;
+  const leadingText = content.slice(0, MAX_HOVER_LENGTH).replace(/[\uD800-\uDBFF]$/, '');
+  const leadingLines = leadingText.split('\n', MAX_HOVER_LINES).join('\n');
+  return leadingLines.length === content.length ? content : `${leadingLines.trimEnd()}\n…`;
 }
 
 function describeShareState({ own, sequence }: FeedRow['entry']): string {
@@ -163,19 +163,19 @@ function describeShareState({ own, sequence }: FeedRow['entry']): string {
 
 /** Whether the user raised an entry's flag or owns the entry, and is therefore offered to clear the flag. */
 export function canClearFlag(project: Project | undefined, entry: Pick<EntryName, 'origin' | 'id'>): boolean {
-  const flag = project?.reportsOf(entry).flag;
+  const flag = project?.getReports(entry).flag;
   if (flag === undefined || project?.connection === undefined) return false;
   return entry.origin === project.origin || getPersonName(flag.client) === getPersonName(project.connection.client);
 }
 
-const OPEN = ['ctxHub.feed.openEntry', 'Open'] as const;
-const ACTIONS = [
-  OPEN,
+const OPEN_ACTION = ['ctxHub.feed.openEntry', 'Open'] as const;
+const RECEIVED_ENTRY_ACTIONS = [
+  OPEN_ACTION,
   ['ctxHub.feed.copyIntoProject', 'Copy into This Project'],
   ['ctxHub.feed.markOutdated', 'Mark as Outdated'],
 ];
-const CLEAR_FLAG = ['ctxHub.feed.clearFlag', 'Clear Flag'];
-const LOCAL_ENTRY_ACTIONS = [OPEN, ['ctxHub.feed.takeBack', 'Retract']];
+const CLEAR_FLAG_ACTION = ['ctxHub.feed.clearFlag', 'Clear Flag'];
+const LOCAL_ENTRY_ACTIONS = [OPEN_ACTION, ['ctxHub.feed.takeBack', 'Retract']];
 
 /**
  * Builds the hover for a feed row. The entry text is sanitized, so only the action links below it can run commands.
@@ -191,12 +191,12 @@ export async function buildHover(
   const text = project && (await renderEntry(project, entry, { getExcerpt, note: describeShareState(entry) }));
   if (text === undefined) return undefined;
   const actions = [
-    ...(entry.own === undefined ? ACTIONS : LOCAL_ENTRY_ACTIONS),
-    ...(canClearFlag(project, entry) ? [CLEAR_FLAG] : []),
+    ...(entry.own === undefined ? RECEIVED_ENTRY_ACTIONS : LOCAL_ENTRY_ACTIONS),
+    ...(canClearFlag(project, entry) ? [CLEAR_FLAG_ACTION] : []),
   ];
-  const node = JSON.stringify([{ kind: 'entry', entry, source, unread }]);
+  const argumentsJson = JSON.stringify([{ kind: 'entry', entry, source, unread }]);
   // Escape parentheses, which would end the Markdown link early.
-  const argument = encodeURIComponent(node).replaceAll('(', '%28').replaceAll(')', '%29');
+  const argument = encodeURIComponent(argumentsJson).replaceAll('(', '%28').replaceAll(')', '%29');
   const links = actions.map(([command = '', title = '']) => `[${title}](command:${command}?${argument})`);
   // Use a smaller heading for the title, because a top-level heading is too large for a hover.
   const hover = new vscode.MarkdownString(`${text.replace('\n# ', '\n### ')}\n${links.join(' · ')}`);

@@ -17,7 +17,7 @@ import { type EntryReference, splitAtReferences } from '../../core/review/refere
  * The maximum length of an entry that is rendered as Markdown. Rendering a longer entry would block the editor for
  * seconds, so such entries are shown verbatim.
  */
-const MAX_LENGTH = 200_000;
+const MAX_RENDERED_LENGTH = 200_000;
 
 /** Escapes every character that has a special meaning in Markdown, whether inline or at the start of a line. */
 const escapeMarkdown = (text: string): string =>
@@ -31,8 +31,8 @@ const escapeMarkdown = (text: string): string =>
 function toCodeSpan(text: string): string {
   const line = text.replaceAll('\n', ' ');
   const delimiter = '`'.repeat(Math.max(0, ...(line.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
-  const space = /^`|`$|^ .* $/.test(line) ? ' ' : '';
-  return line.trim() === '' ? escapeMarkdown(text) : `${delimiter}${space}${line}${space}${delimiter}`;
+  const padding = /^`|`$|^ .* $/.test(line) ? ' ' : '';
+  return line.trim() === '' ? escapeMarkdown(text) : `${delimiter}${padding}${line}${padding}${delimiter}`;
 }
 
 const renderDestination = ({ href, title }: Tokens.Link | Tokens.Image): string =>
@@ -53,21 +53,21 @@ const renderInline = (tokens: readonly Token[] = [], depth = 0): string =>
 function renderInlineToken(token: Token, depth: number): string {
   if (depth > MAX_MARKDOWN_DEPTH) return escapeMarkdown(token.raw);
   const { type, tokens, text } = token as Tokens.Generic & { readonly text: string };
-  const inner = renderInline(tokens, depth + 1);
+  const innerMarkdown = renderInline(tokens, depth + 1);
   const delimiter = EMPHASIS_DELIMITERS[type];
-  if (delimiter !== undefined) return delimiter + inner + delimiter;
+  if (delimiter !== undefined) return delimiter + innerMarkdown + delimiter;
   switch (type) {
     case 'checkbox':
       return '';
     case 'text':
     case 'escape':
-      return tokens === undefined ? escapeMarkdown(decodeEntities(text)) : inner;
+      return tokens === undefined ? escapeMarkdown(decodeEntities(text)) : innerMarkdown;
     case 'codespan':
       return toCodeSpan(decodeEntities(text));
     case 'br':
       return '\\\n';
     case 'link':
-      return renderLink(token as Tokens.Link, inner);
+      return renderLink(token as Tokens.Link, innerMarkdown);
     case 'image':
       return escapeMarkdown(decodeEntities(text)) + renderDestination(token as Tokens.Image);
     default:
@@ -134,10 +134,11 @@ function renderReferenceField({ type, raw }: Token, links: EntryLinks): string |
 
 /** Renders a paragraph. If the paragraph is a field, the field name goes on its own line above the value. */
 function renderParagraph(tokens: readonly Token[], depth: number): string {
-  const [name, first, ...rest] = tokens;
-  if (depth > 1 || name?.type !== 'strong' || first?.raw.startsWith(':') !== true) return renderInline(tokens, depth);
-  const text = renderInline([{ ...first, text: first.raw.slice(1).trimStart() }, ...rest], depth);
-  return renderInlineToken(name, depth) + (text === '' ? '' : `\\\n${text}`);
+  const [nameToken, firstValueToken, ...rest] = tokens;
+  if (depth > 1 || nameToken?.type !== 'strong' || firstValueToken?.raw.startsWith(':') !== true)
+    return renderInline(tokens, depth);
+  const text = renderInline([{ ...firstValueToken, text: firstValueToken.raw.slice(1).trimStart() }, ...rest], depth);
+  return renderInlineToken(nameToken, depth) + (text === '' ? '' : `\\\n${text}`);
 }
 
 function renderBlock(token: Token, depth: number): string {
@@ -181,7 +182,7 @@ export const sanitizeInlineMarkdown = (line: string): string =>
   renderInline(Lexer.lexInline(line)).replaceAll('\n', ' ');
 
 export function sanitizeMarkdown(text: string, links = NO_LINKS): string {
-  if (text.length > MAX_LENGTH) return renderCodeBlock(text);
+  if (text.length > MAX_RENDERED_LENGTH) return renderCodeBlock(text);
   try {
     return renderBlocks(Lexer.lex(text), 0, links);
   } catch {
@@ -252,8 +253,8 @@ export function renderEntryMarkdown(
 
 /** Renders a received entry, always identifying the project and client that shared it. */
 export function renderEntryDocument(entry: StoredEntry & EntryReports, links?: EntryLinks): string {
-  const { client, timestamp, received_at: received, sequence } = entry;
-  const source = `From another project · #${sequence} · Shared by ${escapeMarkdown(escapeLine(client))} on ${formatDay(received)}.`;
+  const { client, timestamp, received_at: receivedAt, sequence } = entry;
+  const source = `From another project · #${sequence} · Shared by ${escapeMarkdown(escapeLine(client))} on ${formatDay(receivedAt)}.`;
   return renderEntryMarkdown(
     { ...entry, kind: getEntryKind(entry) },
     [escapeMarkdown(escapeLine(getPersonName(client))), formatDay(timestamp)],

@@ -25,18 +25,18 @@ interface LocatedWarning extends EntryWarning {
 
 function findWarnings(projects: WorkspaceProjects, document: vscode.TextDocument): readonly LocatedWarning[] {
   const file = classifyContextFile(document.uri.fsPath);
-  const project = file === undefined ? undefined : projects.of(document.uri);
+  const project = file === undefined ? undefined : projects.findByUri(document.uri);
   if (file === undefined || file.role === 'mirror' || project === undefined) return [];
-  return parseContext(file.type, document.getText()).entries.flatMap((local) => {
-    const entry = { origin: project.origin, type: local.type, id: getLocalId(local, project.origin) };
-    const warnings = getWarnings(project.reportsOf(entry));
+  return parseContext(file.type, document.getText()).entries.flatMap((localEntry) => {
+    const entry = { origin: project.origin, type: localEntry.type, id: getLocalId(localEntry, project.origin) };
+    const warnings = getWarnings(project.getReports(entry));
     if (warnings.length === 0) return [];
-    const { range } = document.lineAt(document.positionAt(local.span.start));
+    const { range } = document.lineAt(document.positionAt(localEntry.span.start));
     // As in `ctx review`, confirming or retiring an entry dismisses earlier replacements.
-    const confirmed = getMetadataField(local.content, 'confirmed') ?? '';
-    const isObsolete = getEntryStatus(local) === 'past';
+    const confirmedDate = getMetadataField(localEntry.content, 'confirmed') ?? '';
+    const isObsolete = getEntryStatus(localEntry) === 'past';
     return warnings
-      .filter(({ replacement }) => replacement === undefined || (!isObsolete && replacement.date > confirmed))
+      .filter(({ replacement }) => replacement === undefined || (!isObsolete && replacement.date > confirmedDate))
       .map((warning) => ({ ...warning, source: project.id, entry, range }));
   });
 }
@@ -48,14 +48,14 @@ function toLenses(warning: LocatedWarning): vscode.CodeLens[] {
     const uri = entryUri(source, { ...replacement, origin: replacement.project });
     return [new vscode.CodeLens(range, { title, command: 'markdown.showPreview', arguments: [uri] })];
   }
-  const clear = {
+  const clearFlagCommand = {
     title: 'Clear Flag',
     tooltip: 'Tell all readers that this is fixed or that the entry still applies',
     command: 'ctxHub.feed.clearFlag',
     arguments: [{ kind: 'entry', source, entry }],
   };
   // The action comes first, because a long reason would push it out of view.
-  return [new vscode.CodeLens(range, clear), new vscode.CodeLens(range, { title, command: '' })];
+  return [new vscode.CodeLens(range, clearFlagCommand), new vscode.CodeLens(range, { title, command: '' })];
 }
 
 function toDiagnostic(warning: LocatedWarning): vscode.Diagnostic {
@@ -69,29 +69,29 @@ function toDiagnostic(warning: LocatedWarning): vscode.Diagnostic {
 
 export function provideEntryWarnings(projects: WorkspaceProjects): vscode.Disposable {
   const diagnostics = vscode.languages.createDiagnosticCollection('ctx Hub flags');
-  const changed = new vscode.EventEmitter<void>();
+  const changeEmitter = new vscode.EventEmitter<void>();
   const isContextFile = (document: vscode.TextDocument): boolean => vscode.languages.match(SELECTOR, document) > 0;
-  const refresh = throttle(REFRESH_MS, () => {
+  const refreshThrottle = throttle(REFRESH_MS, () => {
     diagnostics.clear();
     for (const document of vscode.workspace.textDocuments.filter(isContextFile))
       diagnostics.set(document.uri, findWarnings(projects, document).map(toDiagnostic));
-    changed.fire();
+    changeEmitter.fire();
   });
   const refreshFor = (document: vscode.TextDocument): void => {
-    if (isContextFile(document)) refresh.changed();
+    if (isContextFile(document)) refreshThrottle.changed();
   };
   return vscode.Disposable.from(
-    new vscode.Disposable(() => refresh.close()),
+    new vscode.Disposable(() => refreshThrottle.close()),
     diagnostics,
-    changed,
+    changeEmitter,
     projects.onFeedEvent(([, { kind }]) => {
-      if (kind === 'marked' || kind === 'gone') refresh.changed();
+      if (kind === 'marked' || kind === 'gone') refreshThrottle.changed();
     }),
     vscode.workspace.onDidOpenTextDocument(refreshFor),
     vscode.workspace.onDidCloseTextDocument(refreshFor),
     vscode.workspace.onDidChangeTextDocument(({ document }) => refreshFor(document)),
     vscode.languages.registerCodeLensProvider(SELECTOR, {
-      onDidChangeCodeLenses: changed.event,
+      onDidChangeCodeLenses: changeEmitter.event,
       provideCodeLenses: (document) => findWarnings(projects, document).flatMap(toLenses),
     }),
   );

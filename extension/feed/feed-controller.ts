@@ -29,12 +29,12 @@ export class FeedController {
   private readonly model: FeedModel;
   /** For each project, the share state and project name at the time its local entries were last loaded. */
   private readonly loadedInputs = new Map<Project, readonly unknown[]>();
-  private readonly followed = new WeakMap<Project, string>();
+  private readonly followedSourcesByProject = new WeakMap<Project, string>();
 
   private readonly reviewThrottle = throttle(REVIEW_THROTTLE_MS, () => void this.findStale());
   private readonly unsharedThrottle = throttle(UNSHARED_THROTTLE_MS, () => void this.showUnshared());
   /** Counts the searches for unshared entries, so that a slow search can't overwrite a later one. */
-  private unsharedSearches = 0;
+  private unsharedSearchCount = 0;
 
   constructor(
     private readonly view: FeedView,
@@ -81,8 +81,8 @@ export class FeedController {
 
   /** @param sources the hub projects whose rules the project follows */
   setFollowed(project: Project, sources: readonly string[]): void {
-    if (this.followed.get(project) === sources.join()) return;
-    this.followed.set(project, sources.join());
+    if (this.followedSourcesByProject.get(project) === sources.join()) return;
+    this.followedSourcesByProject.set(project, sources.join());
     this.model.setFollowed(project.id, sources);
     this.redraw();
   }
@@ -104,8 +104,8 @@ export class FeedController {
         this.model.reset(id, toReceivedEntries(event.entries, name), this.getSavedReadMark(project) ?? EVERYTHING_READ);
       } else if ('entries' in event) this.model.addReceived(id, toReceivedEntries(event.entries, name));
       else {
-        const removed = event.marks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
-        const keys = removed.flatMap(({ origin, ids }) => ids.map((entryId) => entryKey({ origin, id: entryId })));
+        const removalMarks = event.marks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
+        const keys = removalMarks.flatMap(({ origin, ids }) => ids.map((entryId) => entryKey({ origin, id: entryId })));
         this.model.removeEntries(id, new Set(keys));
       }
       this.model.setFlags(id, flags);
@@ -127,11 +127,11 @@ export class FeedController {
 
   /** Lists only connected projects. No project is connected in Restricted Mode, where Git must not run. */
   private async showUnshared(): Promise<void> {
-    const search = ++this.unsharedSearches;
-    const connected = this.projects.all.filter(({ connection }) => connection !== undefined);
+    const searchNumber = ++this.unsharedSearchCount;
+    const connectedProjects = this.projects.all.filter(({ connection }) => connection !== undefined);
     const listRows = async (owner: Project): Promise<UnsharedRow[]> => {
       const { id: source, name } = owner;
-      const project = connected.length > 1 ? name : undefined;
+      const project = connectedProjects.length > 1 ? name : undefined;
       const { entries } = await this.findUnshared(owner);
       return entries.map(({ id, type, kind, title, state, location }) => ({
         id,
@@ -144,8 +144,8 @@ export class FeedController {
         project,
       }));
     };
-    const rows = await Promise.all(connected.map((project) => listRows(project).catch(onHubError(() => []))));
-    if (search === this.unsharedSearches) this.view.showUnshared(rows.flat());
+    const rows = await Promise.all(connectedProjects.map((project) => listRows(project).catch(onHubError(() => []))));
+    if (searchNumber === this.unsharedSearchCount) this.view.showUnshared(rows.flat());
   }
 
   /**
@@ -219,12 +219,12 @@ export class FeedController {
   }
 }
 
-const STATES = { shared: 'shared', pending: 'waiting', refused: 'refused' } as const;
+const FEED_STATE_BY_SHARE_KIND = { shared: 'shared', pending: 'waiting', refused: 'refused' } as const;
 
 /** The project's shared, pending and rejected local entries, as feed entries. */
 async function loadSharedLocalEntries({ paths, origin, shares }: Project): Promise<readonly FeedEntry[]> {
-  const loads = ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined));
-  return (await Promise.all(loads)).flat().flatMap((entry) => {
+  const pendingLoads = ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined));
+  return (await Promise.all(pendingLoads)).flat().flatMap((entry) => {
     const { id, type, kind, title, date, file, line } = entry;
     const state = shares.states[id];
     if (state === undefined) return [];
@@ -234,9 +234,9 @@ async function loadSharedLocalEntries({ paths, origin, shares }: Project): Promi
       ...{ id, type, kind, title, origin, writtenAt, receivedAt: writtenAt },
       // The file keeps the ID of the first version.
       isUpdated: state.kind === 'shared' && state.id !== id,
-      standing: getEntryStatus(entry),
+      status: getEntryStatus(entry),
       sequence: state.kind === 'shared' ? state.sequence : 0,
-      own: { state: STATES[state.kind], file, line, ...reason },
+      own: { state: FEED_STATE_BY_SHARE_KIND[state.kind], file, line, ...reason },
     };
   });
 }

@@ -42,13 +42,13 @@ const PERIODS = [
 
 /** Creates a function that names the period of a timestamp, in local time. */
 function createPeriodLookup(now: Date): (timestamp: string) => string {
-  const starts = PERIODS.map(([name, days]) => ({
+  const periodStarts = PERIODS.map(([name, days]) => ({
     name,
     startMs: new Date(now.getFullYear(), now.getMonth(), now.getDate() - days).getTime(),
   }));
   return (timestamp) => {
     const time = Date.parse(timestamp);
-    return starts.find(({ startMs }) => time >= startMs)?.name ?? 'Older';
+    return periodStarts.find(({ startMs }) => time >= startMs)?.name ?? 'Older';
   };
 }
 
@@ -56,8 +56,8 @@ function createPeriodLookup(now: Date): (timestamp: string) => string {
  * Sorts new arrivals by receive time, so that an entry that was shared late isn't buried. An imported backlog would
  * crowd out every other project, so in the date view it stays at its own dates.
  */
-const getSortTime = ({ entry, isNews }: FeedRow, by: Arrangement['by']): string =>
-  isNews === true && !(by === 'date' && isBacklog(entry)) ? entry.receivedAt : entry.writtenAt;
+const getSortTime = ({ entry, isRecentArrival }: FeedRow, by: Arrangement['by']): string =>
+  isRecentArrival === true && !(by === 'date' && isBacklog(entry)) ? entry.receivedAt : entry.writtenAt;
 
 /** Whether a new arrival is listed under a later period than the one in which it was written. */
 export function isListedByArrival(row: FeedRow, by: Arrangement['by'], now: Date): boolean {
@@ -83,11 +83,11 @@ export function arrangeRows(
   const getPeriod = createPeriodLookup(now);
   const groups = groupBy(visibleRows, (row) => (isByDate ? getPeriod(sortTime(row)) : row.entry.origin));
   return [...groups].map(([name, groupRows]) => {
-    const unflagged = groupRows.filter(({ flag }) => flag === undefined);
+    const unflaggedRows = groupRows.filter(({ flag }) => flag === undefined);
     const rows =
-      unflagged.length === groupRows.length
+      unflaggedRows.length === groupRows.length
         ? groupRows
-        : [...unflagged, ...groupRows.filter(({ flag }) => flag !== undefined)];
+        : [...unflaggedRows, ...groupRows.filter(({ flag }) => flag !== undefined)];
     return { name, rows, unread: groupRows.filter(({ unread }) => unread).length };
   });
 }

@@ -17,7 +17,7 @@ export interface FeedEntry {
   readonly type: EntryType;
   readonly kind: EntryKind;
   readonly title: string;
-  readonly standing: EntryStatus;
+  readonly status: EntryStatus;
   readonly origin: string;
   readonly sequence: number;
   readonly receivedAt: string;
@@ -47,7 +47,7 @@ export interface FeedRow {
   readonly source: SourceId;
   readonly unread: boolean;
   /** Whether the entry arrived after the last "Mark All as Read". Opening the entry doesn't change this value. */
-  readonly isNews?: boolean;
+  readonly isRecentArrival?: boolean;
   /** Set if a user flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
 }
@@ -72,41 +72,41 @@ const BACKLOG_AGE_MS = 30 * DAY_MS;
 export const isBacklog = ({ supersedes, writtenAt, receivedAt }: FeedEntry): boolean =>
   supersedes === undefined && Date.parse(receivedAt) - Date.parse(writtenAt) > BACKLOG_AGE_MS;
 
-class Source {
+class FeedSource {
   /** Newest first. */
-  shown: readonly FeedEntry[] = [];
-  deferred: readonly FeedEntry[] = [];
+  shownEntries: readonly FeedEntry[] = [];
+  deferredEntries: readonly FeedEntry[] = [];
   /** The project's local entries. */
-  own: readonly FeedEntry[] = [];
-  /** The {@link entryKey} of every shown, deferred and superseded entry. `beyond` uses the same keys. */
-  readonly ids = new Set<string>();
-  upTo = EVERYTHING_READ.upTo;
-  looked = EVERYTHING_READ.looked;
-  beyond = new Set<string>();
+  localEntries: readonly FeedEntry[] = [];
+  /** The {@link entryKey} of every shown, deferred and superseded entry. `readKeys` uses the same keys. */
+  readonly entryKeys = new Set<string>();
+  readUpToSequence = EVERYTHING_READ.upTo;
+  lastViewedSequence = EVERYTHING_READ.looked;
+  readKeys = new Set<string>();
   flags: EntryFlags = {};
   /** The projects whose rules this project follows. */
-  followed: ReadonlySet<string> = new Set();
+  followedProjects: ReadonlySet<string> = new Set();
 
   isUnread(entry: FeedEntry): boolean {
     // The user has seen a followed rule in its preview, and its updates have their own notice.
-    if (entry.isOwnRule === true || (entry.kind === 'rule' && this.followed.has(entry.origin))) return false;
-    return entry.sequence > this.upTo && !this.beyond.has(entryKey(entry)) && !isBacklog(entry);
+    if (entry.isOwnRule === true || (entry.kind === 'rule' && this.followedProjects.has(entry.origin))) return false;
+    return entry.sequence > this.readUpToSequence && !this.readKeys.has(entryKey(entry)) && !isBacklog(entry);
   }
 
   show(entries: readonly FeedEntry[]): void {
-    const replacedAt = new Map(
+    const replacingSequences = new Map(
       entries.map(({ origin, supersedes: id = '', sequence }) => [entryKey({ origin, id }), sequence]),
     );
-    const isNewest = (entry: FeedEntry): boolean => (replacedAt.get(entryKey(entry)) ?? 0) <= entry.sequence;
-    const newestFirst = [...entries, ...this.shown].filter(isNewest).sort((a, b) => b.sequence - a.sequence);
-    this.shown = newestFirst;
+    const isNewest = (entry: FeedEntry): boolean => (replacingSequences.get(entryKey(entry)) ?? 0) <= entry.sequence;
+    const newestFirst = [...entries, ...this.shownEntries].filter(isNewest).sort((a, b) => b.sequence - a.sequence);
+    this.shownEntries = newestFirst;
     if (newestFirst.length <= MAX_FEED_ENTRIES) return;
-    const retained = selectFairShare(newestFirst, MAX_FEED_ENTRIES);
-    this.shown = newestFirst.filter((entry) => retained.has(entry));
+    const retainedEntries = selectFairShare(newestFirst, MAX_FEED_ENTRIES);
+    this.shownEntries = newestFirst.filter((entry) => retainedEntries.has(entry));
     for (const entry of newestFirst) {
-      if (retained.has(entry)) continue;
-      this.ids.delete(entryKey(entry));
-      this.beyond.delete(entryKey(entry));
+      if (retainedEntries.has(entry)) continue;
+      this.entryKeys.delete(entryKey(entry));
+      this.readKeys.delete(entryKey(entry));
     }
   }
 }
@@ -116,12 +116,12 @@ const getLatestSequence = (entries: readonly FeedEntry[]): number =>
 
 export function toFeedEntry(entry: StoredEntry): FeedEntry {
   const { id, type, content, origin, sequence, received_at: receivedAt, supersedes } = entry;
-  const [title, standing] = [getTitle(content), getEntryStatus(entry)];
+  const [title, status] = [getTitle(content), getEntryStatus(entry)];
   const isUpdated = supersedes !== undefined;
   // The cache gives an edit the timestamp of its first version, so only the hub's time is the same in every window.
   const writtenAt = isUpdated ? receivedAt : getUtcTimestamp(entry);
   const kind = getEntryKind(entry);
-  return { id, type, kind, title, standing, origin, sequence, receivedAt, supersedes, writtenAt, isUpdated };
+  return { id, type, kind, title, status, origin, sequence, receivedAt, supersedes, writtenAt, isUpdated };
 }
 
 /** @param project the hub name of the project that received the entries */
@@ -129,14 +129,14 @@ export const toReceivedEntries = (entries: readonly StoredEntry[], project: stri
   entries.map(toFeedEntry).map((entry) => ({ ...entry, isOwnRule: entry.origin === project && entry.kind === 'rule' }));
 
 export class FeedModel {
-  private readonly sources = new Map<SourceId, Source>();
+  private readonly sources = new Map<SourceId, FeedSource>();
   private isDeferring = false;
   /** The computed rows, cached until the model changes. */
   private cachedRows: readonly FeedRow[] | undefined;
 
-  private editSource(id: SourceId): Source {
+  private editSource(id: SourceId): FeedSource {
     this.cachedRows = undefined;
-    const source = this.sources.get(id) ?? new Source();
+    const source = this.sources.get(id) ?? new FeedSource();
     this.sources.set(id, source);
     return source;
   }
@@ -144,20 +144,20 @@ export class FeedModel {
   /** Replaces a source's received entries, for example with entries reloaded from disk. */
   reset(id: SourceId, entries: readonly FeedEntry[], readMark: ReadMark): void {
     const source = this.editSource(id);
-    source.shown = [];
-    source.deferred = [];
-    source.ids.clear();
-    for (const entry of entries) source.ids.add(entryKey(entry));
+    source.shownEntries = [];
+    source.deferredEntries = [];
+    source.entryKeys.clear();
+    for (const entry of entries) source.entryKeys.add(entryKey(entry));
     this.setReadMark(id, readMark);
     source.show(entries);
   }
 
   setOwn(id: SourceId, entries: readonly FeedEntry[]): void {
-    this.editSource(id).own = entries;
+    this.editSource(id).localEntries = entries;
   }
 
   setFollowed(id: SourceId, projects: readonly string[]): void {
-    this.editSource(id).followed = new Set(projects);
+    this.editSource(id).followedProjects = new Set(projects);
   }
 
   setFlags(id: SourceId, flags: EntryFlags): void {
@@ -168,8 +168,11 @@ export class FeedModel {
   removeEntries(id: SourceId, keys: ReadonlySet<string>): void {
     const source = this.editSource(id);
     const isKept = (entry: FeedEntry): boolean => !keys.has(entryKey(entry));
-    [source.shown, source.deferred] = [source.shown.filter(isKept), source.deferred.filter(isKept)];
-    for (const key of keys) source.ids.delete(key);
+    [source.shownEntries, source.deferredEntries] = [
+      source.shownEntries.filter(isKept),
+      source.deferredEntries.filter(isKept),
+    ];
+    for (const key of keys) source.entryKeys.delete(key);
   }
 
   remove(id: SourceId): void {
@@ -180,8 +183,8 @@ export class FeedModel {
   /** Adds received entries, skipping duplicates. */
   addReceived(id: SourceId, entries: readonly FeedEntry[]): void {
     const source = this.editSource(id);
-    const newEntries = entries.filter((entry) => source.ids.size < source.ids.add(entryKey(entry)).size);
-    if (this.isDeferring) source.deferred = [...source.deferred, ...newEntries];
+    const newEntries = entries.filter((entry) => source.entryKeys.size < source.entryKeys.add(entryKey(entry)).size);
+    if (this.isDeferring) source.deferredEntries = [...source.deferredEntries, ...newEntries];
     else source.show(newEntries);
   }
 
@@ -193,15 +196,16 @@ export class FeedModel {
 
   showDeferred(): void {
     for (const source of this.sources.values()) {
-      source.show(source.deferred);
-      source.deferred = [];
+      source.show(source.deferredEntries);
+      source.deferredEntries = [];
     }
     this.cachedRows = undefined;
   }
 
   get deferredCount(): number {
-    return [...this.sources.values()].flatMap(({ deferred }) => deferred).filter(({ isOwnRule }) => isOwnRule !== true)
-      .length;
+    return [...this.sources.values()]
+      .flatMap(({ deferredEntries }) => deferredEntries)
+      .filter(({ isOwnRule }) => isOwnRule !== true).length;
   }
 
   /**
@@ -211,8 +215,8 @@ export class FeedModel {
   newCount(hidden: readonly string[]): number {
     const newKeys = new Set<string>();
     for (const source of this.sources.values()) {
-      for (const entry of [...source.shown, ...source.deferred]) {
-        const isNew = entry.sequence > source.looked && source.isUnread(entry);
+      for (const entry of [...source.shownEntries, ...source.deferredEntries]) {
+        const isNew = entry.sequence > source.lastViewedSequence && source.isUnread(entry);
         if (isNew && !hidden.includes(entry.origin)) newKeys.add(entryKey(entry));
       }
     }
@@ -222,7 +226,7 @@ export class FeedModel {
   /** Deferred entries don't count as seen. */
   markViewed(): void {
     for (const source of this.sources.values())
-      source.looked = Math.max(source.looked, getLatestSequence(source.shown));
+      source.lastViewedSequence = Math.max(source.lastViewedSequence, getLatestSequence(source.shownEntries));
   }
 
   /** All rows, newest first within each source. An entry received by several workspace projects appears once. */
@@ -231,46 +235,57 @@ export class FeedModel {
   }
 
   get isEmpty(): boolean {
-    return [...this.sources.values()].every(({ shown, own }) => shown.length + own.length === 0);
+    return [...this.sources.values()].every(
+      ({ shownEntries, localEntries }) => shownEntries.length + localEntries.length === 0,
+    );
   }
 
   markRead(entry: FeedEntry): void {
     const key = entryKey(entry);
-    for (const source of this.sources.values()) if (source.ids.has(key)) source.beyond.add(key);
+    for (const source of this.sources.values()) if (source.entryKeys.has(key)) source.readKeys.add(key);
     this.cachedRows = undefined;
   }
 
   markAllRead(id: SourceId): void {
     const source = this.editSource(id);
-    source.upTo = Math.max(source.upTo, getLatestSequence(source.shown), getLatestSequence(source.deferred));
-    source.beyond.clear();
+    source.readUpToSequence = Math.max(
+      source.readUpToSequence,
+      getLatestSequence(source.shownEntries),
+      getLatestSequence(source.deferredEntries),
+    );
+    source.readKeys.clear();
   }
 
   setReadMark(id: SourceId, { upTo, looked, beyond }: ReadMark): void {
-    Object.assign(this.editSource(id), { upTo, looked, beyond: new Set(beyond) });
+    const source = this.editSource(id);
+    source.readUpToSequence = upTo;
+    source.lastViewedSequence = looked;
+    source.readKeys = new Set(beyond);
   }
 
   readMark(id: SourceId): ReadMark {
-    const { upTo, looked, beyond } = this.sources.get(id) ?? new Source();
-    return { upTo, beyond: [...beyond], looked };
+    const { readUpToSequence, lastViewedSequence, readKeys } = this.sources.get(id) ?? new FeedSource();
+    return { upTo: readUpToSequence, beyond: [...readKeys], looked: lastViewedSequence };
   }
 
   private mergeSources(): readonly FeedRow[] {
-    const listRows = (kind: 'shown' | 'own'): FeedRow[] =>
+    const listRows = (list: 'shownEntries' | 'localEntries'): FeedRow[] =>
       [...this.sources].flatMap(([id, source]) =>
-        source[kind].map((entry) => {
-          const isNews = kind === 'shown' && entry.sequence > source.upTo;
+        source[list].map((entry) => {
+          const isRecentArrival = list === 'shownEntries' && entry.sequence > source.readUpToSequence;
           return {
             entry,
             source: id,
-            isNews,
-            unread: isNews && source.isUnread(entry),
+            isRecentArrival,
+            unread: isRecentArrival && source.isUnread(entry),
             flag: source.flags[entryKey(entry)],
           };
         }),
       );
-    const seen = new Set<string>();
+    const seenKeys = new Set<string>();
     // If another workspace project received a local entry, show only the received copy.
-    return [...listRows('shown'), ...listRows('own')].filter(({ entry }) => seen.size < seen.add(entryKey(entry)).size);
+    return [...listRows('shownEntries'), ...listRows('localEntries')].filter(
+      ({ entry }) => seenKeys.size < seenKeys.add(entryKey(entry)).size,
+    );
   }
 }

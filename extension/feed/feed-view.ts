@@ -57,20 +57,20 @@ const STATE_LABELS = { shared: 'shared', waiting: 'pending', refused: 'rejected'
 /** Wraps right-to-left titles in bidi isolates, so the age appears next to the title instead of inside it. */
 const isolateRtl = (title: string): string => (/[\u0590-\u08ff]/.test(title) ? `\u2068${title}\u2069` : title);
 
-const isYours = ({ own, isOwnRule }: FeedEntry): boolean => own !== undefined || isOwnRule === true;
+const isFromThisWorkspace = ({ own, isOwnRule }: FeedEntry): boolean => own !== undefined || isOwnRule === true;
 
 const formatProjectLabel = (project: string, isOwn: boolean): string =>
   `${escapeLine(project)}${isOwn ? ' (you)' : ''}`;
 
 /** A project can be collapsed, so its heading counts the unread rows. The rows of a period speak for themselves. */
 function createGroupItem({ name, rows, unread }: GroupNode, by: Arrangement['by'], isOpen: boolean): vscode.TreeItem {
-  const isOwn = rows.some(({ entry }) => isYours(entry));
+  const isOwn = rows.some(({ entry }) => isFromThisWorkspace(entry));
   const label = by === 'project' ? formatProjectLabel(name, isOwn) : name;
-  const count = unread === 0 ? String(rows.length) : `${unread} unread`;
+  const countText = unread === 0 ? String(rows.length) : `${unread} unread`;
   const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
   return Object.assign(new vscode.TreeItem(label, isOpen ? Expanded : Collapsed), {
     id: `${by}:${name}`,
-    description: by === 'project' ? count : '',
+    description: by === 'project' ? countText : '',
     contextValue: by,
     tooltip: label,
     accessibilityInformation: { label: `${label}, ${pluralize(rows.length, 'entry', 'entries')}, ${unread} unread` },
@@ -80,7 +80,7 @@ function createGroupItem({ name, rows, unread }: GroupNode, by: Arrangement['by'
 /** A project can't follow itself, so its own rule offers Follow only if another project in the window could. */
 function getRuleContext({ entry, source }: EntryNode, projects: WorkspaceProjects): string {
   if (entry.kind !== 'rule') return '';
-  const canFollow = !isYours(entry) || projects.listPeers(source, entry.origin).length > 0;
+  const canFollow = !isFromThisWorkspace(entry) || projects.listPeers(source, entry.origin).length > 0;
   return canFollow ? '.followable.rule' : '.rule';
 }
 
@@ -90,22 +90,19 @@ function getRuleContext({ entry, source }: EntryNode, projects: WorkspaceProject
  */
 function createEntryItem(node: EntryNode, by: Arrangement['by'], projects: WorkspaceProjects): vscode.TreeItem {
   const { entry, unread, source } = node;
-  const { kind, own, origin, standing } = entry;
+  const { kind, own, origin, status } = entry;
   const project = projects.byId(source);
   const language = vscode.env.language;
   const title = toPlainTitle(entry.title);
-  const reportedWarnings = getWarnings(project?.reportsOf(entry) ?? {});
-  const warnings = [
-    ...(standing === 'holds' ? [] : [getStatusLabel(standing)]),
-    ...reportedWarnings.map(formatWarning),
-  ];
+  const reportedWarnings = getWarnings(project?.getReports(entry) ?? {});
+  const warnings = [...(status === 'holds' ? [] : [getStatusLabel(status)]), ...reportedWarnings.map(formatWarning)];
   const timestamp = entry.writtenAt;
   // Without "written", an age of three days would contradict the heading "Today".
   const prefix = entry.isUpdated ? 'updated ' : isListedByArrival(node, by, new Date()) ? 'written ' : '';
   const details = [
     ...warnings,
     ...(own === undefined || own.state === 'shared' ? [] : [STATE_LABELS[own.state]]),
-    ...(by === 'date' ? [formatProjectLabel(origin, isYours(entry))] : []),
+    ...(by === 'date' ? [formatProjectLabel(origin, isFromThisWorkspace(entry))] : []),
     ...(timestamp === '' ? [] : [prefix + formatShortAge(timestamp, Date.now(), language)]),
   ];
   const state = own === undefined ? (unread ? 'unread' : undefined) : STATE_LABELS[own.state];
@@ -115,8 +112,8 @@ function createEntryItem(node: EntryNode, by: Arrangement['by'], projects: Works
     ...warnings,
   ];
   const icon =
-    reportedWarnings.length === 0 ? (STATE_ICONS[own?.state ?? 'shared'] ?? STATUS_ICONS[standing]) : 'warning';
-  const color = standing === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
+    reportedWarnings.length === 0 ? (STATE_ICONS[own?.state ?? 'shared'] ?? STATUS_ICONS[status]) : 'warning';
+  const color = status === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
   return Object.assign(new vscode.TreeItem(isolateRtl(title)), {
     id: `${source}#${entryKey(entry)}`,
     resourceUri: unread ? UNREAD_URI : undefined,
@@ -162,17 +159,17 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   private readonly changeEmitter = new vscode.EventEmitter<FeedNode | undefined>();
   readonly onDidChangeTreeData = this.changeEmitter.event;
   private readonly tree = vscode.window.createTreeView<FeedNode>('ctxHub.feed', { treeDataProvider: this });
-  private readonly name = this.tree.title ?? 'Shared Feed';
+  private readonly viewTitle = this.tree.title ?? 'Shared Feed';
   private readonly redrawThrottle = throttle(REDRAW_THROTTLE_MS, () => this.redraw());
   onViewed: () => void = () => undefined;
   private deferTimer: NodeJS.Timeout | undefined;
   private currentArrangement: Arrangement = { ...SHOW_ALL, by: 'date' };
-  private stale: readonly StaleEntry[] = [];
-  private unshared: readonly UnsharedRow[] = [];
+  private staleEntries: readonly StaleEntry[] = [];
+  private unsharedRows: readonly UnsharedRow[] = [];
   private state: FeedState | undefined;
   private readonly pageSize = getSetting('ctxHub.feed.pageSize');
   /** The number of entries to show in each group where the user has loaded more entries. */
-  private readonly limits = new Map<string, number>();
+  private readonly rowLimits = new Map<string, number>();
   /** Whether each group starts out expanded. VS Code remembers when the user later expands or collapses a group. */
   private readonly initiallyExpanded = new Map<string, boolean>();
   private readonly subscriptions: vscode.Disposable;
@@ -230,20 +227,20 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     this.state = state;
     if (wasEmpty !== (state === 'empty')) this.changed();
     const { unreadOnly, kinds, projects } = this.arrangement;
-    const names = kinds.map((kind) => getKindInfo(kind).plural.toLowerCase());
-    const filter = [...(unreadOnly ? ['unread'] : []), ...names, ...projects].join(', ');
+    const kindNames = kinds.map((kind) => getKindInfo(kind).plural.toLowerCase());
+    const filter = [...(unreadOnly ? ['unread'] : []), ...kindNames, ...projects].join(', ');
     this.tree.description = reason === undefined ? '' : toSingleLine(reason);
     this.tree.message = [message ?? '', filter === '' ? '' : `Filter: ${filter}.`].join(' ').trim();
   }
 
   showStale(findings: readonly StaleEntry[]): void {
-    this.stale = findings;
+    this.staleEntries = findings;
     this.changed();
   }
 
   showUnshared(rows: readonly UnsharedRow[]): void {
-    if (isDeepStrictEqual(rows, this.unshared)) return;
-    this.unshared = rows;
+    if (isDeepStrictEqual(rows, this.unsharedRows)) return;
+    this.unsharedRows = rows;
     this.changed();
   }
 
@@ -253,7 +250,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   }
 
   loadMore(group: string): void {
-    this.limits.set(group, this.getLimit(group) + this.pageSize);
+    this.rowLimits.set(group, this.getLimit(group) + this.pageSize);
     this.redraw();
   }
 
@@ -265,7 +262,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
       case 'group':
         return createGroupItem(node, by, this.initiallyExpanded.get(node.name) ?? true);
       case 'unsharedGroup':
-        return createUnsharedGroupItem(this.unshared.length, node.isOpen);
+        return createUnsharedGroupItem(this.unsharedRows.length, node.isOpen);
       case 'unshared':
         return createUnsharedItem(node);
       case 'more':
@@ -287,7 +284,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   getChildren(node?: FeedNode): FeedNode[] {
     if (node === undefined) return this.getRootNodes();
     if (node.kind === 'unsharedGroup')
-      return this.paginate(UNSHARED_GROUP, this.unshared, (row) => ({ kind: 'unshared', ...row }));
+      return this.paginate(UNSHARED_GROUP, this.unsharedRows, (row) => ({ kind: 'unshared', ...row }));
     if (node.kind === 'reviewGroup') return node.findings.map((finding) => ({ kind: 'review', ...finding }));
     return node.kind === 'group' ? this.paginate(node.name, node.rows, (row) => ({ kind: 'entry', ...row })) : [];
   }
@@ -301,9 +298,9 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     const nodes: FeedNode[] = [];
     // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem.
     const showsLocal = !isFiltering(this.arrangement) && (groups.length > 0 || this.state === 'empty');
-    if (showsLocal && this.unshared.length > 0) nodes.push({ kind: 'unsharedGroup', isOpen: groups.length === 0 });
-    if (showsLocal && this.stale.length > 0 && groups.length > 0)
-      nodes.push({ kind: 'reviewGroup', findings: this.stale });
+    if (showsLocal && this.unsharedRows.length > 0) nodes.push({ kind: 'unsharedGroup', isOpen: groups.length === 0 });
+    if (showsLocal && this.staleEntries.length > 0 && groups.length > 0)
+      nodes.push({ kind: 'reviewGroup', findings: this.staleEntries });
     return [...nodes, ...groups];
   }
 
@@ -325,7 +322,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
   }
 
   private getLimit(group: string): number {
-    return this.limits.get(group) ?? this.pageSize;
+    return this.rowLimits.get(group) ?? this.pageSize;
   }
 
   /** Defers new entries while the user is browsing the list, so rows don't move under the cursor. */
@@ -340,7 +337,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     if (this.tree.visible && vscode.window.state.focused) this.onViewed();
     const { deferredCount } = this.model;
     const newCount = this.model.newCount(this.arrangement.hidden);
-    this.tree.title = deferredCount === 0 ? this.name : `${deferredCount} new · ${this.name}`;
+    this.tree.title = deferredCount === 0 ? this.viewTitle : `${deferredCount} new · ${this.viewTitle}`;
     this.tree.badge = newCount === 0 ? undefined : { value: newCount, tooltip: `${newCount} new` };
     this.showNewCount(newCount);
     setContext('ctxHub.feedHeld', deferredCount > 0);

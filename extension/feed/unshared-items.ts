@@ -6,7 +6,7 @@ import { pluralize } from '../../core/base/units';
 import type { UnsharedEntry } from '../share/unshared-entries';
 import type { SourceId } from './feed-model';
 
-export interface UnsharedRow extends Omit<UnsharedEntry, 'next' | 'kind'> {
+export interface UnsharedRow extends Omit<UnsharedEntry, 'nextVersion' | 'kind'> {
   /** Not named `kind`, which tells the tree's nodes apart. */
   readonly entryKind: EntryKind;
   readonly source: SourceId;
@@ -14,7 +14,7 @@ export interface UnsharedRow extends Omit<UnsharedEntry, 'next' | 'kind'> {
   readonly project: string | undefined;
 }
 
-const STATES = {
+const STATE_DISPLAY = {
   new: { icon: undefined, explanation: 'Never shared' },
   edited: { icon: 'diff-modified', explanation: 'Edited since it was shared' },
   deleted: { icon: 'diff-removed', explanation: 'Deleted here, but followers still have it' },
@@ -33,7 +33,7 @@ export function createUnsharedGroupItem(count: number, isOpen: boolean): vscode.
 }
 
 export function createUnsharedItem({ entryKind, title, state, location, project }: UnsharedRow): vscode.TreeItem {
-  const { icon = getKindInfo(entryKind).icon, explanation } = STATES[state];
+  const { icon = getKindInfo(entryKind).icon, explanation } = STATE_DISPLAY[state];
   const item = new vscode.TreeItem(toPlainTitle(title));
   const summary = `${getKindInfo(entryKind).name}: ${toPlainTitle(title)}. ${explanation}.`;
   item.description = [...(state === 'new' ? [] : [state]), ...(project === undefined ? [] : [project])].join(' · ');

@@ -17,17 +17,17 @@ const UNUSED_AFTER_MS = 7 * 24 * 60 * 60_000;
 
 /** Writes a file if its content has changed. The write is atomic, because another process may be running the file. */
 async function writeIfChanged(file: string, data: Buffer, mode: number): Promise<void> {
-  const existing = await fs.readFile(file).catch(() => undefined);
-  if (existing?.equals(data) === true) return;
-  const temporary = `${file}.${randomUUID()}.tmp`;
-  await fs.writeFile(temporary, data, { mode });
-  await replaceFile(temporary, file);
+  const existingData = await fs.readFile(file).catch(() => undefined);
+  if (existingData?.equals(data) === true) return;
+  const tempFile = `${file}.${randomUUID()}.tmp`;
+  await fs.writeFile(tempFile, data, { mode });
+  await replaceFile(tempFile, file);
 }
 
 const quoteForShell = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
 /** The launcher names. `ctx-hub` is an alias for users who already have another program named ctx. */
-const COMMANDS = ['ctx', 'ctx-hub'];
+const LAUNCHER_NAMES = ['ctx', 'ctx-hub'];
 
 export interface BundleCopy {
   /** The path of the copied `ctx.js`. */
@@ -52,11 +52,11 @@ export async function copyBundles(distDir: string, home: string, version: string
   const shellLauncher = `#!/bin/sh\nELECTRON_RUN_AS_NODE=1 exec ${quoteForShell(node)} ${quoteForShell(script)} "$@"\n`;
   const windowsLauncher = buildWindowsLauncher({ editor: node, node: await findStandaloneNode(), script }, process.env);
   // Launchers in the parent folder keep the same path across updates, so users can create symlinks to them.
-  for (const name of [binDir, path.dirname(binDir)].flatMap((dir) =>
-    COMMANDS.map((command) => path.join(dir, command)),
+  for (const launcherPath of [binDir, path.dirname(binDir)].flatMap((dir) =>
+    LAUNCHER_NAMES.map((command) => path.join(dir, command)),
   )) {
-    await writeIfChanged(name, Buffer.from(shellLauncher), 0o755);
-    await writeIfChanged(`${name}.cmd`, Buffer.from(windowsLauncher), 0o644);
+    await writeIfChanged(launcherPath, Buffer.from(shellLauncher), 0o755);
+    await writeIfChanged(`${launcherPath}.cmd`, Buffer.from(windowsLauncher), 0o644);
   }
   // Mark the folder as in use, so `removeOldCopies` skips it.
   await fs.utimes(binDir, new Date(), new Date());
@@ -68,9 +68,9 @@ export async function copyBundles(distDir: string, home: string, version: string
  * @param runningVersion the version of the running hub, whose copy is never removed
  */
 export async function removeOldCopies(home: string, runningVersion: string | undefined): Promise<void> {
-  const bin = path.join(home, 'bin');
-  for (const { name } of (await fs.readdir(bin, { withFileTypes: true })).filter((entry) => entry.isDirectory())) {
-    const folder = path.join(bin, name);
+  const binRoot = path.join(home, 'bin');
+  for (const { name } of (await fs.readdir(binRoot, { withFileTypes: true })).filter((entry) => entry.isDirectory())) {
+    const folder = path.join(binRoot, name);
     const { mtimeMs } = await fs.stat(folder);
     if (name !== runningVersion && mtimeMs < Date.now() - UNUSED_AFTER_MS)
       await fs.rm(folder, { recursive: true, force: true });

@@ -44,8 +44,8 @@ export class HubService {
   }
 
   get dataDir(): string {
-    const configured = getSetting('ctxHub.localHub.dataDirectory').trim();
-    return configured === '' ? ctxHome(process.env, 'hub-data') : path.resolve(configured);
+    const configuredDir = getSetting('ctxHub.localHub.dataDirectory').trim();
+    return configuredDir === '' ? ctxHome(process.env, 'hub-data') : path.resolve(configuredDir);
   }
 
   /** Whether the hub was shut down cleanly. A crash leaves `hub.json` behind. */
@@ -54,16 +54,16 @@ export class HubService {
   }
 
   async find(): Promise<LocalHubInfo | undefined> {
-    const running = await findRunningHub(this.dataDir);
-    setContext('ctxHub.localHubRuns', running !== undefined);
-    return running;
+    const runningHub = await findRunningHub(this.dataDir);
+    setContext('ctxHub.localHubRuns', runningHub !== undefined);
+    return runningHub;
   }
 
   /** Starts the hub if needed, and enables automatic restarts after a crash or reboot. */
   async start(): Promise<LocalHubInfo> {
     await this.setAutoStart(true);
     const progress = { location: vscode.ProgressLocation.Window, title: 'Starting the local hub' };
-    const hub = await vscode.window.withProgress(progress, () => ensureLocalHub(this.options()));
+    const hub = await vscode.window.withProgress(progress, () => ensureLocalHub(this.getOptions()));
     this.log.info(`the local hub is running on ${hub.address} (pid ${hub.pid}, version ${hub.version})`);
     setContext('ctxHub.localHubRuns', true);
     void this.warnAboutPlatform();
@@ -84,13 +84,13 @@ export class HubService {
   /** Stops the hub until the user starts it again. */
   async stop(): Promise<void> {
     await this.setAutoStart(false);
-    await stopLocalHub(this.options());
+    await stopLocalHub(this.getOptions());
     setContext('ctxHub.localHubRuns', false);
   }
 
   /** Starts the hub (after a reboot, for example) unless the user has explicitly stopped it. */
   async startOnDemand(): Promise<LocalHubInfo | undefined> {
-    if (this.isEnabled) return this.start();
+    if (this.canAutoStart) return this.start();
     this.log.info('the local hub is not running, and automatic start is off');
     return undefined;
   }
@@ -105,7 +105,7 @@ export class HubService {
     if (!(await hasCrashed(this.dataDir))) return false;
     // A crash leaves `hub.json` behind, so the file watcher doesn't report it.
     setContext('ctxHub.localHubRuns', false);
-    if (!this.isEnabled) return false;
+    if (!this.canAutoStart) return false;
     const recentRestarts = this.restartTimes.filter((time) => time > Date.now() - RESTART_WINDOW_MS);
     if (recentRestarts.length === MAX_RESTARTS) return false;
     this.restartTimes = [...recentRestarts, Date.now()];
@@ -117,17 +117,17 @@ export class HubService {
       this.log.error(`failed to start the local hub: ${getErrorMessage(error)}`);
       return false;
     } finally {
-      const file = vscode.Uri.file(path.join(this.dataDir, 'hub.log'));
+      const logUri = vscode.Uri.file(path.join(this.dataDir, 'hub.log'));
       if (this.restartTimes.length === MAX_RESTARTS) {
         void showWarning(`The local hub has crashed ${MAX_RESTARTS} times. Check its log for the cause.`, {
           title: 'Show Log',
-          run: () => vscode.window.showTextDocument(file),
+          run: () => vscode.window.showTextDocument(logUri),
         });
       }
     }
   }
 
-  private get isEnabled(): boolean {
+  private get canAutoStart(): boolean {
     const shouldAutoStart =
       this.context.globalState.get(AUTO_START_KEY) === true && getSetting('ctxHub.localHub.startOnDemand');
     return shouldAutoStart && vscode.workspace.isTrusted;
@@ -147,7 +147,7 @@ export class HubService {
     await showInfo(`${mismatch} Restart the hub to update it. No data will be lost.`, {
       title: 'Restart Hub',
       run: async () => {
-        await stopLocalHub(this.options());
+        await stopLocalHub(this.getOptions());
         await this.start();
       },
     });
@@ -164,8 +164,8 @@ export class HubService {
   /**
    * Returns the copy of the CLI for this extension version. The copy is in a folder that survives extension updates.
    */
-  commandLine(): Promise<BundleCopy> {
-    const { distDir, home, version } = this.options();
+  installCli(): Promise<BundleCopy> {
+    const { distDir, home, version } = this.getOptions();
     return copyBundles(distDir, home, version);
   }
 
@@ -173,8 +173,8 @@ export class HubService {
    * Runs a `ctx` command and parses its JSON output.
    * @param allowPartial accept the output even if the command exits with an error
    */
-  async ask<T>(cwd: string, args: readonly string[], timeoutMs: number, allowPartial = false): Promise<T> {
-    const { script } = await this.commandLine();
+  async runJsonCommand<T>(cwd: string, args: readonly string[], timeoutMs: number, allowPartial = false): Promise<T> {
+    const { script } = await this.installCli();
     const { code, stdout, stderr } = await runCtx(script, [...args, '--json'], timeoutMs, cwd);
     if (stdout !== '' && (code === 0 || allowPartial)) return JSON.parse(stdout) as T;
     throw new HubError('bad_data', stderr.replaceAll(/^ctx: /gm, '').trim() || `exit code ${code}`);
@@ -184,15 +184,15 @@ export class HubService {
    * Appends the `ctx` launcher's folder to the integrated terminal's PATH, so that any existing program named ctx takes
    * precedence.
    */
-  async offerCommandLine(): Promise<void> {
-    const { binDir } = await this.commandLine();
+  async addCliToPath(): Promise<void> {
+    const { binDir } = await this.installCli();
     const variables = this.context.environmentVariableCollection;
     variables.description = 'Adds the ctx command to the PATH';
     variables.append('PATH', path.delimiter + binDir);
     await removeOldCopies(ctxHome(process.env), (await this.find())?.version);
   }
 
-  private options(): LocalHubOptions {
+  private getOptions(): LocalHubOptions {
     return {
       distDir: path.join(this.context.extensionPath, 'dist'),
       home: ctxHome(process.env),

@@ -66,17 +66,20 @@ async function startOnce(script: string, port: number, options: LocalHubOptions)
   const { code, stderr } = await runCtx(script, args, START_TIMEOUT_MS);
   // Another window may have started the hub first, and that hub may not be ready yet.
   const isStarting = code === 0 || code === ERROR_CODE_INFO.locked.exit;
-  const running = await findRunningHub(options.dataDir, isStarting ? RESPONSE_TIMEOUT_MS : 0);
-  if (running !== undefined || (code !== 0 && !(await isPortFree(port)))) return running;
-  const fallback = code === 0 ? 'it is not responding' : `it exited with code ${code}`;
-  throw new HubError('unreachable', `The local hub did not start: ${stderr.trim() === '' ? fallback : stderr.trim()}`);
+  const runningHub = await findRunningHub(options.dataDir, isStarting ? RESPONSE_TIMEOUT_MS : 0);
+  if (runningHub !== undefined || (code !== 0 && !(await isPortFree(port)))) return runningHub;
+  const fallbackReason = code === 0 ? 'it is not responding' : `it exited with code ${code}`;
+  throw new HubError(
+    'unreachable',
+    `The local hub did not start: ${stderr.trim() === '' ? fallbackReason : stderr.trim()}`,
+  );
 }
 
 /** Starts the hub unless it is already running. @throws HubError explaining why the hub failed to start */
 export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHubInfo> {
   const { dataDir, home, port: preferredPort } = options;
-  const running = await findRunningHub(dataDir);
-  if (running !== undefined) return running;
+  const runningHub = await findRunningHub(dataDir);
+  if (runningHub !== undefined) return runningHub;
   const { script } = await copyBundles(options.distDir, home, options.version);
   // Try the previous port first, because projects may have stored that address.
   const ports = [
@@ -85,10 +88,10 @@ export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHub
   ];
   for (const port of new Set(ports)) {
     if (port > 65_535 || !(await isPortFree(port))) continue;
-    const started = await startOnce(script, port, options);
-    if (started === undefined) continue;
-    await recordStartedHub(home, { dataDir, nonce: started.nonce });
-    return started;
+    const startedHub = await startOnce(script, port, options);
+    if (startedHub === undefined) continue;
+    await recordStartedHub(home, { dataDir, nonce: startedHub.nonce });
+    return startedHub;
   }
   const advice = 'Choose a different port in the "ctxHub.localHub.port" setting.';
   throw new HubError('unreachable', `No free port found starting at ${preferredPort}. ${advice}`);
@@ -129,8 +132,8 @@ export async function runCtx(
 ): Promise<{ readonly code: number | null; readonly stdout: string; readonly stderr: string }> {
   // Remove VS Code's environment variables, which would change how the child process behaves.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(VSCODE_|ELECTRON_)/.test(name)));
-  const standalone = await findStandaloneNode();
-  const node = standalone !== undefined && existsSync(standalone) ? standalone : process.execPath;
+  const standaloneNode = await findStandaloneNode();
+  const node = standaloneNode !== undefined && existsSync(standaloneNode) ? standaloneNode : process.execPath;
   return new Promise((resolve, reject) => {
     const child = spawn(node, [script, ...args], {
       cwd,
@@ -144,10 +147,10 @@ export async function runCtx(
     child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
     child.once('error', reject);
     child.once('exit', (code) => {
-      const done = (): void => resolve({ code, stdout, stderr });
-      child.once('close', done);
+      const finish = (): void => resolve({ code, stdout, stderr });
+      child.once('close', finish);
       // Don't wait indefinitely for the output to end, because a detached hub may keep a pipe open.
-      setTimeout(done, PIPE_GRACE_MS).unref();
+      setTimeout(finish, PIPE_GRACE_MS).unref();
     });
   });
 }

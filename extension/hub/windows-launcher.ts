@@ -35,17 +35,17 @@ interface LauncherPaths {
 
 /** cmd.exe reads a batch file in the console's code page, not in UTF-8, so the file is plain ASCII if possible. */
 export function buildWindowsLauncher({ editor, node, script }: LauncherPaths, env: Env): string {
-  const standalone = node === undefined ? undefined : toBatchPath(node, env);
-  const paths = [
+  const standaloneNode = node === undefined ? undefined : toBatchPath(node, env);
+  const pathCommands = [
     `set "CTX_PROGRAM=${toBatchPath(editor, env)}"`,
-    ...(standalone === undefined ? [] : [`if exist "${standalone}" set "CTX_PROGRAM=${standalone}"`]),
+    ...(standaloneNode === undefined ? [] : [`if exist "${standaloneNode}" set "CTX_PROGRAM=${standaloneNode}"`]),
     `set "CTX_SCRIPT=${toBatchPath(script, env)}"`,
   ];
   return [
     '@echo off',
     'setlocal',
     'set ELECTRON_RUN_AS_NODE=1',
-    ...(paths.every(isAscii) ? paths : readAsUtf8(paths)),
+    ...(pathCommands.every(isAscii) ? pathCommands : readAsUtf8(pathCommands)),
     '"%CTX_PROGRAM%" "%CTX_SCRIPT%" %*',
     '',
   ].join('\r\n');

@@ -58,12 +58,12 @@ class DeferredDiagnostics implements vscode.Disposable {
   private readonly selectionListener = vscode.window.onDidChangeTextEditorSelection(
     ({ textEditor: { document, selection } }) => {
       const uri = document.uri.toString();
-      const latest = this.latestByUri.get(uri);
-      if (latest === undefined) return;
+      const latestDiagnostics = this.latestByUri.get(uri);
+      if (latestDiagnostics === undefined) return;
       const entryKey = `${uri}#${findEntryStart(document, selection.active.line)}`;
       if (entryKey === this.cursorEntry) return;
       this.cursorEntry = entryKey;
-      this.show(document.uri, latest.diagnostics, latest.show);
+      this.show(document.uri, latestDiagnostics.diagnostics, latestDiagnostics.show);
     },
   );
 
@@ -117,14 +117,14 @@ export class LanguageService implements vscode.Disposable {
   private readonly deferredDiagnostics = new DeferredDiagnostics();
   private readonly shares = new Map<string, ProjectShares>();
   private readonly listeners: vscode.Disposable;
-  private started: Promise<void> | undefined;
+  private startPromise: Promise<void> | undefined;
 
   constructor(
     serverModule: string,
     private readonly log: vscode.LogOutputChannel,
   ) {
-    const run = { module: serverModule, transport: TransportKind.ipc };
-    const newRules = vscode.workspace.createFileSystemWatcher(
+    const serverOptions = { module: serverModule, transport: TransportKind.ipc };
+    const newRuleWatcher = vscode.workspace.createFileSystemWatcher(
       '**/.context{,/rules,/rules.yml,/rules/**}',
       false,
       true,
@@ -133,11 +133,11 @@ export class LanguageService implements vscode.Disposable {
     this.client = new LanguageClient(
       'ctxHub',
       'ctx Hub',
-      { run, debug: run },
+      { run: serverOptions, debug: serverOptions },
       {
         documentSelector: [{ scheme: 'file' }, { scheme: 'untitled' }],
         initializationOptions: (): ExtensionOptions => ({ extension: readTrust() }),
-        synchronize: { fileEvents: newRules },
+        synchronize: { fileEvents: newRuleWatcher },
         outputChannel: log,
         middleware: {
           handleDiagnostics: (uri, diagnostics, next) =>
@@ -163,8 +163,8 @@ export class LanguageService implements vscode.Disposable {
     const sendTrust = (): Promise<void> => this.send(TRUST_NOTIFICATION, readTrust());
     const startIfNeeded = (): void => this.startFor(vscode.workspace.textDocuments);
     this.listeners = vscode.Disposable.from(
-      newRules,
-      newRules.onDidCreate(startIfNeeded),
+      newRuleWatcher,
+      newRuleWatcher.onDidCreate(startIfNeeded),
       vscode.workspace.onDidOpenTextDocument((document) => this.startFor([document])),
       // File events can be lost, and don't cover a project whose root is outside the workspace.
       vscode.window.onDidChangeActiveTextEditor((editor) => this.startFor(editor ? [editor.document] : [])),
@@ -172,7 +172,7 @@ export class LanguageService implements vscode.Disposable {
       vscode.workspace.onDidGrantWorkspaceTrust(sendTrust),
       vscode.workspace.onDidChangeWorkspaceFolders(sendTrust),
       this.client.onRequest(ASK_REASON_REQUEST, askReason),
-      this.client.onNotification(SHOW_LOCATIONS_NOTIFICATION, (list: LocationList) => void this.peek(list)),
+      this.client.onNotification(SHOW_LOCATIONS_NOTIFICATION, (list: LocationList) => void this.peekLocations(list)),
       // The server has no share states when it starts, or restarts after a crash.
       this.client.onDidChangeState(({ newState }) => {
         if (newState !== State.Running) return;
@@ -190,7 +190,7 @@ export class LanguageService implements vscode.Disposable {
   }
 
   async close(): Promise<void> {
-    await this.started;
+    await this.startPromise;
     if (this.client.isRunning()) await this.client.stop();
   }
 
@@ -201,19 +201,19 @@ export class LanguageService implements vscode.Disposable {
   }
 
   private startFor(documents: readonly vscode.TextDocument[]): void {
-    if (this.started !== undefined || !documents.some(needsServer)) return;
-    this.started = this.client.start().catch((error: unknown) => {
+    if (this.startPromise !== undefined || !documents.some(needsServer)) return;
+    this.startPromise = this.client.start().catch((error: unknown) => {
       this.log.error(`the language server did not start: ${getErrorMessage(error)}`);
     });
   }
 
   /** Does nothing if the server isn't needed yet. */
   private async send(method: string, params: ProjectShares | WorkspaceTrust): Promise<void> {
-    await this.started;
+    await this.startPromise;
     if (this.client.isRunning()) await this.client.sendNotification(method, params);
   }
 
-  private async peek({ uri, locations }: LocationList): Promise<void> {
+  private async peekLocations({ uri, locations }: LocationList): Promise<void> {
     const converter = this.client.protocol2CodeConverter;
     const targets = locations.map((location) => converter.asLocation(location));
     const anchor = [converter.asUri(uri), new vscode.Position(0, 0)];

@@ -23,8 +23,8 @@ export function classifyContextFile(file: string): ContextFileKind | undefined {
   const index = path.lastIndexOf('/.context/');
   if (index === -1) return undefined;
   const pathInContext = path.slice(index + '/.context/'.length);
-  const [top, folder = '', ...rest] = pathInContext.split('/');
-  if (top === 'entries') {
+  const [topFolder, folder = '', ...rest] = pathInContext.split('/');
+  if (topFolder === 'entries') {
     const type = isEntryFileName(rest.at(-1) ?? '') ? TYPES_BY_PLURAL.get(folder) : undefined;
     return type && { root: path.slice(0, index), type, role: 'own' };
   }

@@ -132,13 +132,15 @@ export function getQuickFixes(
   range: Range,
   hasSnippets: boolean,
 ): CodeAction[] {
-  const [from, to] = [text.offsetAt(range.start), text.offsetAt(range.end)];
-  const splicesByEntry = entries.filter(({ span }) => span.start <= to && from <= span.end).map(findMissingFields);
+  const [startOffset, endOffset] = [text.offsetAt(range.start), text.offsetAt(range.end)];
+  const splicesByEntry = entries
+    .filter(({ span }) => span.start <= endOffset && startOffset <= span.end)
+    .map(findMissingFields);
   return splicesByEntry.flatMap((splices) => {
-    const edits = splices.map(({ span, text: added }) =>
+    const edits = splices.map(({ span, text: insertedText }) =>
       hasSnippets
-        ? { range: toRange(text, span), snippet: { kind: 'snippet' as const, value: toSnippet(type, added) } }
-        : { range: toRange(text, span), newText: toPlainTemplate(type, added) },
+        ? { range: toRange(text, span), snippet: { kind: 'snippet' as const, value: toSnippet(type, insertedText) } }
+        : { range: toRange(text, span), newText: toPlainTemplate(type, insertedText) },
     );
     return edits.length === 0 ? [] : { ...createQuickFix(text, 'Add Missing Fields', edits), isPreferred: true };
   });
@@ -184,27 +186,27 @@ export function getCompletions(
 ): CompletionItem[] {
   const start = { line: position.line, character: 0 };
   const line = text.getText({ start, end: position });
-  const createItem = (label: string, rendered: string, from: Position): CompletionItem => ({
+  const createItem = (label: string, rendered: string, editStart: Position): CompletionItem => ({
     label,
-    filterText: text.getText({ start: from, end: position }) + label,
+    filterText: text.getText({ start: editStart, end: position }) + label,
     kind: CompletionItemKind.Snippet,
     insertTextFormat: hasSnippets ? InsertTextFormat.Snippet : InsertTextFormat.PlainText,
     textEdit: {
-      range: { start: from, end: position },
+      range: { start: editStart, end: position },
       newText: (hasSnippets ? toSnippet : toPlainTemplate)(type, rendered),
     },
   });
   const tag = /(?<=\s)#\w*$/.exec(line);
   if (tag !== null && type === 'task') {
-    const from = { line: position.line, character: tag.index };
-    return PRIORITIES.map((priority) => createItem(`#priority:${priority}`, `#priority:${priority}`, from));
+    const tagStart = { line: position.line, character: tag.index };
+    return PRIORITIES.map((priority) => createItem(`#priority:${priority}`, `#priority:${priority}`, tagStart));
   }
   if (!/^(?:#{0,2}|[-*]{0,2})\s?\w*$/.test(line)) return [];
   const offset = text.offsetAt(position);
   const currentEntry = entries.find(({ span }) => span.start < offset && offset <= span.end + 2);
-  const missing = currentEntry === undefined ? [] : findIncompleteFields(currentEntry);
+  const missingFields = currentEntry === undefined ? [] : findIncompleteFields(currentEntry);
   return [
-    ...missing.map((name) => createItem(`**${capitalize(name)}**`, renderEmptyField(name), start)),
+    ...missingFields.map((name) => createItem(`**${capitalize(name)}**`, renderEmptyField(name), start)),
     createItem(
       `New ${getTypeInfo(type).name.toLowerCase()}`,
       renderDraft(createEmptyDraft({ type, ...newEntry }, {})),

@@ -16,25 +16,25 @@ export interface RuleAddress {
 export const createRulePageUri = (id: string, query: RuleAddress | { root: string; id: string }): vscode.Uri =>
   vscode.Uri.from({ scheme: RULE_PAGE_SCHEME, path: `/${toTabName(id)}`, query: JSON.stringify(query) });
 
-const locations = new WeakMap<vscode.Uri, RuleAddress>();
-const newRules = new Set<string>();
+const ruleAddressesByLink = new WeakMap<vscode.Uri, RuleAddress>();
+const newRuleFiles = new Set<string>();
 
 /**
  * Keeps a new rule's existing violations underlined until the window closes. They are normally only hints, which
  * would make a first rule look as if it did nothing.
  * @param file the rule's absolute path
  */
-export const revealExistingViolations = (file: string): void => void newRules.add(vscode.Uri.file(file).fsPath);
+export const revealExistingViolations = (file: string): void => void newRuleFiles.add(vscode.Uri.file(file).fsPath);
 
 /** Returns the rule that a diagnostic is a violation of, if there is one. */
 export const getLinkedRule = ({ code }: vscode.Diagnostic): RuleAddress | undefined =>
-  typeof code === 'object' ? locations.get(code.target) : undefined;
+  typeof code === 'object' ? ruleAddressesByLink.get(code.target) : undefined;
 
 /** Links straight to the page, because VS Code ignores a click on a `command:` link in a diagnostic. */
 function createLink(id: string, { fsPath: file, fragment }: vscode.Uri): vscode.Uri {
   const location = { file, line: Number(fragment.slice(1)) };
   const link = createRulePageUri(id, location);
-  locations.set(link, location);
+  ruleAddressesByLink.set(link, location);
   return link;
 }
 
@@ -48,7 +48,7 @@ export function linkToRulePages(diagnostics: vscode.Diagnostic[]): vscode.Diagno
     const target = links.get(key) ?? createLink(String(code.value), code.target);
     links.set(key, target);
     diagnostic.code = { value: code.value, target };
-    if (severity === vscode.DiagnosticSeverity.Hint && newRules.has(locations.get(target)?.file ?? ''))
+    if (severity === vscode.DiagnosticSeverity.Hint && newRuleFiles.has(ruleAddressesByLink.get(target)?.file ?? ''))
       diagnostic.severity = vscode.DiagnosticSeverity.Information;
   }
   return diagnostics;

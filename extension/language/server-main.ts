@@ -88,13 +88,13 @@ function getEntryDiagnostics(text: TextDocument): Diagnostic[] {
 async function publishDiagnostics(uri: string): Promise<void> {
   const text = documents.get(uri);
   const version = text?.version;
-  const fromRules = await rules.getDiagnostics(uri).catch((error: unknown) => {
+  const ruleDiagnostics = await rules.getDiagnostics(uri).catch((error: unknown) => {
     connection.console.error(`Couldn't check ${uri}: ${getErrorMessage(error)}`);
     return [];
   });
   // The document may have been edited or closed while Git was running. An edit schedules its own check.
   if (text === undefined || documents.get(uri) !== text || text.version !== version) return;
-  await connection.sendDiagnostics({ uri, version, diagnostics: [...getEntryDiagnostics(text), ...fromRules] });
+  await connection.sendDiagnostics({ uri, version, diagnostics: [...getEntryDiagnostics(text), ...ruleDiagnostics] });
 }
 
 function scheduleDiagnostics(uri: string): void {
@@ -127,12 +127,14 @@ connection.onInitialize((params): InitializeResult => {
 // The extension sends us every file. Limit these features to Markdown, so that other languages keep their own.
 connection.onInitialized(() => {
   if (!editor.isExtension) return;
-  const inEntries = { documentSelector: [{ scheme: 'file', language: 'markdown', pattern: '**/.context/**/*.md' }] };
-  const inMarkdown = { documentSelector: [{ scheme: 'file', pattern: '**/*.{md,mdc,markdown}' }] };
-  void connection.client.register(DocumentSymbolRequest.type, inEntries);
-  void connection.client.register(FoldingRangeRequest.type, inEntries);
-  void connection.client.register(CodeLensRequest.type, { ...inMarkdown, ...CODE_LENS_OPTIONS });
-  void connection.client.register(CompletionRequest.type, { ...inMarkdown, ...COMPLETION_OPTIONS });
+  const entryFileOptions = {
+    documentSelector: [{ scheme: 'file', language: 'markdown', pattern: '**/.context/**/*.md' }],
+  };
+  const markdownOptions = { documentSelector: [{ scheme: 'file', pattern: '**/*.{md,mdc,markdown}' }] };
+  void connection.client.register(DocumentSymbolRequest.type, entryFileOptions);
+  void connection.client.register(FoldingRangeRequest.type, entryFileOptions);
+  void connection.client.register(CodeLensRequest.type, { ...markdownOptions, ...CODE_LENS_OPTIONS });
+  void connection.client.register(CompletionRequest.type, { ...markdownOptions, ...COMPLETION_OPTIONS });
 });
 
 connection.onDocumentSymbol(({ textDocument }) => {
@@ -145,12 +147,12 @@ connection.onFoldingRanges(({ textDocument }) => {
 });
 connection.onCodeAction(async (params) => {
   const { textDocument, range } = params;
-  const fromRules = await rules.getCodeActions(params);
+  const ruleActions = await rules.getCodeActions(params);
   const editable = parseEditableFile(textDocument.uri);
-  if (editable === undefined) return fromRules;
+  if (editable === undefined) return ruleActions;
   const today = formatLocalDay(new Date());
   return [
-    ...fromRules,
+    ...ruleActions,
     ...getQuickFixes(editable.text, editable.document, range, editor.hasEditSnippets),
     ...getReviewActions(editable.text, editable.document, range, today),
   ];
@@ -184,7 +186,7 @@ connection.onNotification(SHARES_NOTIFICATION, (project: ProjectShares) => {
 
 documents.onDidOpen(({ document }) => rules.open(document));
 documents.onDidChangeContent(({ document }) => scheduleDiagnostics(document.uri));
-documents.onDidSave(({ document }) => rules.saved(document.uri));
+documents.onDidSave(({ document }) => rules.onSaved(document.uri));
 documents.onDidClose(({ document }) => {
   parseCache.delete(document.uri);
   rules.close(document.uri);

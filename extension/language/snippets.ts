@@ -5,18 +5,18 @@ import { getTypeInfo } from '../../core/entry/entry-types';
 import { FIELD_STEPS } from '../common/field-prompts';
 
 /** Private-use characters that mark the position of a field's tab stop. These characters don't occur in real files. */
-const [OPEN, CLOSE] = ['\uE000', '\uE001'];
-const TAB_STOP = new RegExp(`${OPEN}(\\w+)${CLOSE}`, 'g');
+const [STOP_START, STOP_END] = ['\uE000', '\uE001'];
+const TAB_STOP = new RegExp(`${STOP_START}(\\w+)${STOP_END}`, 'g');
 
 /** Creates a draft with placeholders for missing values. {@link toSnippet} turns the rendered draft into a snippet. */
 export function createEmptyDraft(
   base: Pick<Draft, 'type' | 'id' | 'date'>,
   values: Readonly<Record<string, string>>,
 ): Draft {
-  const text = Object.fromEntries(
-    FIELD_STEPS[base.type].map(([name]) => [name, values[name] ?? `${OPEN}${name}${CLOSE}`]),
+  const fieldValues = Object.fromEntries(
+    FIELD_STEPS[base.type].map(([name]) => [name, values[name] ?? `${STOP_START}${name}${STOP_END}`]),
   );
-  const { title = '', ...fields } = text;
+  const { title = '', ...fields } = fieldValues;
   return { ...base, title, fields };
 }
 
@@ -32,12 +32,12 @@ export function formatFieldPrompt(type: ContextEntry['type'], name: string): str
 
 /** @returns a snippet in VS Code and Language Server Protocol syntax */
 export function toSnippet(type: ContextEntry['type'], rendered: string): string {
-  const stops: string[] = [];
+  const tabStopNames: string[] = [];
   return escapeSnippet(rendered).replaceAll(TAB_STOP, (_, name: string) => {
     // Reuse the same tab stop for a repeated field, so the user types the value only once.
-    if (stops.includes(name)) return `$${stops.indexOf(name) + 1}`;
-    stops.push(name);
-    return `\${${stops.length}:${escapeSnippet(formatFieldPrompt(type, name))}}`;
+    if (tabStopNames.includes(name)) return `$${tabStopNames.indexOf(name) + 1}`;
+    tabStopNames.push(name);
+    return `\${${tabStopNames.length}:${escapeSnippet(formatFieldPrompt(type, name))}}`;
   });
 }
 
@@ -47,19 +47,23 @@ export const toPlainTemplate = (type: ContextEntry['type'], rendered: string): s
 
 /** Lists required fields that are missing or still contain a placeholder. */
 export function findIncompleteFields(entry: ContextEntry): readonly string[] {
-  const filled = new Set(entry.fields.filter(({ value }) => !isPlaceholder(value)).map(({ name }) => toFieldKey(name)));
-  return getTypeInfo(entry.type).requiredFields.filter((name) => !filled.has(name));
+  const filledFields = new Set(
+    entry.fields.filter(({ value }) => !isPlaceholder(value)).map(({ name }) => toFieldKey(name)),
+  );
+  return getTypeInfo(entry.type).requiredFields.filter((name) => !filledFields.has(name));
 }
 
-export const renderEmptyField = (name: string): string => `**${capitalize(name)}**: ${OPEN}${name}${CLOSE}`;
+export const renderEmptyField = (name: string): string => `**${capitalize(name)}**: ${STOP_START}${name}${STOP_END}`;
 
 /** Builds edits that insert each missing required field in its usual position. */
 export function findMissingFields(entry: ContextEntry): Splice[] {
-  const order = getTypeInfo(entry.type).fields;
+  const fieldOrder = getTypeInfo(entry.type).fields;
   const names = entry.fields.map(({ name }) => toFieldKey(name));
   const insertions = new Map<number, string[]>();
   for (const name of getTypeInfo(entry.type).requiredFields.filter((field) => !names.includes(field))) {
-    const previousField = entry.fields.findLast((_, index) => order.indexOf(names[index] ?? '') < order.indexOf(name));
+    const previousField = entry.fields.findLast(
+      (_, index) => fieldOrder.indexOf(names[index] ?? '') < fieldOrder.indexOf(name),
+    );
     const offset = previousField?.span.end ?? entry.span.end;
     insertions.set(offset, [...(insertions.get(offset) ?? []), name]);
   }

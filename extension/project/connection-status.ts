@@ -81,11 +81,11 @@ function getFeedState(status: ProjectStatus): FeedState {
   if (isLocalHubStopped(status)) return 'localStopped';
   if (isSignInExpired(status)) return 'signInExpired';
   const { connection, sync } = status;
-  const offline = connection.isLocal ? 'localUnreachable' : 'unreachable';
+  const offlineState = connection.isLocal ? 'localUnreachable' : 'unreachable';
   if (sync.phase === 'live') return connection.types.length === 0 ? 'nothingSubscribed' : 'empty';
-  if (sync.phase === 'waiting') return offline;
+  if (sync.phase === 'waiting') return offlineState;
   if (sync.phase !== 'stopped') return 'connecting';
-  return hasNotStarted(sync) ? 'notStarted' : sync.lastError === undefined ? offline : 'refused';
+  return hasNotStarted(sync) ? 'notStarted' : sync.lastError === undefined ? offlineState : 'refused';
 }
 
 /** Returns the state to show in an empty feed. If there are several projects, the healthiest state is used. */
@@ -144,12 +144,12 @@ export function formatStatusText(
 ): { readonly text: string; readonly problem: boolean } | undefined {
   if (status === undefined || status.kind === 'noContext') return undefined;
   const { icon, problem = false } = trusted ? getStatusDisplay(status) : { icon: 'shield' };
-  const state = isLocalHubStopped(status) ? ['stopped'] : isSignInExpired(status) ? ['sign-in expired'] : [];
+  const stateLabels = isLocalHubStopped(status) ? ['stopped'] : isSignInExpired(status) ? ['sign-in expired'] : [];
   const counts = [
     ...(newCount > 0 ? [`${newCount} new`] : []),
     ...(pendingCount > 0 ? [`${pendingCount} pending`] : []),
   ];
-  return { text: [`$(${icon}) ctx Hub`, ...state, ...counts].join(' · '), problem };
+  return { text: [`$(${icon}) ctx Hub`, ...stateLabels, ...counts].join(' · '), problem };
 }
 
 /** Returns the reason that syncing has stopped, or `undefined` if it hasn't stopped. */

@@ -7,13 +7,13 @@ export type IgnoredCheck = (paths: ProjectPaths, files: readonly string[]) => Pr
 
 /** @param warn called once per project and ignore pattern, because the user may ignore the files on purpose */
 export function createIgnoredCheck(warn: (message: string) => unknown): IgnoredCheck {
-  const reported = new Set<string>();
+  const reportedKeys = new Set<string>();
   return async (paths, files) => {
     const ignored = await findIgnoredFiles(paths, files);
     if (ignored === undefined) return;
     const key = `${paths.root}\n${ignored.advice}`;
-    if (reported.has(key)) return;
-    reported.add(key);
+    if (reportedKeys.has(key)) return;
+    reportedKeys.add(key);
     warn(`${ignored.problem}. ${ignored.advice}`);
   };
 }

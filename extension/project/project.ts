@@ -46,7 +46,7 @@ interface ProjectServices {
   readonly log: vscode.LogOutputChannel;
   readonly hub: HubService;
   /** Called when the status or share state changes. */
-  readonly changed: (project: Project) => void;
+  readonly changedProject: (project: Project) => void;
   readonly emit: (project: Project, event: FeedEvent) => void;
 }
 
@@ -60,23 +60,23 @@ export class OpenProject {
   shares: Shares = { pending: 0, states: {}, times: {} };
   flags: EntryFlags = {};
   /** Looks up an entry's flag and its replacements in other projects. */
-  reportsOf: ReportIndex['getReports'] = () => ({});
+  getReports: ReportIndex['getReports'] = () => ({});
   readonly id: string;
   /** All local and received entries available to the project. */
   readonly knowledge: KnowledgeBase;
   private readonly watchers: vscode.Disposable[];
   private readonly logInfo: (message: string) => void;
-  private connected: { readonly client: SyncClient; readonly key: string } | undefined;
-  private readonly jobs = new SerialQueue();
+  private activeSync: { readonly client: SyncClient; readonly key: string } | undefined;
+  private readonly jobQueue = new SerialQueue();
   /**
    * Events that arrive while the local cache is loading. They are buffered because the loaded snapshot may not reflect
    * them.
    */
   private bufferedEvents: FeedEvent[] | undefined;
-  private connectionWatcher: { readonly file: string; readonly end: () => void } | undefined;
+  private connectionWatcher: { readonly file: string; readonly stop: () => void } | undefined;
   /** Reports load in their own queue, so that a slow cache doesn't delay sharing or connecting. */
-  private readonly reportJobs = new SerialQueue();
-  private closed = false;
+  private readonly reportQueue = new SerialQueue();
+  private isClosed = false;
   /** Whether the user has already been asked about reusing a previous connection. */
   private hasPrompted = false;
 
@@ -114,7 +114,7 @@ export class OpenProject {
    * @param reloadEntries also reloads the received entries
    */
   refresh(reloadEntries = false): Promise<void> {
-    return this.queue(async () => {
+    return this.enqueue(async () => {
       await this.load();
       if (reloadEntries) await this.showReceived();
     });
@@ -122,12 +122,12 @@ export class OpenProject {
 
   /** Reloads the share state without waiting for the file watcher. */
   refreshShares(): Promise<void> {
-    return this.queue(() => this.readShares());
+    return this.enqueue(() => this.readShares());
   }
 
   /** Sends pending entries now, reconnecting immediately if necessary. */
-  nudge(): void {
-    this.connected?.client.flush();
+  syncNow(): void {
+    this.activeSync?.client.flush();
   }
 
   findReceived({ type, origin, id }: EntryName): Promise<StoredEntry | undefined> {
@@ -138,45 +138,45 @@ export class OpenProject {
   }
 
   close(): Promise<void> {
-    this.closed = true;
-    this.connectionWatcher?.end();
+    this.isClosed = true;
+    this.connectionWatcher?.stop();
     vscode.Disposable.from(...this.watchers.splice(0)).dispose();
-    return this.queue(() => this.disconnect());
+    return this.enqueue(() => this.disconnect());
   }
 
   private readReceived<T>(work: (sql: Sqlite, view: CacheView) => T): Promise<T | undefined> {
     return readProjectCache(this.paths, env, this.logInfo, work);
   }
 
-  private queue(work: () => Promise<void>): Promise<void> {
-    return this.jobs.run(work).catch((error: unknown) => {
+  private enqueue(work: () => Promise<void>): Promise<void> {
+    return this.jobQueue.run(work).catch((error: unknown) => {
       this.services.log.error(`${this.name}: ${getErrorMessage(error)}`);
     });
   }
 
   private setStatus(status: ProjectStatus): void {
     this.status = status;
-    if (!this.closed) this.services.changed(this);
+    if (!this.isClosed) this.services.changedProject(this);
   }
 
   private emit(event: FeedEvent): void {
     if (this.bufferedEvents !== undefined) this.bufferedEvents.push(event);
-    else if (!this.closed) this.services.emit(this, event);
+    else if (!this.isClosed) this.services.emit(this, event);
   }
 
   private async load(): Promise<void> {
-    if (this.closed) return;
+    if (this.isClosed) return;
     await this.readShares();
     this.reloadReports();
     await this.updateConnection();
   }
 
   private async updateConnection(): Promise<void> {
-    if (this.closed) return;
-    const exists = fs.existsSync(this.paths.contextDir);
+    if (this.isClosed) return;
+    const hasContextDir = fs.existsSync(this.paths.contextDir);
     // In an untrusted workspace, show only cached entries.
-    if (!exists || !vscode.workspace.isTrusted)
-      return this.showDisconnected({ kind: exists ? 'notConnected' : 'noContext' });
+    if (!hasContextDir || !vscode.workspace.isTrusted)
+      return this.showDisconnected({ kind: hasContextDir ? 'notConnected' : 'noContext' });
     try {
       const connection = await readConnection(this.paths, env);
       if (connection === undefined) {
@@ -196,10 +196,10 @@ export class OpenProject {
    * connection. If the user's key is gone, explains why the project is no longer connected.
    */
   private async explainNotConnected(): Promise<void> {
-    const previous = await findPreviousFolder(this.paths, env);
+    const previousFolder = await findPreviousFolder(this.paths, env);
     await this.showDisconnected({ kind: 'notConnected' });
     if (this.hasPrompted) return;
-    if (previous === undefined) {
+    if (previousFolder === undefined) {
       this.hasPrompted = await wasConnectedWithAnotherKey(this.paths, env);
       if (this.hasPrompted)
         void showWarning(
@@ -208,9 +208,9 @@ export class OpenProject {
       return;
     }
     this.hasPrompted = true;
-    void showInfo(`${this.name} was connected to a hub at its previous location, ${previous.realRoot}.`, {
+    void showInfo(`${this.name} was connected to a hub at its previous location, ${previousFolder.realRoot}.`, {
       title: 'Reuse Connection',
-      run: () => this.queue(() => migrateMovedProject(previous, env).then(() => this.load())),
+      run: () => this.enqueue(() => migrateMovedProject(previousFolder, env).then(() => this.load())),
     });
   }
 
@@ -231,33 +231,33 @@ export class OpenProject {
   /** Reloads flags and replacements from the cache, because they depend on all versions of an entry. */
   private reloadReports(): void {
     // A job that hasn't started yet will see this change too.
-    if (this.reportJobs.size > 1) return;
+    if (this.reportQueue.size > 1) return;
     const reload = async (): Promise<void> => {
-      if (this.closed) return;
-      const { flags, getReports: reportsOf } = await loadReports(this.paths, this.origin, env);
-      [this.flags, this.reportsOf] = [flags, reportsOf];
+      if (this.isClosed) return;
+      const { flags, getReports } = await loadReports(this.paths, this.origin, env);
+      [this.flags, this.getReports] = [flags, getReports];
       this.emit({ kind: 'marked', marks: [] });
     };
-    this.reportJobs.run(reload).catch((error: unknown) => this.logInfo(getErrorMessage(error)));
+    this.reportQueue.run(reload).catch((error: unknown) => this.logInfo(getErrorMessage(error)));
   }
 
-  private async connect(stored: Connection): Promise<void> {
+  private async connect(storedConnection: Connection): Promise<void> {
     const { hub } = this.services;
-    const isLocal = (await hub.localId()) === stored.hub_id;
-    const address = (isLocal ? (await hub.find())?.address : undefined) ?? stored.hub_addr;
-    const connection = { ...stored, hub_addr: address };
-    if (address !== stored.hub_addr) {
+    const isLocal = (await hub.localId()) === storedConnection.hub_id;
+    const address = (isLocal ? (await hub.find())?.address : undefined) ?? storedConnection.hub_addr;
+    const connection = { ...storedConnection, hub_addr: address };
+    if (address !== storedConnection.hub_addr) {
       // The local hub has moved to another port.
       await writeConnection(this.paths, env, connection);
       this.logInfo(`the local hub is now at ${address}`);
     }
     const key = getConnectionKey(connection);
-    if (this.connected?.key === key) return;
+    if (this.activeSync?.key === key) return;
     await this.disconnect();
     const { project, client: name, hub_id: hubId, types = ENTRY_TYPES } = connection;
     const info = { address, project, client: name, hubId, isLocal, types };
-    const idle = { phase: 'idle', address: undefined, cursor: undefined, head: undefined, outbox: 0 } as const;
-    this.setStatus({ kind: 'connected', connection: info, sync: idle });
+    const idleSnapshot = { phase: 'idle', address: undefined, cursor: undefined, head: undefined, outbox: 0 } as const;
+    this.setStatus({ kind: 'connected', connection: info, sync: idleSnapshot });
     await this.showReceived();
     let reportedSequence: number | undefined;
     let previousOutboxSize = 0;
@@ -275,16 +275,16 @@ export class OpenProject {
         if (sync.outbox < previousOutboxSize) void this.refreshShares();
         previousOutboxSize = sync.outbox;
         // Another window may have restarted the local hub on a different port.
-        if (sync.phase === 'waiting') void this.queue(() => this.updateConnection());
+        if (sync.phase === 'waiting') void this.enqueue(() => this.updateConnection());
       },
       onEntries: (entries) => this.emit({ kind: 'received', entries }),
       onMarks: (marks) => {
         this.emit({ kind: 'marked', marks });
         this.reloadReports();
         // The hub doesn't resend entries when they are unhidden, so reload them from the cache.
-        if (marks.some(({ kind }) => kind === 'shown')) void this.queue(() => this.showReceived());
+        if (marks.some(({ kind }) => kind === 'shown')) void this.enqueue(() => this.showReceived());
       },
-      onCacheReplaced: () => void this.queue(() => this.showReceived()),
+      onCacheReplaced: () => void this.enqueue(() => this.showReceived()),
       onResync: () => {
         this.flags = {};
         this.emit({ kind: 'loaded', entries: [] });
@@ -292,25 +292,25 @@ export class OpenProject {
       log: this.logInfo,
       onSharing: (message) => void showInfo(`${this.name}: ${message}`),
     });
-    this.connected = { client, key };
+    this.activeSync = { client, key };
     client.start();
   }
 
   private async disconnect(): Promise<void> {
-    const previous = this.connected;
-    this.connected = undefined;
-    await previous?.client.close();
+    const previousSync = this.activeSync;
+    this.activeSync = undefined;
+    await previousSync?.client.close();
   }
 
   private async readShares(): Promise<void> {
     const folder = findHubFolder(this.paths, env);
     // Watch this file directly, because VS Code's file watcher drops events under load and users can disable it.
     const file = folder?.connection.file ?? userKeyPath(env);
-    if (!this.closed && this.connectionWatcher?.file !== file) {
-      this.connectionWatcher?.end();
-      this.connectionWatcher = { file, end: watchFiles([file], () => void this.refresh()) };
+    if (!this.isClosed && this.connectionWatcher?.file !== file) {
+      this.connectionWatcher?.stop();
+      this.connectionWatcher = { file, stop: watchFiles([file], () => void this.refresh()) };
     }
     this.shares = folder === undefined ? { pending: 0, states: {}, times: {} } : await readShares(folder);
-    if (!this.closed) this.services.changed(this);
+    if (!this.isClosed) this.services.changedProject(this);
   }
 }

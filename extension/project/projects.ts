@@ -20,12 +20,12 @@ const resolveProjectPaths = (dir: string): ProjectPaths =>
 
 export class WorkspaceProjects implements vscode.Disposable {
   private readonly byRoot = new Map<string, Project>();
-  private readonly changed = new vscode.EventEmitter<Project | undefined>();
-  private readonly feedEvents = new vscode.EventEmitter<readonly [Project, FeedEvent]>();
+  private readonly changeEmitter = new vscode.EventEmitter<Project | undefined>();
+  private readonly feedEmitter = new vscode.EventEmitter<readonly [Project, FeedEvent]>();
   private readonly folderListener = vscode.workspace.onDidChangeWorkspaceFolders(() => this.update());
   /** Fires with the project that changed, or with `undefined` when a project is added or removed. */
-  readonly onDidChange = this.changed.event;
-  readonly onFeedEvent = this.feedEvents.event;
+  readonly onDidChange = this.changeEmitter.event;
+  readonly onFeedEvent = this.feedEmitter.event;
 
   constructor(
     private readonly log: vscode.LogOutputChannel,
@@ -43,10 +43,10 @@ export class WorkspaceProjects implements vscode.Disposable {
 
   get active(): Project | undefined {
     const uri = vscode.window.activeTextEditor?.document.uri;
-    return uri && this.of(uri);
+    return uri && this.findByUri(uri);
   }
 
-  of(uri: vscode.Uri): Project | undefined {
+  findByUri(uri: vscode.Uri): Project | undefined {
     if (uri.scheme !== 'file') return undefined;
     // Even if the window shows only a subfolder of the project, the user can open the project's `.context` files.
     const dir = vscode.workspace.getWorkspaceFolder(uri)?.uri.fsPath ?? path.dirname(uri.fsPath);
@@ -71,27 +71,27 @@ export class WorkspaceProjects implements vscode.Disposable {
   /** Adds and removes projects to match the workspace's folders. */
   async update(): Promise<void> {
     const folders = (vscode.workspace.workspaceFolders ?? []).filter(({ uri }) => uri.scheme === 'file');
-    const current = folders.map(({ uri, name }) => ({ paths: resolveProjectPaths(uri.fsPath), name }));
+    const folderProjects = folders.map(({ uri, name }) => ({ paths: resolveProjectPaths(uri.fsPath), name }));
     for (const [root, project] of this.byRoot) {
-      if (current.some(({ paths }) => paths.root === root)) continue;
+      if (folderProjects.some(({ paths }) => paths.root === root)) continue;
       this.byRoot.delete(root);
-      this.feedEvents.fire([project, { kind: 'gone' }]);
+      this.feedEmitter.fire([project, { kind: 'gone' }]);
       void project.close();
     }
-    const added: Project[] = [];
-    for (const { paths, name } of current) {
+    const addedProjects: Project[] = [];
+    for (const { paths, name } of folderProjects) {
       if (this.byRoot.has(paths.root)) continue;
       const project = new OpenProject(paths, name, {
         log: this.log,
         hub: this.hub,
-        changed: (changed) => this.changed.fire(changed),
-        emit: (from, event) => this.feedEvents.fire([from, event]),
+        changedProject: (changed) => this.changeEmitter.fire(changed),
+        emit: (sourceProject, event) => this.feedEmitter.fire([sourceProject, event]),
       });
       this.byRoot.set(paths.root, project);
-      added.push(project);
+      addedProjects.push(project);
     }
-    this.changed.fire(undefined);
-    await Promise.all(added.map((project) => project.refresh()));
+    this.changeEmitter.fire(undefined);
+    await Promise.all(addedProjects.map((project) => project.refresh()));
   }
 
   /**
@@ -100,7 +100,7 @@ export class WorkspaceProjects implements vscode.Disposable {
    */
   async refreshAll(reloadEntries = false): Promise<void> {
     await Promise.all(this.all.map((project) => project.refresh(reloadEntries)));
-    for (const project of this.all) project.nudge();
+    for (const project of this.all) project.syncNow();
   }
 
   async close(): Promise<void> {
@@ -109,6 +109,6 @@ export class WorkspaceProjects implements vscode.Disposable {
 
   dispose(): void {
     void this.close();
-    vscode.Disposable.from(this.folderListener, this.changed, this.feedEvents).dispose();
+    vscode.Disposable.from(this.folderListener, this.changeEmitter, this.feedEmitter).dispose();
   }
 }

@@ -18,9 +18,9 @@ export async function readShares(folder: HubFolder): Promise<Shares> {
   const states: Record<string, ShareState> = {};
   const times: Record<string, string> = {};
   for (const [entryId, chain] of versions) {
-    const newest = chain.findLast(({ redacted }) => redacted !== true);
-    if (newest === undefined) continue;
-    const { id, sequence, sha256, entry } = newest;
+    const newestVersion = chain.findLast(({ redacted }) => redacted !== true);
+    if (newestVersion === undefined) continue;
+    const { id, sequence, sha256, entry } = newestVersion;
     states[entryId] = sequence === undefined ? { kind: 'pending', sha256 } : { kind: 'shared', id, sequence, sha256 };
     if (entry !== undefined) times[entryId] = entry.timestamp;
   }

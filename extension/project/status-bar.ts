@@ -16,8 +16,8 @@ export function describeConnection({
   shares,
 }: Project): readonly (readonly [label: string, value: string])[] {
   const details = [['Project', origin] as const, ['Status', describePhase(status)] as const];
-  const pending = shares.pending === 0 ? [] : [['Pending entries', String(shares.pending)] as const];
-  if (status.kind !== 'connected') return [...details, ...pending];
+  const pendingDetails = shares.pending === 0 ? [] : [['Pending entries', String(shares.pending)] as const];
+  if (status.kind !== 'connected') return [...details, ...pendingDetails];
   const { connection, sync } = status;
   const lag = getLag(sync);
   const error = isLocalHubStopped(status) ? undefined : sync.lastError;
@@ -28,7 +28,7 @@ export function describeConnection({
     ['Received', `up to #${sync.cursor?.sequence ?? 0}${lag === 0 ? '' : `, ${lag} remaining`}`],
     ['Subscriptions', connection.types.map((type) => getTypeInfo(type).plural).join(', ')],
     ...(error === undefined ? [] : [['Last error', error.message] as const]),
-    ...pending,
+    ...pendingDetails,
   ];
 }
 
@@ -44,13 +44,13 @@ function buildTooltip(project: Project): vscode.MarkdownString {
 }
 
 export class StatusBar implements vscode.Disposable {
-  private readonly item = vscode.window.createStatusBarItem('ctxHub.status', vscode.StatusBarAlignment.Left, 10);
+  private readonly statusItem = vscode.window.createStatusBarItem('ctxHub.status', vscode.StatusBarAlignment.Left, 10);
   private readonly subscriptions: vscode.Disposable;
   private newCount = 0;
 
   constructor(private readonly projects: WorkspaceProjects) {
-    this.item.name = 'ctx Hub';
-    this.item.command = 'ctxHub.showMenu';
+    this.statusItem.name = 'ctx Hub';
+    this.statusItem.command = 'ctxHub.showMenu';
     this.subscriptions = vscode.Disposable.from(
       projects.onDidChange(() => this.draw()),
       vscode.window.onDidChangeActiveTextEditor(() => this.draw()),
@@ -59,18 +59,18 @@ export class StatusBar implements vscode.Disposable {
 
   /** The item's text, or an empty string while the item is hidden. */
   get text(): string {
-    return this.item.text;
+    return this.statusItem.text;
   }
 
   /** @param newCount the number of entries that arrived since the user last viewed the feed */
-  showNew(newCount: number): void {
+  setNewCount(newCount: number): void {
     if (newCount === this.newCount) return;
     this.newCount = newCount;
     this.draw();
   }
 
   dispose(): void {
-    vscode.Disposable.from(this.subscriptions, this.item).dispose();
+    vscode.Disposable.from(this.subscriptions, this.statusItem).dispose();
   }
 
   private draw(): void {
@@ -80,12 +80,14 @@ export class StatusBar implements vscode.Disposable {
       newCount: this.newCount,
       pendingCount,
     });
-    if (project === undefined || display === undefined) return this.item.hide();
-    this.item.text = display.text;
-    this.item.tooltip = buildTooltip(project);
+    if (project === undefined || display === undefined) return this.statusItem.hide();
+    this.statusItem.text = display.text;
+    this.statusItem.tooltip = buildTooltip(project);
     const labelParts = [describePhase(project.status), `${this.newCount} new`, `${pendingCount} pending`];
-    this.item.accessibilityInformation = { label: `ctx Hub: ${labelParts.join(', ')}` };
-    this.item.backgroundColor = display.problem ? new vscode.ThemeColor('statusBarItem.warningBackground') : undefined;
-    this.item.show();
+    this.statusItem.accessibilityInformation = { label: `ctx Hub: ${labelParts.join(', ')}` };
+    this.statusItem.backgroundColor = display.problem
+      ? new vscode.ThemeColor('statusBarItem.warningBackground')
+      : undefined;
+    this.statusItem.show();
   }
 }

@@ -21,9 +21,9 @@ export function listAboutPaths(content: string): string[] {
 
 /** @param file relative to the project, with forward slashes */
 export function isNamedByAbout(aboutPaths: readonly string[], file: string): boolean {
-  const target = `${file.normalize('NFC')}/`;
+  const fileWithSlash = `${file.normalize('NFC')}/`;
   // People also separate paths with spaces alone.
   return aboutPaths
-    .flatMap((about) => [about, ...about.split(' ')])
-    .some((about) => target.startsWith(about.replace(/\/?$/, '/')));
+    .flatMap((aboutPath) => [aboutPath, ...aboutPath.split(' ')])
+    .some((aboutPath) => fileWithSlash.startsWith(aboutPath.replace(/\/?$/, '/')));
 }

@@ -21,19 +21,19 @@ export class ActiveFile implements vscode.Disposable {
   current: FileGuidance | undefined;
   private file: string | undefined;
   private lookupCount = 0;
-  private readonly changed = new vscode.EventEmitter<void>();
-  readonly onDidChange = this.changed.event;
+  private readonly changeEmitter = new vscode.EventEmitter<void>();
+  readonly onDidChange = this.changeEmitter.event;
   private readonly subscriptions: vscode.Disposable;
 
   constructor(
-    private readonly workspace: WorkspaceRules,
+    private readonly workspaceRules: WorkspaceRules,
     log: vscode.LogOutputChannel,
   ) {
     const update = (): Promise<void> =>
       this.update().catch((error: unknown) => log.error(`This File: ${getErrorMessage(error)}`));
     this.subscriptions = vscode.Disposable.from(
-      this.changed,
-      workspace.onDidChange(update),
+      this.changeEmitter,
+      workspaceRules.onDidChange(update),
       vscode.window.onDidChangeActiveTextEditor(update),
     );
   }
@@ -52,29 +52,31 @@ export class ActiveFile implements vscode.Disposable {
   }
 
   private async update(): Promise<void> {
-    const lookup = ++this.lookupCount;
+    const lookupNumber = ++this.lookupCount;
     this.file = this.chooseFile();
-    const guidance = this.file === undefined ? undefined : await this.lookUp(this.file);
-    if (lookup !== this.lookupCount) return;
+    const guidance = this.file === undefined ? undefined : await this.loadGuidance(this.file);
+    if (lookupNumber !== this.lookupCount) return;
     this.current = guidance;
-    this.changed.fire();
+    this.changeEmitter.fire();
   }
 
-  private async lookUp(file: string): Promise<FileGuidance> {
-    const { service } = this.workspace;
-    const owner = this.workspace.all.find((state) => state.definesRules(file));
-    if (owner !== undefined) {
+  private async loadGuidance(file: string): Promise<FileGuidance> {
+    const { service } = this.workspaceRules;
+    const definingProject = this.workspaceRules.all.find((state) => state.definesRules(file));
+    if (definingProject !== undefined) {
       // rules.yml decides about all of the project's rules.
-      const isConfig = toRelativePath(owner.project.id, file) === RULES_CONFIG_FILE;
-      const defined = owner.snapshot.rules.filter((rule) => isConfig || rule.path === file);
-      return { file, definesRules: true, rules: defined, entries: [] };
+      const isConfig = toRelativePath(definingProject.project.id, file) === RULES_CONFIG_FILE;
+      const definedRules = definingProject.snapshot.rules.filter((rule) => isConfig || rule.path === file);
+      return { file, definesRules: true, rules: definedRules, entries: [] };
     }
     const roots = findEnclosingProjects(file);
     const toProjectPath = (root: string): string => toRelativePath(root, file);
     const rules = await Promise.all(
       roots.filter(hasRuleFiles).map((root) => service.call('matchFile', root, toProjectPath(root))),
     );
-    const entries = roots.flatMap((root) => this.workspace.byRoot(root)?.listEntriesAbout(toProjectPath(root)) ?? []);
+    const entries = roots.flatMap(
+      (root) => this.workspaceRules.byRoot(root)?.listEntriesAbout(toProjectPath(root)) ?? [],
+    );
     return { file, definesRules: false, rules: rules.flat(), entries };
   }
 }

@@ -9,11 +9,17 @@ import type { CheckTrial } from './rule-info';
 import { suggestGlob, toDraftDefinition } from './suggestions';
 
 /** Documents quote the code that they forbid, starting with the guideline itself. */
-const NOT_DOCUMENTS = '!**/*.{md,mdc,mdx,rst,adoc,txt}';
-const NOT_INSTRUCTIONS = '!.*rules';
+const EXCLUDE_DOCUMENTS_GLOB = '!**/*.{md,mdc,mdx,rst,adoc,txt}';
+const EXCLUDE_INSTRUCTIONS_GLOB = '!.*rules';
 const MAX_FILE_TYPES = 8;
 /** File types that a guideline means together, even if only one of them has a match today. */
-const FAMILIES = [/\.[cm]?[jt]sx?$|\.vue$|\.svelte$/, /\.(?:c|cc|cpp|h|hpp)$/, /\.ya?ml$/, /\.s?css$/, /\.kts?$/];
+const FILE_TYPE_FAMILIES = [
+  /\.[cm]?[jt]sx?$|\.vue$|\.svelte$/,
+  /\.(?:c|cc|cpp|h|hpp)$/,
+  /\.ya?ml$/,
+  /\.s?css$/,
+  /\.kts?$/,
+];
 
 export interface TrialRequest {
   readonly suggestion: SuggestedCheck;
@@ -24,14 +30,16 @@ export interface TrialRequest {
 const toSearchedGlobs = (globs: readonly string[]): string[] =>
   globs.some((glob) => /\b(?:md|mdc|mdx|rst|adoc|txt)\b/.test(glob))
     ? [...globs]
-    : [...globs, NOT_DOCUMENTS, NOT_INSTRUCTIONS];
+    : [...globs, EXCLUDE_DOCUMENTS_GLOB, EXCLUDE_INSTRUCTIONS_GLOB];
 
 /** @returns undefined if the matches don't point to a few file types */
-function narrowToFileTypes(matched: readonly string[], projectGlobs: readonly string[]): string[] | undefined {
-  const globs = [...new Set(matched.map(suggestGlob))];
-  const families = FAMILIES.filter((family) => globs.some((glob) => family.test(glob)));
-  const related = projectGlobs.filter((glob) => families.some((family) => family.test(glob)));
-  return globs.length === 0 || globs.length > MAX_FILE_TYPES ? undefined : [...new Set([...globs, ...related])].sort();
+function narrowToFileTypes(matchedFiles: readonly string[], projectGlobs: readonly string[]): string[] | undefined {
+  const globs = [...new Set(matchedFiles.map(suggestGlob))];
+  const families = FILE_TYPE_FAMILIES.filter((family) => globs.some((glob) => family.test(glob)));
+  const relatedGlobs = projectGlobs.filter((glob) => families.some((family) => family.test(glob)));
+  return globs.length === 0 || globs.length > MAX_FILE_TYPES
+    ? undefined
+    : [...new Set([...globs, ...relatedGlobs])].sort();
 }
 
 /** @returns undefined if a glob is invalid. That is reported if the user creates the rule, and doesn't hold up the others. */
@@ -47,18 +55,18 @@ function buildTrialRule({ suggestion, globs }: TrialRequest, index: number): Rul
 
 /** Counts each check's matches, and suggests its globs. The project is read once. */
 export async function trySuggestedChecks(root: string, requests: readonly TrialRequest[]): Promise<CheckTrial[]> {
-  const built = requests.map(buildTrialRule);
-  const rules = built.filter((rule) => rule !== undefined);
-  const results = await findProjectMatches(root, rules);
+  const rulesByRequest = requests.map(buildTrialRule);
+  const rules = rulesByRequest.filter((rule) => rule !== undefined);
+  const matchLists = await findProjectMatches(root, rules);
   const projectGlobs = [...new Set((await listProjectFiles(root, [])).map(suggestGlob))];
   return requests.map(({ suggestion, globs }, index) => {
-    const matches = results[rules.findIndex((rule) => rule === built[index])] ?? {
+    const matches = matchLists[rules.findIndex((rule) => rule === rulesByRequest[index])] ?? {
       count: 0,
       isComplete: false,
       files: [],
       listed: [],
     };
-    const narrowed = globs.length === 0 ? narrowToFileTypes(matches.files, projectGlobs) : undefined;
-    return { ...suggestion, matches, globs: narrowed ?? toSearchedGlobs(globs) };
+    const narrowedGlobs = globs.length === 0 ? narrowToFileTypes(matches.files, projectGlobs) : undefined;
+    return { ...suggestion, matches, globs: narrowedGlobs ?? toSearchedGlobs(globs) };
   });
 }

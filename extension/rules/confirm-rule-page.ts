@@ -5,10 +5,10 @@ import type { PromptPage } from './prompt-page';
 import type { RulePageData } from './rule-info';
 import { renderRuleDetails } from './rule-page-html';
 
-const BUTTONS = { share: 'Share Rule', create: 'Create Rule' } as const;
+const BUTTON_LABELS = { share: 'Share Rule', create: 'Create Rule' } as const;
 
 interface RuleConfirmation {
-  readonly kind: keyof typeof BUTTONS;
+  readonly kind: keyof typeof BUTTON_LABELS;
   readonly question: string;
   readonly rule: RulePageData;
   /** Exactly what will be sent or written. */
@@ -19,11 +19,11 @@ export async function confirmRule(
   page: PromptPage,
   { kind, question, rule, text }: RuleConfirmation,
 ): Promise<boolean> {
-  const html = `<div class="actions"><button id="confirm">${BUTTONS[kind]}</button><span>${textToHtml(question)}</span></div>
+  const html = `<div class="actions"><button id="confirm">${BUTTON_LABELS[kind]}</button><span>${textToHtml(question)}</span></div>
 <h1>${titleToHtml(rule.title)}</h1>
 <p class="muted">Rule ${textToHtml(rule.name)}</p>
 ${renderRuleDetails(rule)}
 <details><summary class="muted">Exact text</summary><pre><code>${text.split('\n').map(textToHtml).join('\n')}</code></pre></details>`;
-  const title = toTabName(`${BUTTONS[kind]} ${rule.name}`);
+  const title = toTabName(`${BUTTON_LABELS[kind]} ${rule.name}`);
   return (await page.ask({ kind, title, html, script: 'const getChoice = () => true;' })) === true;
 }

@@ -57,13 +57,19 @@ export async function chooseRulesToFollow(
   page: PromptPage,
   { update, offer, question, pendingMatches }: FollowRequest,
 ): Promise<readonly string[] | undefined> {
-  const describe = (matches: MatchList | undefined, index: number): string =>
+  const formatMatchLabel = (matches: MatchList | undefined, index: number): string =>
     matches ? formatMatchTotal(matches) : offer.rules[index]?.checks.length === 0 ? 'no check' : 'checks changes';
-  const data = pendingMatches.then(
-    (results) => results.map(describe),
+  const pendingLabels = pendingMatches.then(
+    (results) => results.map(formatMatchLabel),
     () => offer.rules.map(() => "couldn't count matches"),
   );
   const html = renderFollowPage(update, offer, question);
-  const indexes = await page.ask<number[]>({ kind: 'follow', title: update.summary, html, script: SCRIPT, data });
-  return indexes && offer.rules.filter((_, index) => indexes.includes(index)).map(({ name }) => name);
+  const checkedIndexes = await page.ask<number[]>({
+    kind: 'follow',
+    title: update.summary,
+    html,
+    script: SCRIPT,
+    data: pendingLabels,
+  });
+  return checkedIndexes && offer.rules.filter((_, index) => checkedIndexes.includes(index)).map(({ name }) => name);
 }

@@ -28,9 +28,9 @@ interface Quote {
 /** Matches words that are clearly code, for guidelines without backticks: `a.b`, `f()`, `SNAKE_CASE`, `camelCase`. */
 const BARE_CODE =
   /(?<![\w./:@-])(?:[A-Za-z_]\w+(?:\.[A-Za-z_]\w+)+(?:\(\))?|\w+\(\)|[A-Z][A-Z\d_]{4,}|[a-z]{2,}[A-Z]\w+)(?![\w/])/g;
-const SHOUTED_WORD = /^(?:NEVER|ALWAYS|AVOID|IMPORTANT|CRITICAL|SHOULD|REQUIRED|WARNING|FORBIDDEN)$/;
+const EMPHASIS_WORD = /^(?:NEVER|ALWAYS|AVOID|IMPORTANT|CRITICAL|SHOULD|REQUIRED|WARNING|FORBIDDEN)$/;
 
-const CUES =
+const STANCE_CUES =
   /(?<end>[.!?](?=\s|$))|(?<pause>[,;(—–]|\s-+\s|\bbut\b)|(?<against>\b(?:never|don['’]?t|not|no|avoid\w*|instead of|rather than|over|ban|forbid|stop)\b|❌)|(?<remove>\bremove\b)|(?<handle>\b(?:forget|skip|omit|drop|bypass|edit|modify|change)\b)|(?<run>\brun\b)|(?<replace>\breplace\b)|(?<with>\bwith\b|→|->)|(?<for>\b(?:use|prefer|always|call|write)\b|✅)|(?<except>\b(?:in|inside|under|outside|except|unless|without|when|because|from)\b)/gi;
 const TRAILING_BAN = /^\s*(?:is|are)\s+(?:\w+ly\s+)?(?:forbidden|banned|prohibited|deprecated|not allowed)/i;
 
@@ -38,7 +38,7 @@ function findQuoteSpans(text: string): readonly { readonly start: number; readon
   const spans = findCodeSpans(text);
   if (spans.length > 0) return spans;
   return [...text.matchAll(BARE_CODE)]
-    .filter(([word]) => !SHOUTED_WORD.test(word))
+    .filter(([word]) => !EMPHASIS_WORD.test(word))
     .map(({ index, 0: word }) => ({ start: index, end: index + word.length }));
 }
 
@@ -50,7 +50,7 @@ function listQuotes(text: string): Quote[] {
   let isReplacing = false;
   let position = 0;
   return findQuoteSpans(text).map(({ start, end }) => {
-    for (const { groups = {} } of text.slice(position, start).matchAll(CUES)) {
+    for (const { groups = {} } of text.slice(position, start).matchAll(STANCE_CUES)) {
       const cue = Object.keys(groups).find((name) => groups[name] !== undefined);
       if (cue === 'end') [stance, isNegatedClause, isReplacing] = ['neutral', false, false];
       else if (cue === 'pause') isNegatedClause = false;
@@ -73,9 +73,10 @@ function listQuotes(text: string): Quote[] {
 
 const EMPTY_CALL = /\((?:\.\.\.|…)?\)$/;
 const OPERATOR = /^[-=!<>&|+*?]+$/;
-const NAME = /^[.@]?[\w$]+(?:(?:\.|::|-)[\w$]+)*!?$/;
+const IDENTIFIER = /^[.@]?[\w$]+(?:(?:\.|::|-)[\w$]+)*!?$/;
 /** Matches text that belongs in a comment, where a check would otherwise not look. */
-const DIRECTIVE = /^(?:\/\/|\/\*|#|-- )|ts-(?:ignore|nocheck|expect)|lint|noqa|type:\s*ignore|TODO|FIXME|XXX|HACK/;
+const COMMENT_DIRECTIVE =
+  /^(?:\/\/|\/\*|#|-- )|ts-(?:ignore|nocheck|expect)|lint|noqa|type:\s*ignore|TODO|FIXME|XXX|HACK/;
 /** Matches keywords that are also English words, and so are common in strings. */
 const KEYWORD = /^(?:any|as|class|delete|enum|float|let|new|null|print|unknown|unsafe|var|with)$/;
 
@@ -90,18 +91,24 @@ function toPattern(code: string): string {
 /** @returns undefined unless one piece of code can simply stand in for the other */
 function toFix(code: string, replacement: string): string | undefined {
   if (OPERATOR.test(code)) return OPERATOR.test(replacement) ? `\${1}${replacement}\${2}` : undefined;
-  const [from, to] = [withoutCall(code), withoutCall(replacement)];
-  if (!NAME.test(from) || !NAME.test(to) || from.startsWith('.') !== to.startsWith('.')) return undefined;
-  return to.replaceAll('$', '$$$$') + (from === code ? '' : '(');
+  const [oldName, newName] = [withoutCall(code), withoutCall(replacement)];
+  if (!IDENTIFIER.test(oldName) || !IDENTIFIER.test(newName) || oldName.startsWith('.') !== newName.startsWith('.'))
+    return undefined;
+  return newName.replaceAll('$', '$$$$') + (oldName === code ? '' : '(');
 }
 
 /** Builds a check that forbids a piece of code. @param preferred the code that the guideline asks for instead */
 export function createCodeCheck(code: string, preferred: readonly string[] = [], fix?: string): CheckDefinition {
   const pattern = toPattern(code);
   const skipsStrings = KEYWORD.test(code) || /^\.|\w\.\w|\(/.test(code);
-  const skip = ['generated', ...(DIRECTIVE.test(code) ? [] : ['comments', ...(skipsStrings ? ['strings'] : [])])];
+  const skip = [
+    'generated',
+    ...(COMMENT_DIRECTIVE.test(code) ? [] : ['comments', ...(skipsStrings ? ['strings'] : [])]),
+  ];
   // In "use `api.fetch`, never `fetch`", the pattern also matches the preferred code.
-  const unless = preferred.filter((other) => new RegExp(pattern).test(`${withoutCall(other)}(`)).map(toPattern);
+  const unless = preferred
+    .filter((preferredCode) => new RegExp(pattern).test(`${withoutCall(preferredCode)}(`))
+    .map(toPattern);
   const value = { pattern, ...(unless.length > 0 && { unless }), skip, ...(fix !== undefined && { fix }) };
   return { kind: 'forbid', value };
 }
@@ -112,17 +119,26 @@ const isSearchable = ({ code }: Quote): boolean =>
 /** Lists a check for each piece of code in a guideline, starting with the code that the guideline is against. */
 export function suggestChecks(guideline: string): SuggestedCheck[] {
   const quotes = listQuotes(guideline.slice(0, MAX_GUIDELINE_LENGTH)).filter(isSearchable);
-  const select = (stance: Stance): string[] => [
+  const listCodeWithStance = (stance: Stance): string[] => [
     ...new Set(quotes.filter((quote) => quote.stance === stance).map(({ code }) => code)),
   ];
-  const discouraged = select('against');
-  const preferred = select('for').filter((code) => !discouraged.includes(code));
+  const discouraged = listCodeWithStance('against');
+  const preferred = listCodeWithStance('for').filter((code) => !discouraged.includes(code));
   const [replacement] = preferred.length === 1 ? preferred : [];
-  return [...new Set([...discouraged, ...select('neutral'), ...preferred])].slice(0, MAX_QUOTES).flatMap((code) => {
-    const isDiscouraged = discouraged.includes(code);
-    const others = isDiscouraged ? preferred : [];
-    const plain = { code, replacement: undefined, isDiscouraged, check: createCodeCheck(code, others) };
-    const fix = isDiscouraged && replacement !== undefined ? toFix(code, replacement) : undefined;
-    return fix === undefined ? [plain] : [{ ...plain, replacement, check: createCodeCheck(code, others, fix) }, plain];
-  });
+  return [...new Set([...discouraged, ...listCodeWithStance('neutral'), ...preferred])]
+    .slice(0, MAX_QUOTES)
+    .flatMap((code) => {
+      const isDiscouraged = discouraged.includes(code);
+      const alternatives = isDiscouraged ? preferred : [];
+      const checkWithoutFix = {
+        code,
+        replacement: undefined,
+        isDiscouraged,
+        check: createCodeCheck(code, alternatives),
+      };
+      const fix = isDiscouraged && replacement !== undefined ? toFix(code, replacement) : undefined;
+      return fix === undefined
+        ? [checkWithoutFix]
+        : [{ ...checkWithoutFix, replacement, check: createCodeCheck(code, alternatives, fix) }, checkWithoutFix];
+    });
 }

@@ -16,22 +16,22 @@ import { draftRuleFromEntry } from './suggestions';
 const MAX_FILE_LENGTH = 256 * 1024;
 /** How much of a line's start identifies the guideline that begins there. */
 const PREFIX_LENGTH = 60;
-const MARKERS = /^\s*(?:(?:#{1,6}|[-*+]|\d+[.)]|\[[ xX]\])\s+)*/;
+const LINE_MARKERS = /^\s*(?:(?:#{1,6}|[-*+]|\d+[.)]|\[[ xX]\])\s+)*/;
 
 /** The parser reports no positions, so look for the line with the most text in common with the title. */
-function findLine(starts: readonly string[], title: string): number {
-  const lengths = starts.map((start) => (title.includes(start) ? start.length : 0));
+function findLine(linePrefixes: readonly string[], title: string): number {
+  const lengths = linePrefixes.map((prefix) => (title.includes(prefix) ? prefix.length : 0));
   return lengths.indexOf(lengths.reduce((longest, length) => Math.max(longest, length), 0)) + 1;
 }
 
 /** @param file relative to the project, with forward slashes */
 function parseGuidelines(file: string, text: string): Guideline[] {
-  const starts = text
+  const linePrefixes = text
     .split(/\r\n?|\n/)
-    .map((line) => line.replace(MARKERS, '').replaceAll(/\s+/g, ' ').trim().slice(0, PREFIX_LENGTH));
+    .map((line) => line.replace(LINE_MARKERS, '').replaceAll(/\s+/g, ' ').trim().slice(0, PREFIX_LENGTH));
   return parseImportFile(file, text).entries.map((entry) => {
     const { title, body = '' } = addHeadingContext(entry);
-    return { file, line: findLine(starts, entry.title), draft: draftRuleFromEntry(`${title}\n\n${body}`) };
+    return { file, line: findLine(linePrefixes, entry.title), draft: draftRuleFromEntry(`${title}\n\n${body}`) };
   });
 }
 
@@ -41,15 +41,16 @@ export function findGuidelineAt(file: string, text: string, line: number): Guide
   const guidelines = parseGuidelines(file, text).toSorted((a, b) => a.line - b.line);
   const nearest = guidelines.findLast((guideline) => guideline.line <= line);
   if (nearest === undefined || nearest.line === line) return nearest;
-  const isUnrelated = (next: string): boolean => /^(?:#|[-*+] |\d+[.)] )/.test(next);
-  return lines[line - 1]?.trim() === '' || lines.slice(nearest.line, line).some(isUnrelated) ? undefined : nearest;
+  const startsNewItem = (lineText: string): boolean => /^(?:#|[-*+] |\d+[.)] )/.test(lineText);
+  return lines[line - 1]?.trim() === '' || lines.slice(nearest.line, line).some(startsNewItem) ? undefined : nearest;
 }
 
 /** Follows a link only to a document in the project, because a repository could link `AGENTS.md` to a secret. */
 function readGuidelineFile(root: string, file: string): string {
-  const target = toRelativePath(root, fs.realpathSync.native(path.join(root, file)));
-  if (target !== file && (target.startsWith('../') || path.isAbsolute(target) || !isImportable(target))) return '';
-  const text = decodeCheckedContent(readWorkingTreeFile(root, target, MAX_CHECKED_FILE_BYTES)) ?? '';
+  const realFile = toRelativePath(root, fs.realpathSync.native(path.join(root, file)));
+  if (realFile !== file && (realFile.startsWith('../') || path.isAbsolute(realFile) || !isImportable(realFile)))
+    return '';
+  const text = decodeCheckedContent(readWorkingTreeFile(root, realFile, MAX_CHECKED_FILE_BYTES)) ?? '';
   if (text.length > MAX_FILE_LENGTH) throw new Error(`The file is larger than ${MAX_FILE_LENGTH / 1024} KiB.`);
   return text;
 }
@@ -57,17 +58,17 @@ function readGuidelineFile(root: string, file: string): string {
 /** Lists each guideline once, although teams often copy `AGENTS.md` to `CLAUDE.md`. Runs Git. */
 export async function readProjectGuidelines(projectRoot: string): Promise<GuidelineList> {
   const root = fs.realpathSync.native(projectRoot);
-  const unique = new Map<string, Guideline>();
+  const guidelinesByKey = new Map<string, Guideline>();
   const problems: string[] = [];
   for (const file of (await listGuidelineFiles(root)).filter(isGuidelineFile)) {
     try {
       for (const guideline of parseGuidelines(file, readGuidelineFile(root, file))) {
         const key = [guideline.draft.title, ...guideline.draft.globs].join('\n');
-        if (!unique.has(key)) unique.set(key, guideline);
+        if (!guidelinesByKey.has(key)) guidelinesByKey.set(key, guideline);
       }
     } catch (error) {
       problems.push(`Couldn't read ${file}. ${getErrorMessage(error)}`);
     }
   }
-  return { guidelines: [...unique.values()], problems };
+  return { guidelines: [...guidelinesByKey.values()], problems };
 }

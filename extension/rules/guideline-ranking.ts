@@ -39,22 +39,22 @@ export async function countGuidelineMatches(
   root: string,
   guidelines: readonly Guideline[],
 ): Promise<RankedGuideline[]> {
-  const counted = guidelines
+  const trialRequests = guidelines
     .flatMap((guideline) => {
       const suggestion = findBestCheck(guideline);
       return suggestion === undefined ? [] : [{ guideline, suggestion, globs: guideline.draft.globs }];
     })
     .slice(0, MAX_COUNTED_GUIDELINES);
-  const trials = await service.call('tryChecks', root, counted);
+  const trials = await service.call('tryChecks', root, trialRequests);
   return rankGuidelines(
     guidelines,
-    new Map(counted.map(({ guideline }, index) => [guideline, trials[index]?.matches])),
+    new Map(trialRequests.map(({ guideline }, index) => [guideline, trials[index]?.matches])),
   );
 }
 
 /** For example, "AGENTS.md has 23 guidelines". */
 export function describeGuidelines(guidelines: readonly Guideline[]): string {
-  const [first = '', ...others] = new Set(guidelines.map(({ file }) => toSingleLine(file)));
-  const rest = others.length === 1 ? others.join() : `${others.length} other files`;
-  return `${first} ${others.length === 0 ? 'has' : `and ${rest} have`} ${pluralize(guidelines.length, 'guideline')}`;
+  const [firstFile = '', ...otherFiles] = new Set(guidelines.map(({ file }) => toSingleLine(file)));
+  const otherFilesText = otherFiles.length === 1 ? otherFiles.join() : `${otherFiles.length} other files`;
+  return `${firstFile} ${otherFiles.length === 0 ? 'has' : `and ${otherFilesText} have`} ${pluralize(guidelines.length, 'guideline')}`;
 }

@@ -18,14 +18,14 @@ const MAX_TOOLTIP_LENGTH = 300;
 
 function createGuidelineRow(root: string, { guideline, isCheckable, matches }: RankedGuideline): RuleRow {
   const { draft, file, line } = guideline;
-  const total = matches && formatMatchTotal(matches);
+  const matchTotal = matches && formatMatchTotal(matches);
   const hasMatches = matches !== undefined && matches.count > 0;
   return {
     id: `${file}:${line}:${draft.title}:${draft.globs.join()}`,
     label: toPlainTitle(draft.title),
-    description: total ?? '',
+    description: matchTotal ?? '',
     ...(hasMatches && { resourceUri: getCountUri(matches.count) }),
-    tooltip: [toPlainTitle(draft.title, MAX_TOOLTIP_LENGTH), `${toSingleLine(file)}:${line}`, total ?? []]
+    tooltip: [toPlainTitle(draft.title, MAX_TOOLTIP_LENGTH), `${toSingleLine(file)}:${line}`, matchTotal ?? []]
       .flat()
       .join('\n'),
     iconPath: hasMatches
@@ -44,13 +44,13 @@ export class GuidelinesView implements vscode.Disposable {
 
   constructor(
     private readonly projects: WorkspaceProjects,
-    private readonly workspace: WorkspaceRules,
+    private readonly workspaceRules: WorkspaceRules,
     private readonly log: vscode.LogOutputChannel,
   ) {
     this.subscriptions = vscode.Disposable.from(
       this.tree,
       projects.onDidChange(() => this.chooseProject()),
-      workspace.onDidChange(() => this.chooseProject()),
+      workspaceRules.onDidChange(() => this.chooseProject()),
       this.tree.view.onDidChangeVisibility(({ visible }) => visible && this.reload()),
       vscode.workspace.onDidSaveTextDocument(
         ({ uri }) => this.project !== undefined && /\.mdc?$|rules$/i.test(uri.path) && this.reload(),
@@ -64,10 +64,11 @@ export class GuidelinesView implements vscode.Disposable {
 
   private chooseProject(): void {
     // Every project's status is `noContext` until it has loaded.
-    const isNew = ({ id, status, paths }: Project): boolean =>
+    const isNotSetUp = ({ id, status, paths }: Project): boolean =>
       status.kind === 'notConnected' ? !hasRuleFiles(id) : !fs.existsSync(paths.contextDir);
     // Finding the guidelines runs Git.
-    const project = vscode.workspace.isTrusted && this.projects.all.every(isNew) ? this.projects.all[0] : undefined;
+    const project =
+      vscode.workspace.isTrusted && this.projects.all.every(isNotSetUp) ? this.projects.all[0] : undefined;
     if (project === this.project) return;
     this.project = project;
     this.reload();
@@ -78,21 +79,21 @@ export class GuidelinesView implements vscode.Disposable {
   }
 
   private async load(): Promise<void> {
-    const load = ++this.loadCount;
+    const loadNumber = ++this.loadCount;
     const root = this.project?.id;
-    const { service } = this.workspace;
+    const { service } = this.workspaceRules;
     // A project without guidelines or rules never starts the service.
     const hasFiles = root !== undefined && (await listGuidelineFiles(root)).length > 0;
     const { guidelines = [], problems = [] } = hasFiles ? await service.call('listGuidelines', root) : {};
-    if (load !== this.loadCount) return;
+    if (loadNumber !== this.loadCount) return;
     setContext('ctxHub.offersGuidelines', guidelines.length + problems.length > 0);
     if (root === undefined) return;
     const draw = (ranked: readonly RankedGuideline[]): void => {
-      if (load !== this.loadCount) return;
+      if (loadNumber !== this.loadCount) return;
       this.rows = ranked.map((item) => createGuidelineRow(root, item));
-      const brokenCount = ranked.filter(({ matches }) => matches !== undefined && matches.count > 0).length;
-      const brokenNote = brokenCount === 0 ? '' : `, and your code seems to break ${brokenCount}`;
-      const summary = `${describeGuidelines(guidelines)}${brokenNote}. Select one to turn it into a rule.`;
+      const violatedCount = ranked.filter(({ matches }) => matches !== undefined && matches.count > 0).length;
+      const violationNote = violatedCount === 0 ? '' : `, and your code seems to break ${violatedCount}`;
+      const summary = `${describeGuidelines(guidelines)}${violationNote}. Select one to turn it into a rule.`;
       this.tree.view.message = [...(guidelines.length === 0 ? [] : [summary]), ...problems].join(' ');
       this.tree.refresh();
     };

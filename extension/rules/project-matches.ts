@@ -13,14 +13,14 @@ import type { MatchList, UnsavedFile } from './rule-info';
 const MAX_LISTED_MATCHES = 200;
 const MAX_LINE_LENGTH = 200;
 /** How much of a long line is kept before the match. */
-const LEADING_LENGTH = 40;
+const CONTEXT_BEFORE_LENGTH = 40;
 
 function toMatchList(
   violations: readonly (RuleViolation & { readonly file: string })[],
   isComplete: boolean,
 ): MatchList {
   const listed = violations.slice(0, MAX_LISTED_MATCHES).map(({ file, line, column, endColumn, lineText, detail }) => {
-    const start = Math.max(0, column - 1 - LEADING_LENGTH);
+    const start = Math.max(0, column - 1 - CONTEXT_BEFORE_LENGTH);
     const text = detail ?? (start > 0 ? '…' : '') + lineText.slice(start, start + MAX_LINE_LENGTH).trim();
     return { file, line, column, endColumn, text };
   });
@@ -36,12 +36,12 @@ export async function findProjectMatches(
   rules: readonly Rule[],
   excludedFiles: readonly string[] = [],
 ): Promise<(MatchList | undefined)[]> {
-  const set = createRuleSet(rules.filter(hasPatterns), [], '');
-  if (set.rules.length === 0) return rules.map(() => undefined);
+  const ruleSet = createRuleSet(rules.filter(hasPatterns), [], '');
+  if (ruleSet.rules.length === 0) return rules.map(() => undefined);
   const { isRuleFile } = loadProjectRules(root);
-  const { violations, problems } = await checkProject(root, { set, isRuleFile }, { all: true });
-  const included = violations.filter(({ file }) => !excludedFiles.includes(file));
-  const byRule = groupBy(included, ({ rule }) => rule.id);
+  const { violations, problems } = await checkProject(root, { set: ruleSet, isRuleFile }, { all: true });
+  const includedViolations = violations.filter(({ file }) => !excludedFiles.includes(file));
+  const byRule = groupBy(includedViolations, ({ rule }) => rule.id);
   return rules.map((rule) =>
     hasPatterns(rule) ? toMatchList(byRule.get(rule.id) ?? [], problems.length === 0) : undefined,
   );
@@ -68,17 +68,17 @@ export async function findMatchesInUnsaved(
   rule: Rule,
   unsaved: readonly UnsavedFile[],
 ): Promise<MatchList> {
-  const covered = unsaved.filter(({ file }) => rule.matchesPath(file.normalize('NFC')));
-  if (covered.length === 0) return toMatchList([], true);
-  const set = createRuleSet([rule], [], '');
+  const coveredFiles = unsaved.filter(({ file }) => rule.matchesPath(file.normalize('NFC')));
+  if (coveredFiles.length === 0) return toMatchList([], true);
+  const ruleSet = createRuleSet([rule], [], '');
   const { isRuleFile } = loadProjectRules(root);
   const projectFiles = new Set(await listProjectFiles(root, []));
-  const checked = covered.filter(
+  const checkedFiles = coveredFiles.filter(
     ({ file, text }) => projectFiles.has(file) && !isRuleFile(file) && !isGeneratedFile(file, text),
   );
-  const withinLimit = checked.filter(({ text }) => Buffer.byteLength(text) <= MAX_CHECKED_FILE_BYTES);
-  const violations = withinLimit.flatMap(({ file, text }) =>
-    checkText(set, { path: file, text }).violations.map((violation) => ({ ...violation, file })),
+  const filesWithinLimit = checkedFiles.filter(({ text }) => Buffer.byteLength(text) <= MAX_CHECKED_FILE_BYTES);
+  const violations = filesWithinLimit.flatMap(({ file, text }) =>
+    checkText(ruleSet, { path: file, text }).violations.map((violation) => ({ ...violation, file })),
   );
-  return toMatchList(violations, withinLimit.length === checked.length);
+  return toMatchList(violations, filesWithinLimit.length === checkedFiles.length);
 }

@@ -23,12 +23,12 @@ const hashOwnRules = ({ rules }: RulesSnapshot): string => rules.flatMap(({ entr
 export class ProjectRuleState implements vscode.Disposable {
   snapshot = NO_RULES;
   readonly sources: SourceChecks;
-  private entries: readonly { readonly entry: ProjectEntry; readonly about: readonly string[] }[] = [];
+  private entriesAboutFiles: readonly { readonly entry: ProjectEntry; readonly about: readonly string[] }[] = [];
   private readonly loadQueue = new SerialQueue();
   private readonly watchers: vscode.Disposable;
   private folderWatchers: vscode.Disposable | undefined;
   /** `shares` is replaced whenever an entry file changes. */
-  private lastSeen: { readonly shares: RuleProject['shares']; readonly isLive: boolean } | undefined;
+  private lastProjectState: { readonly shares: RuleProject['shares']; readonly isLive: boolean } | undefined;
   private isDisposed = false;
 
   constructor(
@@ -56,12 +56,12 @@ export class ProjectRuleState implements vscode.Disposable {
   }
 
   get hasEntriesAboutFiles(): boolean {
-    return this.entries.length > 0;
+    return this.entriesAboutFiles.length > 0;
   }
 
   /** @param file relative to the project, with forward slashes */
   listEntriesAbout(file: string): ProjectEntry[] {
-    return this.entries.filter(({ about }) => isNamedByAbout(about, file)).map(({ entry }) => entry);
+    return this.entriesAboutFiles.filter(({ about }) => isNamedByAbout(about, file)).map(({ entry }) => entry);
   }
 
   /** Whether the source retracted the rule's pinned text, or a hub operator hid it. */
@@ -81,14 +81,16 @@ export class ProjectRuleState implements vscode.Disposable {
   async onProjectChanged(): Promise<void> {
     const { status, shares, paths, origin } = this.project;
     const isLive = status.kind === 'connected' && status.sync.phase === 'live';
-    const before = this.lastSeen;
-    this.lastSeen = { shares, isLive };
-    const hasFailed = this.snapshot.sources.some(({ name }) => this.sources.getStatus(name).error !== undefined);
-    if (isLive && before?.isLive === false && hasFailed) this.sources.reconnect();
-    if (shares === before?.shares) return;
-    const loaded = await Promise.all(ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined)));
-    if (this.lastSeen.shares !== shares) return;
-    this.entries = loaded
+    const previousState = this.lastProjectState;
+    this.lastProjectState = { shares, isLive };
+    const hasFailedSource = this.snapshot.sources.some(({ name }) => this.sources.getStatus(name).error !== undefined);
+    if (isLive && previousState?.isLive === false && hasFailedSource) this.sources.reconnect();
+    if (shares === previousState?.shares) return;
+    const entriesByType = await Promise.all(
+      ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined)),
+    );
+    if (this.lastProjectState.shares !== shares) return;
+    this.entriesAboutFiles = entriesByType
       .flat()
       .map((entry) => ({ entry, about: listAboutPaths(entry.content) }))
       .filter(({ entry, about }) => about.length > 0 && getEntryStatus(entry) !== 'past');
@@ -112,7 +114,7 @@ export class ProjectRuleState implements vscode.Disposable {
     return this.service.call('unload', this.project.id).catch(() => undefined);
   }
 
-  private async read(): Promise<RulesSnapshot> {
+  private async readSnapshot(): Promise<RulesSnapshot> {
     const { root } = this.project.paths;
     // A project without rules never starts the service.
     if (!hasRuleFiles(root)) {
@@ -126,7 +128,7 @@ export class ProjectRuleState implements vscode.Disposable {
   }
 
   private async load(): Promise<void> {
-    const snapshot = await this.read();
+    const snapshot = await this.readSnapshot();
     if (this.isDisposed) return;
     if (snapshot.folders.join('\n') !== this.snapshot.folders.join('\n')) {
       const watch = (folder: string): vscode.Disposable =>

@@ -24,7 +24,7 @@ window.addEventListener('message', ({ data }) => (data === 'confirm' ? button.cl
 `;
 
 export class PromptPage implements vscode.Disposable {
-  private current: { readonly kind: PromptKind; readonly panel: vscode.WebviewPanel } | undefined;
+  private openPrompt: { readonly kind: PromptKind; readonly panel: vscode.WebviewPanel } | undefined;
 
   /** @returns undefined if the user closes the page, or if another prompt replaces it */
   async ask<Choice>({ kind, title, html, script, data }: PagePrompt): Promise<Choice | undefined> {
@@ -32,9 +32,9 @@ export class PromptPage implements vscode.Disposable {
     const options = { enableScripts: true, retainContextWhenHidden: true, localResourceRoots: [] };
     const panel = vscode.window.createWebviewPanel('ctxHubPrompt', title, vscode.ViewColumn.Active, options);
     const { webview } = panel;
-    this.current = { kind, panel };
+    this.openPrompt = { kind, panel };
     webview.html = toHtmlDocument(html, SCRIPT + script);
-    const isCurrent = (): boolean => this.current?.panel === panel;
+    const isCurrent = (): boolean => this.openPrompt?.panel === panel;
     void data?.then((value) => isCurrent() && webview.postMessage(value));
     try {
       return await new Promise<Choice | undefined>((resolve) => {
@@ -42,19 +42,19 @@ export class PromptPage implements vscode.Disposable {
         panel.onDidDispose(() => resolve(undefined));
       });
     } finally {
-      if (isCurrent()) this.current = undefined;
+      if (isCurrent()) this.openPrompt = undefined;
       panel.dispose();
     }
   }
 
   /** @returns false if the active tab isn't a prompt of this kind */
   confirm(kind: PromptKind): boolean {
-    if (this.current?.kind !== kind || !this.current.panel.active) return false;
-    void this.current.panel.webview.postMessage('confirm');
+    if (this.openPrompt?.kind !== kind || !this.openPrompt.panel.active) return false;
+    void this.openPrompt.panel.webview.postMessage('confirm');
     return true;
   }
 
   dispose(): void {
-    this.current?.panel.dispose();
+    this.openPrompt?.panel.dispose();
   }
 }

@@ -8,10 +8,10 @@ const SCHEME = 'ctx-hub-review';
 const MAX_QUESTION_LENGTH = 500;
 
 /** The manifest has a button in the editor's title bar for each of these. */
-const BUTTONS = { update: 'Accept Update', share: 'Share' } as const;
+const BUTTON_LABELS = { update: 'Accept Update', share: 'Share' } as const;
 
 interface ReviewRequest {
-  readonly kind: keyof typeof BUTTONS;
+  readonly kind: keyof typeof BUTTON_LABELS;
   readonly title: string;
   readonly question: string;
   readonly before: string;
@@ -20,7 +20,7 @@ interface ReviewRequest {
 
 /** The question is part of the tab, because an extension can't close a notification once it has been answered. */
 const formatPrompt = ({ kind, question }: ReviewRequest): string =>
-  `${toMessageText(question, MAX_QUESTION_LENGTH)}\nSelect "${BUTTONS[kind]}" at the top right, or close this tab to cancel.\n\n`;
+  `${toMessageText(question, MAX_QUESTION_LENGTH)}\nSelect "${BUTTON_LABELS[kind]}" at the top right, or close this tab to cancel.\n\n`;
 
 function getReviewUri({ input }: vscode.Tab): vscode.Uri | undefined {
   if (input instanceof vscode.TabInputTextDiff) return input.modified;
@@ -48,7 +48,8 @@ export class ReviewEditor implements vscode.Disposable {
   /** @returns false if the user closes the tab, or if the same review is opened again */
   async ask(request: ReviewRequest): Promise<boolean> {
     const { kind, title, question } = request;
-    for (const other of this.openReviews.values()) if (other.request.question === question) other.settle(false);
+    for (const openReview of this.openReviews.values())
+      if (openReview.request.question === question) openReview.settle(false);
     // VS Code caches documents by URI and restores tabs after a reload, so a URI is never used twice.
     const uri = vscode.Uri.from({ scheme: SCHEME, path: `/${kind}/${randomUUID()}/${title.replaceAll('/', ' ')}.md` });
     const decision = new Promise<boolean>((settle) => this.openReviews.set(uri.path, { request, settle }));

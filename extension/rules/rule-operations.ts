@@ -82,14 +82,14 @@ function toRuleDetails(root: string, rule: Rule, off: string | undefined): RuleD
 
 /** @param file limits the list to the rules for this project-relative path */
 function listRules(root: string, set: RuleSet, file?: string): RuleDetails[] {
-  const applies = (rule: Rule): boolean => file === undefined || rule.matchesPath(file.normalize('NFC'));
+  const appliesToFile = (rule: Rule): boolean => file === undefined || rule.matchesPath(file.normalize('NFC'));
   return [
-    ...set.rules.filter(applies).map((rule) => {
+    ...set.rules.filter(appliesToFile).map((rule) => {
       const exception = findRuleException(set, rule, file);
       return toRuleDetails(root, rule, exception && describeRuleException(exception));
     }),
     ...set.shadowed
-      .filter(({ rule }) => applies(rule))
+      .filter(({ rule }) => appliesToFile(rule))
       .map(({ rule, localRule }) => toRuleDetails(root, rule, `Off: replaced by ${localRule.file}`)),
   ];
 }
@@ -112,9 +112,9 @@ interface FetchedUpdate {
 }
 
 export class RuleOperations {
-  private readonly loaded = new Map<string, RuleSet>();
+  private readonly ruleSetsByRoot = new Map<string, RuleSet>();
   /** The latest fetch of each source, by the path of its pinned file. */
-  private readonly fetched = new Map<string, FetchedUpdate>();
+  private readonly fetchedUpdates = new Map<string, FetchedUpdate>();
 
   constructor(
     private readonly env: Env,
@@ -124,7 +124,7 @@ export class RuleOperations {
   /** Reads a project's rules, and keeps them for {@link matchFile} until the next call or {@link unload}. */
   async load(root: string): Promise<RulesSnapshot> {
     const { config, set, problems } = loadProjectRules(root);
-    this.loaded.set(root, set);
+    this.ruleSetsByRoot.set(root, set);
     const sources = config.sources.map(({ name, project, git }) => ({
       name,
       project,
@@ -145,27 +145,27 @@ export class RuleOperations {
   }
 
   unload(root: string): void {
-    this.loaded.delete(root);
+    this.ruleSetsByRoot.delete(root);
   }
 
   /** Lists the rules for a project-relative path, including those that are turned off. */
   matchFile(root: string, file: string): RuleDetails[] {
-    return listRules(root, this.loaded.get(root) ?? loadProjectRules(root).set, file);
+    return listRules(root, this.ruleSetsByRoot.get(root) ?? loadProjectRules(root).set, file);
   }
 
   /** Finds the rule that is defined at a line, or else the only rule in that file. */
   findRule({ file, line }: RuleAddress): RuleDetails | undefined {
-    const inFile = findEnclosingProjects(file)
-      .flatMap((root) => listRules(root, this.loaded.get(root) ?? loadProjectRules(root).set))
+    const rulesInFile = findEnclosingProjects(file)
+      .flatMap((root) => listRules(root, this.ruleSetsByRoot.get(root) ?? loadProjectRules(root).set))
       .filter((rule) => path.relative(rule.path, file) === '');
-    return inFile.find((rule) => rule.line === line || rule.source === undefined);
+    return rulesInFile.find((rule) => rule.line === line || rule.source === undefined);
   }
 
   /** @returns undefined if there is no such rule, or if it is invalid */
   describe(root: string, reference: RuleReference): RulePageData | undefined {
     if ('content' in reference) {
-      const shared = parseSharedRule(reference.content, reference.origin);
-      return shared && toRulePageData(shared, reference.source);
+      const sharedRule = parseSharedRule(reference.content, reference.origin);
+      return sharedRule && toRulePageData(sharedRule, reference.source);
     }
     const rules = loadProjectRules(root);
     const rule = listAllRules(rules).find(({ id }) => id === reference.id);
@@ -226,7 +226,7 @@ export class RuleOperations {
 
   /** Describes the rules of the last {@link fetchSource}. */
   describeOffer(root: string, source: string): SourceOffer {
-    const update = this.getFetched(root, source);
+    const update = this.getFetchedUpdate(root, source);
     const rules = update.next.rules.map(({ rule }) => {
       const author = update.changes.find(({ after }) => after === rule)?.author;
       return toRulePageData(rule, author === undefined ? source : `${source}, by ${author}`);
@@ -237,7 +237,7 @@ export class RuleOperations {
   countOfferMatches(root: string, source: string): Promise<(MatchList | undefined)[]> {
     return findProjectMatches(
       root,
-      this.getFetched(root, source).next.rules.map(({ rule }) => rule),
+      this.getFetchedUpdate(root, source).next.rules.map(({ rule }) => rule),
     );
   }
 
@@ -249,7 +249,7 @@ export class RuleOperations {
   async checkSource(root: string, name: string): Promise<PendingUpdate | undefined> {
     const config = requireValidConfig(root);
     const source = config.sources.find((candidate) => candidate.name === name);
-    return source && (await this.fetch(root, config, source));
+    return source && (await this.fetchUpdate(root, config, source));
   }
 
   /**
@@ -259,14 +259,14 @@ export class RuleOperations {
   async fetchSource(root: string, address: string, folder?: string): Promise<PendingUpdate | undefined> {
     const config = requireValidConfig(root);
     const source = parseSourceArgument(address, { folder }, root, root);
-    const followed = config.sources.find(
+    const followedSource = config.sources.find(
       (other) =>
         other.project === source.project &&
         other.git === source.git &&
         (source.git === undefined || other.folder === source.folder),
     );
     const name = toUnusedName(source.name, (candidate) => config.sources.some((other) => other.name === candidate));
-    return this.fetch(root, config, followed ?? { ...source, name });
+    return this.fetchUpdate(root, config, followedSource ?? { ...source, name });
   }
 
   /**
@@ -280,10 +280,16 @@ export class RuleOperations {
     only?: readonly string[],
   ): Promise<boolean> {
     return withRulesLock(projectPaths(root), async () => {
-      const fetched = this.fetched.get(path.join(root, getFollowedFile(source)));
-      if (fetched?.id !== id || fetched.fingerprint !== computeFingerprint(root, requireValidConfig(root), source))
+      const fetchedUpdate = this.fetchedUpdates.get(path.join(root, getFollowedFile(source)));
+      if (
+        fetchedUpdate?.id !== id ||
+        fetchedUpdate.fingerprint !== computeFingerprint(root, requireValidConfig(root), source)
+      )
         return false;
-      await writeFollowedSource(root, only === undefined ? fetched.update : selectRules(fetched.update, only));
+      await writeFollowedSource(
+        root,
+        only === undefined ? fetchedUpdate.update : selectRules(fetchedUpdate.update, only),
+      );
       return true;
     });
   }
@@ -300,11 +306,11 @@ export class RuleOperations {
    * @returns the file's absolute path
    */
   async create(root: string, definition: RuleDefinition, name?: string): Promise<string> {
-    const existing = loadProjectRules(root);
+    const existingRules = loadProjectRules(root);
     const takenNames = this.listTakenNames(root);
-    const unused = toUnusedName(suggestRuleName(definition.title), (candidate) => takenNames.includes(candidate));
-    const { rule, text } = buildRuleFile(name ?? unused, definition);
-    await writeRuleFile(root, rule, text, existing);
+    const unusedName = toUnusedName(suggestRuleName(definition.title), (candidate) => takenNames.includes(candidate));
+    const { rule, text } = buildRuleFile(name ?? unusedName, definition);
+    await writeRuleFile(root, rule, text, existingRules);
     return path.join(root, rule.file);
   }
 
@@ -323,8 +329,8 @@ export class RuleOperations {
     }
     const folder = ensureHubFolder(projectPaths(root), this.env);
     const entry = await resolveRuleEntry(folder, `rule:${name}`, replace);
-    const newest = (await readVersions(folder)).get(toRuleEntryId(name, sha256Hex))?.at(-1);
-    return { entry, previous: newest?.redacted === true ? undefined : newest?.entry?.content };
+    const newestVersion = (await readVersions(folder)).get(toRuleEntryId(name, sha256Hex))?.at(-1);
+    return { entry, previous: newestVersion?.redacted === true ? undefined : newestVersion?.entry?.content };
   }
 
   /** Tells the hub which versions the project has pinned. @returns notices for the user */
@@ -341,8 +347,8 @@ export class RuleOperations {
     return { ...unshared, entries: unshared.entries.filter((entry) => !isReplaced(entry)) };
   }
 
-  private getFetched(root: string, source: string): PreparedUpdate {
-    const fetched = this.fetched.get(path.join(root, getFollowedFile(source)));
+  private getFetchedUpdate(root: string, source: string): PreparedUpdate {
+    const fetched = this.fetchedUpdates.get(path.join(root, getFollowedFile(source)));
     if (fetched === undefined) throw new HubError('bad_data', `The rules from ${source} have changed. Try again.`);
     return fetched.update;
   }
@@ -351,17 +357,21 @@ export class RuleOperations {
     return { paths: projectPaths(root), env: this.env, signal: this.signal };
   }
 
-  private async fetch(root: string, config: RulesConfig, source: SourceSettings): Promise<PendingUpdate | undefined> {
+  private async fetchUpdate(
+    root: string,
+    config: RulesConfig,
+    source: SourceSettings,
+  ): Promise<PendingUpdate | undefined> {
     const key = path.join(root, getFollowedFile(source.name));
     const fingerprint = computeFingerprint(root, config, source.name);
     const update = await prepareUpdate(source, this.getContext(root));
     const isNewSource = !config.sources.some(({ name }) => name === source.name);
     if (update.text === undefined && !isNewSource) {
-      this.fetched.delete(key);
+      this.fetchedUpdates.delete(key);
       return undefined;
     }
     const id = sha256Hex(`${fingerprint}\n${update.text ?? ''}`);
-    this.fetched.set(key, { id, fingerprint, update });
+    this.fetchedUpdates.set(key, { id, fingerprint, update });
     // A new source may have a leftover pinned file. Nothing in that file applies yet, so show all of the rules.
     const changes = isNewSource ? listAsAdded(update) : update.changes;
     return { id, ...describeRuleUpdate({ ...update, changes }, isNewSource) };

@@ -43,18 +43,20 @@ export function renderRuleDetails(rule: RulePageData): string {
 }
 
 function renderMatches(root: string, matches: MatchList): string {
-  const groups = [...groupBy(matches.listed, ({ file }) => file)].map(([file, inFile]) => {
-    const rows = inFile.map(({ text, line, column, endColumn }) => {
+  const groups = [...groupBy(matches.listed, ({ file }) => file)].map(([file, fileMatches]) => {
+    const rows = fileMatches.map(({ text, line, column, endColumn }) => {
       const href = toCommandHref(OPEN_MATCH_COMMAND, { file: path.join(root, file), line, column, endColumn });
       return `<li><a href="${href}" title="Go to line ${line}"><span class="muted">${line}</span>${codeToHtml(text)}</a></li>`;
     });
     return `<div>${textToHtml(file)}</div><ul class="matches">${rows.join('')}</ul>`;
   });
-  const hidden = matches.count - matches.listed.length;
-  const more =
-    hidden > 0 ? `<p class="muted">${hidden} more. To list them all, run <code>ctx check --all</code>.</p>` : '';
-  const total = formatMatchTotal(matches).replace(/^./, (letter) => letter.toUpperCase());
-  return `<h2>${total} in this project</h2>${groups.join('')}${more}`;
+  const unlistedCount = matches.count - matches.listed.length;
+  const unlistedNote =
+    unlistedCount > 0
+      ? `<p class="muted">${unlistedCount} more. To list them all, run <code>ctx check --all</code>.</p>`
+      : '';
+  const totalText = formatMatchTotal(matches).replace(/^./, (letter) => letter.toUpperCase());
+  return `<h2>${totalText} in this project</h2>${groups.join('')}${unlistedNote}`;
 }
 
 export interface RulePageContent {
@@ -70,14 +72,14 @@ export const renderNotes = (notes: readonly string[]): string =>
   notes.map((note) => `<p class="note">${textToHtml(note)}</p>`).join('');
 
 export function renderRulePage({ root, rule, warnings, matches }: RulePageContent): string {
-  const range = { file: rule.definition, line: 1, column: 1, endColumn: 1 };
-  const edit =
+  const definitionRange = { file: rule.definition, line: 1, column: 1, endColumn: 1 };
+  const editLink =
     rule.definition === undefined
       ? ''
-      : ` · <a href="${toCommandHref(OPEN_MATCH_COMMAND, range)}" title="Open the rule's file">Edit</a>`;
+      : ` · <a href="${toCommandHref(OPEN_MATCH_COMMAND, definitionRange)}" title="Open the rule's file">Edit</a>`;
   return [
     `<h1>${titleToHtml(rule.title)}</h1>`,
-    `<p class="muted">Rule ${textToHtml(rule.id)}${edit}</p>`,
+    `<p class="muted">Rule ${textToHtml(rule.id)}${editLink}</p>`,
     renderNotes(warnings),
     renderRuleDetails(rule),
     typeof matches === 'string' ? `<p class="muted">${textToHtml(matches)}</p>` : '',

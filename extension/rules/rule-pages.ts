@@ -56,7 +56,7 @@ export async function openRuleMatch({ file, line, column }: FileRange): Promise<
 export class RulePages implements vscode.CustomReadonlyEditorProvider {
   constructor(
     private readonly projects: WorkspaceProjects,
-    private readonly workspace: WorkspaceRules,
+    private readonly workspaceRules: WorkspaceRules,
   ) {}
 
   register(): vscode.Disposable {
@@ -78,7 +78,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     let typingTimer: NodeJS.Timeout | undefined;
     let matches: Matches;
     let hasSearched = false;
-    const { service } = this.workspace;
+    const { service } = this.workspaceRules;
     const matchSearch = new MatchSearch(service);
     const search = async ({ root, reference }: PageSubject, rule: RulePageData): Promise<Matches> =>
       // Listing the project's files runs Git.
@@ -123,7 +123,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       ...[watcher.onDidCreate, watcher.onDidChange, watcher.onDidDelete].map((subscribe) => subscribe(onDiskChange)),
       // Don't rely on the watcher alone, because it drops events under load and users can disable it.
       vscode.workspace.onDidSaveTextDocument(({ uri: savedUri }) => onDiskChange(savedUri)),
-      this.workspace.onDidChange(draw),
+      this.workspaceRules.onDidChange(draw),
       this.projects.onFeedEvent(([, { kind }]) => kind === 'marked' && draw()),
       vscode.workspace.onDidChangeTextDocument(({ document }) => {
         if (!panel.visible || document.uri.scheme !== 'file') return;
@@ -148,9 +148,9 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       const { file, line } = query;
       const isLink = typeof file === 'string' && typeof line === 'number';
       const { root, id } =
-        (isLink ? await this.workspace.service.call('findRule', { file, line }) : undefined) ?? query;
+        (isLink ? await this.workspaceRules.service.call('findRule', { file, line }) : undefined) ?? query;
       if (typeof root !== 'string' || typeof id !== 'string') return undefined;
-      const state = this.workspace.byRoot(root);
+      const state = this.workspaceRules.byRoot(root);
       const isWithdrawn = state?.snapshot.rules.some((rule) => rule.id === id && state.isWithdrawn(rule)) === true;
       const fallback = 'This rule no longer exists, or its file has an error.';
       return { root, reference: { id }, warnings: isWithdrawn ? [WITHDRAWN_NOTE] : [], fallback };
@@ -159,10 +159,10 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     const project = address && this.projects.byId(address.source);
     const entry = address && (await findEntry(this.projects, address));
     if (project === undefined || entry === undefined) return undefined;
-    const { content, origin, client, received_at: received } = entry;
-    const day = new Date(received).toLocaleDateString('en-US', { dateStyle: 'medium' });
+    const { content, origin, client, received_at: receivedAt } = entry;
+    const day = new Date(receivedAt).toLocaleDateString('en-US', { dateStyle: 'medium' });
     const source = `Hub project ${origin}, shared by ${getPersonName(client)} on ${day}`;
-    const warnings = getWarnings(project.reportsOf(entry)).map(({ text }) => text);
+    const warnings = getWarnings(project.getReports(entry)).map(({ text }) => text);
     return { root: project.id, reference: { content, origin, source }, warnings, fallback: content };
   }
 }

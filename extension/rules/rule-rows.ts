@@ -45,36 +45,38 @@ function buildTooltip(rule: RuleDetails, notes: readonly string[]): vscode.Markd
 }
 
 /** The icon repeats the description, which a narrow sidebar cuts off. */
-function chooseIcon({ off, severity }: RuleDetails, isWithdrawn: boolean, violations: number): vscode.ThemeIcon {
+function chooseIcon({ off, severity }: RuleDetails, isWithdrawn: boolean, violationCount: number): vscode.ThemeIcon {
   if (isWithdrawn) return new vscode.ThemeIcon('report', new vscode.ThemeColor('problemsWarningIcon.foreground'));
   if (off !== undefined) return new vscode.ThemeIcon('circle-slash', new vscode.ThemeColor('disabledForeground'));
   // A triangle would look like the feed's mark for an outdated entry.
   const color = new vscode.ThemeColor(
     severity === 'error' ? 'problemsErrorIcon.foreground' : 'problemsWarningIcon.foreground',
   );
-  return violations > 0 ? new vscode.ThemeIcon('circle-filled', color) : new vscode.ThemeIcon(getKindInfo('rule').icon);
+  return violationCount > 0
+    ? new vscode.ThemeIcon('circle-filled', color)
+    : new vscode.ThemeIcon(getKindInfo('rule').icon);
 }
 
 /**
  * @param note shown before the rule's severity
- * @param violations how often the active file breaks the rule
+ * @param violationCount how often the active file breaks the rule
  */
-export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: string, violations = 0): RuleRow {
+export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: string, violationCount = 0): RuleRow {
   const { id, root, source, path, line, off, severity = 'no check' } = rule;
   const label = toPlainTitle(rule.title);
-  const count = violations > 0 ? pluralize(violations, 'violation') : undefined;
-  const details = [isWithdrawn ? 'withdrawn' : undefined, note, count, off ?? severity].filter(Boolean);
+  const violationText = violationCount > 0 ? pluralize(violationCount, 'violation') : undefined;
+  const details = [isWithdrawn ? 'withdrawn' : undefined, note, violationText, off ?? severity].filter(Boolean);
   const description = toSingleLine(details.join(' · '), MAX_DETAIL_LENGTH);
   return {
     id: `rule:${root}:${id}`,
     label,
     description,
-    ...(violations > 0 && { resourceUri: getCountUri(violations) }),
-    iconPath: chooseIcon(rule, isWithdrawn, violations),
+    ...(violationCount > 0 && { resourceUri: getCountUri(violationCount) }),
+    iconPath: chooseIcon(rule, isWithdrawn, violationCount),
     getTooltip: () =>
       buildTooltip(
         rule,
-        [isWithdrawn ? WITHDRAWN_NOTE : undefined, off, note, count].filter((text) => text !== undefined),
+        [isWithdrawn ? WITHDRAWN_NOTE : undefined, off, note, violationText].filter((text) => text !== undefined),
       ),
     contextValue: source === undefined ? 'rule.own' : 'rule.followed',
     accessibilityInformation: { label: `Rule from ${source ?? 'this project'}, ${description}: ${label}` },
@@ -91,8 +93,8 @@ export function createGroupRow(id: string, label: string, children: readonly Rul
 
 /** A tree that builds its rows only while it is visible. */
 export class RuleTree implements vscode.TreeDataProvider<RuleRow>, vscode.Disposable {
-  private readonly changed = new vscode.EventEmitter<undefined>();
-  readonly onDidChangeTreeData = this.changed.event;
+  private readonly changeEmitter = new vscode.EventEmitter<undefined>();
+  readonly onDidChangeTreeData = this.changeEmitter.event;
   readonly view: vscode.TreeView<RuleRow>;
 
   constructor(
@@ -103,7 +105,7 @@ export class RuleTree implements vscode.TreeDataProvider<RuleRow>, vscode.Dispos
   }
 
   refresh(): void {
-    this.changed.fire(undefined);
+    this.changeEmitter.fire(undefined);
   }
 
   getTreeItem(row: RuleRow): vscode.TreeItem {
@@ -120,6 +122,6 @@ export class RuleTree implements vscode.TreeDataProvider<RuleRow>, vscode.Dispos
   }
 
   dispose(): void {
-    vscode.Disposable.from(this.view, this.changed).dispose();
+    vscode.Disposable.from(this.view, this.changeEmitter).dispose();
   }
 }

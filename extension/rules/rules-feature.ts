@@ -39,10 +39,10 @@ export function createRulesFeature(
     log.error(text),
   );
   const workspace = new WorkspaceRules(projects, service, log);
-  const active = new ActiveFile(workspace, log);
+  const activeFile = new ActiveFile(workspace, log);
   const [reviews, thisFile, overview] = [
     new ReviewEditor(),
-    new ThisFileView(workspace, active),
+    new ThisFileView(workspace, activeFile),
     new RulesView(workspace),
   ];
   const promptPage = new PromptPage();
@@ -53,7 +53,7 @@ export function createRulesFeature(
     new RulePages(projects, workspace).register(),
     provideRuleHover(service),
     workspace,
-    active,
+    activeFile,
     reviews,
     thisFile,
     overview,

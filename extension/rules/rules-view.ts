@@ -55,11 +55,11 @@ function createSourceRow(state: ProjectRuleState, { name, git, project }: Source
     .map((rule) => createRuleRow(rule, state.isWithdrawn(rule)));
   const { error } = state.sources.getStatus(name);
   const origin = git === undefined ? `Hub project ${project ?? name}` : `Git repository ${git}`;
-  const failure = error === undefined ? [] : ["Can't check for updates. The pinned rules still apply.", error];
+  const failureLines = error === undefined ? [] : ["Can't check for updates. The pinned rules still apply.", error];
   return {
     ...createGroupRow(`source:${root}:${name}`, name, rows, false),
     description: error === undefined ? String(rows.length) : `${rows.length} · can't check for updates`,
-    tooltip: [origin, ...failure].map((text) => toSingleLine(text, MAX_PROBLEM_LENGTH)).join('\n'),
+    tooltip: [origin, ...failureLines].map((text) => toSingleLine(text, MAX_PROBLEM_LENGTH)).join('\n'),
     iconPath: new vscode.ThemeIcon(error !== undefined ? 'debug-disconnect' : git === undefined ? 'broadcast' : 'repo'),
     contextValue: 'source',
     target: { root, source: name },
@@ -71,14 +71,14 @@ function buildProjectRows(state: ProjectRuleState): RuleRow[] {
   const localRows = snapshot.rules
     .filter(({ source }) => source === undefined)
     .map((rule) => createRuleRow(rule, false, describeShareState(project, rule)));
-  const ownGroup = {
+  const localGroup = {
     ...createGroupRow(`own:${project.id}`, 'This project', localRows, snapshot.sources.length === 0),
     iconPath: new vscode.ThemeIcon('home'),
   };
   return [
     ...sources.updates.map((update) => createUpdateRow(project.id, update)),
     ...snapshot.problems.map((problem) => createProblemRow(project.id, problem)),
-    ...(localRows.length === 0 ? [] : [ownGroup]),
+    ...(localRows.length === 0 ? [] : [localGroup]),
     ...snapshot.sources.map((source) => createSourceRow(state, source)),
   ];
 }
@@ -87,10 +87,10 @@ export class RulesView implements vscode.Disposable {
   readonly tree = new RuleTree('ctxHub.rules', () => this.buildRows());
   private readonly subscriptions: vscode.Disposable;
 
-  constructor(private readonly workspace: WorkspaceRules) {
+  constructor(private readonly workspaceRules: WorkspaceRules) {
     this.subscriptions = vscode.Disposable.from(
       this.tree,
-      workspace.onDidChange(() => this.draw()),
+      workspaceRules.onDidChange(() => this.draw()),
     );
   }
 
@@ -99,7 +99,7 @@ export class RulesView implements vscode.Disposable {
   }
 
   private buildRows(): RuleRow[] {
-    const { all } = this.workspace;
+    const { all } = this.workspaceRules;
     if (all.length === 1) return all.flatMap(buildProjectRows);
     return all
       .filter(({ hasRules }) => hasRules)
@@ -110,16 +110,17 @@ export class RulesView implements vscode.Disposable {
   }
 
   private draw(): void {
-    const { all } = this.workspace;
-    const follows = all.some(({ snapshot }) => snapshot.sources.length > 0);
+    const { all } = this.workspaceRules;
+    const followsRules = all.some(({ snapshot }) => snapshot.sources.length > 0);
     setContext(
       'ctxHub.hasRules',
       all.some(({ hasRules }) => hasRules),
     );
-    setContext('ctxHub.followsRules', follows);
-    this.tree.view.message = follows && !vscode.workspace.isTrusted ? "Updates aren't checked in Restricted Mode." : '';
+    setContext('ctxHub.followsRules', followsRules);
+    this.tree.view.message =
+      followsRules && !vscode.workspace.isTrusted ? "Updates aren't checked in Restricted Mode." : '';
     // The badge also appears on the Activity Bar, where it is visible while the view is closed.
-    const updateCount = this.workspace.updates.length;
+    const updateCount = this.workspaceRules.updates.length;
     this.tree.view.badge =
       updateCount === 0 ? undefined : { value: updateCount, tooltip: pluralize(updateCount, 'rule update') };
     this.tree.refresh();

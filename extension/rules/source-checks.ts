@@ -16,7 +16,7 @@ export interface SourceStatus {
 
 interface TrackedSource {
   readonly info: SourceInfo;
-  readonly checks: SerialQueue;
+  readonly checkQueue: SerialQueue;
   status: SourceStatus;
 }
 
@@ -30,34 +30,37 @@ interface SourceCheckOptions {
 }
 
 export class SourceChecks {
-  private tracked = new Map<string, TrackedSource>();
-  private watch: { readonly key: string; readonly controller: AbortController } | undefined;
+  private trackedSources = new Map<string, TrackedSource>();
+  private hubWatch: { readonly key: string; readonly controller: AbortController } | undefined;
 
   constructor(private readonly options: SourceCheckOptions) {}
 
   getStatus(source: string): SourceStatus {
-    return this.tracked.get(source)?.status ?? {};
+    return this.trackedSources.get(source)?.status ?? {};
   }
 
   get updates(): PendingUpdate[] {
-    return [...this.tracked.values()].flatMap(({ status }) => status.update ?? []);
+    return [...this.trackedSources.values()].flatMap(({ status }) => status.update ?? []);
   }
 
   /** Sets the sources to check. An update is dropped if its source's settings or pinned file have changed. */
   track(sources: readonly SourceInfo[]): void {
-    const previous = this.tracked;
-    this.tracked = new Map(
+    const previousSources = this.trackedSources;
+    this.trackedSources = new Map(
       sources.map((info) => {
-        const existing = previous.get(info.name);
-        const isSame = existing?.info.fingerprint === info.fingerprint;
-        return [info.name, isSame ? existing : { info, checks: existing?.checks ?? new SerialQueue(), status: {} }];
+        const existing = previousSources.get(info.name);
+        const isUnchanged = existing?.info.fingerprint === info.fingerprint;
+        return [
+          info.name,
+          isUnchanged ? existing : { info, checkQueue: existing?.checkQueue ?? new SerialQueue(), status: {} },
+        ];
       }),
     );
     // A new connection checks all hub sources by itself.
     const isConnecting = this.watchHub(false);
-    for (const [name, source] of this.tracked) {
-      const isAllowed = source.info.git === undefined ? !isConnecting : this.options.mayFetchGit();
-      if (source !== previous.get(name) && isAllowed) void this.check(name);
+    for (const [name, source] of this.trackedSources) {
+      const shouldCheck = source.info.git === undefined ? !isConnecting : this.options.mayFetchGit();
+      if (source !== previousSources.get(name) && shouldCheck) void this.check(name);
     }
   }
 
@@ -68,16 +71,16 @@ export class SourceChecks {
 
   checkGitSources(): void {
     if (!this.options.mayFetchGit()) return;
-    for (const { info } of this.tracked.values()) if (info.git !== undefined) void this.check(info.name);
+    for (const { info } of this.trackedSources.values()) if (info.git !== undefined) void this.check(info.name);
   }
 
   /** Checks a source. A failure is reported in the source's status. */
   async check(name: string, retries = 0): Promise<void> {
-    const checks = this.tracked.get(name)?.checks;
+    const checkQueue = this.trackedSources.get(name)?.checkQueue;
     // A check that is queued but hasn't started will see every change made so far.
-    if (checks === undefined || checks.size > 1) return checks?.settled();
-    await checks.run(async () => {
-      const source = this.tracked.get(name);
+    if (checkQueue === undefined || checkQueue.size > 1) return checkQueue?.settled();
+    await checkQueue.run(async () => {
+      const source = this.trackedSources.get(name);
       if (source === undefined) return;
       source.status = await this.options.fetchUpdate(name).then(
         (update) => ({ update }),
@@ -96,28 +99,28 @@ export class SourceChecks {
 
   /** @returns whether the previous connection was replaced */
   private watchHub(force: boolean): boolean {
-    const hubSources = (): TrackedSource[] =>
-      [...this.tracked.values()].filter(({ info }) => info.project !== undefined);
-    const key = hubSources()
+    const listHubSources = (): TrackedSource[] =>
+      [...this.trackedSources.values()].filter(({ info }) => info.project !== undefined);
+    const key = listHubSources()
       .map(({ info }) => `${info.name} ${info.project ?? ''}`)
       .join('\n');
-    if (!force && key === (this.watch?.key ?? '')) return false;
-    this.watch?.controller.abort();
-    this.watch = { key, controller: new AbortController() };
+    if (!force && key === (this.hubWatch?.key ?? '')) return false;
+    this.hubWatch?.controller.abort();
+    this.hubWatch = { key, controller: new AbortController() };
     if (key === '') return true;
     const { paths, env, onChange } = this.options;
-    const { signal } = this.watch.controller;
-    const projects = [...new Set(hubSources().flatMap(({ info }) => info.project ?? []))];
+    const { signal } = this.hubWatch.controller;
+    const projects = [...new Set(listHubSources().flatMap(({ info }) => info.project ?? []))];
     // Load the module on demand, to keep the rule parsers out of activation.
     void import('../../core/client/follow/watch-sources').then(({ watchHubSources }) =>
       watchHubSources({ paths, env, signal }, projects, {
         onChange: (project) => {
-          for (const { info } of hubSources()) if (info.project === project) void this.check(info.name);
+          for (const { info } of listHubSources()) if (info.project === project) void this.check(info.name);
         },
         onError: (error) => {
-          const changed = hubSources().filter(({ status }) => status.error !== error);
-          for (const source of changed) source.status = { ...source.status, error };
-          if (changed.length > 0) onChange();
+          const affectedSources = listHubSources().filter(({ status }) => status.error !== error);
+          for (const source of affectedSources) source.status = { ...source.status, error };
+          if (affectedSources.length > 0) onChange();
         },
       }),
     );

@@ -50,8 +50,8 @@ export function suggestPattern(selection: string): string {
   const literal = line.trim();
   if (literal === '' || literal.length > MAX_LITERAL_LENGTH) return '';
   const escaped = literal.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`).replaceAll(/[ \t]+/g, String.raw`\s+`);
-  const boundary = (edge: RegExp): string => (edge.test(literal) ? String.raw`\b` : '');
-  return boundary(/^\w/) + escaped + boundary(/\w$/);
+  const getWordBoundary = (edge: RegExp): string => (edge.test(literal) ? String.raw`\b` : '');
+  return getWordBoundary(/^\w/) + escaped + getWordBoundary(/\w$/);
 }
 
 export interface RuleDraft {
@@ -81,23 +81,23 @@ const PLACEMENT = /\b(?:put|place|keep|store|move|define|create|add|lives?|belon
 
 /** Whether the folders between two parts of a guideline limit the guideline's code, or belong to another statement. */
 function isScopeBetween(before: string, after: string): boolean {
-  const [earlier, later] = [before.split(CLAUSE_BREAK), after.split(CLAUSE_BREAK)];
-  const clause = `${earlier.pop() ?? ''} ${later.shift() ?? ''}`;
+  const [clausesBefore, clausesAfter] = [before.split(CLAUSE_BREAK), after.split(CLAUSE_BREAK)];
+  const clause = `${clausesBefore.pop() ?? ''} ${clausesAfter.shift() ?? ''}`;
   if (clause.trim() === '') return true;
   const prose = clause.replaceAll(/`[^`]*`/g, '');
   if (PLACEMENT.test(prose) && !NEGATION.test(prose)) return false;
-  return clause.includes('`') || ![...earlier, ...later].join().includes('`');
+  return clause.includes('`') || ![...clausesBefore, ...clausesAfter].join().includes('`');
 }
 
 /** Finds the folders in "Never use X in src/ or lib/", but not in "Use X only in src/" or "Put X in src/". */
 function findNamedFolders(guideline: string): string[] {
   const title = guideline.slice(0, MAX_SCOPED_TITLE_LENGTH);
   if (/\b(?:only|except|outside|unless|but|allowed|fine)\b/i.test(title.replaceAll(/`[^`]*`/g, ''))) return [];
-  const [list = ''] =
+  const [folderList = ''] =
     [...title.matchAll(FOLDER_LIST)].find(({ index, 0: { length } }) =>
       isScopeBetween(title.slice(0, index), title.slice(index + length)),
     ) ?? [];
-  return list.split(/[ `,]/).flatMap((word) => (word.endsWith('/') ? `${word}**` : []));
+  return folderList.split(/[ `,]/).flatMap((word) => (word.endsWith('/') ? `${word}**` : []));
 }
 
 /** Keeps an entry's text, and drops the parts that describe the entry itself. The paths that it names become the globs. */
@@ -105,8 +105,8 @@ export function draftRuleFromEntry(content: string): RuleDraft {
   const text = removeInvisible(content);
   const title = getTitle(text);
   const fields = ['questions', 'about', 'replaces', 'confirmed', 'not confirmed', 'status'] as const;
-  const rest = fields.reduce(removeMetadataField, text.slice(title.length)).trim();
-  const paragraphs = removeHeadingContext(`\n\n${rest}`).trim().split('\n\n');
+  const bodyText = fields.reduce(removeMetadataField, text.slice(title.length)).trim();
+  const paragraphs = removeHeadingContext(`\n\n${bodyText}`).trim().split('\n\n');
   const appliesTo = paragraphs.find((paragraph) => paragraph.startsWith(APPLIES_TO));
   const globs = [
     ...listAboutPaths(text).map((about) => (about.includes('*') ? about : toLiteralGlob(about))),

@@ -14,7 +14,7 @@ import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow, RuleTre
 import type { WorkspaceRules } from './workspace-rules';
 
 const SEVERITY_ORDER = ['error', 'warning', undefined];
-const rank = ({ off, severity }: RuleDetails): number =>
+const getSeverityRank = ({ off, severity }: RuleDetails): number =>
   off === undefined ? SEVERITY_ORDER.indexOf(severity) : SEVERITY_ORDER.length;
 
 const createEntryRow = ({ type, title, file, line }: ProjectEntry): RuleRow => ({
@@ -32,26 +32,33 @@ const listViolatedRules = (file: string | undefined): string[] =>
 
 export class ThisFileView implements vscode.Disposable {
   readonly tree = new RuleTree('ctxHub.thisFile', () => this.buildRows());
-  private readonly item = vscode.window.createStatusBarItem('ctxHub.fileRules', vscode.StatusBarAlignment.Left, 9);
+  private readonly statusItem = vscode.window.createStatusBarItem(
+    'ctxHub.fileRules',
+    vscode.StatusBarAlignment.Left,
+    9,
+  );
   private readonly subscriptions: vscode.Disposable;
   /** Whether a rule has applied to a file in this window, possibly in a nested project. */
   private hasShownRules = false;
-  private violated: readonly string[] = [];
+  private violatedRuleIds: readonly string[] = [];
 
   constructor(
-    private readonly workspace: WorkspaceRules,
-    private readonly active: ActiveFile,
+    private readonly workspaceRules: WorkspaceRules,
+    private readonly activeFile: ActiveFile,
   ) {
-    this.item.name = 'ctx Hub: Rules for This File';
-    this.item.command = 'ctxHub.showFileRules';
+    this.statusItem.name = 'ctx Hub: Rules for This File';
+    this.statusItem.command = 'ctxHub.showFileRules';
     this.subscriptions = vscode.Disposable.from(
       this.tree,
-      this.item,
-      active.onDidChange(() => this.draw()),
+      this.statusItem,
+      activeFile.onDidChange(() => this.draw()),
       // Diagnostics change with every edit, but the counts rarely do.
       vscode.languages.onDidChangeDiagnostics(({ uris }) => {
-        const file = active.current?.file;
-        if (uris.some(({ fsPath }) => fsPath === file) && listViolatedRules(file).join() !== this.violated.join())
+        const file = activeFile.current?.file;
+        if (
+          uris.some(({ fsPath }) => fsPath === file) &&
+          listViolatedRules(file).join() !== this.violatedRuleIds.join()
+        )
           this.draw();
       }),
     );
@@ -59,7 +66,7 @@ export class ThisFileView implements vscode.Disposable {
 
   /** The status bar item's text, or an empty string while the item is hidden. */
   get statusText(): string {
-    return this.item.text;
+    return this.statusItem.text;
   }
 
   reveal(): Thenable<unknown> {
@@ -71,15 +78,21 @@ export class ThisFileView implements vscode.Disposable {
   }
 
   private buildRows(): RuleRow[] {
-    const { rules = [], entries = [], definesRules = false } = this.active.current ?? {};
-    const isNested = new Set(rules.map(({ root }) => root)).size > 1;
+    const { rules = [], entries = [], definesRules = false } = this.activeFile.current ?? {};
+    const spansProjects = new Set(rules.map(({ root }) => root)).size > 1;
     const getGroup = ({ root, source }: RuleDetails): string =>
-      definesRules ? 'Defined here' : (source ?? (isNested ? path.basename(root) : 'This project'));
-    const count = ({ id }: RuleDetails): number => this.violated.filter((violated) => violated === id).length;
+      definesRules ? 'Defined here' : (source ?? (spansProjects ? path.basename(root) : 'This project'));
+    const countViolations = ({ id }: RuleDetails): number =>
+      this.violatedRuleIds.filter((ruleId) => ruleId === id).length;
     const compare = (a: RuleDetails, b: RuleDetails): number =>
-      Math.sign(count(b)) - Math.sign(count(a)) || rank(a) - rank(b);
+      Math.sign(countViolations(b)) - Math.sign(countViolations(a)) || getSeverityRank(a) - getSeverityRank(b);
     const toRow = (rule: RuleDetails): RuleRow =>
-      createRuleRow(rule, this.workspace.byRoot(rule.root)?.isWithdrawn(rule) === true, undefined, count(rule));
+      createRuleRow(
+        rule,
+        this.workspaceRules.byRoot(rule.root)?.isWithdrawn(rule) === true,
+        undefined,
+        countViolations(rule),
+      );
     const groups = [...groupBy(rules, getGroup)].map(([name, group]) =>
       createGroupRow(`source:${name}`, name, group.toSorted(compare).map(toRow)),
     );
@@ -89,18 +102,19 @@ export class ThisFileView implements vscode.Disposable {
   }
 
   private draw(): void {
-    const { file, rules = [], entries = [], definesRules = false } = this.active.current ?? {};
-    this.violated = listViolatedRules(file);
+    const { file, rules = [], entries = [], definesRules = false } = this.activeFile.current ?? {};
+    this.violatedRuleIds = listViolatedRules(file);
     this.hasShownRules ||= rules.length > 0;
     // The view depends on the workspace instead of the file, so that the sidebar doesn't jump between tabs.
-    const isUseful = this.workspace.all.some((state) => state.hasRules || state.hasEntriesAboutFiles);
-    setContext('ctxHub.hasFileGuidance', isUseful || this.hasShownRules);
+    const hasGuidance = this.workspaceRules.all.some((state) => state.hasRules || state.hasEntriesAboutFiles);
+    setContext('ctxHub.hasFileGuidance', hasGuidance || this.hasShownRules);
     const { view } = this.tree;
-    const total = this.violated.length === 0 ? '' : `${pluralize(this.violated.length, 'violation')} in `;
-    view.description = file === undefined ? '' : total + toSingleLine(path.basename(file));
-    const none = definesRules ? "This file doesn't define a valid rule." : 'No rules apply to this file.';
-    const empty = file === undefined ? 'Open a file to see its rules.' : none;
-    view.message = rules.length + entries.length === 0 ? empty : '';
+    const violationPrefix =
+      this.violatedRuleIds.length === 0 ? '' : `${pluralize(this.violatedRuleIds.length, 'violation')} in `;
+    view.description = file === undefined ? '' : violationPrefix + toSingleLine(path.basename(file));
+    const noRulesMessage = definesRules ? "This file doesn't define a valid rule." : 'No rules apply to this file.';
+    const emptyMessage = file === undefined ? 'Open a file to see its rules.' : noRulesMessage;
+    view.message = rules.length + entries.length === 0 ? emptyMessage : '';
     this.tree.refresh();
 
     const isActive = vscode.window.activeTextEditor?.document.uri.fsPath === file;
@@ -108,12 +122,12 @@ export class ThisFileView implements vscode.Disposable {
   }
 
   private drawStatus(rules: readonly RuleDetails[]): void {
-    const count = pluralize(rules.length, 'rule');
-    this.item.text = rules.length === 0 ? '' : `$(checklist) ${count}`;
-    if (rules.length === 0) return this.item.hide();
-    const checked = rules.filter(({ severity }) => severity !== undefined).length;
-    this.item.tooltip = `${count} for this file, ${checked} checked as you type`;
-    this.item.accessibilityInformation = { label: `${count} for this file` };
-    this.item.show();
+    const countText = pluralize(rules.length, 'rule');
+    this.statusItem.text = rules.length === 0 ? '' : `$(checklist) ${countText}`;
+    if (rules.length === 0) return this.statusItem.hide();
+    const checkedCount = rules.filter(({ severity }) => severity !== undefined).length;
+    this.statusItem.tooltip = `${countText} for this file, ${checkedCount} checked as you type`;
+    this.statusItem.accessibilityInformation = { label: `${countText} for this file` };
+    this.statusItem.show();
   }
 }

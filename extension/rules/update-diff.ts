@@ -14,12 +14,12 @@ import type { PendingUpdate } from './rule-info';
 const MAX_NOTE_LENGTH = 1_000;
 
 function summarize({ source: { name }, changes }: SourceUpdate, isNewSource: boolean): string {
-  const count = pluralize(changes.length, 'rule');
-  if (isNewSource) return `${count} from ${name}`;
+  const countText = pluralize(changes.length, 'rule');
+  if (isNewSource) return `${countText} from ${name}`;
   if (changes.length === 0) return `${name} needs to be pinned again`;
   const kinds = new Set(changes.map(({ kind }) => kind));
   const verb = (['added', 'removed'] as const).find((kind) => kinds.size === 1 && kinds.has(kind)) ?? 'updated';
-  return `${name} ${verb} ${count}`;
+  return `${name} ${verb} ${countText}`;
 }
 
 function formatHeading({ kind, before, after, author, reason = 'deleted' }: RuleChange, isNewSource: boolean): string {
@@ -32,7 +32,7 @@ function formatHeading({ kind, before, after, author, reason = 'deleted' }: Rule
   return `## ${(after ?? before)?.name ?? ''}${suffix}${REMOVAL_NOTES[reason]}`;
 }
 
-const formatText = (rule: Rule | undefined): string[] =>
+const formatRuleBlock = (rule: Rule | undefined): string[] =>
   rule === undefined ? [] : [wrapInFence(formatPinnedRule(rule), 'text')];
 
 /** Lists what to know before following a source, as plain text. */
@@ -53,7 +53,10 @@ export function describeRuleUpdate(update: SourceUpdate, isNewSource: boolean): 
     ...listUpdateWarnings(update).map((warning) => toInlineText(toSingleLine(warning, MAX_NOTE_LENGTH))),
   ].map((note) => `> ${note}`);
   const formatSide = (select: (change: RuleChange) => Rule | undefined): string => {
-    const sections = changes.flatMap((change) => [formatHeading(change, isNewSource), ...formatText(select(change))]);
+    const sections = changes.flatMap((change) => [
+      formatHeading(change, isNewSource),
+      ...formatRuleBlock(select(change)),
+    ]);
     return `${[`# ${summary}`, ...notes, ...sections].join('\n\n')}\n`;
   };
   return {

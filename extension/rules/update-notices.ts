@@ -12,21 +12,25 @@ import type { ProjectUpdate, WorkspaceRules } from './workspace-rules';
 const SETTLE_MS = 1_500;
 
 export class UpdateNotices implements vscode.Disposable {
-  private readonly item = vscode.window.createStatusBarItem('ctxHub.ruleUpdates', vscode.StatusBarAlignment.Left, 8);
+  private readonly statusItem = vscode.window.createStatusBarItem(
+    'ctxHub.ruleUpdates',
+    vscode.StatusBarAlignment.Left,
+    8,
+  );
   private readonly subscriptions: vscode.Disposable;
   private shownIds = '';
   private warningTimer: NodeJS.Timeout | undefined;
 
   constructor(
-    private readonly workspace: WorkspaceRules,
+    private readonly workspaceRules: WorkspaceRules,
     private readonly workspaceState: vscode.Memento,
   ) {
-    this.item.name = 'ctx Hub: Rule Updates';
-    this.item.command = 'ctxHub.reviewRuleUpdate';
-    this.item.tooltip = 'Review the changes. Your rules stay as they are until you accept.';
+    this.statusItem.name = 'ctx Hub: Rule Updates';
+    this.statusItem.command = 'ctxHub.reviewRuleUpdate';
+    this.statusItem.tooltip = 'Review the changes. Your rules stay as they are until you accept.';
     this.subscriptions = vscode.Disposable.from(
-      this.item,
-      workspace.onDidChange(() => this.draw()),
+      this.statusItem,
+      workspaceRules.onDidChange(() => this.draw()),
     );
   }
 
@@ -36,21 +40,21 @@ export class UpdateNotices implements vscode.Disposable {
   }
 
   private draw(): void {
-    const updates = this.workspace.updates.map(({ update }) => update);
+    const updates = this.workspaceRules.updates.map(({ update }) => update);
     const ids = updates.map(({ id }) => id).join();
     if (ids === this.shownIds) return;
     this.shownIds = ids;
     clearTimeout(this.warningTimer);
     const [first] = updates;
-    if (first === undefined) return this.item.hide();
+    if (first === undefined) return this.statusItem.hide();
     const text = updates.length === 1 ? first.summary : pluralize(updates.length, 'rule update');
     const isUrgent = updates.some(({ withdrawn }) => withdrawn.length > 0);
-    this.item.text = `$(cloud-download) ${text}`;
-    this.item.accessibilityInformation = { label: text };
-    this.item.backgroundColor = isUrgent ? new vscode.ThemeColor('statusBarItem.warningBackground') : undefined;
-    this.item.show();
+    this.statusItem.text = `$(cloud-download) ${text}`;
+    this.statusItem.accessibilityInformation = { label: text };
+    this.statusItem.backgroundColor = isUrgent ? new vscode.ThemeColor('statusBarItem.warningBackground') : undefined;
+    this.statusItem.show();
     this.warningTimer = setTimeout(() => {
-      for (const pending of this.workspace.updates) this.warnIfWithdrawn(pending);
+      for (const pending of this.workspaceRules.updates) this.warnIfWithdrawn(pending);
     }, SETTLE_MS);
   }
 
@@ -59,12 +63,13 @@ export class UpdateNotices implements vscode.Disposable {
     const storageKey = `ruleUpdate:${project.id}:${source}`;
     if (withdrawn.length === 0 || this.workspaceState.get(storageKey) === id) return;
     void this.workspaceState.update(storageKey, id);
-    const prefix = this.workspace.all.length > 1 ? `${project.name}: ` : '';
+    const prefix = this.workspaceRules.all.length > 1 ? `${project.name}: ` : '';
     const names = withdrawn.map((rule) => `"${rule.slice(source.length + 1)}"`).join(', ');
     const warning = `${prefix}${source} withdrew ${names}. To remove your pinned copy, accept the update in the status bar. If you committed the text, it stays in your Git history.`;
     void queueNotification(async () => {
       // The update may have been accepted while another notification was showing.
-      if (this.workspace.updates.some(({ update }) => update.id === id)) await showWarning(warning, DISMISS_ACTION);
+      if (this.workspaceRules.updates.some(({ update }) => update.id === id))
+        await showWarning(warning, DISMISS_ACTION);
     });
   }
 }

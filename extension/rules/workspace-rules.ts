@@ -19,9 +19,9 @@ export class WorkspaceRules implements vscode.Disposable {
    * The nested projects in which the user has opened a file, by root. Searching the workspace instead would also find
    * test fixtures and vendored code.
    */
-  private readonly nested = new Map<string, RuleProject>();
-  private readonly changed = new vscode.EventEmitter<void>();
-  readonly onDidChange = this.changed.event;
+  private readonly nestedProjects = new Map<string, RuleProject>();
+  private readonly changeEmitter = new vscode.EventEmitter<void>();
+  readonly onDidChange = this.changeEmitter.event;
   private readonly subscriptions: vscode.Disposable;
 
   constructor(
@@ -36,10 +36,10 @@ export class WorkspaceRules implements vscode.Disposable {
       for (const { sources } of this.all) sources.checkGitSources();
     }, HOUR_MS);
     this.subscriptions = vscode.Disposable.from(
-      this.changed,
+      this.changeEmitter,
       new vscode.Disposable(() => clearInterval(timer)),
       projects.onDidChange((project) => {
-        if (project === undefined) this.matchProjects();
+        if (project === undefined) this.updateProjectList();
         else
           this.states
             .get(project)
@@ -52,7 +52,7 @@ export class WorkspaceRules implements vscode.Disposable {
         if (isRetraction) void this.states.get(project)?.reload();
       }),
       vscode.window.onDidChangeActiveTextEditor(() => {
-        if (this.listNewNestedRoots().length > 0) this.matchProjects();
+        if (this.listNewNestedRoots().length > 0) this.updateProjectList();
       }),
       vscode.workspace.onDidGrantWorkspaceTrust(reloadAll),
       // Don't rely on the file watcher alone, because it drops events under load and users can disable it.
@@ -95,27 +95,27 @@ export class WorkspaceRules implements vscode.Disposable {
   }
 
   private listNewNestedRoots(): string[] {
-    return listActiveRuleRoots().filter((root) => this.isNested(root) && !this.nested.has(root));
+    return listActiveRuleRoots().filter((root) => this.isNested(root) && !this.nestedProjects.has(root));
   }
 
-  private matchProjects(): void {
-    for (const root of this.nested.keys()) if (!this.isNested(root)) this.nested.delete(root);
-    for (const root of this.listNewNestedRoots()) this.nested.set(root, createNestedProject(root));
-    const current = [...this.projects.all, ...this.nested.values()];
+  private updateProjectList(): void {
+    for (const root of this.nestedProjects.keys()) if (!this.isNested(root)) this.nestedProjects.delete(root);
+    for (const root of this.listNewNestedRoots()) this.nestedProjects.set(root, createNestedProject(root));
+    const currentProjects = [...this.projects.all, ...this.nestedProjects.values()];
     for (const [project, state] of this.states) {
-      if (current.includes(project)) continue;
+      if (currentProjects.includes(project)) continue;
       this.states.delete(project);
       state.dispose();
     }
-    for (const project of current.filter((candidate) => !this.states.has(candidate))) {
+    for (const project of currentProjects.filter((candidate) => !this.states.has(candidate))) {
       const state = new ProjectRuleState(project, this.service, {
-        changed: () => this.changed.fire(),
+        changed: () => this.changeEmitter.fire(),
         // The project watches only its entry files, but its unshared entries include rules from any folder.
         ownRulesChanged: () => void this.projects.byId(project.id)?.refreshShares(),
       });
       this.states.set(project, state);
       void state.reload();
     }
-    this.changed.fire();
+    this.changeEmitter.fire();
   }
 }

@@ -57,7 +57,7 @@ export class Sharing {
 
   constructor(
     private readonly hub: HubService,
-    private readonly memento: vscode.Memento,
+    private readonly workspaceState: vscode.Memento,
     private readonly log: vscode.LogOutputChannel,
     projects: WorkspaceProjects,
   ) {
@@ -97,7 +97,7 @@ export class Sharing {
     const pendingOutcome = outcomes.find((outcome) => outcome.kind === 'pending');
     const wasRestarted = pendingOutcome !== undefined && connection.isLocal && (await this.hub.restartIfCrashed());
     // Notify the running connection that the outbox changed.
-    project.nudge();
+    project.syncNow();
     await project.refreshShares();
     this.reportOutcomes(allowedEntries, outcomes);
     if (pendingOutcome !== undefined && !wasRestarted) {
@@ -130,12 +130,16 @@ export class Sharing {
 
   /** Records that the user chose this hub explicitly, so that sharing the first entry doesn't require confirmation. */
   async trustHub(project: Project, address: string): Promise<void> {
-    await this.memento.update(TRUSTED_HUBS_KEY, { ...this.memento.get(TRUSTED_HUBS_KEY, {}), [project.id]: address });
+    await this.workspaceState.update(TRUSTED_HUBS_KEY, {
+      ...this.workspaceState.get(TRUSTED_HUBS_KEY, {}),
+      [project.id]: address,
+    });
   }
 
   /** Asks the user to confirm the hub's address the first time an entry is shared from a workspace. */
   private async confirmHub(project: Project, { address, project: name }: ConnectionInfo): Promise<boolean> {
-    if (this.memento.get<Readonly<Record<string, unknown>>>(TRUSTED_HUBS_KEY, {})[project.id] === address) return true;
+    if (this.workspaceState.get<Readonly<Record<string, unknown>>>(TRUSTED_HUBS_KEY, {})[project.id] === address)
+      return true;
     const detail = `What you share comes from project "${name}", and everyone connected to that hub can read it. You won't be asked again.`;
     if (!(await showConfirmation(`Share with the hub at ${address}?`, detail, 'Share'))) return false;
     await this.trustHub(project, address);
@@ -151,7 +155,7 @@ export class Sharing {
       `Saved in .context, not shared yet: ${summary} It will be sent when the hub is back online.`,
       isLocal
         ? createAction('Start Local Hub', 'ctxHub.startLocalHub')
-        : { title: 'Retry', run: () => project.nudge() },
+        : { title: 'Retry', run: () => project.syncNow() },
       this.showLogAction,
       {
         title: "Don't Show Again",

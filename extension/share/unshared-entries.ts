@@ -25,7 +25,7 @@ export interface UnsharedEntry extends Pick<NamedEntry, 'id' | 'type' | 'title'>
   /** Absent for a deleted rule. */
   readonly location: EntryLocation | undefined;
   /** The version that sharing would send. */
-  readonly next: PublishedEntry;
+  readonly nextVersion: PublishedEntry;
 }
 
 interface UnsharedChanges {
@@ -61,10 +61,12 @@ export function matchPickedEntries(
   pickedEntries: readonly UnsharedEntry[],
   currentEntries: readonly UnsharedEntry[],
 ): { readonly unchanged: readonly UnsharedEntry[]; readonly changed: readonly UnsharedEntry[] } {
-  const pickedTexts = new Map(pickedEntries.map(({ id, next }) => [id, next.content]));
+  const pickedTexts = new Map(pickedEntries.map(({ id, nextVersion }) => [id, nextVersion.content]));
   return {
-    unchanged: currentEntries.filter(({ id, next }) => pickedTexts.get(id) === next.content),
-    changed: currentEntries.filter(({ id, next }) => pickedTexts.has(id) && pickedTexts.get(id) !== next.content),
+    unchanged: currentEntries.filter(({ id, nextVersion }) => pickedTexts.get(id) === nextVersion.content),
+    changed: currentEntries.filter(
+      ({ id, nextVersion }) => pickedTexts.has(id) && pickedTexts.get(id) !== nextVersion.content,
+    ),
   };
 }
 
@@ -88,7 +90,7 @@ export async function findUnsharedEntries(folder: HubFolder, project: string): P
   const hasRules = candidates.some(({ entry }) => getEntryKind(entry) === 'rule');
   const locations = await findLocations(folder, project, hasRules);
   const entries = candidates.map(({ entry: { id, type, title }, nextVersion, state }): UnsharedEntry => {
-    const entry = { id, type, kind: getEntryKind({ id, type }), title, next: nextVersion, location: locations.get(id) };
+    const entry = { id, type, kind: getEntryKind({ id, type }), title, nextVersion, location: locations.get(id) };
     if (entry.kind === 'rule') return { ...entry, state: entry.location === undefined ? 'deleted' : state };
     return { ...entry, state: state === 'new' && listUnfilledFields(nextVersion).length > 0 ? 'draft' : state };
   });

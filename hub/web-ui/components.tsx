@@ -117,9 +117,9 @@ export const formatLongDate = (text: string): string => `${formatFullDay(text)},
 
 export function formatDayName(text: string): string {
   const date = new Date(text);
-  const daysAgo = (days: number): string => new Date(Date.now() - days * DAY_MS).toDateString();
-  if (date.toDateString() === daysAgo(0)) return 'Today';
-  if (date.toDateString() === daysAgo(1)) return 'Yesterday';
+  const getDayBefore = (days: number): string => new Date(Date.now() - days * DAY_MS).toDateString();
+  if (date.toDateString() === getDayBefore(0)) return 'Today';
+  if (date.toDateString() === getDayBefore(1)) return 'Yesterday';
   return Date.now() - date.getTime() < RECENT_MS ? weekdayFormat.format(date) : formatFullDay(text);
 }
 

@@ -89,10 +89,10 @@ function Row({ row, isSearch }: { readonly row: EntryRow; readonly isSearch: boo
   );
 }
 
-function EmptyState({ all }: { readonly all: number }): JSX.Element {
-  const { q, ...others } = state.filters.value;
-  const isFiltered = Object.values(others).some((value) => value !== undefined);
-  return all === 0 ? (
+function EmptyState({ all: totalCount }: { readonly all: number }): JSX.Element {
+  const { q, ...otherFilters } = state.filters.value;
+  const isFiltered = Object.values(otherFilters).some((value) => value !== undefined);
+  return totalCount === 0 ? (
     <div class="nothing">
       <h2>No shared entries yet</h2>
       <p>To share one, run this in a project folder:</p>
@@ -188,15 +188,16 @@ function List(): JSX.Element {
 
 /* Entry. */
 
-const markdown = signal<typeof Markdown | undefined>(undefined);
+const markdownComponent = signal<typeof Markdown | undefined>(undefined);
 
 const MAX_COLLAPSED_LENGTH = 16 * 1024;
 
-function Text({ text }: { readonly text: string }): JSX.Element {
+function MarkdownText({ text }: { readonly text: string }): JSX.Element {
   const isExpanded = useSignal(false);
-  const View = markdown.value;
+  const View = markdownComponent.value;
   useEffect(() => {
-    if (markdown.peek() === undefined) void import('./markdown').then((loaded) => (markdown.value = loaded.Markdown));
+    if (markdownComponent.peek() === undefined)
+      void import('./markdown').then((loaded) => (markdownComponent.value = loaded.Markdown));
   }, []);
   const visibleText = isExpanded.value ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
   return (
@@ -212,13 +213,13 @@ function Text({ text }: { readonly text: string }): JSX.Element {
 }
 
 /** The most recently clicked copy button, which briefly shows a confirmation. */
-const copied = signal('');
+const copiedButtonId = signal('');
 const COPIED_MS = 2_000;
 
 async function copy(buttonId: string, text: string): Promise<void> {
   await navigator.clipboard.writeText(text);
-  copied.value = buttonId;
-  setTimeout(() => (copied.value = ''), COPIED_MS);
+  copiedButtonId.value = buttonId;
+  setTimeout(() => (copiedButtonId.value = ''), COPIED_MS);
 }
 
 const getPermalink = ({ sequence }: EntryLink): string => `${location.origin}/e/${sequence}`;
@@ -277,15 +278,15 @@ const TitleLink = ({ entry }: { readonly entry: EntryLink }): JSX.Element => (
 );
 
 function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
-  const { standing, flags, warnings, replaced_by: newer } = entry;
+  const { standing, flags, warnings, replaced_by: newerVersion } = entry;
   return (
     <>
-      {newer === undefined ? null : (
+      {newerVersion === undefined ? null : (
         <p class="notice">
-          There is a newer version: <TitleLink entry={newer} />
+          There is a newer version: <TitleLink entry={newerVersion} />
         </p>
       )}
-      {standing === 'past' && newer === undefined ? <p class="notice">This entry is obsolete.</p> : null}
+      {standing === 'past' && newerVersion === undefined ? <p class="notice">This entry is obsolete.</p> : null}
       {flags.includes('hidden') ? <p class="notice">Hidden: only operators can see this entry.</p> : null}
       {warnings.map(({ text, link }) => (
         <p key={text} class="notice warning">
@@ -306,7 +307,7 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
 
 const FieldValue = ({ field: { text, parts } }: { readonly field: EntryField }): JSX.Element =>
   parts === undefined ? (
-    <Text text={text} />
+    <MarkdownText text={text} />
   ) : (
     <div class="text">
       <p>{parts.map((part, index) => (typeof part === 'string' ? part : <TitleLink key={index} entry={part} />))}</p>
@@ -339,7 +340,7 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         </p>
       )}
       {rule === undefined ? null : (
-        <RuleFields entry={entry} rule={rule} renderMarkdown={(text) => <Text text={text} />} />
+        <RuleFields entry={entry} rule={rule} renderMarkdown={(text) => <MarkdownText text={text} />} />
       )}
       {rule !== undefined || fields.length === 0 ? null : (
         <div class="fields">
@@ -371,21 +372,21 @@ function Actions({ entry }: { readonly entry: EntryDetail }): JSX.Element {
       </span>
       <button type="button" onClick={copyLink} aria-keyshortcuts="c">
         <Icon name="link" />
-        <span>{copied.value === 'link' ? 'Copied' : 'Copy link'}</span>
+        <span>{copiedButtonId.value === 'link' ? 'Copied' : 'Copy link'}</span>
       </button>
       <button type="button" onClick={() => void copy('markdown', toMarkdown(entry))}>
         <Icon name="copy" />
-        <span>{copied.value === 'markdown' ? 'Copied' : 'Markdown'}</span>
+        <span>{copiedButtonId.value === 'markdown' ? 'Copied' : 'Markdown'}</span>
       </button>
       {state.currentUser.value?.operator === true ? <OperatorActions entry={entry} /> : null}
       <span class="unseen" role="status">
-        {copied.value === '' ? '' : 'Copied'}
+        {copiedButtonId.value === '' ? '' : 'Copied'}
       </span>
     </>
   );
 }
 
-function Pane(): JSX.Element {
+function EntryPane(): JSX.Element {
   const entry = state.selectedEntry.value;
   const pane = useRef<HTMLElement>(null);
   useEffect(() => pane.current?.scrollTo(0, 0), [entry?.sequence]);
@@ -411,6 +412,6 @@ function Pane(): JSX.Element {
 export const EntriesScreen = (): JSX.Element => (
   <main class="reading">
     <List />
-    <Pane />
+    <EntryPane />
   </main>
 );

@@ -9,26 +9,26 @@ import * as state from './state';
 
 const REFRESH_MS = 15_000;
 /** The maximum number of alerts to show. Any further alerts are usually redundant. */
-const MAX_NOTICES = 6;
+const MAX_ALERTS = 6;
 
 /* Health summary. */
 
 function summarizeHealth({ nodes, head, problems, database }: HubOverview): readonly [heading: string, more: string] {
   if (nodes.length === 1) {
-    const storage = database === undefined ? '' : ` Entries are stored in ${database}.`;
+    const storageNote = database === undefined ? '' : ` Entries are stored in ${database}.`;
     return [
       problems.length === 0 ? 'The hub is healthy' : 'The hub needs attention',
-      `The latest entry is #${head}.${storage}`,
+      `The latest entry is #${head}.${storageNote}`,
     ];
   }
   const listNodeNames = (nodeState: HubNode['state']): readonly string[] =>
     nodes.filter((node) => node.state === nodeState).map(({ name }) => name);
   const [[leader], offline, lagging] = [listNodeNames('leads'), listNodeNames('away'), listNodeNames('behind')];
   if (leader === undefined) {
-    const missing = offline.length === 0 ? '' : ` Unreachable: ${offline.join(', ')}.`;
+    const unreachableNote = offline.length === 0 ? '' : ` Unreachable: ${offline.join(', ')}.`;
     return [
       'No leader: sharing is paused',
-      `Reads still work. Projects queue new entries until a leader is elected.${missing}`,
+      `Reads still work. Projects queue new entries until a leader is elected.${unreachableNote}`,
     ];
   }
   const tolerableFailures = Math.floor((nodes.length - 1) / 2) - offline.length;
@@ -51,21 +51,21 @@ function summarizeHealth({ nodes, head, problems, database }: HubOverview): read
 }
 
 const GIB = 1024 ** 3;
-const formatGibibytes = (count: number): string =>
-  `${count < 10 * GIB ? (count / GIB).toFixed(1) : formatNumber(Math.round(count / GIB))} GiB`;
+const formatGibibytes = (bytes: number): string =>
+  `${bytes < 10 * GIB ? (bytes / GIB).toFixed(1) : formatNumber(Math.round(bytes / GIB))} GiB`;
 
 /** Alerts for this node and its peers, each with a suggested fix. */
 function listAlerts({ nodes, problems }: HubOverview): readonly (readonly [subject: string, text: string])[] {
-  const notices = problems.map((text): readonly [string, string] => ['', text]);
-  for (const { name, state, why = '', free_bytes: free = Infinity } of nodes) {
+  const alerts = problems.map((text): readonly [string, string] => ['', text]);
+  for (const { name, state, why = '', free_bytes: freeBytes = Infinity } of nodes) {
     const advice = 'Start it, or check the network between the nodes.';
-    if (state === 'away') notices.push([`${name} isn’t responding.`, `${why} ${advice}`]);
-    else if (why !== '') notices.push([`${name}:`, why]);
-    if (nodes.length === 1 || free >= GIB) continue;
+    if (state === 'away') alerts.push([`${name} isn’t responding.`, `${why} ${advice}`]);
+    else if (why !== '') alerts.push([`${name}:`, why]);
+    if (nodes.length === 1 || freeBytes >= GIB) continue;
     const remedy = 'Free up space: this node stops accepting entries when its disk is full.';
-    notices.push([`${name} is low on disk space.`, `${formatGibibytes(free)} free. ${remedy}`]);
+    alerts.push([`${name} is low on disk space.`, `${formatGibibytes(freeBytes)} free. ${remedy}`]);
   }
-  return notices.slice(0, MAX_NOTICES);
+  return alerts.slice(0, MAX_ALERTS);
 }
 
 /* Charts. All rows have the same time axis. */
@@ -74,8 +74,8 @@ function listAlerts({ nodes, problems }: HubOverview): readonly (readonly [subje
 const hoveredSample = signal<number | undefined>(undefined);
 
 function onPointerMove(event: PointerEvent): void {
-  const chart = (event.target as Element).closest('td')?.querySelector('svg')?.getBoundingClientRect();
-  const index = chart && Math.round(((chart.right - event.clientX) / chart.width) * MAX_SAMPLES);
+  const chartBounds = (event.target as Element).closest('td')?.querySelector('svg')?.getBoundingClientRect();
+  const index = chartBounds && Math.round(((chartBounds.right - event.clientX) / chartBounds.width) * MAX_SAMPLES);
   hoveredSample.value = index && Math.min(MAX_SAMPLES - 1, Math.max(0, index));
 }
 
@@ -119,8 +119,8 @@ const toPercent = (samples: number): string => `${(100 * samples) / MAX_SAMPLES}
 
 function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.Element {
   // Find the node's most recent outage that has already ended.
-  const gap = [...lane.matchAll(/[^-](-+)(?=[^-])/g)].at(-1);
-  const gapEnd = gap === undefined ? 0 : MAX_SAMPLES - lane.length + gap.index + gap[0].length;
+  const outage = [...lane.matchAll(/[^-](-+)(?=[^-])/g)].at(-1);
+  const outageEnd = outage === undefined ? 0 : MAX_SAMPLES - lane.length + outage.index + outage[0].length;
   // Draw a thicker line for periods when the node was the leader.
   const columns = Array.from(lane, (letter): readonly ColumnSegment[] =>
     letter === '-' ? [] : letter === 'l' ? [['l', 0.32, 0.68]] : [[letter, 0.44, 0.56]],
@@ -128,11 +128,13 @@ function Lane({ node: { lane, name, state } }: { readonly node: HubNode }): JSX.
   return (
     <div class="lane">
       <Chart height={22} label={`${name}: ${NODE_STATES[state]}`} columns={columns} />
-      {gap?.[1] === undefined ? null : (
+      {outage?.[1] === undefined ? null : (
         <span
-          style={gapEnd < MAX_SAMPLES / 2 ? { left: toPercent(gapEnd) } : { right: toPercent(MAX_SAMPLES - gapEnd) }}
+          style={
+            outageEnd < MAX_SAMPLES / 2 ? { left: toPercent(outageEnd) } : { right: toPercent(MAX_SAMPLES - outageEnd) }
+          }
         >
-          offline for {formatCount(Math.ceil((gap[1].length * SAMPLE_INTERVAL_MS) / 60_000), 'minute')}
+          offline for {formatCount(Math.ceil((outage[1].length * SAMPLE_INTERVAL_MS) / 60_000), 'minute')}
         </span>
       )}
     </div>
@@ -150,14 +152,14 @@ const toLatencySegments = (latencies: readonly [number, number] | null): readonl
         ['l', 0, toLatencyHeight(latencies[0])],
       ];
 
-function Counts({ counts, label }: { readonly counts: readonly number[]; readonly label: string }): JSX.Element {
+function CountChart({ counts, label }: { readonly counts: readonly number[]; readonly label: string }): JSX.Element {
   const max = Math.max(4, ...counts);
   return <Chart height={20} label={label} columns={counts.map((count) => [['l', 0, count / max]])} />;
 }
 
 /* Text descriptions of the metrics. */
 
-const formatMs = (time: number): string => `${time < 10 ? time.toFixed(1) : Math.round(time)} ms`;
+const formatMs = (ms: number): string => `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`;
 
 function describeNode({ state, behind, free_bytes, write_ms, network_ms }: HubNode, isSingleNode: boolean): string {
   if (state === 'away') return 'Not responding';
@@ -179,7 +181,7 @@ function describeNode({ state, behind, free_bytes, write_ms, network_ms }: HubNo
 const describeLatency = (latencies: readonly [number, number] | null | undefined): string =>
   latencies ? `Median ${formatMs(latencies[0])}, p99 ${formatMs(latencies[1])}` : 'No writes';
 
-const TICKS = 6;
+const AXIS_TICK_COUNT = 6;
 
 const Row = ({
   name,
@@ -197,25 +199,27 @@ const Row = ({
 
 function Charts({ overview }: { readonly overview: HubOverview }): JSX.Element {
   const { nodes, at, publish, shared, listening } = overview;
-  const end = Date.parse(at);
+  const endMs = Date.parse(at);
   const hoveredIndex = hoveredSample.value;
   const getHovered = <T,>(values: readonly T[]): T | undefined =>
     hoveredIndex === undefined ? undefined : values.at(-1 - hoveredIndex);
   const latencies = hoveredIndex === undefined ? publish.findLast((sample) => sample !== null) : getHovered(publish);
   const period = hoveredIndex === undefined ? 'in the last hour' : `in ${SAMPLE_INTERVAL_MS / 1_000} seconds`;
-  const connected = getHovered(listening) ?? listening.at(-1) ?? 0;
+  const connectionCount = getHovered(listening) ?? listening.at(-1) ?? 0;
   return (
     <table class="charts" onPointerMove={onPointerMove} onPointerLeave={() => (hoveredSample.value = undefined)}>
       <thead>
         <tr>
           <th scope="col">
-            {hoveredIndex === undefined ? 'Last hour' : formatTime(end - hoveredIndex * SAMPLE_INTERVAL_MS)}
+            {hoveredIndex === undefined ? 'Last hour' : formatTime(endMs - hoveredIndex * SAMPLE_INTERVAL_MS)}
           </th>
           <th scope="col">
             <span class="unseen">Over time</span>
             <div class="axis">
-              {Array.from({ length: TICKS }, (_, tick) => (
-                <span key={tick}>{formatTime(end - MAX_SAMPLES * SAMPLE_INTERVAL_MS * (1 - tick / TICKS))}</span>
+              {Array.from({ length: AXIS_TICK_COUNT }, (_, tick) => (
+                <span key={tick}>
+                  {formatTime(endMs - MAX_SAMPLES * SAMPLE_INTERVAL_MS * (1 - tick / AXIS_TICK_COUNT))}
+                </span>
               ))}
               <span>now</span>
             </div>
@@ -237,10 +241,10 @@ function Charts({ overview }: { readonly overview: HubOverview }): JSX.Element {
           <Chart height={62} label="Write latency" columns={publish.map(toLatencySegments)} />
         </Row>
         <Row name="Shared" description={`${formatEntryCount(getHovered(shared) ?? sumCounts(shared))} ${period}`}>
-          <Counts counts={shared} label="Entries shared" />
+          <CountChart counts={shared} label="Entries shared" />
         </Row>
-        <Row name="Connections" description={formatCount(connected, 'live connection')}>
-          <Counts counts={listening} label="Live connections" />
+        <Row name="Connections" description={formatCount(connectionCount, 'live connection')}>
+          <CountChart counts={listening} label="Live connections" />
         </Row>
       </tbody>
     </table>

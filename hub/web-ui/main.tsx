@@ -115,29 +115,29 @@ function ShortcutsDialog(): JSX.Element {
 function moveSelection(offset: number): void {
   const rows = state.entryList.peek()?.rows ?? [];
   const index = rows.findIndex(({ sequence }) => sequence === state.selectedEntry.peek()?.sequence);
-  const next = rows[Math.max(0, index + offset)];
-  if (next === undefined) return;
-  state.navigate(state.entryHref(next.sequence), true);
+  const nextRow = rows[Math.max(0, index + offset)];
+  if (nextRow === undefined) return;
+  state.navigate(state.entryHref(nextRow.sequence), true);
   if (index + offset > rows.length - 5) void state.loadMore();
   requestAnimationFrame(() => document.querySelector('.row[aria-current]')?.scrollIntoView({ block: 'nearest' }));
 }
 
 const focusOn = (selector: string): void => document.querySelector<HTMLElement>(selector)?.focus();
 
-let afterG = false;
+let isAfterGoKey = false;
 
 function runShortcut(key: string): boolean {
-  const screen = afterG ? SCREENS.find(({ name }) => name.toLowerCase().startsWith(key)) : undefined;
+  const screen = isAfterGoKey ? SCREENS.find(({ name }) => name.toLowerCase().startsWith(key)) : undefined;
   const actions: Readonly<Record<string, () => void>> = {
     j: () => moveSelection(1),
     k: () => moveSelection(-1),
     c: copyLink,
-    g: () => (afterG = true),
+    g: () => (isAfterGoKey = true),
     '/': () => focusOn('#search'),
     '?': () => (state.dialog.value = <ShortcutsDialog />),
   };
-  const action = afterG ? screen && ((): void => state.navigate(screen.href)) : actions[key];
-  afterG = false;
+  const action = isAfterGoKey ? screen && ((): void => state.navigate(screen.href)) : actions[key];
+  isAfterGoKey = false;
   action?.();
   return action !== undefined;
 }
@@ -177,13 +177,13 @@ addEventListener('keydown', (event) => {
  * Reads the sign-in code from the URL fragment and immediately removes it from the URL. Browsers never send the
  * fragment to a server.
  */
-function takeCode(): string {
+function takeSignInCode(): string {
   const code = location.hash.slice(1);
   if (code !== '') state.navigate(location.pathname + location.search, true);
   return code;
 }
 
-const linkCode = signal(takeCode());
+const linkCode = signal(takeSignInCode());
 /** On the hub's own machine, all of these names lead to the same hub. */
 const LOCAL_NAMES = [WEB_UI_HOST, '127.0.0.1', 'localhost', '[::1]'];
 const hubNames = LOCAL_NAMES.includes(location.hostname) ? LOCAL_NAMES : [location.hostname];
@@ -191,15 +191,15 @@ const hubNames = LOCAL_NAMES.includes(location.hostname) ? LOCAL_NAMES : [locati
 const invitation = isInvitationTo(hubNames, linkCode.peek()) ? linkCode.peek() : undefined;
 
 function Page(): JSX.Element {
-  const current = SCREENS.find(({ screen }) => screen === state.screen.value);
+  const currentScreen = SCREENS.find(({ screen }) => screen === state.screen.value);
   useEffect(() => {
-    const title = current?.screen === 'entries' ? state.selectedEntry.value?.title : undefined;
-    document.title = `${title ?? current?.name ?? 'Sign in'} · ctx Hub`;
+    const title = currentScreen?.screen === 'entries' ? state.selectedEntry.value?.title : undefined;
+    document.title = `${title ?? currentScreen?.name ?? 'Sign in'} · ctx Hub`;
   });
   if (invitation !== undefined) return <InvitationScreen line={invitation} />;
-  if (state.currentUser.value === null || (current === undefined && linkCode.value === '')) return <SignIn />;
-  if (state.forbidden.value) return <AwaitingApproval />;
-  const { View } = current ?? SCREENS[0];
+  if (state.currentUser.value === null || (currentScreen === undefined && linkCode.value === '')) return <SignIn />;
+  if (state.isForbidden.value) return <AwaitingApproval />;
+  const { View } = currentScreen ?? SCREENS[0];
   return (
     <div class={state.selectedSequence.value > 0 ? 'frame open' : 'frame'}>
       <Sidebar />

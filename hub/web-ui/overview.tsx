@@ -59,8 +59,12 @@ function YearChart({ weeks }: Pick<OverviewData, 'weeks'>): JSX.Element {
                   label={`Week of ${formatFullDay(day)}: ${formatEntryCount(sumCounts(counts))}`}
                   tabIndex={week === lastActiveWeek ? 0 : -1}
                 >
-                  {counts.map((count, type) => (
-                    <i key={type} class={`swatch ${ENTRY_KINDS[type] ?? ''}`} style={{ height: toHeight(count) }} />
+                  {counts.map((count, kindIndex) => (
+                    <i
+                      key={kindIndex}
+                      class={`swatch ${ENTRY_KINDS[kindIndex] ?? ''}`}
+                      style={{ height: toHeight(count) }}
+                    />
                   ))}
                 </Link>
               )}
@@ -75,7 +79,7 @@ function YearChart({ weeks }: Pick<OverviewData, 'weeks'>): JSX.Element {
 
 const MAX_COLLAPSED_ROWS = 5;
 
-function Rows({ entries: rows, renderDetails }: EntryBriefProps<OverviewRow>): JSX.Element {
+function CollapsibleRows({ entries: rows, renderDetails }: EntryBriefProps<OverviewRow>): JSX.Element {
   const isExpanded = useSignal(rows.length <= MAX_COLLAPSED_ROWS);
   return (
     <>
@@ -104,7 +108,7 @@ const ReviewHelp = (): JSX.Element => (
 export function OverviewScreen(): JSX.Element {
   const overview = state.overview.value;
   if (!overview) return <main class="wide-screen" />;
-  const { projects, weeks, decided, look } = overview;
+  const { projects, weeks, decided: recentDecisions, look: entriesToReview } = overview;
   const counts = ENTRY_KINDS.map((_, index) => sumCounts(weeks.map((week) => week.kinds[index] ?? 0)));
   return (
     <main class="wide-screen">
@@ -112,19 +116,19 @@ export function OverviewScreen(): JSX.Element {
       <p class="summary">
         {formatCount(projects, 'project')} wrote {formatEntryCount(sumCounts(counts))} in the past year,{' '}
         {formatNumber(sumCounts(weeks.at(-1)?.counts ?? []))} of them this week.{' '}
-        {look.length === 0 ? null : (
+        {entriesToReview.length === 0 ? null : (
           <button type="button" class="accent" onClick={() => document.getElementById('look')?.focus()}>
-            {formatNumber(look.length)} {look.length === 1 ? 'needs' : 'need'} review.
+            {formatNumber(entriesToReview.length)} {entriesToReview.length === 1 ? 'needs' : 'need'} review.
           </button>
         )}
       </p>
       <ul class="legend">
-        {ENTRY_KINDS.map((type, index) => {
-          const [count = 0, { name, plural }] = [counts[index], getKindInfo(type)];
+        {ENTRY_KINDS.map((kind, index) => {
+          const [count = 0, { name, plural }] = [counts[index], getKindInfo(kind)];
           return count === 0 ? null : (
-            <li key={type}>
-              <Link href={`/?type=${type}&from=${weeks[0]?.day ?? ''}`}>
-                <i class={`swatch ${type}`} />
+            <li key={kind}>
+              <Link href={`/?type=${kind}&from=${weeks[0]?.day ?? ''}`}>
+                <i class={`swatch ${kind}`} />
                 <b>{formatNumber(count)}</b> {(count === 1 ? name : plural).toLowerCase()}
               </Link>
             </li>
@@ -138,8 +142,8 @@ export function OverviewScreen(): JSX.Element {
             <h2>Recent decisions</h2>
             <Link href="/?type=decision">All decisions</Link>
           </div>
-          <Rows
-            entries={decided}
+          <CollapsibleRows
+            entries={recentDecisions}
             renderDetails={({ origin, written_at, note = '' }) => (
               <bdi>{[origin, formatShortDate(written_at), note].filter((part) => part !== '').join(' · ')}</bdi>
             )}
@@ -154,9 +158,9 @@ export function OverviewScreen(): JSX.Element {
               How this works
             </button>
           </div>
-          {look.length === 0 ? <p class="summary">No flagged entries or stale tasks.</p> : null}
-          <Rows
-            entries={look}
+          {entriesToReview.length === 0 ? <p class="summary">No flagged entries or stale tasks.</p> : null}
+          <CollapsibleRows
+            entries={entriesToReview}
             renderDetails={({ origin, note }) => (
               <>
                 {origin} · <bdi>{note}</bdi>

@@ -26,9 +26,9 @@ function CopyField({ name, text }: { readonly name: string; readonly text: strin
 /** Creates an invitation. The invite code is shown only once, because the hub stores only the code's digest. */
 async function invite({ name: input = '', role }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> {
   const name = input.trim();
-  const isKnown =
+  const isExistingUser =
     state.hubOverview.peek()?.people.some((person) => person.name === name && person.role !== undefined) === true;
-  const options = isKnown ? {} : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
+  const options = isExistingUser ? {} : { role: role === 'reader' ? ('reader' as const) : ('writer' as const) };
   const { line, expires_at, only_here, adopted } = await state.sendAdminRequest('person_invite', { name, ...options });
   return (
     <>
@@ -87,11 +87,11 @@ const hideAll = (person: string): Promise<string> =>
 function RemoveDialog({ name }: { readonly name: string }): JSX.Element {
   const send = async ({ hide }: Readonly<Partial<Record<string, string>>>): Promise<JSX.Element> => {
     const { invited } = await state.sendAdminRequest('person_remove', { name });
-    const hidden = hide === undefined ? undefined : await hideAll(name);
+    const hideResult = hide === undefined ? undefined : await hideAll(name);
     return (
       <>
         <p>{name}’s tokens have been revoked and their connections closed.</p>
-        {hidden === undefined ? null : <p>{hidden}</p>}
+        {hideResult === undefined ? null : <p>{hideResult}</p>}
         {invited.length === 0 ? null : (
           <p class="notice">
             {name} invited {invited.join(', ')}, who can still connect.
@@ -114,11 +114,11 @@ function RemoveDialog({ name }: { readonly name: string }): JSX.Element {
 
 /* The table. */
 
-const UNUSED_DAYS = 90;
-const onlyUnused = signal(false);
+const INACTIVE_DAYS = 90;
+const showsOnlyInactive = signal(false);
 
-const isUnused = ({ invited, last_seen = '' }: PersonRow): boolean =>
-  invited === undefined && last_seen < new Date(Date.now() - UNUSED_DAYS * DAY_MS).toISOString().slice(0, 10);
+const isInactive = ({ invited, last_seen = '' }: PersonRow): boolean =>
+  invited === undefined && last_seen < new Date(Date.now() - INACTIVE_DAYS * DAY_MS).toISOString().slice(0, 10);
 
 function formatTimeLeft(until: string): string {
   const hours = Math.max(1, Math.round((Date.parse(until) - Date.now()) / HOUR_MS));
@@ -152,7 +152,7 @@ const COLUMNS = { Person: '', Projects: 'people', Role: '', 'Last seen': 'last' 
 export function PeopleSection({ people }: Pick<HubOverview, 'people'>): JSX.Element {
   const projects = new Set(people.flatMap((person) => person.projects));
   const pendingCount = people.filter(({ invited }) => invited !== undefined).length;
-  const unused = people.filter(isUnused);
+  const inactivePeople = people.filter(isInactive);
   return (
     <section aria-labelledby="people">
       <div class="people-head">
@@ -161,10 +161,14 @@ export function PeopleSection({ people }: Pick<HubOverview, 'people'>): JSX.Elem
           {formatCount(people.length, 'person', 'people')}, {formatCount(projects.size, 'project')}
           {pendingCount === 0 ? '' : `, ${formatCount(pendingCount, 'pending invitation')}`}
         </p>
-        {unused.length === 0 && !onlyUnused.value ? null : (
+        {inactivePeople.length === 0 && !showsOnlyInactive.value ? null : (
           <label>
-            <input type="checkbox" checked={onlyUnused} onChange={() => (onlyUnused.value = !onlyUnused.value)} />{' '}
-            {formatNumber(unused.length)} inactive for {UNUSED_DAYS} days
+            <input
+              type="checkbox"
+              checked={showsOnlyInactive}
+              onChange={() => (showsOnlyInactive.value = !showsOnlyInactive.value)}
+            />{' '}
+            {formatNumber(inactivePeople.length)} inactive for {INACTIVE_DAYS} days
           </label>
         )}
         <button type="button" class="main" onClick={() => (state.dialog.value = <InviteDialog />)}>
@@ -174,8 +178,8 @@ export function PeopleSection({ people }: Pick<HubOverview, 'people'>): JSX.Elem
       <table class="blocks persons">
         <thead>
           <tr>
-            {Object.entries(COLUMNS).map(([name, kind]) => (
-              <th key={name} scope="col" class={kind}>
+            {Object.entries(COLUMNS).map(([name, className]) => (
+              <th key={name} scope="col" class={className}>
                 {name}
               </th>
             ))}
@@ -185,7 +189,7 @@ export function PeopleSection({ people }: Pick<HubOverview, 'people'>): JSX.Elem
           </tr>
         </thead>
         <tbody>
-          {(onlyUnused.value ? unused : people).map((person) => (
+          {(showsOnlyInactive.value ? inactivePeople : people).map((person) => (
             <Row key={person.name} person={person} />
           ))}
         </tbody>

@@ -8,7 +8,7 @@ import { projects } from './state';
 
 const INACTIVE_WEEKS = 9;
 
-function Weeks({ weeks }: Pick<ProjectRow, 'weeks'>): JSX.Element {
+function WeeklyBars({ weeks }: Pick<ProjectRow, 'weeks'>): JSX.Element {
   const max = Math.max(4, ...weeks);
   const label = `${formatEntryCount(sumCounts(weeks))} in the past six months, ${weeks.at(-1) ?? 0} this week`;
   return (
@@ -31,11 +31,11 @@ const COLUMNS: readonly (readonly [name: string, kind: string, order?: (a: Proje
 const sortedBy = signal('Last entry');
 
 function summarizeActivity(rows: readonly ProjectRow[]): string {
-  const active = rows.filter(({ weeks }) => (weeks.at(-1) ?? 0) > 0).length;
-  const inactive = rows.filter(({ weeks }) => sumCounts(weeks.slice(-INACTIVE_WEEKS)) === 0).length;
-  const shared = `${formatCount(rows.length, 'project has shared', 'projects have shared')} ${formatEntryCount(sumCounts(rows.map(({ total }) => total)))}`;
-  const inactiveNote = inactive === 0 ? '' : `, ${inactive} inactive for two months`;
-  return `${shared}. ${active} active this week${inactiveNote}.`;
+  const activeCount = rows.filter(({ weeks }) => (weeks.at(-1) ?? 0) > 0).length;
+  const inactiveCount = rows.filter(({ weeks }) => sumCounts(weeks.slice(-INACTIVE_WEEKS)) === 0).length;
+  const sharedSummary = `${formatCount(rows.length, 'project has shared', 'projects have shared')} ${formatEntryCount(sumCounts(rows.map(({ total }) => total)))}`;
+  const inactiveNote = inactiveCount === 0 ? '' : `, ${inactiveCount} inactive for two months`;
+  return `${sharedSummary}. ${activeCount} active this week${inactiveNote}.`;
 }
 
 const Row = ({ row: { project, weeks, total, kinds, people, last_at } }: { readonly row: ProjectRow }): JSX.Element => (
@@ -44,7 +44,7 @@ const Row = ({ row: { project, weeks, total, kinds, people, last_at } }: { reado
       <Link href={`/?project=${project}`}>{project}</Link>
     </th>
     <td class="bars">
-      <Weeks weeks={weeks} />
+      <WeeklyBars weeks={weeks} />
     </td>
     <td class="count">{formatNumber(total)}</td>
     <td class="kinds">
@@ -62,7 +62,7 @@ const Row = ({ row: { project, weeks, total, kinds, people, last_at } }: { reado
 export function ProjectsScreen(): JSX.Element {
   const rows = projects.value;
   if (!rows) return <main class="wide-screen" />;
-  const [, , order] = COLUMNS.find(([name]) => name === sortedBy.value) ?? [];
+  const [, , compareRows] = COLUMNS.find(([name]) => name === sortedBy.value) ?? [];
   return (
     <main class="wide-screen">
       <h1>Projects</h1>
@@ -70,9 +70,14 @@ export function ProjectsScreen(): JSX.Element {
       <table class="blocks">
         <thead>
           <tr>
-            {COLUMNS.map(([name, kind, isSortable]) => (
-              <th key={name} class={kind} scope="col" aria-sort={name === sortedBy.value ? 'descending' : undefined}>
-                {isSortable === undefined ? (
+            {COLUMNS.map(([name, className, compare]) => (
+              <th
+                key={name}
+                class={className}
+                scope="col"
+                aria-sort={name === sortedBy.value ? 'descending' : undefined}
+              >
+                {compare === undefined ? (
                   name
                 ) : (
                   <button type="button" onClick={() => (sortedBy.value = name)}>
@@ -84,7 +89,7 @@ export function ProjectsScreen(): JSX.Element {
           </tr>
         </thead>
         <tbody>
-          {rows.toSorted(order).map((row) => (
+          {rows.toSorted(compareRows).map((row) => (
             <Row key={row.project} row={row} />
           ))}
         </tbody>

@@ -70,7 +70,7 @@ export interface ListRow {
   readonly render: () => JSX.Element;
 }
 
-const rank = ({ states }: ListRow): number =>
+const getAttentionRank = ({ states }: ListRow): number =>
   Math.min(ATTENTION_ORDER.length, ...states.map((state) => ATTENTION_ORDER.indexOf(state)));
 
 function FilterInput({ noun }: { readonly noun: string }): JSX.Element {
@@ -109,10 +109,10 @@ export function FilteredList({
 }): JSX.Element {
   const view = rulesView.value;
   const [limit, setLimit] = useState(PAGE_ROWS);
-  const list = useRef<HTMLUListElement>(null);
+  const listRef = useRef<HTMLUListElement>(null);
   // After "Show more", keyboard users continue at the first new row.
   useLayoutEffect(() => {
-    if (limit > PAGE_ROWS) list.current?.children[limit - PAGE_ROWS]?.querySelector('a')?.focus();
+    if (limit > PAGE_ROWS) listRef.current?.children[limit - PAGE_ROWS]?.querySelector('a')?.focus();
   }, [limit]);
 
   const words = (view.find ?? '').toLowerCase().split(/\s+/);
@@ -121,7 +121,7 @@ export function FilteredList({
     state === undefined
       ? textMatches
       : textMatches.filter(({ states }) => states.some((candidate) => candidate === state));
-  const matches = filterByState(view.state).toSorted((a, b) => rank(a) - rank(b));
+  const matches = filterByState(view.state).toSorted((a, b) => getAttentionRank(a) - getAttentionRank(b));
   const filters = ATTENTION_ORDER.filter(
     (state) => state === view.state || rows.some(({ states }) => states.includes(state)),
   );
@@ -138,7 +138,7 @@ export function FilteredList({
           ))}
         </nav>
       </div>
-      <ul class="adoption-list" ref={list}>
+      <ul class="adoption-list" ref={listRef}>
         {matches.slice(0, limit).map(({ key, render }) => (
           <li key={key}>{render()}</li>
         ))}

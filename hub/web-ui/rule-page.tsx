@@ -44,14 +44,16 @@ function Adoption({ source, rule }: { readonly source: string; readonly rule: st
   const list = entryList.value;
   useEffect(() => {
     const request = new AbortController();
-    void fetchRuleAdoption(source, rule, request.signal).then((found) => request.signal.aborted || setAdoption(found));
+    void fetchRuleAdoption(source, rule, request.signal).then(
+      (result) => request.signal.aborted || setAdoption(result),
+    );
     return () => request.abort();
   }, [source, rule, list]);
   const counts = adoption?.rules.find((candidate) => candidate.rule === rule)?.counts;
   if (counts === undefined) return null;
   const followers = counts.current + counts.behind + counts.off;
-  const exceptions = (adoption?.statuses ?? []).flatMap(({ project, exceptions: all }) =>
-    all.map((exception) => ({ project, exception })),
+  const exceptions = (adoption?.statuses ?? []).flatMap(({ project, exceptions: projectExceptions }) =>
+    projectExceptions.map((exception) => ({ project, exception })),
   );
   const href = rulesHref({ source, rule });
   return (

@@ -86,7 +86,7 @@ function listProjects(source: SourceAdoption): ListRow[] {
       ),
     };
   });
-  const others = source.not_following.map((project): ListRow => ({
+  const nonFollowers = source.not_following.map((project): ListRow => ({
     key: project,
     text: project,
     states: ['not_following'],
@@ -97,7 +97,7 @@ function listProjects(source: SourceAdoption): ListRow[] {
       </>
     ),
   }));
-  return [...followers, ...others];
+  return [...followers, ...nonFollowers];
 }
 
 /** Lists one rule in every project, or every rule in one project. */

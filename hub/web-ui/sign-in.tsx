@@ -9,7 +9,7 @@ declare const CTX_VERSION: string;
 
 export function SignIn(): JSX.Element {
   const errorMessage = useSignal('');
-  const field = useRef<HTMLInputElement>(null);
+  const codeInput = useRef<HTMLInputElement>(null);
   const send = async (code: string): Promise<void> => {
     errorMessage.value = '';
     const isSignedIn = await state.signIn(code).catch(() => undefined);
@@ -27,11 +27,11 @@ export function SignIn(): JSX.Element {
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          void send(field.current?.value ?? '');
+          void send(codeInput.current?.value ?? '');
         }}
       >
         <label for="code">Or enter the code it prints:</label>
-        <input id="code" ref={field} autocomplete="one-time-code" spellcheck={false} maxLength={20} required />
+        <input id="code" ref={codeInput} autocomplete="one-time-code" spellcheck={false} maxLength={20} required />
         <button type="submit" class="main">
           Sign in
         </button>

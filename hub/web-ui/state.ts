@@ -41,7 +41,7 @@ function toQueryString(filter: Readonly<Record<string, string | undefined>>): st
   return params.length === 0 ? '' : `?${new URLSearchParams(params as [string, string][]).toString()}`;
 }
 
-const toApiQuery = ({ type: kind, ...others }: Filters): string => toQueryString({ ...others, kind });
+const toApiQuery = ({ type: kind, ...otherFilters }: Filters): string => toQueryString({ ...otherFilters, kind });
 
 export const listHref = (changes: Partial<Filters> = {}): string =>
   `/${toQueryString({ ...filters.value, ...changes })}`;
@@ -67,22 +67,22 @@ const adoptionQuery = computed(() => {
 const responses = signal<ReadonlyMap<string, unknown>>(new Map());
 const responseFor = <T>(path: string): ReadonlySignal<T | null | undefined> =>
   computed(() => responses.value.get(path) as T | null | undefined);
-const cache = (path: string, response: unknown): void =>
+const storeResponse = (path: string, response: unknown): void =>
   void (responses.value = new Map(responses.value).set(path, response));
 
-const SIGN_IN = '/v1/page/sign-in';
-const ENTRIES = '/v1/entries';
-const getEntryPath = (sequence: number | ''): string => `${ENTRIES}/${sequence}`;
+const SIGN_IN_PATH = '/v1/page/sign-in';
+const ENTRIES_PATH = '/v1/entries';
+const getEntryPath = (sequence: number | ''): string => `${ENTRIES_PATH}/${sequence}`;
 
 /** The signed-in user, or null if no user is signed in. */
-export const currentUser = responseFor<page.SignedIn>(SIGN_IN);
-export const entryList = responseFor<page.EntryList>(ENTRIES);
+export const currentUser = responseFor<page.SignedIn>(SIGN_IN_PATH);
+export const entryList = responseFor<page.EntryList>(ENTRIES_PATH);
 export const projects = responseFor<readonly page.ProjectRow[]>('/v1/projects');
 export const overview = responseFor<page.Overview>('/v1/overview');
 export const hubOverview = responseFor<page.HubOverview>('/v1/hub');
-const RULES = '/v1/rules';
+const RULES_PATH = '/v1/rules';
 /** Only the latest report is kept, because an earlier one may contain text that has since been retracted. */
-const latestAdoption = responseFor<{ readonly query: string; readonly report: AdoptionReport }>(RULES);
+const latestAdoption = responseFor<{ readonly query: string; readonly report: AdoptionReport }>(RULES_PATH);
 export const adoptionReport = computed(() =>
   latestAdoption.value?.query === adoptionQuery.value ? latestAdoption.value.report : undefined,
 );
@@ -98,7 +98,7 @@ export const hasProblems = computed(
     hubOverview.value?.nodes.some(({ state }) => state === 'away') === true,
 );
 /** Whether access is denied because an operator hasn't approved this client yet. */
-export const forbidden = signal(false);
+export const isForbidden = signal(false);
 export const offlineSince = signal<Date | undefined>(undefined);
 /** The dialog that is currently open. Its content may include an invitation. */
 export const dialog = signal<JSX.Element | undefined>(undefined);
@@ -109,12 +109,12 @@ const lastSeenSequence = Number(localStorage.getItem(LAST_SEEN_KEY) ?? Infinity)
 export const isNew = ({ sequence }: page.EntryRow): boolean => sequence > lastSeenSequence;
 
 /** Storage key for the tab session, which the hub gives to a browser that can't keep the cookie. */
-const TAB_SESSION = 'ctx-session';
+const TAB_SESSION_KEY = 'ctx-session';
 
 /** Sends a request to the hub, with the tab session if there is one. */
 function fetchFromHub(path: string, init: RequestInit): Promise<Response> {
   const headers = new Headers(init.headers);
-  const session = sessionStorage.getItem(TAB_SESSION);
+  const session = sessionStorage.getItem(TAB_SESSION_KEY);
   if (session !== null) headers.set(TAB_SESSION_HEADER, session);
   // Under the page's `no-referrer` policy, some browsers send `Origin: null`, which the hub rejects.
   return fetch(path, { ...init, headers, referrerPolicy: 'same-origin' });
@@ -123,7 +123,7 @@ function fetchFromHub(path: string, init: RequestInit): Promise<Response> {
 /** Clears all hub data from the tab after sign-out. */
 export function clearState(): void {
   dialog.value = undefined;
-  responses.value = new Map([[SIGN_IN, null]]);
+  responses.value = new Map([[SIGN_IN_PATH, null]]);
 }
 
 const UNAUTHENTICATED = 401;
@@ -136,7 +136,7 @@ async function getJson<T>(path: string, signal?: AbortSignal): Promise<T | null 
     const response = await fetchFromHub(path, { signal: signal ?? null });
     const body = response.ok ? ((await response.json()) as T) : undefined;
     offlineSince.value = undefined;
-    forbidden.value = response.status === FORBIDDEN;
+    isForbidden.value = response.status === FORBIDDEN;
     if (response.status === UNAUTHENTICATED) clearState();
     return response.status === NOT_FOUND ? null : body;
   } catch {
@@ -147,7 +147,7 @@ async function getJson<T>(path: string, signal?: AbortSignal): Promise<T | null 
 
 export async function loadResource(path: string): Promise<void> {
   const body = await getJson(path);
-  if (body !== undefined) cache(path, body);
+  if (body !== undefined) storeResponse(path, body);
 }
 
 /** Aborts the current list request when a new one starts. */
@@ -160,15 +160,18 @@ async function loadList(): Promise<void> {
   listRequest.abort();
   const { signal } = (listRequest = new AbortController());
   const query = toApiQuery(filters.peek());
-  const list = await getJson<page.EntryList>(ENTRIES + query, signal);
+  const list = await getJson<page.EntryList>(ENTRIES_PATH + query, signal);
   if (!list || signal.aborted) return;
   const { first, incomplete } = list;
-  if (first !== undefined) cache(getEntryPath(first.sequence), first);
+  if (first !== undefined) storeResponse(getEntryPath(first.sequence), first);
   if (first !== undefined && query === '') localStorage.setItem(LAST_SEEN_KEY, String(first.last));
   // Keep the rows that were loaded during scrolling, so the user doesn't lose their place when a new entry arrives.
-  const before = listedQuery === query ? (entryList.peek()?.rows ?? []) : [];
-  const end = before.findIndex(({ sequence }) => sequence === list.rows.at(-1)?.sequence);
-  cache(ENTRIES, { ...list, rows: [...list.rows, ...(end === -1 ? [] : before.slice(end + 1))] });
+  const previousRows = listedQuery === query ? (entryList.peek()?.rows ?? []) : [];
+  const overlapIndex = previousRows.findIndex(({ sequence }) => sequence === list.rows.at(-1)?.sequence);
+  storeResponse(ENTRIES_PATH, {
+    ...list,
+    rows: [...list.rows, ...(overlapIndex === -1 ? [] : previousRows.slice(overlapIndex + 1))],
+  });
   listedQuery = query;
   if (incomplete) setTimeout(() => signal.aborted || void loadList(), RETRY_MS);
 }
@@ -176,25 +179,25 @@ async function loadList(): Promise<void> {
 let isLoadingMore = false;
 
 export async function loadMore(): Promise<void> {
-  const before = entryList.peek();
-  if (isLoadingMore || !before || before.rows.length >= before.total) return;
+  const previousList = entryList.peek();
+  if (isLoadingMore || !previousList || previousList.rows.length >= previousList.total) return;
   isLoadingMore = true;
   const query = toApiQuery(filters.peek());
   const nextPage = await getJson<page.EntryList>(
-    `${ENTRIES}${query}${query === '' ? '?' : '&'}after=${before.rows.length}`,
+    `${ENTRIES_PATH}${query}${query === '' ? '?' : '&'}after=${previousList.rows.length}`,
   );
   isLoadingMore = false;
   // Discard the response if the list changed, because new entries may have shifted the offsets.
-  if (!nextPage || entryList.peek() !== before) return;
-  const loadedSequences = new Set(before.rows.map(({ sequence }) => sequence));
-  const rows = [...before.rows, ...nextPage.rows.filter(({ sequence }) => !loadedSequences.has(sequence))];
-  cache(ENTRIES, { ...before, total: nextPage.total, rows });
+  if (!nextPage || entryList.peek() !== previousList) return;
+  const loadedSequences = new Set(previousList.rows.map(({ sequence }) => sequence));
+  const rows = [...previousList.rows, ...nextPage.rows.filter(({ sequence }) => !loadedSequences.has(sequence))];
+  storeResponse(ENTRIES_PATH, { ...previousList, total: nextPage.total, rows });
 }
 
 async function loadAdoption(): Promise<void> {
   const query = adoptionQuery.peek();
-  const report = await getJson<AdoptionReport>(RULES + query);
-  if (report && query === adoptionQuery.peek()) cache(RULES, { query, report });
+  const report = await getJson<AdoptionReport>(RULES_PATH + query);
+  if (report && query === adoptionQuery.peek()) storeResponse(RULES_PATH, { query, report });
 }
 
 export async function fetchRuleAdoption(
@@ -202,7 +205,7 @@ export async function fetchRuleAdoption(
   rule: string,
   signal: AbortSignal,
 ): Promise<SourceAdoption | undefined> {
-  const report = await getJson<AdoptionReport>(RULES + toQueryString({ source, rule }), signal);
+  const report = await getJson<AdoptionReport>(RULES_PATH + toQueryString({ source, rule }), signal);
   return report?.sources.find(({ kind }) => kind === 'hub');
 }
 
@@ -220,10 +223,10 @@ export async function startApp(): Promise<void> {
     if (sequence > 0 && !responses.peek().has(getEntryPath(sequence))) void loadResource(getEntryPath(sequence));
   });
   if (currentUser.peek() !== undefined) return;
-  const known = await getJson<page.SignedIn>(SIGN_IN);
-  if (!known) return;
+  const signedInUser = await getJson<page.SignedIn>(SIGN_IN_PATH);
+  if (!signedInUser) return;
   if (screen.peek() === 'join') navigate('/', true);
-  onSignedIn(known);
+  onSignedIn(signedInUser);
 }
 
 const post = (path: string, body: unknown): Promise<Response> =>
@@ -259,25 +262,25 @@ export async function sendAdminRequest<K extends AdminRequest['kind']>(
 
 /** @returns whether the code worked */
 export async function signIn(code: string): Promise<boolean> {
-  const response = await post(SIGN_IN, { code });
+  const response = await post(SIGN_IN_PATH, { code });
   if (!response.ok) return false;
   const { session, ...user } = (await response.json()) as page.SignedIn & { readonly session?: string };
-  if (session !== undefined) sessionStorage.setItem(TAB_SESSION, session);
+  if (session !== undefined) sessionStorage.setItem(TAB_SESSION_KEY, session);
   navigate(screen.peek() === 'join' ? '/' : currentUrl.peek().href, true);
   onSignedIn(user);
   return true;
 }
 
 export async function signOut(): Promise<void> {
-  sessionStorage.removeItem(TAB_SESSION);
-  await fetchFromHub(SIGN_IN, { method: 'DELETE' });
+  sessionStorage.removeItem(TAB_SESSION_KEY);
+  await fetchFromHub(SIGN_IN_PATH, { method: 'DELETE' });
   clearState();
   socket?.close();
 }
 
-function onSignedIn(known: page.SignedIn): void {
-  cache(SIGN_IN, known);
-  if (known.operator) void loadResource('/v1/hub');
+function onSignedIn(user: page.SignedIn): void {
+  storeResponse(SIGN_IN_PATH, user);
+  if (user.operator) void loadResource('/v1/hub');
   connect();
 }
 
@@ -310,7 +313,7 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
     );
     if (selectedSequence.peek() > 0) void loadResource(getEntryPath(selectedSequence.peek()));
     listedQuery = undefined;
-    if (screen.peek() !== 'rules') cache(RULES, undefined);
+    if (screen.peek() !== 'rules') storeResponse(RULES_PATH, undefined);
   }
   refreshTimer ??= setTimeout(() => {
     refreshTimer = undefined;
@@ -320,17 +323,17 @@ function receive({ kind, head, entries = [] }: ServerMessage): void {
 
 function connect(): void {
   if (socket !== undefined || document.hidden || currentUser.peek() === null) return;
-  const session = sessionStorage.getItem(TAB_SESSION);
+  const session = sessionStorage.getItem(TAB_SESSION_KEY);
   const protocols = ['ctx-hub.v1', ...(session === null ? [] : [TAB_SESSION_PROTOCOL + session])];
-  const current = new WebSocket(location.origin.replace(/^http/, 'ws'), protocols);
-  socket = current;
-  current.onmessage = ({ data }: MessageEvent<string>) => receive(JSON.parse(data) as ServerMessage);
-  current.onclose = () => {
+  const newSocket = new WebSocket(location.origin.replace(/^http/, 'ws'), protocols);
+  socket = newSocket;
+  newSocket.onmessage = ({ data }: MessageEvent<string>) => receive(JSON.parse(data) as ServerMessage);
+  newSocket.onclose = () => {
     socket = undefined;
     if (document.hidden || currentUser.peek() === null) return;
     offlineSince.value ??= new Date();
     // This request reveals whether the hub is unreachable or the user has been signed out.
-    setTimeout(() => void getJson(SIGN_IN).then(connect), reconnectDelayMs);
+    setTimeout(() => void getJson(SIGN_IN_PATH).then(connect), reconnectDelayMs);
     reconnectDelayMs = Math.min(reconnectDelayMs * 2, MAX_RECONNECT_DELAY_MS);
   };
 }

@@ -38,10 +38,10 @@ const JSX_LANGUAGES = ['javascriptreact', 'typescriptreact', 'jsx', 'tsx'];
 
 /** Whether the text ends between JSX tags, where `//` would be displayed on the page. */
 function endsInJsxChildren(before: string, line: string): boolean {
-  const previous = before.trimEnd();
-  const next = line.trimStart();
-  if (previous.endsWith('>') && !previous.endsWith('=>')) return !next.startsWith(')');
-  return next.startsWith('</') || (previous.endsWith('}') && /^[<{]/.test(next));
+  const textBefore = before.trimEnd();
+  const lineStart = line.trimStart();
+  if (textBefore.endsWith('>') && !textBefore.endsWith('=>')) return !lineStart.startsWith(')');
+  return lineStart.startsWith('</') || (textBefore.endsWith('}') && /^[<{]/.test(lineStart));
 }
 
 /**

@@ -26,15 +26,16 @@ function formatComment(syntax: CommentSyntax, rule: Rule, reason: string): strin
 function extendComment(document: TextDocument, line: number, rule: Rule, reason: string): TextEdit | undefined {
   const text = line < 0 ? '' : getLineText(document, line);
   const comments = findIgnoreComments([text]);
-  const [first] = comments;
-  if (first === undefined || /[\p{L}\p{N}]/u.test(text.slice(0, first.start).replace('REM', ''))) return undefined;
-  const name = comments.some((comment) => refersToRule(comment.rule, rule)) ? '' : `, ${rule.id}`;
+  const [firstComment] = comments;
+  if (firstComment === undefined || /[\p{L}\p{N}]/u.test(text.slice(0, firstComment.start).replace('REM', '')))
+    return undefined;
+  const addedRuleName = comments.some((comment) => refersToRule(comment.rule, rule)) ? '' : `, ${rule.id}`;
   const end =
-    first.reason === ''
-      ? first.end + (/^[ \t]*: ?/.exec(text.slice(first.end))?.[0].length ?? 0)
-      : text.indexOf(first.reason, first.end) + first.reason.length;
-  const reasons = [first.reason, reason].filter((part) => part !== '').join('; ');
-  return TextEdit.replace(Range.create(line, first.end, line, end), `${name}: ${reasons}`);
+    firstComment.reason === ''
+      ? firstComment.end + (/^[ \t]*: ?/.exec(text.slice(firstComment.end))?.[0].length ?? 0)
+      : text.indexOf(firstComment.reason, firstComment.end) + firstComment.reason.length;
+  const reasons = [firstComment.reason, reason].filter((part) => part !== '').join('; ');
+  return TextEdit.replace(Range.create(line, firstComment.end, line, end), `${addedRuleName}: ${reasons}`);
 }
 
 /**
@@ -50,25 +51,25 @@ export function createIgnoreEdit(
 ): TextEdit | undefined {
   const firstLine = getLineText(document, 0);
   const hasFrontMatter = opensFrontMatter(firstLine);
-  const target = line ?? (hasFrontMatter ? document.lineCount : PROLOG.test(firstLine) ? 1 : 0);
-  const syntax = findCommentSyntax(document, target);
+  const targetLine = line ?? (hasFrontMatter ? document.lineCount : PROLOG.test(firstLine) ? 1 : 0);
+  const syntax = findCommentSyntax(document, targetLine);
   if (syntax === undefined || (line === 0 && PROLOG.test(firstLine))) return undefined;
   const comment = formatComment(syntax, rule, reason);
   const newline = /\r?\n/.exec(document.getText())?.[0] ?? '\n';
-  if (target >= document.lineCount) {
+  if (targetLine >= document.lineCount) {
     const text = document.getText();
     return TextEdit.insert(document.positionAt(text.length), (text.endsWith('\n') ? '' : newline) + comment + newline);
   }
-  const text = getLineText(document, target);
+  const text = getLineText(document, targetLine);
   // Only a Dockerfile allows a comment line in the middle of a continued line.
   const isDockerfile = /dockerfile|containerfile/i.test(document.languageId + (document.uri.split('/').at(-1) ?? ''));
-  if (target > 0 && getLineText(document, target - 1).endsWith('\\') && !isDockerfile) {
-    const isTaken = text.endsWith('\\') || findIgnoreComments([text]).length > 0;
-    return isTaken ? undefined : TextEdit.insert(Position.create(target, text.length), ` ${comment}`);
+  if (targetLine > 0 && getLineText(document, targetLine - 1).endsWith('\\') && !isDockerfile) {
+    const hasNoRoom = text.endsWith('\\') || findIgnoreComments([text]).length > 0;
+    return hasNoRoom ? undefined : TextEdit.insert(Position.create(targetLine, text.length), ` ${comment}`);
   }
-  const extended =
+  const extendingEdit =
     line === undefined ? undefined : extendComment(document, line - 1, rule, toCommentText(reason, syntax));
   const indent = /^[ \t]*/.exec(text)?.[0] ?? '';
-  const start = Position.create(target, text.startsWith('\uFEFF') ? 1 : 0);
-  return extended ?? TextEdit.insert(start, indent + comment + newline);
+  const start = Position.create(targetLine, text.startsWith('\uFEFF') ? 1 : 0);
+  return extendingEdit ?? TextEdit.insert(start, indent + comment + newline);
 }

@@ -73,11 +73,11 @@ function runCheck({ project, file, check }: CheckTarget, text: string, baseline:
       movedFrom.length > 0 ? baseline : { ...baseline, previousPaths: [] },
     );
     if (movedFrom.length === 0) return { project, file, ...textCheck };
-    const applied = new Set(
+    const previousRules = new Set(
       movedFrom.flatMap((path) => (path.startsWith('../') ? [] : getRulesForPath(project.rules.set, path))),
     );
     const violations = textCheck.violations.map((violation) =>
-      applied.has(violation.rule) ? violation : { ...violation, isNew: true },
+      previousRules.has(violation.rule) ? violation : { ...violation, isNew: true },
     );
     return { project, file, ...textCheck, violations };
   } catch (error) {

@@ -17,11 +17,11 @@ export function getLineRange(document: TextDocument, line: number): Range {
 
 /** Returns a function that gives a finding's range. A check's columns don't count the byte order mark. */
 export function createFindingLocator(document: TextDocument): (finding: RuleViolation | RuleIgnore) => Range {
-  const markLength = document.getText().startsWith('\uFEFF') ? 1 : 0;
+  const bomLength = document.getText().startsWith('\uFEFF') ? 1 : 0;
   return ({ detail, line, column, endColumn }) => {
     if (detail !== undefined) return getLineRange(document, 0);
-    const shift = (line === 1 ? markLength : 0) - 1;
-    return Range.create(line - 1, column + shift, line - 1, endColumn + shift);
+    const columnOffset = (line === 1 ? bomLength : 0) - 1;
+    return Range.create(line - 1, column + columnOffset, line - 1, endColumn + columnOffset);
   };
 }
 

@@ -19,23 +19,23 @@ function listValues(line: string): { readonly written: string; readonly value: s
       ? written.slice(1, -1).replaceAll("''", "'")
       : written.slice(1, -1).replaceAll('\\\\', '\\');
   const tokens = line.match(/'(?:[^']|'')*'?|"(?:[^"\\]|\\.?)*"?|[^'"]+/gy) ?? [];
-  const quoted = tokens.filter((token) => /^['"]/.test(token));
-  const plain = line.replace(/^\s*(?:- |\w+:)/, '').trim();
+  const quotedTokens = tokens.filter((token) => /^['"]/.test(token));
+  const unquotedText = line.replace(/^\s*(?:- |\w+:)/, '').trim();
   return [
-    ...quoted.map((written) => ({ written, value: unquote(written) })),
-    ...[plain, ...plain.split(/[,[\]]/)].map((text) => ({ written: text.trim(), value: text })),
+    ...quotedTokens.map((written) => ({ written, value: unquote(written) })),
+    ...[unquotedText, ...unquotedText.split(/[,[\]]/)].map((text) => ({ written: text.trim(), value: text })),
   ].filter(({ written }) => written !== '');
 }
 
 /** A problem has the line of its setting. If the message quotes one of the setting's values, finds that value. */
 function locateProblem(document: TextDocument, { line: lineNumber, message }: RuleProblem): Range {
-  const first = Math.min(lineNumber, document.lineCount) - 1;
+  const firstLine = Math.min(lineNumber, document.lineCount) - 1;
   // The same text can be both a pass example and a fail example.
   const kind = /^The (pass|fail) example/.exec(message)?.[1];
   let isInList = kind === undefined;
-  for (let line = first; line < Math.min(document.lineCount, first + MAX_SETTING_LINES); line++) {
+  for (let line = firstLine; line < Math.min(document.lineCount, firstLine + MAX_SETTING_LINES); line++) {
     const text = getLineText(document, line).slice(0, MAX_SETTING_LINE_LENGTH);
-    if (line > first && /^(?:---|\w+:)/.test(text)) break;
+    if (line > firstLine && /^(?:---|\w+:)/.test(text)) break;
     const keyIndex = kind === undefined ? -1 : text.toLowerCase().indexOf(`${kind}:`);
     isInList ||= keyIndex !== -1;
     const start = Math.max(0, keyIndex);
@@ -46,7 +46,7 @@ function locateProblem(document: TextDocument, { line: lineNumber, message }: Ru
     const character = text.lastIndexOf(quotedValue.written);
     return Range.create(line, character, line, character + quotedValue.written.length);
   }
-  return getLineRange(document, first);
+  return getLineRange(document, firstLine);
 }
 
 export const getProblemDiagnostics = (document: TextDocument, problems: readonly RuleProblem[]): Diagnostic[] =>

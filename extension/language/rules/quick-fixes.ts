@@ -61,14 +61,14 @@ const MAX_QUOTE_LENGTH = 60;
 /** The title shows the new text, because a followed rule's fix comes from another project. */
 function createReplacementFix(violation: RuleViolation, { document }: QuickFixContext): Fix | undefined {
   const edits = selectLineEdits(violation.lineText, violation.edits ?? []);
-  const [first] = edits;
-  if (first === undefined) return undefined;
+  const [firstEdit] = edits;
+  if (firstEdit === undefined) return undefined;
   const locate = createFindingLocator(document);
   const textEdits = edits.map(({ start, end, text }) =>
     TextEdit.replace(locate({ ...violation, column: start + 1, endColumn: end + 1 }), text),
   );
   const action =
-    first.text === '' ? 'Remove the Match' : `Replace with "${toSingleLine(first.text, MAX_QUOTE_LENGTH)}"`;
+    firstEdit.text === '' ? 'Remove the Match' : `Replace with "${toSingleLine(firstEdit.text, MAX_QUOTE_LENGTH)}"`;
   return {
     title: `${action} (${violation.rule.id})`,
     edit: { changes: { [document.uri]: textEdits } },
@@ -119,15 +119,15 @@ export function getViolationFixes(
   context: QuickFixContext,
 ): CodeAction[] {
   const locate = createFindingLocator(context.document);
-  const offered = new Set<string>();
+  const offeredRuleIds = new Set<string>();
   return mergeViolations(results).flatMap((projectViolation) => {
     const { violation, findings } = projectViolation;
     const { rule, detail } = violation;
     const { line } = locate(violation).start;
-    if (line < range.start.line || line > range.end.line || offered.has(rule.id)) return [];
+    if (line < range.start.line || line > range.end.line || offeredRuleIds.has(rule.id)) return [];
     const ruleDiagnostics = diagnostics.filter((item) => item.code === rule.id && item.range.start.line === line);
     if (ruleDiagnostics.length === 0) return [];
-    offered.add(rule.id);
+    offeredRuleIds.add(rule.id);
     const { root } = findings.project;
     const fixes = [
       createReplacementFix(violation, context),

@@ -41,7 +41,7 @@ const PATTERN_OPTIONS: readonly Suggestion[] = [
 ];
 
 /** The settings that can be nested in another one. */
-const FIELDS = new Map<string, readonly Suggestion[]>([
+const NESTED_SETTINGS = new Map<string, readonly Suggestion[]>([
   ['examples', EXAMPLE_LISTS],
   ['checks', CHECKS],
   ['require', PATTERN_OPTIONS],
@@ -51,7 +51,7 @@ const FIELDS = new Map<string, readonly Suggestion[]>([
   ],
 ]);
 
-const VALUES = new Map<string, readonly Suggestion[]>([
+const SETTING_VALUES = new Map<string, readonly Suggestion[]>([
   [
     'skip',
     [
@@ -88,16 +88,16 @@ const VALUES = new Map<string, readonly Suggestion[]>([
 const getKey = (line: string): string | undefined => /^(\w+):/.exec(line)?.[1]?.toLowerCase();
 
 /** @param before the current line up to the word that is being typed */
-function suggest(lines: readonly string[], line: number, before: string): readonly Suggestion[] {
+function listSuggestions(lines: readonly string[], line: number, before: string): readonly Suggestion[] {
   if (lines.every((text, index) => index === line || text.trim() === '')) return before === '' ? [TEMPLATE] : [];
   const { start = lines.length, end = lines.length } = findFrontMatter(lines) ?? {};
   if (line < start || line >= end) return [];
   if (before === '') {
-    const present = lines.slice(start, end).map(getKey);
-    return SETTINGS.filter(([label]) => !present.includes(label.toLowerCase()));
+    const presentKeys = lines.slice(start, end).map(getKey);
+    return SETTINGS.filter(([label]) => !presentKeys.includes(label.toLowerCase()));
   }
   const typedKey = /^[\s-]*(\w+): +(?:\[[\w, ]*)?$/.exec(before)?.[1];
-  if (typedKey !== undefined) return VALUES.get(typedKey.toLowerCase()) ?? [];
+  if (typedKey !== undefined) return SETTING_VALUES.get(typedKey.toLowerCase()) ?? [];
   if (!/^\s*(?:- +)?$/.test(before)) return [];
   // The parent is the nearest setting above that is indented less.
   const parent = lines
@@ -105,15 +105,15 @@ function suggest(lines: readonly string[], line: number, before: string): readon
     .map((text) => /^([\s-]*)(\w+):/.exec(text))
     .findLast((match) => match !== null && (match[1] ?? '').length < before.length)?.[2]
     ?.toLowerCase();
-  return FIELDS.get(parent ?? '') ?? VALUES.get(parent ?? '') ?? [];
+  return NESTED_SETTINGS.get(parent ?? '') ?? SETTING_VALUES.get(parent ?? '') ?? [];
 }
 
 export function getRuleCompletions(document: TextDocument, position: Position, hasSnippets: boolean): CompletionItem[] {
   const lines = document.getText().split(/\r\n|[\n\r]/);
-  const typed = (lines[position.line] ?? '').slice(0, position.character);
-  const start = typed.length - (typed.split(/\W/).at(-1)?.length ?? 0);
+  const typedText = (lines[position.line] ?? '').slice(0, position.character);
+  const start = typedText.length - (typedText.split(/\W/).at(-1)?.length ?? 0);
   const range = Range.create(position.line, start, position.line, position.character);
-  return suggest(lines, position.line, typed.slice(0, start)).map(([label, snippet, documentation]) => ({
+  return listSuggestions(lines, position.line, typedText.slice(0, start)).map(([label, snippet, documentation]) => ({
     label,
     documentation,
     kind: label === snippet ? CompletionItemKind.Value : CompletionItemKind.Property,

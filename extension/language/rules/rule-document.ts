@@ -19,13 +19,13 @@ export interface RuleDocument {
   readonly pathInFolder: string;
 }
 
-/** @param absolute a path, which doesn't need to exist @returns undefined if the file isn't in a rule folder */
-export function locateRuleFile(project: WatchedProject, absolute: string): RuleDocument | undefined {
+/** @param absolutePath a path, which doesn't need to exist @returns undefined if the file isn't in a rule folder */
+export function locateRuleFile(project: WatchedProject, absolutePath: string): RuleDocument | undefined {
   const pathInFolder = listRuleFolderPaths(project.rules.config)
-    .map((folder) => toRelativePath(path.join(project.root, folder), absolute))
+    .map((folder) => toRelativePath(path.join(project.root, folder), absolutePath))
     .find((relative) => !relative.split('/').some(isSkippedRuleFolderEntry));
   if (pathInFolder === undefined || getRuleNameFromPath(pathInFolder) === undefined) return undefined;
-  return { project, file: toRelativePath(project.root, absolute), pathInFolder };
+  return { project, file: toRelativePath(project.root, absolutePath), pathInFolder };
 }
 
 export function parseRuleDocument(
@@ -53,17 +53,17 @@ export const matchesSavedConfig = (document: TextDocument, { configText = '' }: 
 export function findRuleProblems(
   document: TextDocument,
   project: WatchedProject,
-  absolute: string,
+  absolutePath: string,
 ): readonly RuleProblem[] {
-  const ruleFile = locateRuleFile(project, absolute);
+  const ruleFile = locateRuleFile(project, absolutePath);
   if (ruleFile !== undefined) return parseRuleDocument(document, ruleFile).problems;
-  const file = toRelativePath(project.root, absolute);
+  const file = toRelativePath(project.root, absolutePath);
   const { set, problems } = project.rules;
   if (file !== RULES_CONFIG_FILE || matchesSavedConfig(document, project)) {
     return problems.filter((problem) => problem.file === file);
   }
   const parsed = parseRulesConfig(document.getText());
   const rules = [...set.rules, ...set.shadowed.map(({ rule }) => rule)];
-  const edited = createRuleSet(rules, parsed.config.exceptions, project.today);
-  return [...parsed.problems, ...edited.problems].filter((problem) => problem.file === file);
+  const editedRuleSet = createRuleSet(rules, parsed.config.exceptions, project.today);
+  return [...parsed.problems, ...editedRuleSet.problems].filter((problem) => problem.file === file);
 }

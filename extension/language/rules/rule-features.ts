@@ -78,7 +78,7 @@ export class RuleFeatures {
   }
 
   /** Saving can change what a rule matches, which files Git ignores, and whether Git sees a file as moved. */
-  saved(uri: string): void {
+  onSaved(uri: string): void {
     const file = this.files.get(uri);
     if (/\/\.git(?:ignore|attributes)$/.test(uri)) this.refreshAll();
     else if (file !== undefined) this.refresh([file]);
@@ -128,16 +128,18 @@ export class RuleFeatures {
 
   async resolveCodeLens(lens: CodeLens, token: CancellationToken): Promise<CodeLens> {
     const uri = String(lens.data);
-    const searchable = this.findSearchableRule(uri);
-    if (searchable === undefined) throw new ResponseError(LSPErrorCodes.ContentModified, 'The rule has changed.');
-    const key = getRuleMatchKey(searchable.rule);
-    const cached = this.searches.get(uri);
+    const searchableRule = this.findSearchableRule(uri);
+    if (searchableRule === undefined) throw new ResponseError(LSPErrorCodes.ContentModified, 'The rule has changed.');
+    const key = getRuleMatchKey(searchableRule.rule);
+    const cachedSearch = this.searches.get(uri);
     const search = async (): Promise<string> => {
       const matches =
-        cached?.key === key ? cached.matches : await findRuleMatches(searchable.project, searchable.rule, token);
+        cachedSearch?.key === key
+          ? cachedSearch.matches
+          : await findRuleMatches(searchableRule.project, searchableRule.rule, token);
       if (matches === undefined) throw new ResponseError(LSPErrorCodes.RequestCancelled, 'The search was canceled.');
       this.searches.set(uri, { key, matches });
-      return formatMatchCount(searchable.rule, matches);
+      return formatMatchCount(searchableRule.rule, matches);
     };
     // Clicking the lens repeats the search, and shows the error.
     const title = await search().catch(onHubError(() => "Couldn't count the matches"));

@@ -49,20 +49,23 @@ export function draftException(
   scope: ExceptionScope,
 ): { readonly edit: WorkspaceEdit; readonly line: number } | undefined {
   const uri = openConfig?.uri ?? toFileLocation(project.root, RULES_CONFIG_FILE).uri;
-  const before = openConfig ?? TextDocument.create(uri, 'yaml', 0, project.configText ?? '');
-  const isUnreadable = project.rules.problems.some(({ file }) => file === RULES_CONFIG_FILE) && before.getText() === '';
-  if (isUnreadable || parseRulesConfig(before.getText()).problems.length > 0) return undefined;
-  const add = { rule: scope.rule, reason: REASON_PLACEHOLDER, paths: scope.paths };
-  const after = editRulesConfig(before.getText(), { list: 'exceptions', remove: [], add });
-  const index = after.lastIndexOf(REASON_PLACEHOLDER);
-  const fullRange = Range.create(before.positionAt(0), before.positionAt(before.getText().length));
-  const edits = [TextEdit.replace(fullRange, after.slice(0, index) + after.slice(index + REASON_PLACEHOLDER.length))];
-  const create = CreateFile.create(uri, { ignoreIfExists: true });
+  const oldConfig = openConfig ?? TextDocument.create(uri, 'yaml', 0, project.configText ?? '');
+  const isUnreadable =
+    project.rules.problems.some(({ file }) => file === RULES_CONFIG_FILE) && oldConfig.getText() === '';
+  if (isUnreadable || parseRulesConfig(oldConfig.getText()).problems.length > 0) return undefined;
+  const exception = { rule: scope.rule, reason: REASON_PLACEHOLDER, paths: scope.paths };
+  const newText = editRulesConfig(oldConfig.getText(), { list: 'exceptions', remove: [], add: exception });
+  const index = newText.lastIndexOf(REASON_PLACEHOLDER);
+  const fullRange = Range.create(oldConfig.positionAt(0), oldConfig.positionAt(oldConfig.getText().length));
+  const edits = [
+    TextEdit.replace(fullRange, newText.slice(0, index) + newText.slice(index + REASON_PLACEHOLDER.length)),
+  ];
+  const createFile = CreateFile.create(uri, { ignoreIfExists: true });
   const exists = openConfig !== undefined || project.configText !== undefined;
   return {
     edit: exists
       ? { changes: { [uri]: edits } }
-      : { documentChanges: [create, TextDocumentEdit.create({ uri, version: null }, edits)] },
-    line: after.slice(0, index).split('\n').length,
+      : { documentChanges: [createFile, TextDocumentEdit.create({ uri, version: null }, edits)] },
+    line: newText.slice(0, index).split('\n').length,
   };
 }

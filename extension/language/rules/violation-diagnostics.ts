@@ -110,7 +110,7 @@ export function getViolationDiagnostics(
         .join('\n'),
     };
   };
-  const fromIgnore = (ignore: RuleIgnore): Diagnostic => ({
+  const toIgnoreDiagnostic = (ignore: RuleIgnore): Diagnostic => ({
     range: locate(ignore),
     severity: ignore.isNew ? DiagnosticSeverity.Warning : DiagnosticSeverity.Hint,
     code: 'ctx-ignore',
@@ -121,10 +121,10 @@ export function getViolationDiagnostics(
 
   const violations = mergeViolations(results);
   const isNew = ({ violation }: ProjectViolation): boolean => violation.isNew;
-  const hidden = violations.filter(isNew).length - MAX_SHOWN_VIOLATIONS;
+  const hiddenCount = violations.filter(isNew).length - MAX_SHOWN_VIOLATIONS;
   const notices = [
     ...results.flatMap(({ failure }) => (failure === undefined ? [] : [`Not checked. ${failure}`])),
-    ...(hidden > 0 ? [`${pluralize(hidden, 'more violation')} not shown. Run "ctx check" to list all.`] : []),
+    ...(hiddenCount > 0 ? [`${pluralize(hiddenCount, 'more violation')} not shown. Run "ctx check" to list all.`] : []),
   ];
   return [
     ...[...new Set(notices)].map((message) => ({
@@ -134,6 +134,6 @@ export function getViolationDiagnostics(
       message,
     })),
     ...selectNewFirst(violations, isNew, MAX_SHOWN_VIOLATIONS).map(toDiagnostic),
-    ...selectNewFirst(listIgnoreProblems(results), (ignore) => ignore.isNew, MAX_SHOWN_IGNORES).map(fromIgnore),
+    ...selectNewFirst(listIgnoreProblems(results), (ignore) => ignore.isNew, MAX_SHOWN_IGNORES).map(toIgnoreDiagnostic),
   ];
 }

@@ -70,10 +70,10 @@ function listWatchedPaths(rootFolder: string): string[] {
 function listGitStatePaths(repository: string, root: string): string[] {
   const readPointer = (file: string, pattern: RegExp): string =>
     readOr('', () => (fs.statSync(file).isFile() ? (pattern.exec(fs.readFileSync(file, 'utf8'))?.[1] ?? '') : ''));
-  const entry = path.join(repository, '.git');
-  const gitDir = path.resolve(repository, readPointer(entry, /^gitdir: (.*)/) || entry);
+  const dotGitPath = path.join(repository, '.git');
+  const gitDir = path.resolve(repository, readPointer(dotGitPath, /^gitdir: (.*)/) || dotGitPath);
   const commonDir = readOr(gitDir, () =>
-    readPointer(entry, /^(gitdir)/) === '' ? gitDir : findGitCommonDir(repository),
+    readPointer(dotGitPath, /^(gitdir)/) === '' ? gitDir : findGitCommonDir(repository),
   );
   const branch = readPointer(path.join(gitDir, 'HEAD'), /^ref: (.*)/) || 'HEAD';
   return [
@@ -93,16 +93,16 @@ function readConfigText(root: string): string | undefined {
 }
 
 export class WatchedProjects {
-  private readonly loaded = new Map<string, WatchedProject>();
+  private readonly loadedProjects = new Map<string, WatchedProject>();
   private readonly ruleWatchers = new Map<string, (() => void)[]>();
   private readonly gitWatchers = new Map<string, () => void>();
 
   constructor(private readonly listeners: { readonly rulesChanged: () => void; readonly gitChanged: () => void }) {}
 
   get(root: string): WatchedProject {
-    const cached = this.loaded.get(root);
+    const cachedProject = this.loadedProjects.get(root);
     const today = getToday();
-    if (cached?.today === today) return cached;
+    if (cachedProject?.today === today) return cachedProject;
     this.unload(root);
     // Watch before reading, so that no change is missed.
     const watch = (files: readonly string[]): (() => void) => watchFiles(files, () => this.reload(root));
@@ -114,7 +114,7 @@ export class WatchedProjects {
     if (!this.gitWatchers.has(root)) this.watchGit(root);
     const realRoot = resolveExistingPart(root);
     const project = { root, realRoot, rules: loadProjectRules(root), configText: readConfigText(root), today };
-    this.loaded.set(root, project);
+    this.loadedProjects.set(root, project);
     return project;
   }
 
@@ -137,7 +137,7 @@ export class WatchedProjects {
   private unload(root: string): void {
     for (const stop of this.ruleWatchers.get(root) ?? []) stop();
     this.ruleWatchers.delete(root);
-    this.loaded.delete(root);
+    this.loadedProjects.delete(root);
   }
 
   private watchGit(root: string): void {

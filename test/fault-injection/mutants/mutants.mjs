@@ -589,17 +589,19 @@ export const mutants = [
   {
     name: 'feed: rows move while the user is working in the list',
     tests: EXTENSION,
-    edits: [['FeedModel.addReceived', 'if (this.isDeferring) source.deferred', 'if (false) source.deferred']],
+    edits: [
+      ['FeedModel.addReceived', 'if (this.isDeferring) source.deferredEntries', 'if (false) source.deferredEntries'],
+    ],
   },
   {
     name: 'feed: grows without limit',
     tests: EXTENSION,
-    edits: [['Source.show', 'newestFirst.length <= MAX_FEED_ENTRIES', 'true']],
+    edits: [['FeedSource.show', 'newestFirst.length <= MAX_FEED_ENTRIES', 'true']],
   },
   {
     name: 'state: a rejection looks like an outage',
     tests: EXTENSION,
-    edits: [['getFeedState', "sync.lastError === undefined ? offline : 'refused'", 'offline']],
+    edits: [['getFeedState', "sync.lastError === undefined ? offlineState : 'refused'", 'offlineState']],
   },
   {
     name: 'lens: an edited entry counts as shared',

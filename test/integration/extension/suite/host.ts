@@ -16,7 +16,7 @@ export async function extensionApi() {
     feedTree: view,
     statusBarText: () => statusBar.text,
     agentServers: () => agentServers.provideMcpServerDefinitions(),
-    reconnectNow: (name: string) => projects.byId(project(name).root)?.nudge(),
+    reconnectNow: (name: string) => projects.byId(project(name).root)?.syncNow(),
     projects: () =>
       projects.all.map(({ paths, status, shares }) => ({ root: paths.root, status, pending: shares.pending })),
   };

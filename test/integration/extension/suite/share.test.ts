@@ -70,7 +70,7 @@ async function reconnectsWithoutReloading(name: string): Promise<void> {
     wasWaiting = isWaiting;
   });
   await until('three attempts in a row keep the state', () => {
-    watched.nudge();
+    watched.syncNow();
     return states.length >= 3 && new Set(states.slice(-3)).size === 1;
   }).finally(() => void listener.dispose());
 }

@@ -22,7 +22,7 @@ function row(sequence: number, origin: string, type: EntryType, unread = false):
     origin,
     sequence,
   };
-  return { entry: { ...entry, standing: 'holds', receivedAt, writtenAt: receivedAt }, source: 'a', unread };
+  return { entry: { ...entry, status: 'holds', receivedAt, writtenAt: receivedAt }, source: 'a', unread };
 }
 
 const ROWS = [
@@ -68,7 +68,7 @@ describe('feed groups', () => {
   });
 
   it('lists an entry that was shared late among the newest, by date too', () => {
-    const late = { ...row(1, 'shop', 'task', true), isNews: true };
+    const late = { ...row(1, 'shop', 'task', true), isRecentArrival: true };
     const rows = [row(4, 'web', 'task'), { ...late, entry: { ...late.entry, receivedAt: NOW.toISOString() } }];
     const groups = arrangeRows(rows, { ...SHOW_ALL, by: 'date' }, NOW);
     assert.deepEqual(groups.map(format), ['Today: 1', 'Yesterday: 4']);

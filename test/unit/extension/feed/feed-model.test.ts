@@ -17,7 +17,7 @@ function entry(sequence: number, more: Partial<FeedEntry> = {}): FeedEntry {
     kind: 'decision',
     isUpdated: false,
     title: `Title ${sequence}`,
-    standing: 'holds',
+    status: 'holds',
     origin: 'beta',
     sequence,
     receivedAt: new Date(Date.UTC(2026, 0, 1) + sequence * 1000).toISOString(),
