@@ -57,7 +57,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
       // VS Code passes no row if the user chooses a menu item while the tree is being refreshed.
       return row === undefined ? void showInfo('Select the entry in the feed, and try again.') : run(app, row);
     };
-  const { promptPage, reviews } = app.rules;
+  const { promptPage } = app.rules;
   return {
     'ctxHub.newDecision': createEntryHandler('decision'),
     'ctxHub.newLearning': createEntryHandler('learning'),
@@ -117,8 +117,8 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.checkRuleUpdates': (row) => follow.checkRuleUpdates(app, row),
     'ctxHub.reviewRuleUpdate': (row) => follow.reviewRuleUpdate(app, row),
     'ctxHub.review.follow': () => promptPage.confirm('follow'),
-    'ctxHub.review.update': (uri) => reviews.confirm(uri),
-    'ctxHub.review.share': (uri) => (uri === undefined && promptPage.confirm('share')) || reviews.confirm(uri),
+    'ctxHub.review.update': () => promptPage.confirm('update'),
+    'ctxHub.review.share': () => promptPage.confirm('share'),
     'ctxHub.review.create': () => promptPage.confirm('create'),
     'ctxHub.openLog': () => app.log.show(),
     'ctxHub.copyDiagnostics': () => hub.copyDiagnostics(app),

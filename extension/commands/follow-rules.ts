@@ -9,6 +9,7 @@ import { toMessageText, toQuickPickText } from '../common/safe-text';
 import { createAction, showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
+import { confirmChanges } from '../rules/confirm-rule-page';
 import { chooseRulesToFollow } from '../rules/follow-page';
 import { formatReviewQuestion } from '../rules/review-question';
 import type { PendingUpdate } from '../rules/rule-info';
@@ -27,8 +28,8 @@ async function reviewAndAccept(
   update: PendingUpdate,
   retry: () => unknown,
 ): Promise<void> {
-  const { promptPage, reviews, service } = app.rules;
-  const { id, source, summary, before, after, isNewSource } = update;
+  const { promptPage, service } = app.rules;
+  const { id, source, isNewSource } = update;
   const question = formatReviewQuestion(update, project.name, project.connection !== undefined);
   let selectedNames: readonly string[] | undefined;
   if (isNewSource) {
@@ -39,7 +40,7 @@ async function reviewAndAccept(
     if (chosenNames.length < offer.rules.length) selectedNames = chosenNames;
     const workspaceProject = app.projects.byId(project.id);
     if (workspaceProject !== undefined) await ensureContextFolder(workspaceProject);
-  } else if (!(await reviews.ask({ kind: 'update', title: summary, question, before, after }))) return;
+  } else if (!(await confirmChanges(promptPage, { kind: 'update', question }, update))) return;
   if (!(await service.call('accept', project.id, { id, source }, selectedNames))) {
     void showWarning(`The rules from ${source} changed during your review, so nothing was written.`, {
       title: 'Review Again',

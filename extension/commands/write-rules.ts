@@ -1,13 +1,14 @@
 /** Commands for creating a rule, from scratch or from the selection, and for sharing it. */
 import * as vscode from 'vscode';
 import { getErrorMessage, onHubError } from '../../core/base/errors';
-import { escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
+import { getTitle } from '../../core/entry/entry';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
 import type { RuleDefinition } from '../../core/rules/format-rule';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/limits';
 import { toMessageText } from '../common/safe-text';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
-import { confirmRule } from '../rules/confirm-rule-page';
+import { confirmChanges, confirmRule } from '../rules/confirm-rule-page';
 import { type RuleDraft, suggestGlob, suggestPattern, toDraftDefinition } from '../rules/suggestions';
 import { createConnectActions } from '../share/sharing';
 import { type App, chooseTrustedProject, requireTrust } from './app';
@@ -104,26 +105,20 @@ export async function newRule(app: App): Promise<void> {
 
 /** Shows a rule as its followers will see it, or the difference from its last shared version. */
 async function confirmShare(
-  { rules: { service, reviews, promptPage } }: App,
+  { rules: { service, promptPage } }: App,
   { id: root, origin }: Project,
   name: string,
   { content, previous }: { readonly content: string; readonly previous: string | undefined },
 ): Promise<boolean> {
   const question = 'Everyone on the hub can read and follow this rule.';
-  const toDocument = (text: string): string => `${escapeInvisible(text)}\n`;
   const isEdit = previous !== undefined && previous !== content;
   const rule = isEdit
     ? undefined
     : await service.call('describe', root, { content, origin, source: `Hub project ${origin}` });
   if (rule !== undefined) return confirmRule(promptPage, { kind: 'share', question, rule, text: content });
-  const [before, after] = [toDocument(previous ?? ''), toDocument(content)];
-  return reviews.ask({
-    kind: 'share',
-    title: `Share ${name}`,
-    question: `Share these changes to ${name}? ${question}`,
-    before,
-    after,
-  });
+  const change = { title: getTitle(content), description: `Rule ${name}`, oldText: previous ?? '', newText: content };
+  const changeList = { summary: 'Changes since the last shared version', notes: [], changes: [change] };
+  return confirmChanges(promptPage, { kind: 'share', question }, changeList);
 }
 
 /** Shows what the hub will receive, and sends it unless the rule has changed in the meantime. */

@@ -45,6 +45,15 @@ dd { margin: 0; }
 .matches a:hover { background: var(--vscode-list-hoverBackground); }
 .matches .muted { flex: none; min-width: 3ch; text-align: right; }
 .matches code { padding: 0; background: none; white-space: pre; overflow: hidden; text-overflow: ellipsis; }
+.diff { padding: 6px 0; border: 1px solid var(--vscode-panel-border); border-radius: 4px; font-family: var(--vscode-editor-font-family); font-size: 0.92em; white-space: pre-wrap; }
+.diff > * { display: block; padding: 0 12px 0 28px; text-decoration: none; }
+.diff > ::before { content: ' '; display: inline-block; width: 18px; margin-left: -18px; }
+.diff ins::before { content: '+'; }
+.diff del::before { content: '−'; }
+.diff ins { background: var(--vscode-diffEditor-insertedLineBackground); }
+.diff del { background: var(--vscode-diffEditor-removedLineBackground); }
+.diff mark { color: inherit; font-weight: 600; background: var(--vscode-diffEditor-insertedTextBackground); }
+.diff del mark { background: var(--vscode-diffEditor-removedTextBackground); }
 .actions { position: sticky; top: 0; display: flex; gap: 16px; align-items: center; padding: 10px 0; background: var(--vscode-editor-background); }
 .offer { display: flex; gap: 8px; align-items: baseline; padding: 8px 0; border-top: 1px solid var(--vscode-panel-border); }
 .offer details { flex: 1; min-width: 0; }

@@ -2,7 +2,7 @@
 import * as vscode from 'vscode';
 import { toHtmlDocument } from './page-html';
 
-type PromptKind = 'follow' | 'share' | 'create';
+type PromptKind = 'follow' | 'update' | 'share' | 'create';
 
 interface PagePrompt {
   readonly kind: PromptKind;

@@ -48,18 +48,31 @@ export interface RulesSnapshot {
   readonly retracted: readonly string[];
 }
 
-/** An update that was fetched but not written. */
-export interface PendingUpdate {
+/** A change to one rule. A text is empty if the rule was added, removed or withdrawn. */
+export interface RuleTextChange {
+  readonly title: string;
+  /** For example, "Rule timestamptz, changed by ada@laptop". */
+  readonly description: string;
+  readonly oldText: string;
+  readonly newText: string;
+}
+
+/** Changes for the user to review. All text is untrusted. */
+export interface ChangeList {
+  /** For example, "platform updated 2 rules". */
+  readonly summary: string;
+  /** Warnings, as plain text. */
+  readonly notes: readonly string[];
+  readonly changes: readonly RuleTextChange[];
+}
+
+/** An update that was fetched but not written. A new source lists no changes, because it has a {@link SourceOffer}. */
+export interface PendingUpdate extends ChangeList {
   /** Identifies the exact text that accepting the update writes. */
   readonly id: string;
   readonly source: string;
   /** Whether the project doesn't follow the source yet. */
   readonly isNewSource: boolean;
-  /** For example, "platform updated 2 rules". */
-  readonly summary: string;
-  /** The two sides of the diff, as Markdown. */
-  readonly before: string;
-  readonly after: string;
   /** The IDs of pinned rules whose text was retracted or hidden. */
   readonly withdrawn: readonly string[];
 }

@@ -60,7 +60,7 @@ import type {
 } from './rule-info';
 import { describeProjectRule, listAllRules, parseSharedRule, toRulePageData } from './rule-page-data';
 import { suggestRuleName, toUnusedName } from './suggestions';
-import { describeRuleUpdate, listOfferNotes } from './update-diff';
+import { describeRuleUpdate, listOfferNotes } from './describe-update';
 
 const MAX_EXCERPT_LENGTH = 600;
 
@@ -372,9 +372,7 @@ export class RuleOperations {
     }
     const id = sha256Hex(`${fingerprint}\n${update.text ?? ''}`);
     this.fetchedUpdates.set(key, { id, fingerprint, update });
-    // A new source may have a leftover pinned file. Nothing in that file applies yet, so show all of the rules.
-    const changes = isNewSource ? listAsAdded(update) : update.changes;
-    return { id, ...describeRuleUpdate({ ...update, changes }, isNewSource) };
+    return { id, ...describeRuleUpdate(update, isNewSource) };
   }
 }
 
@@ -384,9 +382,3 @@ function selectRules(update: PreparedUpdate, only: readonly string[]): PreparedU
   const next = { ...update.next, settings: describeSourceSettings(source), rules };
   return { ...update, source, next, text: formatFollowedFile(source.name, next, sha256Hex) };
 }
-
-const listAsAdded = ({ next, changes }: PreparedUpdate): PreparedUpdate['changes'] =>
-  next.rules.map(({ rule }) => {
-    const author = changes.find(({ after }) => after === rule)?.author;
-    return { kind: 'added', before: undefined, after: rule, author, reason: undefined };
-  });

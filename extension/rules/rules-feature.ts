@@ -9,7 +9,6 @@ import { ActiveFile } from './active-file';
 import { provideCountBadges } from './count-badges';
 import { GuidelinesView } from './guidelines-view';
 import { PromptPage } from './prompt-page';
-import { ReviewEditor } from './review-editor';
 import { provideRuleHover } from './rule-hover';
 import { RulePages } from './rule-pages';
 import { RulesView } from './rules-view';
@@ -22,7 +21,6 @@ import { WorkspaceRules } from './workspace-rules';
 export interface RulesFeature {
   readonly workspace: WorkspaceRules;
   readonly service: RuleServiceClient;
-  readonly reviews: ReviewEditor;
   readonly promptPage: PromptPage;
   readonly thisFile: ThisFileView;
   readonly overview: RulesView;
@@ -40,11 +38,8 @@ export function createRulesFeature(
   );
   const workspace = new WorkspaceRules(projects, service, log);
   const activeFile = new ActiveFile(workspace, log);
-  const [reviews, thisFile, overview] = [
-    new ReviewEditor(),
-    new ThisFileView(workspace, activeFile),
-    new RulesView(workspace),
-  ];
+  const thisFile = new ThisFileView(workspace, activeFile);
+  const overview = new RulesView(workspace);
   const promptPage = new PromptPage();
   subscriptions.push(
     promptPage,
@@ -54,7 +49,6 @@ export function createRulesFeature(
     provideRuleHover(service),
     workspace,
     activeFile,
-    reviews,
     thisFile,
     overview,
     new UpdateNotices(workspace, workspaceState),
@@ -63,5 +57,5 @@ export function createRulesFeature(
   );
   const findUnshared: RulesFeature['findUnshared'] = ({ id, folder, origin }) =>
     hasRuleFiles(id) ? service.call('findUnshared', id, origin) : findUnsharedEntries(folder, origin);
-  return { workspace, service, reviews, promptPage, thisFile, overview, findUnshared };
+  return { workspace, service, promptPage, thisFile, overview, findUnshared };
 }

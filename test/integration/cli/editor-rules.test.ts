@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { createIgnoredCheck } from '../../../extension/project/ignored-check';
+import { renderChanges } from '../../../extension/rules/changes-page-html';
 import { suggestChecks } from '../../../extension/rules/guideline-checks';
 import { mergeMatchLists } from '../../../extension/rules/match-lists';
 import { MatchSearch } from '../../../extension/rules/match-search';
@@ -47,7 +48,11 @@ describe('rules in the editor', function () {
     }
     const track = async (): Promise<void> => checks.track((await operations.load(shop.dir)).sources);
     const pendingWith = (text: string) =>
-      until(`an update shows "${text}"`, () => checks.updates.find(({ after }) => after.includes(text)), 60_000);
+      until(
+        `an update shows "${text}"`,
+        () => checks.updates.find((update) => JSON.stringify(update).includes(text)),
+        60_000,
+      );
 
     before(async () => {
       hub = await startHub();
@@ -77,7 +82,9 @@ describe('rules in the editor', function () {
       await share('First');
       const update = await operations.fetchSource(shop.dir, 'platform');
       assert.equal(update?.summary, '1 rule from platform');
-      assert.match(update.after, /working copy[^]*# First/);
+      const { notes, rules } = operations.describeOffer(shop.dir, 'platform');
+      assert.match(notes.join(), /working copy/);
+      assert.equal(rules[0]?.title, 'First');
       assert.deepEqual(snapshotRuleFiles(shop), {});
       await share('Second');
       assert.ok(await operations.accept(shop.dir, update));
@@ -89,7 +96,7 @@ describe('rules in the editor', function () {
       await track();
       const second = await pendingWith('# Second');
       assert.equal(second.summary, 'platform updated 1 rule');
-      assert.match(second.before, /# First/);
+      assert.match(second.changes[0]?.oldText ?? '', /# First/);
       failNextCheck = true;
       await share('Third');
       const third = await pendingWith('# Third');
@@ -104,14 +111,15 @@ describe('rules in the editor', function () {
       assert.deepEqual(checks.updates, []);
     });
 
-    it("shows a flag's reason as code, so that it can't become a link or an image", async () => {
+    it("shows a flag's reason as text, so that it can't become a link or an image", async () => {
       const reason = '` ![x](https://example.org/x.png) <b>';
       await share('Fourth!');
       const blog = await newProject('blog');
       await connect(blog, hub);
       succeeded(await blog.ctx(['flag', String(logOf(hub).at(-1)?.sequence), 'outdated', reason]));
       const update = await operations.fetchSource(shop.dir, 'platform');
-      assert.match(update?.after ?? '', /^> timestamptz was flagged: ``\S+ marked this outdated: ` !\[x\].* <b>``$/m);
+      assert.ok(update);
+      assert.match(renderChanges(update), /timestamptz was flagged: \S+ marked this outdated: ` !\[x\].* &#60;b&#62;/);
     });
 
     it('marks a deleted rule as deleted, and notices that a picked rule has changed', async () => {
@@ -138,9 +146,9 @@ describe('rules in the editor', function () {
 
     it("warns about a retracted rule without showing the rule's text", async () => {
       succeeded(await platform.ctx(['retract', 'rule:timestamptz']));
-      const { withdrawn, before, after } = await pendingWith('stays in your Git history');
-      assert.deepEqual(withdrawn, ['platform/timestamptz']);
-      assert.doesNotMatch(before + after, /Fourth/);
+      const update = await pendingWith('stays in your Git history');
+      assert.deepEqual(update.withdrawn, ['platform/timestamptz']);
+      assert.doesNotMatch(JSON.stringify(update), /Fourth/);
     });
 
     it('keeps the pinned rules and reports the failure while the hub is down', async () => {

@@ -124,7 +124,11 @@ describe('manifest and code', () => {
   });
 
   it('commands that the palette hides are in a menu, unless another command does their job', () => {
-    const merged = ['ctxHub.publishPending', 'ctxHub.publishChanged', 'ctxHub.review.follow', 'ctxHub.review.create'];
+    const merged = [
+      'ctxHub.publishPending',
+      'ctxHub.publishChanged',
+      ...['follow', 'update', 'share', 'create'].map((kind) => `ctxHub.review.${kind}`),
+    ];
     const { commandPalette = [], ...menus } = contributes.menus;
     const offered = new Set(Object.values(menus).flatMap((items) => items.map(({ command }) => command)));
     const hidden = commandPalette.flatMap(({ command = '', when }) => (when === 'false' ? [command] : []));

@@ -308,11 +308,6 @@ export class Driver {
     return this.page.locator('.sidebar .pane', { has: header }).locator('.monaco-list-row', { hasText: title }).first();
   }
 
-  /** Clicks a text button in the editor's title bar. */
-  async clickEditorAction(label: string): Promise<void> {
-    await this.page.locator('.editor-actions .action-label', { hasText: label }).click();
-  }
-
   /** Shows a row's tooltip. Retries if necessary, because VS Code dismisses the tooltip whenever the view changes. */
   async hover(title: string, text: string): Promise<Locator> {
     const hover = this.page.locator('.monaco-hover:visible', { hasText: text });

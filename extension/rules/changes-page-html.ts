@@ -1,0 +1,35 @@
+/** Renders changes to rules for review. All of the text is untrusted. Does not import `vscode`. */
+import { type DiffLine, diffLines, splitAtChange } from './line-diff';
+import { textToHtml, titleToHtml } from './page-html';
+import type { ChangeList, RuleTextChange } from './rule-info';
+import { renderNotes } from './rule-page-html';
+
+const LINE_TAGS = { unchanged: 'span', removed: 'del', added: 'ins' } as const;
+
+/** Finds the other version of a line that was edited, if the lines around the two didn't change. */
+function findCounterpart(lines: readonly DiffLine[], index: number): DiffLine | undefined {
+  const start = lines[index]?.kind === 'added' ? index - 1 : index;
+  const isEditedLine =
+    lines[start]?.kind === 'removed' &&
+    lines[start + 1]?.kind === 'added' &&
+    lines[start - 1]?.kind !== 'removed' &&
+    lines[start + 2]?.kind !== 'added';
+  return isEditedLine ? lines[start === index ? index + 1 : start] : undefined;
+}
+
+function renderLine({ kind, text }: DiffLine, index: number, lines: readonly DiffLine[]): string {
+  const counterpart = findCounterpart(lines, index);
+  const [start, change, end] = counterpart === undefined ? [text, '', ''] : splitAtChange(text, counterpart.text);
+  const highlight = change === '' ? '' : `<mark>${textToHtml(change)}</mark>`;
+  return `<${LINE_TAGS[kind]}>${textToHtml(start)}${highlight}${textToHtml(end)}</${LINE_TAGS[kind]}>`;
+}
+
+function renderChange({ title, description, oldText, newText }: RuleTextChange): string {
+  const lines = diffLines(oldText, newText).map(renderLine);
+  return `<h2>${titleToHtml(title)}</h2>
+<p class="muted">${textToHtml(description)}</p>
+${lines.length === 0 ? '' : `<div class="diff">${lines.join('')}</div>`}`;
+}
+
+export const renderChanges = ({ summary, notes, changes }: ChangeList): string =>
+  [`<h1>${textToHtml(summary)}</h1>`, renderNotes(notes), ...changes.map(renderChange)].join('\n');

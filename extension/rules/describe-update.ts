@@ -1,0 +1,57 @@
+/** Describes an update for review, in plain text. */
+import { pluralize } from '../../core/base/units';
+import { formatFlag, toSingleLine } from '../../core/entry/untrusted-text';
+import { isUnreviewedUpdate, listUpdateWarnings, REMOVAL_NOTES, UNREVIEWED_NOTE } from '../../core/rules/describe';
+import { formatPinnedRule } from '../../core/rules/followed-file';
+import { isWithdrawn, type RuleChange, type SourceUpdate } from '../../core/rules/source-update';
+import type { PendingUpdate, RuleTextChange } from './rule-info';
+
+const MAX_NOTE_LENGTH = 1_000;
+
+function summarize({ source: { name }, next, changes }: SourceUpdate, isNewSource: boolean): string {
+  if (isNewSource) return `${pluralize(next.rules.length, 'rule')} from ${name}`;
+  if (changes.length === 0) return `${name} needs to be pinned again`;
+  const kinds = new Set(changes.map(({ kind }) => kind));
+  const verb = (['added', 'removed'] as const).find((kind) => kinds.size === 1 && kinds.has(kind)) ?? 'updated';
+  return `${name} ${verb} ${pluralize(changes.length, 'rule')}`;
+}
+
+function toTextChange({ kind, before, after, author, reason = 'deleted' }: RuleChange): RuleTextChange {
+  // Withdrawn text may contain a secret.
+  const oldRule = isWithdrawn(reason) ? undefined : before;
+  const name = (after ?? before)?.name ?? '';
+  const action = kind === 'renamed' ? `renamed from ${before?.name ?? ''}` : kind;
+  const byAuthor = author === undefined ? '' : ` by ${toSingleLine(author)}`;
+  return {
+    title: (after ?? oldRule)?.title ?? name,
+    description: `Rule ${name}, ${action}${byAuthor}${REMOVAL_NOTES[reason]}`,
+    oldText: oldRule === undefined ? '' : formatPinnedRule(oldRule),
+    newText: after === undefined ? '' : formatPinnedRule(after),
+  };
+}
+
+const listNotes = (update: SourceUpdate, isUnreviewed: boolean): string[] =>
+  [
+    ...(isUnreviewed ? [UNREVIEWED_NOTE] : []),
+    ...update.flags.map(({ rule, flag }) => `${rule.name} was flagged: ${formatFlag(flag)}`),
+    ...listUpdateWarnings(update),
+  ].map((note) => toSingleLine(note, MAX_NOTE_LENGTH));
+
+/** Lists what to know before following a source. */
+export const listOfferNotes = (update: SourceUpdate): string[] => listNotes(update, !update.next.reviewed);
+
+export function describeRuleUpdate(update: SourceUpdate, isNewSource: boolean): Omit<PendingUpdate, 'id'> {
+  // A new source may have a leftover pinned file, but nothing in that file applies yet.
+  const changes = isNewSource ? [] : update.changes;
+  const repinNotes = update.changes.length === 0 ? ['No rule changes. Accepting regenerates the pinned file.'] : [];
+  return {
+    source: update.source.name,
+    isNewSource,
+    summary: summarize(update, isNewSource),
+    notes: [...repinNotes, ...listNotes(update, isUnreviewedUpdate(update))],
+    changes: changes.map(toTextChange),
+    withdrawn: changes.flatMap(({ before, reason }) =>
+      before !== undefined && isWithdrawn(reason) ? [before.id] : [],
+    ),
+  };
+}
