@@ -33,11 +33,11 @@ let shutDown: (() => Promise<unknown>) | undefined;
 
 /** Updates the context keys that control which menu items are shown. */
 function updateContextKeys({ all }: WorkspaceProjects): void {
-  const setIfAnyProject = (key: `ctxHub.${string}`, test: (project: Project) => boolean): void =>
+  const setContextIfAnyProject = (key: `ctxHub.${string}`, test: (project: Project) => boolean): void =>
     setContext(key, all.some(test));
-  setIfAnyProject('ctxHub.hasContext', ({ status }) => status.kind !== 'noContext');
-  setIfAnyProject('ctxHub.connected', ({ connection }) => connection !== undefined);
-  setIfAnyProject('ctxHub.usesLocalHub', ({ connection }) => connection?.isLocal === true);
+  setContextIfAnyProject('ctxHub.hasContext', ({ status }) => status.kind !== 'noContext');
+  setContextIfAnyProject('ctxHub.connected', ({ connection }) => connection !== undefined);
+  setContextIfAnyProject('ctxHub.usesLocalHub', ({ connection }) => connection?.isLocal === true);
   setContext('ctxHub.allConnected', all.length > 0 && all.every(({ connection }) => connection !== undefined));
 }
 

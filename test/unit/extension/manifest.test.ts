@@ -62,7 +62,7 @@ const VIEWS = ['ctxHub.guidelines', FEED_VIEW, 'ctxHub.thisFile', 'ctxHub.rules'
 const STATUS_ITEMS = inCode(/createStatusBarItem\(\s*'(.+?)'/g);
 /** The keys of the command table. */
 const known = inCode(/^ {4}'(ctxHub\.[\w.]+)': /gm);
-const conditionsInCode = inCode(/(?:setContext|\bset)\(\s*'(ctxHub\.\w+)'/g);
+const conditionsInCode = inCode(/setContext\w*\(\s*'(ctxHub\.\w+)'/g);
 const settings = contributes.configuration.flatMap(({ properties }) => Object.entries(properties));
 /** Settings that control where data goes or what runs. */
 const RESTRICTED = /^ctxHub\.(?:localHub|connection)\./;
