@@ -65,8 +65,10 @@ export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: st
   const { id, root, source, path, line, off, severity = 'no check' } = rule;
   const label = toPlainTitle(rule.title);
   const violationText = violationCount > 0 ? pluralize(violationCount, 'violation') : undefined;
-  const details = [isWithdrawn ? 'withdrawn' : undefined, note, violationText, off ?? severity].filter(Boolean);
+  const details = [isWithdrawn ? 'withdrawn' : undefined, note, off ?? severity].filter(Boolean);
   const description = toSingleLine(details.join(' · '), MAX_DETAIL_LENGTH);
+  // The count is a badge, which a screen reader doesn't announce.
+  const spokenDetails = violationText === undefined ? description : `${violationText}, ${description}`;
   return {
     id: `rule:${root}:${id}`,
     label,
@@ -79,7 +81,7 @@ export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: st
         [isWithdrawn ? WITHDRAWN_NOTE : undefined, off, note, violationText].filter((text) => text !== undefined),
       ),
     contextValue: source === undefined ? 'rule.own' : 'rule.followed',
-    accessibilityInformation: { label: `Rule from ${source ?? 'this project'}, ${description}: ${label}` },
+    accessibilityInformation: { label: `Rule from ${source ?? 'this project'}, ${spokenDetails}: ${label}` },
     command: { command: 'ctxHub.openRule', title: 'Open Rule', arguments: [{ file: path, line }] },
     target: { root, source, path },
   };

@@ -21,7 +21,7 @@ const WINDOW_HEIGHT = 540;
 /** Wide enough for each row's project and age. */
 const FEED_WIDTH = 370;
 /** Wide enough for each rule's severity. */
-const RULES_WIDTH = 400;
+const RULES_WIDTH = 380;
 const SIDE_BAR_WIDTH = 300;
 
 const FEATURED = 'Store money as integer cents';
@@ -42,9 +42,9 @@ const SAMPLES: readonly Sample[] = [
   ['mobile-app', 'decision', 180, 'Make crash reports opt-in', 'Ask once, after onboarding.'],
   ['mobile-app', 'learning', 75, 'Device clocks are often wrong', 'Check token expiry on the server.'],
   ['mobile-app', 'task', 50, 'Evaluate the new push API', 'The legacy API shuts down in June.'],
-  ['billing', 'convention', 28, 'Always include the currency', 'Never assume US dollars.'],
-  ['billing', 'learning', 26, 'Webhooks can arrive twice', 'Deduplicate by event ID.'],
-  ['billing', 'decision', 2, FEATURED, FEATURED_FIELDS],
+  ['billing', 'convention', 24.2, 'Always include the currency', 'Never assume US dollars.'],
+  ['billing', 'learning', 24, 'Webhooks can arrive twice', 'Deduplicate by event ID.'],
+  ['billing', 'decision', 0.2, FEATURED, FEATURED_FIELDS],
 ];
 
 const SQL_RULES = {
@@ -92,7 +92,7 @@ async function shareSamples(hub: HubProcess, samples: readonly Sample[]): Promis
 
 /** Crops the window to one part. The walkthrough shows an image about 425 px wide, too small for a whole window. */
 const FRAMES = {
-  wideWindow: { width: 1000, part: '.monaco-workbench', height: WINDOW_HEIGHT },
+  wideWindow: { width: 980, part: '.monaco-workbench', height: WINDOW_HEIGHT },
   window: { width: 940, part: '.monaco-workbench', height: WINDOW_HEIGHT },
   sidebar: { width: 940, part: '.part.sidebar', height: 332 },
   welcome: { width: 940, part: '.part.sidebar', height: 286 },

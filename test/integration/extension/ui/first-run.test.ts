@@ -96,7 +96,10 @@ story('the first run', function () {
     await window.page.keyboard.press('Enter');
     await window.page.locator('.editor-instance .squiggly-info').waitFor();
     await window.webview.getByText('2 matches in this project').waitFor();
-    await window.viewRow('This File', '1 violation').waitFor();
+    await window
+      .viewRow('This File', 'never console.log')
+      .and(window.page.locator('[aria-label*="1 violation"]'))
+      .waitFor();
     await window.status(/Rule created/);
     await window.screenshotThemes('first-run-result', (theme) => window.webviewHasTheme(theme));
     assert.ok(!fs.existsSync(hubDataDir(bench.home)), 'no hub was started');
