@@ -22,9 +22,9 @@ export function provideShareLens(workspace: WorkspaceRules): vscode.Disposable {
         const rule = workspace.findLocalRule(uri.fsPath);
         if (rule?.entry === undefined || workspace.isNested(rule.root)) return [];
         const title = lensTitle(workspace.byRoot(rule.root)?.project.shares.states[rule.entry.id], rule.entry.sha256);
-        return [
-          new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), { title, command: 'ctxHub.shareRule', arguments: [uri] }),
-        ];
+        // VS Code forgets a lens's arguments when the lenses are refreshed, but can keep showing the old lens. Without
+        // arguments, the command shares the rule in the editor in which the lens was clicked.
+        return [new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), { title, command: 'ctxHub.shareRule' })];
       },
     },
   );
