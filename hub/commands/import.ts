@@ -14,7 +14,7 @@ import { requestLocalHub, findLocalHub } from '../../core/machine/local-hub/cont
 import { pluralize } from '../../core/base/units';
 import { stampedFields } from '../../core/protocol/requests';
 import { readRejectedLines, rejectedPath } from '../cluster/discarded-entries';
-import { type ImportResult, importResultSchema, importEntries } from '../engine/propose-entries';
+import { type ImportOutcome, importOutcomeSchema, importEntries } from '../engine/propose-entries';
 import {
   type BadImportLine,
   type ImportLine,
@@ -31,9 +31,9 @@ import {
 } from './command-helpers';
 
 /** Imports a batch of entries. The results are in the same order as the entries. */
-type Importer = (entries: readonly StampedEntry[]) => Promise<readonly ImportResult[]>;
+type Importer = (entries: readonly StampedEntry[]) => Promise<readonly ImportOutcome[]>;
 
-const importResponseSchema = z.object({ results: z.array(importResultSchema) });
+const importResponseSchema = z.object({ results: z.array(importOutcomeSchema) });
 
 const createImporter =
   (dataDir: string, timeoutMs?: number): Importer =>

@@ -48,17 +48,17 @@ export async function proposeEntries<T extends PublishedEntry>(
 /** The parameters of the `import` control action: entries that already have a project and a client. */
 export const importSchema = z.object({ entries: z.array(z.strictObject(stampedFields)).max(MAX_BATCH_ENTRIES) });
 
-export const importResultSchema = z.object({
+export const importOutcomeSchema = z.object({
   kind: z.enum(['stored', 'duplicate', 'refused']),
   reason: z.string().optional(),
 });
-export type ImportResult = Readonly<z.infer<typeof importResultSchema>>;
+export type ImportOutcome = Readonly<z.infer<typeof importOutcomeSchema>>;
 
 /** Imports a batch of stamped entries. @throws HubError if the whole batch fails */
 export async function importEntries(
   engine: LogEngine,
   entries: readonly StampedEntry[],
-): Promise<readonly ImportResult[]> {
+): Promise<readonly ImportOutcome[]> {
   const stamp = (entry: StampedEntry): AcceptedEntry => ({ ...entry, content: encodeJsonString(entry.content) });
   return (await proposeEntries(engine, entries, stamp)).map((result) =>
     result.kind === 'refused' ? { kind: 'refused', reason: result.error.message } : { kind: result.kind },
