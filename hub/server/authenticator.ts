@@ -31,7 +31,7 @@ export interface ClientIdentity extends Owner {
   /** The user's name. Undefined for a client registered with the admin token. */
   readonly person: string | undefined;
   /** When web UI access expires, in milliseconds. Set only if the request used a cookie instead of a token. */
-  readonly page?: number;
+  readonly webSessionEndMs?: number;
 }
 
 export interface MachineIdentity extends Owner {
@@ -54,8 +54,8 @@ interface ControlIdentity {
   readonly isNode?: boolean;
 }
 
-/** The holder of the admin token. For `page`, see {@link ClientIdentity.page}. */
-type AdminIdentity = Owner & { readonly kind: 'admin'; readonly person: undefined; readonly page?: number };
+/** The holder of the admin token. See also {@link ClientIdentity.webSessionEndMs}. */
+type AdminIdentity = Owner & { readonly kind: 'admin'; readonly person: undefined; readonly webSessionEndMs?: number };
 type InvitationIdentity = Owner & { readonly kind: 'invitation'; readonly person: string };
 export type SessionIdentity = ClientIdentity | MachineIdentity | InvitationIdentity | AdminIdentity;
 export type WebIdentity = ClientIdentity | AdminIdentity;

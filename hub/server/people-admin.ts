@@ -223,7 +223,7 @@ export class PeopleAdmin {
     const isSelf = caller.person === name && !reliesOnAdminToken(caller, engine.clients);
     if (role === 'operator' && !isSelf) requireHubHost(caller, 'invite operators');
     // Holding the admin token must not be enough to gain a user's read access.
-    if (this.deps.needsApproval && caller.kind === 'admin' && !('page' in caller)) {
+    if (this.deps.needsApproval && caller.kind === 'admin' && !('webSessionEndMs' in caller)) {
       requireHubHost(caller, 'invite users with the admin token, because this hub requires approval for registrations');
     }
     const limits = this.getInheritedLimits(name, caller);

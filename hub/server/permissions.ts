@@ -54,7 +54,7 @@ const CREDENTIAL_DESCRIPTIONS: Readonly<Record<Credential, string>> = {
 };
 
 function getCredential(identity: SessionIdentity): Credential {
-  if ('page' in identity) return 'page';
+  if ('webSessionEndMs' in identity) return 'page';
   if (identity.kind === 'machine' && identity.isAgent) return 'agent';
   const isRepository = identity.kind === 'client' && identity.client === repositoryClientName(identity.project);
   return isRepository ? 'repository' : identity.kind;

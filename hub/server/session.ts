@@ -192,7 +192,7 @@ export class Session {
    */
   recordSeen(): void {
     const { clock, lastSeen } = this.context;
-    if ('page' in this.identity && clock.now() > this.identity.page) this.endWith(REVOKED_ERROR);
+    if ('webSessionEndMs' in this.identity && clock.now() > this.identity.webSessionEndMs) this.endWith(REVOKED_ERROR);
     else lastSeen.record(this.identity.id);
   }
 

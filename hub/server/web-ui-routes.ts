@@ -155,7 +155,7 @@ export class WebUiRoutes {
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
     // Require the cookie, because a token such as the admin token may have fewer permissions than a browser session.
-    if (identity === undefined || !('page' in identity)) return 401;
+    if (identity === undefined || !('webSessionEndMs' in identity)) return 401;
     if (identity.kind === 'client' && engine.getTokenTrustError() !== undefined) return 503;
     const renewedCookie = signIn.renewCookie(request.headers);
     if (renewedCookie !== undefined) response.setHeader('set-cookie', renewedCookie);

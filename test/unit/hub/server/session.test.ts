@@ -47,7 +47,7 @@ describe('session', () => {
     } as unknown as SessionSocket;
     const admin: SessionIdentity = {
       ...{ kind: 'admin', id: 'a'.repeat(16), person: undefined, role: 'operator' },
-      ...{ digest: 'b'.repeat(64), page: 1_000 },
+      ...{ digest: 'b'.repeat(64), webSessionEndMs: 1_000 },
     };
     const session = new Session(context, socket, admin, PEER);
     session.recordSeen();
