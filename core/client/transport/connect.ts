@@ -198,7 +198,7 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
     const hubMessage = (await readRejection(response))?.message;
     if (hubMessage !== undefined)
       return new HubError('unreachable', `${address}: ${escapeLine(hubMessage)}`, { step: 'http' });
-    const problem = `No hub is available at ${address}: a proxy or load balancer returned HTTP 503.`;
+    const problem = `No hub is available at ${address}: a proxy or load balancer returned HTTP ${status}.`;
     const advice = 'Check that the hub behind this address is running.';
     return new HubError('unreachable', problem, { step: 'http', advice });
   }

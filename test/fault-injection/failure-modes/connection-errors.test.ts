@@ -117,6 +117,19 @@ describe('FM-60: connection diagnostics identify the failing step', () => {
     }
   });
 
+  it('HTTP: a proxy has no hub behind it', async () => {
+    const fake = new FakeHub();
+    try {
+      await makeConnection(project, { hub_addr: await fake.listen() });
+      for (const status of [502, 503, 504]) {
+        fake.refuseUpgrade = status;
+        assert.match((await project.ctx(['doctor'])).stdout, new RegExp(`load balancer returned HTTP ${status}`));
+      }
+    } finally {
+      await fake.close();
+    }
+  });
+
   it('authentication: the token was revoked', async () => {
     const { client, project: name } = await connectionOf(project);
     const list = succeeded(await project.ctx(['hub', 'client', 'list', '--json', '--data-dir', hub.dataDir])).stdout;
