@@ -1,6 +1,7 @@
 /** `ctx completion <shell>`: generates a static completion script from the command tree. The script never runs ctx. */
 import type { Command } from 'commander';
 import { ENTRY_TYPES } from '../core/entry/entry';
+import { ENTRY_KINDS } from '../core/entry/entry-kind';
 import { HubError } from '../core/base/errors';
 import type { CommandContext } from './commands/command-context';
 import { loadHubBundle } from './common/bundles';
@@ -22,7 +23,8 @@ interface CommandCompletions {
 /** Strips line breaks and characters that a shell would interpret. */
 const stripShellCharacters = (text: string): string => text.replaceAll(/[`'"$\\[\]:\n]/g, '').trim();
 
-function listArgumentValues(argument: string): readonly string[] {
+function listArgumentValues(path: string, argument: string): readonly string[] {
+  if (path === 'list') return ENTRY_KINDS;
   if (/^types?$/.test(argument)) return ENTRY_TYPES;
   return argument === 'shell' ? Object.keys(SCRIPT_BUILDERS) : [];
 }
@@ -41,7 +43,9 @@ function collectCompletions(
     .createHelp()
     .visibleCommands(command)
     .map((child) => ({ word: child.name(), description: stripShellCharacters(child.description()) }));
-  const values = command.registeredArguments.slice(0, 1).flatMap((argument) => listArgumentValues(argument.name()));
+  const values = command.registeredArguments
+    .slice(0, 1)
+    .flatMap((argument) => listArgumentValues(path, argument.name()));
   const options = command.options.flatMap(({ long, hidden, description }) =>
     hidden || !long ? [] : [{ word: long, description: stripShellCharacters(description) }],
   );

@@ -261,16 +261,19 @@ async function findFiles(
   return [...standardFiles, ...importedFiles.filter(({ source }) => !sources.has(source))];
 }
 
+/** A dry run writes nothing, so it also works before `ctx init`. */
+const findTargetProject = ({ dryRun }: ImportFlags, io: ProgramIo): ProjectPaths =>
+  dryRun === true
+    ? (findProject(io.cwd, userHome(io.env)) ?? projectPaths(chooseProjectRoot(io.cwd)))
+    : requireCurrentProject({ io });
+
 async function runImport(
   pathArguments: readonly string[],
   flags: ImportFlags,
   { io, exit }: CommandContext,
 ): Promise<void> {
   const dryRun = flags.dryRun === true;
-  // A dry run writes nothing, so it also works before `ctx init`.
-  const paths = dryRun
-    ? (findProject(io.cwd, userHome(io.env)) ?? projectPaths(chooseProjectRoot(io.cwd)))
-    : requireCurrentProject({ io });
+  const paths = findTargetProject(flags, io);
   if (dryRun && flags.share === true) throw new HubError('usage', '--dry-run cannot be combined with --share.');
   const options = { now: formatLocalDate(new Date()), dryRun, signal: io.signal };
   const history = await readImportHistory(paths);
@@ -347,6 +350,6 @@ export function addTo(program: Command, context: CommandContext): void {
       await runImport(pathArguments, flags, context);
       if (flags.changed === true || (flags.json === true && pathArguments.length > 0)) return;
       const { printGuidelineAdvice } = await import('../import/guideline-advice');
-      await printGuidelineAdvice(requireCurrentProject(context).root, context.io);
+      await printGuidelineAdvice(findTargetProject(flags, context.io).root, context.io);
     });
 }

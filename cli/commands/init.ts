@@ -65,7 +65,7 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   ];
   const text = createdFiles.map((file) => `Created ${sanitizeLine(path.relative(io.cwd, file))}\n`).join('');
   printResult(flags, io, 'initialized', { project: paths.root, created: createdFiles }, text);
-  if (flags.json !== true && createdFiles.length === 0)
+  if (flags.json !== true && flags.share !== true && createdFiles.length === 0)
     io.stderr(`${sanitizeLine(paths.contextDir)} already exists. No files were changed.\n`);
   const advice = flags.oneFilePerEntry === true ? ONE_FILE_NOTE : await suggestOneFilePerEntry(paths);
   if (flags.json !== true && advice !== undefined) io.stderr(`${advice}\n`);

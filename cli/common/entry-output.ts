@@ -12,11 +12,15 @@ export const toEntryJson = <E extends ProjectEntry>(entry: E): E & { readonly st
 
 const TASK_CHECKBOXES = { open: '[ ] ', done: '[x] ', skipped: '[-] ' } as const;
 
+/** The length of a UUID. A longer ID shifts only its own row. */
+const MAX_ID_WIDTH = 36;
+
 /**
  * Formats entries for a terminal. The type, date and project come before the title, so that a title can't spoof them.
  * Each warning gets an indented line below the entry.
  */
 export function formatEntryLines(entries: readonly ProjectEntry[], showsType: boolean): string[] {
+  const longestIdLength = entries.reduce((length, { id, name = id }) => Math.max(length, name.length), 0);
   const originWidth = entries.reduce((width, { origin = '' }) => Math.max(width, origin.length), 0);
   return entries.map((entry) => {
     const { id, name = id, kind, date = '', title, state, origin = '', content } = entry;
@@ -26,7 +30,7 @@ export function formatEntryLines(entries: readonly ProjectEntry[], showsType: bo
     const optionalLabels = [status === 'holds' ? undefined : status, staleLabel, ...warnings.map(({ label }) => label)];
     const labels = optionalLabels.filter((label) => label !== undefined);
     const columns = [
-      name,
+      name.padEnd(Math.min(longestIdLength, MAX_ID_WIDTH)),
       ...(showsType ? [kind.padEnd(10)] : []),
       date.slice(0, 10).padEnd(10),
       ...(originWidth === 0 ? [] : [origin.padEnd(originWidth)]),

@@ -144,6 +144,8 @@ describe('help and completion', () => {
     assert.deepEqual(offered(script, 'hub', 'client', ''), ['list', 'revoke', 'approve', 'grant']);
     assert.deepEqual(offered(script, 'add', 'decision', '--rat'), ['--rationale']);
     assert.deepEqual(offered(script, 'connection', 'subscribe', 'le'), ['learning']);
+    assert.deepEqual(offered(script, 'list', 'ru'), ['rule']);
+    assert.deepEqual(offered(script, 'connection', 'subscribe', 'ru'), []);
     assert.deepEqual(offered(script, 'hub', 'start', '--tls-c'), ['--tls-cert']);
     assert.deepEqual(offered(script, 'completion', ''), ['bash', 'zsh', 'fish']);
     // Command aliases aren't suggested, but completion still works for their options.

@@ -78,6 +78,13 @@ describe('ctx import', () => {
     assert.equal(project.read('DECISIONS.md'), text);
   });
 
+  it('--dry-run works before "ctx init"', async () => {
+    fs.rmSync(path.join(project.dir, '.context'), { recursive: true });
+    for (const paths of [['docs/adr'], []])
+      assert.match(succeeded(await project.ctx(['import', ...paths, '--dry-run'])).stdout, /\b2 (?:new|entries)/);
+    assert.deepEqual(fs.readdirSync(project.dir), ['docs']);
+  });
+
   it('--dry-run shows the exact text, and writes nothing', async () => {
     const before = project.read('DECISIONS.md');
     const shown = succeeded(await project.ctx(['import', 'docs/adr/0001-use-utc.md', '--dry-run'])).stdout;

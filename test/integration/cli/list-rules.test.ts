@@ -74,6 +74,12 @@ describe('rules among entries', () => {
     assert.doesNotMatch(output, /rule: |file: /);
   });
 
+  it('aligns the columns of entries whose IDs differ in length', async () => {
+    const lines = (await print(shop, 'list')).trim().split('\n');
+    assert.ok(new Set(lines.map((line) => line.indexOf(' '))).size > 1, 'the IDs differ in length');
+    assert.equal(new Set(lines.map((line) => line.search(/(?<= )\S/))).size, 1, lines.join('\n'));
+  });
+
   it('shows every rule that it lists', async () => {
     assert.match(await print(shop, 'show', 'rule:utc'), /^type: +rule$/m);
     assert.match(await print(shop, 'show', 'rule:cents'), /Rule \d+ · /);

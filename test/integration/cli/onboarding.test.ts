@@ -73,6 +73,13 @@ story('onboarding', () => {
     assert.doesNotMatch(stderr, /already|different (project|repository)/);
   });
 
+  it(`"ctx init --share" in an existing project doesn't say that it changed nothing`, async () => {
+    succeeded(await inFolder('existing', 'init'));
+    const { stdout, stderr } = succeeded(await inFolder('existing', 'init', '--share'));
+    assert.match(stdout, /^Registered project existing /m);
+    assert.doesNotMatch(stderr, /No files were changed/);
+  });
+
   it('ctx suggests starting a stopped local hub, and the suggestion works', async () => {
     succeeded(await inFolder('.', 'hub', 'stop'));
     const added = await inFolder('shop', 'add', 'convention', 'Dates are written as 2026-01-31', '--share');
