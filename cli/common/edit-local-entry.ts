@@ -29,7 +29,7 @@ import { getEntryStatus } from '../../core/entry/status';
 
 export const getToday = (): string => formatLocalDay(new Date());
 
-export interface NamedProject {
+export interface TargetProject {
   readonly paths: ProjectPaths;
   /** The project name. */
   readonly project: string;
@@ -76,7 +76,7 @@ const countHiddenTextProblems = ({ document, text, outline }: ParsedText): numbe
  * @throws HubError `bad_data` if the text doesn't occur exactly once, or if the edit would change entry boundaries
  */
 const correctText = (
-  { paths, project }: NamedProject,
+  { paths, project }: TargetProject,
   { id, type }: ProjectEntry,
   correction: NonNullable<LocalEdit['correction']>,
   signal: AbortSignal,
@@ -104,7 +104,7 @@ const correctText = (
  * Shares an edit if the entry was shared before.
  * @param id the entry's current ID, which changes with its title if the file has no ID comment
  */
-async function shareChange({ paths, project }: NamedProject, originalEntry: ProjectEntry, id: string, io: ProgramIo) {
+async function shareChange({ paths, project }: TargetProject, originalEntry: ProjectEntry, id: string, io: ProgramIo) {
   const newestVersion = (await readVersions(ensureHubFolder(paths, io.env))).get(originalEntry.id)?.at(-1);
   const savedEntry = (await readLocalEntries(paths, project)).find((candidate) => candidate.id === id);
   // A retracted entry is shared again only if the user explicitly runs `ctx share --id <id>`.
@@ -133,12 +133,12 @@ function reconcileStatus(metadata: MetadataFields, { type, title, content }: Pro
  * @throws HubError `usage` for an entry from another project
  */
 export async function editLocalEntry(
-  namedProject: NamedProject,
+  targetProject: TargetProject,
   originalEntry: ProjectEntry,
   { metadata = {}, state, correction }: LocalEdit,
   io: ProgramIo,
 ): Promise<LocalEditResult> {
-  const { paths, project } = namedProject;
+  const { paths, project } = targetProject;
   const { id, type, source, origin = '', flag } = originalEntry;
   if (source !== 'local') {
     throw new HubError(
@@ -148,14 +148,14 @@ export async function editLocalEntry(
   }
   if (metadata.status?.includes(`(${id})`) === true) throw new HubError('bad_data', 'An entry cannot replace itself.');
   const editOptions = { project, signal: io.signal };
-  const correctionResult = correction && (await correctText(namedProject, originalEntry, correction, io.signal));
+  const correctionResult = correction && (await correctText(targetProject, originalEntry, correction, io.signal));
   const currentId = correctionResult?.id ?? id;
   const stateResult = state && (await setLocalTaskState(paths, currentId, state, editOptions));
   const reconciledMetadata = correctionResult || stateResult ? metadata : reconcileStatus(metadata, originalEntry);
   const metadataResult = await setLocalMetadata(paths, { id: currentId, type }, reconciledMetadata, editOptions);
   const hasChanged = [correctionResult, stateResult, metadataResult].some((result) => result?.changed === true);
   const notifyHub = async (): Promise<ShareOutcome | undefined> => {
-    const shareOutcome = hasChanged ? await shareChange(namedProject, originalEntry, currentId, io) : undefined;
+    const shareOutcome = hasChanged ? await shareChange(targetProject, originalEntry, currentId, io) : undefined;
     // A version with a later confirmation date clears the entry's flag. However, confirming an entry twice in one day
     // doesn't change the date, so the flag must be cleared explicitly.
     const isSameDay =
@@ -176,7 +176,7 @@ export async function editLocalEntry(
  * @returns the updates that the hub rejected
  */
 export async function supersedeLocalEntries(
-  namedProject: NamedProject,
+  targetProject: TargetProject,
   replacedEntries: readonly ProjectEntry[],
   successor: { readonly id: string },
   io: ProgramIo,
@@ -184,7 +184,7 @@ export async function supersedeLocalEntries(
   const rejections = [];
   for (const entry of replacedEntries.filter(({ source }) => source === 'local')) {
     const { outcome } = await editLocalEntry(
-      namedProject,
+      targetProject,
       entry,
       { metadata: buildRetiredFields(getToday(), '', successor) },
       io,

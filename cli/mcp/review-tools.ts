@@ -17,7 +17,7 @@ import {
   editLocalEntry,
   type LocalEditResult,
   type LocalEdit,
-  type NamedProject,
+  type TargetProject,
   getToday,
 } from '../common/edit-local-entry';
 import { formatLineDiff } from '../common/output';
@@ -149,10 +149,10 @@ const STILL_FLAGGED_NOTICE =
   'The entry is still flagged. If this edit fixes the problem, call this again with holds = true.';
 
 export async function runUpdateTool(args: UpdateArgs, knowledgeBase: KnowledgeBase, io: ProgramIo): Promise<string> {
-  const namedProject = await knowledgeBase.resolveWritableProject(args.folder);
+  const targetProject = await knowledgeBase.resolveWritableProject(args.folder);
   const entry = await requireEntry(knowledgeBase, args.id, args.folder);
   const edit = await buildEdit(args, entry, knowledgeBase);
-  const result = await describeUpdate(entry, await editLocalEntry(namedProject, entry, edit, io), namedProject);
+  const result = await describeUpdate(entry, await editLocalEntry(targetProject, entry, edit, io), targetProject);
   const resolvesFlag = args.holds !== undefined || args.replaced_by !== undefined || (args.state ?? 'open') !== 'open';
   return entry.flag === undefined || resolvesFlag ? result : `${result}\n\n${STILL_FLAGGED_NOTICE}`;
 }
@@ -172,7 +172,7 @@ export function describeRejection({ code, message }: HubError, { content }: Pick
 export async function describeUpdate(
   oldEntry: ProjectEntry,
   { id, file, line, changed: isChanged, outcome }: LocalEditResult,
-  { paths, project }: NamedProject,
+  { paths, project }: TargetProject,
 ): Promise<string> {
   const newEntry = requireLocalEntry(id, await readLocalEntries(paths, project), file).entry;
   const diff = formatLineDiff(`${getSharedContent(oldEntry)}\n`, `${getSharedContent(newEntry)}\n`).trimEnd();

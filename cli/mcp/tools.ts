@@ -25,7 +25,7 @@ import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import { formatReference } from '../../core/review/references';
 import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
 import { parseQuery } from '../../core/search/search';
-import { editLocalEntry, type NamedProject, supersedeLocalEntries, getToday } from '../common/edit-local-entry';
+import { editLocalEntry, type TargetProject, supersedeLocalEntries, getToday } from '../common/edit-local-entry';
 import { createBackgroundSync, describeCacheAge } from '../common/sync-before-read';
 import { registerDraftPrompt } from './draft-prompt';
 import { createProjectResolver } from './project-folder';
@@ -166,7 +166,7 @@ const ADD_INPUT = {
 /** Lists the most similar local entries, since the new entry may replace one of them. */
 async function describeSimilarEntries(
   { id, entry: { title, content } }: AddedEntry,
-  { paths, project }: NamedProject,
+  { paths, project }: TargetProject,
   io: ProgramIo,
 ): Promise<string> {
   const similarEntries = await findSimilarEntries(paths, { id, title, content }, { project, env: io.env });
@@ -182,7 +182,7 @@ async function runAddTool(
   knowledgeBase: KnowledgeBase,
   io: ProgramIo,
 ): Promise<string> {
-  const namedProject = await knowledgeBase.resolveWritableProject(args.folder);
+  const targetProject = await knowledgeBase.resolveWritableProject(args.folder);
   const now = new Date();
   const fields = Object.entries(args).filter(([name]) => ENTRY_FIELDS.includes(name)) as [string, string][];
   const { type, title, section } = args;
@@ -199,18 +199,18 @@ async function runAddTool(
   };
   const draft = cleanDraft(addMetadataFields(baseDraft, metadata));
   checkDraft(draft);
-  const addedEntry = await addEntry(namedProject.paths, draft, { signal: io.signal });
-  const rejectionNotes = (await supersedeLocalEntries(namedProject, replacedEntries, { id: addedEntry.id }, io)).map(
+  const addedEntry = await addEntry(targetProject.paths, draft, { signal: io.signal });
+  const rejectionNotes = (await supersedeLocalEntries(targetProject, replacedEntries, { id: addedEntry.id }, io)).map(
     ({ error, entry }) =>
       ` Readers of ${entry.id} were not notified of the replacement: ${describeRejection(error, entry)}`,
   );
-  const ignoreWarning = await findIgnoredFiles(namedProject.paths, [addedEntry.file]);
+  const ignoreWarning = await findIgnoredFiles(targetProject.paths, [addedEntry.file]);
   const warning = ignoreWarning === undefined ? '' : ` ${ignoreWarning.problem}. Tell the user.`;
   const locationNote = `Written to ${addedEntry.file}:${addedEntry.line} as ${addedEntry.id}.${warning}${rejectionNotes.join('')}`;
   const savedMessage =
     replacedEntries.length > 0
       ? locationNote
-      : locationNote + (await describeSimilarEntries(addedEntry, namedProject, io));
+      : locationNote + (await describeSimilarEntries(addedEntry, targetProject, io));
   if (!args.share) return `${savedMessage} Not shared with other projects.`;
   const entry = {
     id: addedEntry.id,
@@ -220,7 +220,7 @@ async function runAddTool(
     meta: { tool: 'mcp' },
   };
   const { shareAddedEntry } = await import('../common/hub-operations');
-  const outcome = await shareAddedEntry(namedProject.paths.root, entry, io)
+  const outcome = await shareAddedEntry(targetProject.paths.root, entry, io)
     // Report that the entry was saved even if sharing fails. Otherwise, the agent would add the entry again.
     .catch((error: unknown) => ({ kind: 'refused', error: asHubError(error) }) as const);
   if (outcome.kind === 'shared') return `${savedMessage} Shared with the team.`;
@@ -252,15 +252,15 @@ async function runFlagTool(
 ): Promise<string> {
   const entry = await requireEntry(knowledgeBase, args.id, args.folder);
   const { origin, type, id } = entry;
-  const namedProject = await knowledgeBase.resolveWritableProject(args.folder);
+  const targetProject = await knowledgeBase.resolveWritableProject(args.folder);
   const reason = args.flag === 'harmful' ? `harmful: ${args.reason}` : args.reason;
   if (origin === undefined) {
     const metadata = args.flag === 'none' ? buildConfirmedFields(getToday()) : buildRetiredFields(getToday(), reason);
-    return describeUpdate(entry, await editLocalEntry(namedProject, entry, { metadata }, io), namedProject);
+    return describeUpdate(entry, await editLocalEntry(targetProject, entry, { metadata }, io), targetProject);
   }
   const kind = args.flag === 'none' ? 'unflagged' : args.flag === 'harmful' ? 'wrong' : args.flag;
   const { flagSharedEntry } = await import('../common/hub-operations');
-  await flagSharedEntry(namedProject.paths.root, { origin, type, id }, kind, reason, io);
+  await flagSharedEntry(targetProject.paths.root, { origin, type, id }, kind, reason, io);
   if (args.flag === 'none') return 'Flag cleared for all readers.';
   return `Marked as ${kind} for all readers.`;
 }

@@ -7,7 +7,7 @@ export type SummaryText = readonly (string | { readonly code: string })[];
 export const joinTexts = (texts: readonly SummaryText[], separator: string): SummaryText =>
   texts.flatMap((text, index) => (index === 0 ? text : [separator, ...text]));
 
-const IGNORE_CASE = /^\(\?i\)/;
+const IGNORE_CASE_PREFIX = /^\(\?i\)/;
 
 /** Returns the text that a pattern finds, or undefined if the pattern has wildcards. */
 function toLiteral(source: string): string | undefined {
@@ -22,7 +22,7 @@ function findOperator(source: string): string | undefined {
 }
 
 export function describePattern(pattern: string): SummaryText {
-  const source = pattern.replace(IGNORE_CASE, '');
+  const source = pattern.replace(IGNORE_CASE_PREFIX, '');
   const caseNote = source === pattern ? [] : [' in any letter case'];
   const operator = findOperator(source);
   if (operator !== undefined) return ['the operator ', { code: operator }, ...caseNote];
@@ -68,7 +68,7 @@ export function describeFix(fix: string, pattern: string): SummaryText {
   if (firstReference === undefined || lastReference === undefined)
     return ['The fix replaces it with ', { code: unescapeDollars(fix) }];
 
-  const source = pattern.replace(IGNORE_CASE, '');
+  const source = pattern.replace(IGNORE_CASE_PREFIX, '');
   const groups = listCaptureGroups(source);
   const findGroup = (reference: string): CaptureGroup | undefined => {
     const key = reference.replaceAll(/[${}]/g, '');

@@ -77,7 +77,7 @@ interface PeopleAdminDeps extends HubContext {
   readonly readRemoteAuditLogs: (query: AuditQuery) => Promise<RemoteAuditLines>;
 }
 
-const getTimestamp = (): string => new Date().toISOString();
+const nowAsIso = (): string => new Date().toISOString();
 
 function checkName(name: string): void {
   if (RESERVED_NAMES.has(name)) {
@@ -189,7 +189,7 @@ export class PeopleAdmin {
   private async join(machine: JoiningMachine, invitationId: string, remoteAddress: string) {
     const { engine, audit } = this.deps;
     const name = isPersonName(machine.name) ? machine.name : 'machine';
-    const machineRecord = { ...machine, name, joined_at: getTimestamp() };
+    const machineRecord = { ...machine, name, joined_at: nowAsIso() };
     const isRepeated = engine.clients.machine(machine.id) !== undefined;
     const command = { kind: 'join', invitationId, machine: machineRecord, from: remoteAddress } as const;
     const { person } = await executeCommand(engine, command, 'person');
@@ -365,7 +365,7 @@ export class PeopleAdmin {
       engine.clients.list().filter((record) => isActive(record) && isClientOf(record.client, formatTarget(target)));
     checkRevocation(identity, listActiveClients(), engine.clients);
     if ((person !== undefined && hasTargetMachine) || listActiveClients().length === 0) {
-      await executeCommand(engine, { kind: 'remove', name, at: getTimestamp(), machine }, 'person');
+      await executeCommand(engine, { kind: 'remove', name, at: nowAsIso(), machine }, 'person');
     }
     audit.note('remove', { by: actor, person: name, ...(machine === undefined ? {} : { machine }) });
     // Revoke each client explicitly, so that the audit log contains a revocation event that a restore can replay.
@@ -391,7 +391,7 @@ export class PeopleAdmin {
   private toPersonInfo(person: PersonRecord, clients: readonly ClientRecord[]): PersonInfo {
     const { name, role, created_at, invited_by, machines, invitations, identity, access, removed_at } = person;
     const lastSeenDays = [...machines, ...clients].flatMap(({ last_seen }) => last_seen ?? []).toSorted();
-    const currentTime = getTimestamp();
+    const currentTime = nowAsIso();
     const projects = [...new Set(clients.filter(isActive).map(({ project }) => project))];
     const usersByProject = projects.map((project) => {
       const users = this.deps.engine.clients.listProjectUsers(project).slice(0, MAX_LISTED_USERS + 1);

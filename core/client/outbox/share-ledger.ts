@@ -57,8 +57,8 @@ export function buildLedger(lines: readonly object[]): Ledger {
   const ledger = new Map<string, SharedRecord>();
   for (const record of lines as readonly SharedRecord[]) {
     const { entry, redacted } = { ...ledger.get(record.id), ...record };
-    const hasAllFields = entry === record.entry && redacted === record.redacted;
-    ledger.set(record.id, hasAllFields ? record : { ...record, entry, redacted });
+    const inheritsFields = entry !== record.entry || redacted !== record.redacted;
+    ledger.set(record.id, inheritsFields ? { ...record, entry, redacted } : record);
   }
   return ledger;
 }

@@ -69,11 +69,10 @@ export async function shareEntries(
   if (entries.some(({ id }) => !outcomes.has(id))) {
     // Another process may have sent these entries in the meantime.
     const pendingIds = new Set((await outbox.listPending()).map(({ id }) => id));
-    const wasSentByOtherProcess = ({ id }: { readonly id: string }): boolean =>
-      !pendingIds.has(id) && !outcomes.has(id);
-    for (const { id, sequence } of [...(await readLedger(outbox.folder)).values()].filter(wasSentByOtherProcess))
+    const wasSettledEarlier = ({ id }: { readonly id: string }): boolean => !pendingIds.has(id) && !outcomes.has(id);
+    for (const { id, sequence } of [...(await readLedger(outbox.folder)).values()].filter(wasSettledEarlier))
       outcomes.set(id, { kind: 'shared', id, sequence, duplicate: false });
-    const rejections = (await outbox.listRejected()).filter(({ entry }) => wasSentByOtherProcess(entry));
+    const rejections = (await outbox.listRejected()).filter(({ entry }) => wasSettledEarlier(entry));
     recordOutcomes({ sharedResults: [], rejectedResults: rejections });
   }
   const reason =

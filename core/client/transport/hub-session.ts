@@ -258,8 +258,8 @@ export class HubSession {
     return (await this.request({ kind: 'publish', entries }, 'published')).results;
   }
 
-  syncPage(requestNumber: BodyOf<'sync'>): Promise<ResponseOf<'page'>> {
-    return this.request({ kind: 'sync', ...requestNumber }, 'page');
+  syncPage(body: BodyOf<'sync'>): Promise<ResponseOf<'page'>> {
+    return this.request({ kind: 'sync', ...body }, 'page');
   }
 
   /**
@@ -272,8 +272,8 @@ export class HubSession {
   }
 
   /** @throws HubError `forbidden`, or `invalid` if no entry matches */
-  mark(requestNumber: MarkRequest): Promise<MarkReport> {
-    return this.request({ kind: 'mark', ...requestNumber }, 'marked');
+  mark(body: MarkRequest): Promise<MarkReport> {
+    return this.request({ kind: 'mark', ...body }, 'marked');
   }
 
   async status(): Promise<StatusInfo> {
