@@ -5,6 +5,7 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import { getWarnings } from '../../core/entry/entry-warnings';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { getPersonName } from '../../core/protocol/roles';
+import { coalesce } from '../common/coalesce';
 import { throttle } from '../common/throttle';
 import { findEntry, parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-document-provider';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
@@ -31,6 +32,10 @@ interface PageSubject extends Pick<RulePageContent, 'root' | 'warnings'> {
   readonly reference: RuleReference;
   /** What to show if the rule can't be read. */
   readonly fallback: string;
+}
+
+interface ShownRule extends PageSubject {
+  readonly rule: RulePageData;
 }
 
 export async function showRulePage(
@@ -74,40 +79,55 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     const { webview } = panel;
     webview.options = { enableCommandUris: [OPEN_MATCH_COMMAND], localResourceRoots: [] };
     let shownHtml = '';
+    let shownRule: ShownRule | undefined;
+    let isDisposed = false;
     let drawCount = 0;
     let typingTimer: NodeJS.Timeout | undefined;
     let matches: Matches;
     let hasSearched = false;
     const { service } = this.workspaceRules;
     const matchSearch = new MatchSearch(service);
-    const search = async ({ root, reference }: PageSubject, rule: RulePageData): Promise<Matches> =>
+    const search = async ({ root, reference, rule }: ShownRule): Promise<Matches> =>
       // Listing the project's files runs Git.
       vscode.workspace.isTrusted
         ? matchSearch.find({ root, reference, rule, unsaved: listUnsavedFiles(root) })
         : "Matches aren't listed in Restricted Mode.";
+    const show = (html: string): void => {
+      if (!isDisposed && html !== shownHtml) webview.html = toHtmlDocument((shownHtml = html));
+    };
+    const showRule = (): void => {
+      if (shownRule !== undefined) show(renderRulePage({ ...shownRule, matches }));
+    };
+    const showInsteadOfRule = (html: string): void => {
+      shownRule = undefined;
+      show(html);
+    };
+    // In a large project, files can change faster than it can be searched.
+    const searches = coalesce(async () => {
+      if (shownRule === undefined || !panel.visible) return;
+      matches = await search(shownRule).catch(
+        (error: unknown) => `Couldn't search this project. ${getErrorMessage(error)}`,
+      );
+      hasSearched = true;
+      showRule();
+    });
     const draw = async (): Promise<void> => {
       const currentDraw = ++drawCount;
-      const show = (html: string): void => {
-        if (currentDraw === drawCount && html !== shownHtml) webview.html = toHtmlDocument((shownHtml = html));
-      };
       try {
         const subject = await this.findSubject(uri);
         const rule = subject && (await service.call('describe', subject.root, subject.reference));
+        if (currentDraw !== drawCount) return;
         if (subject === undefined || rule === undefined) {
-          show(markdownToHtml(subject?.fallback ?? 'This rule is no longer available.'));
+          showInsteadOfRule(markdownToHtml(subject?.fallback ?? 'This rule is no longer available.'));
           return;
         }
         if (!hasSearched && rule.checks.length > 0) matches = 'Searching this project…';
-        show(renderRulePage({ ...subject, rule, matches }));
-        if (!panel.visible || currentDraw !== drawCount) return;
-        const result = await search(subject, rule).catch(
-          (error: unknown) => `Couldn't search this project. ${getErrorMessage(error)}`,
-        );
-        if (currentDraw !== drawCount) return;
-        [matches, hasSearched] = [result, true];
-        show(renderRulePage({ ...subject, rule, matches }));
+        shownRule = { ...subject, rule };
+        showRule();
+        searches.request();
       } catch (error) {
-        show(`<p>Couldn't show the rule. ${textToHtml(getErrorMessage(error))}</p>`);
+        if (currentDraw === drawCount)
+          showInsteadOfRule(`<p>Couldn't show the rule. ${textToHtml(getErrorMessage(error))}</p>`);
       }
     };
     const diskThrottle = throttle(DISK_CHANGE_INTERVAL_MS, () => void draw());
@@ -136,7 +156,8 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       listeners.dispose();
       diskThrottle.close();
       clearTimeout(typingTimer);
-      drawCount = Number.NaN;
+      searches.close();
+      isDisposed = true;
     });
     void draw();
   }
