@@ -17,11 +17,14 @@ function findCounterpart(lines: readonly DiffLine[], index: number): DiffLine | 
   return isEditedLine ? lines[start === index ? index + 1 : start] : undefined;
 }
 
+/** Keeps tabs, because a change from a tab to spaces can matter, as in a Makefile. */
+const lineToHtml = (text: string): string => text.split('\t').map(textToHtml).join('\t');
+
 function renderLine({ kind, text }: DiffLine, index: number, lines: readonly DiffLine[]): string {
   const counterpart = findCounterpart(lines, index);
   const [start, change, end] = counterpart === undefined ? [text, '', ''] : splitAtChange(text, counterpart.text);
-  const highlight = change === '' ? '' : `<mark>${textToHtml(change)}</mark>`;
-  return `<${LINE_TAGS[kind]}>${textToHtml(start)}${highlight}${textToHtml(end)}</${LINE_TAGS[kind]}>`;
+  const highlight = change === '' ? '' : `<mark>${lineToHtml(change)}</mark>`;
+  return `<${LINE_TAGS[kind]}>${lineToHtml(start)}${highlight}${lineToHtml(end)}</${LINE_TAGS[kind]}>`;
 }
 
 function renderChange({ title, description, oldText, newText }: RuleTextChange): string {

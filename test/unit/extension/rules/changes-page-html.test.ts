@@ -35,6 +35,11 @@ describe('the review of changed rules', () => {
     assert.ok(html.includes('<del>Always ask first</del><ins>Always <mark>never </mark>ask first</ins>'), html);
   });
 
+  it('tells a tab from a space', () => {
+    const html = render('all:\n\tmake', 'all:\n make').replaceAll(/<\/?mark>/g, '');
+    assert.ok(html.includes('<del>\tmake</del><ins> make</ins>'), html);
+  });
+
   it('shows an invisible character that an update adds', () => {
     assert.doesNotMatch(render('Ask first', 'Ask\u200B first'), /\u200B/);
   });
