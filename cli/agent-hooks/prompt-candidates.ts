@@ -71,10 +71,10 @@ export async function findPromptCandidates(
       view,
     );
     const flags = selectFlags(sql);
-    const entries = matches.flatMap(({ entry, newestId: newestVersion, status }) => {
+    const entries = matches.flatMap(({ entry, newestId, status }) => {
       const { sequence, origin, type, content } = entry;
       const key = entryKey(entry);
-      const isCurrent = newestVersion === undefined && getEntryStatus({ ...entry, standing: status }) === 'holds';
+      const isCurrent = newestId === undefined && getEntryStatus({ ...entry, standing: status }) === 'holds';
       if (!isCurrent || flags[key] !== undefined || isRuleCopy(entry)) return [];
       const location = `${sequence}  ${type}  ${isOtherProjectConvention(entry) ? formatPractice(origin) : origin}`;
       const isImported = [entry.id, entry.supersedes ?? ''].some(isDerivedId);

@@ -33,6 +33,7 @@ export const failedResult = (message: string, advice: string, code: ErrorCode): 
   exitCode: ERROR_CODE_INFO[code].exit,
 });
 
+/** Returns an error's message without the suggested fix, which is printed on a separate line. */
 export const describeFailure = (error: HubError): string => sanitizeLine(error.problem.replace(/\.$/, ''));
 
 export const errorResult = (error: HubError): CheckResult =>

@@ -38,7 +38,6 @@ import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
 import type { PublicAddress } from '../../core/protocol/public-address';
 
-/** Returns an error's message without the suggested fix, which is printed on a separate line. */
 export async function checkConnection(
   connection: Connection | HubError | undefined,
   paths: ProjectPaths,

@@ -47,11 +47,10 @@ export class PromptPage implements vscode.Disposable {
     }
   }
 
-  /** @returns false if the active tab isn't a prompt of this kind */
-  confirm(kind: PromptKind): boolean {
-    if (this.openPrompt?.kind !== kind || !this.openPrompt.panel.active) return false;
-    void this.openPrompt.panel.webview.postMessage('confirm');
-    return true;
+  /** Does nothing unless the active tab is a prompt of this kind. */
+  confirm(kind: PromptKind): void {
+    if (this.openPrompt?.kind === kind && this.openPrompt.panel.active)
+      void this.openPrompt.panel.webview.postMessage('confirm');
   }
 
   dispose(): void {

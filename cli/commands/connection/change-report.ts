@@ -46,11 +46,11 @@ export function formatChangeLines(changes: Partial<LocalChanges>): string[] {
     contested: contestedEntries,
     removed: removedEntries,
     retracted: retractedEntries,
-    behind: outdatedEntries = [],
+    behind: behindEntries = [],
     conflicts = [],
   } = changes;
   const unsharedEntries = (changes.unshared ?? []).filter(({ isLocalGuideline }) => isLocalGuideline !== true);
-  const behindSummary = `${pluralize(outdatedEntries.length, 'entry has', 'entries have')} a newer version on another branch or machine`;
+  const behindSummary = `${pluralize(behindEntries.length, 'entry has', 'entries have')} a newer version on another branch or machine`;
   const unsharedSummary = `${pluralize(unsharedEntries.length, 'entry was', 'entries were')} never shared`;
   return [
     ...conflicts.flatMap((conflict) => ['', sanitizeLine(conflict)]),
@@ -64,7 +64,7 @@ export function formatChangeLines(changes: Partial<LocalChanges>): string[] {
       formatHeading('Retracted. To share a corrected version:', 'ctx share --id <id>'),
       retractedEntries,
     ),
-    ...formatSection(`${behindSummary}. Merge or rebase to update, or ${OVERWRITE_HINT}`, outdatedEntries),
+    ...formatSection(`${behindSummary}. Merge or rebase to update, or ${OVERWRITE_HINT}`, behindEntries),
     ...formatSection(`${unsharedSummary}. To share one: ctx share --id <id>`, unsharedEntries),
   ];
 }

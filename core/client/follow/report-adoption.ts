@@ -33,15 +33,11 @@ async function sendReport({ paths, env, signal }: FetchContext): Promise<readonl
     // Bypass the outbox: by the time a queued report is sent, a teammate may have sent a newer one.
     for (const entry of entries) {
       checkForSecrets(entry);
-      const {
-        sharedResults: sharedEntries,
-        rejectedResults: rejectedEntries,
-        nextStep,
-      } = classifyResults([entry], await session.publish([entry]));
-      const error = rejectedEntries[0]?.error ?? nextStep;
+      const { sharedResults, rejectedResults, nextStep } = classifyResults([entry], await session.publish([entry]));
+      const error = rejectedResults[0]?.error ?? nextStep;
       if (error instanceof HubError) throw error;
       // The ledger lets "ctx retract" find the entry by its number.
-      const records = sharedEntries.map(({ sequence }) => ({ ...entry, sequence }));
+      const records = sharedResults.map(({ sequence }) => ({ ...entry, sequence }));
       await new Outbox(ensureHubFolder(paths, env)).recordSeen(records);
     }
     return notices;
