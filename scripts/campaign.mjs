@@ -39,7 +39,7 @@ const STAGES = [
     jobs: [
       node('oldest-vscode', 'test/integration/extension/run.mjs', '--only', 'floor-host,floor-vsix,floor-ui'),
       node('workbench', 'test/integration/extension/run.mjs', '--only', 'ui'),
-      { name: 'real-agents', run: () => testRealAgents('real-agents') },
+      { name: 'real-agents', run: () => testRealAgents('real-agents', { all: true }) },
       tests('web', 'integration/web'),
     ],
   },

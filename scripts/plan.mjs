@@ -78,13 +78,10 @@ const web = {
   run: () => mocha('web', web.files, { CTX_CHROME: ensureChrome() }),
 };
 
-/** The standard setup of two agents, and the plugin in one. The campaign tests all agents, variants and faults. */
-const MAIN_AGENT_TESTS = '(?:claude|codex) after ctx agent install|claude with the plugin|validates the plugin';
-
 const realAgents = {
   name: 'real-agents',
   files: filesOf('real-agents'),
-  run: () => testRealAgents('real-agents', { CTX_TEST_GREP: MAIN_AGENT_TESTS }),
+  run: () => testRealAgents('real-agents'),
 };
 
 const npmScript = (name, script) => ({ name, run: () => check(name, 'npm', ['run', '--silent', script]) });

@@ -23,23 +23,30 @@ const ISOLATE = isolate('--map-root-user');
 
 export const canIsolate = () => process.platform === 'linux' && process.arch === 'x64' && succeeds(...ISOLATE, 'true');
 
-/** @returns the folder that contains the programs */
-export async function installAgentPrograms() {
+/** The standard setup of two agents, and the plugin in one. */
+const MAIN_TESTS = '(?:claude|codex) after ctx agent install|claude with the plugin|validates the plugin';
+
+/**
+ * Installs the programs that the main tests run, or all of them.
+ * @returns the folder that contains the programs
+ */
+export async function installAgentPrograms({ all = false } = {}) {
   const bin = path.join(FOLDER, 'bin');
   fs.rmSync(bin, { recursive: true, force: true });
   fs.mkdirSync(bin, { recursive: true });
   for (const name of ['package.json', 'package-lock.json'])
     fs.copyFileSync(path.join(root, 'test/real-agents', name), path.join(FOLDER, name));
-  await installLocked(FOLDER);
+  await installLocked(FOLDER, ...(all ? [] : ['--omit=dev']));
   for (const [name, file] of Object.entries(PROGRAMS)) fs.symlinkSync(`../node_modules/${file}`, path.join(bin, name));
   return bin;
 }
 
-export async function testRealAgents(name, moreEnv = {}) {
+/** Runs the main tests, or the tests of all agents, variants and faults. */
+export async function testRealAgents(name, { all = false } = {}) {
   const tests = ['real-agents/*.test.js'];
   // Without the programs, the tests report themselves as not run.
   if (!canIsolate()) return mocha(name, tests);
   // The programs unpack hundreds of megabytes, so their temporary files don't go on the RAM disk.
-  const env = { CTX_AGENT_PROGRAMS: await installAgentPrograms(), TMPDIR: process.env.TMPDIR ?? '/tmp' };
-  return mocha(name, tests, { ...env, ...moreEnv }, [...ISOLATE, process.execPath]);
+  const env = { CTX_AGENT_PROGRAMS: await installAgentPrograms({ all }), TMPDIR: process.env.TMPDIR ?? '/tmp' };
+  return mocha(name, tests, all ? env : { ...env, CTX_TEST_GREP: MAIN_TESTS }, [...ISOLATE, process.execPath]);
 }
