@@ -3,6 +3,7 @@
  * duplicates and lose entries (as if restored from an older backup). It uses the real wire protocol and an in-memory
  * log, and accepts any token of the form `project` or `project:client`.
  */
+import { once } from 'node:events';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { WebSocketServer, type WebSocket } from 'ws';
@@ -56,6 +57,8 @@ export class FakeHub {
 
   constructor(id = '11111111-1111-4111-8111-111111111111') {
     this.id = id;
+    // Like a hub that is too old for sign-in. Without a response, `ctx doctor` would wait for its timeout.
+    this.server.on('request', (_request, response) => response.writeHead(404).end());
     this.server.on('upgrade', (request, socket, head) => {
       socket.on('error', () => undefined);
       if (this.refuseUpgrade !== undefined) {
@@ -100,6 +103,13 @@ export class FakeHub {
   holdAt(sequence: number): void {
     this.heldAt = sequence;
     this.feed();
+  }
+
+  /** Resolves once every client has answered a ping, which proves that it has completed the WebSocket handshake. */
+  async pingAll(): Promise<void> {
+    const pongs = [...this.openSessions].map(({ ws }) => once(ws, 'pong'));
+    for (const { ws } of this.openSessions) ws.ping();
+    await Promise.all(pongs);
   }
 
   cutAll(): void {

@@ -78,6 +78,11 @@ export class PostgresServer {
     await this.restart(`primary_conninfo=${primary.own}`);
   }
 
+  /** What the server has logged since its last start. */
+  get log(): string {
+    return this.running?.stderr() ?? '';
+  }
+
   private get own(): string {
     return `host=127.0.0.1 port=${this.port} user=${USER}`;
   }

@@ -4,10 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
-import { useManualClock } from '../../support/clocks';
+import { HEALTHY_AFTER_MS } from '../../../core/sync/reconnect-backoff';
+import { RemoteClock, useManualClock } from '../../support/clocks';
 import { changeConnection } from '../../support/connection';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
-import { removeTempDirs, until } from '../../support/processes';
+import { removeTempDirs, start, until } from '../../support/processes';
 import { connect, logOf, mirroredIds, newProject, succeeded, type CliProject } from '../../support/projects';
 import { shared } from '../../support/shared-entry';
 import { TcpProxy } from '../../support/tcp-proxy';
@@ -41,13 +42,15 @@ describe('FM-12: address failover', () => {
   const others = (): string[] => logOf(hub).flatMap(({ id, origin }) => (origin === 'writer' ? [id] : []));
 
   it('fails a listener over twice, and back again, when its connection is cut', async () => {
-    const listener = project.start(['connection', 'listen']);
+    const clock = new RemoteClock();
+    const listener = start(['connection', 'listen'], { cwd: project.dir, env: { ...project.env, ...clock.env } });
     await publish('e-1');
     await until('the first is here', () => mirroredIds(project).length === 1);
     for (const [round, at] of [0, 1, 2, 0, 1].entries()) {
-      const now = ways.findIndex(({ open }) => open > 0);
-      assert.notEqual(now, -1);
-      const cut = ways[now];
+      // A session that has lasted this long resets the backoff, which would otherwise double in each round.
+      await clock.advance(HEALTHY_AFTER_MS);
+      await clock.resume();
+      const cut = ways.find(({ open }) => open > 0);
       assert.ok(cut !== undefined);
       cut.mute = at % 2 === 0;
       cut.reset();

@@ -5,10 +5,12 @@
 import assert from 'node:assert/strict';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
+import { useManualClock } from '../../support/clocks';
 import { changeConnection, connectionOf, makeConnection } from '../../support/connection';
 import { FakeHub } from '../../support/fake-hub';
 import { startHub, type HubProcess } from '../../support/hub-process';
-import { removeTempDirs } from '../../support/processes';
+import { removeTempDirs, until } from '../../support/processes';
 import { connect, newProject, succeeded, type CliProject } from '../../support/projects';
 import { TcpProxy } from '../../support/tcp-proxy';
 
@@ -26,6 +28,7 @@ interface Status {
 describe('FM-60: connection diagnostics identify the failing step', () => {
   let hub: HubProcess;
   let project: CliProject;
+  const stopClock = useManualClock();
 
   before(async () => {
     hub = await startHub();
@@ -99,7 +102,18 @@ describe('FM-60: connection diagnostics identify the failing step', () => {
     proxy.mute = true;
     try {
       await changeConnection(project, { hub_addr: proxy.address });
-      await names('tls', 69, /address and port/);
+      const clock = stopClock();
+      let isDone = false;
+      const checking = names('tls', 69, /address and port/).finally(() => (isDone = true));
+      // Skip the timeout of each connection as soon as the proxy has accepted it.
+      const skipTimeouts = async (): Promise<void> => {
+        for (let skipped = 0; ; skipped++) {
+          await until('a command connects, or all are done', () => isDone || proxy.faults > skipped);
+          if (proxy.faults === skipped) return;
+          await clock.advance(REQUEST_TIMEOUT_MS);
+        }
+      };
+      await Promise.all([checking, skipTimeouts()]);
       assert.ok(proxy.faults >= 3);
     } finally {
       await proxy.close();
@@ -160,8 +174,12 @@ describe('FM-60: connection diagnostics identify the failing step', () => {
     fake.mute = true;
     try {
       await makeConnection(project, { hub_addr: await fake.listen() });
-      const { stdout } = await project.ctx(['doctor', '--json']);
-      assert.equal((JSON.parse(stdout) as Doctor).first, 'protocol');
+      const clock = stopClock();
+      const doctor = project.ctx(['doctor', '--json']);
+      await until('doctor has opened a session', () => fake.sessions > 0);
+      await fake.pingAll();
+      await clock.advance(REQUEST_TIMEOUT_MS);
+      assert.equal((JSON.parse((await doctor).stdout) as Doctor).first, 'protocol');
     } finally {
       await fake.close();
     }

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import tls, { type TLSSocket } from 'node:tls';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { machineId, processStartTime } from '../../../core/machine/files/platform';
@@ -109,7 +108,8 @@ describe('a reader that disconnects or sends invalid requests', () => {
   it('does not prevent the hub from stopping', async () => {
     const sockets = await Promise.all(Array.from({ length: 5 * requests.length }, connect));
     for (const [at, socket] of sockets.entries()) socket.write(requests[at % requests.length] ?? '');
-    await delay(5);
+    // The hub is busy with the other requests by the time it has answered one.
+    await Promise.race(sockets.map((socket) => new Promise((resolve) => socket.once('data', resolve))));
     const { code, stderr } = await hub.stop();
     assert.equal(code, 0, stderr);
   });

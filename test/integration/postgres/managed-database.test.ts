@@ -5,13 +5,13 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
+import { Client } from 'pg';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { makeAuthority, makePair, type Authority } from '../../support/certificates';
 import { published } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
-import { removeTempDirs, tempDir } from '../../support/processes';
+import { removeTempDirs, start as startProcess, tempDir, until, userEnv } from '../../support/processes';
 
 describe('managed PostgreSQL (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;
@@ -40,24 +40,37 @@ describe('managed PostgreSQL (not run where there is none: install the package p
     removeTempDirs();
   });
 
+  const settings = (schema: string, query: string): Record<string, string> => ({
+    CTX_HUB_ENGINE: 'postgres',
+    CTX_HUB_ENGINE_URL: `${server.url(schema)}&${query}`,
+  });
   const start = (schema: string, query: string, env: Record<string, string> = {}): Promise<HubProcess> =>
-    startHub({
-      env: { CTX_HUB_ENGINE: 'postgres', CTX_HUB_ENGINE_URL: `${server.url(schema)}&${query}`, ...env },
-      deadlineMs: 30_000,
+    startHub({ env: { ...settings(schema, query), ...env } });
+  /** Returns why a hub can't connect, without waiting until it has stopped retrying. */
+  const readRefusal = async (schema: string, query: string, env: Record<string, string> = {}): Promise<string> => {
+    const home = tempDir('ctx-hub');
+    const hub = startProcess(['hub', 'start', '--port', '0', '--data-dir', path.join(home, 'data')], {
+      cwd: home,
+      env: userEnv(home, { ...settings(schema, query), ...env }),
     });
+    const [, reason = ''] = await hub.says(/is unreachable: (.*) Retrying for up to/, 60_000);
+    hub.process.kill('SIGKILL');
+    await hub.finished;
+    return reason;
+  };
 
   it('verify-ca checks only the CA, and verify-full also checks the host name', async () => {
     const hub = await start('a', `sslmode=verify-ca&sslrootcert=${ours.file}`);
     await hub.stop();
-    await assert.rejects(start('b', `sslmode=verify-ca&sslrootcert=${other.file}`));
-    await assert.rejects(start('b', `sslmode=verify-full&sslrootcert=${ours.file}`));
+    assert.match(await readRefusal('b', `sslmode=verify-ca&sslrootcert=${other.file}`), /verify|issuer|self-signed/);
+    assert.match(await readRefusal('b', `sslmode=verify-full&sslrootcert=${ours.file}`), /does not match/);
     await assert.rejects(start('b', 'sslmode=verify-ca'), /needs sslrootcert=<file> with sslmode=verify-ca/);
   });
 
   it('sslrootcert=system uses the system CAs with sslmode=verify-full', async () => {
     const env = { SSL_CERT_FILE: ours.file };
     // The CA is trusted, but the host name does not match.
-    await assert.rejects(start('c', 'sslmode=verify-full&sslrootcert=system', env), /IP|altnames|does not match/i);
+    assert.match(await readRefusal('c', 'sslmode=verify-full&sslrootcert=system', env), /does not match/);
     await assert.rejects(start('c', 'sslmode=require&sslrootcert=system', env), /needs sslmode=verify-full/);
   });
 
@@ -65,11 +78,15 @@ describe('managed PostgreSQL (not run where there is none: install the package p
     const hub = await start('d', 'sslmode=disable');
     const { token } = await registerClient(hub, 'alpha');
     const session = await openSession({ address: hub.address, token, timeoutMs: 15_000 });
-    const held = server.ask('begin; lock table d.hub, d.entries in access exclusive mode; select pg_sleep(1); commit');
-    await delay(200);
-    const [result] = await session.publish([published('e-1')]);
+    const holder = new Client({ connectionString: server.url('public') });
+    await holder.connect();
+    await holder.query('begin; set local lock_timeout = 0; lock table d.hub, d.entries in access exclusive mode');
+    const publishing = session.publish([published('e-1')]);
+    // The first timeout may be that of a read that was already waiting when the entry arrived.
+    const countTimeouts = (): number => server.log.split('due to lock timeout').length - 1;
+    await until('the hub has timed out twice', () => countTimeouts() >= 2).finally(() => holder.end());
+    const [result] = await publishing;
     assert.ok(result !== undefined && 'sequence' in result, JSON.stringify(result));
-    await held;
     await session.close();
     await hub.stop();
   });
