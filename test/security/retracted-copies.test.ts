@@ -4,9 +4,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { hubCommand } from '../support/hub-log';
 import { type HubProcess, startHub } from '../support/hub-process';
-import { ctx, removeTempDirs, tempDir, until } from '../support/processes';
+import { removeTempDirs, tempDir, until } from '../support/processes';
 import { type CliProject, connect, DECISION_FIELDS, newProject, projectAt, succeeded } from '../support/projects';
 import { unpackReleasedProgram } from '../support/released';
+import { runCommand } from '../support/run-command';
 import { filesContaining } from '../support/scan-files';
 
 describe('copies of retracted text', () => {
@@ -31,7 +32,7 @@ describe('copies of retracted text', () => {
   const run = async (project: CliProject, ...args: string[]): Promise<string> =>
     succeeded(await project.ctx(args)).stdout;
   const runRelease = async (program: string, { dir, env }: CliProject, ...args: string[]): Promise<string> =>
-    succeeded(await ctx(args, { cwd: dir, env, program })).stdout;
+    succeeded(await runCommand(args, { cwd: dir, env, program })).stdout;
   const share = (project: CliProject, id: string, word: string, ...flags: string[]): Promise<string> =>
     run(
       project,

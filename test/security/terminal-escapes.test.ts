@@ -4,7 +4,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { FakeHub } from '../support/fake-hub';
 import { mirrorEntries } from '../support/mirror';
-import { ctx, removeTempDirs, tempDir, until, userEnv } from '../support/processes';
+import { removeTempDirs, tempDir, until, userEnv } from '../support/processes';
+import { runCommand } from '../support/run-command';
 import { shared } from '../support/shared-entry';
 import { hasTerminal, onTerminal, startOnTerminal } from '../support/terminal';
 import { makeProject } from '../support/test-project';
@@ -66,7 +67,7 @@ const STEERS = /[^\n\t\P{C}]|[\u2028\u2029]/u;
 describe('terminal output', () => {
   const dir = path.join(tempDir(), 'p');
   const env = userEnv(tempDir('home'));
-  const run = (...args: string[]): ReturnType<typeof ctx> => ctx(args, { cwd: dir, env });
+  const run = (...args: string[]): ReturnType<typeof runCommand> => runCommand(args, { cwd: dir, env });
 
   before(async () => {
     fs.mkdirSync(dir);

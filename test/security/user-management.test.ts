@@ -22,7 +22,8 @@ import { hubCommand, publishEach, published } from '../support/hub-log';
 import { type HubProcess, registerClient } from '../support/hub-process';
 import { onEachLayout } from '../support/deployments';
 import { invited, joined, type Machine, newMachine, operate, projectSession } from '../support/people';
-import { ctx, type Finished, tempDir, until } from '../support/processes';
+import { type Finished, tempDir, until } from '../support/processes';
+import { runCommand } from '../support/run-command';
 import { fullScale } from '../support/scale';
 
 const people = async (hub: HubProcess): Promise<readonly PersonInfo[]> =>
@@ -196,7 +197,7 @@ onEachLayout('people', (layout) => {
       [77, 77],
     );
     const { env } = machines[0];
-    const again = await ctx(['hub', 'invite', name, '--data-dir', first().dataDir], { cwd: '.', env });
+    const again = await runCommand(['hub', 'invite', name, '--data-dir', first().dataDir], { cwd: '.', env });
     assert.match(again.stderr, new RegExp(`${name} was removed on`), 'a name is never given twice');
   });
 

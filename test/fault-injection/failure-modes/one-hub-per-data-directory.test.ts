@@ -11,16 +11,8 @@ import path from 'node:path';
 import { isProcessAlive } from '../../../core/machine/files/platform';
 import { endedStart } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
-import {
-  ctx,
-  removeTempDirs,
-  start,
-  tempDir,
-  until,
-  userEnv,
-  type Finished,
-  type Running,
-} from '../../support/processes';
+import { removeTempDirs, start, tempDir, until, userEnv, type Finished, type Running } from '../../support/processes';
+import { runCommand } from '../../support/run-command';
 import { scaled } from '../../support/scale';
 
 const RACES = scaled(3, 20);
@@ -40,7 +32,7 @@ describe('FM-28: one hub per data directory', () => {
   let home: string;
   let dataDir: string;
   let bystander: ChildProcess | undefined;
-  const hub = (...args: string[]): Promise<Finished> => ctx(['hub', ...args], { cwd: home, env: userEnv(home) });
+  const hub = (...args: string[]): Promise<Finished> => runCommand(['hub', ...args], { cwd: home, env: userEnv(home) });
   const startArgs = (): string[] => ['hub', 'start', '--port', '0', '--data-dir', dataDir];
 
   /** Starts a process that is not a hub. */

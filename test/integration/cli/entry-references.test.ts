@@ -12,9 +12,10 @@ import { startAgent } from '../../support/agent-client';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { visitPage } from '../../support/web-ui-client';
 import { operate } from '../../support/people';
-import { ctx, removeTempDirs, until } from '../../support/processes';
+import { removeTempDirs, until } from '../../support/processes';
 import { type CliProject, connect, logOf, newProject, succeeded } from '../../support/projects';
 import { unpackReleasedProgram } from '../../support/released';
+import { runCommand } from '../../support/run-command';
 
 describe('references between entries', () => {
   let hub: HubProcess;
@@ -84,7 +85,7 @@ describe('references between entries', () => {
     const program = unpackReleasedProgram('a40b16b');
     const addReleased = async ({ dir, env }: CliProject, id: string, title: string, replaces: string) =>
       succeeded(
-        await ctx(['add', 'convention', title, '--id', id, '--replaces', replaces, '--share'], {
+        await runCommand(['add', 'convention', title, '--id', id, '--replaces', replaces, '--share'], {
           cwd: dir,
           env,
           program,

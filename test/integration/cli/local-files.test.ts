@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { parseContext } from '../../../core/markdown/parse';
 import { mirrorEntries } from '../../support/mirror';
-import { ctx, removeTempDirs, tempDir, userEnv, type Finished } from '../../support/processes';
+import { removeTempDirs, tempDir, userEnv, type Finished } from '../../support/processes';
 import { runCommand } from '../../support/run-command';
 import { shared } from '../../support/shared-entry';
 
@@ -84,11 +84,11 @@ describe('ctx on local files', () => {
     fs.mkdirSync(path.join(dir, '.git'));
     const env = userEnv(tempDir('home'));
     for (const args of [['list'], ['add', 'task', 'Some thing'], ['show', 'x'], ['search', 'x']]) {
-      fails(await ctx(args, { cwd: deep, env }), 78, /ctx init/);
+      fails(await runCommand(args, { cwd: deep, env }), 78, /ctx init/);
     }
-    ok(await ctx(['init'], { cwd: deep, env }));
+    ok(await runCommand(['init'], { cwd: deep, env }));
     assert.ok(fs.existsSync(path.join(dir, '.context', 'TASKS.md')));
-    ok(await ctx(['add', 'task', 'From below'], { cwd: deep, env }));
+    ok(await runCommand(['add', 'task', 'From below'], { cwd: deep, env }));
   });
 
   it('adds all four types with either command syntax', async () => {

@@ -12,7 +12,7 @@ import { sha256Hex } from '../../../core/machine/files/sha256';
 import { formatToken, splitTrust, withTrust } from '../../../core/protocol/token';
 import { clone, edit, git as gitIn } from '../../support/git';
 import { startHub, type HubProcess } from '../../support/hub-process';
-import { ctx, type Finished, hasGit, removeTempDirs, tempDir } from '../../support/processes';
+import { type Finished, hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, logOf, newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
 import { runCommand } from '../../support/run-command';
 import { story } from '../../support/story';
@@ -33,7 +33,7 @@ story('ctx publish --merged', () => {
     git(shop.dir, 'commit', '-qm', 'Merge');
   };
   const invite = async (): Promise<string> => {
-    const invited = await ctx(['hub', 'invite', '--repository', 'shop', '--data-dir', hub.dataDir, '--json'], {
+    const invited = await runCommand(['hub', 'invite', '--repository', 'shop', '--data-dir', hub.dataDir, '--json'], {
       cwd: shop.dir,
       env: shop.env,
     });
@@ -209,7 +209,8 @@ story('ctx publish --merged', () => {
     }
     hub = await startHub({ dataDir, args: ['--port', String(port)] });
     const operator = async (...args: readonly string[]): Promise<string> =>
-      succeeded(await ctx(['hub', ...args, '--data-dir', dataDir, '--json'], { cwd: shop.dir, env: shop.env })).stdout;
+      succeeded(await runCommand(['hub', ...args, '--data-dir', dataDir, '--json'], { cwd: shop.dir, env: shop.env }))
+        .stdout;
     const invited = JSON.parse(await operator('invite', 'repository')) as { line: string; adopted: readonly string[] };
     assert.deepEqual(invited.adopted, []);
     const own = { kind: 'mac', id: 'a'.repeat(16), secret: 'b'.repeat(64) } as const;

@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { freePorts, secretFileIn } from '../../support/cluster-processes';
 import { ctx, removeTempDirs, start, tempDir, until, userEnv, type Running } from '../../support/processes';
+import { runCommand } from '../../support/run-command';
 import { story } from '../../support/story';
 
 story('the first start of a cluster', () => {
@@ -28,7 +29,8 @@ story('the first start of a cluster', () => {
     started.push(running);
     return running;
   };
-  const stop = (): Promise<unknown> => Promise.all(dirs.map((dir) => ctx(['hub', 'stop', '--data-dir', dir], options)));
+  const stop = (): Promise<unknown> =>
+    Promise.all(dirs.map((dir) => runCommand(['hub', 'stop', '--data-dir', dir], options)));
 
   before(async () => {
     ports = await freePorts(dirs.length);
@@ -59,24 +61,24 @@ story('the first start of a cluster', () => {
     const shown = await until(
       'it can be asked',
       async () => {
-        const answer = await ctx(['hub', 'status', '--exit-code', ...dir], options);
+        const answer = await runCommand(['hub', 'status', '--exit-code', ...dir], options);
         return answer.code === 3 ? undefined : answer;
       },
       60_000,
     );
     assert.deepEqual([shown.code, shown.stderr], [1, '']);
     assert.match(shown.stdout, told);
-    const asJson = await ctx(['hub', 'status', '--json', ...dir], options);
+    const asJson = await runCommand(['hub', 'status', '--json', ...dir], options);
     assert.match(asJson.stdout, /"state":"waiting".*"waiting":"Waiting for the other nodes/);
-    const refused = await ctx(['hub', 'peer', 'list', ...dir], options);
+    const refused = await runCommand(['hub', 'peer', 'list', ...dir], options);
     assert.equal(refused.code, 69);
     assert.match(refused.stderr, /is not ready yet\. Waiting for the other nodes/);
-    const stopped = await ctx(['hub', 'stop', ...dir], options);
+    const stopped = await runCommand(['hub', 'stop', ...dir], options);
     assert.deepEqual([stopped.code, stopped.stderr], [0, '']);
     assert.match(stopped.stdout, /has stopped/);
     assert.equal((await waiting.finished).code, 69);
     for (const name of ['hub.lock', 'hub.json']) assert.ok(!fs.existsSync(path.join(dirs[0] ?? '', name)), name);
-    assert.match((await ctx(['hub', 'status', '--exit-code', ...dir], options)).stdout, /not running/);
+    assert.match((await runCommand(['hub', 'status', '--exit-code', ...dir], options)).stdout, /not running/);
   });
 
   it('while waiting in the foreground: a stop or a signal exits with 0, as for a serving hub', async () => {
@@ -85,16 +87,17 @@ story('the first start of a cluster', () => {
       await until(
         'it waits',
         async () => {
-          const { stdout } = await ctx(['hub', 'status', '--data-dir', dirs[0] ?? ''], options);
+          const { stdout } = await runCommand(['hub', 'status', '--data-dir', dirs[0] ?? ''], options);
           return stdout.includes('Waiting for');
         },
         60_000,
       );
       // A remote status check also shows that the node is running but not serving clients.
       const remote = ['hub', 'status', '--addr', `127.0.0.1:${ports[0]}`, '--exit-code'];
-      const seen = await ctx(remote, options);
+      const seen = await runCommand(remote, options);
       assert.equal(seen.code, 1, seen.stderr);
-      if (end === 'stop') assert.equal((await ctx(['hub', 'stop', '--data-dir', dirs[0] ?? ''], options)).code, 0);
+      if (end === 'stop')
+        assert.equal((await runCommand(['hub', 'stop', '--data-dir', dirs[0] ?? ''], options)).code, 0);
       else waiting.process.kill(end);
       assert.equal((await waiting.finished).code, 0);
     }

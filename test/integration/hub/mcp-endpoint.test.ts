@@ -5,8 +5,9 @@ import path from 'node:path';
 import { connectAgent, type Revision } from '../../support/agent-client';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { commit, git } from '../../support/git';
-import { ctx, hasGit, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
+import { hasGit, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
+import { runCommand } from '../../support/run-command';
 
 interface Invited {
   readonly url: string;
@@ -20,7 +21,7 @@ describe('/mcp on a hub', () => {
   let invited: Invited;
 
   const operator = async (...args: readonly string[]): Promise<string> =>
-    succeeded(await ctx(['hub', ...args, '--data-dir', hub.dataDir], { cwd: shop.dir, env: shop.env })).stdout;
+    succeeded(await runCommand(['hub', ...args, '--data-dir', hub.dataDir], { cwd: shop.dir, env: shop.env })).stdout;
   const tokenOf = ({ header }: Invited): string => header.replace('Authorization: Bearer ', '');
   const search = async (query: string, revision?: Revision): Promise<string> => {
     const agent = await connectAgent(hub.address, tokenOf(invited), revision);
@@ -91,11 +92,11 @@ describe('/mcp on a hub', () => {
   it('lets any number of machines read with the same token, and none write', async () => {
     for (const name of ['one', 'two']) {
       const job = { cwd: tempDir(name), env: { ...userEnv(tempDir('ctx-job')), CTX_JOIN: invited.line } };
-      assert.match(succeeded(await ctx(['join'], job)).stdout, /as helper@agent$/m);
-      assert.match(succeeded(await ctx(['search', 'dates UTC'], job)).stdout, /Dates are in UTC/);
-      assert.equal((await ctx(['hub', 'people'], job)).code, 77);
+      assert.match(succeeded(await runCommand(['join'], job)).stdout, /as helper@agent$/m);
+      assert.match(succeeded(await runCommand(['search', 'dates UTC'], job)).stdout, /Dates are in UTC/);
+      assert.equal((await runCommand(['hub', 'people'], job)).code, 77);
       fs.mkdirSync(path.join(job.cwd, '.context'));
-      const refused = await ctx(['connection', 'register'], job);
+      const refused = await runCommand(['connection', 'register'], job);
       assert.equal(refused.code, 77, refused.stderr);
       assert.match(refused.stderr, /helper's token is read-only.*ctx hub invite/);
     }

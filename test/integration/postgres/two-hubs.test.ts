@@ -15,7 +15,8 @@ import { type HubProcess, registerClient, startHub } from '../../support/hub-pro
 import { linesIn } from '../../support/postgres-lab';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { scaled } from '../../support/scale';
-import { ctx, type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
+import { type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
+import { runCommand } from '../../support/run-command';
 
 describe('two hubs over one PostgreSQL (not run where there is none: install the package postgresql)', () => {
   let server: PostgresServer;
@@ -30,7 +31,7 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     });
   const hubCommand = (hub: HubProcess, ...args: readonly string[]): Promise<Finished> => {
     const home = path.dirname(hub.dataDir);
-    return ctx(['hub', ...args, '--data-dir', hub.dataDir], { cwd: home, env: userEnv(home) });
+    return runCommand(['hub', ...args, '--data-dir', hub.dataDir], { cwd: home, env: userEnv(home) });
   };
 
   before(async function () {
@@ -89,7 +90,10 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     );
     assert.match(shown.stdout, place);
     const home = path.dirname(first.dataDir);
-    const checked = await ctx(['doctor'], { cwd: home, env: userEnv(home, { CTX_HUB_DATA_DIR: first.dataDir }) });
+    const checked = await runCommand(['doctor'], {
+      cwd: home,
+      env: userEnv(home, { CTX_HUB_DATA_DIR: first.dataDir }),
+    });
     assert.match(
       checked.stdout,
       /^ok +local hub .* engine postgres, PostgreSQL .* no synchronous standby; \d hub processes$/m,

@@ -5,9 +5,10 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ctx, removeTempDirs, tempDir, userEnv } from '../../support/processes';
+import { removeTempDirs, tempDir, userEnv } from '../../support/processes';
 import { startHub } from '../../support/hub-process';
 import { connect, newProject, succeeded } from '../../support/projects';
+import { runCommand } from '../../support/run-command';
 
 const PLACES = ['README.md', 'docs', 'core', 'cli', 'hub', 'extension', 'agent-plugin', 'deploy', 'package.json'];
 
@@ -48,7 +49,7 @@ describe('suggested commands', () => {
   it('point to the relevant help after a usage error', async () => {
     const home = tempDir();
     const hintAfter = async (...args: string[]): Promise<string | undefined> =>
-      /^For usage, run (.*)\.$/m.exec((await ctx(args, { cwd: home, env: userEnv(home) })).stderr)?.[1];
+      /^For usage, run (.*)\.$/m.exec((await runCommand(args, { cwd: home, env: userEnv(home) })).stderr)?.[1];
     assert.equal(await hintAfter('task', 'finish', '1'), 'ctx task --help');
     assert.equal(await hintAfter('publish', '--id'), 'ctx publish --help');
     assert.equal(await hintAfter('hub', 'start', '--prot', '1'), 'ctx hub start --help');
@@ -57,7 +58,7 @@ describe('suggested commands', () => {
 
   it('exist, with their flags', async () => {
     const home = tempDir();
-    const { stdout } = succeeded(await ctx(['completion', 'bash'], { cwd: home, env: userEnv(home) }));
+    const { stdout } = succeeded(await runCommand(['completion', 'bash'], { cwd: home, env: userEnv(home) }));
     const known = new Map(
       [...stdout.matchAll(/^ {8}'([^']*)'\) words='([^']*--help[^']*)' ;;$/gm)].map(([, name = '', flags = '']) => [
         name,
