@@ -1,5 +1,6 @@
 // Mocha loads this file before the tests.
 const path = require('node:path');
+const tls = require('node:tls');
 const { configureGlobal } = require('fast-check');
 const { optimizeLess } = require('./optimize-less.cjs');
 
@@ -11,10 +12,13 @@ configureGlobal({ seed: Number(process.env.CTX_SEED ?? 1) });
 process.env.CTX_CODE_CACHE ??= path.join(__dirname, '../../dist-test/code-cache');
 const preloads = ['code-cache.cjs'];
 
-// Full-scale tests measure performance, so they keep V8's defaults.
+// Full-scale tests measure performance, so they keep the defaults.
 if (process.env.CTX_TEST_SCALE !== 'full') {
   preloads.push('optimize-less.cjs');
   optimizeLess();
+  // Tests open thousands of connections to loopback. X25519 is Node's first choice, but a system's OpenSSL settings may
+  // put P-384 first, which makes each handshake several times as expensive.
+  tls.DEFAULT_ECDH_CURVE = 'X25519:P-256:P-384:P-521';
 }
 
 const options = preloads.map((name) => `--require ${JSON.stringify(path.join(__dirname, name))}`);
