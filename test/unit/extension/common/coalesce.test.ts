@@ -1,7 +1,7 @@
 /** A rule's page asks for a search on every file change, and a search can take longer than the time between changes. */
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
-import { coalesce } from '../../../extension/common/coalesce';
+import { coalesce } from '../../../../extension/common/coalesce';
 
 describe('coalesced tasks', () => {
   let finishers: (() => void)[];
