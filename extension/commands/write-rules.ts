@@ -6,6 +6,7 @@ import { toPlainTitle } from '../../core/entry/untrusted-text';
 import type { RuleDefinition } from '../../core/rules/format-rule';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/limits';
 import { toMessageText } from '../common/safe-text';
+import { saveDocument } from '../common/save-document';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { Project } from '../project/project';
 import { confirmChanges, confirmRule } from '../rules/confirm-rule-page';
@@ -149,7 +150,7 @@ export async function shareRule(app: App, argument: unknown): Promise<void> {
   const document = vscode.workspace.textDocuments.find(
     (openDocument) => openDocument.isDirty && openDocument.uri.fsPath === file,
   );
-  if (document !== undefined && !(await document.save())) return;
+  if (document !== undefined) await saveDocument(document);
   await Promise.all(workspace.all.map((state) => state.reload()));
   const rule = workspace.findLocalRule(file);
   if (rule !== undefined && workspace.isNested(rule.root)) return void offerWorkspaceFolder(rule.root);

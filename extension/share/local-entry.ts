@@ -11,17 +11,9 @@ import { parseContext, getSharedContent } from '../../core/markdown/parse';
 import { renderDraft } from '../../core/markdown/render';
 import type { EntryType, PublishedEntry, StoredEntry } from '../../core/entry/entry';
 import { toEntryTimestamp } from '../../core/entry/entry-time';
-import { HubError } from '../../core/base/errors';
+import { saveDocument } from '../common/save-document';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
-
-/** @throws HubError `io_failed` */
-async function saveDocument(document: vscode.TextDocument): Promise<void> {
-  // Auto Save may already have saved the document.
-  if ((await document.save()) || !document.isDirty) return;
-  const problem = `${document.fileName} has unsaved changes and could not be saved.`;
-  throw new HubError('io_failed', `${problem} Save it and try again.`);
-}
 
 /** Saves the unsaved edits in a project's `.context` folder. */
 export async function saveContextFiles({ paths }: Project): Promise<void> {

@@ -147,6 +147,22 @@ story('sharing', () => {
     assert.equal(row.entry.origin, 'alpha');
   });
 
+  it('shares an entry while Auto Save is still saving its file', async () => {
+    const title = 'Wait for a running save';
+    const editor = await show(project('alpha').files.convention);
+    const { document } = editor;
+    await editor.edit((edit) => edit.insert(document.positionAt(document.getText().length), `\n- ${title}\n`));
+    let sharing: Promise<unknown> | undefined;
+    // Like a slow formatter, this holds up the save until VS Code stops waiting for it.
+    const listener = vscode.workspace.onWillSaveTextDocument((event) => {
+      listener.dispose();
+      sharing = run('shareEntry', placeIn(document, title));
+      event.waitUntil(sharing.then(() => []));
+    });
+    await document.save();
+    shared(await sharing);
+  });
+
   it('shares the entry that the user chose, even if saving the file moves it', async () => {
     const title = 'Formatters may move entries';
     const editor = await show(project('beta').files.convention);
