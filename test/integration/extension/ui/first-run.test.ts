@@ -113,7 +113,7 @@ story('the first run', function () {
     const fix = window.page.locator('.action-widget .monaco-list-row.focused', {
       hasText: 'Replace with "logger.info"',
     });
-    await pressUntil(['Escape', 'Control+.'], fix);
+    await window.screenshotThemes('first-run-quick-fix', () => pressUntil(['Escape', 'Control+.'], fix));
     await window.page.keyboard.press('Enter');
     await line(/logger\.info\('added'/).waitFor();
     await window.webview.getByText('1 match in this project').waitFor();
@@ -149,13 +149,16 @@ story('the first run', function () {
     await choice(/Forbid parseFloat\(\).*1 match in 1 file/).click();
     await prompt('Name the Rule').waitFor();
     await window.page.keyboard.press('Escape');
+    assert.deepEqual(fs.readdirSync(path.join(shop, '.context/rules')), ['no-console-log.md']);
+  });
+
+  it('links to the remaining guidelines once their view is gone', async () => {
     await window.palette('Close All Editors', 'View');
-    await window.palette('Turn into Rule');
+    await window.welcome('To check more').getByText('turn a guideline into a rule').click();
     await prompt('AGENTS.md has 3 guidelines without a rule').waitFor();
     await choice(/parseFloat.*1 match/).waitFor();
     await window.screenshotThemes('first-run-guidelines');
     await window.page.keyboard.press('Escape');
-    assert.deepEqual(fs.readdirSync(path.join(shop, '.context/rules')), ['no-console-log.md']);
   });
 
   it('copies the procedure for an agent if the editor has no chat', async () => {
