@@ -66,7 +66,7 @@ export function describeFix(fix: string, pattern: string): SummaryText {
   const references = listReferences(fix);
   const [firstReference, lastReference] = [references[0], references.at(-1)];
   if (firstReference === undefined || lastReference === undefined)
-    return ['The fix replaces it with ', { code: unescapeDollars(fix) }];
+    return ['The fix replaces the match with ', { code: unescapeDollars(fix) }];
 
   const source = pattern.replace(IGNORE_CASE_PREFIX, '');
   const groups = listCaptureGroups(source);
@@ -93,5 +93,5 @@ export function describeFix(fix: string, pattern: string): SummaryText {
       ? [{ code: reference }, ' is the whole match']
       : [{ code: reference }, ' is the text that matches ', { code: source.slice(group.start, group.end) }];
   });
-  return ['The fix replaces it with ', { code: fix }, ', where ', ...joinTexts(explanations, ' and ')];
+  return ['The fix replaces the match with ', { code: fix }, ', where ', ...joinTexts(explanations, ' and ')];
 }

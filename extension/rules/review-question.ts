@@ -7,7 +7,7 @@ export function formatReviewQuestion(
   project: string,
   isConnected: boolean,
 ): string {
-  if (!isNewSource) return `Accept these changes from ${source} in ${project}?`;
+  if (!isNewSource) return `Accept these changes from ${source} in ${project}? To decide later, close this tab.`;
   const report = isConnected ? ` The hub will show which rules ${project} follows or turns off.` : '';
   return `Follow these rules in ${project}? Your AI agents will follow them too.${report}`;
 }

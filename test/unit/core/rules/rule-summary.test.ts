@@ -27,7 +27,7 @@ describe("a rule's summary", () => {
       'Forbids `fetch(`',
       'Unless `api.fetch` matches',
       'Skips comments',
-      'The fix replaces it with `get(`',
+      'The fix replaces the match with `get(`',
       'Message: Ask',
     ],
     [
@@ -41,10 +41,10 @@ describe("a rule's summary", () => {
   }
 
   const fixes = [
-    [String.raw`\bcost\b`, '$$cost', 'The fix replaces it with `$cost`'],
+    [String.raw`\bcost\b`, '$$cost', 'The fix replaces the match with `$cost`'],
     [String.raw`(?i)(\s)FLOAT\b`, '$1NUMERIC', 'The fix replaces `FLOAT` with `NUMERIC`'],
     [String.raw`\.only(?P<call>[(])`, '${call}', 'The fix removes `.only`'],
-    [String.raw`\bTODO\b`, '$0(name)', 'The fix replaces it with `$0(name)`, where `$0` is the whole match'],
+    [String.raw`\bTODO\b`, '$0(name)', 'The fix replaces the match with `$0(name)`, where `$0` is the whole match'],
     [String.raw`(a)=(b)`, '$2=$1', 'where `$2` is the text that matches `(b)` and `$1` is the text that matches `(a)`'],
     [String.raw`(?:x|[(])\((\w+(\d))\)`, 'y($1)', 'with `y($1)`, where `$1` is the text that matches `(\\w+(\\d))`'],
     // The group repeats, so the fix drops more than the text after it.
@@ -59,7 +59,7 @@ describe("a rule's summary", () => {
 
   it('fits a check in one line of plain text', () => {
     const check = { description: String.raw`Forbids: \bvar\b (the fix is let)`, pattern: String.raw`\bvar\b` };
-    assert.equal(formatCheckSummary(check), 'Forbids "var". The fix replaces it with "let"');
+    assert.equal(formatCheckSummary(check), 'Forbids "var". The fix replaces the match with "let"');
   });
 
   it('lists excluded files in words', () => {
