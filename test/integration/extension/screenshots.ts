@@ -78,6 +78,8 @@ const SETTINGS = {
   'editor.folding': false,
   'breadcrumbs.enabled': false,
   'workbench.layoutControl.enabled': false,
+  // By default, VS Code capitalizes each word of a heading, which turns the product's name into "Ctx Hub".
+  'workbench.experimental.modernUIUppercaseViewHeaders': true,
 };
 
 async function shareSamples(hub: HubProcess, samples: readonly Sample[]): Promise<void> {
@@ -92,8 +94,8 @@ async function shareSamples(hub: HubProcess, samples: readonly Sample[]): Promis
 
 /** Crops the window to one part. The walkthrough shows an image about 425 px wide, too small for a whole window. */
 const FRAMES = {
-  wideWindow: { width: 980, part: '.monaco-workbench', height: WINDOW_HEIGHT },
-  window: { width: 940, part: '.monaco-workbench', height: WINDOW_HEIGHT },
+  shortWindow: { width: 980, part: '.monaco-workbench', height: 450 },
+  window: { width: 1040, part: '.monaco-workbench', height: WINDOW_HEIGHT },
   sidebar: { width: 940, part: '.part.sidebar', height: 332 },
   welcome: { width: 940, part: '.part.sidebar', height: 286 },
   editor: { width: 850, part: '.part.editor', height: 320 },
@@ -125,11 +127,12 @@ class Camera extends Driver {
     const { page } = this;
     const { width, part, height } = FRAMES[frame];
     await page.evaluate(RESUME_DRAWING);
-    await page.setViewportSize({ width, height: WINDOW_HEIGHT });
+    const windowHeight = part === '.monaco-workbench' ? height : WINDOW_HEIGHT;
+    await page.setViewportSize({ width, height: windowHeight });
     const isResized = async (): Promise<boolean> =>
       Math.abs((await getBox(page.locator('.part.statusbar'))).width - width) < 30;
     await until('the window is resized', isResized, 60_000);
-    await page.mouse.move(400, 524);
+    await page.mouse.move(500, windowHeight - 16);
     // Wait for temporary status bar messages to disappear.
     await page.locator('.statusbar .codicon-check').waitFor({ state: 'hidden' });
     for (const theme of themes) {
@@ -230,7 +233,7 @@ async function captureRuleViolation(window: Camera, hub: HubProcess, folder: str
   };
   await window.capture({ name: 'violation', frame: 'editor', isReady });
   await window.resizeSideBar(RULES_WIDTH);
-  await window.capture({ name: 'rules', frame: 'wideWindow', isReady });
+  await window.capture({ name: 'rules', frame: 'shortWindow', isReady });
 }
 
 export async function takeScreenshots({ shots, ...setup }: UiSetup): Promise<void> {
