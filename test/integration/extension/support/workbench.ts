@@ -268,7 +268,8 @@ export async function openWorkbench(options: WorkbenchOptions): Promise<Workbenc
 
 async function goTo(context: BrowserContext, port: number, window: WindowOptions): Promise<Page> {
   const page = await context.newPage();
-  page.on('pageerror', (error) => console.error(`[page error] ${error.message}`));
+  // The stack tells VS Code's own errors from those of the extension's pages.
+  page.on('pageerror', (error) => console.error(`[page error] ${error.stack ?? error.message}`));
   await window.prepare?.(page);
   const payload = JSON.stringify([['skipWelcome', 'true'], ['skipReleaseNotes', 'true'], ...(window.payload ?? [])]);
   const query = new URLSearchParams({

@@ -185,7 +185,12 @@ story('a feed with many projects', function () {
 
   it('marks a received entry as outdated and retracts a local one', async () => {
     const { page } = shop;
-    await shop.contextMenu(shop.row('Crash reports need consent'), 'Mark as Outdated');
+    // The feed may still be refreshing, and VS Code drops a menu's row while its tree is being refreshed.
+    const choose = async (): Promise<boolean> => {
+      await shop.contextMenu(shop.row('Crash reports need consent'), 'Mark as Outdated');
+      return isIn(shop.input, 'visible', 10_000);
+    };
+    await until('it asks what changed', choose, 60_000);
     await shop.answer([['What changed?', 'The app store asks for it now']]);
     await shop.status(/Marked as outdated/);
     await shop.row('Crash reports need consent').filter({ hasText: 'outdated' }).waitFor();
