@@ -16,3 +16,12 @@ exports.optimizeLess = () => {
 
 // When preloaded into a hub, wait until it has loaded its modules, because changing a flag also disables their caches.
 if (process.argv[2] === 'hub' && process.argv[3] === 'start') setImmediate(exports.optimizeLess);
+else {
+  // `fetch` parses HTTP in WebAssembly, and optimizing that parser would take a third of a short command's CPU time.
+  const { compile } = WebAssembly;
+  WebAssembly.compile = (...args) => {
+    WebAssembly.compile = compile;
+    exports.optimizeLess();
+    return compile(...args);
+  };
+}

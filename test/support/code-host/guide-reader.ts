@@ -41,7 +41,7 @@ export class GuideReader {
     fs.writeFileSync(path.join(home, '.gitconfig'), GIT_CONFIG);
     fs.writeFileSync(path.join(home, '.git-credentials'), `${serverUrl.replace('//', `//operator:${token}@`)}\n`);
     const env = {
-      CTX_CODE_CACHE: CACHED_CODE['CTX_CODE_CACHE'],
+      ...CACHED_CODE,
       PATH: `${home}/bin:${path.dirname(process.execPath)}:/usr/local/bin:/usr/bin:/bin`,
       HOME: home,
       NO_COLOR: '1',

@@ -28,7 +28,7 @@ export class JobMachine {
     const recorder = `#!/bin/sh\necho "$*" >> '${this.dir}/git-arguments'\nexec '${findGit() ?? ''}' "$@"\n`;
     fs.writeFileSync(path.join(bin, 'git'), recorder, { mode: 0o755 });
     const PATH = [bin, path.dirname(process.execPath), process.env['PATH']].join(path.delimiter);
-    this.env = { CTX_CODE_CACHE: CACHED_CODE['CTX_CODE_CACHE'], ...host.gitEnv, PATH, HOME: home, TMPDIR: tmp };
+    this.env = { ...CACHED_CODE, ...host.gitEnv, PATH, HOME: home, TMPDIR: tmp };
   }
 
   git(...args: readonly string[]): void {
