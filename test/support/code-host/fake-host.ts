@@ -155,7 +155,8 @@ export class FakeHost {
     const { certFile, keyFile } = await makePair(this.dir, 'git', { authority });
     const pair = { cert: fs.readFileSync(certFile), key: fs.readFileSync(keyFile) };
     this.serverUrl = `https://${await listen(https.createServer(pair, handle))}`;
-    this.gitEnv = { GIT_SSL_CAINFO: authority.file };
+    // Without an empty CA folder, Git would also parse every system certificate for each connection.
+    this.gitEnv = { GIT_SSL_CAINFO: authority.file, GIT_SSL_CAPATH: tempDir() };
     return this;
   }
 
