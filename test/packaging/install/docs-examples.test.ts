@@ -9,6 +9,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { freePorts } from '../../support/cluster-processes';
 import { CACHED_CODE, CTX, removeTempDirs, tempDir, userEnv } from '../../support/processes';
+import { runCommand } from '../../support/run-command';
 
 const PAGES = [
   'README.md',
@@ -50,7 +51,7 @@ const escape = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\
 const pattern = (expected: string): RegExp =>
   new RegExp(`^${expected.trim().split('…').map(escape).join('[\\s\\S]*?')}$`);
 
-function outputs(page: string, examples: readonly Example[], ports: readonly number[]): Printed[] {
+async function outputs(page: string, examples: readonly Example[], ports: readonly number[]): Promise<Printed[]> {
   const pairs = PAGES_PORTS.map((shown, at) => [shown, String(ports[at])] as const);
   const here = (text: string): string => pairs.reduce((done, [shown, port]) => done.replaceAll(shown, port), text);
   const asShown = (text: string): string => pairs.reduce((done, [shown, port]) => done.replaceAll(port, shown), text);
@@ -68,7 +69,7 @@ function outputs(page: string, examples: readonly Example[], ports: readonly num
   const done = spawnSync('sh', ['-c', `exec 2>&1\n${script}`], { cwd: home, env, encoding: 'utf8', timeout: 220_000 });
   const folders = fs.readdirSync(home).filter((name) => fs.existsSync(path.join(home, name, 'hub.json')));
   for (const more of [[], ...folders.map((name) => ['--data-dir', name])]) {
-    spawnSync(process.execPath, [CTX, 'hub', 'stop', ...more], { cwd: home, env });
+    await runCommand(['hub', 'stop', ...more], { cwd: home, env: userEnv(home) });
   }
   const parts = [...done.stdout.matchAll(new RegExp(`([\\s\\S]*?)${mark}(\\d+)\\n`, 'g'))];
   assert.equal(parts.length, examples.length, `${page}: a command ended the session:\n${done.stdout}`);
@@ -87,7 +88,7 @@ describe('documentation examples', () => {
     it(`${page}: commands print the documented output`, async function () {
       if (process.platform === 'win32') this.skip();
       this.timeout(240_000);
-      const printed = outputs(page, examples, (await freePorts(PAGES_PORTS.length)).toSorted());
+      const printed = await outputs(page, examples, (await freePorts(PAGES_PORTS.length)).toSorted());
       for (const [at, { command, expected }] of examples.entries()) {
         const { text, code } = printed[at] ?? { text: '', code: -1 };
         assert.equal(code, 0, `${page}: $ ${command}\n${text}`);
