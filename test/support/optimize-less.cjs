@@ -14,9 +14,19 @@ exports.optimizeLess = () => {
   );
 };
 
+/**
+ * Tests open thousands of connections to loopback. X25519 is Node's first choice, but a system's OpenSSL settings may
+ * put P-384 first, which makes each handshake several times as expensive.
+ */
+exports.preferX25519 = () => {
+  require('node:tls').DEFAULT_ECDH_CURVE = 'X25519:P-256:P-384:P-521';
+};
+
 // When preloaded into a hub, wait until it has loaded its modules, because changing a flag also disables their caches.
-if (process.argv[2] === 'hub' && process.argv[3] === 'start') setImmediate(exports.optimizeLess);
-else {
+if (process.argv[2] === 'hub' && process.argv[3] === 'start') {
+  exports.preferX25519();
+  setImmediate(exports.optimizeLess);
+} else {
   // `fetch` parses HTTP in WebAssembly, and optimizing that parser would take a third of a short command's CPU time.
   const { compile } = WebAssembly;
   WebAssembly.compile = (...args) => {

@@ -1,8 +1,7 @@
 // Mocha loads this file before the tests.
 const path = require('node:path');
-const tls = require('node:tls');
 const { configureGlobal } = require('fast-check');
-const { optimizeLess } = require('./optimize-less.cjs');
+const { optimizeLess, preferX25519 } = require('./optimize-less.cjs');
 
 // A fixed seed makes failures of property tests reproducible. `npm run campaign` overrides it.
 configureGlobal({ seed: Number(process.env.CTX_SEED ?? 1) });
@@ -16,9 +15,7 @@ const preloads = ['code-cache.cjs'];
 if (process.env.CTX_TEST_SCALE !== 'full') {
   preloads.push('optimize-less.cjs');
   optimizeLess();
-  // Tests open thousands of connections to loopback. X25519 is Node's first choice, but a system's OpenSSL settings may
-  // put P-384 first, which makes each handshake several times as expensive.
-  tls.DEFAULT_ECDH_CURVE = 'X25519:P-256:P-384:P-521';
+  preferX25519();
 }
 
 const options = preloads.map((name) => `--require ${JSON.stringify(path.join(__dirname, name))}`);
