@@ -80,7 +80,7 @@ export function describeFix(fix: string, pattern: string): SummaryText {
   const keepsStart = fix.startsWith(firstReference) && firstGroup?.start === 0;
   const keepsEnd = fix.endsWith(lastReference) && lastGroup?.end === source.length;
   const oldText = toLiteral(source.slice(keepsStart ? firstGroup.end : 0, keepsEnd ? lastGroup.start : undefined));
-  if (oldText && references.length === Number(keepsStart) + Number(keepsEnd)) {
+  if (oldText?.trim() && references.length === Number(keepsStart) + Number(keepsEnd)) {
     const newText = fix.slice(keepsStart ? firstReference.length : 0, keepsEnd ? -lastReference.length : undefined);
     return newText === ''
       ? ['The fix removes ', { code: oldText }]

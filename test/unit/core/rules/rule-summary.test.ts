@@ -47,6 +47,12 @@ describe("a rule's summary", () => {
     [String.raw`\bTODO\b`, '$0(name)', 'The fix replaces the match with `$0(name)`, where `$0` is the whole match'],
     [String.raw`(a)=(b)`, '$2=$1', 'where `$2` is the text that matches `(b)` and `$1` is the text that matches `(a)`'],
     [String.raw`(?:x|[(])\((\w+(\d))\)`, 'y($1)', 'with `y($1)`, where `$1` is the text that matches `(\\w+(\\d))`'],
+    // Quoting only whitespace would say nothing.
+    [
+      String.raw`(\w)\s+(;)`,
+      '$1$2',
+      'The fix replaces the match with `$1$2`, where `$1` is the text that matches `(\\w)` and `$2` is the text that matches `(;)`',
+    ],
     // The group repeats, so the fix drops more than the text after it.
     [String.raw`(a)+b`, '$1c', 'with `$1c`, where `$1` is the text that matches `(a)`'],
   ] as const;
