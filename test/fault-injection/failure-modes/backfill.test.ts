@@ -5,7 +5,7 @@
 import path from 'node:path';
 import assert from 'node:assert/strict';
 import { startHub, type HubProcess } from '../../support/hub-process';
-import { ctx, preloading, removeTempDirs, until } from '../../support/processes';
+import { removeTempDirs, until } from '../../support/processes';
 import { connect, DECISION_FIELDS, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 import { scaled } from '../../support/scale';
 
@@ -84,16 +84,22 @@ describe('FM-18: backfill', function () {
   });
 
   it('delivers every confirmed outbox entry once after a kill -9 at any point of a share', async () => {
+    const rounds = scaled(12, 200);
     const titleOf = (round: number): string => `Killed in round ${round}.`;
-    let rounds = 0;
-    for (let isKilled = true; isKilled; rounds++) {
-      const step = String(1 + rounds * scaled(4, 1));
-      const env = { ...project.env, ...preloading('faults/kill-at-step.cjs'), CTX_KILL_AT_STEP: step };
-      const finished = await ctx(['connection', 'publish', 'learning', titleOf(rounds)], { cwd: project.dir, env });
-      isKilled = finished.signal === 'SIGKILL';
-      if (!isKilled) succeeded(finished);
+    const publish = ['connection', 'publish', 'learning'];
+    const began = performance.now();
+    succeeded(await project.ctx([...publish, titleOf(0)]));
+    const wholeMs = performance.now() - began;
+    let killed = 0;
+    for (let round = 1; round < rounds; round++) {
+      const running = project.start([...publish, titleOf(round)]);
+      // Kill the process at various points in the second half of its run, because Node spends the first half starting
+      // up.
+      const timer = setTimeout(() => running.process.kill('SIGKILL'), wholeMs * (0.4 + (0.7 * round) / rounds));
+      if ((await running.finished).signal === 'SIGKILL') killed++;
+      clearTimeout(timer);
     }
-    assert.ok(rounds > 3, `only ${rounds - 1} commands were killed`);
+    assert.ok(killed >= rounds / 4, `only ${killed} were killed in time`);
     const confirmed = ['hub/outbox.jsonl', 'hub/shared.jsonl'].map((name) => project.read(name)).join('');
     succeeded(await project.ctx(['connection', 'publish']));
     const stored = titles();
