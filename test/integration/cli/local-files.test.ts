@@ -247,7 +247,7 @@ describe('ctx on local files', () => {
     ok(await run(['add', 'decision', 'Own decision', ...DECISION]));
     const foreign = shared('f-1', { content: 'Foreign\n\nwords', timestamp: '2026-01-02T03:04:05Z' });
     await mirrorEntries(dir, env, [{ ...foreign, origin: 'other', client: 'ada@laptop', sequence: 7 }]);
-    assert.match(ok(await run(['list'])), /Own decision\nf-1 +decision {4}2026-01-02 {2}other {2}Foreign\n$/);
+    assert.match(ok(await run(['list'])), /Own decision\nf-1 {35}decision {4}2026-01-02 {2}other {2}Foreign\n$/);
     const whole =
       /^## Decision 7 · `other` · `ada@laptop` · 2026-01-02\n\n````text\nForeign\n\nwords\n````\n\nid: +f-1\nfile: .*decisions\.jsonl:1\n$/;
     for (const id of ['7', 'f-1']) assert.match(ok(await run(['show', id])), whole);
