@@ -21,6 +21,7 @@ const MAX_ID_WIDTH = 36;
  */
 export function formatEntryLines(entries: readonly ProjectEntry[], showsType: boolean): string[] {
   const longestIdLength = entries.reduce((length, { id, name = id }) => Math.max(length, name.length), 0);
+  const idWidth = Math.min(longestIdLength, MAX_ID_WIDTH);
   const originWidth = entries.reduce((width, { origin = '' }) => Math.max(width, origin.length), 0);
   return entries.map((entry) => {
     const { id, name = id, kind, date = '', title, state, origin = '', content } = entry;
@@ -30,7 +31,7 @@ export function formatEntryLines(entries: readonly ProjectEntry[], showsType: bo
     const optionalLabels = [status === 'holds' ? undefined : status, staleLabel, ...warnings.map(({ label }) => label)];
     const labels = optionalLabels.filter((label) => label !== undefined);
     const columns = [
-      name.padEnd(Math.min(longestIdLength, MAX_ID_WIDTH)),
+      name.padEnd(idWidth),
       ...(showsType ? [kind.padEnd(10)] : []),
       date.slice(0, 10).padEnd(10),
       ...(originWidth === 0 ? [] : [origin.padEnd(originWidth)]),
