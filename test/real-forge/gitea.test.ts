@@ -87,11 +87,10 @@ describe(`the jobs on Gitea${FORGE_HINT}`, function () {
       // Gitea rejects a second request to schedule a merge.
       const route = `/repos/acme/shop/pulls/${number}/merge`;
       const body = { Do: 'merge', merge_when_checks_succeed: true };
-      let status = 0;
       // After a push, it returns 405 until it has checked the branch for conflicts.
-      await until('Gitea has checked the branch', async () => {
-        ({ status } = await gitea.request('developer', `POST ${route}`, body));
-        return status !== 405;
+      const { status } = await until('Gitea has checked the branch', async () => {
+        const response = await gitea.request('developer', `POST ${route}`, body);
+        return response.status !== 405 && response;
       });
       if (status === 201) await gitea.api('developer', `DELETE ${route}`);
       assert.ok(status === 201 || status === 409, `status ${status}`);
