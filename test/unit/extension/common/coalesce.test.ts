@@ -18,20 +18,24 @@ describe('coalesced tasks', () => {
 
   it('runs once more for any number of requests during a run', async () => {
     for (let count = 0; count < 30; count++) task.request();
+    await setImmediate();
     assert.equal(finishers.length, 1);
     await finishRun();
     await finishRun();
     assert.equal(finishers.length, 2);
     task.request();
+    await setImmediate();
     assert.equal(finishers.length, 3);
   });
 
   it('starts nothing once it is closed', async () => {
     task.request();
     task.request();
+    await setImmediate();
     task.close();
     await finishRun();
     task.request();
+    await setImmediate();
     assert.equal(finishers.length, 1);
   });
 });
