@@ -1,9 +1,9 @@
 /** Finds the checkouts that the stop hook watches. A checkout is a whole working tree, with all of its projects. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { tryGit } from '../../core/client/project/git-stream';
-import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../core/client/project/project-directory';
-import { isFolderIgnored } from '../../core/client/rules/git-changes';
+import { tryGit } from '../../core/git/stream';
+import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../core/git/repository';
+import { isFolderIgnored } from '../../core/git/changes';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { findWorkspaceRoot, listEnclosingProjects, listNestedProjects } from '../../core/client/rules/rule-projects';
 import { toRelativePath } from '../../core/machine/files/relative-path';

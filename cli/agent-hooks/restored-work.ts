@@ -1,8 +1,8 @@
 /** Finds the work that an agent brought into a checkout but didn't write: the user's stashes and cherry-picked commits. */
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
-import { splitNul, tryGit } from '../../core/client/project/git-stream';
-import { findRepositoryRoot } from '../../core/client/project/project-directory';
-import { listPickedCommits, listStashes } from '../../core/client/rules/recent-commits';
+import { splitNul, tryGit } from '../../core/git/stream';
+import { findRepositoryRoot } from '../../core/git/repository';
+import { listPickedCommits, listStashes } from '../../core/git/recent-commits';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/limits';
 

@@ -6,12 +6,8 @@ import path from 'node:path';
 import { isStopMessage } from '../../core/agent/stop-message';
 import { getErrorMessage } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import {
-  findGitCommonDir,
-  findProject,
-  findRepositoryRoot,
-  projectPaths,
-} from '../../core/client/project/project-directory';
+import { findProject, projectPaths } from '../../core/client/project/project-directory';
+import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository';
 import { requireRuleRoot } from '../../core/client/rules/rule-projects';
 import { type Env, userHome } from '../../core/machine/files/platform';
 import { sanitizeLine } from '../common/output';

@@ -3,12 +3,12 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { hasGitSucceeded, isShallowClone, requireGit, runGitWithLimits } from '../../core/client/project/git-process';
-import { isPartialClone } from '../../core/client/rules/git-baselines';
+import { hasGitSucceeded, isShallowClone, requireGit, runGitWithLimits } from '../../core/git/process';
+import { isPartialClone } from '../../core/git/baselines';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { Env } from '../../core/machine/files/platform';
 import type { CodeHost } from './code-host';
-import { buildGitEnvironment } from '../../core/client/project/git-environment';
+import { buildGitEnvironment } from '../../core/git/environment';
 
 const TIMEOUT_MS = 15 * 60_000;
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;

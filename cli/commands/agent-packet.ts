@@ -16,7 +16,7 @@ import {
   loadLocalEntries,
   type EntryScope,
 } from '../../core/client/query/load-entries';
-import { readDiff, buildDiffArgs } from '../../core/client/project/git';
+import { readDiff, buildDiffArgs } from '../../core/git/query';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { isActiveEntry } from '../../core/client/query/review';
 import { loadRuleEntries, withoutRuleCopies } from '../../core/client/query/rule-entries';

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { unescape } from 'node:querystring';
 import { stripVTControlCharacters } from 'node:util';
-import { readFirstCommitDates } from '../../core/client/project/git-history';
+import { readFirstCommitDates } from '../../core/git/file-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { scanBlocks } from '../../core/markdown/blocks';
 import { findCodeSpans } from '../../core/markdown/code-spans';

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { listIgnoredPaths } from '../../core/client/project/git-history';
+import { listIgnoredPaths } from '../../core/git/file-history';
 import { readContextFile } from '../../core/client/project/context-file';
 import type { ImportHistory } from '../../core/client/project/import-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';

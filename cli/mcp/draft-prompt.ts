@@ -3,7 +3,8 @@ import type { McpServer } from '@modelcontextprotocol/server';
 import { DRAFT_SUMMARY, formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { findProject, findRepositoryRoot } from '../../core/client/project/project-directory';
+import { findProject } from '../../core/client/project/project-directory';
+import { findRepositoryRoot } from '../../core/git/repository';
 import { userHome } from '../../core/machine/files/platform';
 import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 

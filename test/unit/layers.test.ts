@@ -22,6 +22,7 @@ const IMPURE =
 /** The layer rules. The first rule with a matching folder applies, so more specific rules come first. */
 const RULES: readonly Rule[] = [
   { folder: 'core/machine', packages: /^(node:|zod$|uuid$|pino$|openid-client$)/ },
+  { folder: 'core/git', packages: /^node:/ },
   { folder: 'core/client', packages: /^(node:|ws$|zod$|uuid$|openid-client$)/ },
   { folder: 'core/command-line', packages: /^(commander|csv-parse\/sync)$/, forbidden: IMPURE },
   { folder: 'core/search', packages: /^(stemmer$|@orama\/stemmers\/)/, forbidden: IMPURE },

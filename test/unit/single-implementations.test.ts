@@ -18,12 +18,12 @@ const JOBS: readonly Job[] = [
   {
     name: 'starts Git',
     pattern: /(?:exec|spawn)\w*\(\s*['`]git\b|node:child_process[^]*\b(?:find|require)Git\(/,
-    owner: 'core/client/project/git-process.ts',
+    owner: 'core/git/process.ts',
   },
   {
     name: 'asks Git whether a clone is shallow',
     pattern: /--is-shallow-repository/,
-    owner: 'core/client/project/git-process.ts',
+    owner: 'core/git/process.ts',
   },
   {
     name: 'recognizes code fences',

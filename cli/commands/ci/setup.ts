@@ -15,8 +15,9 @@ import {
   type WorkflowOptions,
 } from '../../../core/ci/workflow-files';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
-import { queryGit } from '../../../core/client/project/git';
-import { findProject, findRepositoryRoot, projectPaths } from '../../../core/client/project/project-directory';
+import { queryGit } from '../../../core/git/query';
+import { findProject, projectPaths } from '../../../core/client/project/project-directory';
+import { findRepositoryRoot } from '../../../core/git/repository';
 import { readConnection } from '../../../core/client/state/connection-file';
 import { writeFileAtomic } from '../../../core/machine/files/atomic-file';
 import { withFileErrors } from '../../../core/machine/files/file-errors';

@@ -9,7 +9,8 @@ import { buildFolderClientName, type Connection, getDefaultNames } from '../../.
 import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { findJoinedHub } from '../../../core/client/state/joined-hubs';
-import { findMainWorktreeRoot, projectPaths } from '../../../core/client/project/project-directory';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { findMainWorktreeRoot } from '../../../core/git/repository';
 import { normalizeProjectName } from '../../../core/client/project/project-name';
 import {
   readPreviousConnection,

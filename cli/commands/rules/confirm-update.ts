@@ -1,7 +1,7 @@
 /** Tells an update of followed rules from a change that imitates one. Only the source itself can't be imitated. */
 import type { ProgramIo } from '../../../core/base/program-io';
 import { prepareUpdate, type PreparedUpdate } from '../../../core/client/follow/update-sources';
-import { tryGit } from '../../../core/client/project/git-stream';
+import { tryGit } from '../../../core/git/stream';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import type { ApparentUpdate } from '../../../core/client/rules/check-rule-changes';
 import { UPDATE_AUTHOR } from '../../../core/rules/commit-check';

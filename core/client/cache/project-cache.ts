@@ -16,7 +16,7 @@ import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
 import { type Connection, readConnection, writeConnection } from '../state/connection-file';
 import { readLegacyMirror, removeLegacyMirror } from './legacy-mirror';
 import { findHubFolder, ensureHubFolder, type HubFolder } from '../state/hub-folder';
-import { readBranchIds } from '../history/branch-history';
+import { readBranchIds } from '../history/entry-history';
 import { readLocalEntries, getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { getArchivedLedgerName } from '../outbox/share-ledger';

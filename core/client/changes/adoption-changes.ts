@@ -14,8 +14,8 @@ import { describeAdoption } from '../../rules/adoption-facts';
 import { describeSourceSettings, getFollowedFile } from '../../rules/followed-file';
 import { isReviewedVersion } from '../../rules/hub-rules';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
-import { findRepositoryRoot } from '../project/project-directory';
-import { isOnDefaultBranch } from '../history/branch-history';
+import { findRepositoryRoot } from '../../git/repository';
+import { isOnDefaultBranch } from '../history/entry-history';
 import {
   type CheckoutCommit,
   isOutdatedCheckout,
@@ -23,7 +23,7 @@ import {
   readCheckoutCommit,
 } from '../history/checkout-commit';
 import { onHubError } from '../../base/errors';
-import { readLastCommit } from '../project/git-history';
+import { readLastCommit } from '../../git/file-history';
 import { readFollowedFile } from '../rules/followed-rules';
 import { loadLocalRules } from '../rules/rule-files';
 import type { ProjectLog } from '../rules/rule-log';

@@ -6,7 +6,7 @@ import { sha256Hex } from '../../machine/files/sha256';
 import { computeSimilarity } from '../../search/query';
 import { getEntryStatus } from '../../entry/status';
 import type { HubFolder } from '../state/hub-folder';
-import { type BranchHistory, isBehindDefaultBranch, type TextHistory } from '../history/branch-history';
+import { type BranchHistory, isBehindDefaultBranch, type TextHistory } from '../history/entry-history';
 import { readImportHistory } from '../project/import-history';
 import { toPublishedEntry, type LocalEntry, readLocalEntries } from '../project/local-entries';
 import { findMovedEntries, type MissingEntry } from './moved-entries';

@@ -8,8 +8,8 @@ import { rethrowFileError } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { isDerivedId } from '../../markdown/model';
 import { hasHeadingEntries, parseContext } from '../../markdown/parse';
-import { runGit } from '../project/git';
-import { hasGitSucceeded } from '../project/git-process';
+import { runGit } from '../../git/query';
+import { hasGitSucceeded } from '../../git/process';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 

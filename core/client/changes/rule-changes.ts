@@ -8,7 +8,7 @@ import type { Rule } from '../../rules/model';
 import { formatDeletedRuleEntry, parseRuleEntry } from '../../rules/rule-entry';
 import { parseRuleFile } from '../../rules/rule-file';
 import { isRenameOf } from '../../rules/source-update';
-import { listStashCommits } from '../history/branch-history';
+import { listStashCommits } from '../history/entry-history';
 import { type EntryVersion, formatOverwriteAdvice } from '../outbox/entry-versions';
 import type { HubFolder } from '../state/hub-folder';
 import type { LocalChanges, NamedEntry } from './local-changes';

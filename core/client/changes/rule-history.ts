@@ -11,9 +11,9 @@ import type { Rule } from '../../rules/model';
 import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/rule-entry';
 import { getRuleNameFromPath } from '../../rules/rule-file';
 import { parseRuleFolders } from '../../rules/rule-folder';
-import { PLAIN_LOG, queryGit } from '../project/git';
-import { findRepositoryRoot } from '../project/project-directory';
-import { readGitBlobs } from '../rules/git-changes';
+import { PLAIN_LOG, queryGit } from '../../git/query';
+import { findRepositoryRoot } from '../../git/repository';
+import { readGitBlobs } from '../../git/changes';
 
 const MAX_COMMITS = 200;
 

@@ -17,7 +17,7 @@ import {
   listPreviousTips,
   listStashCommits,
   readBranchHistory,
-} from '../history/branch-history';
+} from '../history/entry-history';
 import type { HubFolder } from '../state/hub-folder';
 import { findProjectCache } from '../cache/project-cache';
 import {

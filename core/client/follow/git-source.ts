@@ -16,8 +16,8 @@ import {
   type RuleRemoval,
   type SourceSettings,
 } from '../../rules/source-update';
-import { PLAIN_LOG } from '../project/git';
-import { isShallowClone } from '../project/git-process';
+import { PLAIN_LOG } from '../../git/query';
+import { isShallowClone } from '../../git/process';
 import type { FetchContext } from './hub-source';
 import { type SourceRepository, withSourceRepository } from './source-repository';
 

@@ -1,8 +1,8 @@
 /** Runs Git for a rule source. */
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
-import { omitRepositoryVariables } from '../project/git-environment';
-import { requireGit, runGitWithLimits } from '../project/git-process';
+import { omitRepositoryVariables } from '../../git/environment';
+import { requireGit, runGitWithLimits } from '../../git/process';
 import type { FetchContext } from './hub-source';
 
 const TIMEOUT_MS = 120_000;

@@ -1,8 +1,8 @@
 /** Records which commit a rule or an adoption entry was shared from, so that an older checkout can't replace it. */
 import { onHubError } from '../../base/errors';
-import { queryGit } from '../project/git';
-import { readLastCommit } from '../project/git-history';
-import { isBehindDefaultBranch } from './branch-history';
+import { queryGit } from '../../git/query';
+import { readLastCommit } from '../../git/file-history';
+import { isBehindDefaultBranch } from './entry-history';
 
 export interface CheckoutCommit {
   readonly hash: string;

@@ -9,7 +9,7 @@ import { ENTRY_TYPES, sanitizeName, type EntryType } from '../../entry/entry';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { sha256Hex } from '../../machine/files/sha256';
 import type { Draft } from '../../markdown/model';
-import { queryGit } from './git';
+import { queryGit } from '../../git/query';
 import { rejectLinkedFolder } from './hub-directory';
 import { isEntryFileName, type ProjectPaths } from './project-directory';
 

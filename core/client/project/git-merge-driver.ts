@@ -10,9 +10,10 @@ import { ENTRY_TYPES } from '../../entry/entry';
 import { getTypeInfo } from '../../entry/entry-types';
 import { HubError } from '../../base/errors';
 import { getErrno } from '../../machine/files/file-errors';
-import { findGit, requireGit, runGitSync } from './git-process';
-import { findGitCommonDir, type ProjectPaths, findRepositoryRoot } from './project-directory';
-import { buildGitEnvironment } from './git-environment';
+import { findGit, requireGit, runGitSync } from '../../git/process';
+import { type ProjectPaths } from './project-directory';
+import { findGitCommonDir, findRepositoryRoot } from '../../git/repository';
+import { buildGitEnvironment } from '../../git/environment';
 
 const ATTRIBUTES = `# git merges these files entry by entry if ctx is installed. "ctx init" in a clone sets that up.
 /*.md merge=ctx

@@ -8,8 +8,9 @@ import { rethrowFileError, toFileError, ignoreErrno } from '../../machine/files/
 import { readRegularFile } from '../../machine/files/regular-file';
 import { PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { runGit } from './git';
-import { CONTEXT_DIR, type ProjectPaths, findRepositoryRoot } from './project-directory';
+import { runGit } from '../../git/query';
+import { CONTEXT_DIR, type ProjectPaths } from './project-directory';
+import { findRepositoryRoot } from '../../git/repository';
 
 /**
  * Each folder has its own `.gitignore`, so we don't have to rely on or edit the user's

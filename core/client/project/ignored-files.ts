@@ -2,8 +2,9 @@
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import { escapeLine } from '../../entry/untrusted-text';
-import { queryGit } from './git';
-import { findRepositoryRoot, type ProjectPaths } from './project-directory';
+import { queryGit } from '../../git/query';
+import { type ProjectPaths } from './project-directory';
+import { findRepositoryRoot } from '../../git/repository';
 import { toRelativePath } from '../../machine/files/relative-path';
 
 /** For each path, `git check-ignore --verbose` prints the ignore file, line number, pattern and path. */

@@ -1,10 +1,10 @@
 /** Finds a project and computes the paths of its files, without reading or writing them. */
-import fs from 'node:fs';
 import path from 'node:path';
 import { mapEntryTypes, getTypeInfo } from '../../entry/entry-types';
 import { toProjectName, type EntryType } from '../../entry/entry';
 import { HubError } from '../../base/errors';
-import { withFileErrors } from '../../machine/files/file-errors';
+import { findMainWorktreeRoot, findRepositoryRoot, isRepositoryRoot } from '../../git/repository';
+import { isDirectory, walkUp } from '../../machine/files/folders';
 import { loadInstalledFile } from '../../machine/files/installed-files';
 
 export const CONTEXT_DIR = '.context';
@@ -37,19 +37,6 @@ export function projectPaths(root: string): ProjectPaths {
 /** Whether a file in one of the entry folders holds entries. Hidden files are editors' lock files and the like. */
 export const isEntryFileName = (name: string): boolean => /^(?!\.|readme\.md$).*\.md$/i.test(name);
 
-function isDirectory(file: string): boolean {
-  // `statSync` can fail, for example on a symbolic link loop or in another user's folder.
-  return withFileErrors('read', file, () => fs.statSync(file, { throwIfNoEntry: false })?.isDirectory() === true);
-}
-
-function* walkUp(dir: string): Generator<string> {
-  yield dir;
-  const parent = path.dirname(dir);
-  if (parent !== dir) yield* walkUp(parent);
-}
-
-const isRepositoryRoot = (dir: string): boolean => fs.existsSync(path.join(dir, '.git'));
-
 /** Finds the nearest folder that contains `.context`. The search stops at the repository root or home folder. */
 export function findProject(cwd: string, home: string): ProjectPaths | undefined {
   for (const dir of walkUp(path.resolve(cwd))) {
@@ -68,40 +55,8 @@ export function requireProject(cwd: string, home: string): ProjectPaths {
   );
 }
 
-/** The root of the repository that contains `dir`. */
-export const findRepositoryRoot = (dir: string): string | undefined =>
-  [...walkUp(path.resolve(dir))].find(isRepositoryRoot);
-
 /** Where `ctx init` creates a project: the root of the repository that contains `cwd`, or `cwd` itself. */
 export const chooseProjectRoot = (cwd: string): string => findRepositoryRoot(cwd) ?? path.resolve(cwd);
-
-/** Returns the Git directory that holds a worktree's own `HEAD` and index. */
-export function findGitDir(repository: string): string {
-  const dotGitPath = path.join(repository, '.git');
-  if (isDirectory(dotGitPath)) return dotGitPath;
-  return path.resolve(repository, /^gitdir: (.*)/.exec(fs.readFileSync(dotGitPath, 'utf8'))?.[1] ?? '');
-}
-
-/** Returns the Git directory that all worktrees of a repository share. */
-export function findGitCommonDir(repository: string): string {
-  const gitDir = findGitDir(repository);
-  const commonDirFile = path.join(gitDir, 'commondir');
-  return fs.existsSync(commonDirFile) ? path.resolve(gitDir, fs.readFileSync(commonDirFile, 'utf8').trim()) : gitDir;
-}
-
-/** Returns the project's root in the main worktree. A linked worktree counts as the same project. */
-export function findMainWorktreeRoot(root: string): string {
-  const repository = findRepositoryRoot(root);
-  if (repository === undefined || isDirectory(path.join(repository, '.git'))) return root;
-  try {
-    const commonDir = findGitCommonDir(repository);
-    // A submodule is a separate repository, stored inside its superproject's Git directory.
-    if (path.basename(commonDir) !== '.git') return root;
-    return path.join(path.dirname(commonDir), path.relative(repository, root));
-  } catch {
-    return root;
-  }
-}
 
 /** Transliterates a non-Latin name, so that different names stay distinct and readable. */
 export function transliterate(name: string): string {

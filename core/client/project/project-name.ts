@@ -1,7 +1,11 @@
-/** Converts a project name as a user typed it to the name that the hub knows. */
-import { isProjectName, sanitizeName } from '../../entry/entry';
+/** Derives the name that the hub knows a project by. */
+import path from 'node:path';
+import { isProjectName, sanitizeName, toProjectName } from '../../entry/entry';
 import { MAX_PROJECT_LENGTH } from '../../base/limits';
-import { transliterate } from './project-directory';
+import { readFolderPrefix } from '../../git/file-history';
+import { queryGit } from '../../git/query';
+import { findMainWorktreeRoot } from '../../git/repository';
+import { getDefaultProjectName, transliterate } from './project-directory';
 
 /**
  * Returns the name that a repository with this name gets by default: `paymentservice` for `PaymentService`. A path, or
@@ -11,4 +15,16 @@ export function normalizeProjectName(text: string): string {
   if (isProjectName(text) || /[/\\:@]/.test(text)) return text;
   const name = sanitizeName(transliterate(text), MAX_PROJECT_LENGTH);
   return isProjectName(name) ? name : text;
+}
+
+/** Suggests a project name prefixed with the repository's owner, such as `acme-api`. */
+export async function suggestProjectName(root: string, takenName: string): Promise<string> {
+  const prefix = await readFolderPrefix(root).catch(() => '');
+  const mainRoot = findMainWorktreeRoot(root);
+  // In a monorepo, use the repository's name as the prefix.
+  if (prefix !== '')
+    return toProjectName(`${getDefaultProjectName(path.join(mainRoot, path.relative(prefix, '')))}-${takenName}`);
+  const remoteUrl = (await queryGit(root, ['config', '--get', 'remote.origin.url']).catch(() => '')).trim();
+  const owner = remoteUrl.match(/[^/:\\]+/g)?.at(-2);
+  return toProjectName(`${owner ?? getDefaultProjectName(path.dirname(mainRoot))}-${takenName}`);
 }

@@ -3,7 +3,7 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { getErrno, toFileError } from '../../machine/files/file-errors';
 import { compareStrings } from '../../markdown/fields';
-import { listGitFiles } from './git-history';
+import { listGitFiles } from '../../git/file-history';
 
 /** The maximum search depth in projects that don't use Git. */
 const MAX_DEPTH = 6;

@@ -2,7 +2,7 @@
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
 import { getMetadataField } from '../../markdown/metadata-fields';
-import { type CommittedLine, listFileVersions, readCommittedLines } from '../project/git-history';
+import { type CommittedLine, listFileVersions, readCommittedLines } from '../../git/file-history';
 import type { ProjectPaths } from '../project/project-directory';
 import type { ProjectEntry } from './load-entries';
 import { getEntryTime } from '../../entry/entry-time';

@@ -20,8 +20,8 @@ import {
 } from './load-entries';
 import { findHubFolder } from '../state/hub-folder';
 import { findLocalChanges, type LocalChanges } from '../changes/local-changes';
-import { queryGit, readDiff, buildDiffArgs } from '../project/git';
-import { readFileHistory, findRemovedFiles, listGitFiles } from '../project/git-history';
+import { queryGit, readDiff, buildDiffArgs } from '../../git/query';
+import { readFileHistory, findRemovedFiles, listGitFiles } from '../../git/file-history';
 import type { ProjectPaths } from '../project/project-directory';
 import { readReviewDates } from './review-dates';
 

@@ -9,7 +9,7 @@ import { looksBinary } from '../../rules/source-text';
 import { getLanguageName } from '../../syntax/lexer';
 import { decodeCheckedContent, isGeneratedFile } from './checked-files';
 import { type AttributesByPath, type FileAttributes, readAttributes, readCommittedAttributes } from './git-attributes';
-import { type ChangedFile, type FileContent, readGitBlobs } from './git-changes';
+import { type ChangedFile, type FileContent, readGitBlobs } from '../../git/changes';
 import type { ProjectChanges } from './project-changes';
 import { readWorkingTreeFile } from './working-tree';
 

@@ -10,9 +10,9 @@ import {
   type FileViolation,
 } from '../../rules/evaluate-change';
 import type { RuleSet } from '../../rules/rule-set';
-import type { BranchEvidence } from './branch-history';
+import type { BranchEvidence } from './branch-evidence';
 import { isUpdateFile } from './checked-files';
-import type { ChangedFile } from './git-changes';
+import type { ChangedFile } from '../../git/changes';
 import { createRelativizer, type ProjectChanges, toProjectChanges } from './project-changes';
 
 /** A possible violation that never affects the exit code. */

@@ -8,12 +8,12 @@ import { MAX_VIOLATIONS } from '../../rules/limits';
 import { hasPatterns, type Rule, type RuleProblem, type RuleSeverity } from '../../rules/model';
 import { getRulesForPath } from '../../rules/rule-set';
 import { addSkipCounts, type SkipCounts } from '../../rules/skip';
-import { type BranchEvidence, createBranchHistory } from './branch-history';
+import { type BranchEvidence, createBranchHistory } from './branch-evidence';
 import { readChangedTexts } from './changed-texts';
 import { type BranchCheck, checkBranch } from './check-branch';
 import { resolveInstructionFile } from './checked-files';
-import { explainPartialClone } from './git-baselines';
-import type { ChangedFile } from './git-changes';
+import { explainPartialClone } from '../../git/baselines';
+import type { ChangedFile } from '../../git/changes';
 import {
   type CheckedRules,
   findUncheckedRules,

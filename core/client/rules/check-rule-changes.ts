@@ -12,7 +12,7 @@ import { checkProject, type ProjectCheck, type ProjectCheckOptions } from './che
 import { isUpdateFile } from './checked-files';
 import { areRulesCommitted, type CommittedRules, listRuleFolders, loadCommittedRules } from './committed-rules';
 import { findFollowedFileEdits } from './followed-file-edits';
-import { explainPartialClone } from './git-baselines';
+import { explainPartialClone } from '../../git/baselines';
 import type { ProjectRules } from './load-rules';
 import { createPathFilter, listSelection, type ProjectChanges, toProjectChanges } from './project-changes';
 

@@ -5,7 +5,7 @@ import { HubError } from '../../base/errors';
 import { isInstructionFile, MAIN_INSTRUCTION_FILE, ROOT_INSTRUCTION_FILES } from '../../rules/agent-block';
 import { MAX_CHECKED_FILE_BYTES } from '../../rules/limits';
 import { decodeSourceText, looksBinary } from '../../rules/source-text';
-import type { FileContent } from './git-changes';
+import type { FileContent } from '../../git/changes';
 import { toRelativePath } from '../../machine/files/relative-path';
 
 const FOLLOWED_FILE = /(?:^|\/)\.context\/followed\/[^/]+\.md$/;

@@ -3,8 +3,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
-import { splitNul, tryGit } from '../project/git-stream';
-import { findRepositoryRoot, type ProjectPaths, projectPaths } from '../project/project-directory';
+import { splitNul, tryGit } from '../../git/stream';
+import { type ProjectPaths, projectPaths } from '../project/project-directory';
+import { findRepositoryRoot } from '../../git/repository';
 
 /**
  * Returns the nearest project around `cwd` that has rules in the commit that a change is compared with.

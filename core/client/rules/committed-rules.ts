@@ -13,7 +13,7 @@ import { FOLLOWED_RULES_DIR, type Rule, RULES_CONFIG_FILE, RULES_DIR } from '../
 import { getRuleNameFromPath } from '../../rules/rule-file';
 import { parseRuleFolders, type RuleFolderFile } from '../../rules/rule-folder';
 import { createRuleSet, measureRules } from '../../rules/rule-set';
-import { CommittedTree, listTreeEntries, type TreeEntry } from './committed-tree';
+import { CommittedTree, listTreeEntries, type TreeEntry } from '../../git/committed-tree';
 import type { ProjectRules } from './load-rules';
 import { readWorkingTreeFile } from './working-tree';
 

@@ -5,10 +5,10 @@ import path from 'node:path';
 import type { CheckedText } from '../../rules/check';
 import { isLfsPointer } from '../../rules/lfs';
 import { MAX_CHECKED_FILE_BYTES } from '../../rules/limits';
-import { findRepositoryRoot } from '../project/project-directory';
+import { findRepositoryRoot } from '../../git/repository';
 import { decodeCheckedContent } from './checked-files';
 import { readAttributes, readCommittedAttributes } from './git-attributes';
-import { findCommittedBlobs, isFolderIgnored, listChangedFiles, readGitBlobs } from './git-changes';
+import { findCommittedBlobs, isFolderIgnored, listChangedFiles, readGitBlobs } from '../../git/changes';
 import { isInSkippedFolder } from './working-tree';
 import { toRelativePath } from '../../machine/files/relative-path';
 

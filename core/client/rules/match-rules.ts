@@ -3,7 +3,7 @@ import { groupBy } from '../../base/group-by';
 import { hasChecks, type Rule } from '../../rules/model';
 import { getRulesForPath } from '../../rules/rule-set';
 import { CONTEXT_DIR } from '../project/project-directory';
-import type { ChangedFile } from './git-changes';
+import type { ChangedFile } from '../../git/changes';
 import type { ProjectRules } from './load-rules';
 import { createPathFilter } from './project-changes';
 

@@ -5,15 +5,16 @@ import { HubError } from '../../base/errors';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
 import type { RuleProblem } from '../../rules/model';
-import { CONTEXT_DIR, findRepositoryRoot } from '../project/project-directory';
-import type { ChangeSelection } from './git-baselines';
+import { CONTEXT_DIR } from '../project/project-directory';
+import { findRepositoryRoot } from '../../git/repository';
+import type { ChangeSelection } from '../../git/baselines';
 import {
   type ChangedFile,
   type GitChanges,
   isFolderIgnored,
   listChangedFiles,
   listRepositoryFiles,
-} from './git-changes';
+} from '../../git/changes';
 import { collectParentFolders } from './parent-folders';
 import { listFilesWithoutGit } from './working-tree';
 

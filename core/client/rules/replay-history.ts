@@ -2,11 +2,11 @@
 import fs from 'node:fs';
 import { onHubError } from '../../base/errors';
 import type { BranchCommit, CommitViolation, FileViolation } from '../../rules/evaluate-change';
-import { isShallowClone } from '../project/git-process';
-import { readGit, tryGit } from '../project/git-stream';
-import { findRepositoryRoot } from '../project/project-directory';
+import { isShallowClone } from '../../git/process';
+import { readGit, tryGit } from '../../git/stream';
+import { findRepositoryRoot } from '../../git/repository';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { type LoggedCommit, readCommitLog } from './branch-history';
+import { type LoggedCommit, readCommitLog } from './branch-evidence';
 import { checkProject } from './check-project';
 import type { CheckedRules } from './match-rules';
 

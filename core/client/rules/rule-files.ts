@@ -9,7 +9,7 @@ import { decodeTextFile } from '../../rules/decode';
 import { MAX_RULE_FILE_BYTES, MAX_RULE_FOLDER_ENTRIES } from '../../rules/limits';
 import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
 import { parseRuleFolders, type RuleFolderFile } from '../../rules/rule-folder';
-import { findRepositoryRoot } from '../project/project-directory';
+import { findRepositoryRoot } from '../../git/repository';
 
 /**
  * Resolves symbolic links, which projects use to share rules between agents. Never follows a link out of the

@@ -2,8 +2,9 @@
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
-import { tryGit } from '../project/git-stream';
-import { findProject, findRepositoryRoot, requireProject } from '../project/project-directory';
+import { tryGit } from '../../git/stream';
+import { findProject, requireProject } from '../project/project-directory';
+import { findRepositoryRoot } from '../../git/repository';
 import { hasRuleFiles } from './has-rule-files';
 import { collectParentFolders } from './parent-folders';
 

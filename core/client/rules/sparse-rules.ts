@@ -4,10 +4,10 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
-import { readGit, splitNul } from '../project/git-stream';
-import { findGitDir, findRepositoryRoot } from '../project/project-directory';
+import { readGit, splitNul } from '../../git/stream';
+import { findGitDir, findRepositoryRoot } from '../../git/repository';
 import { listRulePaths, loadCommittedRules } from './committed-rules';
-import { isPartialClone } from './git-baselines';
+import { isPartialClone } from '../../git/baselines';
 import { hasRuleFiles } from './has-rule-files';
 import type { ProjectRules } from './load-rules';
 

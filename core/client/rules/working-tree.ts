@@ -6,7 +6,7 @@ import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-
 import { NO_FOLLOW, NO_WAIT } from '../../machine/files/platform';
 import { BINARY_PROBE_BYTES } from '../../rules/decode';
 import { looksBinary } from '../../rules/source-text';
-import type { FileContent } from './git-changes';
+import type { FileContent } from '../../git/changes';
 
 /** Enough for nearly any source file, and for telling that a larger file is binary. */
 const FIRST_READ_BYTES = 256 * 1024;

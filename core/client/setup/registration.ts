@@ -19,7 +19,8 @@ import { type HubSession, withSession, openSession } from '../transport/hub-sess
 import { openJoinedSession } from './join';
 import type { JoinedHub } from '../state/joined-hubs';
 import type { ProjectPaths } from '../project/project-directory';
-import { suggestProjectName, readRepositoryId } from '../project/git-history';
+import { readRepositoryId } from '../../git/file-history';
+import { suggestProjectName } from '../project/project-name';
 import { archiveLedger } from '../outbox/share-ledger';
 import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/token';
 

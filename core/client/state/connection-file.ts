@@ -26,13 +26,9 @@ import {
 } from './hub-folder';
 import { readJoinedHubs } from './joined-hubs';
 import { getDefaultClientName } from '../project/client-name';
-import { readGitUserName } from '../project/git';
-import {
-  getDefaultProjectName,
-  findMainWorktreeRoot,
-  type ProjectPaths,
-  projectPaths,
-} from '../project/project-directory';
+import { readGitUserName } from '../../git/query';
+import { getDefaultProjectName, type ProjectPaths, projectPaths } from '../project/project-directory';
+import { findMainWorktreeRoot } from '../../git/repository';
 import { readUserKey } from './signed-file';
 
 const WRITE_TEST_BYTES = 4096;

@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
-import { findGitCommonDir, findRepositoryRoot } from '../../../core/client/project/project-directory';
+import { findGitCommonDir, findRepositoryRoot } from '../../../core/git/repository';
 import { resolveExistingPart } from '../../../core/client/rules/checked-files';
 import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
 import { loadRulesConfig, readRuleBytes } from '../../../core/client/rules/rule-files';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { findGit } from '../../../core/client/project/git-process';
+import { findGit } from '../../../core/git/process';
 import { CACHED_CODE, run, tempDir } from '../processes';
 import type { FakeHost, FakeRepository } from './fake-host';
 

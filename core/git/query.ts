@@ -1,7 +1,7 @@
 /** Runs Git queries on a project, without executing any program that the repository configures. */
-import { HubError } from '../../base/errors';
-import { findGit, type GitResult, hasGitSucceeded, runGitWithLimits } from './git-process';
-import { buildGitEnvironment } from './git-environment';
+import { HubError } from '../base/errors';
+import { findGit, type GitResult, hasGitSucceeded, runGitWithLimits } from './process';
+import { buildGitEnvironment } from './environment';
 
 const TIMEOUT_MS = 10_000;
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;

@@ -4,8 +4,8 @@
  *
  * | Caller                 | Repository      | Network       | Limits                            |
  * | ---------------------- | --------------- | ------------- | --------------------------------- |
- * | `git.ts`               | the user's      | none          | time, output                      |
- * | `git-stream.ts`        | the user's      | none          | none                              |
+ * | `query.ts`             | the user's      | none          | time, output                      |
+ * | `stream.ts`            | the user's      | none          | none                              |
  * | `git-merge-driver.ts`  | the user's      | not used      | none                              |
  * | `follow/source-git.ts` | a rule source   | HTTPS and SSH | time, output, stops Git's helpers |
  * | `cli/ci/checkout.ts`   | a CI job's copy | the code host | time, output                      |
@@ -14,8 +14,8 @@ import { type ChildProcess, execFileSync, type ExecFileSyncOptions, spawn } from
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { HubError } from '../../base/errors';
-import { type Env, isWindows } from '../../machine/files/platform';
+import { HubError } from '../base/errors';
+import { type Env, isWindows } from '../machine/files/platform';
 
 /** Programs that only one Git command would run are disabled in the code that builds that command. */
 const NO_REPOSITORY_PROGRAMS = ['-c', 'core.fsmonitor=false', '-c', `core.hooksPath=${os.devNull}`];

@@ -3,9 +3,9 @@ import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
 import { normalizeNewlines } from '../../rules/decode';
 import type { BranchCommit } from '../../rules/evaluate-change';
-import { PLAIN_LOG } from '../project/git';
-import { readGit, splitNul, tryGit } from '../project/git-stream';
-import { isPartialClone } from './git-baselines';
+import { PLAIN_LOG } from '../../git/query';
+import { readGit, splitNul, tryGit } from '../../git/stream';
+import { isPartialClone } from '../../git/baselines';
 import { type FileSelection, listSelection, type SelectionOptions } from './project-changes';
 
 export interface LoggedCommit extends BranchCommit {

@@ -1,8 +1,8 @@
 /** Reads the files of a commit the way that a checkout of it would show them, with symbolic links followed. */
 import path from 'node:path';
-import { MAX_RULE_FOLDER_ENTRIES } from '../../rules/limits';
-import { readGit, splitNul } from '../project/git-stream';
-import { readGitBlobs } from './git-changes';
+import { MAX_RULE_FOLDER_ENTRIES } from '../rules/limits';
+import { readGit, splitNul } from './stream';
+import { readGitBlobs } from './changes';
 
 export interface TreeEntry {
   /** Relative to the repository root. */

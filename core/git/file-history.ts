@@ -1,11 +1,9 @@
 /** Reads a project's Git history: its files, when they were added or removed, and the repository's identity. */
 import path from 'node:path';
-import { toProjectName } from '../../entry/entry';
-import { sha256Hex } from '../../machine/files/sha256';
-import { type MissingFile, FileHistory } from '../../review/missing-files';
-import { queryGit, PLAIN_LOG } from './git';
-import { isShallowClone } from './git-process';
-import { getDefaultProjectName, findMainWorktreeRoot } from './project-directory';
+import { sha256Hex } from '../machine/files/sha256';
+import { type MissingFile, FileHistory } from '../review/missing-files';
+import { queryGit, PLAIN_LOG } from './query';
+import { isShallowClone } from './process';
 
 const splitNonEmpty = (text: string, separator: string): readonly string[] =>
   text.split(separator).filter((part) => part !== '');
@@ -13,7 +11,7 @@ const splitNonEmpty = (text: string, separator: string): readonly string[] =>
 export const hasShallowHistory = (root: string): Promise<boolean> => isShallowClone((args) => queryGit(root, args));
 
 /** Returns the folder's path within the repository, with a trailing `/` unless it is empty. */
-const readFolderPrefix = async (root: string): Promise<string> =>
+export const readFolderPrefix = async (root: string): Promise<string> =>
   (await queryGit(root, ['rev-parse', '--show-prefix'])).replace(/\n$/, '');
 
 /** Lists non-ignored files relative to `root`. Returns `undefined` if Git isn't installed or there is no repository. */
@@ -188,16 +186,4 @@ export async function readRepositoryId(root: string): Promise<string | undefined
   } catch {
     return undefined;
   }
-}
-
-/** Suggests a project name prefixed with the repository's owner, such as `acme-api`. */
-export async function suggestProjectName(root: string, takenName: string): Promise<string> {
-  const prefix = await readFolderPrefix(root).catch(() => '');
-  const mainRoot = findMainWorktreeRoot(root);
-  // In a monorepo, use the repository's name as the prefix.
-  if (prefix !== '')
-    return toProjectName(`${getDefaultProjectName(path.join(mainRoot, path.relative(prefix, '')))}-${takenName}`);
-  const remoteUrl = (await queryGit(root, ['config', '--get', 'remote.origin.url']).catch(() => '')).trim();
-  const owner = remoteUrl.match(/[^/:\\]+/g)?.at(-2);
-  return toProjectName(`${owner ?? getDefaultProjectName(path.dirname(mainRoot))}-${takenName}`);
 }

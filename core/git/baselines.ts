@@ -1,10 +1,10 @@
 /** Finds the commits that a change is compared with, and explains what is missing from an incomplete clone. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../base/errors';
-import { isShallowClone } from '../project/git-process';
-import { readGit, tryGit } from '../project/git-stream';
-import { findGitDir } from '../project/project-directory';
+import { HubError } from '../base/errors';
+import { isShallowClone } from './process';
+import { readGit, tryGit } from './stream';
+import { findGitDir } from './repository';
 
 export interface ChangeSelection {
   /** Compare with the commit at which HEAD branched off this ref. Defaults to HEAD. */

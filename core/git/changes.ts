@@ -4,12 +4,12 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError, onHubError } from '../../base/errors';
-import { buildNoFilterArgs } from '../project/git';
-import { readGit, splitNul, streamGit, tryGit, withTemporaryIndex } from '../project/git-stream';
-import { findRepositoryRoot } from '../project/project-directory';
-import { toRelativePath } from '../../machine/files/relative-path';
-import { type ChangeSelection, explainPartialClone, resolveBaselines } from './git-baselines';
+import { HubError, onHubError } from '../base/errors';
+import { buildNoFilterArgs } from './query';
+import { readGit, splitNul, streamGit, tryGit, withTemporaryIndex } from './stream';
+import { findRepositoryRoot } from './repository';
+import { toRelativePath } from '../machine/files/relative-path';
+import { type ChangeSelection, explainPartialClone, resolveBaselines } from './baselines';
 
 type ChangeStatus = 'added' | 'edited' | 'deleted' | 'renamed';
 

@@ -8,10 +8,11 @@ import { groupBy } from '../../base/group-by';
 import { sha256Hex } from '../../machine/files/sha256';
 import { toRelativePath } from '../../machine/files/relative-path';
 import type { HubFolder } from '../state/hub-folder';
-import { queryGit, PLAIN_LOG } from '../project/git';
-import { hasShallowHistory, listFileVersions, readLastCommit } from '../project/git-history';
+import { queryGit, PLAIN_LOG } from '../../git/query';
+import { hasShallowHistory, listFileVersions, readLastCommit } from '../../git/file-history';
 import { getLocalId } from '../project/local-entries';
-import { type ProjectPaths, findRepositoryRoot, isEntryFileName } from '../project/project-directory';
+import { type ProjectPaths, isEntryFileName } from '../project/project-directory';
+import { findRepositoryRoot } from '../../git/repository';
 
 /** The maximum number of commits read per file, so that the cost doesn't grow with the project's age. */
 const MAX_COMMITS = 100;

@@ -1,6 +1,6 @@
 /** Separates the commits that were just made in this working tree from those that were pulled or checked out. */
-import { findRepositoryRoot } from '../project/project-directory';
-import { tryGit } from '../project/git-stream';
+import { findRepositoryRoot } from './repository';
+import { tryGit } from './stream';
 
 const MAX_REFLOG_ENTRIES = 500;
 const MAX_STASHES = 20;

@@ -4,8 +4,8 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import type { Env } from '../../machine/files/platform';
-import { findGitDir, findRepositoryRoot } from './project-directory';
+import type { Env } from '../machine/files/platform';
+import { findGitDir, findRepositoryRoot } from './repository';
 
 const REPOSITORY_VARIABLES =
   /^GIT_(?:DIR|(?:IMPLICIT_)?WORK_TREE|INDEX_FILE|COMMON_DIR|NAMESPACE|PREFIX|SHALLOW_FILE|QUARANTINE_PATH|.*OBJECT_DIRECTOR.*)$/i;

@@ -2,10 +2,10 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { HubError, onHubError } from '../../base/errors';
-import { OFFLINE_VARIABLES } from './git';
-import { buildGitEnvironment } from './git-environment';
-import { requireGit, startGit } from './git-process';
+import { HubError, onHubError } from '../base/errors';
+import { OFFLINE_VARIABLES } from './query';
+import { buildGitEnvironment } from './environment';
+import { requireGit, startGit } from './process';
 
 const MAX_STDERR_LENGTH = 4096;
 

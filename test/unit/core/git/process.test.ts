@@ -7,8 +7,8 @@ import {
   hasGitSucceeded,
   requireGit,
   runGitWithLimits,
-} from '../../../../../core/client/project/git-process';
-import { hasGit } from '../../../../support/processes';
+} from '../../../../core/git/process';
+import { hasGit } from '../../../support/processes';
 
 /** Never ends by itself, but ends once its output is closed. */
 const ENDLESS_COMMAND = ['-c', 'alias.endless=!while echo waiting; do sleep 1; done', 'endless'];
