@@ -1,0 +1,37 @@
+/** The current version opens the data of the releases whose archives come with a script that checks it. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { CACHED_CODE, CTX, hasGit, removeTempDirs, run } from '../support/processes';
+import { takeReleasedPorts, unpackReleased } from '../support/released';
+
+/** The scripts use GNU options of `stat` and `sed`. */
+const canRunScript = process.platform === 'linux' && hasGit && spawnSync('jq', ['--version']).status === 0;
+
+for (const [release, checkCount] of [
+  // Rule files, followed and shared rules, adoption reports, one file per entry, agent hooks and a backup.
+  ['160c66d', 36],
+  // Rule settings and fixes, generated workflows, linked repositories and sign-ins.
+  ['1f1beb0', 49],
+] as const)
+  describe(`data of release ${release}`, () => {
+    let releasePorts: (() => void) | undefined;
+
+    after(() => {
+      removeTempDirs();
+      releasePorts?.();
+    });
+
+    it("passes the release's checks (needs Linux, Git and jq)", async function () {
+      if (!canRunScript) this.skip();
+      this.timeout(400_000);
+      const released = unpackReleased(release);
+      releasePorts = await takeReleasedPorts();
+      const { cwd, env } = released.optionsOf('none', '.');
+      const { code, stdout, stderr } = await run(['bash', 'check.sh'], {
+        cwd,
+        env: { ...env, ...CACHED_CODE, CTX: `${process.execPath} ${CTX}` },
+      }).finished;
+      assert.equal(code, 0, stdout + stderr);
+      assert.equal(stdout.match(/^ok /gm)?.length, checkCount, stdout);
+    });
+  });
