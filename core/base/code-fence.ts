@@ -7,7 +7,6 @@ const FENCE = '(?:`{3,}|~{3,})';
 const LEADING_FENCE = new RegExp(`^${FENCE}`);
 const UNINDENTED_FENCES = new RegExp(`^${FENCE}`, 'gm');
 const FENCE_LINES = new RegExp(`^[ \\t]*${FENCE}.*`, 'gm');
-const BACKTICK_BLOCKS = new RegExp(`^${BACKTICK_FENCE}[^]*?^${BACKTICK_FENCE}`, 'gm');
 
 /** CommonMark's definitions, for a line without its indentation. */
 export const OPENING_FENCE = /^(?:`{3,}(?=[^`]*$)|~{3,})/;
@@ -28,8 +27,6 @@ export function getTextBeforeFence(text: string): string {
 
 /** Empties the lines that open and close code blocks, and keeps the code. */
 export const removeFenceLines = (text: string): string => text.replaceAll(FENCE_LINES, '');
-
-export const removeBacktickBlocks = (text: string): string => text.replaceAll(BACKTICK_BLOCKS, '');
 
 /** Whether a code block is still open at the end of the text. Indented fences don't count. */
 export function endsInCodeBlock(text: string): boolean {

@@ -17,14 +17,14 @@ import * as feed from './feed-commands';
 import * as follow from './follow-rules';
 import * as hub from './hub-commands';
 import { runImport } from './import-entries';
-import { openRule } from './rule-files';
+import { newRule, turnIntoRule, turnLocalRowIntoRule, turnRowIntoRule } from './new-rule';
+import { openRule, updateRuleIndexCommand } from './rule-files';
 import { updateImports } from './stale-imports';
 import { showMenu } from './status-menu';
 import { showSearch } from './search';
 import { shareEdited, shareUnshared, shareUnsharedRow } from './share-checklist';
 import * as share from './share-commands';
-import { turnIntoRule, turnLocalRowIntoRule, turnRowIntoRule } from './turn-into-rule';
-import * as rules from './write-rules';
+import { shareRule } from './share-rule';
 
 type ProjectCommand = (app: App, project: Project) => unknown;
 
@@ -104,14 +104,17 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.turnIntoRule': (row) =>
       isUnsharedRow(row) ? turnLocalRowIntoRule(app, row) : withSelectedRow(turnRowIntoRule)(row),
     'ctxHub.feed.followRules': withSelectedRow(follow.followFromFeed),
-    'ctxHub.newRule': () => rules.newRule(app),
-    'ctxHub.turnIntoRule': (row) => turnIntoRule(app, row),
+    'ctxHub.newRule': () => newRule(app),
+    'ctxHub.turnIntoRule': () => turnIntoRule(app),
     'ctxHub.draftRules': inNamedProject(draftRulesWithAgent),
     'ctxHub.openRule': (location) => openRule(app, location as RuleAddress),
     'ctxHub.openRuleMatch': (range) => openRuleMatch(range as FileRange),
-    'ctxHub.shareRule': (target) => rules.shareRule(app, target),
-    'ctxHub.updateRuleIndex': (row) => rules.updateRuleIndexCommand(app, row),
-    'ctxHub.showFileRules': () => app.rules.thisFile.reveal(),
+    'ctxHub.shareRule': (target) => shareRule(app, target),
+    'ctxHub.updateRuleIndex': (row) => updateRuleIndexCommand(app, row),
+    'ctxHub.showFileRules': () => app.rules.view.revealThisFile(),
+    // Keybindings may still name the focus commands of two former views.
+    'ctxHub.thisFile.focus': () => app.rules.view.revealThisFile(),
+    'ctxHub.guidelines.focus': inNamedProject(draftRulesWithAgent),
     'ctxHub.followRules': inNamedProject(follow.followRules),
     'ctxHub.unfollowRules': (row) => follow.unfollowRules(app, row),
     'ctxHub.checkRuleUpdates': (row) => follow.checkRuleUpdates(app, row),

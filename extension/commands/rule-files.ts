@@ -1,15 +1,12 @@
 /** Helpers for the commands that open or change a project's rule files. */
 import { getErrorMessage } from '../../core/base/errors';
-import type { RuleDefinition } from '../../core/rules/format-rule';
 import { showWarning } from '../common/vscode-helpers';
 import { showLocalEntry } from '../feed/entry-document-provider';
 import type { RuleAddress } from '../language/rule-links';
-import { showIgnoredWarning } from '../project/ignored-warning';
-import type { Project } from '../project/project';
 import { showRulePage } from '../rules/rule-pages';
 import type { RuleProject } from '../rules/rule-project';
 import type { RuleRow, RuleTarget } from '../rules/rule-rows';
-import { type App, ensureContextFolder } from './app';
+import { type App, requireTrust } from './app';
 
 export const RULE_COMMAND_TIMEOUT_MS = 60_000;
 
@@ -28,17 +25,9 @@ export async function refreshAgentIndex({ hub, rules }: App, { id }: RuleProject
   await rules.workspace.byRoot(id)?.reload();
 }
 
-/** Writes a rule, and the project's `.context` folder if it has none. @returns the file's absolute path */
-export async function createRuleFile(
-  app: App,
-  project: Project,
-  definition: RuleDefinition,
-  name?: string,
-): Promise<string> {
-  await ensureContextFolder(project);
-  const file = await app.rules.service.call('create', project.id, definition, name);
-  void showIgnoredWarning(project.paths, [file]);
-  return file;
+export async function updateRuleIndexCommand(app: App, argument: unknown): Promise<void> {
+  const project = app.rules.workspace.byRoot(getRuleTarget(argument)?.root ?? '')?.project;
+  if (project !== undefined && (await requireTrust())) await refreshAgentIndex(app, project);
 }
 
 /** Opens the page of the rule that is defined at a location, or the file itself if there is no valid rule. */

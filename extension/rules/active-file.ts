@@ -3,7 +3,6 @@ import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
-import { RULES_CONFIG_FILE } from '../../core/rules/model';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import type { RuleDetails } from './rule-info';
 import type { WorkspaceRules } from './workspace-rules';
@@ -11,8 +10,6 @@ import { toRelativePath } from '../../core/machine/files/relative-path';
 
 export interface FileGuidance {
   readonly file: string;
-  /** Whether `rules` are the ones that the file defines, instead of the ones that apply to it. */
-  readonly definesRules: boolean;
   readonly rules: readonly RuleDetails[];
   readonly entries: readonly ProjectEntry[];
 }
@@ -30,7 +27,7 @@ export class ActiveFile implements vscode.Disposable {
     log: vscode.LogOutputChannel,
   ) {
     const update = (): Promise<void> =>
-      this.update().catch((error: unknown) => log.error(`This File: ${getErrorMessage(error)}`));
+      this.update().catch((error: unknown) => log.error(`Rules for this file: ${getErrorMessage(error)}`));
     this.subscriptions = vscode.Disposable.from(
       this.changeEmitter,
       workspaceRules.onDidChange(update),
@@ -60,15 +57,10 @@ export class ActiveFile implements vscode.Disposable {
     this.changeEmitter.fire();
   }
 
-  private async loadGuidance(file: string): Promise<FileGuidance> {
+  private async loadGuidance(file: string): Promise<FileGuidance | undefined> {
     const { service } = this.workspaceRules;
-    const definingProject = this.workspaceRules.all.find((state) => state.definesRules(file));
-    if (definingProject !== undefined) {
-      // rules.yml decides about all of the project's rules.
-      const isConfig = toRelativePath(definingProject.project.id, file) === RULES_CONFIG_FILE;
-      const definedRules = definingProject.snapshot.rules.filter((rule) => isConfig || rule.path === file);
-      return { file, definesRules: true, rules: definedRules, entries: [] };
-    }
+    // The Rules view already lists the rules that such a file defines.
+    if (this.workspaceRules.all.some((state) => state.definesRules(file))) return undefined;
     const roots = findEnclosingProjects(file);
     const toProjectPath = (root: string): string => toRelativePath(root, file);
     const rules = await Promise.all(
@@ -77,6 +69,6 @@ export class ActiveFile implements vscode.Disposable {
     const entries = roots.flatMap(
       (root) => this.workspaceRules.byRoot(root)?.listEntriesAbout(toProjectPath(root)) ?? [],
     );
-    return { file, definesRules: false, rules: rules.flat(), entries };
+    return { file, rules: rules.flat(), entries };
   }
 }

@@ -63,6 +63,8 @@ summary, label, button, input { cursor: pointer; }
 input { margin: 0 4px 0 0; position: relative; top: 2px; accent-color: var(--vscode-button-background); }
 button { flex: none; padding: 5px 14px; font: inherit; border: 1px solid var(--vscode-button-border, transparent); border-radius: 4px; color: var(--vscode-button-foreground); background: var(--vscode-button-background); }
 button:hover { background: var(--vscode-button-hoverBackground); }
+button.secondary { color: var(--vscode-button-secondaryForeground); background: var(--vscode-button-secondaryBackground); }
+button.secondary:hover { background: var(--vscode-button-secondaryHoverBackground); }
 button:disabled { opacity: 0.5; cursor: default; }
 `;
 

@@ -1,6 +1,7 @@
 /** A page that asks the user to confirm something. Only one is open at a time. */
 import * as vscode from 'vscode';
 import { toHtmlDocument } from './page-html';
+import { OPEN_MATCH_COMMAND } from './rule-page-html';
 
 type PromptKind = 'follow' | 'update' | 'share' | 'create';
 
@@ -29,7 +30,12 @@ export class PromptPage implements vscode.Disposable {
   /** @returns undefined if the user closes the page, or if another prompt replaces it */
   async ask<Choice>({ kind, title, html, script, data }: PagePrompt): Promise<Choice | undefined> {
     this.dispose();
-    const options = { enableScripts: true, retainContextWhenHidden: true, localResourceRoots: [] };
+    const options = {
+      enableScripts: true,
+      enableCommandUris: [OPEN_MATCH_COMMAND],
+      retainContextWhenHidden: true,
+      localResourceRoots: [],
+    };
     const panel = vscode.window.createWebviewPanel('ctxHubPrompt', title, vscode.ViewColumn.Active, options);
     const { webview } = panel;
     this.openPrompt = { kind, panel };

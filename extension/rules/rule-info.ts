@@ -1,8 +1,6 @@
 /** The plain data that the rule service sends to the extension host. */
 import type { Rule, RuleProblem, RuleSeverity } from '../../core/rules/model';
 import type { SummarizedRule } from '../../core/rules/rule-summary';
-import type { SuggestedCheck } from './guideline-checks';
-import type { RuleDraft } from './suggestions';
 
 export interface RuleDetails {
   readonly id: string;
@@ -121,22 +119,11 @@ export interface UnsavedFile {
   readonly text: string;
 }
 
-export interface CheckTrial extends SuggestedCheck {
-  /** The globs for a rule with this check. */
-  readonly globs: readonly string[];
-  readonly matches: MatchList;
-}
-
-/** A statement in an instruction file such as `AGENTS.md`. */
-export interface Guideline {
-  /** Relative to the project. */
-  readonly file: string;
-  readonly line: number;
-  readonly draft: RuleDraft;
-}
-
-export interface GuidelineList {
-  readonly guidelines: readonly Guideline[];
-  /** A message for each file that couldn't be read. */
-  readonly problems: readonly string[];
+/** A rule that hasn't been written yet. */
+export interface DraftPreview {
+  readonly rule: RulePageData;
+  /** The text of the rule's file. */
+  readonly text: string;
+  /** Undefined if the rule has no check. */
+  readonly matches: MatchList | undefined;
 }

@@ -42,13 +42,9 @@ import type { SourceSettings } from '../../core/rules/source-update';
 import type { RuleAddress } from '../language/rule-links';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import { findUnsharedEntries, type UnsharedEntry } from '../share/unshared-entries';
-import { type TrialRequest, trySuggestedChecks } from './check-trials';
-import { findGuidelineAt, readProjectGuidelines } from './guideline-files';
 import { canAffectMatches, findMatchesInUnsaved, findProjectMatches } from './project-matches';
 import type {
-  CheckTrial,
-  Guideline,
-  GuidelineList,
+  DraftPreview,
   MatchList,
   PendingUpdate,
   RuleDetails,
@@ -104,6 +100,13 @@ const resolveReference = (root: string, reference: RuleReference): Rule | undefi
   'content' in reference
     ? parseSharedRule(reference.content, reference.origin)
     : listAllRules(loadProjectRules(root)).find(({ id }) => id === reference.id);
+
+/** Avoids the names of followed rules too, because a local rule would replace them. */
+function chooseRuleName(root: string, { title }: RuleDefinition): string {
+  const files = listDirectory(path.join(root, RULES_DIR)).map((file) => path.parse(file).name.toLowerCase());
+  const takenNames = [...loadProjectRules(root).set.rules.map(({ name }) => name), ...files];
+  return toUnusedName(suggestRuleName(title), (candidate) => takenNames.includes(candidate));
+}
 
 interface FetchedUpdate {
   readonly id: string;
@@ -172,9 +175,10 @@ export class RuleOperations {
     return rule && describeProjectRule(root, rules, rule);
   }
 
-  /** Describes a rule that hasn't been written yet. */
-  describeDraft(name: string, definition: RuleDefinition, source: string): RulePageData {
-    return toRulePageData(buildRuleFile(name, definition).rule, source);
+  async previewDraft(root: string, definition: RuleDefinition, source: string): Promise<DraftPreview> {
+    const { rule, text } = buildRuleFile(chooseRuleName(root, definition), definition);
+    const [matches] = await findProjectMatches(root, [rule]);
+    return { rule: toRulePageData(rule, source), text, matches };
   }
 
   async findMatches(
@@ -203,21 +207,6 @@ export class RuleOperations {
   ): Promise<boolean> {
     const rule = resolveReference(root, reference);
     return rule === undefined || canAffectMatches(root, rule, changedPaths, matchedFiles);
-  }
-
-  /** Lists the guidelines that don't have a rule yet. */
-  async listGuidelines(root: string): Promise<GuidelineList> {
-    const { guidelines, problems } = await readProjectGuidelines(root);
-    const titles = new Set(loadProjectRules(root).localRules.map(({ title }) => title));
-    return { guidelines: guidelines.filter(({ draft }) => !titles.has(draft.title)), problems };
-  }
-
-  findGuideline(file: string, text: string, line: number): Guideline | undefined {
-    return findGuidelineAt(file, text, line);
-  }
-
-  tryChecks(root: string, requests: readonly TrialRequest[]): Promise<CheckTrial[]> {
-    return trySuggestedChecks(root, requests);
   }
 
   async formatDraftProcedure(root: string): Promise<string> {
@@ -294,22 +283,10 @@ export class RuleOperations {
     });
   }
 
-  /** Lists the names that a new rule can't have. A local rule would replace a followed rule with the same name. */
-  listTakenNames(root: string): string[] {
-    const files = listDirectory(path.join(root, RULES_DIR)).map((file) => path.parse(file).name.toLowerCase());
-    return [...loadProjectRules(root).set.rules.map(({ name }) => name), ...files];
-  }
-
-  /**
-   * Writes a rule.
-   * @param name defaults to an unused name that is derived from the title
-   * @returns the file's absolute path
-   */
-  async create(root: string, definition: RuleDefinition, name?: string): Promise<string> {
+  /** Writes a rule, under an unused name that is derived from its title. @returns the file's absolute path */
+  async create(root: string, definition: RuleDefinition): Promise<string> {
     const existingRules = loadProjectRules(root);
-    const takenNames = this.listTakenNames(root);
-    const unusedName = toUnusedName(suggestRuleName(definition.title), (candidate) => takenNames.includes(candidate));
-    const { rule, text } = buildRuleFile(name ?? unusedName, definition);
+    const { rule, text } = buildRuleFile(chooseRuleName(root, definition), definition);
     await writeRuleFile(root, rule, text, existingRules);
     return path.join(root, rule.file);
   }

@@ -42,7 +42,7 @@ export function renderRuleDetails(rule: RulePageData): string {
   return `${markdownToHtml(rule.body)}<dl>${fields.map(renderField).join('')}</dl>`;
 }
 
-function renderMatches(root: string, matches: MatchList): string {
+export function renderMatches(root: string, matches: MatchList): string {
   const groups = [...groupBy(matches.listed, ({ file }) => file)].map(([file, fileMatches]) => {
     const rows = fileMatches.map(({ text, line, column, endColumn }) => {
       const href = toCommandHref(OPEN_MATCH_COMMAND, { file: path.join(root, file), line, column, endColumn });

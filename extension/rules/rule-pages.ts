@@ -50,7 +50,8 @@ export async function showRulePage(
 export async function openRuleMatch({ file, line, column }: FileRange): Promise<void> {
   // Don't go by the active group, which changes only some time after a click on the page.
   const showsPage = ({ activeTab }: vscode.TabGroup): boolean =>
-    activeTab?.input instanceof vscode.TabInputCustom && activeTab.input.viewType === RULE_PAGE_EDITOR;
+    activeTab?.input instanceof vscode.TabInputWebview ||
+    (activeTab?.input instanceof vscode.TabInputCustom && activeTab.input.viewType === RULE_PAGE_EDITOR);
   const { activeTabGroup, all } = vscode.window.tabGroups;
   const viewColumn =
     [activeTabGroup, ...all].find((group) => !showsPage(group))?.viewColumn ?? vscode.ViewColumn.Beside;

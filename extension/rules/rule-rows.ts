@@ -1,4 +1,4 @@
-/** The rows of the This File and Rules views, and the tree that shows them. */
+/** The rows of the Rules view, and the tree that shows them. */
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import { getKindInfo } from '../../core/entry/entry-kind';
@@ -117,6 +117,11 @@ export class RuleTree implements vscode.TreeDataProvider<RuleRow>, vscode.Dispos
   resolveTreeItem(item: vscode.TreeItem, row: RuleRow): vscode.TreeItem {
     item.tooltip = row.getTooltip?.() ?? item.tooltip;
     return item;
+  }
+
+  /** Only top-level rows are revealed. */
+  getParent(): undefined {
+    return undefined;
   }
 
   getChildren(row?: RuleRow): RuleRow[] {

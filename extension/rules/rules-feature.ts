@@ -1,4 +1,4 @@
-/** Creates the rule views and the services behind them. */
+/** Creates the Rules view, the rule pages and the services behind them. */
 import path from 'node:path';
 import type * as vscode from 'vscode';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
@@ -7,14 +7,13 @@ import type { WorkspaceProjects } from '../project/projects';
 import { findUnsharedEntries } from '../share/unshared-entries';
 import { ActiveFile } from './active-file';
 import { provideCountBadges } from './count-badges';
-import { GuidelinesView } from './guidelines-view';
 import { PromptPage } from './prompt-page';
 import { provideRuleHover } from './rule-hover';
 import { RulePages } from './rule-pages';
 import { RulesView } from './rules-view';
 import { RuleServiceClient } from './service-client';
 import { provideShareLens, trackActiveRuleFile } from './share-lens';
-import { ThisFileView } from './this-file-view';
+import { ThisFile } from './this-file';
 import { UpdateNotices } from './update-notices';
 import { WorkspaceRules } from './workspace-rules';
 
@@ -22,8 +21,8 @@ export interface RulesFeature {
   readonly workspace: WorkspaceRules;
   readonly service: RuleServiceClient;
   readonly promptPage: PromptPage;
-  readonly thisFile: ThisFileView;
-  readonly overview: RulesView;
+  readonly thisFile: ThisFile;
+  readonly view: RulesView;
   /** Lists a project's unshared entries. If that involves compiling rules, the service does it. */
   readonly findUnshared: (project: Project) => ReturnType<typeof findUnsharedEntries>;
 }
@@ -38,24 +37,23 @@ export function createRulesFeature(
   );
   const workspace = new WorkspaceRules(projects, service, log);
   const activeFile = new ActiveFile(workspace, log);
-  const thisFile = new ThisFileView(workspace, activeFile);
-  const overview = new RulesView(workspace);
+  const thisFile = new ThisFile(workspace, activeFile);
+  const view = new RulesView(workspace, thisFile);
   const promptPage = new PromptPage();
   subscriptions.push(
     promptPage,
     provideCountBadges(),
-    new GuidelinesView(projects, workspace, log),
     new RulePages(projects, workspace).register(),
     provideRuleHover(service),
     workspace,
     activeFile,
     thisFile,
-    overview,
+    view,
     new UpdateNotices(workspace, workspaceState),
     provideShareLens(workspace),
     trackActiveRuleFile(workspace),
   );
   const findUnshared: RulesFeature['findUnshared'] = ({ id, folder, origin }) =>
     hasRuleFiles(id) ? service.call('findUnshared', id, origin) : findUnsharedEntries(folder, origin);
-  return { workspace, service, promptPage, thisFile, overview, findUnshared };
+  return { workspace, service, promptPage, thisFile, view, findUnshared };
 }

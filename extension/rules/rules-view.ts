@@ -1,4 +1,4 @@
-/** The Rules view: each project's pending updates, problems, own rules and followed sources. */
+/** The Rules view: the active file's rules, and each project's pending updates, problems, own rules and followed sources. */
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
@@ -10,6 +10,7 @@ import type { ProjectRuleState } from './project-rule-state';
 import type { PendingUpdate, RuleDetails, SourceInfo } from './rule-info';
 import type { RuleProject } from './rule-project';
 import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow, RuleTree } from './rule-rows';
+import type { ThisFile } from './this-file';
 import type { WorkspaceRules } from './workspace-rules';
 
 const MAX_PROBLEM_LENGTH = 1_000;
@@ -66,7 +67,8 @@ function createSourceRow(state: ProjectRuleState, { name, git, project }: Source
   };
 }
 
-function buildProjectRows(state: ProjectRuleState): RuleRow[] {
+/** @param fileRows go below the updates and problems, which need attention first */
+function buildProjectRows(state: ProjectRuleState, fileRows: readonly RuleRow[] = []): RuleRow[] {
   const { project, snapshot, sources } = state;
   const localRows = snapshot.rules
     .filter(({ source }) => source === undefined)
@@ -78,6 +80,7 @@ function buildProjectRows(state: ProjectRuleState): RuleRow[] {
   return [
     ...sources.updates.map((update) => createUpdateRow(project.id, update)),
     ...snapshot.problems.map((problem) => createProblemRow(project.id, problem)),
+    ...fileRows,
     ...(localRows.length === 0 ? [] : [localGroup]),
     ...snapshot.sources.map((source) => createSourceRow(state, source)),
   ];
@@ -87,11 +90,21 @@ export class RulesView implements vscode.Disposable {
   readonly tree = new RuleTree('ctxHub.rules', () => this.buildRows());
   private readonly subscriptions: vscode.Disposable;
 
-  constructor(private readonly workspaceRules: WorkspaceRules) {
+  constructor(
+    private readonly workspaceRules: WorkspaceRules,
+    private readonly thisFile: ThisFile,
+  ) {
     this.subscriptions = vscode.Disposable.from(
       this.tree,
       workspaceRules.onDidChange(() => this.draw()),
+      thisFile.onDidChange(() => this.tree.refresh()),
     );
+  }
+
+  async revealThisFile(): Promise<void> {
+    await vscode.commands.executeCommand('ctxHub.rules.focus');
+    const group = this.thisFile.buildGroup();
+    if (group !== undefined) await this.tree.view.reveal(group, { expand: true, focus: true, select: false });
   }
 
   dispose(): void {
@@ -100,13 +113,16 @@ export class RulesView implements vscode.Disposable {
 
   private buildRows(): RuleRow[] {
     const { all } = this.workspaceRules;
-    if (all.length === 1) return all.flatMap(buildProjectRows);
-    return all
+    const fileGroup = this.thisFile.buildGroup();
+    const fileRows = fileGroup === undefined ? [] : [fileGroup];
+    if (all.length === 1) return all.flatMap((state) => buildProjectRows(state, fileRows));
+    const projectRows = all
       .filter(({ hasRules }) => hasRules)
       .map((state) => ({
         ...createGroupRow(state.project.id, state.project.name, buildProjectRows(state)),
         description: '',
       }));
+    return [...fileRows, ...projectRows];
   }
 
   private draw(): void {

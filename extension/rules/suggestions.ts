@@ -4,7 +4,6 @@ import { getTitle } from '../../core/entry/entry';
 import { toSingleLine, removeInvisible } from '../../core/entry/untrusted-text';
 import { removeHeadingContext } from '../../core/import/guideline-headings';
 import { removeMetadataField } from '../../core/markdown/metadata-fields';
-import type { CheckDefinition } from '../../core/rules/check-base';
 import type { RuleDefinition } from '../../core/rules/format-rule';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/limits';
 import { toRuleName } from '../../core/rules/model';
@@ -58,12 +57,14 @@ export interface RuleDraft {
   readonly title: string;
   readonly body: string;
   readonly globs: readonly string[];
+  /** The pattern to forbid. Empty for a rule without a check. */
+  readonly pattern: string;
 }
 
-export const toDraftDefinition = (draft: RuleDraft, checks: readonly CheckDefinition[]): RuleDefinition => ({
+export const toDraftDefinition = ({ pattern, ...draft }: RuleDraft): RuleDefinition => ({
   ...draft,
   scope: draft.globs.length === 0 ? 'always' : 'globs',
-  checks,
+  checks: pattern === '' ? [] : [{ kind: 'forbid', value: pattern }],
   severity: 'warning',
   examples: { pass: [], fail: [] },
 });
@@ -71,36 +72,7 @@ export const toDraftDefinition = (draft: RuleDraft, checks: readonly CheckDefini
 /** The paragraph in which an imported guideline keeps the globs of its file. */
 const APPLIES_TO = 'Applies to: `';
 
-const MAX_SCOPED_TITLE_LENGTH = 2_000;
-const FOLDER = String.raw`(?:\w[\w.-]*/)+(?![\w*])`;
-const FOLDER_LIST = new RegExp(`\\b(?:in|inside|under) \`?${FOLDER}(?:\`?(?:,? (?:and|or)|,) \`?${FOLDER})*\`?`, 'gi');
-const CLAUSE_BREAK = /[,;:.]\s|\s\(|\s[-–—]\s|—|\sand\s(?=never|don|do not|avoid|always|use)/i;
-const NEGATION = /\b(?:never|don['’]?t|not|no|avoid)\b/i;
-/** Matches the verbs with which a folder is where something goes, and not where a guideline applies. */
-const PLACEMENT = /\b(?:put|place|keep|store|move|define|create|add|lives?|belongs?|go|goes|located)\b/i;
-
-/** Whether the folders between two parts of a guideline limit the guideline's code, or belong to another statement. */
-function isScopeBetween(before: string, after: string): boolean {
-  const [clausesBefore, clausesAfter] = [before.split(CLAUSE_BREAK), after.split(CLAUSE_BREAK)];
-  const clause = `${clausesBefore.pop() ?? ''} ${clausesAfter.shift() ?? ''}`;
-  if (clause.trim() === '') return true;
-  const prose = clause.replaceAll(/`[^`]*`/g, '');
-  if (PLACEMENT.test(prose) && !NEGATION.test(prose)) return false;
-  return clause.includes('`') || ![...clausesBefore, ...clausesAfter].join().includes('`');
-}
-
-/** Finds the folders in "Never use X in src/ or lib/", but not in "Use X only in src/" or "Put X in src/". */
-function findNamedFolders(guideline: string): string[] {
-  const title = guideline.slice(0, MAX_SCOPED_TITLE_LENGTH);
-  if (/\b(?:only|except|outside|unless|but|allowed|fine)\b/i.test(title.replaceAll(/`[^`]*`/g, ''))) return [];
-  const [folderList = ''] =
-    [...title.matchAll(FOLDER_LIST)].find(({ index, 0: { length } }) =>
-      isScopeBetween(title.slice(0, index), title.slice(index + length)),
-    ) ?? [];
-  return folderList.split(/[ `,]/).flatMap((word) => (word.endsWith('/') ? `${word}**` : []));
-}
-
-/** Keeps an entry's text, and drops the parts that describe the entry itself. The paths that it names become the globs. */
+/** Keeps an entry's text, and drops the parts that describe the entry itself. The paths in its fields become the globs. */
 export function draftRuleFromEntry(content: string): RuleDraft {
   const text = removeInvisible(content);
   const title = getTitle(text);
@@ -117,6 +89,7 @@ export function draftRuleFromEntry(content: string): RuleDraft {
     title: toSingleLine(title, MAX_RULE_TITLE_LENGTH),
     // A title that is cut off is kept whole in the body.
     body: [...(title.length > MAX_RULE_TITLE_LENGTH ? [title] : []), ...body].join('\n\n').trim(),
-    globs: globs.length > 0 ? globs : findNamedFolders(title),
+    globs,
+    pattern: '',
   };
 }

@@ -19,7 +19,7 @@ function hasOwnText(root: string, file: string): boolean {
 }
 
 /** Finds the files in which a project has written down its guidelines, with the shallowest first. */
-export async function listGuidelineFiles(root: string): Promise<string[]> {
+async function listGuidelineFiles(root: string): Promise<string[]> {
   const getDepth = (file: string): number => file.split('/').length;
   return (await listSearchedFiles(root))
     .filter((file) => (isAgentInstructions(file) || isContributorGuide(file)) && fs.existsSync(path.join(root, file)))

@@ -5,7 +5,6 @@ import path from 'node:path';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { createIgnoredCheck } from '../../../extension/project/ignored-check';
 import { renderChanges } from '../../../extension/rules/changes-page-html';
-import { suggestChecks } from '../../../extension/rules/guideline-checks';
 import { mergeMatchLists } from '../../../extension/rules/match-lists';
 import { MatchSearch } from '../../../extension/rules/match-search';
 import { RuleOperations } from '../../../extension/rules/rule-operations';
@@ -254,29 +253,18 @@ describe('rules in the editor', function () {
     assert.deepEqual(await countAfterChange('.gitignore'), { matches: 1, searches: 4 });
   });
 
-  it('tries a guideline against the code, and lists it once after it has become a rule', async () => {
+  it("shows a draft's matches without writing it, and lists a convention once after it has become a rule", async () => {
     const shop = await newProject('shop');
-    const guideline = '## Logging\n\n- Never use `console.log`\n';
-    const files = {
-      'AGENTS.md': guideline,
-      'CLAUDE.md': guideline,
-      'a.ts': 'console.log(1)\n',
-      'b.tsx': '',
-      'c.py': '',
-    };
+    const title = 'Never use `console.log`';
+    const files = { 'AGENTS.md': `## Logging\n\n- ${title}\n`, 'a.ts': 'console.log(1)\n', 'b.py': 'console.log(1)\n' };
     for (const [file, text] of Object.entries(files)) writeProjectFile(shop, file, text);
     const operations = operationsFor(shop);
-    const [found, ...others] = (await operations.listGuidelines(shop.dir)).guidelines;
-    assert.ok(found);
-    assert.deepEqual([found.file, found.line, others], ['AGENTS.md', 3, []]);
-    const requests = suggestChecks(found.draft.title).map((suggestion) => ({ suggestion, globs: [] }));
-    const [trial] = await operations.tryChecks(shop.dir, requests);
-    assert.ok(trial);
-    assert.deepEqual([trial.matches.files, trial.globs], [['a.ts'], ['**/*.ts', '**/*.tsx']]);
+    const definition = toDraftDefinition({ title, body: '', globs: ['*.ts'], pattern: String.raw`console\.log` });
+    const { matches, text } = await operations.previewDraft(shop.dir, definition, 'This project');
+    assert.deepEqual([matches?.listed.map(({ file }) => file), fs.existsSync(shop.file('rules'))], [['a.ts'], false]);
 
     succeeded(await shop.ctx(['import', 'AGENTS.md']));
-    await operations.create(shop.dir, toDraftDefinition({ ...found.draft, globs: trial.globs }, [trial.check]), 'log');
-    assert.deepEqual((await operations.listGuidelines(shop.dir)).guidelines, []);
+    assert.equal(fs.readFileSync(await operations.create(shop.dir, definition), 'utf8'), text);
     const { entries } = await operations.findUnshared(shop.dir, 'shop');
     assert.deepEqual(
       entries.map(({ kind }) => kind),

@@ -223,7 +223,7 @@ async function captureRuleViolation(window: Camera, hub: HubProcess, folder: str
   succeeded(await shop.ctx(['rules', 'follow', 'platform']));
   await window.palette('Close All Editors', 'View');
   await window.openFile('0007_orders.sql');
-  await window.viewRow('This File', 'Use TIMESTAMPTZ').waitFor();
+  await window.viewRow('Rules', 'Use TIMESTAMPTZ').waitFor();
   await window.title(/shared feed/i).click();
   const box = await getBox(page.locator('.squiggly-error'));
   await page.mouse.click(box.x + 2, box.y + box.height / 2);

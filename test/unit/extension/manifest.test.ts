@@ -58,7 +58,7 @@ const code = fs
 const inCode = (pattern: RegExp): string[] => sorted([...code.matchAll(pattern)].map(([, name = '']) => name));
 const MAX_PALETTE_COMMANDS = 20;
 const FEED_VIEW = 'ctxHub.feed';
-const VIEWS = ['ctxHub.guidelines', FEED_VIEW, 'ctxHub.thisFile', 'ctxHub.rules'];
+const VIEWS = [FEED_VIEW, 'ctxHub.rules'];
 const STATUS_ITEMS = inCode(/createStatusBarItem\(\s*'(.+?)'/g);
 /** The keys of the command table. */
 const known = inCode(/^ {4}'(ctxHub\.[\w.]+)': /gm);
@@ -127,6 +127,8 @@ describe('manifest and code', () => {
     const merged = [
       'ctxHub.publishPending',
       'ctxHub.publishChanged',
+      'ctxHub.thisFile.focus',
+      'ctxHub.guidelines.focus',
       ...['follow', 'update', 'share', 'create'].map((kind) => `ctxHub.review.${kind}`),
     ];
     const { commandPalette = [], ...menus } = contributes.menus;
@@ -178,7 +180,9 @@ describe('manifest and code', () => {
   it('declare and read the same settings', () => {
     assert.deepEqual(
       sorted(settings.map(([name]) => name)),
-      inCode(/'(ctxHub\.(?:localHub|connection|feed|rules)\.[a-z]\w*)'/g).filter((name) => !known.includes(name)),
+      inCode(/'(ctxHub\.(?:localHub|connection|feed|rules)\.[a-z]\w*)'/g).filter(
+        (name) => !known.includes(name) && !name.endsWith('.focus'),
+      ),
     );
   });
 

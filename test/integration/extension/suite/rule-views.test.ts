@@ -33,8 +33,10 @@ story('the rule views', () => {
   let dir: string;
   let rules: ExtensionParts['rules'];
 
-  const expectRows = (tree: 'thisFile' | 'overview', expected: readonly string[]): Promise<unknown> => {
-    const actual = (): string[] => flatten(rules[tree].tree.getChildren());
+  const listProjectRows = (): RuleRow[] => rules.view.tree.getChildren().filter(({ label }) => label !== 'This file');
+  const expectRows = (part: 'thisFile' | 'projects', expected: readonly string[]): Promise<unknown> => {
+    const listFileRows = (): RuleRow[] => rules.view.tree.getChildren().filter(({ label }) => label === 'This file');
+    const actual = (): string[] => flatten(part === 'thisFile' ? listFileRows() : listProjectRows());
     return until('the rows appear', () => actual().join() === expected.join(), 60_000).catch(() =>
       assert.deepEqual(actual(), expected),
     );
@@ -61,48 +63,50 @@ story('the rule views', () => {
   it("list the rules and entries of the active file's project", async () => {
     await show(path.join(dir, 'shop/orders.sql'));
     await expectRows('thisFile', [
-      ...[
-        'This project (3)',
-        'Use TIMESTAMPTZ (error)',
-        'Name every index (no check)',
-        'Never drop a column (Off: Not live yet)',
-      ],
-      ...['Related entries (1)', 'Orders are never deleted (convention)'],
+      'This file (orders.sql)',
+      'Use TIMESTAMPTZ (error)',
+      'Name every index (no check)',
+      'Never drop a column (Off: Not live yet)',
+      'Orders are never deleted (convention)',
     ]);
     assert.match(rules.thisFile.statusText, / 2 rules$/);
     await show(path.join(dir, 'blog/orders.sql'));
-    await expectRows('thisFile', ['This project (1)', 'Slugs are unique (no check)']);
+    await expectRows('thisFile', ['This file (orders.sql)', 'Slugs are unique (no check)']);
   });
 
-  it('show the rule that a rule file defines, whichever file was open before', async () => {
+  it('show a saved change to a rule, and no rules for the rule file itself', async () => {
     await show(path.join(dir, 'shop/orders.sql'));
     const editor = await show(path.join(dir, 'blog/.context/rules/slug.md'));
     await editor.edit((edit) => edit.insert(editor.document.lineAt(3).range.end, ' per blog'));
     await editor.document.save();
-    await expectRows('thisFile', ['Defined here (1)', 'Slugs are unique per blog (no check)']);
+    await until(
+      'the new title is listed',
+      () => flatten(listProjectRows()).includes('Slugs are unique per blog (no check)'),
+      60_000,
+    );
+    await expectRows('thisFile', []);
     assert.equal(rules.thisFile.statusText, '');
   });
 
   it('stay quiet when no rule applies', async () => {
     await show(path.join(dir, 'shop/notes.txt'));
-    await expectRows('thisFile', []);
+    await expectRows('thisFile', ['This file (no rules for notes.txt)']);
     assert.equal(rules.thisFile.statusText, '');
   });
 
   it('list a nested project once one of its files is opened', async () => {
     await show(path.join(dir, 'blog/api/list.txt'));
-    const findRow = (): RuleRow | undefined =>
-      rules.overview.tree.getChildren().find(({ label }) => label === 'blog/api');
+    const findRow = (): RuleRow | undefined => listProjectRows().find(({ label }) => label === 'blog/api');
     const row = await until('the project is listed', findRow, 60_000);
     assert.deepEqual(flatten(row.children ?? []), ['This project (1)', 'Page every list (no check)']);
   });
 
   it('drop a project that is removed from the workspace', async () => {
     assert.deepEqual(
-      rules.overview.tree.getChildren().map(({ label }) => label),
+      listProjectRows().map(({ label }) => label),
       ['shop', 'blog', 'blog/api'],
     );
     await closeOpened();
-    await expectRows('overview', []);
+    await expectRows('projects', []);
   });
 });

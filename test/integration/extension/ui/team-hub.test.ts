@@ -75,7 +75,7 @@ story('a team hub', function () {
     for (const name of ['alpha', 'beta', 'delta', 'epsilon']) makeProject(inBench(name));
     fs.writeFileSync(inBench('alpha', 'NOTES.md'), 'The cache ignores the environment\n');
     alpha = await open(inBench('alpha'));
-    // VS Code renders only the rows that fit, and the feed shares the sidebar with the This File view.
+    // VS Code renders only the rows that fit, and the feed shares the sidebar with the Rules view.
     await alpha.page.setViewportSize({ width: 1280, height: 1_400 });
   });
 

@@ -227,6 +227,8 @@ story('two windows', function () {
       await alpha.page.locator('.quick-input-widget:visible', { hasText: prompt }).waitFor();
       await alpha.page.keyboard.press('Enter');
     }
+    await alpha.webview.getByText('1 match in this project').waitFor();
+    await alpha.webview.getByRole('button', { name: 'Create Rule' }).click();
     await alpha.status(/Rule created/);
     assert.match(
       textOf('alpha', 'rules/use-timestamptz.md'),
@@ -254,7 +256,7 @@ story('two windows', function () {
     await beta.page.keyboard.insertText('at TIMESTAMP');
     await beta.page.locator('.squiggly-warning').waitFor();
     await beta.page.locator('.statusbar-item[aria-label^="1 rule for this file"]').click();
-    await beta.viewRow('This File', 'Use TIMESTAMPTZ').click();
+    await beta.viewRow('Rules', 'Use TIMESTAMPTZ').click();
     await beta.webview.getByText(/Hub project alpha, pinned at version \d+/).waitFor();
     // The violation hasn't been saved.
     await beta.webview.getByText('1 match in this project').waitFor();
@@ -290,20 +292,17 @@ story('two windows', function () {
   });
 
   it("turns another project's entry into a rule after a preview", async () => {
-    const prompt = beta.page.locator('.quick-input-widget:visible', { hasText: 'No Check' });
+    const prompt = beta.page.locator('.quick-input-widget:visible', { hasText: 'Which files' });
     // The update may still be refreshing the feed, and VS Code drops a menu's row while its tree is being refreshed.
     const choose = async (): Promise<boolean> => {
       await beta.contextMenu(beta.row('Prefer boring technology'), 'Turn into Rule');
       return isIn(prompt, 'visible', 15_000);
     };
-    await until('Turn into Rule offers its checks', choose, 60_000);
-    await beta.choose('Enter Files');
+    await until('Turn into Rule asks for the files', choose, 60_000);
     await beta.answer([
       ['Which files', 'services/'],
       ['Which text', ''],
     ]);
-    await beta.page.locator('.quick-input-widget:visible', { hasText: 'Name the Rule' }).waitFor();
-    await beta.page.keyboard.press('Enter');
     await beta.page.locator('.tab.active', { hasText: 'Create Rule' }).waitFor();
     await beta.webview.locator('p', { hasText: 'three databases' }).waitFor();
     await beta.screenshotThemes('12-create-rule', (theme) => beta.webviewHasTheme(theme));
@@ -322,7 +321,7 @@ story('two windows', function () {
     await gamma.openFeed();
     await gamma.row('Look at the hub').waitFor();
     await gamma.openFile('orders.sql');
-    await gamma.viewRow('This File', 'Use TIMESTAMPTZ').waitFor();
+    await gamma.viewRow('Rules', 'Use TIMESTAMPTZ').waitFor();
     await gamma.palette('Start Sharing on This Machine');
     await gamma.trustPage.waitFor();
     await gamma.screenshot('10-untrusted');
@@ -339,7 +338,7 @@ story('two windows', function () {
   });
 
   it('offers only the commands that apply in the Command Palette', async () => {
-    await beta.screenshotThemes('14-three-views');
+    await beta.screenshotThemes('14-views');
     await beta.page.keyboard.press('F1');
     await beta.page.keyboard.insertText('ctx Hub: ');
     const rows = beta.page.locator('.quick-input-list .monaco-list-row', { hasText: 'ctx Hub: ' });

@@ -45,12 +45,13 @@ describe('suggestions for a new rule', () => {
       title: 'No `eval`',
       body: '',
       globs: ['*.{js,ts}', 'bin/**'],
+      pattern: '',
     });
-    const titles = ['No `eval` in `src/api/`.', 'Use `eval` only in tools/', 'Log in and/or out'];
-    assert.deepEqual(
-      titles.map((title) => draftRuleFromEntry(title).globs),
-      [['src/api/**'], [], []],
-    );
+  });
+
+  it("guess neither a check nor a folder from an entry's English", () => {
+    const title = 'Never use `fetch` in `src/api/`';
+    assert.deepEqual(draftRuleFromEntry(title), { title, body: '', globs: [], pattern: '' });
   });
 
   it("keep an entry's reasons and drop its metadata", () => {
@@ -64,6 +65,7 @@ describe('suggestions for a new rule', () => {
       title: 'Use cents',
       body: '**Context**: Off by a cent',
       globs: ['app/?id?.ts', 'db/'],
+      pattern: '',
     });
   });
 });
@@ -93,26 +95,4 @@ describe('the About field', () => {
     for (const about of ['', 'a.ts', 'sr', 'src/a.tsx', 'lib/src/a.ts', '/', 'b.ts  c.ts'])
       assert.ok(!names(about, 'src/a.ts'), about);
   });
-});
-
-describe('the folders that a guideline names', () => {
-  const cases = [
-    ['Never use `fetch` in src/', ['src/**']],
-    ['Never use `fetch` in src/ or lib/', ['src/**', 'lib/**']],
-    ['Never use `fetch` in `src/api/`, `src/ui/`, and `lib/`.', ['src/api/**', 'src/ui/**', 'lib/**']],
-    ['Never use `fetch` in src/, use lib/http.ts', ['src/**']],
-    ['Use `fetch` only in src/', []],
-    ['In src/, never use `fetch`', ['src/**']],
-    ['Tests in test/ must not call `only`', ['test/**']],
-    ['Use `logger` in src/, never `console.log`', ['src/**']],
-    ['Never put `console.log` in src/', ['src/**']],
-    ['Use `store.dispatch` in src/ui/, never `setState`', ['src/ui/**']],
-    ['Put helpers in src/utils/, never use `foo`', []],
-    ['Put helpers in `src/utils/` and never use `foo`', []],
-    ['Keep `Logger` in src/log/; avoid `print`', []],
-    ['Write tests in test/. Never call `only`', []],
-    ['Never use `fetch` (the client lives in src/http/)', []],
-    ['Put helpers in src/utils/, and never use `foo` in lib/', ['lib/**']],
-  ] as const;
-  for (const [title, globs] of cases) it(title, () => assert.deepEqual(draftRuleFromEntry(title).globs, globs));
 });

@@ -1,7 +1,6 @@
-/** The This File view, and the status bar item that counts the active file's rules. */
+/** The This File group of the Rules view, and the status bar item that counts the active file's rules. */
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { groupBy } from '../../core/base/group-by';
 import { pluralize } from '../../core/base/units';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { getTypeInfo } from '../../core/entry/entry-types';
@@ -10,7 +9,7 @@ import { setContext } from '../common/vscode-helpers';
 import { getLinkedRule } from '../language/rule-links';
 import type { ActiveFile } from './active-file';
 import type { RuleDetails } from './rule-info';
-import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow, RuleTree } from './rule-rows';
+import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
 
 const SEVERITY_ORDER = ['error', 'warning', undefined];
@@ -30,8 +29,9 @@ const listViolatedRules = (file: string | undefined): string[] =>
     .filter((diagnostic) => getLinkedRule(diagnostic) !== undefined)
     .map(({ code }) => (typeof code === 'object' ? String(code.value) : ''));
 
-export class ThisFileView implements vscode.Disposable {
-  readonly tree = new RuleTree('ctxHub.thisFile', () => this.buildRows());
+export class ThisFile implements vscode.Disposable {
+  private readonly changeEmitter = new vscode.EventEmitter<void>();
+  readonly onDidChange = this.changeEmitter.event;
   private readonly statusItem = vscode.window.createStatusBarItem(
     'ctxHub.fileRules',
     vscode.StatusBarAlignment.Left,
@@ -49,7 +49,7 @@ export class ThisFileView implements vscode.Disposable {
     this.statusItem.name = 'ctx Hub: Rules for This File';
     this.statusItem.command = 'ctxHub.showFileRules';
     this.subscriptions = vscode.Disposable.from(
-      this.tree,
+      this.changeEmitter,
       this.statusItem,
       activeFile.onDidChange(() => this.draw()),
       // Diagnostics change with every edit, but the counts rarely do.
@@ -69,56 +69,48 @@ export class ThisFileView implements vscode.Disposable {
     return this.statusItem.text;
   }
 
-  reveal(): Thenable<unknown> {
-    return vscode.commands.executeCommand('ctxHub.thisFile.focus');
-  }
-
   dispose(): void {
     this.subscriptions.dispose();
   }
 
-  private buildRows(): RuleRow[] {
-    const { rules = [], entries = [], definesRules = false } = this.activeFile.current ?? {};
+  /** @returns undefined if no file is open */
+  buildGroup(): RuleRow | undefined {
+    if (this.activeFile.current === undefined) return undefined;
+    const { file, rules, entries } = this.activeFile.current;
     const spansProjects = new Set(rules.map(({ root }) => root)).size > 1;
-    const getGroup = ({ root, source }: RuleDetails): string =>
-      definesRules ? 'Defined here' : (source ?? (spansProjects ? path.basename(root) : 'This project'));
     const countViolations = ({ id }: RuleDetails): number =>
       this.violatedRuleIds.filter((ruleId) => ruleId === id).length;
     const compare = (a: RuleDetails, b: RuleDetails): number =>
       Math.sign(countViolations(b)) - Math.sign(countViolations(a)) || getSeverityRank(a) - getSeverityRank(b);
-    const toRow = (rule: RuleDetails): RuleRow =>
-      createRuleRow(
-        rule,
-        this.workspaceRules.byRoot(rule.root)?.isWithdrawn(rule) === true,
-        undefined,
-        countViolations(rule),
-      );
-    const groups = [...groupBy(rules, getGroup)].map(([name, group]) =>
-      createGroupRow(`source:${name}`, name, group.toSorted(compare).map(toRow)),
-    );
-    return entries.length === 0
-      ? groups
-      : [...groups, createGroupRow('entries', 'Related entries', entries.map(createEntryRow))];
+    const toRow = (rule: RuleDetails): RuleRow => {
+      const isWithdrawn = this.workspaceRules.byRoot(rule.root)?.isWithdrawn(rule) === true;
+      const origin = rule.source ?? (spansProjects ? path.basename(rule.root) : undefined);
+      // The rule has another row in its project's group.
+      return { ...createRuleRow(rule, isWithdrawn, origin, countViolations(rule)), id: `file:${rule.root}:${rule.id}` };
+    };
+    const rows = [...rules.toSorted(compare).map(toRow), ...entries.map(createEntryRow)];
+    const name = toSingleLine(path.basename(file));
+    const { length } = this.violatedRuleIds;
+    const prefix = rows.length === 0 ? 'no rules for ' : length === 0 ? '' : `${pluralize(length, 'violation')} in `;
+    return {
+      // VS Code would keep an empty group closed when it gets rows.
+      ...createGroupRow(rows.length === 0 ? 'file:empty' : 'file', 'This file', rows),
+      description: prefix + name,
+      iconPath: new vscode.ThemeIcon('file-code'),
+    };
   }
 
   private draw(): void {
-    const { file, rules = [], entries = [], definesRules = false } = this.activeFile.current ?? {};
+    const { file, rules = [] } = this.activeFile.current ?? {};
     this.violatedRuleIds = listViolatedRules(file);
     this.hasShownRules ||= rules.length > 0;
     // The view depends on the workspace instead of the file, so that the sidebar doesn't jump between tabs.
-    const hasGuidance = this.workspaceRules.all.some((state) => state.hasRules || state.hasEntriesAboutFiles);
-    setContext('ctxHub.hasFileGuidance', hasGuidance || this.hasShownRules);
-    const { view } = this.tree;
-    const violationPrefix =
-      this.violatedRuleIds.length === 0 ? '' : `${pluralize(this.violatedRuleIds.length, 'violation')} in `;
-    view.description = file === undefined ? '' : violationPrefix + toSingleLine(path.basename(file));
-    const noRulesMessage = definesRules ? "This file doesn't define a valid rule." : 'No rules apply to this file.';
-    const emptyMessage = file === undefined ? 'Open a file to see its rules.' : noRulesMessage;
-    view.message = rules.length + entries.length === 0 ? emptyMessage : '';
-    this.tree.refresh();
+    const hasEntries = this.workspaceRules.all.some((state) => state.hasEntriesAboutFiles);
+    setContext('ctxHub.hasFileGuidance', hasEntries || this.hasShownRules);
+    this.changeEmitter.fire();
 
     const isActive = vscode.window.activeTextEditor?.document.uri.fsPath === file;
-    this.drawStatus(isActive && !definesRules ? rules.filter(({ off }) => off === undefined) : []);
+    this.drawStatus(isActive ? rules.filter(({ off }) => off === undefined) : []);
   }
 
   private drawStatus(rules: readonly RuleDetails[]): void {

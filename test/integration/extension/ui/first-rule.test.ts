@@ -1,4 +1,4 @@
-/** The first minutes after installing the extension, in a repository that has an AGENTS.md and no hub. */
+/** The first rules in a repository that has an AGENTS.md and no hub. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -28,13 +28,15 @@ const SHOP = {
   'db/orders.sql': 'at TIMESTAMP\n',
 };
 
+const RULE_FILE = '.context/rules/use-logger-info.md';
+
 const STANDARDS = {
   '.context/rules/timestamptz.md': TIMESTAMP_RULE,
   '.context/rules/small-functions.md': '# Keep functions short\n\n<img src=x> Split them at 40 lines.\n',
   '.context/rules/no-var.md': "---\nglobs: '*.ts'\nforbid: '\\bvar\\b'\n---\n# Never use `var`\n",
 };
 
-story('the first run', function () {
+story('the first rule', function () {
   this.timeout(600_000);
   const { shots, ...setup } = uiSetup();
   let bench: Workbench;
@@ -43,8 +45,6 @@ story('the first run', function () {
 
   const read = (file: string): string => fs.readFileSync(path.join(shop, file), 'utf8');
   const prompt = (text: string): Locator => window.page.locator('.quick-input-widget:visible', { hasText: text });
-  const choice = (text: string | RegExp): Locator =>
-    window.page.locator('.quick-input-list .monaco-list-row', { hasText: text }).first();
   const line = (text: RegExp): Locator => window.page.locator('.view-line', { hasText: text });
 
   /** Retries, because VS Code closes a hover or a menu when the diagnostics change. */
@@ -69,57 +69,61 @@ story('the first run', function () {
     await window.ready();
   });
   afterEach(async function () {
-    if (this.currentTest?.state === 'failed') await window.saveScreenshot('first-run-failed');
+    if (this.currentTest?.state === 'failed') await window.saveScreenshot('first-rule-failed');
   });
   after(() => bench.close());
 
-  it('reaches a violation of a guideline in three clicks and Enter, and writes nothing before that', async () => {
-    await window.openFeed();
-    await window.page.locator('.sidebar', { hasText: 'AGENTS.md has 4 guidelines' }).waitFor();
-    const guideline = window.viewRow('Guidelines', '2 matches');
-    await guideline.locator('[class*=monaco-decoration-itemBadge]').waitFor();
-    await window.welcome("follow your team's rules").waitFor();
-    await window.screenshotThemes('first-run-welcome');
+  it('starts from selected code, and shows the matches before it writes anything', async () => {
+    await window.openFile('pay.ts');
+    for (let count = 0; count < 'console.log'.length; count++) await window.page.keyboard.press('Shift+ArrowRight');
+    await window.palette('New Rule');
+    await window.answer([['What is the rule?', 'Use `logger.info`, never `console.log`']]);
+    const acceptPrompt = async (text: string): Promise<void> => {
+      await prompt(text).waitFor();
+      await window.page.keyboard.press('Enter');
+    };
+    for (const text of ['Which files', 'Which text']) await acceptPrompt(text);
+    await window.webview.getByText('3 matches in this project').waitFor();
+    await window.screenshotThemes('first-rule-preview', (theme) => window.webviewHasTheme(theme));
 
-    await guideline.click();
-    const withFix = choice(/Forbid console.log, and offer logger.info as the fix.*2 matches in 2 files/);
-    await withFix.waitFor();
-    await window.screenshotThemes('first-run-checks');
-
-    await withFix.click();
-    await prompt('Name the Rule').waitFor();
-    assert.equal(await window.input.inputValue(), 'no-console-log');
+    // One match is in a comment.
+    await window.webview.getByRole('button', { name: 'Change Check' }).click();
+    await acceptPrompt('Which files');
+    await window.answer([['Which text', String.raw`console\.log\(`]]);
+    await window.webview.getByText('2 matches in this project').waitFor();
     assert.deepEqual(fs.readdirSync(shop).sort(), ['.git', 'AGENTS.md', 'db', 'src']);
     assert.equal(read('AGENTS.md'), SHOP['AGENTS.md']);
-    await window.screenshotThemes('first-run-name');
 
-    await window.page.keyboard.press('Enter');
-    await window.page.locator('.editor-instance .squiggly-info').waitFor();
-    await window.webview.getByText('2 matches in this project').waitFor();
-    await window
-      .viewRow('This File', 'never console.log')
-      .and(window.page.locator('[aria-label*="1 violation"]'))
-      .waitFor();
+    await window.webview.getByRole('button', { name: 'Create Rule' }).click();
     await window.status(/Rule created/);
-    await window.screenshotThemes('first-run-result', (theme) => window.webviewHasTheme(theme));
     assert.ok(!fs.existsSync(hubDataDir(bench.home)), 'no hub was started');
   });
 
   it("explains the violation, and applies the rule's fix", async () => {
-    const hover = window.page.locator('.monaco-hover:visible', { hasText: 'never `console.log`' });
+    const check = String.raw`forbid: { pattern: 'console\.log\(', fix: 'logger.info(' }`;
+    const rule = `${read(RULE_FILE).replace(/^forbid: .*/m, check)}\nOnly \`logger\` adds the request ID.\n`;
+    writeFiles({ dir: shop }, { [RULE_FILE]: rule });
+    await window.openFile('cart.ts');
+    await window.page.locator('.editor-instance .squiggly-info').waitFor();
+    await window.page.locator('.statusbar-item[aria-label^="1 rule for this file"]').click();
+    await window.viewRow('Rules', '1 violation in cart.ts').waitFor();
+    await line(/'added'/)
+      .getByText('console')
+      .click();
+    const hover = window.page.locator('.monaco-hover:visible', { hasText: 'never' });
     const reason = hover.locator('code', { hasText: /^logger$/ });
-    await window.screenshotThemes('first-run-hover', () => pressUntil(['Escape', 'Control+K', 'Control+I'], reason));
-    await hover.locator('code', { hasText: /^console\.log$/ }).waitFor({ timeout: 10_000 });
+    await window.screenshotThemes('first-rule-hover', () => pressUntil(['Escape', 'Control+K', 'Control+I'], reason));
     const fix = window.page.locator('.action-widget .monaco-list-row.focused', {
-      hasText: 'Replace with "logger.info"',
+      hasText: 'Replace with "logger.info',
     });
-    await window.screenshotThemes('first-run-quick-fix', () => pressUntil(['Escape', 'Control+.'], fix));
+    await window.screenshotThemes('first-rule-quick-fix', () => pressUntil(['Escape', 'Control+.'], fix));
     await window.page.keyboard.press('Enter');
     await line(/logger\.info\('added'/).waitFor();
-    await window.webview.getByText('1 match in this project').waitFor();
     await window.page.keyboard.press('Control+S');
     await until('the file is saved', () => read('src/cart.ts').includes('logger.info'));
     assert.equal(read('src/cart.ts'), SHOP['src/cart.ts'].replace('console.log(', 'logger.info('));
+    await window.viewRow('Rules', 'never console.log').click();
+    await window.webview.getByText('1 match in this project').waitFor();
   });
 
   it("updates the rule's page when another program adds or deletes a match", async () => {
@@ -133,36 +137,13 @@ story('the first run', function () {
     await window.webview.getByText("console.log('paid')").click();
     await window.page.locator('.tab.active', { hasText: 'pay.ts' }).waitFor();
     await window.webview.getByText('Edit', { exact: true }).click();
-    await window.viewRow('This File', 'Defined here').waitFor();
-    await window.screenshotThemes('first-run-rule-file');
+    await window.page.locator('.tab.active', { hasText: path.basename(RULE_FILE) }).waitFor();
+    await window.screenshotThemes('first-rule-rule-file');
     await window.palette('Close All Editors', 'View');
-  });
-
-  it('turns the bullet under the pointer into a rule, and writes nothing if canceled', async () => {
-    await window.openFile('AGENTS.md');
-    await window.contextMenu(
-      line(/parseFloat/)
-        .locator('span span')
-        .last(),
-      'Turn into Rule',
-    );
-    await choice(/Forbid parseFloat\(\).*1 match in 1 file/).click();
-    await prompt('Name the Rule').waitFor();
-    await window.page.keyboard.press('Escape');
-    assert.deepEqual(fs.readdirSync(path.join(shop, '.context/rules')), ['no-console-log.md']);
-  });
-
-  it('links to the remaining guidelines once their view is gone', async () => {
-    await window.palette('Close All Editors', 'View');
-    await window.welcome('To check more').getByText('turn a guideline into a rule').click();
-    await prompt('AGENTS.md has 3 guidelines without a rule').waitFor();
-    await choice(/parseFloat.*1 match/).waitFor();
-    await window.screenshotThemes('first-run-guidelines');
-    await window.page.keyboard.press('Escape');
   });
 
   it('copies the procedure for an agent if the editor has no chat', async () => {
-    await window.palette('Draft Rules with an Agent');
+    await window.palette('Draft Rules with Your Agent');
     await window.toasts('Copied the instructions').waitFor();
     assert.match(await window.page.evaluate<string>('navigator.clipboard.readText()'), /AGENTS\.md[^]*ctx rules --try/);
     await window.clearToasts();
@@ -178,7 +159,7 @@ story('the first run', function () {
     const offer = (title: string): Locator => window.webview.locator('.offer', { hasText: title });
     await offer('TIMESTAMPTZ').getByText('1 match').click();
     await offer('Keep functions short').getByRole('checkbox').uncheck();
-    await window.screenshotThemes('first-run-follow', (theme) => window.webviewHasTheme(theme));
+    await window.screenshotThemes('first-rule-follow', (theme) => window.webviewHasTheme(theme));
     assert.ok(!fs.existsSync(path.join(shop, '.context/rules.yml')));
     await window.webview.getByRole('button', { name: 'Follow 2 Rules' }).waitFor();
     await window.page.keyboard.press('F9');
@@ -186,9 +167,9 @@ story('the first run', function () {
     assert.doesNotMatch(read('.context/followed/standards.md'), /Keep functions short/);
 
     await window.openFile('orders.sql');
-    await window.viewRow('This File', 'TIMESTAMPTZ').click();
+    await window.viewRow('Rules', 'TIMESTAMPTZ').click();
     await window.webview.getByText('1 match in this project').waitFor();
     await window.webview.getByText(/Git repository \.\.\/standards, pinned at commit/).waitFor();
-    await window.screenshotThemes('first-run-followed-rule', (theme) => window.webviewHasTheme(theme));
+    await window.screenshotThemes('first-rule-followed-rule', (theme) => window.webviewHasTheme(theme));
   });
 });

@@ -1,0 +1,166 @@
+/** Creates a rule from selected code or from an entry. The user says what breaks it, and sees its matches first. */
+import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { loadLocalEntries } from '../../core/client/query/load-entries';
+import { getSharedContent } from '../../core/markdown/parse';
+import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/limits';
+import { toMessageText } from '../common/safe-text';
+import { showInfo, showSuccess } from '../common/vscode-helpers';
+import { findEntry } from '../feed/entry-document-provider';
+import type { UnsharedRow } from '../feed/unshared-items';
+import { classifyContextFile } from '../language/context-file';
+import { revealExistingViolations } from '../language/rule-links';
+import { showIgnoredWarning } from '../project/ignored-warning';
+import type { Project } from '../project/project';
+import { confirmNewRule } from '../rules/confirm-rule-page';
+import {
+  draftRuleFromEntry,
+  type RuleDraft,
+  suggestGlob,
+  suggestPattern,
+  toDraftDefinition,
+} from '../rules/suggestions';
+import { saveAndFindEntry } from '../share/local-entry';
+import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
+import type { SelectedRow } from './feed-commands';
+import { refreshAgentIndex } from './rule-files';
+
+/** @param validate throws if the text is invalid. It isn't called for empty text. */
+function askSetting(
+  options: vscode.InputBoxOptions,
+  validate: (text: string) => unknown,
+): Thenable<string | undefined> {
+  const validateInput = (text: string): string | undefined => {
+    try {
+      if (text.trim() !== '') validate(text);
+      return undefined;
+    } catch (error) {
+      return toMessageText(getErrorMessage(error), 400);
+    }
+  };
+  return vscode.window.showInputBox({ ...options, validateInput, ignoreFocusOut: true });
+}
+
+/** Asks for the globs and the pattern. @returns undefined if the user canceled */
+async function askGlobsAndPattern(draft: RuleDraft): Promise<RuleDraft | undefined> {
+  // Load the regular expression engine on demand, to keep it out of activation.
+  const { compileGlobs, splitGlobList } = await import('../../core/rules/globs');
+  const { compilePattern } = await import('../../core/rules/patterns');
+  const globList = await askSetting(
+    {
+      title: 'New Rule: Files',
+      prompt: 'Which files does the rule apply to? Separate globs with commas, or leave empty for every change.',
+      placeHolder: '**/*.sql, !db/legacy/**',
+      value: draft.globs.join(', '),
+    },
+    (text) => compileGlobs(splitGlobList(text).filter((glob) => glob !== '')),
+  );
+  if (globList === undefined) return undefined;
+  const forbidPattern = await askSetting(
+    {
+      title: 'New Rule: Check',
+      prompt: 'Which text breaks the rule? Enter a regular expression, or leave empty for no check.',
+      placeHolder: String.raw`(?i)\bTIMESTAMP\b`,
+      value: draft.pattern,
+    },
+    (text) => compilePattern(text, 'forbid'),
+  );
+  if (forbidPattern === undefined) return undefined;
+  const globs = splitGlobList(globList).filter((glob) => glob !== '');
+  return { ...draft, globs, pattern: forbidPattern.trim() === '' ? '' : forbidPattern };
+}
+
+/**
+ * Asks for the rule's files and check, shows its matches, and then writes it.
+ * @param origin the project that wrote the text, if it is another one
+ */
+async function createRule(app: App, project: Project, suggestion: RuleDraft, origin?: string): Promise<void> {
+  const { service, promptPage } = app.rules;
+  const draft = await askGlobsAndPattern(suggestion);
+  if (draft === undefined) return;
+  const definition = toDraftDefinition(draft);
+  const source = origin === undefined ? 'This project' : `An entry from ${origin}`;
+  const preview = await vscode.window.withProgress(
+    { location: vscode.ProgressLocation.Window, title: 'Searching for matches' },
+    () => service.call('previewDraft', project.id, definition, source),
+  );
+  // Agents treat rules as instructions, so say where other people's text comes from.
+  const question = `${origin === undefined ? '' : `This text comes from ${origin}. `}The rule will be saved in ${project.name}, and listed in AGENTS.md for your AI agents.`;
+  const choice = await confirmNewRule(promptPage, project.id, question, preview);
+  if (choice === 'back') return createRule(app, project, draft, origin);
+  if (choice === undefined) return;
+  await ensureContextFolder(project);
+  const file = await service.call('create', project.id, definition);
+  revealExistingViolations(file);
+  void showIgnoredWarning(project.paths, [file]);
+  const document = await vscode.workspace.openTextDocument(file);
+  const selection = document.lineAt(document.lineCount - 1).range;
+  await vscode.window.showTextDocument(document, { preview: false, selection });
+  await refreshAgentIndex(app, project);
+  showSuccess(draft.body === '' ? 'Rule created. Add the reason below its title.' : 'Rule created');
+}
+
+function validateTitle(text: string): string | undefined {
+  if (text.trim() === '') return 'Enter the rule as one sentence.';
+  return text.length > MAX_RULE_TITLE_LENGTH
+    ? `Use at most ${MAX_RULE_TITLE_LENGTH} characters. You can add details in the file.`
+    : undefined;
+}
+
+const isCodeFile = ({ scheme, path }: vscode.Uri): boolean => scheme === 'file' && !path.includes('/.context/');
+
+export async function newRule(app: App): Promise<void> {
+  // Read the editor first, because asking for trust opens another tab.
+  const editor = vscode.window.activeTextEditor;
+  const isCode = editor !== undefined && isCodeFile(editor.document.uri);
+  const pattern = isCode ? suggestPattern(editor.document.getText(editor.selection)) : '';
+  const globs = isCode ? [suggestGlob(editor.document.uri.fsPath)] : [];
+  const project = await chooseTrustedProject(app);
+  if (project === undefined) return;
+  const title = await vscode.window.showInputBox({
+    title: 'New Rule',
+    prompt: 'What is the rule? This sentence is shown at each violation.',
+    placeHolder: 'Use TIMESTAMPTZ, never TIMESTAMP',
+    validateInput: validateTitle,
+    ignoreFocusOut: true,
+  });
+  if (title !== undefined) await createRule(app, project, { title: title.trim(), body: '', globs, pattern });
+}
+
+/** Starts from the entry at the cursor or from the selected code. With neither, an agent drafts the rules. */
+export async function turnIntoRule(app: App): Promise<unknown> {
+  const editor = vscode.window.activeTextEditor;
+  if (editor === undefined) return vscode.commands.executeCommand('ctxHub.draftRules');
+  const { document, selection } = editor;
+  const contextFile = classifyContextFile(document.uri.fsPath);
+  if (contextFile?.role !== 'own')
+    return selection.isEmpty ? vscode.commands.executeCommand('ctxHub.draftRules') : newRule(app);
+  if (!(await requireTrust())) return undefined;
+  const project = app.projects.findByUri(document.uri);
+  const entry = await saveAndFindEntry(contextFile.type, document.uri, document.offsetAt(selection.active));
+  if (project === undefined || entry === undefined)
+    return void showInfo("Put the cursor in one of this project's entries, and try again.");
+  return createRule(app, project, draftRuleFromEntry(getSharedContent(entry)));
+}
+
+/** Turns one of the project's own entries into a rule, whether or not it has been shared. */
+export async function turnLocalRowIntoRule(
+  app: App,
+  { source, type, id }: Pick<UnsharedRow, 'source' | 'type' | 'id'>,
+): Promise<void> {
+  const project = app.projects.byId(source);
+  const entries = project && (await loadLocalEntries(project.paths, type, project.origin, () => undefined));
+  const localEntry = entries?.find((entry) => entry.id === id);
+  if (project === undefined || localEntry === undefined) return void showInfo('This entry is no longer available.');
+  if (await requireTrust()) await createRule(app, project, draftRuleFromEntry(localEntry.content));
+}
+
+export async function turnRowIntoRule(app: App, { source, entry }: SelectedRow): Promise<void> {
+  if (entry.own !== undefined) return turnLocalRowIntoRule(app, { ...entry, source });
+  const storedEntry = await findEntry(app.projects, { ...entry, source });
+  if (storedEntry === undefined) return void showInfo('This entry is no longer available.');
+  const project = await chooseTrustedProject(app);
+  // The entry's paths belong to the other project.
+  const draft = { ...draftRuleFromEntry(storedEntry.content), globs: [] };
+  if (project !== undefined) await createRule(app, project, draft, entry.origin);
+}

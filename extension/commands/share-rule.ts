@@ -1,0 +1,90 @@
+/** Shares one of the project's rules, after showing what the hub will receive. */
+import * as vscode from 'vscode';
+import { onHubError } from '../../core/base/errors';
+import { getTitle } from '../../core/entry/entry';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { saveDocument } from '../common/save-document';
+import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
+import type { Project } from '../project/project';
+import { confirmChanges, confirmRule } from '../rules/confirm-rule-page';
+import { createConnectActions } from '../share/sharing';
+import { type App, requireTrust } from './app';
+import { getRuleTarget } from './rule-files';
+
+/** Shows a rule as its followers will see it, or the difference from its last shared version. */
+async function confirmShare(
+  { rules: { service, promptPage } }: App,
+  { id: root, origin }: Project,
+  name: string,
+  { content, previous }: { readonly content: string; readonly previous: string | undefined },
+): Promise<boolean> {
+  const question = 'Everyone on the hub can read and follow this rule.';
+  const isEdit = previous !== undefined && previous !== content;
+  const rule = isEdit
+    ? undefined
+    : await service.call('describe', root, { content, origin, source: `Hub project ${origin}` });
+  if (rule !== undefined) return confirmRule(promptPage, { kind: 'share', question, rule, text: content });
+  const change = { title: getTitle(content), description: `Rule ${name}`, oldText: previous ?? '', newText: content };
+  const changeList = { summary: 'Changes since the last shared version', notes: [], changes: [change] };
+  return confirmChanges(promptPage, { kind: 'share', question }, changeList);
+}
+
+/** Shows what the hub will receive, and sends it unless the rule has changed in the meantime. */
+async function reviewAndShare(app: App, project: Project, name: string, replace: boolean): Promise<void> {
+  const { service } = app.rules;
+  const { entry, previous } = await service.call('prepareShare', project.id, name, replace);
+  if (!(await confirmShare(app, project, name, { content: entry.content, previous }))) return;
+  const latestShare = await service.call('prepareShare', project.id, name, replace);
+  if (latestShare.entry.content === entry.content) await app.sharing.share(project, latestShare.entry);
+  else await reviewAndShare(app, project, name, replace);
+}
+
+function offerWorkspaceFolder(root: string): Promise<void> {
+  const { workspace } = vscode;
+  return showInfo(`To share the rules of ${workspace.asRelativePath(root)}, add that folder to the workspace.`, {
+    title: 'Add Folder to Workspace',
+    run: () =>
+      workspace.updateWorkspaceFolders(workspace.workspaceFolders?.length ?? 0, 0, { uri: vscode.Uri.file(root) }),
+  });
+}
+
+/** @param argument a rule's row or file. Defaults to the active editor's file. */
+export async function shareRule(app: App, argument: unknown): Promise<void> {
+  const { workspace } = app.rules;
+  const uri = argument instanceof vscode.Uri ? argument : vscode.window.activeTextEditor?.document.uri;
+  const file = getRuleTarget(argument)?.path ?? uri?.fsPath ?? '';
+  if (!(await requireTrust())) return;
+  const document = vscode.workspace.textDocuments.find(
+    (openDocument) => openDocument.isDirty && openDocument.uri.fsPath === file,
+  );
+  if (document !== undefined) await saveDocument(document);
+  await Promise.all(workspace.all.map((state) => state.reload()));
+  const rule = workspace.findLocalRule(file);
+  if (rule !== undefined && workspace.isNested(rule.root)) return void offerWorkspaceFolder(rule.root);
+  const project = rule && app.projects.byId(rule.root);
+  if (rule?.entry === undefined || project === undefined) {
+    return void showInfo(
+      "Open one of this project's rule files first. If the file has errors, fix them before sharing.",
+    );
+  }
+  if (project.connection === undefined) {
+    return void showInfo(
+      `The rule applies in ${project.name}. To share it, connect to a hub.`,
+      ...createConnectActions(project),
+    );
+  }
+  const state = project.shares.states[rule.entry.id];
+  if (state?.kind === 'shared' && state.sha256 === rule.entry.sha256) {
+    showSuccess(`Already shared as #${state.sequence}`);
+    return;
+  }
+  const { name, title } = rule;
+  const overwrite = async (): Promise<void> => {
+    const question = `"${toPlainTitle(title)}" isn't based on the newest shared version.`;
+    const detail =
+      'That version came from another branch or machine. Merge or rebase before you share the rule, or overwrite that version for all followers.';
+    if (await showConfirmation(question, detail, 'Overwrite with My Version'))
+      await reviewAndShare(app, project, name, true);
+  };
+  await reviewAndShare(app, project, name, false).catch(onHubError(overwrite, 'id_conflict'));
+}
