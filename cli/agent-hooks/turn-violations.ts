@@ -5,7 +5,6 @@ import type { AddedIgnore } from '../../core/agent/notice-message';
 import { groupBy } from '../../core/base/group-by';
 import { type LoggedCommit, readCommitLog } from '../../core/client/rules/branch-evidence';
 import { LOOKS_BINARY_MESSAGE } from '../../core/client/rules/changed-texts';
-import { isUncheckedFile } from '../../core/client/rules/check-project';
 import { checkRepository, type RepositoryCheck } from '../../core/client/rules/check-repository';
 import type { WeakenedRule } from '../../core/client/rules/check-rule-changes';
 import { rebaseCheck, rebaseWeakenedRule } from '../../core/client/rules/merge-checks';
@@ -114,7 +113,7 @@ export async function checkTurn(
   // The baseline doesn't cover a rule that was added during the turn, so also skip files that the turn didn't touch.
   const isTouched = ({ file }: { readonly file: string }): boolean => isChangedSince(path.join(root, file), startedAt);
   const problems = fullCheck.problems.filter(
-    (problem) => problem.severity === 'error' || (isUncheckedFile(problem) && isTouched(problem)),
+    (problem) => problem.severity === 'error' || (problem.kind === 'unchecked-file' && isTouched(problem)),
   );
   const isBinary = ({ message }: RuleProblem): boolean => message.endsWith(LOOKS_BINARY_MESSAGE);
   const weakenedRules = fullCheck.weakenedRules.filter(

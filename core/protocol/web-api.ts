@@ -66,6 +66,8 @@ export interface EntryField {
   readonly parts?: readonly (string | EntryLink)[] | undefined;
 }
 
+type TextPart = string | { readonly code: string };
+
 /** A rule's settings. Every string is untrusted text, with invisible characters escaped. */
 export interface SharedRule {
   readonly name: string;
@@ -80,6 +82,7 @@ export interface SharedRule {
     readonly description: string;
     readonly pattern: string;
     readonly message?: string | undefined;
+    readonly summary: { readonly text: readonly TextPart[]; readonly notes: readonly (readonly TextPart[])[] };
   }[];
   readonly severity: 'warning' | 'error';
   readonly examples: { readonly pass: readonly string[]; readonly fail: readonly string[] };

@@ -1,4 +1,5 @@
 /** The fields that every check has, whatever it looks at, and the plain data that it is written as. */
+import type { SummaryItem } from './pattern-summary';
 import type { SkipTarget } from './skip';
 
 /** A setting's value as plain data. Every scalar is a string. */
@@ -22,6 +23,8 @@ export interface CheckDefinition {
 export interface CheckBase extends CheckDefinition {
   /** One line in plain words, such as "Forbids: TIMESTAMP". Untrusted. */
   readonly description: string;
+  /** Describes the check for readers who don't know pattern syntax. Untrusted. */
+  readonly summarize: () => SummaryItem;
   /** The pattern, glob or limit as text. It identifies the check in JSON output. */
   readonly pattern: string;
   /** The text to report instead of the rule's title. */

@@ -3,6 +3,7 @@ import { HubError } from '../base/errors';
 import type { ChangeCheck, PathChange } from './change-check';
 import { isSubset, listValues } from './check-base';
 import type { CheckKind } from './check-kind';
+import { toSummaryItem } from './pattern-summary';
 import { readSettingText, readSettingYaml, type RuleSetting } from './rule-settings';
 
 type ChangeType = PathChange['type'];
@@ -39,6 +40,7 @@ const createForbidChangeCheck = (types: readonly ChangeType[]): ChangeCheck => (
   kind: 'forbidChange',
   value: types,
   description: `Forbids these changes: ${types.join(', ')}`,
+  summarize: () => toSummaryItem(`Forbids these changes: ${types.join(', ')}`),
   pattern: types.join(', '),
   size: 0,
   // A file that the branch itself added can still be edited or deleted, and undoing a change is always allowed.

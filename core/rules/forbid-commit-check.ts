@@ -3,6 +3,7 @@ import { toSingleLine } from '../entry/untrusted-text';
 import type { CheckKind } from './check-kind';
 import type { CommitCheck } from './commit-check';
 import { readCommitPatterns } from './commit-patterns';
+import { describePattern, toSummaryItem } from './pattern-summary';
 import type { Pattern } from './patterns';
 
 const MAX_QUOTE_LENGTH = 120;
@@ -12,6 +13,7 @@ const createCheck = (pattern: Pattern): CommitCheck => ({
   kind: 'forbidCommit',
   value: pattern.source,
   description: `Forbids in commit messages: ${pattern.source}`,
+  summarize: () => toSummaryItem('Forbids ', ...describePattern(pattern.source), ' in commit messages'),
   pattern: pattern.source,
   size: pattern.size,
   findViolations: ({ message }) => {

@@ -1,6 +1,7 @@
 /** `maxLines`: the most lines that a file may have. */
 import { HubError } from '../base/errors';
 import type { CheckKind, FileCheck } from './check-kind';
+import { toSummaryItem } from './pattern-summary';
 import { readSettingText, type RuleSetting } from './rule-settings';
 
 /** Accepts `1000`, `1,000` and `1_000`. */
@@ -22,6 +23,7 @@ const createCheck = (limit: number): FileCheck => ({
   kind: 'maxLines',
   value: String(limit),
   description: `Maximum lines: ${limit}`,
+  summarize: () => toSummaryItem(`Maximum lines: ${limit}`),
   pattern: String(limit),
   size: 0,
   findViolations: ({ text }) => {

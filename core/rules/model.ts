@@ -53,6 +53,8 @@ export interface RuleProblem {
   readonly line: number;
   readonly severity: RuleSeverity;
   readonly message: string;
+  /** Set unless the problem is in the rules themselves. */
+  readonly kind?: 'unchecked-file' | 'index';
 }
 
 export const hasChecks = (rule: Rule): boolean => rule.checks.length > 0;

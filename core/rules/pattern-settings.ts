@@ -13,6 +13,7 @@ import {
 import { MAX_RULE_PATTERNS, MAX_RULE_TITLE_LENGTH } from './limits';
 import { findTypoOf, normalizeSettingKey } from './misspellings';
 import { splitSettingFields, splitSettingItems } from './nested-settings';
+import { describeFix, describePattern, describePatterns, type SummaryItem } from './pattern-summary';
 import type { Pattern, PatternScope } from './patterns';
 import { findUnskippedMatch, SKIP_TARGETS, type SkipTarget } from './skip';
 
@@ -131,6 +132,20 @@ export function readPatternSettings(
 
 const listSources = (patterns: readonly Pattern[]): string[] => patterns.map(({ source }) => source);
 
+const describeSkipTargets = (skip: readonly SkipTarget[]): string =>
+  skip.join(', ').replace('generated', 'generated files');
+
+function summarizePatternCheck(verb: string, settings: PatternSettings, fix: string | undefined): SummaryItem {
+  const { pattern, when: whenPatterns, unless: unlessPatterns, skip } = settings;
+  const notes = [
+    whenPatterns.length > 0 && ['In files that contain ', ...describePatterns(listSources(whenPatterns))],
+    unlessPatterns.length > 0 && ['Unless ', ...describePatterns(listSources(unlessPatterns)), ' matches'],
+    skip.length > 0 && [`Skips ${describeSkipTargets(skip)}`],
+    fix !== undefined && (fix === '' ? ['The fix removes it'] : describeFix(fix, pattern.source)),
+  ];
+  return { text: [`${verb} `, ...describePattern(pattern.source)], notes: notes.filter((note) => note !== false) };
+}
+
 /** Returns the fields that `forbid` and `require` checks have in common. @param verb such as "Forbids" */
 export function describePatternCheck(verb: string, settings: PatternSettings, fix?: string) {
   const { pattern, when: whenPatterns, unless: unlessPatterns, skip, message } = settings;
@@ -146,12 +161,13 @@ export function describePatternCheck(verb: string, settings: PatternSettings, fi
   const notes = [
     whenPatterns.length > 0 && `in files that match ${listSources(whenPatterns).join(' or ')}`,
     unlessPatterns.length > 0 && `unless ${listSources(unlessPatterns).join(' or ')} matches`,
-    skip.length > 0 && `skips ${skip.join(', ').replace('generated', 'generated files')}`,
+    skip.length > 0 && `skips ${describeSkipTargets(skip)}`,
     fix !== undefined && (fix === '' ? 'the fix removes it' : `the fix is ${fix}`),
   ].filter(Boolean);
   return {
     value: Object.keys(options).length === 0 ? pattern.source : { pattern: pattern.source, ...options },
     description: `${verb}: ${pattern.source}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}`,
+    summarize: () => summarizePatternCheck(verb, settings, fix),
     pattern: pattern.source,
     message,
     skip,

@@ -1,8 +1,16 @@
-/** Describes a pattern and its fix in plain words. The web UI uses this module, so it can't compile the pattern. */
+/** Describes a pattern and its fix in plain words. The web UI imports this module, so it can't compile the pattern. */
 import { OPERATOR_END, OPERATOR_START } from './operator-pattern';
 
 /** Prose and code. Both are untrusted, and code can have several lines. */
 export type SummaryText = readonly (string | { readonly code: string })[];
+
+/** What a check or another setting does, in plain words. */
+export interface SummaryItem {
+  readonly text: SummaryText;
+  readonly notes: readonly SummaryText[];
+}
+
+export const toSummaryItem = (...text: SummaryText): SummaryItem => ({ text, notes: [] });
 
 export const joinTexts = (texts: readonly SummaryText[], separator: string): SummaryText =>
   texts.flatMap((text, index) => (index === 0 ? text : [separator, ...text]));
@@ -29,6 +37,9 @@ export function describePattern(pattern: string): SummaryText {
   const literal = toLiteral(source);
   return literal === undefined ? ['the pattern ', { code: source }, ...caseNote] : [{ code: literal }, ...caseNote];
 }
+
+export const describePatterns = (patterns: readonly string[]): SummaryText =>
+  joinTexts(patterns.map(describePattern), ' or ');
 
 interface CaptureGroup {
   readonly name: string | undefined;

@@ -4,6 +4,7 @@ import { pluralize } from '../base/units';
 import type { ChangeCheck, CheckedChange } from './change-check';
 import { isSubset, listValues, type SettingValue } from './check-base';
 import type { CheckCompiler, CheckKind } from './check-kind';
+import { toSummaryItem } from './pattern-summary';
 import { readSettingGlobs } from './rule-settings';
 
 function createCheck(globs: readonly string[], { compileGlobs }: CheckCompiler): ChangeCheck {
@@ -20,6 +21,7 @@ function createCheck(globs: readonly string[], { compileGlobs }: CheckCompiler):
     kind: 'requireChange',
     value: globs,
     description: `Requires a change to: ${pattern}`,
+    summarize: () => toSummaryItem('Requires a change to ', { code: pattern }),
     pattern,
     size,
     canBeMetLater: true,

@@ -2,6 +2,7 @@
 import type { CheckKind } from './check-kind';
 import type { CheckedCommit, CommitCheck } from './commit-check';
 import { readCommitPatterns } from './commit-patterns';
+import { describePattern, toSummaryItem } from './pattern-summary';
 import type { Pattern } from './patterns';
 
 /** The commits that `git rebase --autosquash` folds into another one. */
@@ -20,6 +21,7 @@ const createCheck = (pattern: Pattern): CommitCheck => ({
   kind: 'requireCommit',
   value: pattern.source,
   description: `Requires in commit messages: ${pattern.source}`,
+  summarize: () => toSummaryItem('Requires ', ...describePattern(pattern.source), ' in commit messages'),
   pattern: pattern.source,
   size: pattern.size,
   needsPerson: SIGN_OFF.test(pattern.source),

@@ -1,24 +1,17 @@
 /** Describes a rule's settings in plain words, for its page in the editor and in the web UI. */
-import { describeFix, describePattern, joinTexts, type SummaryText } from './pattern-summary';
+import { escapeInvisible } from '../entry/untrusted-text';
+import type { CheckBase } from './check-base';
+import type { Rule } from './model';
+import { joinTexts, type SummaryItem, type SummaryText, toSummaryItem } from './pattern-summary';
 
-interface SummarizedCheck {
-  /** May quote `pattern`. */
-  readonly description: string;
-  readonly pattern: string;
-  readonly message?: string | undefined;
+interface SummarizedCheck extends Pick<CheckBase, 'description' | 'pattern' | 'message'> {
+  readonly summary: SummaryItem;
 }
 
-export interface SummarizedRule {
-  readonly scope: 'always' | 'globs' | 'on-demand';
-  readonly globs: readonly string[];
+/** A rule's settings as plain data, which can be sent to another process. Invisible characters are escaped. */
+export interface SummarizedRule extends Pick<Rule, 'scope' | 'globs' | 'severity'> {
   readonly checks: readonly SummarizedCheck[];
-  readonly severity: 'warning' | 'error';
   readonly examples: { readonly pass: readonly string[]; readonly fail: readonly string[] };
-}
-
-interface SummaryItem {
-  readonly text: SummaryText;
-  readonly notes: readonly SummaryText[];
 }
 
 export interface SummaryField {
@@ -26,49 +19,40 @@ export interface SummaryField {
   readonly items: readonly SummaryItem[];
 }
 
-const toSummaryItem = (...text: SummaryText): SummaryItem => ({ text, notes: [] });
-
-const describePatterns = (patternList: string): SummaryText =>
-  joinTexts(patternList.split(' or ').map(describePattern), ' or ');
-
-/** @param note one of the notes that `describePatternCheck` writes */
-function describeNote(note: string, pattern: string): SummaryText {
-  const {
-    when: whenPatterns,
-    unless: unlessPatterns,
-    fix,
-  } = /^(?:in files that match (?<when>.*)|unless (?<unless>.*) matches|the fix is (?<fix>.*))$/s.exec(note)?.groups ??
-  {};
-  if (whenPatterns !== undefined) return ['In files that contain ', ...describePatterns(whenPatterns)];
-  if (unlessPatterns !== undefined) return ['Unless ', ...describePatterns(unlessPatterns), ' matches'];
-  return fix === undefined ? [note.charAt(0).toUpperCase() + note.slice(1)] : describeFix(fix, pattern);
-}
-
-function summarizeCheck({ description, pattern, message }: SummarizedCheck): SummaryItem {
+function summarizeCheck({ summarize, message }: CheckBase): SummaryItem {
+  const { text, notes } = summarize();
   // Agents read a check's message, so the user must be able to read it before following the rule.
-  const messages = message === undefined ? [] : [[`Message: ${message}`]];
-  const [prefix = '', verb = '', target = ''] =
-    /^(Forbids|Requires)( in commit messages| a change to)?: /.exec(description) ?? [];
-  if (prefix === '' || !description.startsWith(prefix + pattern)) return { text: [description], notes: messages };
-  const notes = description
-    .slice(prefix.length + pattern.length)
-    .replace(/^ \((.*)\)$/s, '$1')
-    .split(/; (?=unless |skips |the fix )/)
-    .filter((note) => note !== '');
-  const text =
-    target === ' a change to'
-      ? [`${verb}${target} `, { code: pattern }]
-      : [`${verb} `, ...describePattern(pattern), target];
-  return { text, notes: [...notes.map((note) => describeNote(note, pattern)), ...messages] };
+  return { text, notes: message === undefined ? notes : [...notes, [`Message: ${message}`]] };
 }
 
 /** Describes a check in one line, for a place that can't format code. */
-export function formatCheckSummary(check: SummarizedCheck): string {
+export function formatCheckSummary(check: CheckBase): string {
   const { text, notes } = summarizeCheck(check);
   return joinTexts([text, ...notes], '. ')
     .map((part) => (typeof part === 'string' ? part : `"${part.code}"`))
     .join('');
 }
+
+const escapeAll = (texts: readonly string[]): string[] => texts.map((text) => escapeInvisible(text));
+
+const escapeSummaryText = (text: SummaryText): SummaryText =>
+  text.map((part) => (typeof part === 'string' ? escapeInvisible(part) : { code: escapeInvisible(part.code) }));
+
+export const toSummarizedRule = ({ scope, globs, checks, severity, examples }: Rule): SummarizedRule => ({
+  scope,
+  globs: escapeAll(globs),
+  checks: checks.map((check) => {
+    const { text, notes } = summarizeCheck(check);
+    return {
+      description: escapeInvisible(check.description),
+      pattern: escapeInvisible(check.pattern),
+      message: check.message && escapeInvisible(check.message),
+      summary: { text: escapeSummaryText(text), notes: notes.map(escapeSummaryText) },
+    };
+  }),
+  severity,
+  examples: { pass: escapeAll(examples.pass), fail: escapeAll(examples.fail) },
+});
 
 function describeFiles({ scope, globs }: SummarizedRule): SummaryText {
   if (scope !== 'globs')
@@ -92,7 +76,7 @@ export function summarizeRule(rule: SummarizedRule): SummaryField[] {
   const toExample = (example: string): SummaryItem => toSummaryItem({ code: example.trimEnd() });
   const noChecksItem = toSummaryItem('None. This rule is guidance for people and agents.');
   return [
-    { name: 'Checks', items: checks.length === 0 ? [noChecksItem] : checks.map(summarizeCheck) },
+    { name: 'Checks', items: checks.length === 0 ? [noChecksItem] : checks.map(({ summary }) => summary) },
     { name: 'Files', items: [toSummaryItem(...describeFiles(rule))] },
     { name: 'Severity', items: checks.length === 0 ? [] : [toSummaryItem(SEVERITY_DESCRIPTIONS[severity])] },
     { name: 'Not allowed', items: examples.fail.map(toExample) },

@@ -6,20 +6,15 @@ import { describeRuleException } from '../../core/rules/describe';
 import type { Rule } from '../../core/rules/model';
 import { parseRuleEntry } from '../../core/rules/rule-entry';
 import { parseRuleFolders } from '../../core/rules/rule-folder';
+import { toSummarizedRule } from '../../core/rules/rule-summary';
 import type { RulePageData } from './rule-info';
 
 const SHORT_COMMIT_LENGTH = 7;
 
 /** @param source where the rule comes from, and its version */
 export function toRulePageData(rule: Rule, source: string): RulePageData {
-  const { id, name, title, body, scope, globs, severity } = rule;
-  return {
-    ...{ id, name, title, body, scope, globs, severity, source },
-    checks: rule.checks.map(({ description, pattern, message }) => ({ description, pattern, message })),
-    examples: { pass: rule.examples.pass, fail: rule.examples.fail },
-    exceptions: [],
-    definition: undefined,
-  };
+  const { id, name, title, body } = rule;
+  return { ...toSummarizedRule(rule), id, name, title, body, source, exceptions: [], definition: undefined };
 }
 
 function describeSource(root: string, { config }: ProjectRules, { source: name, file }: Rule): string {

@@ -3,6 +3,7 @@ import { escapeInvisible } from '../../core/entry/untrusted-text';
 import type { SharedRule } from '../../core/protocol/web-api';
 import { parseRuleEntry } from '../../core/rules/rule-entry';
 import { parseRuleFile } from '../../core/rules/rule-file';
+import { toSummarizedRule } from '../../core/rules/rule-summary';
 
 /** @returns undefined if the rule was deleted, or if this version of ctx can't read all of its settings */
 export function readSharedRule(content: string): SharedRule | undefined {
@@ -10,23 +11,11 @@ export function readSharedRule(content: string): SharedRule | undefined {
   if (entry === undefined) return undefined;
   const { rule, problems } = parseRuleFile(entry.text, { file: entry.file, name: entry.name, source: undefined });
   if (rule === undefined || problems.some(({ severity }) => severity === 'error')) return undefined;
-  const { name, body, scope, globs, checks, severity, examples } = rule;
   return {
-    name,
+    ...toSummarizedRule(rule),
+    name: rule.name,
     file: escapeInvisible(entry.file),
-    reason: escapeInvisible(body),
-    scope,
-    globs: globs.map((glob) => escapeInvisible(glob)),
-    checks: checks.map(({ description, pattern, message }) => ({
-      description: escapeInvisible(description),
-      pattern: escapeInvisible(pattern),
-      message: message && escapeInvisible(message),
-    })),
-    severity,
-    examples: {
-      pass: examples.pass.map((example) => escapeInvisible(example)),
-      fail: examples.fail.map((example) => escapeInvisible(example)),
-    },
+    reason: escapeInvisible(rule.body),
     text: escapeInvisible(content),
   };
 }

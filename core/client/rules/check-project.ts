@@ -66,11 +66,6 @@ export interface ProjectCheck extends BranchCheck {
   readonly uncheckedRules: ReadonlyMap<Rule, readonly string[]>;
 }
 
-const NOT_CHECKED_PREFIX = 'Not checked.';
-
-/** Whether a problem is about a file that couldn't be checked, and not about a rule. */
-export const isUncheckedFile = ({ message }: RuleProblem): boolean => message.startsWith(NOT_CHECKED_PREFIX);
-
 /**
  * Selects the new findings. Each affected line is copied once, because a string slice would keep the whole file's text
  * in memory.
@@ -134,7 +129,7 @@ async function checkChanges(
   for await (const [matchedFile, content] of readChangedTexts(changes, filesToScan)) {
     const { path: file, rules } = matchedFile;
     const reportUnchecked = (severity: RuleSeverity, reason: string): void =>
-      void problems.push({ file, line: 1, severity, message: `${NOT_CHECKED_PREFIX} ${reason}` });
+      void problems.push({ file, line: 1, severity, message: `Not checked. ${reason}`, kind: 'unchecked-file' });
     if (violations.length >= MAX_VIOLATIONS) {
       const message = `Stopped after ${violations.length} violations. This file and later ones were not checked.`;
       problems.push({ file, line: 1, severity: 'error', message });

@@ -79,7 +79,7 @@ export function loadFollowedRules(root: string, config: RulesConfig, problems: R
 export function findIndexProblems(root: string, config: RulesConfig, ruleSet: RuleSet): RuleProblem[] {
   const { file } = findInstructionSource(root, MAIN_INSTRUCTION_FILE);
   const createWarning = (line: number, message: string): RuleProblem[] => [
-    { file, line, severity: 'warning', message },
+    { file, line, severity: 'warning', message, kind: 'index' },
   ];
   try {
     const text = readGeneratedText(root, file) ?? '';

@@ -1,16 +1,21 @@
 /** The editor and the web UI describe a rule in the same plain words. */
 import assert from 'node:assert/strict';
+import type { Rule } from '../../../../core/rules/model';
 import type { SummaryText } from '../../../../core/rules/pattern-summary';
 import { parseRuleFile } from '../../../../core/rules/rule-file';
-import { formatCheckSummary, summarizeRule } from '../../../../core/rules/rule-summary';
+import { formatCheckSummary, summarizeRule, toSummarizedRule } from '../../../../core/rules/rule-summary';
 
 const toMarkdown = (text: SummaryText): string =>
   text.map((part) => (typeof part === 'string' ? part : `\`${part.code}\``)).join('');
 
-function describeField(name: string, settings: string): string[] {
+function parseRule(settings: string): Rule {
   const { rule } = parseRuleFile(`---\n${settings}\n---\n# Title\n`, { file: 'a.md', name: 'a', source: undefined });
   assert.ok(rule);
-  const items = summarizeRule(rule).find((field) => field.name === name)?.items ?? [];
+  return rule;
+}
+
+function describeField(name: string, settings: string): string[] {
+  const items = summarizeRule(toSummarizedRule(parseRule(settings))).find((field) => field.name === name)?.items ?? [];
   return items.flatMap(({ text, notes }) => [text, ...notes].map(toMarkdown));
 }
 
@@ -21,6 +26,9 @@ describe("a rule's summary", () => {
     [String.raw`require: 'use\s+strict'`, 'Requires `use strict`'],
     [String.raw`forbidCommit: '\bWIP\b'`, 'Forbids `WIP` in commit messages'],
     ['requireChange: CHANGELOG.md', 'Requires a change to `CHANGELOG.md`'],
+    ["require: { pattern: a, when: 'CREATE or REPLACE' }", 'Requires `a`', 'In files that contain `CREATE or REPLACE`'],
+    ['require: { pattern: a, when: [CREATE, REPLACE] }', 'Requires `a`', 'In files that contain `CREATE` or `REPLACE`'],
+    ["forbid: { pattern: a, unless: 'b; skips c' }", 'Forbids `a`', 'Unless `b; skips c` matches'],
     ['maxLines: 300', 'Maximum lines: 300'],
     [
       String.raw`forbid: { pattern: '\bfetch\(', unless: '\bapi\.fetch\b', skip: [comments], fix: 'get(', message: Ask }`,
@@ -64,7 +72,10 @@ describe("a rule's summary", () => {
   }
 
   it('fits a check in one line of plain text', () => {
-    const check = { description: String.raw`Forbids: \bvar\b (the fix is let)`, pattern: String.raw`\bvar\b` };
+    const {
+      checks: [check],
+    } = parseRule(String.raw`forbid: { pattern: '\bvar\b', fix: let }`);
+    assert.ok(check);
     assert.equal(formatCheckSummary(check), 'Forbids "var". The fix replaces the match with "let"');
   });
 

@@ -1,12 +1,19 @@
 /** A rule's page is readable, and other people's text stays text on it. */
 import assert from 'node:assert/strict';
+import { describePattern } from '../../../../core/rules/pattern-summary';
 import type { RulePageData } from '../../../../extension/rules/rule-info';
 import { renderRulePage } from '../../../../extension/rules/rule-page-html';
 
 const createRule = (text: string): RulePageData => ({
   ...{ id: text, name: text, title: text, body: text, source: text, definition: undefined },
   ...{ scope: 'globs', globs: [text, `!${text}`], severity: 'error', exceptions: [text] },
-  checks: [{ description: `Forbids: ${text} (the fix is ${text})`, pattern: text, message: text }],
+  checks: [
+    {
+      description: text,
+      pattern: text,
+      summary: { text: ['Forbids ', ...describePattern(text)], notes: [[{ code: text }], [`Message: ${text}`]] },
+    },
+  ],
   examples: { pass: [text], fail: [text] },
 });
 
