@@ -1,12 +1,8 @@
 /** Finds the local and cached entries that a command works on. */
 import { requireReadableProject } from '../../core/client/query/reader-project';
 import { readProjectName as registeredName } from '../../core/client/state/connection-file';
-import {
-  findEntriesByReference,
-  loadEntriesWithReplacements,
-  type ProjectEntry,
-} from '../../core/client/query/load-entries';
-import { loadRuleEntries } from '../../core/client/query/rule-entries';
+import { lookUpEntry, type FoundEntry } from '../../core/client/query/find-entry';
+import { loadEntriesWithReplacements, type ProjectEntry } from '../../core/client/query/load-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
@@ -56,11 +52,12 @@ export const stripProjectPrefix = (reference: string, project: string): string =
   reference.startsWith(`${project}/`) ? reference.slice(project.length + 1) : reference;
 
 /**
- * Resolves an entry reference that the user typed.
- * @param includesRuleFiles also finds the rules that `ctx list rule` reads from the project's files
- * @returns the requested version and the newest version
+ * Resolves any identifier that ctx prints: `12`, `#12`, an ID or part of one, `shop/019c`, `web/no-console` or
+ * `rule:no-console`. Syncs first, and works outside a project.
+ * @returns the requested version, the newest version, and for a rule that is in effect here, its file
+ * @throws HubError `usage` if several entries match, `bad_data` if none does
  */
-export async function resolveEntryVersions(reference: string, { io }: IoContext, includesRuleFiles = false) {
+export async function resolveEntryVersions(reference: string, { io }: IoContext) {
   const { env, cwd } = io;
   const paths = await requireReadableProject(cwd, env);
   const readerScope = {
@@ -69,28 +66,20 @@ export async function resolveEntryVersions(reference: string, { io }: IoContext,
     env,
   };
   const scope = { ...readerScope, types: ENTRY_TYPES, includesArchived: true, onWarning: createNoticePrinter(io) };
-  const findEntry = async (id: string): Promise<ProjectEntry> => {
-    const [match] = await findEntriesByReference([id], paths, scope);
+  const requireEntry = async (id: string): Promise<FoundEntry> => {
+    const match = await lookUpEntry(id, paths, scope);
     if (match !== undefined) return match;
-    const rules = includesRuleFiles ? (await loadRuleEntries(paths.root, readerScope.project)).entries : [];
-    const rule = rules.find((entry) => (entry.name ?? entry.id) === id);
-    if (rule !== undefined) return rule;
     await warnIfNeverConnected(paths, io);
-    throw new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". Run "ctx list" to see all IDs.`);
+    const isWords = /^\p{L}[\p{L} ]*$/u.test(id) && /[^a-f]/.test(id);
+    const advice = isWords ? `To find it by its text, run "ctx search ${id}".` : 'Run "ctx list" to see all IDs.';
+    throw new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". ${advice}`);
   };
-  const requestedEntry = await findEntry(reference);
+  const { entry: requestedEntry, ruleFile } = await requireEntry(reference);
   const { superseded_by: newerId, origin = '' } = requestedEntry;
-  return {
-    requestedEntry,
-    newestEntry: newerId === undefined ? requestedEntry : await findEntry(`${origin}/${newerId}`),
-    paths,
-    scope,
-  };
+  const newestEntry = newerId === undefined ? requestedEntry : (await requireEntry(`${origin}/${newerId}`)).entry;
+  return { requestedEntry, newestEntry, ruleFile, paths, scope };
 }
 
-/**
- * Resolves a reference to the entry's newest version.
- * @throws HubError `usage`, `bad_data`; see {@link findEntriesByReference}
- */
+/** Resolves an identifier to the entry's newest version. See {@link resolveEntryVersions}. */
 export const resolveEntry = async (id: string, context: IoContext): Promise<ProjectEntry> =>
   (await resolveEntryVersions(id, context)).newestEntry;

@@ -134,7 +134,7 @@ function formatEntry(entry: ProjectEntry, requestedEntry: ProjectEntry, cwd: str
 }
 
 async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
-  const { requestedEntry, newestEntry, paths, scope } = await resolveEntryVersions(id, { io }, true);
+  const { requestedEntry, newestEntry, paths, scope } = await resolveEntryVersions(id, { io });
   const fields = {
     entry: toEntryJson(newestEntry),
     ...(requestedEntry === newestEntry ? {} : { asked: toEntryJson(requestedEntry) }),

@@ -157,6 +157,9 @@ export function isClientName(value: string): boolean {
   return value.length <= MAX_CLIENT_LENGTH && CLIENT_NAME_PATTERN.test(value) && !value.includes('..');
 }
 
+/** Returns a client name's `user@machine` prefix. For example, `ada@laptop.shop-fix` becomes `ada@laptop`. */
+export const toUserAndMachine = (client: string): string => /^[^@]*@[^.]*/.exec(client)?.[0] ?? client;
+
 const DAYS_IN_MONTH = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /**

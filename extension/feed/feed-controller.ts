@@ -4,6 +4,7 @@ import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { reviewProject } from '../../core/client/query/review';
 import { ENTRY_TYPES, entryKey } from '../../core/entry/entry';
 import { onHubError } from '../../core/base/errors';
+import { EVERYTHING_READ, type ReadMark } from '../../core/entry/read-mark';
 import { getEntryStatus } from '../../core/entry/status';
 import { throttle } from '../common/throttle';
 import type { FeedEvent, Project } from '../project/project';
@@ -11,7 +12,7 @@ import type { WorkspaceProjects } from '../project/projects';
 import { getCachedNotice, computeFeedState, getOfflineReason } from '../project/connection-status';
 import type { findUnsharedEntries } from '../share/unshared-entries';
 import { type Arrangement, isFiltering, SHOW_ALL } from './feed-groups';
-import { EVERYTHING_READ, type FeedEntry, type FeedModel, type ReadMark, toReceivedEntries } from './feed-model';
+import { type FeedEntry, type FeedModel, toReceivedEntries } from './feed-model';
 import type { FeedView } from './feed-view';
 import type { UnsharedRow } from './unshared-items';
 

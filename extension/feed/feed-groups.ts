@@ -1,7 +1,8 @@
 /** Filters and groups feed rows. This module has no side effects. */
 import type { EntryKind } from '../../core/entry/entry-kind';
 import { groupBy } from '../../core/base/group-by';
-import { type FeedEntry, type FeedRow, isBacklog } from './feed-model';
+import { isBacklog } from '../../core/entry/read-mark';
+import type { FeedEntry, FeedRow } from './feed-model';
 
 export interface Arrangement {
   readonly by: 'project' | 'date';

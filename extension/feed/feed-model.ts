@@ -2,9 +2,9 @@
  * The feed's state: its entries, and which of them are unread, new, or deferred while the user browses. This module
  * does no I/O.
  */
-import { DAY_MS } from '../../core/base/units';
 import { entryKey, type Flag, getTitle, type EntryType, type StoredEntry } from '../../core/entry/entry';
 import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
+import { EVERYTHING_READ, isBacklog, type ReadMark } from '../../core/entry/read-mark';
 import { getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
 import { selectFairShare } from '../../core/entry/version-chains';
 import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
@@ -51,26 +51,6 @@ export interface FeedRow {
   /** Set if a user flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
 }
-
-/**
- * The persisted read state: a sequence number up to which all entries are read, plus any later entries that the user
- * has read.
- */
-export interface ReadMark {
-  readonly upTo: number;
-  readonly beyond: readonly string[];
-  /** The latest sequence number when the user last viewed the feed. */
-  readonly looked: number;
-}
-
-/** The read mark used before the first connection and while entries are loading. This mark is never persisted. */
-export const EVERYTHING_READ: ReadMark = { upTo: Number.MAX_SAFE_INTEGER, beyond: [], looked: Number.MAX_SAFE_INTEGER };
-
-/** An entry that is already this old when it is first shared comes from an import or a backlog, so it counts as read. */
-const BACKLOG_AGE_MS = 30 * DAY_MS;
-
-export const isBacklog = ({ supersedes, writtenAt, receivedAt }: FeedEntry): boolean =>
-  supersedes === undefined && Date.parse(receivedAt) - Date.parse(writtenAt) > BACKLOG_AGE_MS;
 
 class FeedSource {
   /** Newest first. */

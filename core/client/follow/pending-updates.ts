@@ -1,8 +1,11 @@
 /** Finds followed hub projects whose rules have changed. Uses only the local cache, and therefore works offline. */
 import { onHubError } from '../../base/errors';
+import { entryKey } from '../../entry/entry';
+import { toRuleEntryId } from '../../entry/rule-id';
 import { selectRetractions } from '../../machine/cache-db/entry-cache';
 import { selectEntriesByReference } from '../../machine/cache-db/queries';
 import type { Env } from '../../machine/files/platform';
+import { sha256Hex } from '../../machine/files/sha256';
 import { isReviewedVersion, type ProjectRuleLog } from '../../rules/hub-rules';
 import { planSourceUpdate } from '../../rules/source-update';
 import { readProjectCache } from '../cache/project-cache';
@@ -31,6 +34,13 @@ const readCachedLog = (readerProject: ProjectPaths, env: Env, project: string): 
     },
   );
 
+export interface OutdatedSource {
+  readonly source: string;
+  readonly count: number;
+  /** The added, changed and removed rules, such as `web/rule:no-console`. */
+  readonly ruleKeys: readonly string[];
+}
+
 /**
  * Counts the changes that `ctx rules update` would make. A source is skipped if the cache doesn't have its pinned
  * rules, such as when the project isn't subscribed to it.
@@ -40,14 +50,17 @@ export async function countPendingUpdates(
   root: string,
   readerProject: ProjectPaths,
   env: Env,
-): Promise<{ readonly source: string; readonly count: number }[]> {
+): Promise<OutdatedSource[]> {
   const countTasks = loadRulesConfig(root, []).sources.map(async (source) => {
     if (source.project === undefined) return [];
     const { pinned: pinnedSource } = readFollowedFile(root, source.name);
     const log = await readCachedLog(readerProject, env, source.project);
     if (pinnedSource === undefined || log === undefined) return [];
     const { changes } = planSourceUpdate(source, pinnedSource, resolveHubSource(log, source, pinnedSource));
-    return changes.length === 0 ? [] : [{ source: source.name, count: changes.length }];
+    const ruleKeys = changes.flatMap(({ before, after = before }) =>
+      after === undefined ? [] : [entryKey({ origin: log.project, id: toRuleEntryId(after.name, sha256Hex) })],
+    );
+    return changes.length === 0 ? [] : [{ source: source.name, count: changes.length, ruleKeys }];
   });
   return (await Promise.all(countTasks.map((count) => count.catch(onHubError(() => []))))).flat();
 }

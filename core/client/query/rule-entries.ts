@@ -18,6 +18,10 @@ export interface RuleEntries {
   readonly project: string;
   /** The project's own and followed rules, except those that are turned off everywhere. */
   readonly entries: readonly EntryOrRule[];
+  /** All of the project's own and followed rules, including those that are turned off or replaced. */
+  readonly allEntries: readonly EntryOrRule[];
+  /** The hub project behind each followed source. */
+  readonly originsBySource: ReadonlyMap<string, string>;
   /**
    * Whether a received entry is the hub's copy of one of the project's rules. The copy must not be shown: the rule may
    * be turned off or replaced here, and the copy may differ from the pinned text.
@@ -47,7 +51,8 @@ function toEntry(rule: Rule, origin: string | undefined): EntryOrRule {
 
 export async function loadRuleEntries(root: string, project: string): Promise<RuleEntries> {
   const isLocalRuleCopy: RuleEntries['isCopy'] = (entry) => entry.origin === project && getEntryKind(entry) === 'rule';
-  if (!hasRuleFiles(root)) return { project, entries: [], isCopy: isLocalRuleCopy };
+  if (!hasRuleFiles(root))
+    return { project, entries: [], allEntries: [], originsBySource: new Map(), isCopy: isLocalRuleCopy };
   const { config, set: ruleSet } = (await import('../rules/load-rules')).loadProjectRules(root);
   const { findRuleException } = await import('../../rules/rule-set');
   const originsBySource = new Map(config.sources.map((source) => [source.name, source.project ?? source.name]));
@@ -59,6 +64,8 @@ export async function loadRuleEntries(root: string, project: string): Promise<Ru
   return {
     project,
     entries: ruleSet.rules.filter((rule) => findRuleException(ruleSet, rule) === undefined).map(convertRule),
+    allEntries,
+    originsBySource,
     isCopy(entry) {
       const id = getRuleEntryId(entry.id);
       if (id === undefined) return isLocalRuleCopy(entry);

@@ -8,6 +8,7 @@ import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { CERTIFICATE_AUTHORITY, formatToken, requireToken, type Token } from '../../protocol/token';
 import { type Env, userHome } from '../../machine/files/platform';
 import { writeConnection } from '../state/connection-file';
+import { startReadMarks } from '../cache/read-marks';
 import { requireProject } from '../project/project-directory';
 import { sha256Hex } from '../../machine/files/sha256';
 import { mintToken } from '../../machine/mint-token';
@@ -96,6 +97,7 @@ export async function joinWithInvitation(invitation: Invitation, { env, signal }
       (knownHub.hub_id === hub_id &&
         ((isPinned && knownHub.trust === hub.trust) || knownHub.addresses.includes(session.address)));
     await updateKnownHubs(env, (knownHubs) => [...knownHubs.filter((knownHub) => !isReplaced(knownHub)), joinedHub]);
+    await startReadMarks(env, session.hello);
     return joinedHub;
   });
 }

@@ -2,15 +2,16 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Subscription } from '../../protocol/read-access';
 import { HubError, onHubError } from '../../base/errors';
+import { toUserAndMachine } from '../../entry/entry';
 import type { Env } from '../../machine/files/platform';
 import { replaceConnection } from '../cache/cache-lifecycle';
+import { startReadMarks } from '../cache/read-marks';
 import {
   buildFolderClientName,
   getClientId,
   filterOtherUsers,
   readConnection,
   checkConnectionWritable,
-  toUserAndMachine,
   writeConnection,
   type Connection,
 } from '../state/connection-file';
@@ -79,15 +80,15 @@ const MAX_ATTEMPTS = 5;
 const FIRST_RETRY_DELAY_MS = 200;
 
 /** Verifies a new token, with retries. In a cluster, the token may take a moment to reach every node. */
-async function verifyTokenAndListNodes({ address, token, trust }: IssuedToken, signal: AbortSignal | undefined) {
+async function verifyToken({ address, token, trust }: IssuedToken, signal: AbortSignal | undefined) {
   for (let attempt = 1; ; attempt++) {
     const sessionPromise = openSession({ address, token, trust, signal });
-    const nodeAddresses = await withSession(sessionPromise, (session) => Promise.resolve(session.hello.cluster)).catch(
+    const hello = await withSession(sessionPromise, (session) => Promise.resolve(session.hello)).catch(
       onHubError((error) => {
         if (attempt === MAX_ATTEMPTS) throw error;
       }, 'unauthenticated'),
     );
-    if (nodeAddresses !== undefined) return nodeAddresses;
+    if (hello !== undefined) return hello;
     await delay(FIRST_RETRY_DELAY_MS * 2 ** (attempt - 1), undefined, { signal });
   }
 }
@@ -129,7 +130,8 @@ async function saveRegistration(
     previousConnection?.hub_id === hub &&
     previousConnection.project === project &&
     previousConnection.client === client;
-  const nodeAddresses = await verifyTokenAndListNodes(issuedToken, signal);
+  const hello = await verifyToken(issuedToken, signal);
+  if (previousConnection?.hub_id !== hub) await startReadMarks(env, hello);
   const isDifferentTarget =
     previousConnection !== undefined && (previousConnection.hub_id !== hub || previousConnection.project !== project);
   if (isDifferentTarget) archiveLedger(ensureHubFolder(paths, env), previousConnection);
@@ -143,7 +145,7 @@ async function saveRegistration(
     origins: previousConnection?.origins,
     days: previousConnection?.days,
     ...subscription,
-    peers: [...new Set([...peers, ...nodeAddresses])].filter((peer) => peer !== address),
+    peers: [...new Set([...peers, ...hello.cluster])].filter((peer) => peer !== address),
     trust,
     admin_token_file: issuedToken.adminTokenFile,
     ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { ClientAccess, Subscription } from '../../protocol/read-access';
-import { isClientName, toProjectName } from '../../entry/entry';
+import { isClientName, toProjectName, toUserAndMachine } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { getPersonName, repositoryClientName } from '../../protocol/roles';
 import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../protocol/token';
@@ -84,9 +84,6 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
   peers.delete(connection.hub_addr);
   return { ...connection, peers: [...peers] };
 }
-
-/** Returns a client name's `user@machine` prefix. For example, `ada@laptop.shop-fix` becomes `ada@laptop`. */
-export const toUserAndMachine = (client: string): string => /^[^@]*@[^.]*/.exec(client)?.[0] ?? client;
 
 /**
  * Removes this user and the repository's CI jobs from the list of clients that share entries under this project's name.

@@ -16,7 +16,7 @@ export interface CachedEntry {
   readonly status: EntryStatus | undefined;
 }
 
-const ENTRY_COLUMNS = 'line, newest, standing';
+export const CACHED_ENTRY_COLUMNS = 'line, newest, standing';
 
 type EntryVersion = Pick<StoredEntry, 'id' | 'origin' | 'sequence' | 'supersedes'>;
 
@@ -50,7 +50,7 @@ const getViewValues = ({ localSequences, types }: CacheView): readonly SqlValue[
   ...types,
 ];
 
-const toCachedEntry = ({ line, newest, standing: status }: SqlRow): CachedEntry => ({
+export const toCachedEntry = ({ line, newest, standing: status }: SqlRow): CachedEntry => ({
   entry: parseStoredEntry(line),
   newestId: (newest as string | null) ?? undefined,
   status: (status as EntryStatus | null) ?? undefined,
@@ -65,7 +65,7 @@ const EXPORTED_ENTRIES = 'copied cross join entries using (sequence, type, origi
  * {@link selectExportedSequences})
  */
 export function selectNewestEntries(sql: Sqlite, view: CacheView, includesArchived = false): CachedEntry[] {
-  const query = `select ${ENTRY_COLUMNS} from ${includesArchived ? 'entries' : EXPORTED_ENTRIES} where ${buildViewCondition(view)} order by sequence`;
+  const query = `select ${CACHED_ENTRY_COLUMNS} from ${includesArchived ? 'entries' : EXPORTED_ENTRIES} where ${buildViewCondition(view)} order by sequence`;
   return sql.all(query, ...getViewValues(view)).map(toCachedEntry);
 }
 
@@ -78,7 +78,7 @@ export function hasArchivedEntries(sql: Sqlite, view: CacheView): boolean {
 
 /** Selects the newest version of each entry that replaces another entry. */
 export function selectReplacingEntries(sql: Sqlite, view: CacheView): CachedEntry[] {
-  const query = `select ${ENTRY_COLUMNS} from entries indexed by replacing where ${REPLACING_CONDITION} and newest is null`;
+  const query = `select ${CACHED_ENTRY_COLUMNS} from entries indexed by replacing where ${REPLACING_CONDITION} and newest is null`;
   return sql
     .all(`${query} and ${buildViewCondition(view)} order by sequence`, ...getViewValues(view))
     .map(toCachedEntry);
@@ -181,19 +181,26 @@ export function selectEntriesSince(
 /**
  * Selects the entries that match a reference. Numbers take precedence over IDs, so that an entry can't hijack another
  * entry's number.
- * @param reference a number, an ID or an ID prefix, optionally qualified with the project, as in `shop/0198a2`
+ * @param reference a number, an ID or an ID prefix, optionally qualified with the project, as in `shop/0198a2`, or `*`
+ * and the end of an ID
  */
 export function selectEntriesByReference(sql: Sqlite, view: CacheView, reference: string): readonly CachedEntry[] {
   const [id = '', origin] = reference.split('/').reverse();
   const selectWhere = (condition: string, ...values: SqlValue[]): CachedEntry[] =>
     sql
       .all(
-        `select ${ENTRY_COLUMNS} from entries where ${condition} and ${buildViewCondition(view)}`,
+        `select ${CACHED_ENTRY_COLUMNS} from entries where ${condition} and ${buildViewCondition(view)}`,
         ...values,
         ...getViewValues(view),
       )
       .map(toCachedEntry)
       .filter(({ entry }) => origin === undefined || entry.origin === origin);
+  if (id.startsWith('*'))
+    return selectWhere(
+      'sequence in (select sequence from entries indexed by by_id where substr(id, ?) = ?)',
+      1 - id.length,
+      id.slice(1),
+    );
   const numberMatches = /^\d{1,15}$/.test(id) ? selectWhere('sequence = ?', Number(id)) : [];
   if (numberMatches.length > 0) return numberMatches;
   const exactMatches = selectWhere('id = ?', id);
@@ -383,7 +390,7 @@ function selectPhraseMatches(sql: Sqlite, { phrases }: Query, view: CacheView, m
   // LIKE ignores case only for ASCII, and JSON escapes some characters, so replace non-ASCII and escaped characters
   // with wildcards.
   const likePatterns = parts.map((part) => part.replaceAll(/[^ -~]|[\\"%_]./gu, '%'));
-  const query = `select ${ENTRY_COLUMNS} from entries where ${buildViewCondition(view)} ${likePatterns.map(() => 'and line like ?').join(' ')}
+  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where ${buildViewCondition(view)} ${likePatterns.map(() => 'and line like ?').join(' ')}
     order by sequence desc limit ?`;
   return sql
     .all(query, ...getViewValues(view), ...likePatterns.map((part) => `%${part}%`), maxCandidates)
@@ -404,7 +411,7 @@ export function selectSearchCandidates(sql: Sqlite, searchQuery: Query, filter: 
       addBestMatches(bestSequences, sql, expression, viewFilter, view, maxCandidates);
   const candidates = sql
     .all(
-      `select ${ENTRY_COLUMNS} from entries where sequence in (select value from json_each(?))`,
+      `select ${CACHED_ENTRY_COLUMNS} from entries where sequence in (select value from json_each(?))`,
       JSON.stringify([...bestSequences]),
     )
     .map(toCachedEntry);

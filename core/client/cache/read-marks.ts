@@ -1,0 +1,162 @@
+/**
+ * Stores what this user has read, in one file per hub (PROTOCOL.md, "Read marks"). All projects, editor windows and
+ * terminals share the file, so an entry that was read in one place is read everywhere.
+ */
+import fs from 'node:fs';
+import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import { tryParseJson } from '../../base/try-parse-json';
+import { DAY_MS } from '../../base/units';
+import { entryKey } from '../../entry/entry';
+import { mergeReadMarks, type ReadMark } from '../../entry/read-mark';
+import { selectSyncProgress } from '../../machine/cache-db/entry-cache';
+import { selectEntryUpTo, selectSequenceAt } from '../../machine/cache-db/feed-queries';
+import type { Sqlite } from '../../machine/database/sqlite';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { withFileErrors } from '../../machine/files/file-errors';
+import { withLock } from '../../machine/files/file-lock';
+import { ctxHome, type Env, PRIVATE_DIR_MODE, PRIVATE_FILE_MODE } from '../../machine/files/platform';
+import { readRegularFile } from '../../machine/files/regular-file';
+import { sha256Hex } from '../../machine/files/sha256';
+import { accessKey } from '../../protocol/read-access';
+import type { Hello } from '../../protocol/responses';
+import type { ProjectPaths } from '../project/project-directory';
+import type { Connection } from '../state/connection-file';
+import { findHubFolder } from '../state/hub-folder';
+import { findProjectCache, type ProjectCache } from './project-cache';
+
+const FORMAT = 1;
+
+export interface StoredReadMark extends ReadMark {
+  /** The hub's time at `upTo`. A restored hub reuses sequence numbers, but not times. */
+  readonly upToTime?: string | undefined;
+  /** When the user last read the feed, by this machine's clock. */
+  readonly lookedAt?: string | undefined;
+  /** Whether the mark was taken over from an earlier version of the editor, which happens at most once. */
+  readonly isSeeded?: boolean | undefined;
+}
+
+/** The marks by {@link getViewKey}. The one that changed last comes last. */
+type MarksByView = Readonly<Record<string, StoredReadMark>>;
+
+export const getReadMarksPath = (env: Env, hubId: string): string =>
+  ctxHome(env, 'read', `${sha256Hex(hubId).slice(0, 16)}.json`);
+
+/** A project that receives only some entries has its own mark, so that it doesn't mark the others as read. */
+const getViewKey = ({ access, types, origins }: Pick<Connection, 'access' | 'types' | 'origins'>): string =>
+  `${accessKey(access)} ${accessKey({ types, origins })}`;
+
+function isReadMark(value: unknown): value is StoredReadMark {
+  const { upTo, looked, beyond } = (value ?? {}) as Partial<ReadMark>;
+  return Number.isSafeInteger(upTo) && Number.isSafeInteger(looked) && Array.isArray(beyond);
+}
+
+/** A corrupt file counts as missing. @returns `undefined` if a newer version wrote the file */
+async function readMarks(file: string): Promise<MarksByView | undefined> {
+  const text = (await readRegularFile(file))?.bytes.toString('utf8') ?? '';
+  const { format, marks } = (tryParseJson(text) ?? {}) as { readonly format?: number; readonly marks?: object };
+  if (format !== undefined && format > FORMAT) return undefined;
+  return Object.fromEntries(Object.entries(marks ?? {}).filter(([, mark]) => isReadMark(mark)));
+}
+
+async function editMarks(file: string, edit: (marks: MarksByView) => Promise<MarksByView>): Promise<void> {
+  withFileErrors('write', file, () => fs.mkdirSync(path.dirname(file), { recursive: true, mode: PRIVATE_DIR_MODE }));
+  await withLock(`${file}.lock`, { resourceName: file }, async () => {
+    const oldMarks = await readMarks(file);
+    const marks = oldMarks && (await edit(oldMarks));
+    if (JSON.stringify(marks) === JSON.stringify(oldMarks)) return;
+    const text = `${JSON.stringify({ format: FORMAT, marks })}\n`;
+    await writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, lockHeld: true });
+  });
+}
+
+/** Counts everything that a hub has so far as read, unless this user has used the hub before. */
+export async function startReadMarks(
+  env: Env,
+  { hub, head, time }: Pick<Hello, 'hub' | 'head' | 'time'>,
+): Promise<void> {
+  const mark = { upTo: head.sequence, beyond: [], looked: head.sequence, upToTime: time };
+  const addFirstMark = (marks: MarksByView): Promise<MarksByView> =>
+    Promise.resolve(Object.keys(marks).length > 0 ? marks : { [getViewKey({})]: mark });
+  // Without the file, the first feed estimates a mark.
+  await editMarks(getReadMarksPath(env, hub), addFirstMark).catch(onHubError(() => undefined));
+}
+
+/** Continues from version 0.3, in which an entry was unread for a day, or until it was listed. */
+async function estimateMark(paths: ProjectPaths, env: Env, cache: ProjectCache): Promise<StoredReadMark | undefined> {
+  const { values = [] } = (await findHubFolder(paths, env)?.readSequences.read()) ?? {};
+  const [{ sequences = [] } = {}] = values as readonly { readonly sequences?: readonly number[] }[];
+  return cache.entries.read((sql) => {
+    if (selectSyncProgress(sql)?.cursor === undefined) return undefined;
+    const upTo = selectSequenceAt(sql, new Date(Date.now() - DAY_MS).toISOString());
+    const listedEntries = sequences
+      .filter((sequence) => sequence > upTo)
+      .flatMap((sequence) => selectEntryUpTo(sql, sequence) ?? []);
+    return { upTo, beyond: listedEntries.map(entryKey), looked: upTo };
+  });
+}
+
+/** Moves the mark back if the hub was restored from a backup, and has given old sequence numbers to new entries. */
+function rewindIfRestored(sql: Sqlite, mark: StoredReadMark): StoredReadMark {
+  const { upToTime } = mark;
+  if (upToTime === undefined || (selectEntryUpTo(sql, mark.upTo)?.received_at ?? '') <= upToTime) return mark;
+  const upTo = selectSequenceAt(sql, upToTime);
+  return { ...mark, upTo, looked: Math.min(mark.looked, upTo) };
+}
+
+/** A new subscription continues from the mark that was used last. */
+async function findMark(marks: MarksByView, { connection, entries }: ProjectCache) {
+  const mark = marks[getViewKey(connection)] ?? Object.values(marks).at(-1);
+  return mark && ((await entries.read((sql) => rewindIfRestored(sql, mark))) ?? mark);
+}
+
+/**
+ * Changes the mark under a lock, so that the editor and a terminal don't undo each other's changes.
+ * @param paths a connected project
+ * @param seed the mark that an earlier version of the editor kept. The first one replaces a mark that the user
+ * hasn't moved, and later ones are merged.
+ * @returns the new mark, or `undefined` if the project isn't connected, or has neither a mark nor any entries yet
+ */
+export async function updateReadMark(
+  paths: ProjectPaths,
+  env: Env,
+  change: (mark: StoredReadMark) => StoredReadMark,
+  seed?: ReadMark,
+): Promise<StoredReadMark | undefined> {
+  const cache = await findProjectCache(paths, env, () => undefined);
+  if (cache === undefined) return undefined;
+  let newMark: StoredReadMark | undefined;
+  await editMarks(getReadMarksPath(env, cache.connection.hub_id), async (marks) => {
+    const storedMark = await findMark(marks, cache);
+    const usesSeed = seed !== undefined && storedMark?.isSeeded !== true && storedMark?.lookedAt === undefined;
+    const baseMark = usesSeed
+      ? { ...mergeReadMarks(seed, { beyond: storedMark?.beyond ?? [] }), isSeeded: true }
+      : (storedMark ?? (await estimateMark(paths, env, cache)));
+    if (baseMark === undefined) return marks;
+    const oldMark = { ...baseMark, ...mergeReadMarks(baseMark, seed ?? {}) };
+    const changedMark: StoredReadMark = { ...oldMark, ...change(oldMark) };
+    const readTime = (sql: Sqlite): string | undefined =>
+      (selectSyncProgress(sql)?.cursor?.sequence ?? 0) < changedMark.upTo
+        ? undefined
+        : selectEntryUpTo(sql, changedMark.upTo)?.received_at;
+    const hasMoved = usesSeed || changedMark.upTo !== storedMark?.upTo;
+    newMark = hasMoved ? { ...changedMark, upToTime: await cache.entries.read(readTime) } : changedMark;
+    const viewKey = getViewKey(cache.connection);
+    const { [viewKey]: _, ...otherMarks } = marks;
+    return { ...otherMarks, [viewKey]: newMark };
+  });
+  return newMark;
+}
+
+/** Loads the mark, and stores one if there is none, so that unread entries stop expiring. See {@link updateReadMark}. */
+export async function loadReadMark(paths: ProjectPaths, env: Env): Promise<StoredReadMark | undefined> {
+  const cache = await findProjectCache(paths, env, () => undefined);
+  if (cache === undefined) return undefined;
+  const marks = (await readMarks(getReadMarksPath(env, cache.connection.hub_id))) ?? {};
+  return (
+    (await findMark(marks, cache)) ??
+    // An agent's sandbox may not allow writing to the user's ctx folder.
+    (await updateReadMark(paths, env, (mark) => mark).catch(onHubError(() => undefined))) ??
+    estimateMark(paths, env, cache)
+  );
+}

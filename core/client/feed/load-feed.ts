@@ -1,0 +1,160 @@
+/** Loads the entries that are news to the user, newest first, and marks them as read. */
+import { ENTRY_TYPES, entryKey, type Flag, getTitle, type StoredEntry } from '../../entry/entry';
+import { type EntryKind, getEntryKind, toEntryType } from '../../entry/entry-kind';
+import {
+  type ArrivedEntry,
+  createUnreadTest,
+  EVERYTHING_READ,
+  type FeedReader,
+  isChangedRule,
+  isNews,
+  mergeReadMarks,
+} from '../../entry/read-mark';
+import { type EntryStatus, getEntryStatus } from '../../entry/status';
+import { getUtcTimestamp, selectSyncProgress } from '../../machine/cache-db/entry-cache';
+import { scanNewestFirst, selectVersion } from '../../machine/cache-db/feed-queries';
+import { selectFlags } from '../../machine/cache-db/flag-queries';
+import type { CachedEntry } from '../../machine/cache-db/queries';
+import type { Sqlite } from '../../machine/database/sqlite';
+import type { Env } from '../../machine/files/platform';
+import { findReplacedReferences } from '../../review/references';
+import { findProjectCache } from '../cache/project-cache';
+import { loadReadMark, updateReadMark } from '../cache/read-marks';
+import type { ProjectPaths } from '../project/project-directory';
+import { type OpenFlag, selectOpenFlags } from '../query/open-flags';
+import { loadFeedReader } from './feed-reader';
+
+export interface FeedItem extends ArrivedEntry, Pick<StoredEntry, 'type' | 'content'> {
+  readonly client: string;
+  readonly title: string;
+  readonly status: EntryStatus;
+  readonly isUnread: boolean;
+  /** Whether this is a followed rule that `ctx rules update` would change. */
+  readonly needsUpdate: boolean;
+  /** The sequence numbers of the newest versions of the entries that this one replaces. */
+  readonly replaces: readonly number[];
+  readonly flag: Flag | undefined;
+}
+
+export interface FeedQuery {
+  /** Selects the entries that the hub received since this time, whether or not they were read, instead of unread ones. */
+  readonly sinceMs?: number | undefined;
+  readonly project?: string | undefined;
+  readonly kind?: EntryKind | undefined;
+  readonly limit: number;
+}
+
+export interface FeedPage {
+  /** The newest version of each entry, newest first. */
+  readonly items: readonly FeedItem[];
+  /** Whether more entries match than the limit allows. */
+  readonly hasMore: boolean;
+  readonly flags: readonly OpenFlag[];
+  readonly reader: FeedReader;
+  /** When the user last read the feed (RFC 3339). */
+  readonly lookedAt: string | undefined;
+  /** The cache's position in the hub's log. */
+  readonly lastSequence: number;
+}
+
+export function toArrivedEntry(entry: StoredEntry): ArrivedEntry {
+  const { id, origin, client, sequence, supersedes, received_at: receivedAt } = entry;
+  // The cache gives an edit the timestamp of its first version, so only the hub's time is the same everywhere.
+  const writtenAt = supersedes === undefined ? getUtcTimestamp(entry) : receivedAt;
+  return { id, kind: getEntryKind(entry), origin, client, sequence, supersedes, writtenAt, receivedAt };
+}
+
+function selectReplacedSequences(sql: Sqlite, { content, origin: project }: StoredEntry): number[] {
+  if (!content.includes('**Replaces')) return [];
+  return findReplacedReferences(content).flatMap(({ origin = project, id }) => {
+    const version = selectVersion(sql, { origin, id });
+    const newestVersion =
+      version?.newestId === undefined ? version : selectVersion(sql, { origin, id: version.newestId });
+    return newestVersion?.entry.sequence ?? [];
+  });
+}
+
+/**
+ * Reads only the local cache. Unlike a search, it also returns entries that are in the project's files, because a
+ * teammate's entry is still news after `git pull`.
+ * @param readerProject the project whose cache is read. See `resolveReaderProject`.
+ * @returns `undefined` if nothing has been received yet
+ * @throws HubError if the connection or the cache is unusable
+ */
+export async function loadFeed(
+  paths: ProjectPaths,
+  env: Env,
+  { sinceMs, project, kind, limit }: FeedQuery,
+  readerProject = paths,
+): Promise<FeedPage | undefined> {
+  const cache = await findProjectCache(readerProject, env, () => undefined);
+  const storedMark = await loadReadMark(readerProject, env);
+  const mark = storedMark ?? EVERYTHING_READ;
+  const reader = await loadFeedReader(paths, env, readerProject);
+  const isUnread = createUnreadTest(mark, reader);
+  const { types: subscribedTypes = ENTRY_TYPES } = cache?.connection ?? {};
+  const range = {
+    afterSequence: sinceMs === undefined ? mark.upTo : 0,
+    types: subscribedTypes.filter((type) => kind === undefined || type === toEntryType(kind)),
+    origin: project,
+  };
+  // A time range is also used for digests, which must not depend on who prints them.
+  const isSelected =
+    sinceMs === undefined ? isUnread : (entry: ArrivedEntry) => isNews(entry, { ...reader, client: '' });
+  return cache?.entries.read((sql) => {
+    const flags = selectFlags(sql);
+    const toItem = ({ entry, status }: CachedEntry, arrivedEntry: ArrivedEntry): FeedItem => ({
+      ...arrivedEntry,
+      type: entry.type,
+      client: entry.client,
+      content: entry.content,
+      title: getTitle(entry.content),
+      status: getEntryStatus({ ...entry, standing: status }),
+      isUnread: isUnread(arrivedEntry),
+      needsUpdate: isChangedRule(arrivedEntry, reader),
+      replaces: selectReplacedSequences(sql, entry),
+      flag: flags[entryKey(entry)],
+    });
+    const items: FeedItem[] = [];
+    for (const cachedEntry of scanNewestFirst(sql, range)) {
+      const entry = toArrivedEntry(cachedEntry.entry);
+      if (items.length > limit || Date.parse(entry.receivedAt) < (sinceMs ?? 0)) break;
+      if (entry.kind === (kind ?? entry.kind) && isSelected(entry)) items.push(toItem(cachedEntry, entry));
+    }
+    return {
+      items: items.slice(0, limit),
+      hasMore: items.length > limit,
+      flags: selectOpenFlags(sql, reader, flags),
+      reader,
+      lookedAt: storedMark?.lookedAt,
+      lastSequence: selectSyncProgress(sql)?.cursor?.sequence ?? 0,
+    };
+  });
+}
+
+/** Marks individual entries as read, for all of the user's projects and editor windows. */
+export async function markAsRead(
+  readerProject: ProjectPaths,
+  env: Env,
+  entries: readonly Pick<StoredEntry, 'origin' | 'id' | 'sequence'>[],
+): Promise<void> {
+  await updateReadMark(readerProject, env, (mark) =>
+    mergeReadMarks(mark, { beyond: entries.filter(({ sequence }) => sequence > mark.upTo).map(entryKey) }),
+  );
+}
+
+/** Marks everything up to a sequence number as read, which also clears the editor's badge. */
+export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
+  const cache = await findProjectCache(readerProject, env, () => undefined);
+  const laterKeys = await cache?.entries.read((sql) =>
+    Array.from(scanNewestFirst(sql, { afterSequence: sequence, types: ENTRY_TYPES }), ({ entry }) => entryKey(entry)),
+  );
+  await updateReadMark(readerProject, env, (mark) => {
+    const keptKeys = new Set(laterKeys);
+    const beyond = mark.beyond.filter((key) => keptKeys.has(key));
+    return {
+      ...mergeReadMarks({ ...mark, beyond }, { upTo: sequence, looked: sequence }),
+      lookedAt: new Date().toISOString(),
+    };
+  });
+}

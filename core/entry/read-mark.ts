@@ -1,0 +1,87 @@
+/** Decides which entries are unread. The editor's feed and `ctx feed` both use this module, so they agree. No I/O. */
+import { DAY_MS } from '../base/units';
+import { entryKey, toUserAndMachine } from './entry';
+import type { EntryKind } from './entry-kind';
+import { getRuleEntryId } from './rule-id';
+
+/** A sequence number up to which all entries are read, plus any later entries that the user has read. */
+export interface ReadMark {
+  readonly upTo: number;
+  /** The {@link entryKey} of each later entry that was read, oldest first. */
+  readonly beyond: readonly string[];
+  /** The latest sequence number when the user last viewed the feed. Entries after it count toward the editor's badge. */
+  readonly looked: number;
+}
+
+/** The read mark used before the first connection and while entries are loading. This mark is never stored. */
+export const EVERYTHING_READ: ReadMark = { upTo: Number.MAX_SAFE_INTEGER, beyond: [], looked: Number.MAX_SAFE_INTEGER };
+
+const MAX_READ_KEYS = 10_000;
+
+/** Combines two marks. An entry that is read in either of them is read in the result. */
+export const mergeReadMarks = (a: ReadMark, b: Partial<ReadMark>): ReadMark => ({
+  upTo: Math.max(a.upTo, b.upTo ?? 0),
+  beyond: [...new Set([...a.beyond, ...(b.beyond ?? [])])].slice(-MAX_READ_KEYS),
+  looked: Math.max(a.looked, b.looked ?? 0),
+});
+
+/** The user and project that a feed is for. */
+export interface FeedReader {
+  /** Empty outside a project. */
+  readonly project: string;
+  /** The user's client name, such as `ada@laptop`. */
+  readonly client: string;
+  /** The hub projects whose rules the project follows. */
+  readonly followedProjects: ReadonlySet<string>;
+  /** The followed rules that `ctx rules update` would change, such as `web/rule:no-console`. */
+  readonly changedRules: ReadonlySet<string>;
+}
+
+export const ANONYMOUS_READER: FeedReader = {
+  project: '',
+  client: '',
+  followedProjects: new Set(),
+  changedRules: new Set(),
+};
+
+export interface ArrivedEntry {
+  readonly id: string;
+  readonly kind: EntryKind;
+  readonly origin: string;
+  readonly client?: string | undefined;
+  readonly sequence: number;
+  readonly supersedes?: string | undefined;
+  readonly writtenAt: string;
+  readonly receivedAt: string;
+}
+
+export const isWrittenBy = ({ client }: Pick<ArrivedEntry, 'client'>, reader: Pick<FeedReader, 'client'>): boolean =>
+  client !== undefined && toUserAndMachine(client) === toUserAndMachine(reader.client);
+
+/** An entry that is already this old when it is first shared comes from an import or a backlog, so it counts as read. */
+const BACKLOG_AGE_MS = 30 * DAY_MS;
+
+export const isBacklog = ({ supersedes, writtenAt, receivedAt }: ArrivedEntry): boolean =>
+  supersedes === undefined && Date.parse(receivedAt) - Date.parse(writtenAt) > BACKLOG_AGE_MS;
+
+export const isFollowedRule = ({ kind, origin }: ArrivedEntry, { followedProjects }: FeedReader): boolean =>
+  kind === 'rule' && followedProjects.has(origin);
+
+export const isChangedRule = ({ id, origin }: ArrivedEntry, { changedRules }: FeedReader): boolean =>
+  changedRules.has(entryKey({ origin, id: getRuleEntryId(id) ?? id }));
+
+/**
+ * Whether an entry is news to the reader, whether or not it has been read. What the user shares in one project is still
+ * news in their other projects.
+ */
+export function isNews(entry: ArrivedEntry, reader: FeedReader): boolean {
+  if ([entry.origin, ''].includes(reader.project) && isWrittenBy(entry, reader)) return false;
+  // The user saw the pinned version when they followed or updated it.
+  return isFollowedRule(entry, reader) ? isChangedRule(entry, reader) : !isBacklog(entry);
+}
+
+/** Creates a function that tells whether an entry is unread. */
+export function createUnreadTest({ upTo, beyond }: ReadMark, reader: FeedReader): (entry: ArrivedEntry) => boolean {
+  const readKeys = new Set(beyond);
+  return (entry) => entry.sequence > upTo && !readKeys.has(entryKey(entry)) && isNews(entry, reader);
+}

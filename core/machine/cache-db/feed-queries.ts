@@ -1,0 +1,47 @@
+/** Queries the local cache in the order in which the hub received the entries. */
+import type { EntryType, StoredEntry } from '../../entry/entry';
+import type { Sqlite } from '../database/sqlite';
+import { parseStoredEntry } from './entry-cache';
+import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
+
+const PAGE_SIZE = 100;
+
+export interface FeedRange {
+  readonly afterSequence: number;
+  readonly types: readonly EntryType[];
+  readonly origin?: string | undefined;
+}
+
+/** Yields the newest version of each entry, newest first. Reads only as many pages as the caller consumes. */
+export function* scanNewestFirst(sql: Sqlite, { afterSequence, types, origin }: FeedRange): Generator<CachedEntry> {
+  // The unary plus makes SQLite walk the table or the index on `origin`, both of which are already in order.
+  const query = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence > ? and sequence < ? and newest is null
+    and +type in (select value from json_each(?)) ${origin === undefined ? '' : 'and origin = ?'}
+    order by sequence desc limit ${PAGE_SIZE}`;
+  const filterValues = [JSON.stringify(types), ...(origin === undefined ? [] : [origin])];
+  for (let beforeSequence = Number.MAX_SAFE_INTEGER; ;) {
+    const page = sql.all(query, afterSequence, beforeSequence, ...filterValues).map(toCachedEntry);
+    yield* page;
+    if (page.length < PAGE_SIZE) return;
+    beforeSequence = page.at(-1)?.entry.sequence ?? 0;
+  }
+}
+
+/** Selects the last entry up to a sequence number. */
+export function selectEntryUpTo(sql: Sqlite, sequence: number): StoredEntry | undefined {
+  const [row] = sql.all('select line from entries where sequence <= ? order by sequence desc limit 1', sequence);
+  return row && parseStoredEntry(row['line']);
+}
+
+/** Returns the sequence number of the last entry that the hub had received at a time (RFC 3339), or 0. */
+export function selectSequenceAt(sql: Sqlite, time: string): number {
+  const query = `select sequence from entries where json_extract(line, '$.received_at') <= ? order by sequence desc limit 1`;
+  return Number(sql.all(query, time)[0]?.['sequence'] ?? 0);
+}
+
+/** Selects one version of an entry. The unary plus stops SQLite from scanning the whole project. */
+export const selectVersion = (
+  sql: Sqlite,
+  { origin, id }: Pick<StoredEntry, 'origin' | 'id'>,
+): CachedEntry | undefined =>
+  sql.all(`select ${CACHED_ENTRY_COLUMNS} from entries where id = ? and +origin = ?`, id, origin).map(toCachedEntry)[0];
