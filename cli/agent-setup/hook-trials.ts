@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { ERROR_CODE_INFO } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { type Env, isWindows } from '../../core/machine/files/platform';
-import type { Agent, AgentConfigFile } from './agent-configs';
+import type { Agent, AgentConfigFile } from '../../core/client/agent-files/agent-configs';
 import { shellQuote } from '../../core/base/shell-quote';
 import { START_TIMEOUT_MS } from './path-check';
 

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { shellQuote } from '../../core/base/shell-quote';
 import { readSmallFile } from '../../core/machine/files/regular-file';
 import { ctxHome, type Env, findCommand, isWindows, userHome } from '../../core/machine/files/platform';
-import type { Agent } from './agent-configs';
+import type { Agent } from '../../core/client/agent-files/agent-configs';
 
 const MAX_LAUNCHER_LENGTH = 4096;
 /** The timeout for starting a process. Login shells can be slow. */

@@ -3,13 +3,22 @@ import path from 'node:path';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { listStaleGeneratedFiles } from '../../core/client/rules/instruction-source';
 import type { Env } from '../../core/machine/files/platform';
-import { type AgentName, AGENTS, CLIENT_NAMES, type AgentConfigFile } from '../agent-setup/agent-configs';
+import {
+  type AgentName,
+  AGENTS,
+  CLIENT_NAMES,
+  type AgentConfigFile,
+} from '../../core/client/agent-files/agent-configs';
 import { findPathProblem } from '../agent-setup/path-check';
-import { formatInlineJson } from '../agent-setup/json-edit';
-import { applyAgentEdits, type ConfigChange } from '../agent-setup/apply-edits';
-import { asUpdateEdit, INSTRUCTION_LINES } from '../agent-setup/instruction-block';
-import { containsRuleIndex, findInstructionTargets, listTextLinks } from '../agent-setup/instruction-targets';
-import { createConfigEdit, detectAgents, findConfigTargets } from '../agent-setup/target-files';
+import { formatInlineJson } from '../../core/client/agent-files/json-edit';
+import { applyAgentEdits, type ConfigChange } from '../../core/client/agent-files/apply-edits';
+import { asUpdateEdit, INSTRUCTION_LINES } from '../../core/client/agent-files/instruction-block';
+import {
+  containsRuleIndex,
+  findInstructionTargets,
+  listTextLinks,
+} from '../../core/client/agent-files/instruction-targets';
+import { createConfigEdit, detectAgents, findConfigTargets } from '../../core/client/agent-files/target-files';
 import { formatLineDiff, formatJsonOutput, type JsonFlag, sanitizeLine } from '../common/output';
 import { requireCurrentProject, type CommandContext } from './command-context';
 

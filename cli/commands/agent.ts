@@ -5,7 +5,7 @@
 import { Argument, Option, type Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { getHookKind, HOOK_FORMATS, type HookOptions } from '../agent-hooks/hook-options';
-import { AGENT_NAMES, type AgentName, CLIENT_NAMES } from '../agent-setup/agent-configs';
+import { AGENT_NAMES, type AgentName, CLIENT_NAMES } from '../../core/client/agent-files/agent-configs';
 import type { PacketOptions } from './agent-packet';
 import type { SetupOptions } from './agent-setup';
 import { addCommand } from '../common/output';

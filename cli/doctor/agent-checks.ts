@@ -6,12 +6,12 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { listStaleGeneratedFiles } from '../../core/client/rules/instruction-source';
 import type { Env } from '../../core/machine/files/platform';
-import { type Agent, AGENTS, CLIENT_NAMES, HOOK_PATTERN } from '../agent-setup/agent-configs';
-import { applyAgentEdits, type ConfigChange } from '../agent-setup/apply-edits';
+import { type Agent, AGENTS, CLIENT_NAMES, HOOK_PATTERN } from '../../core/client/agent-files/agent-configs';
+import { applyAgentEdits, type ConfigChange } from '../../core/client/agent-files/apply-edits';
 import { formatTrial, lacksStopHook, listTrials, runTrial } from '../agent-setup/hook-trials';
-import { listTextLinks } from '../agent-setup/instruction-targets';
+import { listTextLinks } from '../../core/client/agent-files/instruction-targets';
 import { findPathProblem, getAgentEnv } from '../agent-setup/path-check';
-import { findConfigTargets, readAgentFile } from '../agent-setup/target-files';
+import { findConfigTargets, readAgentFile } from '../../core/client/agent-files/target-files';
 import { sanitizeLine } from '../common/output';
 import { type CheckResult, okResult, skippedResult, warningResult } from './check-result';
 

@@ -20,7 +20,7 @@ import { asHubError } from '../../core/machine/files/file-errors';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
 import { detectBomEncoding } from '../../core/rules/decode';
-import { instructionEdit } from '../agent-setup/instruction-block';
+import { instructionEdit } from '../../core/client/agent-files/instruction-block';
 import { getCommittedPath, type SourceFile } from './source-files';
 
 export interface SkippedSource {

@@ -4,8 +4,8 @@
  * Plugins 1.0, because Codex runs no hooks from a folder that has that manifest.
  */
 import fs from 'node:fs';
-import { AGENTS } from '../../cli/agent-setup/agent-configs';
-import { renderJsonConfig } from '../../cli/agent-setup/json-edit';
+import { AGENTS } from '../../core/client/agent-files/agent-configs';
+import { renderJsonConfig } from '../../core/client/agent-files/json-edit';
 import { DRAFT_SKILL, DRAFT_SKILL_NAME } from '../../core/agent/draft-procedure';
 
 const SCHEMAS = 'https://agent-plugins.org/schemas/1.0.0';

@@ -23,6 +23,7 @@ const IMPURE =
 const RULES: readonly Rule[] = [
   { folder: 'core/machine', packages: /^(node:|zod$|uuid$|pino$|openid-client$)/ },
   { folder: 'core/git', packages: /^node:/ },
+  { folder: 'core/client/agent-files', packages: /^(node:|zod$|jsonc-parser$|smol-toml$)/ },
   { folder: 'core/client', packages: /^(node:|ws$|zod$|uuid$|openid-client$)/ },
   { folder: 'core/command-line', packages: /^(commander|csv-parse\/sync)$/, forbidden: IMPURE },
   { folder: 'core/search', packages: /^(stemmer$|@orama\/stemmers\/)/, forbidden: IMPURE },
@@ -39,7 +40,7 @@ const RULES: readonly Rule[] = [
   { folder: 'hub', packages: /^(node:|ws$|zod$|pino$|uuid$|commander$|selfsigned$|prom-client$)/ },
   { folder: 'cli/doctor', packages: /^(node:|commander$|zod$|openid-client$)/ },
   { folder: 'cli/mcp', packages: /^(node:|@modelcontextprotocol\/server|uuid$|zod$)/ },
-  { folder: 'cli', packages: /^(node:|commander$|zod$|uuid$|jsonc-parser$|smol-toml$)/ },
+  { folder: 'cli', packages: /^(node:|commander$|zod$|uuid$)/ },
   { folder: 'extension/language', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
   { folder: 'extension/feed', packages: /^(node:|vscode$|marked$)/ },
   { folder: 'extension/rules', packages: /^(node:|vscode$|marked$)/ },

@@ -1,6 +1,7 @@
 /** Implements `ctx rules follow`, `unfollow` and `update`. */
 import { HubError, onHubError } from '../../../core/base/errors';
 import { pluralize } from '../../../core/base/units';
+import { removeSource, requireSource } from '../../../core/client/follow/edit-rules';
 import {
   findReplacedSource,
   listRuleOffers,
@@ -12,7 +13,6 @@ import type { FetchContext } from '../../../core/client/follow/hub-source';
 import { reportAdoption } from '../../../core/client/follow/report-adoption';
 import {
   listChangedPinnedFiles,
-  prepareConfigEdit,
   type PreparedUpdate,
   prepareUpdate,
   removeFollowedFiles,
@@ -23,13 +23,13 @@ import {
 import { listUnfollowedFiles } from '../../../core/client/rules/followed-rules';
 import { listStaleGeneratedFiles } from '../../../core/client/rules/instruction-source';
 import { loadProjectRules } from '../../../core/client/rules/load-rules';
-import { toSingleLine } from '../../../core/entry/untrusted-text';
-import type { RulesConfig, RuleSource } from '../../../core/rules/config';
+import type { RuleSource } from '../../../core/rules/config';
 import { listUpdateWarnings } from '../../../core/rules/describe';
 import { getFollowedFile } from '../../../core/rules/followed-file';
 import { RULES_CONFIG_FILE } from '../../../core/rules/model';
 import type { SourceSettings } from '../../../core/rules/source-update';
-import { refreshRuleIndex, updateRuleIndex } from '../../agent-setup/rule-index';
+import { updateRuleIndex } from '../../../core/client/agent-files/write-rule-index';
+import { refreshRuleIndex } from '../../agent-setup/rule-index';
 import { type JsonFlag, printResult } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { toSafeLines, printWarnings } from './safe-lines';
@@ -61,13 +61,6 @@ const fetchSource = (source: SourceSettings, context: FetchContext): Promise<Pre
       throw new HubError(cause.code, toSafeLines([cause.message]).trimEnd(), { cause });
     }),
   );
-
-function requireSource({ sources }: RulesConfig, name: string): RuleSource {
-  const source = sources.find((candidate) => candidate.name === name.toLowerCase());
-  if (source !== undefined) return source;
-  const followedNames = sources.map((candidate) => candidate.name).join(', ') || 'none';
-  throw new HubError('bad_data', `This project doesn't follow "${toSingleLine(name)}". Its sources: ${followedNames}.`);
-}
 
 const formatWrittenFiles = (files: readonly string[]): string[] =>
   files.length === 0 ? [] : [`Updated ${files.join(', ')}`];
@@ -136,14 +129,7 @@ export async function unfollowSource(name: string, options: JsonFlag, context: C
   const { root } = paths;
   const sourceName = requireSource(requireValidConfig(root), name).name;
   const files = await withRulesLock(paths, async () => {
-    const config = requireValidConfig(root);
-    const sourceIndex = config.sources.indexOf(requireSource(config, sourceName));
-    await prepareConfigEdit(root, { list: 'sources', remove: [sourceIndex] })();
-    const unusedIndexes = config.exceptions.flatMap(({ rule }, index) =>
-      rule.startsWith(`${sourceName}/`) ? [index] : [],
-    );
-    if (unusedIndexes.length > 0) await prepareConfigEdit(root, { list: 'exceptions', remove: unusedIndexes })();
-    await removeFollowedFiles(root, [getFollowedFile(sourceName)]);
+    await removeSource(root, sourceName);
     return [RULES_CONFIG_FILE, getFollowedFile(sourceName), ...(await refreshRuleIndex(root, io))];
   });
   printResult(

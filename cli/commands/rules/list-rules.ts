@@ -14,7 +14,7 @@ import type { RuleException } from '../../../core/rules/config';
 import { describeRuleException, describeRuleScope, toRuleDetailsJson } from '../../../core/rules/describe';
 import { hasChecks, refersToRule, type Rule } from '../../../core/rules/model';
 import { findRuleException, type RuleSet } from '../../../core/rules/rule-set';
-import { containsRuleIndex } from '../../agent-setup/instruction-targets';
+import { containsRuleIndex } from '../../../core/client/agent-files/instruction-targets';
 import { formatJsonOutput, type JsonFlag } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { formatRuleProblem } from './check-report';

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { parse as parseJson } from 'jsonc-parser';
 import { parse as parseToml } from 'smol-toml';
 import { parse as parseYaml } from 'yaml';
-import { APPROVED_COMMANDS } from '../../../cli/agent-setup/approvals';
+import { APPROVED_COMMANDS } from '../../../core/client/agent-files/approvals';
 import { unpackReleasedProgram } from '../../support/released';
 import { ctx, removeTempDirs, tempDir, withSlashes } from '../../support/processes';
 import { newProject, projectAt, succeeded, type CliProject } from '../../support/projects';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type AgentName, AGENTS } from '../../../../cli/agent-setup/agent-configs';
+import { type AgentName, AGENTS } from '../../../../core/client/agent-files/agent-configs';
 import { listTrials } from '../../../../cli/agent-setup/hook-trials';
 
 /** Returns the command that `ctx doctor` would use on Windows to try an agent's session hook. */

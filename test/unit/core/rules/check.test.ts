@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { AGENTS } from '../../../../cli/agent-setup/agent-configs';
+import { AGENTS } from '../../../../core/client/agent-files/agent-configs';
 import { checkText, createIncrementalCheck } from '../../../../core/rules/check';
 import { checkRuleExamples } from '../../../../core/rules/rule-examples';
 import { getRulesForPath } from '../../../../core/rules/rule-set';

@@ -6,10 +6,10 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parse as parseJson } from 'jsonc-parser';
 import { parse as parseToml } from 'smol-toml';
-import { type ConfigValue, type ConfigEdit, ANY_ELEMENT } from '../../../../cli/agent-setup/config-edit';
-import { instructionEdit } from '../../../../cli/agent-setup/instruction-block';
-import { createJsonEdit } from '../../../../cli/agent-setup/json-edit';
-import { createTomlEdit } from '../../../../cli/agent-setup/toml-edit';
+import { type ConfigValue, type ConfigEdit, ANY_ELEMENT } from '../../../../../core/client/agent-files/config-edit';
+import { instructionEdit } from '../../../../../core/client/agent-files/instruction-block';
+import { createJsonEdit } from '../../../../../core/client/agent-files/json-edit';
+import { createTomlEdit } from '../../../../../core/client/agent-files/toml-edit';
 
 const SERVER = { command: 'ctx', args: ['mcp'] };
 const HOOK = { type: 'command', command: 'ctx agent --hook' };

@@ -2,11 +2,11 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { HubError } from '../../core/base/errors';
-import { writeFileAtomic } from '../../core/machine/files/atomic-file';
-import { getErrno, toFileError } from '../../core/machine/files/file-errors';
-import { readRegularFile } from '../../core/machine/files/regular-file';
-import type { Env } from '../../core/machine/files/platform';
+import { HubError } from '../../base/errors';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { getErrno, toFileError } from '../../machine/files/file-errors';
+import { readRegularFile } from '../../machine/files/regular-file';
+import type { Env } from '../../machine/files/platform';
 import type { Agent } from './agent-configs';
 import { type ConfigEdit, createWholeFileEdit } from './config-edit';
 import { recordExistingFolder, recordOwners, readOwners, removeEmptyFolders } from './ownership';

@@ -1,8 +1,8 @@
 /** Detects which agents are in use, and finds their configuration files. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { type Env, isWindows, userHome } from '../../core/machine/files/platform';
-import { MAIN_INSTRUCTION_FILE } from '../../core/rules/agent-block';
+import { type Env, isWindows, userHome } from '../../machine/files/platform';
+import { MAIN_INSTRUCTION_FILE } from '../../rules/agent-block';
 import { type Agent, type AgentName, AGENTS, CLIENT_NAMES, type AgentConfigFile, HOOK_PATTERN } from './agent-configs';
 import { type ConfigEdit, createWholeFileEdit } from './config-edit';
 import { createJsonEdit } from './json-edit';

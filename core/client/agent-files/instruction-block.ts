@@ -4,7 +4,7 @@ import {
   findAgentBlock,
   formatAgentBlock,
   MAIN_INSTRUCTION_FILE as MAIN,
-} from '../../core/rules/agent-block';
+} from '../../rules/agent-block';
 import { appendBlock, type ConfigEdit, detectEol, removeBlock } from './config-edit';
 
 export const mentionsAgentBlock = (text: string): boolean => text.includes('ctx:agent');

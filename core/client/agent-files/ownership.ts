@@ -3,9 +3,9 @@ import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import path from 'node:path';
 import * as z from 'zod';
-import { tryParseJson } from '../../core/base/try-parse-json';
-import { writeFileAtomic } from '../../core/machine/files/atomic-file';
-import { createPrivateDir, ctxHome, type Env, userHome } from '../../core/machine/files/platform';
+import { tryParseJson } from '../../base/try-parse-json';
+import { writeFileAtomic } from '../../machine/files/atomic-file';
+import { createPrivateDir, ctxHome, type Env, userHome } from '../../machine/files/platform';
 
 /**
  * The ownership file's schema. It maps each configuration file that contains our MCP server to the projects that the

@@ -4,10 +4,10 @@
  */
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../core/base/errors';
-import { findInstructionSource } from '../../core/client/rules/instruction-source';
-import { type Env, userHome } from '../../core/machine/files/platform';
-import { isInstructionFile, MAIN_INSTRUCTION_FILE as MAIN, RULE_INDEX_MARKER } from '../../core/rules/agent-block';
+import { HubError } from '../../base/errors';
+import { findInstructionSource } from '../rules/instruction-source';
+import { type Env, userHome } from '../../machine/files/platform';
+import { isInstructionFile, MAIN_INSTRUCTION_FILE as MAIN, RULE_INDEX_MARKER } from '../../rules/agent-block';
 import { type Agent, type AgentName, AGENTS } from './agent-configs';
 import type { ConfigEdit } from './config-edit';
 import {

@@ -3,7 +3,7 @@
  * which preserves the file's encoding.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { HubError } from '../../core/base/errors';
+import { HubError } from '../../base/errors';
 
 export interface ConfigEdit {
   /**
