@@ -16,6 +16,7 @@ import { type JsonFlag, sanitizeLine } from '../common/output';
  */
 export interface AddFlags extends JsonFlag {
   readonly [field: string]: unknown;
+  readonly message?: readonly string[];
   readonly section?: string;
   readonly priority?: string;
   readonly question?: readonly string[];
@@ -130,7 +131,7 @@ export async function readEntryInput(
   return {
     title,
     fields,
-    body: fileInput.body,
+    body: options.message?.join('\n\n') ?? fileInput.body,
     section: options.section ?? fileInput.section,
     priority: options.priority ?? fileInput.priority,
     id: options.id ?? fileInput.id,

@@ -1,22 +1,19 @@
 /** `ctx add`: writes an entry to its file and optionally shares it. The local write is never rolled back. */
 import path from 'node:path';
 import { Option, type Command } from 'commander';
-import { v7 as uuid } from 'uuid';
+import { type CreatedEntry, createEntry } from '../../core/client/publish/create-entry';
 import { findSimilarEntries } from '../../core/client/query/entry-search';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
-import { addEntry } from '../../core/client/project/context-file';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
-import { checkDraft, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
-import { addMetadataFields } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { ERROR_CODE_INFO, getErrorMessage } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
-import { formatReference } from '../../core/review/references';
 import { getEntryStatus } from '../../core/entry/status';
 import { supersedeLocalEntries } from '../common/edit-local-entry';
 import { addCommand, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
+import { toShareOptions } from '../common/share-options';
 import { type AddFlags, readEntryInput } from './add-input';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, resolveProjectName } from './entry-lookup';
@@ -27,20 +24,11 @@ import { warnIfIgnored } from '../common/warn-if-ignored';
  * Shares the new entry. A failure is only a warning, because the entry is already saved.
  * @returns the exit code and JSON result
  */
-async function shareNewEntry(
-  { id, entry: { type, content } }: AddedEntry,
-  root: string,
-  options: AddFlags,
-  io: ProgramIo,
-) {
-  const entry = { id, type, content, timestamp: new Date().toISOString(), meta: { tool: 'ctx' } };
+async function shareNewEntry({ id, published }: CreatedEntry, paths: ProjectPaths, options: AddFlags, io: ProgramIo) {
   try {
-    const { shareAddedEntry } = await import('../common/hub-operations');
-    const outcome = await shareAddedEntry(
-      root,
-      options.allowSecret === true ? { ...entry, allow_secret: true } : entry,
-      io,
-    );
+    const { shareLocalEntry } = await import('../../core/client/publish/share');
+    const entry = options.allowSecret === true ? { ...published, allow_secret: true as const } : published;
+    const outcome = await shareLocalEntry(paths, entry, toShareOptions(io));
     return { exitCode: reportShares([outcome], io, options.json), json: shareOutcomeToJson(outcome) };
   } catch (error) {
     const reason = getErrorMessage(error);
@@ -82,23 +70,15 @@ function formatSimilarEntries(similarEntries: readonly ProjectEntry[]): string {
   return `Similar entries (${similarEntries.length}):\n${lines.join('')}${hint}`;
 }
 
+const formatOption = (field: string): string => (field === 'body' ? '-m' : `--${field}`);
+
 async function runAdd(type: EntryType, titleArgument: string | undefined, options: AddFlags, context: CommandContext) {
   const { io } = context;
   const paths = requireCurrentProject(context);
-  const {
-    questions,
-    about,
-    replaces,
-    id: requestedId,
-    ...input
-  } = await readEntryInput(type, titleArgument, options, io);
-  const replacedEntries = await Promise.all(replaces.map((reference) => resolveEntry(reference, context)));
-  const references = replacedEntries.map(formatReference).join('; ');
-  const metadata = { questions: questions.join(' '), about: about.join(', '), replaces: references };
-  const baseDraft = { ...input, type, id: requestedId ?? uuid(), date: formatLocalDate(new Date()) };
-  const draft = cleanDraft(addMetadataFields(baseDraft, metadata));
-  checkDraft(draft, (field) => `--${field}`);
-  const addedEntry = await addEntry(paths, draft, { signal: io.signal });
+  const input = await readEntryInput(type, titleArgument, options, io);
+  const replacedEntries = await Promise.all(input.replaces.map((reference) => resolveEntry(reference, context)));
+  const createOptions = { signal: io.signal, formatLabel: formatOption };
+  const addedEntry = await createEntry(paths, { ...input, type, replaces: replacedEntries }, createOptions);
   const { id, file, line, added: isAdded } = addedEntry;
   const title = sanitizeTitle(addedEntry.entry.title);
   const printText = (text: string): void => (options.json === true ? undefined : io.stdout(text));
@@ -107,7 +87,7 @@ async function runAdd(type: EntryType, titleArgument: string | undefined, option
   await warnIfIgnored(paths, [file], io);
   const similarEntries = isAdded ? await supersedeAndFindSimilar(addedEntry, replacedEntries, paths, context) : [];
   printText(formatSimilarEntries(similarEntries));
-  const shareResult = options.share === true ? await shareNewEntry(addedEntry, paths.root, options, io) : undefined;
+  const shareResult = options.share === true ? await shareNewEntry(addedEntry, paths, options, io) : undefined;
   if (shareResult !== undefined) context.exit.code = Math.max(context.exit.code, shareResult.exitCode);
   if (options.json !== true) return;
   const similarJson = similarEntries.map((similarEntry) => ({
@@ -144,9 +124,9 @@ const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
   decision: {
     description: 'Record a decision and its rationale',
     flags: [
-      ['--context <text>', 'Why the decision was needed (required)'],
-      ['--rationale <text>', 'Why you chose this option (required)'],
-      ['--consequence <text>', 'What changes as a result (required)'],
+      ['--context <text>', 'Why the decision was needed'],
+      ['--rationale <text>', 'Why you chose this option'],
+      ['--consequence <text>', 'What changes as a result'],
       ['--decision <text>', 'What was decided (default: the title)'],
       ['--status <text>', 'Status, such as Accepted (default) or Superseded'],
     ],
@@ -158,9 +138,9 @@ const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
   learning: {
     description: 'Record a lesson learned',
     flags: [
-      ['--context <text>', 'What happened (required)'],
-      ['--lesson <text>', 'What you learned (required)'],
-      ['--application <text>', 'What to do differently from now on (required)'],
+      ['--context <text>', 'What happened'],
+      ['--lesson <text>', 'What you learned'],
+      ['--application <text>', 'What to do differently from now on'],
     ],
     example: `"A closed laptop keeps its sockets open" \\
       --context "Listeners hung for hours after a lid was closed" \\
@@ -203,6 +183,7 @@ function addTypeCommand(parent: Command, name: string, type: EntryType, context:
   const helpText = `${COMMON_HELP}\n\nExample:\n  $ ctx ${parent.name()} ${name} ${example}`;
   const command = addCommand(parent, name, description, helpText);
   command.argument('[title]', 'One-line title, or - to read the entry from standard input');
+  command.option('-m, --message <text>', 'The text below the title. Repeat it for more paragraphs', collectValues);
   for (const [flag, help] of flags) command.option(flag, help);
   command
     .option('--file <path>', 'Read the entry from a Markdown file (- for standard input)')

@@ -26,6 +26,7 @@ import { toSingleLine } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
 import { buildRetiredFields } from '../../core/review/verdicts';
 import { getEntryStatus } from '../../core/entry/status';
+import { toShareOptions } from './share-options';
 
 export const getToday = (): string => formatLocalDay(new Date());
 
@@ -110,8 +111,9 @@ async function shareChange({ paths, project }: TargetProject, originalEntry: Pro
   // A retracted entry is shared again only if the user explicitly runs `ctx share --id <id>`.
   if (newestVersion === undefined || newestVersion.redacted === true || savedEntry === undefined) return undefined;
   const supersedesField = id === originalEntry.id ? {} : { supersedes: newestVersion.id };
-  const entry = { ...toPublishedEntry(savedEntry, new Date()), ...supersedesField, meta: { tool: 'ctx' } };
-  return (await import('./hub-operations')).shareAddedEntry(paths.root, entry, io, getSharedContent(originalEntry));
+  const entry = { ...toPublishedEntry(savedEntry, new Date()), ...supersedesField };
+  const { shareLocalEntry } = await import('../../core/client/publish/share');
+  return shareLocalEntry(paths, entry, { ...toShareOptions(io), originalText: getSharedContent(originalEntry) });
 }
 
 /**

@@ -1,30 +1,15 @@
 /** Hub operations shared by commands and the MCP server. Loaded only for connected projects. */
 import { EventEmitter, once } from 'node:events';
-import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import { flagEntry } from '../../core/client/retract/flag-and-retract';
-import { projectPaths } from '../../core/client/project/project-directory';
 import { isShortPause } from '../../core/client/outbox/send-outbox';
-import { shareEntry } from '../../core/client/publish/share';
 import type { CacheFreshness } from '../../core/client/query/knowledge-base';
 import { SyncClient } from '../../core/client/cache/sync-client';
-import { planEntryShare } from '../../core/client/publish/plan-share';
-import type { EntryName, FlagChange, PublishedEntry } from '../../core/entry/entry';
+import type { EntryName, FlagChange } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { showProgress } from '../../core/machine/terminal/process-io';
 import { type ProgramIo, formatSeconds } from '../../core/base/program-io';
 import type { SyncSnapshot } from '../../core/sync/sync-state';
-import { createNoticePrinter } from './output';
-
-/**
- * Shares an entry that has already been written to its local file. Prints nothing; see `reportShares`.
- * @param originalText the entry's text before the current edit
- */
-export async function shareAddedEntry(projectDir: string, entry: PublishedEntry, io: ProgramIo, originalText?: string) {
-  // The entry may already be in the file, and may have changed since it was shared.
-  const version = await planEntryShare(ensureHubFolder(projectPaths(projectDir), io.env), entry, { originalText });
-  return shareEntry(projectDir, version, { env: io.env, signal: io.signal, onNotice: createNoticePrinter(io) });
-}
 
 /** Flags an entry, then syncs so that the flag appears locally right away. @throws HubError see `flagEntry` */
 export async function flagSharedEntry(

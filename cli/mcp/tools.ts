@@ -3,29 +3,26 @@
  */
 import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/server';
-import { v7 as uuid } from 'uuid';
 import * as z from 'zod';
 import { getTypeInfo } from '../../core/entry/entry-types';
-import { checkDraft, cleanDraft, formatLocalDate } from '../../core/markdown/draft';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { formatFullEntries, formatHitList, NOTHING_FOUND, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
 import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
+import { createEntry } from '../../core/client/publish/create-entry';
 import { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { loadRuleEntries, type RuleEntries, withoutRuleCopies } from '../../core/client/query/rule-entries';
 import { orderByPrecedence } from '../../core/agent/precedence';
 import { asHubError } from '../../core/machine/files/file-errors';
-import { addEntry } from '../../core/client/project/context-file';
 import type { ProgramIo } from '../../core/base/program-io';
-import { addMetadataFields } from '../../core/markdown/metadata-fields';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
 import { findSimilarEntries } from '../../core/client/query/entry-search';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
-import { formatReference } from '../../core/review/references';
 import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
 import { parseQuery } from '../../core/search/search';
 import { editLocalEntry, type TargetProject, supersedeLocalEntries, getToday } from '../common/edit-local-entry';
+import { toShareOptions } from '../common/share-options';
 import { createBackgroundSync, describeCacheAge } from '../common/sync-before-read';
 import { registerDraftPrompt } from './draft-prompt';
 import { createProjectResolver } from './project-folder';
@@ -154,6 +151,7 @@ const ADD_INPUT = {
   type: z.enum(ENTRY_TYPES),
   title: z.string().min(1).max(500).describe('one-line summary'),
   ...Object.fromEntries(ENTRY_FIELDS.map((name) => [name, textFieldSchema])),
+  body: textFieldSchema.describe('text that fits no other field'),
   section: textFieldSchema.describe('for a convention or task: the heading to add it under'),
   questions: QUESTIONS_INPUT.default([]).describe(
     'two short questions the entry answers, worded differently from it, as a user would ask them',
@@ -183,23 +181,14 @@ async function runAddTool(
   io: ProgramIo,
 ): Promise<string> {
   const targetProject = await knowledgeBase.resolveWritableProject(args.folder);
-  const now = new Date();
   const fields = Object.entries(args).filter(([name]) => ENTRY_FIELDS.includes(name)) as [string, string][];
-  const { type, title, section } = args;
+  const { type, title, body, section, questions, about } = args;
   const replacedEntries = await Promise.all(args.replaces.map((id) => requireEntry(knowledgeBase, id, args.folder)));
-  const references = replacedEntries.map(formatReference).join('; ');
-  const metadata = { questions: args.questions.join(' '), about: args.about.join(', '), replaces: references };
-  const baseDraft = {
-    type,
-    id: uuid(),
-    title,
-    date: formatLocalDate(now),
-    fields: Object.fromEntries(fields),
-    section,
-  };
-  const draft = cleanDraft(addMetadataFields(baseDraft, metadata));
-  checkDraft(draft);
-  const addedEntry = await addEntry(targetProject.paths, draft, { signal: io.signal });
+  const addedEntry = await createEntry(
+    targetProject.paths,
+    { type, title, body, section, questions, about, fields: Object.fromEntries(fields), replaces: replacedEntries },
+    { signal: io.signal },
+  );
   const rejectionNotes = (await supersedeLocalEntries(targetProject, replacedEntries, { id: addedEntry.id }, io)).map(
     ({ error, entry }) =>
       ` Readers of ${entry.id} were not notified of the replacement: ${describeRejection(error, entry)}`,
@@ -212,15 +201,9 @@ async function runAddTool(
       ? locationNote
       : locationNote + (await describeSimilarEntries(addedEntry, targetProject, io));
   if (!args.share) return `${savedMessage} Not shared with other projects.`;
-  const entry = {
-    id: addedEntry.id,
-    type,
-    content: addedEntry.entry.content,
-    timestamp: now.toISOString(),
-    meta: { tool: 'mcp' },
-  };
-  const { shareAddedEntry } = await import('../common/hub-operations');
-  const outcome = await shareAddedEntry(targetProject.paths.root, entry, io)
+  const entry = addedEntry.published;
+  const { shareLocalEntry } = await import('../../core/client/publish/share');
+  const outcome = await shareLocalEntry(targetProject.paths, entry, toShareOptions(io, 'mcp'))
     // Report that the entry was saved even if sharing fails. Otherwise, the agent would add the entry again.
     .catch((error: unknown) => ({ kind: 'refused', error: asHubError(error) }) as const);
   if (outcome.kind === 'shared') return `${savedMessage} Shared with the team.`;

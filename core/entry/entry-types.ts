@@ -16,6 +16,7 @@ interface EntryTypeInfo {
   readonly sectionLevel: number;
   /** The field names, in the order they appear in the file. */
   readonly fields: readonly string[];
+  /** The fields that templates and agents are asked for. Any one of them, or a body, makes an entry complete. */
   readonly requiredFields: readonly string[];
   /** The relative usefulness of this type to an agent when there is no search query. */
   readonly weight: number;

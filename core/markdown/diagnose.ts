@@ -1,32 +1,28 @@
 /** Finds problems in a `.context` file, for the extension and `ctx doctor`. No I/O. */
-import { getTypeInfo } from '../entry/entry-types';
 import type { OpaqueBlock } from './blocks';
+import { hasExplanation } from './completeness';
+import { parseContent } from './draft';
 import { findEntryHeadings } from './entry-headings';
-import { capitalize, toFieldKey, isPlaceholder } from './fields';
+import { isPlaceholder } from './fields';
 import type { ContextDocument, ContextEntry, Problem } from './model';
 import { findUnparsedText, createProblem, FORMAT_HINTS } from './unparsed-text';
 import { type Outline, buildOutline } from './outline';
 import { hasHeadingEntries } from './parse';
 
-function findEntryProblems({ type, title, titleSpan, fields }: ContextEntry): Problem[] {
-  const fieldKeys = new Set(fields.map(({ name }) => toFieldKey(name)));
-  // Don't require fields in imported records.
-  const requiredFields = fieldKeys.has('source') ? [] : getTypeInfo(type).requiredFields;
-  const missingFields = requiredFields.filter((field) => !fieldKeys.has(field));
+function findEntryProblems({ type, title, titleSpan, fields, content }: ContextEntry): Problem[] {
   const labeledValues = [
     { label: 'The title', value: title, span: titleSpan },
     ...fields.map(({ name, value, span }) => ({ label: `**${name}**`, value, span })),
   ];
-  return [
-    ...labeledValues
-      .filter(({ value }) => isPlaceholder(value))
-      .map(({ label, value, span }) =>
-        createProblem('placeholder', `${label} is ${value === '' ? 'empty' : `a placeholder ("${value}")`}.`, span),
-      ),
-    ...missingFields.map((field) =>
-      createProblem('missing-field', `This ${type} has no **${capitalize(field)}**.`, titleSpan),
-    ),
-  ];
+  const problems = labeledValues
+    .filter(({ value }) => isPlaceholder(value))
+    .map(({ label, value, span }) =>
+      createProblem('placeholder', `${label} is ${value === '' ? 'empty' : `a placeholder ("${value}")`}.`, span),
+    );
+  // A placeholder already shows where the sentence goes.
+  if (problems.length > 0 || !hasHeadingEntries(type) || hasExplanation({ type, ...parseContent(type, content) }))
+    return problems;
+  return [createProblem('missing-field', `This ${type} has only a title. Add a sentence that explains it.`, titleSpan)];
 }
 
 /** Reports duplicate entries: those that share an ID, and those that have no ID but share a heading. */

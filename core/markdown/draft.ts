@@ -6,6 +6,7 @@ import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
 import { MAX_ID_LENGTH } from '../base/limits';
 import { scanBlocks } from './blocks';
 import { removeHtmlComments } from './comments';
+import { hasExplanation } from './completeness';
 import { toDraftFieldName, toFieldKey, findFields, isPlaceholder, toLf } from './fields';
 import type { Draft } from './model';
 import { isOpaque, parseRegionMarker } from './outline';
@@ -75,7 +76,7 @@ export function getParsedTitle({ type, title }: Pick<Draft, 'type' | 'title'>): 
 const createInvalidError = (message: string): HubError => new HubError('invalid', message);
 
 /** Formats a field name for error messages, such as `--context` in the CLI. */
-type FieldLabel = (field: string) => string;
+export type FieldLabel = (field: string) => string;
 
 function checkText(textName: string, text: string, type: EntryType): void {
   const blocks = scanBlocks(text);
@@ -107,15 +108,15 @@ function checkCompleteness(draft: Draft, formatLabel: FieldLabel): void {
   const { type, title, fields, section } = draft;
   if (isPlaceholder(getParsedTitle(draft)))
     throw createInvalidError(`A ${type} needs a meaningful title, not "${title}".`);
-  const missingFields = getTypeInfo(type).requiredFields.filter((field) => fields[field] === undefined);
-  if (missingFields.length > 0) {
-    throw createInvalidError(
-      `A ${type} needs ${missingFields.map(formatLabel).join(', ')}. Write a sentence for each.`,
-    );
-  }
   const [name, value = ''] = Object.entries(fields).find(([, fieldValue]) => isPlaceholder(fieldValue)) ?? [];
   if (name !== undefined)
     throw createInvalidError(`${formatLabel(name)} is a placeholder ("${value}"). Write a sentence.`);
+  if (!hasExplanation(draft)) {
+    const fieldList = getTypeInfo(type).requiredFields.map(formatLabel).join(', ');
+    throw createInvalidError(
+      `A ${type} needs a sentence besides its title. Write it in ${formatLabel('body')}, or in any of ${fieldList}.`,
+    );
+  }
   if (section !== undefined && isPlaceholder(section)) {
     throw createInvalidError(`${formatLabel('section')} is a placeholder ("${section}"). Specify a section name.`);
   }

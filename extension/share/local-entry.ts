@@ -3,10 +3,11 @@ import path from 'node:path';
 import { v7 as uuid } from 'uuid';
 import * as vscode from 'vscode';
 import { addEntry, getLayout } from '../../core/client/project/context-file';
-import { describeConflict, readLocalEntries, getLocalId } from '../../core/client/project/local-entries';
+import { describeConflict, getLocalId } from '../../core/client/project/local-entries';
+import { createEntry } from '../../core/client/publish/create-entry';
 import { planEntryShare, type VersionOptions } from '../../core/client/publish/plan-share';
-import { checkDraft, cleanDraft, copyEntryToDraft, formatLocalDate } from '../../core/markdown/draft';
-import type { ContextEntry, Draft } from '../../core/markdown/model';
+import { copyEntryToDraft, formatLocalDate } from '../../core/markdown/draft';
+import type { ContextEntry } from '../../core/markdown/model';
 import { parseContext, getSharedContent } from '../../core/markdown/parse';
 import { renderDraft } from '../../core/markdown/render';
 import type { EntryType, PublishedEntry, StoredEntry } from '../../core/entry/entry';
@@ -23,34 +24,25 @@ export async function saveContextFiles({ paths }: Project): Promise<void> {
 }
 
 /**
- * Adds the draft to its file, saving any unsaved edits first to avoid a conflict.
- * @returns the file path
- */
-async function writeDraft(project: Project, draft: Draft): Promise<string> {
-  const file = getLayout(project.paths, draft.type).getNewFile(draft);
-  const dirtyDocument = vscode.workspace.textDocuments.find(({ uri, isDirty }) => isDirty && uri.fsPath === file);
-  if (dirtyDocument !== undefined) await saveDocument(dirtyDocument);
-  await addEntry(project.paths, draft);
-  void showIgnoredWarning(project.paths, [file]);
-  return file;
-}
-
-/**
  * Writes a new entry to its file.
  * @returns the entry to share
  */
 export async function addLocally(
   project: Project,
   type: EntryType,
-  { title = '', section, priority, ...fields }: Readonly<Record<string, string>>,
+  { title = '', body, section, priority, ...fields }: Readonly<Record<string, string>>,
 ): Promise<PublishedEntry> {
-  const baseFields = { type, id: uuid(), date: formatLocalDate(new Date()) };
-  const draft = cleanDraft({ ...baseFields, title, fields, section, priority: priority === '' ? undefined : priority });
-  checkDraft(draft, (field) => field);
-  await writeDraft(project, draft);
-  const savedEntry = (await readLocalEntries(project.paths, project.origin)).find(({ id }) => id === draft.id);
-  if (savedEntry === undefined) throw new Error(`entry ${draft.id} is missing from the file it was just written to`);
-  return toPublishable(project, savedEntry.entry);
+  await saveTypeFile(project, type);
+  const input = { type, title, body, fields, section, priority: priority === '' ? undefined : priority };
+  const { file, published } = await createEntry(project.paths, input, { formatLabel: (field) => field });
+  void showIgnoredWarning(project.paths, [file]);
+  return published;
+}
+
+/** Saves any unsaved edits to the file that a new entry goes into, to avoid a conflict. */
+async function saveTypeFile({ paths }: Project, type: EntryType): Promise<void> {
+  const document = vscode.workspace.textDocuments.find(({ uri }) => uri.fsPath === paths.files[type]);
+  if (document?.isDirty === true) await saveDocument(document);
 }
 
 /**
@@ -65,7 +57,11 @@ export async function copyLocally(
 ): Promise<string | undefined> {
   const draft = copyEntryToDraft(entry, { id: uuid(), date: formatLocalDate(new Date()) });
   const file = getLayout(project.paths, draft.type).getNewFile(draft);
-  return (await confirm(renderDraft(draft), file)) ? writeDraft(project, draft) : undefined;
+  if (!(await confirm(renderDraft(draft), file))) return undefined;
+  await saveTypeFile(project, draft.type);
+  await addEntry(project.paths, draft);
+  void showIgnoredWarning(project.paths, [file]);
+  return file;
 }
 
 /**
@@ -103,5 +99,5 @@ export function toPublishable(
     content: getSharedContent(entry),
     timestamp: toEntryTimestamp(entry, new Date()),
   };
-  return planEntryShare(project.folder, { ...publishedEntry, meta: { tool: 'vscode' } }, options);
+  return planEntryShare(project.folder, publishedEntry, options);
 }

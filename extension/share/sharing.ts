@@ -89,10 +89,10 @@ export class Sharing {
       if (isAllowed !== false) allowedEntries.push(isAllowed === true ? { ...entry, allow_secret: true } : entry);
     }
     if (allowedEntries.length === 0) return [];
-    const options = { env: process.env, timeoutMs: allowedEntries.length > 1 ? BULK_TIMEOUT_MS : undefined };
+    const timeoutMs = allowedEntries.length > 1 ? BULK_TIMEOUT_MS : undefined;
     const progress = { location: vscode.ProgressLocation.Window, title: 'Sharing' };
     const outcomes = await vscode.window.withProgress(progress, () =>
-      shareEntries(project.paths.root, allowedEntries, options),
+      shareEntries(project.paths.root, allowedEntries, { env: process.env, tool: 'vscode', timeoutMs }),
     );
     const pendingOutcome = outcomes.find((outcome) => outcome.kind === 'pending');
     const wasRestarted = pendingOutcome !== undefined && connection.isLocal && (await this.hub.restartIfCrashed());

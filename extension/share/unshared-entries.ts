@@ -7,6 +7,7 @@ import type { HubFolder } from '../../core/client/state/hub-folder';
 import { ENTRY_TYPES, type PublishedEntry } from '../../core/entry/entry';
 import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
 import { getTypeInfo } from '../../core/entry/entry-types';
+import { hasExplanation } from '../../core/markdown/completeness';
 import { parseContent } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
@@ -36,17 +37,17 @@ interface UnsharedChanges {
   readonly conflicts: readonly string[];
 }
 
-/** Lists what must be filled in before an entry can be shared. An imported record keeps the fields it came with. */
+/** Lists what must be filled in before an entry can be shared: its title, and a field if it has no sentence at all. */
 export function listUnfilledFields({ type, content }: Pick<PublishedEntry, 'type' | 'content'>): readonly string[] {
-  const { title, fields } = parseContent(type, content);
-  const requiredFields = fields['source'] === undefined ? getTypeInfo(type).requiredFields : [];
+  const { title, body, fields } = parseContent(type, content);
+  const { requiredFields } = getTypeInfo(type);
+  // Don't share the template's prompts. `removeUnfilledFields` removes them.
+  const unfilledFields = hasExplanation({ type, title, body, fields })
+    ? requiredFields.filter((name) => fields[name] !== undefined && isPlaceholder(fields[name]))
+    : requiredFields;
   // The template's Decision field mirrors the title while it's typed, so it keeps the prompt if the title is typed later.
   const hasPrompt = fields['decision'] === formatFieldPrompt(type, 'title') && !isPlaceholder(title);
-  return [
-    ...(isPlaceholder(title) ? ['title'] : []),
-    ...(hasPrompt ? ['decision'] : []),
-    ...requiredFields.filter((name) => isPlaceholder(fields[name] ?? '')),
-  ];
+  return [...(isPlaceholder(title) ? ['title'] : []), ...(hasPrompt ? ['decision'] : []), ...unfilledFields];
 }
 
 /**

@@ -79,7 +79,7 @@ function compareWithNewest(localEntry: LocalEntry, versions: VersionIndex, now: 
   return [{ localEntry, entry, chain, newestVersion, isOlderVersion }];
 }
 
-const REMOVED_STATUS = 'Retired, because its project has removed it';
+export const REMOVED_STATUS = 'Retired, because its project has removed it';
 
 /**
  * The minimum title similarity that counts as a rename. An entry without an ID comment gets a new ID when its title
@@ -158,6 +158,7 @@ export async function findLocalChanges(folder: HubFolder, project: string, now: 
     const content = textHistory && setStatusField(textHistory.content, REMOVED_STATUS);
     // The deletion has already been shared.
     if (content !== undefined && newestVersion.sha256 === sha256Hex(content)) continue;
+    if ((await history.readNewestText(chain))?.endsWith(REMOVED_STATUS) === true) continue;
     const title = textHistory?.title ?? entry?.content.split('\n', 1)[0] ?? id;
     const successor = isDerivedId(chain[0]?.id ?? id)
       ? [...neverSharedEntries].find(

@@ -133,13 +133,21 @@ export class VersionHistory {
     return isShallowEdit ? 'newest' : 'older';
   }
 
+  /**
+   * Returns the text of the newest version, unless it was retracted or this machine doesn't have it.
+   * @param localEntry the entry in the file, whose commits are searched too
+   */
+  async readNewestText(chain: readonly EntryVersion[], localEntry?: Pick<LocalText, 'id' | 'type'>) {
+    const newestVersion = chain.at(-1);
+    if (newestVersion === undefined || newestVersion.redacted === true) return undefined;
+    if (newestVersion.entry !== undefined) return newestVersion.entry.content;
+    const commits = await this.listCommits(localEntry ?? newestVersion, chain);
+    return (await this.readVersionTexts(chain, commits)).get(newestVersion.sha256);
+  }
+
   /** Whether the local text differs from the newest version only in ways that a formatter would change. */
   async isReformatted(localText: LocalText, chain: readonly EntryVersion[]): Promise<boolean> {
-    const newestVersion = chain.at(-1);
-    if (newestVersion === undefined || newestVersion.redacted === true) return false;
-    const text =
-      newestVersion.entry?.content ??
-      (await this.readVersionTexts(chain, await this.listCommits(localText, chain))).get(newestVersion.sha256);
+    const text = await this.readNewestText(chain, localText);
     return text !== undefined && removeFormatting(text) === removeFormatting(localText.content);
   }
 
@@ -213,7 +221,11 @@ export class VersionHistory {
    * Returns an entry's committed versions, newest first. Looks up every ID that the entry has had, because a derived ID
    * changes with the title.
    */
-  private async listCommits({ id, type }: LocalText, chain: readonly EntryVersion[], refs?: readonly string[]) {
+  private async listCommits(
+    { id, type }: Pick<LocalText, 'id' | 'type'>,
+    chain: readonly EntryVersion[],
+    refs?: readonly string[],
+  ) {
     const history = await this.readHistory(type, refs);
     const ids = new Set([id, ...chain.flatMap((version) => [version.id, version.supersedes ?? version.id])]);
     return [...ids]

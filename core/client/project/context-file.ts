@@ -104,6 +104,11 @@ export async function updateContextFiles<T>(
     for (const { file, text } of changes) {
       const existingFile = filesByPath.get(file);
       if (text === existingFile?.text) continue;
+      // An entry's own file goes with the entry.
+      if (text.trim() === '' && file !== paths.files[type]) {
+        await fsp.unlink(file).catch(rethrowFileError('delete', file));
+        continue;
+      }
       if (existingFile === undefined) await createParentFolder(file);
       await writeFileAtomic(file, text, { lockHeld: true, expected: { stats: existingFile?.stats } });
     }

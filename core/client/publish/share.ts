@@ -16,7 +16,8 @@ import { ensureHubFolder } from '../state/hub-folder';
 import { Outbox } from '../outbox/outbox';
 import { sendOutbox } from '../outbox/send-outbox';
 import { readLedger } from '../outbox/share-ledger';
-import { projectPaths } from '../project/project-directory';
+import { type ProjectPaths, projectPaths } from '../project/project-directory';
+import { planEntryShare, type VersionOptions } from './plan-share';
 
 export type ShareOutcome =
   | { readonly kind: 'shared'; readonly id: string; readonly sequence: number; readonly duplicate: boolean }
@@ -32,6 +33,8 @@ export type ShareOutcome =
 
 export interface ShareOptions {
   readonly env: Env;
+  /** The program that wrote the entries, which is recorded with them. */
+  readonly tool?: 'ctx' | 'mcp' | 'vscode' | undefined;
   /** The total timeout for locking, connecting and waiting for the hub's response. Defaults to 5 seconds. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -45,7 +48,7 @@ export interface ShareOptions {
 export async function shareEntries(
   projectDir: string,
   entries: readonly PublishedEntry[],
-  { env, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice }: ShareOptions,
+  { env, tool, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice }: ShareOptions,
 ): Promise<readonly ShareOutcome[]> {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), env), { onNotice });
   const outcomes = new Map<string, ShareOutcome>();
@@ -57,7 +60,8 @@ export async function shareEntries(
       outcomes.set(entry.id, { kind: 'shared', id: entry.id, sequence, duplicate });
     for (const { entry, error } of rejectedResults) outcomes.set(entry.id, { kind: 'refused', id: entry.id, error });
   };
-  recordOutcomes({ sharedResults: [], rejectedResults: await queueEntries(outbox, entries) });
+  const stampedEntries = tool === undefined ? entries : entries.map((entry) => ({ meta: { tool }, ...entry }));
+  recordOutcomes({ sharedResults: [], rejectedResults: await queueEntries(outbox, stampedEntries) });
   if (entries.length > 0 && outcomes.size === entries.length) return [...outcomes.values()];
 
   const createTimeoutError = (): HubError =>
@@ -84,6 +88,15 @@ export async function shareEntry(projectDir: string, entry: PublishedEntry, opti
   const [outcome] = await shareEntries(projectDir, [entry], options);
   if (outcome === undefined) throw new Error('expected one outcome per entry');
   return outcome;
+}
+
+/** Shares an entry that is in its file. If it was edited after it was shared, shares a new version of it. */
+export async function shareLocalEntry(
+  paths: ProjectPaths,
+  entry: PublishedEntry,
+  options: ShareOptions & VersionOptions,
+): Promise<ShareOutcome> {
+  return shareEntry(paths.root, await planEntryShare(ensureHubFolder(paths, options.env), entry, options), options);
 }
 
 interface BulkShareOptions extends Pick<ShareOptions, 'env' | 'onNotice'> {

@@ -121,7 +121,7 @@ describe('ctx mcp', () => {
     const entry = { type: 'learning', title: 'Webhooks arrive twice' };
     assert.match(
       await agent.refusal('add_team_entry', entry),
-      /needs field "context", field "lesson", field "application"/,
+      /needs a sentence.*field "context", field "lesson", field "application"/,
     );
     const full = {
       ...entry,

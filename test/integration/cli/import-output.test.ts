@@ -127,12 +127,9 @@ describe('the output of ctx import', () => {
   it('passes ctx doctor if the source record is complete', async () => {
     put('docs/adr/0001-x.md', record('X', ...NYGARD));
     succeeded(await project.ctx(['import', 'docs/adr']));
-    assert.doesNotMatch((await project.ctx(['doctor'])).stdout, /Rationale/);
-    fs.appendFileSync(
-      project.file('DECISIONS.md'),
-      '\n## [2025-01-01] By hand\n\n**Context**: a\n\n**Consequence**: b\n',
-    );
-    assert.match((await project.ctx(['doctor'])).stdout, /This decision has no \*\*Rationale\*\*/);
+    assert.doesNotMatch((await project.ctx(['doctor'])).stdout, /has only a title/);
+    fs.appendFileSync(project.file('DECISIONS.md'), '\n## [2025-01-01] By hand\n');
+    assert.match((await project.ctx(['doctor'])).stdout, /This decision has only a title/);
   });
 
   it('is not reported again unless it still needs review', async () => {

@@ -53,7 +53,7 @@ describe('ctx lsp', () => {
     await editor.sendNotification(DidOpenTextDocumentNotification.type, { textDocument });
     await until('it says what is wrong', () => told.length > 0, DEADLINE_MS);
     assert.ok(
-      told.some(({ message }) => JSON.stringify(message).includes('Rationale')),
+      told.some(({ message }) => JSON.stringify(message).includes('Context is a placeholder')),
       JSON.stringify(told),
     );
     const secret = told.find(({ code }) => code === 'secret');

@@ -127,12 +127,12 @@ describe('ctx on local files', () => {
     assert.equal(decisions[0]?.title, 'Noun first decision', 'the newest is first');
   });
 
-  it('rejects missing fields and placeholders, identifies the flag, and writes nothing', async () => {
+  it('rejects a title alone and placeholders, identifies the flag, and writes nothing', async () => {
     const { run, read } = place;
     const before = read('DECISIONS.md');
     fails(await run(['add', 'decision', 'No fields']), 65, /--context, --rationale, --consequence/);
-    fails(await run(['decision', 'add', 'One missing', ...DECISION.slice(0, 4)]), 65, /--consequence/);
-    for (const empty of ['TBD', 'n/a', '...', '', '  ', '[why]']) {
+    for (const empty of ['', '  ', 'TBD']) fails(await run(['decision', 'add', 'No text', '-m', empty]), 65, /-m/);
+    for (const empty of ['TBD', 'n/a', '...', '[why]']) {
       const args = ['add', 'decision', 'With a gap', '--context', 'x y', '--rationale', empty, '--consequence', 'z w'];
       fails(await run(args), 65, /--rationale/);
     }

@@ -20,9 +20,15 @@ describe('diagnose', () => {
     assert.deepEqual(problems('task', '# T\n\n- [ ] a\n- [ ] b\n'), []);
   });
 
-  it('reports missing fields, empty fields and placeholders with their positions', () => {
+  it('accepts a title and one sentence, and reports a title alone once', () => {
+    for (const text of ['It is cheaper.', '**Rationale**: It is cheaper.', '**Source**: docs/adr/1.md'])
+      assert.deepEqual(problems('decision', `## [2026-01-01] T\n\n${text}\n`), []);
+    for (const text of ['', '<!-- ctx:id=a -->', '**Status**: Accepted\n\n**Decision**: T'])
+      assert.deepEqual(problems('decision', `## [2026-01-01] T\n\n${text}\n`), ['missing-field: T']);
+  });
+
+  it('reports empty fields and placeholders with their positions', () => {
     assert.deepEqual(problems('learning', '## [2026-01-01] T\n\n**Context**: TBD\n\n**Application**:\n'), [
-      'missing-field: T',
       'placeholder: **Context**: TBD',
       'placeholder: **Application**:',
     ]);
@@ -117,17 +123,8 @@ describe('diagnose', () => {
       'CONVENTIONS.md not-read: ```',
       'DECISIONS.md not-read: ## [2020-02-02] A heading with a date, still in the comment',
       'DECISIONS.md placeholder: **Consequence**: TBD',
-      'LEARNINGS.md missing-field: `details` ends at a blank line',
-      'LEARNINGS.md missing-field: `details` ends at a blank line',
-      'LEARNINGS.md missing-field: After the blank line it is one',
-      'LEARNINGS.md missing-field: After the blank line it is one',
       'TASKS.md not-read: - Note without checkbox',
-      'decisions-archive.md missing-field: Two words only',
-      'decisions-archive.md missing-field: Two words only',
-      'decisions-archive.md missing-field: Two words only',
       'decisions-archive.md malformed-heading: ## [2025-13-40] A month that does not exist',
-      'decisions-archive.md missing-field: A month that does not exist',
-      'decisions-archive.md missing-field: A month that does not exist',
     ]);
   });
 

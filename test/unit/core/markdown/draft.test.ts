@@ -27,16 +27,28 @@ const refused = (wanted: Draft, message: RegExp): void => {
 };
 
 describe('drafts', () => {
-  it("must have every required field, and errors use the caller's field names", () => {
+  it('are complete with a title and one sentence, in the body or in any field', () => {
     for (const type of ENTRY_TYPES) check(draft(type));
     for (const type of ['decision', 'learning'] as const) {
-      for (const field of getTypeInfo(type).requiredFields) {
-        const fields = Object.fromEntries(Object.entries(draft(type).fields).filter(([name]) => name !== field));
-        refused(draft(type, { fields }), new RegExp(`--${field}`));
-        refused(draft(type, { fields: { ...fields, [field]: ' \n ' } }), new RegExp(`--${field}`));
-      }
+      check(draft(type, { fields: {}, body: 'It is cheaper.' }));
+      for (const field of [...getTypeInfo(type).requiredFields, 'Alternatives'])
+        check(draft(type, { fields: { [field]: 'It is cheaper.' } }));
     }
-    refused(draft('decision', { fields: {} }), /--context, --rationale, --consequence/);
+    check(draft('decision', { fields: { decision: 'We use Stripe for cards.' } }));
+  });
+
+  it("are incomplete with only a title, and errors use the caller's field names", () => {
+    const titleOnly: readonly Partial<Draft>[] = [
+      {},
+      { body: ' \n ' },
+      { body: 'TBD' },
+      { body: '<!-- why? -->' },
+      { fields: { context: ' \n ' } },
+      { fields: { status: 'Accepted', decision: 'A title' } },
+      { fields: { questions: 'Why?', about: 'a.ts', replaces: 'Old (1)' } },
+    ];
+    for (const parts of titleOnly)
+      refused(draft('decision', { fields: {}, ...parts }), /--body.*--context, --rationale, --consequence/);
   });
 
   it('reject placeholder values', () => {

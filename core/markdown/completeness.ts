@@ -1,0 +1,39 @@
+/** Decides whether an entry says enough to be saved or shared: a title and one sentence. No I/O. */
+import { removeHtmlComments } from './comments';
+import { isPlaceholder, isUnfilled, toFieldKey } from './fields';
+import type { ContextEntry, Draft, Splice } from './model';
+import { hasHeadingEntries } from './parse';
+
+/** Fields that describe an entry instead of explaining it. */
+const METADATA_KEYS: ReadonlySet<string> = new Set([
+  'status',
+  'date',
+  'questions',
+  'about',
+  'replaces',
+  'confirmed',
+  'not confirmed',
+]);
+
+const isSentence = (text: string): boolean => !isPlaceholder(removeHtmlComments(text).text);
+
+/** Whether the body or any field explains the title. A convention or task needs only its title. */
+export function hasExplanation({
+  type,
+  title,
+  body,
+  fields,
+}: Pick<Draft, 'type' | 'title' | 'body' | 'fields'>): boolean {
+  if (!hasHeadingEntries(type) || isSentence(body ?? '')) return true;
+  return Object.entries(fields).some(([name, value]) => {
+    const key = toFieldKey(name);
+    // The Decision field repeats the title by default.
+    return !METADATA_KEYS.has(key) && !(key === 'decision' && value === title) && isSentence(value);
+  });
+}
+
+/** Returns the edits that remove the fields that are empty or still show their template's prompt. */
+export const removeUnfilledFields = (text: string, { fields }: ContextEntry): Splice[] =>
+  fields
+    .filter(({ value }) => isUnfilled(value))
+    .map(({ span }) => ({ span: { start: text.slice(0, span.start).trimEnd().length, end: span.end }, text: '' }));
