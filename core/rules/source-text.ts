@@ -2,6 +2,7 @@
  * Decodes the files being checked. Git calls every file with a NUL byte binary. That isn't good enough for a check,
  * because most compilers and interpreters accept such a file.
  */
+import { isUtf8 } from 'node:buffer';
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
 import { BINARY_PROBE_BYTES } from './decode';
@@ -27,13 +28,19 @@ const MAX_STRAY_NUL_RUNS = 3;
 
 /** The names that iconv knows, and so Git, but `TextDecoder` doesn't. */
 const ENCODING_ALIASES: Readonly<Record<string, string>> = {
-  'latin-1': 'latin1',
   cp932: 'shift_jis',
   cp936: 'gbk',
   cp949: 'euc-kr',
   cp950: 'big5',
+  cp874: 'windows-874',
   eucjp: 'euc-jp',
+  euckr: 'euc-kr',
 };
+/** `TextDecoder` takes these names for Windows-1252, but Git doesn't. */
+const LATIN_1_NAME = /^(?:latin-?1|l1|iso[-_]?8859[-_]?1|cp819)$/;
+
+/** Stands for bytes that aren't Unicode, in a file that declares no encoding. */
+export const UNKNOWN_ENCODING = 'unknown';
 
 const toBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 /** Returns the start of a file with one character for each byte. */
@@ -85,19 +92,40 @@ export function looksBinary(bytes: Uint8Array): boolean {
   return unusualCount >= textLength * MAX_CONTROL_FRACTION;
 }
 
+/** Whether content that passes for text may be binary after all. It is still checked, but never fixed. */
+export const mayBeBinary = (text: string): boolean =>
+  // DOS programs end a text file with Ctrl+Z.
+  BINARY_SIGNATURE.test(text) || text.includes('\0') || text.replace(/\x1A$/, '').search(CONTROL_CHARACTERS) !== -1;
+
+/** @param encoding a result of {@link detectSourceEncoding} that isn't Unicode @throws RangeError if it isn't supported */
+export function createLegacyDecoder(encoding: string): (bytes: Uint8Array) => string {
+  if (LATIN_1_NAME.test(encoding)) return (bytes) => toBuffer(bytes).toString('latin1');
+  const decoder = new TextDecoder(ENCODING_ALIASES[encoding] ?? encoding);
+  // Some versions of Node.js read Windows-1252 as Latin-1, except in a stream.
+  return (bytes) => decoder.decode(bytes, { stream: true }) + decoder.decode();
+}
+
 /** Reads what isn't valid UTF-8 as Windows-1252, so that converting an old file to UTF-8 leaves its text the same. */
-function decodeUtf8OrLegacy(bytes: Uint8Array): string {
-  const text = toBuffer(bytes).toString();
-  if (!text.includes('\uFFFD')) return text.replace(/^\uFEFF/, '');
-  const legacyDecoder = new TextDecoder('windows-1252');
+function decodeUnknownEncoding(bytes: Uint8Array): string {
+  const decodeLegacy = createLegacyDecoder('windows-1252');
   return toBuffer(bytes)
     .toString('latin1')
     .replace(/^(?:\xFF\xFE|\xFE\xFF)/, '')
     .replaceAll(/[\x80-\xFF]+/g, (characters) => {
       const runBytes = Buffer.from(characters, 'latin1');
-      const utf8Text = runBytes.toString();
-      return runBytes.equals(Buffer.from(utf8Text)) ? utf8Text : legacyDecoder.decode(runBytes);
+      return isUtf8(runBytes) ? runBytes.toString() : decodeLegacy(runBytes);
     });
+}
+
+export const isUnicodeEncoding = (name: string): boolean => /^(?:utf|ucs)-?(?:8|16|32|2|4)/i.test(name);
+
+/** Returns the lowercase name of the encoding in which {@link decodeSourceText} reads the content. */
+export function detectSourceEncoding(bytes: Uint8Array, declaredEncoding = 'utf-8'): string {
+  const name = declaredEncoding.toLowerCase();
+  if (!isUnicodeEncoding(name)) return name;
+  // An attribute can be wrong, so it counts only if the file has the NUL bytes that wide text has.
+  const statedEncoding = WIDE_ENCODINGS.find((encoding) => name.startsWith(encoding.name) && bytes.includes(0))?.name;
+  return statedEncoding ?? detectWideEncoding(bytes) ?? (isUtf8(bytes) ? 'utf-8' : UNKNOWN_ENCODING);
 }
 
 /**
@@ -105,20 +133,18 @@ function decodeUtf8OrLegacy(bytes: Uint8Array): string {
  * @param declaredEncoding the encoding that `working-tree-encoding` declares.
  * @throws HubError `config` if the declared encoding isn't supported
  */
-export function decodeSourceText(bytes: Uint8Array, declaredEncoding = 'utf-8'): string {
-  const name = declaredEncoding.toLowerCase();
-  if (/^(?:utf|ucs)-?(?:8|16|32|2|4)/.test(name)) {
-    // An attribute can be wrong, so it counts only if the file has the NUL bytes that wide text has.
-    const statedEncoding = WIDE_ENCODINGS.find((encoding) => name.startsWith(encoding.name) && bytes.includes(0))?.name;
-    const wideEncoding = statedEncoding ?? detectWideEncoding(bytes);
-    return wideEncoding === undefined ? decodeUtf8OrLegacy(bytes) : decodeWideText(bytes, wideEncoding);
-  }
+export function decodeSourceText(bytes: Uint8Array, declaredEncoding?: string): string {
+  const name = detectSourceEncoding(bytes, declaredEncoding);
+  const wideEncoding = WIDE_ENCODINGS.find((encoding) => encoding.name === name);
+  if (wideEncoding !== undefined) return decodeWideText(bytes, wideEncoding.name);
+  if (name === 'utf-8') return new TextDecoder().decode(bytes);
+  if (name === UNKNOWN_ENCODING) return decodeUnknownEncoding(bytes);
   try {
-    return new TextDecoder(ENCODING_ALIASES[name] ?? name).decode(bytes);
+    return createLegacyDecoder(name)(bytes);
   } catch {
     throw new HubError(
       'config',
-      `ctx can't read the encoding "${toSingleLine(declaredEncoding, 40)}". Check it with --staged.`,
+      `ctx can't read the encoding "${toSingleLine(declaredEncoding ?? name, 40)}". Check it with --staged.`,
     );
   }
 }

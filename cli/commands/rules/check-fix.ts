@@ -1,19 +1,21 @@
 /** `ctx check --fix`: chooses the violations to fix, and describes what was and can be fixed. */
 import { pluralize } from '../../../core/base/units';
+import { isNamedRule } from '../../../core/client/rules/named-rules';
 import { isFixable } from '../../../core/rules/apply-fixes';
 import type { FileViolation } from '../../../core/rules/evaluate-change';
+import type { Rule } from '../../../core/rules/model';
 
 const MAX_LISTED_RULES = 3;
 
 /**
  * A followed rule's fix writes another project's text into this project's code, so the user has to name that rule.
- * @param areRulesNamed whether the violations are from rules that the user named
+ * @param ruleNames the values of `--rule`
  */
-export const selectFixableViolations = (
-  violations: readonly FileViolation[],
-  areRulesNamed: boolean,
-): FileViolation[] =>
-  violations.filter((violation) => (areRulesNamed || violation.rule.source === undefined) && isFixable(violation));
+export const appliesFixOf = (rule: Rule, ruleNames: readonly string[] | undefined): boolean =>
+  ruleNames === undefined ? rule.source === undefined : isNamedRule(rule, normalizeRuleNames(ruleNames));
+
+export const normalizeRuleNames = (names: readonly string[]): string[] =>
+  names.map((name) => name.normalize('NFC').toLowerCase());
 
 export function formatFixSummary(fixedViolations: readonly FileViolation[]): string {
   if (fixedViolations.length === 0) return '';
@@ -30,8 +32,8 @@ export function formatFixHint(
     rule: ruleNames,
   }: { readonly fix?: boolean; readonly staged?: boolean; readonly rule?: readonly string[] },
 ): string {
-  const fixableViolations = selectFixableViolations(violations, true);
-  const autoFixableViolations = selectFixableViolations(fixableViolations, ruleNames !== undefined);
+  const fixableViolations = violations.filter(isFixable);
+  const autoFixableViolations = fixableViolations.filter(({ rule }) => appliesFixOf(rule, ruleNames));
   const followedRuleViolations =
     ruleNames === undefined ? fixableViolations.filter((violation) => violation.rule.source !== undefined) : [];
   const followedRuleIds = [...new Set(followedRuleViolations.map((violation) => violation.rule.id))].slice(

@@ -11,10 +11,12 @@ import { requireRuleRoot } from '../../../core/client/rules/rule-projects';
 import { userHome } from '../../../core/machine/files/platform';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
+import { isFixable } from '../../../core/rules/apply-fixes';
 import type { FileViolation } from '../../../core/rules/evaluate-change';
+import type { Rule } from '../../../core/rules/model';
 import { createNoticePrinter, formatJsonOutput } from '../../common/output';
 import type { CommandContext } from '../command-context';
-import { formatFixSummary, formatFixHint, selectFixableViolations } from './check-fix';
+import { appliesFixOf, formatFixSummary, formatFixHint, normalizeRuleNames } from './check-fix';
 import {
   type CheckReport,
   countCheckFindings,
@@ -94,7 +96,7 @@ export async function buildCheckReport(
   const progress = showProgress(io, 'Checking files');
   return checkRepository(root, {
     ...selection,
-    ruleNames: selection.rule?.map((name) => name.normalize('NFC').toLowerCase()),
+    ruleNames: selection.rule && normalizeRuleNames(selection.rule),
     home: userHome(io.env),
     loadRules: (project) => loadRulesWithWarnings(project, io.env),
     onProgress: progress.update,
@@ -112,13 +114,15 @@ export function getCheckExitCode(report: CheckReport, { strict }: Pick<RunCheckO
 async function fixViolations(
   root: string,
   { violations }: CheckReport,
-  { base, rule: ruleNames }: RunCheckOptions,
+  selection: RunCheckOptions & { readonly paths: readonly string[] },
   io: ProgramIo,
 ) {
   const { fixFiles } = await import('../../../core/client/rules/fix-files');
-  const fixableViolations = selectFixableViolations(violations, ruleNames !== undefined);
+  const isSelected = (rule: Rule): boolean => appliesFixOf(rule, selection.rule);
+  const fixableViolations = violations.filter((violation) => isSelected(violation.rule) && isFixable(violation));
   const { fixedViolations, unfixedFiles } = await fixFiles(root, fixableViolations, {
-    base,
+    ...selection,
+    isSelected,
     home: userHome(io.env),
   });
   const rebasePath = createPathRebaser(root, io.cwd);
@@ -138,7 +142,8 @@ export async function runCheck(
   const paths = await resolveCheckedPaths(root, io, args, options.base);
   const buildReport = (): Promise<CheckReport> => buildCheckReport(root, { ...options, paths }, io);
   const firstReport = await buildReport();
-  const fixedViolations = options.fix === true ? await fixViolations(root, firstReport, options, io) : undefined;
+  const fixedViolations =
+    options.fix === true ? await fixViolations(root, firstReport, { ...options, paths }, io) : undefined;
   const report = fixedViolations === undefined || fixedViolations.length === 0 ? firstReport : await buildReport();
   context.exit.code = getCheckExitCode(report, options);
   io.stdout(formatReport(report, root, options, io, fixedViolations));

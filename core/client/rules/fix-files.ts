@@ -3,25 +3,21 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { lazy } from '../../base/lazy';
+import { findRepositoryRoot } from '../../git/repository';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { applyFixes } from '../../rules/apply-fixes';
 import type { FileViolation } from '../../rules/evaluate-change';
 import type { Rule } from '../../rules/model';
-import { getRulesForPath, type RuleSet } from '../../rules/rule-set';
-import { findRepositoryRoot } from '../../git/repository';
-import { createBranchHistory } from './branch-evidence';
-import { loadProjectRules } from './load-rules';
-import { listSelection } from './project-changes';
-import { listEnclosingProjects } from './rule-projects';
+import { readGitStates } from './file-git-state';
+import { type FixProject, type FixRequest, planFixes } from './plan-fixes';
+import { loadScopedProjects, resolveRepositoryScope, type ScopeOptions } from './repository-scope';
+import { isInsideFolder } from './rule-projects';
 
-export interface FixOptions {
-  /** Where the branch starts, if not at the default branch. */
-  readonly base?: string | undefined;
-  /** The user's home folder, where the search for enclosing projects stops. */
-  readonly home: string;
+/** The options of the check that found the violations. */
+export interface FixOptions extends ScopeOptions {
+  /** Whether the same command applies a rule's fix. */
+  readonly isSelected: (rule: Rule) => boolean;
 }
 
 export interface FixResult {
@@ -30,64 +26,62 @@ export interface FixResult {
   readonly unfixedFiles: readonly { readonly file: string; readonly reason: string }[];
 }
 
-/** Whether a rule would report an edit to a file that it applies to. */
-const forbidsEdits = ({ checks }: Rule): boolean =>
-  checks.some(({ kind, value }) => kind === 'forbidChange' && [value].flat().includes('edit'));
+const isBehindLink = (file: string): boolean =>
+  path.dirname(file) !== file && (fs.lstatSync(file).isSymbolicLink() || isBehindLink(path.dirname(file)));
 
-/** Lists the absolute paths of the files that the branch adds. Those stay editable until they are merged. */
-async function listAddedFiles(root: string, base: string | undefined): Promise<Set<string>> {
-  const repository = findRepositoryRoot(root);
-  if (repository === undefined) return new Set();
-  const selection = await listSelection(repository, { base });
-  const branch = await createBranchHistory(repository, selection, { base }).readBranch();
-  const addedFiles = (branch?.selection ?? selection).files.filter(({ status }) => status === 'added');
-  return new Set(addedFiles.map((file) => path.join(repository, file.path)));
+async function fixFile(request: Omit<FixRequest<FileViolation>, 'content'>): Promise<readonly FileViolation[]> {
+  const { file } = request;
+  const [stats, content] = withFileErrors('read', file, () => [fs.lstatSync(file), fs.readFileSync(file)] as const);
+  // Replacing the file would split the link, and writing in place would change a file that may be outside the project.
+  if (stats.nlink > 1) throw new HubError('cannot_create', 'It has another hard link.');
+  const { bytes, fixedViolations } = await planFixes({ ...request, content });
+  await writeFileAtomic(file, bytes, { expected: { stats } });
+  return fixedViolations;
 }
 
-/** Returns a function that finds the `forbidChange` rule that protects a file, in any project around the file. */
-function createProtectionLookup(root: string, { base, home }: FixOptions): (file: string) => Promise<Rule | undefined> {
-  const ruleSetsByProject = new Map<string, RuleSet>();
-  const getAddedFiles = lazy(() => listAddedFiles(root, base));
-  return async (file) => {
-    const rules = listEnclosingProjects(path.dirname(file), home).flatMap((project) => {
-      const ruleSet = ruleSetsByProject.get(project) ?? loadProjectRules(project).set;
-      ruleSetsByProject.set(project, ruleSet);
-      return getRulesForPath(ruleSet, toRelativePath(project, file));
-    });
-    const rule = rules.find(forbidsEdits);
-    return rule === undefined || (await getAddedFiles()).has(file) ? undefined : rule;
-  };
-}
-
-async function fixFile(file: string, violations: readonly FileViolation[]): Promise<readonly FileViolation[]> {
-  const [stats, bytes] = withFileErrors('read', file, () => [fs.lstatSync(file), fs.readFileSync(file)] as const);
-  const result = applyFixes(bytes, violations);
-  if (result === undefined) {
-    throw new HubError('bad_data', "ctx can't write the fix in this file's encoding, or the file has just changed.");
-  }
-  await writeFileAtomic(file, result.bytes, { expected: { stats } });
-  return result.fixedViolations;
-}
-
-/** Fixes each line once. @param violations violations that have a fix, with paths relative to `folder` */
+/** Fixes each file completely or not at all. @param violations violations that have a fix, with paths relative to `folder` */
 export async function fixFiles(
   folder: string,
   violations: readonly FileViolation[],
   options: FixOptions,
 ): Promise<FixResult> {
-  const root = fs.realpathSync.native(folder);
-  const findProtectingRule = createProtectionLookup(root, options);
+  if (violations.length === 0) return { fixedViolations: [], unfixedFiles: [] };
+  const scope = await resolveRepositoryScope(folder, options);
+  const allProjects: FixProject[] = [];
+  for await (const project of loadScopedProjects(scope, options)) allProjects.push(project);
   const fixedViolations: (readonly FileViolation[])[] = [];
   const unfixedFiles: FixResult['unfixedFiles'][number][] = [];
-  for (const [file, fileViolations] of groupBy(violations, (violation) => violation.file)) {
-    const absolutePath = path.join(root, file);
-    try {
-      const protectingRule = await findProtectingRule(absolutePath);
-      if (protectingRule === undefined) fixedViolations.push(await fixFile(absolutePath, fileViolations));
-      else unfixedFiles.push({ file, reason: `The rule ${protectingRule.id} forbids editing it.` });
-    } catch (error) {
-      if (!(error instanceof HubError)) throw error;
-      unfixedFiles.push({ file, reason: error.message });
+  const skipFile = (file: string, reason: string): void =>
+    void unfixedFiles.push({ file: toRelativePath(scope.root, file), reason });
+
+  const violationsByFile = groupBy(violations, ({ file }) => path.join(scope.root, file));
+  const files = [...violationsByFile.keys()].filter((file) => {
+    const isLinked = fs.existsSync(file) && isBehindLink(file);
+    if (isLinked) skipFile(file, 'Its path leads through a symbolic link.');
+    return !isLinked;
+  });
+  // A project that isn't in Git can contain several repositories.
+  for (const [repository, repositoryFiles] of groupBy(files, (file) => findRepositoryRoot(path.dirname(file)))) {
+    if (repository !== (scope.selection.repository ?? repository)) {
+      for (const file of repositoryFiles) skipFile(file, 'It belongs to another repository.');
+      continue;
+    }
+    const getGitState = await readGitStates(repository, repositoryFiles, options.base);
+    for (const file of repositoryFiles) {
+      try {
+        fixedViolations.push(
+          await fixFile({
+            file,
+            violations: violationsByFile.get(file) ?? [],
+            isSelected: options.isSelected,
+            projects: allProjects.filter(({ root }) => isInsideFolder(toRelativePath(root, file))),
+            git: getGitState(file),
+          }),
+        );
+      } catch (error) {
+        if (!(error instanceof HubError)) throw error;
+        skipFile(file, error.message);
+      }
     }
   }
   return { fixedViolations: fixedViolations.flat(), unfixedFiles };

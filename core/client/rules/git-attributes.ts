@@ -1,4 +1,4 @@
-/** Reads the Git attributes that affect how a file is checked. */
+/** Reads the Git attributes that affect how a file is checked and fixed. */
 import { readGit, splitNul, withTemporaryIndex } from '../../git/stream';
 
 export interface FileAttributes {
@@ -7,12 +7,17 @@ export interface FileAttributes {
   /** The encoding of the working tree copy. Git stores such a file as UTF-8. */
   readonly 'working-tree-encoding'?: string;
   readonly 'linguist-generated'?: string;
+  /** The encoding in which Git's viewers show the file. Git doesn't convert it. */
+  readonly encoding?: string;
+  /** Whether the file has `binary`, `-text` or `-diff`. */
+  readonly isBinary?: true;
 }
 
 /** Files without attributes are left out. */
 export type AttributesByPath = ReadonlyMap<string, FileAttributes>;
 
-const CHECK_ATTRIBUTES = ['check-attr', '-z', '--stdin', 'filter', 'working-tree-encoding', 'linguist-generated'];
+const VALUE_ATTRIBUTES = ['filter', 'working-tree-encoding', 'linguist-generated', 'encoding'];
+const CHECK_ATTRIBUTES = ['check-attr', '-z', '--stdin', ...VALUE_ATTRIBUTES, 'text', 'diff'];
 
 const toInput = (files: readonly string[]): string => files.map((file) => `${file}\0`).join('');
 
@@ -21,6 +26,10 @@ function parseAttributes(output: string): AttributesByPath {
   const fields = splitNul(output);
   for (let index = 0; index < fields.length; index += 3) {
     const [file = '', name = '', value = ''] = fields.slice(index, index + 3);
+    if (!VALUE_ATTRIBUTES.includes(name)) {
+      if (value === 'unset') attributes.set(file, { ...attributes.get(file), isBinary: true });
+      continue;
+    }
     const isAbsent = ['unspecified', 'unset', '', name === 'linguist-generated' ? 'false' : 'set'].includes(value);
     if (!isAbsent) attributes.set(file, { ...attributes.get(file), [name]: value });
   }

@@ -9,9 +9,18 @@ import {
   resolveInstructionFile,
 } from '../../../core/client/rules/checked-files';
 import { type FileBaseline, readFileBaseline } from '../../../core/client/rules/file-baseline';
+import { readGitStates } from '../../../core/client/rules/file-git-state';
+import { planFixes } from '../../../core/client/rules/plan-fixes';
 import { isInSkippedFolder, readWorkingTreeFile } from '../../../core/client/rules/working-tree';
+import { findRepositoryRoot } from '../../../core/git/repository';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
-import { createIncrementalCheck, type IncrementalCheck, type TextCheck } from '../../../core/rules/check';
+import type { TextFix } from '../../../core/rules/apply-fixes';
+import {
+  createIncrementalCheck,
+  type IncrementalCheck,
+  type RuleViolation,
+  type TextCheck,
+} from '../../../core/rules/check';
 import { BINARY_PROBE_BYTES } from '../../../core/rules/decode';
 import { MAX_CHECKED_FILE_BYTES } from '../../../core/rules/limits';
 import { isLfsPointer } from '../../../core/rules/lfs';
@@ -111,6 +120,24 @@ export class OpenFile {
     return targets.flatMap((target, index) => {
       const baseline = baselines[index];
       return baseline === undefined || isGeneratedFile(target.file, text) ? [] : [runCheck(target, text, baseline)];
+    });
+  }
+
+  /** @throws HubError if the fix isn't safe */
+  async planFix(violation: RuleViolation): Promise<TextFix> {
+    const { gitQueue, trusts } = this.services;
+    const { projects } = this;
+    const file = resolveExistingPart(this.path);
+    const trustedProject = projects.find(({ root }) => trusts(root));
+    const repository = trustedProject && findRepositoryRoot(trustedProject.realRoot);
+    const getGitState = await gitQueue.run(() => readGitStates(repository, [file]));
+    return planFixes({
+      file,
+      content: this.document.getText(),
+      violations: [violation],
+      isSelected: ({ id }) => id === violation.rule.id,
+      projects: projects.map(({ realRoot, rules }) => ({ root: realRoot, rules })),
+      git: getGitState(file),
     });
   }
 

@@ -4,8 +4,9 @@
  */
 import { type CodeAction, CodeActionKind, type CodeActionParams, Command, TextEdit } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { onHubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
-import { selectLineEdits } from '../../../core/rules/apply-fixes';
+import { isFixable, type TextFix } from '../../../core/rules/apply-fixes';
 import type { RuleViolation } from '../../../core/rules/check';
 import { type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
 import type { ConnectedEditor } from './editor';
@@ -46,9 +47,11 @@ export interface QuickFixContext {
   readonly document: TextDocument;
   readonly editor: ConnectedEditor;
   readonly findOpenConfig: (root: string) => TextDocument | undefined;
+  /** @throws HubError if the fix isn't safe */
+  readonly planFix: (violation: RuleViolation) => Promise<TextFix>;
 }
 
-type Fix = Pick<CodeAction, 'title' | 'edit' | 'command' | 'isPreferred'>;
+type Fix = Pick<CodeAction, 'title' | 'edit' | 'command' | 'isPreferred' | 'disabled'>;
 
 const createCommandFix = (
   title: string,
@@ -59,21 +62,26 @@ const createCommandFix = (
 const MAX_QUOTE_LENGTH = 60;
 
 /** The title shows the new text, because a followed rule's fix comes from another project. */
-function createReplacementFix(violation: RuleViolation, { document }: QuickFixContext): Fix | undefined {
-  const edits = selectLineEdits(violation.lineText, violation.edits ?? []);
-  const [firstEdit] = edits;
-  if (firstEdit === undefined) return undefined;
-  const locate = createFindingLocator(document);
+function toReplacementFix({ edits }: TextFix, rule: Rule, document: TextDocument): Fix {
   const textEdits = edits.map(({ start, end, text }) =>
-    TextEdit.replace(locate({ ...violation, column: start + 1, endColumn: end + 1 }), text),
+    TextEdit.replace({ start: document.positionAt(start), end: document.positionAt(end) }, text),
   );
-  const action =
-    firstEdit.text === '' ? 'Remove the Match' : `Replace with "${toSingleLine(firstEdit.text, MAX_QUOTE_LENGTH)}"`;
-  return {
-    title: `${action} (${violation.rule.id})`,
-    edit: { changes: { [document.uri]: textEdits } },
-    isPreferred: true,
-  };
+  const newText = edits[0]?.text ?? '';
+  const action = newText === '' ? 'Remove the Match' : `Replace with "${toSingleLine(newText, MAX_QUOTE_LENGTH)}"`;
+  return { title: `${action} (${rule.id})`, edit: { changes: { [document.uri]: textEdits } }, isPreferred: true };
+}
+
+async function createReplacementFix(
+  violation: RuleViolation,
+  { document, planFix }: QuickFixContext,
+): Promise<Fix | undefined> {
+  if (!isFixable(violation)) return undefined;
+  return planFix(violation).then(
+    // The user may have typed while Git was running.
+    (fix) => (fix.originalText === document.getText() ? toReplacementFix(fix, violation.rule, document) : undefined),
+    // Not every editor shows why an action is disabled, so the title says it too.
+    onHubError(({ message: reason }) => ({ title: `Can't Fix ${violation.rule.id}: ${reason}`, disabled: { reason } })),
+  );
 }
 
 function createIgnoreFix(
@@ -113,14 +121,14 @@ function createTurnOffFix(
 }
 
 /** Offers fixes for the first violation of each rule that the editor reports in the requested range. */
-export function getViolationFixes(
+export async function getViolationFixes(
   results: readonly ProjectFindings[],
   { range, context: { diagnostics } }: CodeActionParams,
   context: QuickFixContext,
-): CodeAction[] {
+): Promise<CodeAction[]> {
   const locate = createFindingLocator(context.document);
   const offeredRuleIds = new Set<string>();
-  return mergeViolations(results).flatMap((projectViolation) => {
+  const actions = mergeViolations(results).map(async (projectViolation) => {
     const { violation, findings } = projectViolation;
     const { rule, detail } = violation;
     const { line } = locate(violation).start;
@@ -130,7 +138,7 @@ export function getViolationFixes(
     offeredRuleIds.add(rule.id);
     const { root } = findings.project;
     const fixes = [
-      createReplacementFix(violation, context),
+      await createReplacementFix(violation, context),
       createIgnoreFix(projectViolation, detail === undefined ? line : undefined, context) ??
         createTurnOffFix(projectViolation, [toExactGlob(findings.file)], context),
       createTurnOffFix(projectViolation, [], context),
@@ -140,4 +148,5 @@ export function getViolationFixes(
       fix ? [{ ...fix, kind: CodeActionKind.QuickFix, diagnostics: ruleDiagnostics }] : [],
     );
   });
+  return (await Promise.all(actions)).flat();
 }

@@ -111,7 +111,12 @@ export class RuleFeatures {
     // Editors ask whenever the cursor moves.
     if (file === undefined || !params.context.diagnostics.some(({ source }) => source === DIAGNOSTIC_SOURCE)) return [];
     const findOpenConfig = (root: string): TextDocument | undefined => this.findOpenConfig(root);
-    const context = { document: file.document, editor: this.getEditor(), findOpenConfig };
+    const context = {
+      document: file.document,
+      editor: this.getEditor(),
+      findOpenConfig,
+      planFix: file.planFix.bind(file),
+    };
     return getViolationFixes(await file.check(), params, context);
   }
 

@@ -22,6 +22,16 @@ function createRepository(files: Files): CliProject {
   return project;
 }
 
+/** Asserts that `--fix` names exactly these files, and leaves them as they are. */
+async function assertSkips(project: CliProject, files: readonly string[], reason: RegExp): Promise<void> {
+  const readFiles = (): Buffer[] => files.map((file) => fs.readFileSync(path.join(project.dir, file)));
+  const contents = readFiles();
+  const { code, stderr } = await project.ctx(['check', '--all', '--fix']);
+  const notices = [...stderr.matchAll(/Didn't fix (\S+)\. (.*)/g)];
+  assert.deepEqual([code, notices.map(([, file = '']) => file).sort(), readFiles()], [1, files, contents]);
+  for (const [, , text = ''] of notices) assert.match(text, reason);
+}
+
 describe('ctx check --fix', () => {
   after(removeTempDirs);
 
@@ -64,18 +74,73 @@ describe('ctx check --fix', () => {
     assert.equal(fs.statSync(script).mode, mode);
   });
 
-  it('fixes in one pass, and reports what is left', async () => {
+  it('skips a file that a second run would change again', async () => {
     const project = createRuleProject({
-      ...rule('grow', "forbid: [{ pattern: a, fix: aa }, { pattern: 'x(?P<digit>\\d)', fix: '$$${digit}' }]"),
-      ...rule('overlap', "forbid: [{ pattern: ab, fix: '' }, { pattern: q, fix: é }]"),
-      'a.txt': 'ab x1\n',
-      'legacy.txt': Buffer.from('\xE9\nq\n', 'latin1'),
+      ...rule('grow', "forbid: [{ pattern: a, fix: aa }, { pattern: '^ ', fix: '  ' }, { pattern: p, fix: q }]"),
+      ...rule('next', "forbid: [{ pattern: q, fix: r }, { pattern: 'x(?P<digit>\\d)', fix: '$$${digit}' }]"),
+      ...rule('wake', 'forbid: [{ pattern: m, fix: n }, { pattern: k, when: n, fix: l }]'),
+      'good.txt': 'q x1\n',
+      ...{ 'grow.txt': 'a\n', 'indent.txt': ' z\n', 'chain.txt': 'p\n', 'when.txt': 'm\nk\n' },
     });
-    const { code, stdout, stderr } = await project.ctx(['check', '--fix']);
-    assert.equal(readProjectFile(project, 'a.txt'), 'aab $1\n');
-    assert.equal(code, 1);
-    assert.match(stdout, /a\.txt:1:1[^]*legacy\.txt:2:1/);
-    assert.match(stderr, /Didn't fix legacy\.txt.*encoding/);
+    await assertSkips(project, ['chain.txt', 'grow.txt', 'indent.txt', 'when.txt'], /would change line \d again/);
+    assert.equal(readProjectFile(project, 'good.txt'), 'r $1\n');
+  });
+
+  const exception = (text: string): Files => ({
+    '.context/rules.yml': `exceptions:\n  - reason: Theirs\n    ${text}\n`,
+  });
+  const OBSTACLES: Record<string, [Files, RegExp]> = {
+    'invalid YAML': [exception('rule: env\n - x'), /error in \.context\/rules\.yml/],
+    'a misspelled exception': [exception('rule: evn\n    paths: [a.go]'), /names no existing rule/],
+    'an invalid rule': [rule('frozen', 'forbidChange: edti'), /error in .*frozen/],
+    'a misspelled forbidChange': [rule('frozen', "globs: '*.go'\nforbidChnage: edit"), /warning in .*frozen/],
+    'a misspelled exclude': [rule('env', 'exlude: a.go\nforbid: { pattern: os, fix: t }'), /warning in .*env/],
+    'a failing example': [rule('env', 'forbid: { pattern: os, fix: t }\nexamples: { pass: cost }'), /examples/],
+    'conflict markers': [{ 'a.go': '<<<<<<<<<< ours\r\nos.A\r\n==========\r\n>>>>>>>>>> theirs\r\n' }, /conflict/],
+    'a PDF': [{ 'a.go': '%PDF-1.4\nos.A\n' }, /binary/],
+    'a NUL byte': [{ 'a.go': `${'text\n'.repeat(2000)}\0os.A\n` }, /binary/],
+    'ISO-2022 text': [{ 'a.go': '\x1B$Bos.A\x1B(B\n' }, /encoding/],
+  };
+  for (const [name, [files, reason]] of Object.entries(OBSTACLES))
+    it(`skips a file because of ${name}`, () =>
+      assertSkips(createRuleProject({ ...FIX, 'a.go': 'os.A\n', ...files }), ['a.go'], reason));
+
+  it('writes other characters than ASCII only if it knows the encoding', async () => {
+    const project = createRepository({
+      ...rule('accent', 'forbid: { pattern: Cafe, fix: Café }'),
+      '.gitattributes': 'git.txt working-tree-encoding=ISO-8859-1\nviewer.txt encoding=cp1252\n',
+      '.editorconfig': 'root = true\n[*]\ncharset = utf-8\n[*.{ini,cfg}]\ncharset = latin1\n',
+    });
+    writeFiles(project, {
+      ...Object.fromEntries(['git.txt', 'viewer.txt', 'plain.txt', 'a/b.ini'].map((file) => [file, 'Cafe'])),
+      'a.py': '# -*- coding: latin-1 -*-\nCafe',
+      'a.xml': '<?xml version="1.0" encoding="windows-1252"?>Cafe',
+    });
+    await assertSkips(project, ['a.py', 'a.xml', 'a/b.ini', 'viewer.txt'], /declared encoding/);
+    assert.equal(fs.readFileSync(path.join(project.dir, 'git.txt'), 'latin1'), 'Café');
+    assert.equal(readProjectFile(project, 'plain.txt'), 'Café');
+  });
+
+  it('skips links, and files that belong to another repository', async () => {
+    const project = createRepository({ ...FIX, 'linked/a.go': '', 'nested/a.go': 'os.A', 'hard.go': 'os.A' });
+    const outside = createRuleProject({ 'a.go': 'os.A' });
+    fs.rmSync(path.join(project.dir, 'linked'), { recursive: true });
+    fs.symlinkSync(outside.dir, path.join(project.dir, 'linked'), 'junction');
+    fs.linkSync(path.join(project.dir, 'hard.go'), path.join(outside.dir, 'hard.go'));
+    git(project, 'init', '-q', 'nested');
+    await assertSkips(project, ['hard.go', 'linked/a.go', 'nested/a.go'], /link|another repository/);
+  });
+
+  it('skips a conflicted file that has no markers', async () => {
+    const project = createRepository({ ...FIX, 'a.go': 'one\n' });
+    git(project, 'switch', '-qc', 'side');
+    git(project, 'rm', '-q', 'a.go');
+    commit(project);
+    git(project, 'switch', '-q', 'main');
+    writeFiles(project, { 'a.go': 'os.A\n' });
+    commit(project);
+    assert.throws(() => git(project, 'merge', 'side'));
+    await assertSkips(project, ['a.go'], /conflict/);
   });
 
   it('leaves alone the merged files that forbidChange protects', async () => {

@@ -254,6 +254,28 @@ describe('rules in the language server', () => {
       assert.equal(editor.document(uri).getText(), '\r\nf("😀 os.A", t.Setenv)\r\n');
     });
 
+    it('says why a fix is unsafe, instead of offering it', async () => {
+      const project = createRepository({
+        '.context/rules/a.md': '---\nforbid: [{ pattern: old, fix: new }, { pattern: sleep, fix: t.sleep }]\n---\n# A',
+        '.context/rules/frozen.md': '---\nglobs: merged.go\nforbidChange: edit\n---\n# Frozen',
+        '.gitattributes': '*.dat binary\n',
+        'merged.go': '',
+      });
+      for (const [file, text, reason] of [
+        ['a.go', 'sleep\n', /again/],
+        ['b.go', 'old\n<<<<<<< HEAD\n', /conflict/],
+        ['c.go', 'old \uFFFD\n', /encoding/],
+        ['a.dat', 'old\n', /binary/],
+        ['merged.go', 'old\n', /frozen forbids/],
+      ] as const) {
+        const uri = await editor.open(at(project, file), text);
+        await editor.diagnostics(uri);
+        const [fix] = await editor.fixes(uri);
+        assert.match(fix?.disabled?.reason ?? '', reason);
+        assert.equal(fix?.edit, undefined);
+      }
+    });
+
     it('skips the same tests and generated files as ctx check', async () => {
       const long = `${'one\n'.repeat(20)}bad\n`;
       const project = createRepository({

@@ -32,6 +32,11 @@ describe('source text', () => {
     assert.equal(decodeSourceText(Buffer.concat([Buffer.from('日本 '), latin1('ä')])), '日本 ä');
   });
 
+  it('tells Windows-1252 from Latin-1, as Git does', () => {
+    const decoded = [undefined, 'CP1252', 'ISO-8859-1'].map((name) => decodeSourceText(latin1('\x93\x80'), name));
+    assert.deepEqual(decoded, ['“€', '“€', '\x93\x80']);
+  });
+
   it('uses a declared encoding, unless the file is plainly not in it', () => {
     assert.equal(decodeSourceText(latin1('\x93\xFA\x96\x7B'), 'CP932'), '日本');
     assert.equal(decodeSourceText(utf16('日本語の文章です\n'), 'UTF-16LE'), '日本語の文章です\n');

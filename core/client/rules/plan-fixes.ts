@@ -1,0 +1,167 @@
+/** Decides whether a file's fixes are safe, and what they change. `ctx check --fix` and the quick fix both ask here. */
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { toRelativePath } from '../../machine/files/relative-path';
+import { applyFixes, isFixable, type TextFix } from '../../rules/apply-fixes';
+import { checkText, type RuleViolation } from '../../rules/check';
+import { encodeFix } from '../../rules/encode-fix';
+import { hasBinaryExtension, isLfsPointer } from '../../rules/lfs';
+import { hasChecks, refersToRule, type Rule, RULES_CONFIG_FILE } from '../../rules/model';
+import { checkRuleExamples } from '../../rules/rule-examples';
+import { getRulesForPath } from '../../rules/rule-set';
+import { decodeSourceText, isUnicodeEncoding, mayBeBinary } from '../../rules/source-text';
+import { findDeclaredEncoding } from './declared-encoding';
+import type { FileGitState } from './file-git-state';
+import type { ProjectRules } from './load-rules';
+
+export interface FixProject {
+  /** The project's real path. */
+  readonly root: string;
+  readonly rules: ProjectRules;
+}
+
+export interface FixRequest<Violation> {
+  /** The file's real path. */
+  readonly file: string;
+  /** The file's bytes, or its text in an editor, which encodes the result itself. */
+  readonly content: Buffer | string;
+  /** The violations to fix. */
+  readonly violations: readonly Violation[];
+  /** Whether asking again would apply a rule's fix. */
+  readonly isSelected: (rule: Rule) => boolean;
+  /** Every project that contains the file. */
+  readonly projects: readonly FixProject[];
+  readonly git: FileGitState;
+}
+
+export interface FixPlan<Violation> extends TextFix<Violation> {
+  /** The fixed content. An editor's text is given as UTF-8. */
+  readonly bytes: Buffer;
+}
+
+type Request = FixRequest<RuleViolation>;
+
+/** `conflict-marker-size` can make the markers longer. A line of equals signs alone also underlines a heading. */
+const CONFLICT_MARKER = /^(?:<{7,} |>{7,} |<{7}$)/m;
+
+const isAscii = (text: string): boolean => !/[^\0-\x7F]/.test(text);
+
+/** Whether a rule would report an edit to a file that it applies to. */
+const forbidsEdits = ({ checks }: Rule): boolean =>
+  checks.some(({ kind, value }) => kind === 'forbidChange' && [value].flat().includes('edit'));
+
+const exampleResults = new WeakMap<Rule, boolean>();
+
+function passesExamples(rule: Rule): boolean {
+  const isPassing = exampleResults.get(rule) ?? checkRuleExamples(rule).length === 0;
+  exampleResults.set(rule, isPassing);
+  return isPassing;
+}
+
+/** Finds a mistake in a project's rules that may have cost a file its exception or its protection. */
+function findRuleMistake({ root, rules: { config, set, problems } }: FixProject, request: Request): string | undefined {
+  const file = toRelativePath(root, request.file).normalize('NFC');
+  const fixingRuleIds = new Set(request.violations.map(({ rule }) => rule.id));
+  // A misspelled setting is only a warning. It can be a fix's `exclude`, or the `forbidChange` of a rule without checks.
+  const matters = (rule: Rule): boolean =>
+    forbidsEdits(rule) || (rule.matchesPath(file) && (fixingRuleIds.has(rule.id) || !hasChecks(rule)));
+  const problem = problems.find(
+    ({ severity, file: ruleFile }) =>
+      severity === 'error' || set.rules.some((rule) => rule.file === ruleFile && matters(rule)),
+  );
+  if (problem !== undefined) return `First correct the ${problem.severity} in ${problem.file}:${problem.line}.`;
+  const strayException = config.exceptions.find(
+    ({ rule: name, matchesPath }) =>
+      matchesPath(file) &&
+      !set.rules.some((rule) => refersToRule(name, rule)) &&
+      !set.shadowed.some(({ rule }) => refersToRule(name, rule)),
+  );
+  return (
+    strayException &&
+    `The exception in ${RULES_CONFIG_FILE}:${strayException.line} covers it, but names no existing rule.`
+  );
+}
+
+const listRules = ({ root, rules }: FixProject, file: string): Rule[] =>
+  getRulesForPath(rules.set, toRelativePath(root, file));
+
+async function findRuleObstacle(request: Request): Promise<string | undefined> {
+  const { file, violations, projects, git } = request;
+  const [mistake] = projects.flatMap((project) => findRuleMistake(project, request) ?? []);
+  if (mistake !== undefined) return mistake;
+  const failingRule = violations.find(({ rule }) => !passesExamples(rule))?.rule;
+  if (failingRule !== undefined) return `The rule ${failingRule.id} fails its own examples.`;
+  const protectingRule = projects.flatMap((project) => listRules(project, file)).find(forbidsEdits);
+  if (protectingRule === undefined || (await git.isAddedByBranch())) return undefined;
+  return `The rule ${protectingRule.id} forbids editing it.`;
+}
+
+function findFileObstacle(
+  { file, content, git: { attributes, isUnmerged } }: Request,
+  text: string,
+): string | undefined {
+  if (isUnmerged || CONFLICT_MARKER.test(text)) return 'It has a merge conflict. Resolve and stage it first.';
+  if (attributes.isBinary) return 'Its Git attributes mark it as binary (binary, -text or -diff).';
+  if (attributes.filter !== undefined)
+    return `Git stores it through the "${toSingleLine(attributes.filter, 40)}" filter.`;
+  if (isLfsPointer(text)) return 'It is a Git LFS pointer.';
+  if (hasBinaryExtension(path.basename(file)) || mayBeBinary(text)) return 'It may be a binary file.';
+  if (typeof content === 'string' && text.includes('\uFFFD')) return 'It seems to be open in the wrong encoding.';
+  return undefined;
+}
+
+/** ASCII text would be saved as UTF-8, whatever encoding its readers expect. */
+function findEncodingObstacle(
+  { file, content, git }: Request,
+  { originalText, fixedText }: TextFix,
+): string | undefined {
+  if (!isAscii(originalText) || isAscii(fixedText)) return undefined;
+  const gitEncoding = git.attributes['working-tree-encoding'];
+  if (gitEncoding !== undefined && typeof content !== 'string') return undefined;
+  const encoding = gitEncoding ?? git.attributes.encoding ?? findDeclaredEncoding(file, originalText);
+  if (encoding === undefined || isUnicodeEncoding(encoding)) return undefined;
+  return `The fix isn't ASCII, and the file's declared encoding is ${toSingleLine(encoding, 40)}.`;
+}
+
+function findRepeatedFix({ file, projects, isSelected }: Request, fix: TextFix<RuleViolation>): string | undefined {
+  const fixedLines = new Set(fix.fixedViolations.map(({ line }) => line));
+  const repeatedViolation = projects
+    .flatMap((project) => {
+      const checkedText = {
+        path: toRelativePath(project.root, file),
+        text: fix.fixedText,
+        previous: [fix.originalText],
+      };
+      return checkText(project.rules.set, checkedText, listRules(project, file).filter(isSelected)).violations;
+    })
+    .find((violation) => (violation.isNew || fixedLines.has(violation.line)) && isFixable(violation));
+  return (
+    repeatedViolation &&
+    `After the fix, the rule ${repeatedViolation.rule.id} would change line ${repeatedViolation.line} again.`
+  );
+}
+
+function rejectIf(obstacle: string | undefined): void {
+  if (obstacle !== undefined) throw new HubError('bad_data', obstacle);
+}
+
+/**
+ * Plans all of the requested fixes, or none. Writes nothing.
+ * @throws HubError with the reason to leave the file as it is
+ */
+export async function planFixes<Violation extends RuleViolation>(
+  request: FixRequest<Violation>,
+): Promise<FixPlan<Violation>> {
+  const { content, violations, git } = request;
+  const encoding = git.attributes['working-tree-encoding'];
+  const text = typeof content === 'string' ? content : decodeSourceText(content, encoding);
+  rejectIf((await findRuleObstacle(request)) ?? findFileObstacle(request, text));
+  const fix = applyFixes(text, violations);
+  if (fix === undefined) throw new HubError('locked', 'It changed while ctx was checking it. Try again.');
+  rejectIf(findEncodingObstacle(request, fix) ?? findRepeatedFix(request, fix));
+  return {
+    ...fix,
+    bytes: typeof content === 'string' ? Buffer.from(fix.fixedText) : encodeFix(content, fix, encoding),
+  };
+}
