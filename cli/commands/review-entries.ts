@@ -61,27 +61,32 @@ export async function runReview(options: ReviewOptions, context: CommandContext)
   const limit = parseLimit(options.limit);
   if (options.answers !== undefined) return addQuestionsFromFile(options.answers, options, context);
   if (options.questions === true) return listEntriesWithoutQuestions(limit, options, context);
+  const base = options.diff === true ? 'HEAD' : options.diff;
+  if (options.markdown !== true) printFindings(await collectFindings(base, context), limit, options, context);
+  else if (base === undefined) throw new HubError('usage', '--markdown requires --diff.');
+  else io.stdout(await formatDiffAsMarkdown(base, context));
+}
+
+/** @param base reviews only the entries that relate to the changes since this commit */
+async function collectFindings(base: string | undefined, context: CommandContext) {
+  const { io } = context;
   const paths = requireCurrentProject(context);
-  const { diff, markdown } = options;
-  if (diff === undefined && markdown === true) throw new HubError('usage', '--markdown requires --diff.');
-  const readerPaths = await syncBeforeRead(paths, io, diff === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS);
+  const readerPaths = await syncBeforeRead(paths, io, base === undefined ? undefined : DIFF_SYNC_TIMEOUT_MS);
   const scope = {
     project: await resolveProjectName(paths, context),
     reader: readerPaths,
     env: io.env,
     onWarning: createNoticePrinter(io),
   };
-  const findings =
-    diff === undefined
-      ? await reviewProject(paths, scope, new Date())
-      : await reviewDiff(paths, diff === true ? 'HEAD' : diff, scope);
-  if (markdown !== true) printFindings(findings, limit, options, context);
-  else
-    io.stdout(
-      formatDiffReview(
-        findings.map(({ entry, about }) => ({ ...entry, about, location: formatLocation(entry, context) })),
-      ),
-    );
+  return base === undefined ? reviewProject(paths, scope, new Date()) : reviewDiff(paths, base, scope);
+}
+
+/** Describes the entries that relate to the changes since a commit, for a pull request. */
+export async function formatDiffAsMarkdown(base: string, context: CommandContext): Promise<string> {
+  const findings = await collectFindings(base, context);
+  return formatDiffReview(
+    findings.map(({ entry, about }) => ({ ...entry, about, location: formatLocation(entry, context) })),
+  );
 }
 
 function printFindings(

@@ -1,7 +1,9 @@
 /** Hub operations shared by commands and the MCP server. Loaded only for connected projects. */
 import { EventEmitter, once } from 'node:events';
 import { flagEntry } from '../../core/client/retract/flag-and-retract';
-import { isShortPause } from '../../core/client/outbox/send-outbox';
+import { catchUp, type CatchUpResult } from '../../core/client/cache/catch-up';
+import { assertNotTracked } from '../../core/client/project/hub-directory';
+import { projectPaths } from '../../core/client/project/project-directory';
 import type { CacheFreshness } from '../../core/client/query/knowledge-base';
 import { SyncClient } from '../../core/client/cache/sync-client';
 import type { EntryName, FlagChange } from '../../core/entry/entry';
@@ -23,65 +25,21 @@ export async function flagSharedEntry(
   await trySync(projectDir, io);
 }
 
-/**
- * Whether there is nothing more to send for now. Also true if the hub is rejecting writes, because it may continue to
- * do so for a long time.
- */
-const isSendingFinished = ({ outbox, outboxError }: SyncSnapshot): boolean =>
-  outbox === 0 || (outboxError !== undefined && !isShortPause(outboxError));
-
 type SyncIo = Pick<ProgramIo, 'env' | 'stderr'>;
 
-/**
- * Runs a sync client until it is up to date.
- * @param onProgress receives progress updates. Only commands that need a quick result pass this callback, so the
- * function doesn't wait for the closing handshake when it is set.
- * @param isReceiveOnly whether to receive entries without sending pending ones
- */
-export async function syncOnce(
-  projectDir: string,
-  io: SyncIo & Pick<ProgramIo, 'stderrIsTty'>,
-  signal: AbortSignal,
-  onProgress?: (snapshot: SyncSnapshot) => void,
-  isReceiveOnly = false,
-) {
-  const isBrief = onProgress !== undefined;
-  let receivedCount = 0;
-  let sharedCount = 0;
-  let client: SyncClient | undefined;
+/** Syncs for as long as it takes, and shows the progress. */
+export async function syncOnce(projectDir: string, io: ProgramIo): Promise<CatchUpResult> {
+  await assertNotTracked(projectPaths(projectDir));
   const progress = showProgress(io, 'Receiving');
-  const log = (message: string): void => {
-    progress.end();
-    io.stderr(`${message}\n`);
-  };
-  try {
-    const finalSnapshot = await new Promise<SyncSnapshot>((resolve, reject) => {
-      client = new SyncClient({
-        projectDir,
-        env: io.env,
-        isBrief,
-        isReader: isReceiveOnly,
-        log,
-        onEntries: (entries) => (receivedCount += entries.length),
-        onShared: (outcome) => (sharedCount += outcome.sharedResults.length),
-        onChange: (snapshot) => {
-          onProgress?.(snapshot);
-          progress.update(snapshot.cursor?.sequence ?? 0, snapshot.head?.sequence ?? 0);
-          if (snapshot.phase === 'live' && (isReceiveOnly || isSendingFinished(snapshot))) resolve(snapshot);
-          if (snapshot.phase === 'waiting' || snapshot.phase === 'stopped')
-            reject(snapshot.lastError ?? new HubError('unreachable', 'The hub is unreachable.'));
-        },
-      });
-      const interruptError = new HubError('going_away', 'Interrupted.');
-      const stop = (): void => reject(signal.reason instanceof HubError ? signal.reason : interruptError);
-      signal.addEventListener('abort', stop, { once: true });
-      client.start();
-    });
-    return { received: receivedCount, shared: sharedCount, snapshot: finalSnapshot };
-  } finally {
-    progress.end();
-    await client?.close(isBrief ? 0 : undefined);
-  }
+  return catchUp(projectDir, {
+    env: io.env,
+    signal: io.signal,
+    log: (message) => {
+      progress.end();
+      io.stderr(`${message}\n`);
+    },
+    onProgress: ({ cursor, head }) => progress.update(cursor?.sequence ?? 0, head?.sequence ?? 0),
+  }).finally(progress.end);
 }
 
 /** The default timeout, which allows for a large backlog. */
@@ -111,13 +69,14 @@ export async function trySync(
       timeoutMessage = `Synced only up to #${cursor.sequence} of #${head.sequence}. Run "ctx sync" to get the rest.`;
   };
   try {
-    return await syncOnce(
-      projectDir,
-      { env, stderr, stderrIsTty: false },
-      timeoutController.signal,
+    return await catchUp(projectDir, {
+      env,
+      signal: timeoutController.signal,
+      log: (message) => stderr(`${message}\n`),
       onProgress,
-      isReceiveOnly,
-    );
+      isReader: isReceiveOnly,
+      closeGraceMs: 0,
+    });
   } catch (error) {
     return { failure: asHubError(error).message, isTimeout: timeoutController.signal.aborted };
   } finally {

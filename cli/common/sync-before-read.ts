@@ -14,6 +14,7 @@ import { Outbox } from '../../core/client/outbox/outbox';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import {
   LIVE_MARKER_INTERVAL_MS,
+  getBackoffPath,
   getLiveMarkerPath,
   readSyncProgress,
   getCachePath,
@@ -77,7 +78,7 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
   const connection = await readConnection(paths, io.env).catch(() => undefined);
   if (connection === undefined && isConnectedElsewhere(paths, io.env)) await printMissingConnection(paths, io);
   if (connection === undefined || (await isSyncedByAnotherProcess(paths, io.env, connection))) return paths;
-  const backoffFile = `${getCachePath(io.env, connection)}-away`;
+  const backoffFile = getBackoffPath(io.env, connection);
   let failure = isRecent(backoffFile, BACKOFF_MS) ? fs.readFileSync(backoffFile, 'utf8') : undefined;
   if (failure === undefined) {
     // Ignore errors here, because the sync below reports them.

@@ -1,36 +1,31 @@
 /** Describes a rule update for its pull request, and decides whether the update may merge without a review. */
-import * as z from 'zod';
 import { isInstructionFile } from '../rules/agent-block';
 import { FOLLOWED_RULES_DIR } from '../rules/model';
 import { defuseForHost, formatHostList, quoteForHost } from './host-markdown';
 
-const changeSchema = z.object({
-  kind: z.enum(['added', 'changed', 'renamed', 'removed']),
-  rule: z.string(),
-  previous_rule: z.string().nullable(),
-  title: z.string().nullable(),
-  author: z.string().nullable(),
-  reason: z.string().nullable(),
-  changes_fix: z.boolean().optional(),
-});
-
-const sourceSchema = z.object({
-  name: z.string(),
-  changed: z.boolean(),
-  reviewed: z.boolean(),
-  changes: z.array(changeSchema),
-  flags: z.array(z.object({ rule: z.string(), kind: z.string(), reason: z.string() })),
-  warnings: z.array(z.string()),
-});
-
-/** The fields that we need from the JSON output of `ctx rules update`. */
-export const ruleUpdateOutputSchema = z.object({ sources: z.array(sourceSchema) });
+/** A source's update, with the field names in the JSON output of `ctx rules update`. */
+export interface SourceUpdate {
+  readonly name: string;
+  readonly changed: boolean;
+  readonly reviewed: boolean;
+  readonly changes: readonly {
+    readonly kind: 'added' | 'changed' | 'renamed' | 'removed';
+    readonly rule: string;
+    readonly previous_rule: string | null;
+    readonly title: string | null;
+    readonly author: string | null;
+    readonly reason: string | null;
+    readonly changes_fix?: boolean;
+  }[];
+  readonly flags: readonly { readonly rule: string; readonly kind: string; readonly reason: string }[];
+  readonly warnings: readonly string[];
+}
 
 export interface ProposedUpdate {
   /** The project's folder relative to the repository root, or '' for the root. */
   readonly folder: string;
   /** The sources whose pinned file changed. */
-  readonly sources: readonly z.infer<typeof sourceSchema>[];
+  readonly sources: readonly SourceUpdate[];
   /** The changed files, relative to the project. */
   readonly files: readonly string[];
   /** Identifies the proposed content, regardless of the commit that it's based on. */

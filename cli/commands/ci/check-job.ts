@@ -10,6 +10,7 @@ import { findCommittedProject } from '../../../core/client/rules/committed-proje
 import { userHome } from '../../../core/machine/files/platform';
 import { syncStickyComment } from '../../ci/sticky-comment';
 import { type CommandContext, requireCurrentProject } from '../command-context';
+import { formatDiffAsMarkdown } from '../review-entries';
 import {
   type CheckReport,
   countCheckFindings,
@@ -23,7 +24,7 @@ import {
 import { createPathRebaser } from '../rules/project-paths';
 import { buildCheckReport, getCheckExitCode } from '../rules/run-check';
 import { summarizeWeakenings } from '../rules/weakening-report';
-import { captureCommand, type CiJob, joinHubForJob, runCiJob } from './job';
+import { type CiJob, joinHubForJob, runCiJob } from './job';
 
 export interface CheckJobOptions {
   readonly strict?: boolean;
@@ -76,7 +77,10 @@ async function describeRelatedEntries(job: CiJob, base: string): Promise<string>
   await joinHubForJob(job, 'read').catch(
     onHubError(({ message }) => job.warn(`Skipped entries from other projects. ${message}`)),
   );
-  return (await captureCommand(job, ['review', '--diff', base, '--markdown'])).output.trim();
+  const markdown = await formatDiffAsMarkdown(base, job).catch(
+    onHubError(({ message }) => job.warn(`Skipped related entries. ${message}`)),
+  );
+  return markdown?.trim() ?? '';
 }
 
 async function postComment(

@@ -138,13 +138,3 @@ export async function requireDefaultBranch({ host }: CiJob): Promise<string> {
   if (host.branch === branch) return branch;
   throw new HubError('config', `This job runs only on the default branch, ${sanitizeLine(branch)}.`);
 }
-
-/** Runs another command, and returns its standard output instead of printing it. */
-export async function captureCommand(
-  { run, io }: Pick<CommandContext, 'run' | 'io'>,
-  args: readonly string[],
-): Promise<{ readonly code: number; readonly output: string }> {
-  let output = '';
-  const code = await run(args, { ...io, stdout: (text) => void (output += text) });
-  return { code, output };
-}

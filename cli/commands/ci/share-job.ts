@@ -2,6 +2,7 @@
 import { HubError } from '../../../core/base/errors';
 import { getShareSecretName } from '../../../core/ci/project-slug';
 import type { CommandContext } from '../command-context';
+import { runShare } from '../connection/share';
 import { type CiJob, createMissingSecretError, joinHubForJob, requireDefaultBranch, runCiJob } from './job';
 
 async function shareMergedEntries(job: CiJob): Promise<void> {
@@ -15,7 +16,7 @@ async function shareMergedEntries(job: CiJob): Promise<void> {
   const secretName = getShareSecretName(projectSuffix);
   const isJoined = await joinHubForJob(job, 'share', host.getShareVariable(secretName));
   if (!isJoined) throw createMissingSecretError(job, secretName, 'a repository token');
-  job.exit.code = await job.run(['share', '--merged'], job.io);
+  job.exit.code = await runShare(undefined, undefined, { merged: true }, job);
 }
 
 export const runShareJob = (context: CommandContext): Promise<void> =>

@@ -1,12 +1,7 @@
 /** `ctx ci update` runs `ctx rules update` on the default branch, and proposes the result. */
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
-import {
-  formatRuleChanges,
-  formatUpdateTitle,
-  type ProposedUpdate,
-  ruleUpdateOutputSchema,
-} from '../../../core/ci/update-description';
+import { formatRuleChanges, formatUpdateTitle, type ProposedUpdate } from '../../../core/ci/update-description';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
 import type { Env } from '../../../core/machine/files/platform';
@@ -16,14 +11,9 @@ import { readCiVariable } from '../../ci/ci-variables';
 import { commitUpdate, fetchUpdateBranch, fingerprintUpdate } from '../../ci/update-commit';
 import { sanitizeLine } from '../../common/output';
 import type { CommandContext } from '../command-context';
-import {
-  captureCommand,
-  type CiJob,
-  createMissingSecretError,
-  joinHubForJob,
-  requireDefaultBranch,
-  runCiJob,
-} from './job';
+import { applySourceUpdates, finishUpdate } from '../rules/follow';
+import { toUpdateJson } from '../rules/update-report';
+import { type CiJob, createMissingSecretError, joinHubForJob, requireDefaultBranch, runCiJob } from './job';
 import { syncUpdatePullRequest, type UpdateOutcome } from './update-pull-request';
 
 export interface UpdateJobOptions {
@@ -85,17 +75,13 @@ async function proposeUpdate(options: UpdateJobOptions, job: CiJob): Promise<voi
   if (usesHub && !(await joinHubForJob(job, 'read'))) {
     throw createMissingSecretError(job, 'CTX_JOIN', 'a read-only hub token to fetch rules from the hub');
   }
-  const { code: exitCode, output } = await captureCommand({ ...job, io: { ...io, env: getSourceEnv(job) } }, [
-    'rules',
-    'update',
-    '--json',
-  ]);
-  job.exit.code = exitCode;
-  if (exitCode !== 0) return;
+  const sourceContext = { ...job, io: { ...io, env: getSourceEnv(job) } };
+  const result = await applySourceUpdates([], {}, sourceContext);
+  await finishUpdate(result, {}, sourceContext);
 
   const changedFiles = (await checkout.listDirtyFiles()).filter((file) => !unrelatedFiles.has(file));
   const files = changedFiles.map((file) => toProjectFile(job, file));
-  const sources = ruleUpdateOutputSchema.parse(JSON.parse(output)).sources.filter((source) => source.changed);
+  const sources = result.updates.map(toUpdateJson).filter((source) => source.changed);
   const update: ProposedUpdate = {
     folder,
     sources,

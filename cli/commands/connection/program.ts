@@ -38,7 +38,7 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   const { io } = context;
   const paths = requireCurrentProject(context);
   await requireConnection(paths, io.env);
-  const { received: receivedCount, shared: sharedCount, snapshot } = await syncOnce(paths.root, io, io.signal);
+  const { received: receivedCount, shared: sharedCount, snapshot } = await syncOnce(paths.root, io);
   // The sync has already sent the pending entries and explained why this client can't receive entries yet.
   if (snapshot.isAwaitingApproval === true) {
     const message = `Nothing received, ${sharedCount} sent. An operator has not approved this client yet.`;

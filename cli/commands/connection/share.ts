@@ -11,6 +11,7 @@ import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
 import type { LocalChanges } from '../../../core/client/changes/local-changes';
 import { startBackfill } from '../../../core/client/outbox/backfill-marker';
+import { Outbox } from '../../../core/client/outbox/outbox';
 import {
   type PlanContext,
   planEditShare,
@@ -18,7 +19,7 @@ import {
   planRuleShare,
   planShareById,
 } from '../../../core/client/publish/plan-share';
-import { shareEntries, shareInBulk } from '../../../core/client/publish/share';
+import { share, shareEntries } from '../../../core/client/publish/share';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import {
@@ -46,6 +47,7 @@ import {
   pluralize,
   sanitizeLine,
 } from '../../common/output';
+import { toShareOptions } from '../../common/share-options';
 import { includeImportChanges, refreshImports } from '../../import/merged-imports';
 import { findStaleSources, listStaleSources } from '../../import/stale-imports';
 import { type CommandContext, requireCurrentProject } from '../command-context';
@@ -78,7 +80,7 @@ type ShareContext = SendContext & PlanContext;
 const CI_SYNC_TIMEOUT_MS = 60_000;
 
 /** @returns the exit code, like every function that it calls to share something */
-async function runShare(
+export async function runShare(
   type: string | undefined,
   content: string | undefined,
   flags: ShareFlags,
@@ -88,8 +90,11 @@ async function runShare(
   const { id, from: sourceFile, changed, rules, merged, replace, dryRun } = flags;
   const paths = requireCurrentProject({ io });
   const sendContext = { projectDir: paths.root, flags, io };
-  if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged) === undefined)
+  if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged) === undefined) {
+    // With queued entries, the error also says how many are pending.
+    if ((await new Outbox(ensureHubFolder(paths, io.env)).count()) === 0) await requireConnection(paths, io.env);
     return sendAndPrintTotals([], sendContext);
+  }
 
   const { project } = await requireConnection(paths, io.env);
   const printWarningPreview = (title: string, warning: string): void =>
@@ -113,13 +118,15 @@ async function runShare(
 /** @throws HubError `usage` if the options conflict */
 function checkFlags(
   type: string | undefined,
-  { id, from, changed, rules, merged, pending, dryRun, allowSecret }: ShareFlags,
+  { id, from, changed, rules, merged, pending, replace, dryRun, allowSecret }: ShareFlags,
 ): void {
   if ([type, id, from, changed, rules, merged, pending].filter((mode) => mode !== undefined).length > 1)
     throw new HubError(
       'usage',
       'Use only one of <type> <content>, --id, --from, --changed, --rules, --merged or --pending.',
     );
+  if (replace === true && id === undefined)
+    throw new HubError('usage', '--replace overwrites one entry, so it requires --id: ctx share --id <id> --replace');
   if (dryRun === true && (from ?? changed ?? rules ?? merged) === undefined)
     throw new HubError('usage', '--dry-run requires --from, --changed, --rules or --merged.');
   if (allowSecret === true && (type ?? id ?? from ?? changed) === undefined)
@@ -218,7 +225,6 @@ async function createEntry(type: string, content: string | undefined, io: Progra
     type: parseType(type),
     content: normalizeContent(text),
     timestamp: new Date().toISOString(),
-    meta: { tool: 'ctx' },
   };
   checkPublishedEntry(entry);
   return entry;
@@ -243,8 +249,7 @@ async function sendAndPrintOutcomes(
   { projectDir, flags, io }: SendContext,
   jsonFields = {},
 ): Promise<number> {
-  const options = { env: io.env, signal: io.signal, onNotice: createNoticePrinter(io) };
-  const outcomes = await shareEntries(projectDir, applyAllowSecret(entries, flags), options);
+  const outcomes = await shareEntries(projectDir, applyAllowSecret(entries, flags), toShareOptions(io));
   if (flags.json !== true) return reportShares(outcomes, io);
   io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...jsonFields }));
   return getShareExitCode(outcomes);
@@ -255,17 +260,17 @@ async function sendAndPrintTotals(
   { projectDir, flags, io }: SendContext,
 ): Promise<number> {
   const progress = showProgress(io, 'Publishing');
-  const result = await shareInBulk(projectDir, applyAllowSecret(entries, flags), {
-    env: io.env,
-    signal: io.signal,
-    onNotice: createNoticePrinter(io),
-    onProgress: progress.update,
-    onRateLimit: (sharedCount) => {
-      progress.end();
-      io.stderr(`The hub asked to slow down. ${sharedCount} shared so far.\n`);
-    },
-  }).finally(progress.end);
-  const { wasOutboxEmpty, sharedCount, pendingCount, rejections, sendError } = result;
+  const onRateLimit = (sharedCount: number): void => {
+    progress.end();
+    io.stderr(`The hub asked to slow down. ${sharedCount} shared so far.\n`);
+  };
+  // A file's entries keep the tool that wrote them.
+  const options = { ...toShareOptions(io), ...(flags.from !== undefined && { tool: undefined }) };
+  const { sharedCount, pendingCount, rejections, sendError } = await share(
+    projectDir,
+    applyAllowSecret(entries, flags),
+    { ...options, bulk: { onProgress: progress.update, onRateLimit } },
+  ).finally(progress.end);
   if (sendError !== undefined) {
     const subject = pluralize(pendingCount, 'entry is', 'entries are');
     io.stderr(`ctx: ${subject} still pending (${sendError.code}): ${sendError.message}\n`);
@@ -276,7 +281,7 @@ async function sendAndPrintTotals(
     code: error.code,
     reason: error.message,
   }));
-  const isIdle = wasOutboxEmpty && rejections.length === 0;
+  const isIdle = entries.length + sharedCount + rejections.length === 0;
   const text = isIdle ? 'The outbox is empty\n' : `Shared ${pluralize(sharedCount, 'entry', 'entries')}\n`;
   printResult(flags, io, 'published', { shared: sharedCount, refused: jsonRejections, waiting: pendingCount }, text);
   for (const { id, code, reason } of jsonRejections) io.stderr(`ctx: entry ${id} was rejected (${code}): ${reason}\n`);

@@ -158,9 +158,20 @@ async function prepareAllUpdates(sources: readonly RuleSource[], context: FetchC
   throw new HubError(failures[0].code, [...failures.map(({ message }) => message), ...advice].join('\nctx: '));
 }
 
-export async function updateSources(names: readonly string[], options: UpdateOptions, context: CommandContext) {
+interface UpdateResult {
+  readonly updates: readonly PreparedUpdate[];
+  /** The files that were written or, with `--check`, are out of date. */
+  readonly files: readonly string[];
+  readonly problems: readonly HubError[];
+}
+
+/** Fetches the sources and writes the generated files. Call {@link finishUpdate} afterward. */
+export async function applySourceUpdates(
+  names: readonly string[],
+  { check: isCheckOnly = false, offline: isOffline = false }: UpdateOptions,
+  context: CommandContext,
+): Promise<UpdateResult> {
   const { io } = context;
-  const { check: isCheckOnly = false, offline: isOffline = false } = options;
   const fetchContext = toFetchContext(context);
   const { root } = fetchContext.paths;
   const config = requireValidConfig(root);
@@ -179,8 +190,32 @@ export async function updateSources(names: readonly string[], options: UpdateOpt
       problems: indexUpdate?.problems ?? [],
     };
   };
-  const { files, problems } = await (isCheckOnly ? applyUpdates() : withRulesLock(fetchContext.paths, applyUpdates));
+  return { updates, ...(await (isCheckOnly ? applyUpdates() : withRulesLock(fetchContext.paths, applyUpdates))) };
+}
 
+/** Prints the warnings, and tells the sources' owners what the project follows. @throws HubError the first problem */
+export async function finishUpdate(
+  result: UpdateResult,
+  options: UpdateOptions,
+  context: CommandContext,
+): Promise<void> {
+  const { io } = context;
+  const fetchContext = toFetchContext(context);
+  const { root } = fetchContext.paths;
+  printWarnings(io, [
+    ...result.updates.flatMap(listUpdateWarnings),
+    ...listRuleSetWarnings(root),
+    ...listStaleGeneratedFiles(root),
+  ]);
+  if (options.check !== true && options.offline !== true) printWarnings(io, await reportAdoption(fetchContext));
+  if (result.problems[0] !== undefined) throw result.problems[0];
+}
+
+export async function updateSources(names: readonly string[], options: UpdateOptions, context: CommandContext) {
+  const { io } = context;
+  const { check: isCheckOnly = false, offline: isOffline = false } = options;
+  const result = await applySourceUpdates(names, options, context);
+  const { updates, files, problems } = result;
   const outOfDateMessage = `Out of date: ${files.join(', ')}. Run "ctx rules update${isOffline ? ' --offline' : ''}".`;
   const upToDateLines = problems.length > 0 || updates.length > 0 ? [] : ['The generated rule files are up to date'];
   const summary = files.length === 0 ? upToDateLines : isCheckOnly ? [outOfDateMessage] : formatWrittenFiles(files);
@@ -191,12 +226,6 @@ export async function updateSources(names: readonly string[], options: UpdateOpt
     files,
   };
   printResult(options, io, 'rules_updated', json, toSafeLines([...updates.flatMap(formatUpdate), ...summary]));
-  printWarnings(io, [
-    ...updates.flatMap(listUpdateWarnings),
-    ...listRuleSetWarnings(root),
-    ...listStaleGeneratedFiles(root),
-  ]);
-  if (!isCheckOnly && !isOffline) printWarnings(io, await reportAdoption(fetchContext));
-  if (problems[0] !== undefined) throw problems[0];
+  await finishUpdate(result, options, context);
   if (isCheckOnly && files.length > 0) context.exit.code = 1;
 }

@@ -1,5 +1,6 @@
 /** Formats the changes made by a rule update. All text from a rule source is untrusted. */
 import { pluralize } from '../../../core/base/units';
+import type { SourceUpdate } from '../../../core/ci/update-description';
 import type { PreparedUpdate } from '../../../core/client/follow/update-sources';
 import { formatFlag } from '../../../core/entry/untrusted-text';
 import { isUnreviewedUpdate, listUpdateWarnings, REMOVAL_NOTES, UNREVIEWED_NOTE } from '../../../core/rules/describe';
@@ -55,7 +56,7 @@ export function formatUpdate(update: PreparedUpdate): string[] {
   ];
 }
 
-export function toUpdateJson(update: PreparedUpdate): object {
+export function toUpdateJson(update: PreparedUpdate): SourceUpdate & Readonly<Record<string, unknown>> {
   const { source, previous: previousSource, next: nextSource, changes, flags, text: newFileText } = update;
   return {
     name: source.name,
@@ -67,8 +68,8 @@ export function toUpdateJson(update: PreparedUpdate): object {
     rules: nextSource.rules.length,
     changes: changes.map((change) => ({
       kind: change.kind,
-      rule: (change.after ?? change.before)?.id,
-      previous_rule: change.kind === 'renamed' ? change.before?.id : null,
+      rule: (change.after ?? change.before)?.id ?? '',
+      previous_rule: change.kind === 'renamed' ? (change.before?.id ?? null) : null,
       title: getTitle(change) ?? null,
       author: change.author ?? null,
       reason: change.reason ?? null,

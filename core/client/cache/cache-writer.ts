@@ -20,7 +20,6 @@ import { accessKey } from '../../protocol/read-access';
 import type { EntriesPush, Hello } from '../../protocol/responses';
 import { type IncomingFilter, type SequencedMark, classifyIncoming } from '../../sync/validate-incoming';
 import type { Outbox } from '../outbox/outbox';
-import { assertNotTracked } from '../project/hub-directory';
 import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { HubSession, FeedFilter } from '../transport/hub-session';
@@ -51,8 +50,6 @@ export interface CacheListener {
   /** Called when the project switches to another database, which means that displayed entries must be reloaded. */
   readonly onCacheReplaced?: (() => void) | undefined;
   readonly journal?: Journal | undefined;
-  /** Set by short-lived commands that only fetch new entries. These update the export only if entries arrive. */
-  readonly isBrief?: boolean | undefined;
   /** A fixed delay before each export. By default, the delay grows with the cost of the last export. */
   readonly exportDelayMs?: number | undefined;
 }
@@ -95,8 +92,7 @@ export class CacheWriter {
   }
 
   static async open(options: CacheWriterOptions): Promise<CacheWriter> {
-    const { folder, env, connection, isBrief = false, log } = options;
-    if (!isBrief) await assertNotTracked(folder.project);
+    const { folder, env, connection, log } = options;
     const writer = new CacheWriter(options, await openProjectCache(folder, env, connection, log));
     const { ledger, exporter } = writer;
     await ledger.load();

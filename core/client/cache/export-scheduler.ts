@@ -22,7 +22,6 @@ interface ExportSource {
 interface SchedulerOptions {
   readonly folder: HubFolder;
   readonly log: (message: string) => void;
-  readonly isBrief?: boolean | undefined;
   readonly exportDelayMs?: number | undefined;
 }
 
@@ -30,6 +29,7 @@ export class ExportScheduler {
   /** The position of the export that is on disk or being written. */
   exportedPosition: string | undefined;
   private readonly staleTypes = new Set<EntryType>();
+  private hasCheckedGit = false;
   private needsSweep = false;
   private readonly queue = new SerialQueue();
   private timer: NodeJS.Timeout | undefined;
@@ -78,8 +78,9 @@ export class ExportScheduler {
     if (types.length === 0 && (position === this.exportedPosition || !isAuthorized)) return;
     this.exportedPosition = position;
     const startCpuUsage = process.cpuUsage();
-    const { folder, isBrief = false } = this.options;
-    if (isBrief) await assertNotTracked(folder.project);
+    const { folder } = this.options;
+    if (!this.hasCheckedGit) await assertNotTracked(folder.project);
+    this.hasCheckedGit = true;
     await writeExport(folder, this.getSource().cache, types, position).catch((error: unknown) => {
       for (const type of types) this.staleTypes.add(type);
       throw error;

@@ -59,6 +59,9 @@ export function getCachePath(env: Env, connection: Connection): string {
   ]);
 }
 
+/** Returns the path of a file that records a recent timeout, so that other commands don't wait for the hub too. */
+export const getBackoffPath = (env: Env, connection: Connection): string => `${getCachePath(env, connection)}-away`;
+
 /**
  * Returns the path of a heartbeat file that is written every few seconds while a process listens to the hub. Each token
  * has its own file, because another project's session doesn't prove that this project still has read access.

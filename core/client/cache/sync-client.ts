@@ -9,42 +9,18 @@
  * - `stopped`: the client was permanently rejected at every address, or its local files are unusable.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { type ErrorCode, HubError } from '../../base/errors';
-import { REQUEST_TIMEOUT_MS } from '../../base/limits';
-import type { Random } from '../../base/program-io';
+import { HubError } from '../../base/errors';
 import { SerialQueue } from '../../base/serial-queue';
 import { asHubError } from '../../machine/files/file-errors';
 import { watchFiles } from '../../machine/files/file-watch';
-import type { BatchOutcome } from '../../sync/outbox-batches';
 import { pickBackoffMs, HEALTHY_AFTER_MS } from '../../sync/reconnect-backoff';
 import type { SyncSnapshot } from '../../sync/sync-state';
-import { BackgroundSender, MAX_TIMER_MS } from '../outbox/background-sender';
-import { Outbox } from '../outbox/outbox';
-import { type Ledger, readLedger } from '../outbox/share-ledger';
-import { projectPaths } from '../project/project-directory';
-import type { Connection } from '../state/connection-file';
-import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
+import { MAX_TIMER_MS } from '../outbox/background-sender';
+import { assertNotTracked } from '../project/hub-directory';
 import { joinedHubsPath } from '../state/joined-hubs';
-import { listAddresses, openFirstReachable, filterUsableAddresses } from '../transport/address-failover';
-import type { HubSession } from '../transport/hub-session';
-import { ActiveConnection, getConnectionKey } from './active-connection';
-import { CacheWriter, type CacheListener } from './cache-writer';
 import { updateLiveMarker } from './live-marker';
 import { LIVE_MARKER_INTERVAL_MS } from './project-cache';
-import { SyncSession } from './sync-session';
-import { SyncStatus } from './sync-status';
-import { openWithRenewal } from '../transport/sign-in-renewal';
-
-export interface SyncClientOptions extends CacheListener {
-  readonly projectDir: string;
-  readonly onChange: (snapshot: SyncSnapshot) => void;
-  /** Receives a message when another user starts sharing under this project's name. Defaults to `log`. */
-  readonly onSharing?: ((message: string) => void) | undefined;
-  readonly onShared?: ((outcome: BatchOutcome) => void) | undefined;
-  /** If true, the client only receives entries and never sends queued ones. */
-  readonly isReader?: boolean | undefined;
-  readonly random?: Random | undefined;
-}
+import { type SessionFailure, SyncConnector, type SyncOptions } from './sync-connector';
 
 /**
  * How long to wait for a new token. When a project registers again, the hub revokes the old token just before the new
@@ -52,34 +28,11 @@ export interface SyncClientOptions extends CacheListener {
  */
 const REPLACED_TOKEN_GRACE_MS = 2_000;
 
-/** Errors that can't be fixed by retrying the same address. */
-const PERMANENT_ERROR_CODES: ReadonlySet<ErrorCode> = new Set([
-  'unauthenticated',
-  'forbidden',
-  'unsupported_version',
-  'config',
-  'usage',
-]);
-
-const isPermanentError = ({ code }: HubError): boolean => PERMANENT_ERROR_CODES.has(code);
-
-type AttemptResult =
-  | 'reconnect now'
-  | { readonly kind: 'file error' | 'session lost' | 'rejected'; readonly error: HubError };
+type AttemptResult = 'reconnect now' | SessionFailure | { readonly kind: 'file error'; readonly error: HubError };
 
 export class SyncClient {
-  private readonly folder: HubFolder;
-  private readonly random: Random;
-  private readonly outbox: Outbox;
-  private readonly sender: BackgroundSender;
-  private readonly connection: ActiveConnection;
-  private readonly status = new SyncStatus(
-    () => this.notifyChange(),
-    () => this.refreshLiveMarker(),
-  );
-  private writer: CacheWriter | undefined;
-  private session: HubSession | undefined;
-  private preferredAddresses: readonly string[] = [];
+  private readonly connector: SyncConnector;
+  private hasCheckedGit = false;
   /** Aborted when the client is closed or its connection is replaced. */
   private attemptController = new AbortController();
   /**
@@ -93,26 +46,27 @@ export class SyncClient {
   private runTask: Promise<void> | undefined;
   private closeTask: Promise<void> | undefined;
 
-  constructor(private readonly options: SyncClientOptions) {
-    const { env, log, onShared, projectDir, random = Math.random } = options;
-    this.folder = ensureHubFolder(projectPaths(projectDir), env);
-    this.random = random;
-    this.connection = new ActiveConnection(this.folder);
-    this.outbox = new Outbox(this.folder, { onNotice: log });
-    this.sender = new BackgroundSender({
-      outbox: this.outbox,
-      random,
-      log,
-      onShared: (outcome) => onShared?.(outcome),
-      onChange: () => this.notifyChange(),
+  constructor(private readonly options: SyncOptions) {
+    this.connector = new SyncConnector(options, {
+      onLive: () => this.refreshLiveMarker(),
+      onSessionEnd: () => {
+        // The session has served the requests so far, so they must not skip the backoff.
+        this.backoffController = new AbortController();
+        this.refreshLiveMarker();
+      },
+      onTokenRejected: async (signal) => {
+        // Wait briefly, in case the connection is being replaced.
+        await delay(REPLACED_TOKEN_GRACE_MS, undefined, { signal }).catch(() => undefined);
+        await this.handleFileChange();
+      },
     });
   }
 
   /** Starts the client. Errors are reported in the client's snapshot instead of being thrown. */
   start(): void {
-    const { env, isBrief = false, log } = this.options;
-    const { outbox, connection } = this.folder;
-    if (!isBrief && this.stopWatching === undefined) {
+    const { env, log } = this.options;
+    const { outbox, connection } = this.connector.folder;
+    if (this.stopWatching === undefined) {
       // Also watch the list of joined hubs, which is updated when the hub moves to a new address.
       this.stopWatching = watchFiles([outbox.file, connection.file, joinedHubsPath(env)], () => {
         this.fileChangeQueue
@@ -128,12 +82,12 @@ export class SyncClient {
    * Sends the queued entries. If the client is waiting to reconnect or has failed to start, it connects immediately.
    */
   flush(): void {
-    this.sender.wake();
+    this.connector.sender.wake();
     this.backoffController.abort();
   }
 
   snapshot(): SyncSnapshot {
-    return { ...this.status.state, outbox: this.sender.pendingCount, outboxError: this.sender.lastError };
+    return this.connector.snapshot();
   }
 
   /**
@@ -147,11 +101,8 @@ export class SyncClient {
   private async shutDown(graceMs: number | undefined): Promise<void> {
     this.stopWatching?.();
     clearInterval(this.liveMarkerTimer);
-    const sessionCloseTask = this.session?.close(graceMs);
-    this.attemptController.abort(new HubError('going_away', 'The client was closed.'));
-    await Promise.all([sessionCloseTask, this.sender.sendTask, this.runTask]);
-    await this.fileChangeQueue.settled();
-    await this.writer?.close();
+    const remainingWork = this.runTask?.then(() => this.fileChangeQueue.settled());
+    await this.connector.close(this.attemptController, remainingWork, graceMs);
   }
 
   private async run(): Promise<void> {
@@ -166,10 +117,14 @@ export class SyncClient {
       if (result === 'reconnect now' || signal.aborted) continue;
       if (performance.now() - startMs >= HEALTHY_AFTER_MS) failureCount = 0;
       const { kind, error } = result;
-      const backoffMs = Math.max(pickBackoffMs(failureCount++, this.random), error.retryAfterMs ?? 0);
-      if (kind === 'session lost') this.status.update({ phase: 'waiting', lastError: error, retryInMs: backoffMs });
+      const backoffMs = Math.max(
+        pickBackoffMs(failureCount++, this.options.random ?? Math.random),
+        error.retryAfterMs ?? 0,
+      );
+      if (kind === 'session lost')
+        this.connector.status.update({ phase: 'waiting', lastError: error, retryInMs: backoffMs });
       else
-        this.status.update({
+        this.connector.status.update({
           phase: 'stopped',
           lastError: error,
           ...(kind === 'file error' && { address: undefined }),
@@ -179,108 +134,29 @@ export class SyncClient {
       const [delayMs, wakeSignals] =
         kind === 'rejected' ? [MAX_TIMER_MS, [signal]] : [backoffMs, [signal, this.backoffController.signal]];
       await delay(delayMs, undefined, { signal: AbortSignal.any(wakeSignals) }).catch(() => undefined);
-      this.status.updateSilently({ retryInMs: undefined });
+      this.connector.status.updateSilently({ retryInMs: undefined });
     }
   }
 
-  /** Opens a session and uses it until it ends. @throws HubError if the project's files are unusable */
+  /** @throws HubError if the project's files are unusable */
   private async connect(signal: AbortSignal): Promise<AttemptResult> {
-    const { writer, connection } = await this.openWriter();
-    await this.sender.recount();
-    await this.sender.sendTask;
-    // Read the ledger before opening the session. This guarantees that the hub acknowledged every ledger entry before
-    // sending its `hello`.
-    const ledger = await readLedger(this.folder);
-    const addresses = [...new Set([...this.preferredAddresses, ...listAddresses(connection)])];
-    this.status.update({ phase: 'connecting', address: addresses[0], cursor: writer.cursor });
-    const failures: HubError[] = [];
-    const openHubSession = (): Promise<HubSession> =>
-      openFirstReachable(addresses, connection, REQUEST_TIMEOUT_MS, signal, (failure) => failures.push(failure));
-    const session = await openWithRenewal({ env: this.options.env, signal }, connection, openHubSession).catch(
-      asHubError,
-    );
-    const result = session instanceof HubError ? session : await this.useSession(session, writer, ledger, signal);
-    if (result === 'reconnect now') return result;
-    // Another node may still accept this client.
-    const isPermanent =
-      session instanceof HubError
-        ? failures.every(isPermanentError)
-        : isPermanentError(result) && addresses.length === 1;
-    const isTokenRejected = result.code === 'unauthenticated';
-    if (isPermanent && isTokenRejected && this.options.isBrief !== true) {
-      // Wait briefly, in case the connection is being replaced.
-      await delay(REPLACED_TOKEN_GRACE_MS, undefined, { signal }).catch(() => undefined);
-      await this.handleFileChange();
-    }
-    if ((isTokenRejected || result.code === 'sign_in_expired') && !signal.aborted) await writer.freeze();
-    return { kind: isPermanent ? 'rejected' : 'session lost', error: result };
-  }
-
-  /** The last session's writer is reused unless the connection has changed. */
-  private async openWriter(): Promise<{ readonly writer: CacheWriter; readonly connection: Connection }> {
-    const connection = await this.connection.readForAttempt();
-    let { writer } = this;
-    if (writer === undefined || getConnectionKey(connection) !== getConnectionKey(writer.connection)) {
-      await writer?.close();
-      this.preferredAddresses = [];
-      const { folder, outbox } = this;
-      this.writer = writer = await CacheWriter.open({ ...this.options, folder, connection, outbox });
-    }
-    // Use the read limits that applied when the cached entries were received.
-    this.connection.value = { ...connection, access: writer.connection.access };
-    return { writer, connection: this.connection.value };
-  }
-
-  private async useSession(
-    session: HubSession,
-    writer: CacheWriter,
-    ledger: Ledger,
-    signal: AbortSignal,
-  ): Promise<HubError | 'reconnect now'> {
-    const { connection, status, outbox, sender } = this;
-    const { log, onSharing = log, isReader } = this.options;
-    const shouldSend = isReader !== true;
-    const syncSession = new SyncSession(session, {
-      connection,
-      status,
-      writer,
-      outbox,
-      sender,
-      shouldSend,
-      log,
-      onSharing,
-    });
-    this.session = session;
-    const failure = await syncSession.run(ledger, signal);
-    const { error, addresses } = await session.closed;
-    this.session = undefined;
-    // The session has served the requests so far, so they must not skip the backoff.
-    this.backoffController = new AbortController();
-    status.update({ phase: 'connecting' });
-    this.refreshLiveMarker();
-    await syncSession.applyTask.catch(() => undefined);
-    if (syncSession.wasCacheReset) return 'reconnect now';
-    const savedAddresses = connection.value === undefined ? [] : listAddresses(connection.value);
-    const otherAddresses = savedAddresses.filter((address) => address !== session.address);
-    this.preferredAddresses = [...filterUsableAddresses(addresses), ...otherAddresses];
-    return failure ?? error;
+    // Report this at the start, instead of when the first entry arrives.
+    if (!this.hasCheckedGit) await assertNotTracked(this.connector.folder.project);
+    this.hasCheckedGit = true;
+    return this.connector.connect(signal);
   }
 
   /** Handles a change to the outbox, the connection, its subscription or the hub's address. */
   private async handleFileChange(): Promise<void> {
-    const isSameConnection = await this.connection.matchesFile();
+    const isSameConnection = await this.connector.connection.matchesFile();
     if (!isSameConnection) this.attemptController.abort(new HubError('going_away', 'The connection was replaced.'));
-    await this.sender.recount();
+    await this.connector.sender.recount();
     if (isSameConnection) this.flush();
   }
 
-  private notifyChange(): void {
-    if (this.closeTask === undefined) this.options.onChange(this.snapshot());
-  }
-
   private refreshLiveMarker(): void {
-    const { value: connection } = this.connection;
+    const { value: connection } = this.connector.connection;
     if (connection === undefined || this.liveMarkerTimer === undefined) return;
-    updateLiveMarker(this.options.env, connection, this.status.state.phase === 'live');
+    updateLiveMarker(this.options.env, connection, this.connector.status.state.phase === 'live');
   }
 }

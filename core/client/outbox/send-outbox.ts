@@ -14,7 +14,7 @@ import { OutdatedVersions } from './outdated-versions';
 
 const LOCK_TIMEOUT_MS = 6_000;
 /** Several nodes may go down in a row while entries are being sent. */
-const MAX_CONNECTION_ATTEMPTS = 3;
+export const MAX_CONNECTION_ATTEMPTS = 3;
 /** Applies even if the hub would allow an earlier retry. */
 const MIN_PAUSE_MS = 250;
 /** If the hub asks for a longer pause, the command fails instead of blocking the terminal. */
@@ -22,6 +22,10 @@ const MAX_PAUSE_MS = 60_000;
 
 export const isShortPause = ({ code, retryAfterMs = 0 }: HubError): boolean =>
   code === 'rate_limited' && retryAfterMs <= MAX_PAUSE_MS;
+
+/** Whether another node of the same hub may do better. A node that hangs causes a timeout. */
+export const isNodeFailure = ({ code }: HubError): boolean =>
+  code === 'going_away' || code === 'unreachable' || code === 'no_leader' || code === 'timeout';
 
 interface BatchOptions {
   readonly signal: AbortSignal;
@@ -31,15 +35,12 @@ interface BatchOptions {
 }
 
 interface SendOptions extends BatchOptions {
-  /**
-   * The time until `signal` is aborted. Within that time, sending fails over to another node if its node goes down.
-   * Without a timeout, only one session is opened.
-   */
+  /** The time until `signal` is aborted, if there is a limit. */
   readonly timeoutMs?: number | undefined;
 }
 
 /**
- * Connects to the project's hub, sends the outbox and disconnects.
+ * Connects to the project's hub, sends the outbox and disconnects. Continues on another node if its node goes down.
  * @returns the error that prevented the remaining entries from being sent, if any
  * @throws HubError if no session can be opened
  */
@@ -48,19 +49,27 @@ export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<
   const { project: paths, env } = outbox.folder;
   const hasTimeout = timeoutMs !== undefined;
   const startMs = performance.now();
-  const connection = await requireConnection(paths, env);
-  const maxAttempts = hasTimeout && listAddresses(connection).length > 1 ? MAX_CONNECTION_ATTEMPTS : 1;
-  for (let attempt = 1; ; attempt++) {
+  let failedAddress: string | undefined;
+  let failureCount = 0;
+  const onBatch = (outcome: BatchOutcome): void => {
+    if (outcome.sharedResults.length > 0) failureCount = 0;
+    options.onBatch(outcome);
+  };
+  for (;;) {
+    // Read it each time, because the first session may have added the other nodes' addresses.
+    const connection = await requireConnection(paths, env);
     const connectTimeoutMs = hasTimeout ? startMs + timeoutMs - performance.now() : REQUEST_TIMEOUT_MS;
-    const error = await withSession(
-      openProjectSession({ paths, env }, connection, connectTimeoutMs, signal),
-      (session) => {
-        if (hasTimeout) signal.addEventListener('abort', () => session.terminate(), { once: true });
-        return sendBatches(session, outbox, options);
+    const { error, session } = await withSession(
+      openProjectSession({ paths, env }, connection, connectTimeoutMs, signal, failedAddress),
+      async (openSession) => {
+        if (hasTimeout) signal.addEventListener('abort', () => openSession.terminate(), { once: true });
+        return { session: openSession, error: await sendBatches(openSession, outbox, { ...options, onBatch }) };
       },
     );
-    const isNodeDown = error?.code === 'going_away' || error?.code === 'unreachable';
-    if (!isNodeDown || attempt === maxAttempts || signal.aborted) return error;
+    failedAddress = session.address;
+    const hasOtherNode = listAddresses(connection).length > 1 || session.hello.cluster.length > 1;
+    if (error === undefined || !isNodeFailure(error) || !hasOtherNode || signal.aborted) return error;
+    if (++failureCount === MAX_CONNECTION_ATTEMPTS) return error;
   }
 }
 

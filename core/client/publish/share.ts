@@ -11,7 +11,6 @@ import type { BatchOutcome, RejectedResult } from '../../sync/outbox-batches';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
-import { requireConnection } from '../state/connection-file';
 import { ensureHubFolder } from '../state/hub-folder';
 import { Outbox } from '../outbox/outbox';
 import { sendOutbox } from '../outbox/send-outbox';
@@ -41,48 +40,95 @@ export interface ShareOptions {
   readonly onNotice?: ((message: string) => void) | undefined;
 }
 
-/**
- * Shares these entries along with any that are already queued, within one timeout. Errors that occur after queueing are
- * returned as outcomes, not thrown.
- */
-export async function shareEntries(
+/** For any number of entries: sharing has no overall timeout, and waits out rate limits. */
+interface BulkOptions {
+  readonly onProgress: (sentCount: number, totalCount: number) => void;
+  /** Called before each pause that the hub asks for. */
+  readonly onRateLimit: (sharedCount: number) => void;
+}
+
+export interface ShareResult {
+  /** One outcome for each of the given entries. */
+  readonly outcomes: readonly ShareOutcome[];
+  /** This and the following fields include entries that were queued earlier. */
+  readonly sharedCount: number;
+  readonly pendingCount: number;
+  readonly rejections: readonly RejectedResult[];
+  /** The error that prevented the pending entries from being sent. */
+  readonly sendError: HubError | undefined;
+}
+
+/** Shares these entries along with any that are already queued. Errors that occur after queueing are returned. */
+export async function share(
   projectDir: string,
   entries: readonly PublishedEntry[],
-  { env, tool, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice }: ShareOptions,
-): Promise<readonly ShareOutcome[]> {
+  { env, tool, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice, bulk }: ShareOptions & { readonly bulk?: BulkOptions },
+): Promise<ShareResult> {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), env), { onNotice });
-  const outcomes = new Map<string, ShareOutcome>();
-  const recordOutcomes = ({
-    sharedResults,
-    rejectedResults,
-  }: Pick<BatchOutcome, 'sharedResults' | 'rejectedResults'>): void => {
-    for (const { entry, sequence, duplicate } of sharedResults)
-      outcomes.set(entry.id, { kind: 'shared', id: entry.id, sequence, duplicate });
-    for (const { entry, error } of rejectedResults) outcomes.set(entry.id, { kind: 'refused', id: entry.id, error });
-  };
   const stampedEntries = tool === undefined ? entries : entries.map((entry) => ({ meta: { tool }, ...entry }));
-  recordOutcomes({ sharedResults: [], rejectedResults: await queueEntries(outbox, stampedEntries) });
-  if (entries.length > 0 && outcomes.size === entries.length) return [...outcomes.values()];
+  const rejections = await queueEntries(outbox, stampedEntries);
+  const secretCount = rejections.length;
+  const totalCount = await outbox.count();
+  const sharedResults: BatchOutcome['sharedResults'][number][] = [];
+  const onBatch = (outcome: BatchOutcome): void => {
+    sharedResults.push(...outcome.sharedResults);
+    rejections.push(...outcome.rejectedResults);
+    bulk?.onProgress(sharedResults.length + rejections.length - secretCount, totalCount);
+  };
+  const send = (): Promise<HubError | undefined> => {
+    if (bulk !== undefined) {
+      const onRateLimit = (): void => bulk.onRateLimit(sharedResults.length);
+      return sendOutbox(outbox, { signal: signal ?? new AbortController().signal, onBatch, onRateLimit }).catch(
+        onHubError((error) => error),
+      );
+    }
+    const createTimeoutError = (): HubError =>
+      new HubError('timeout', `Sharing timed out after ${formatSeconds(timeoutMs)}.`, { outcome: 'unknown' });
+    return withTimeout(timeoutMs, createTimeoutError, signal, (timeoutSignal) =>
+      raceAbort(timeoutSignal, sendOutbox(outbox, { timeoutMs, signal: timeoutSignal, onBatch })),
+    ).catch(asHubError);
+  };
+  const sendError = totalCount === 0 ? undefined : await send();
+  return {
+    outcomes: await listOutcomes(outbox, entries, { sharedResults, rejectedResults: rejections }, sendError),
+    sharedCount: sharedResults.length,
+    pendingCount: await outbox.count(),
+    rejections,
+    sendError,
+  };
+}
 
-  const createTimeoutError = (): HubError =>
-    new HubError('timeout', `Sharing timed out after ${formatSeconds(timeoutMs)}.`, { outcome: 'unknown' });
-  const sendError = await withTimeout(timeoutMs, createTimeoutError, signal, (timeoutSignal) =>
-    raceAbort(timeoutSignal, sendOutbox(outbox, { timeoutMs, signal: timeoutSignal, onBatch: recordOutcomes })),
-  ).catch(asHubError);
-
+async function listOutcomes(
+  outbox: Outbox,
+  entries: readonly PublishedEntry[],
+  { sharedResults, rejectedResults }: Pick<BatchOutcome, 'sharedResults' | 'rejectedResults'>,
+  sendError: HubError | undefined,
+): Promise<readonly ShareOutcome[]> {
+  const outcomes = new Map<string, ShareOutcome>();
+  const recordRejection = ({ entry: { id }, error }: RejectedResult): void =>
+    void outcomes.set(id, { kind: 'refused', id, error });
+  rejectedResults.forEach(recordRejection);
+  for (const { entry, sequence, duplicate } of sharedResults)
+    outcomes.set(entry.id, { kind: 'shared', id: entry.id, sequence, duplicate });
   if (entries.some(({ id }) => !outcomes.has(id))) {
     // Another process may have sent these entries in the meantime.
     const pendingIds = new Set((await outbox.listPending()).map(({ id }) => id));
     const wasSettledEarlier = ({ id }: { readonly id: string }): boolean => !pendingIds.has(id) && !outcomes.has(id);
     for (const { id, sequence } of [...(await readLedger(outbox.folder)).values()].filter(wasSettledEarlier))
       outcomes.set(id, { kind: 'shared', id, sequence, duplicate: false });
-    const rejections = (await outbox.listRejected()).filter(({ entry }) => wasSettledEarlier(entry));
-    recordOutcomes({ sharedResults: [], rejectedResults: rejections });
+    (await outbox.listRejected()).filter(({ entry }) => wasSettledEarlier(entry)).forEach(recordRejection);
   }
   const reason =
     sendError ?? new HubError('unreachable', "The hub hasn't acknowledged the entry yet.", { outcome: 'unknown' });
   return entries.map(({ id }) => outcomes.get(id) ?? { kind: 'pending', id, reason });
 }
+
+/** Like {@link share}, for callers that report only on their own entries. */
+export const shareEntries = async (
+  projectDir: string,
+  entries: readonly PublishedEntry[],
+  options: ShareOptions,
+): Promise<readonly ShareOutcome[]> => (await share(projectDir, entries, options)).outcomes;
 
 export async function shareEntry(projectDir: string, entry: PublishedEntry, options: ShareOptions) {
   const [outcome] = await shareEntries(projectDir, [entry], options);
@@ -97,51 +143,6 @@ export async function shareLocalEntry(
   options: ShareOptions & VersionOptions,
 ): Promise<ShareOutcome> {
   return shareEntry(paths.root, await planEntryShare(ensureHubFolder(paths, options.env), entry, options), options);
-}
-
-interface BulkShareOptions extends Pick<ShareOptions, 'env' | 'onNotice'> {
-  readonly signal: AbortSignal;
-  readonly onProgress: (sentCount: number, totalCount: number) => void;
-  /** Called before each pause that the hub asks for. */
-  readonly onRateLimit: (sharedCount: number) => void;
-}
-
-export interface BulkShareResult {
-  /** Whether there was nothing to send, in which case no session was opened. */
-  readonly wasOutboxEmpty: boolean;
-  readonly sharedCount: number;
-  readonly pendingCount: number;
-  readonly rejections: readonly RejectedResult[];
-  /** The error that prevented the pending entries from being sent. */
-  readonly sendError: HubError | undefined;
-}
-
-/** Like {@link shareEntries}, but for any number of entries: it has no timeout, waits out rate limits and returns totals. */
-export async function shareInBulk(
-  projectDir: string,
-  entries: readonly PublishedEntry[],
-  { env, signal, onNotice, onProgress, onRateLimit }: BulkShareOptions,
-): Promise<BulkShareResult> {
-  const paths = projectPaths(projectDir);
-  const outbox = new Outbox(ensureHubFolder(paths, env), { onNotice });
-  const rejections = await queueEntries(outbox, entries);
-  const totalCount = await outbox.count();
-  const wasOutboxEmpty = totalCount === 0;
-  if (wasOutboxEmpty) await requireConnection(paths, env);
-
-  let sharedCount = 0;
-  let sentCount = 0;
-  const onBatch = ({ sharedResults, rejectedResults }: BatchOutcome): void => {
-    sharedCount += sharedResults.length;
-    sentCount += sharedResults.length + rejectedResults.length;
-    rejections.push(...rejectedResults);
-    onProgress(sentCount, totalCount);
-  };
-  const sendOptions = { signal, onBatch, onRateLimit: () => onRateLimit(sharedCount) };
-  const sendError = wasOutboxEmpty
-    ? undefined
-    : await sendOutbox(outbox, sendOptions).catch(onHubError((error) => error));
-  return { wasOutboxEmpty, sharedCount, pendingCount: await outbox.count(), rejections, sendError };
 }
 
 /**

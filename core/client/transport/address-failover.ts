@@ -80,15 +80,20 @@ export async function openFirstReachable(
   });
 }
 
-/** Like {@link openFirstReachable}, but for a project. Also renews the sign-in, and saves the hub's addresses. */
+/**
+ * Like {@link openFirstReachable}, but for a project. Also renews the sign-in, and saves the hub's addresses.
+ * @param failedAddress an address to try last
+ */
 export async function openProjectSession(
   { paths, env }: { readonly paths: ProjectPaths; readonly env: Env },
   connection: Connection,
   timeoutMs: number,
   signal?: AbortSignal,
+  failedAddress?: string,
 ): Promise<HubSession> {
+  const addresses = listAddresses(connection).sort((a, b) => Number(a === failedAddress) - Number(b === failedAddress));
   const session = await openWithRenewal({ env, signal }, connection, () =>
-    openFirstReachable(listAddresses(connection), connection, timeoutMs, signal),
+    openFirstReachable(addresses, connection, timeoutMs, signal),
   );
   await saveAdvertisedAddresses(paths, env, connection, session);
   return session;

@@ -956,7 +956,7 @@ export const mutants = [
     tests: ['test/integration/cli/shared-cache.test.ts'],
     grep: 'revoked',
     edits: [
-      ['SyncClient.connect', "(isTokenRejected || result.code === 'sign_in_expired') && !signal.aborted", 'false'],
+      ['SyncConnector.connect', "(isTokenRejected || result.code === 'sign_in_expired') && !signal.aborted", 'false'],
     ],
   },
   {

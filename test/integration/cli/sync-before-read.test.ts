@@ -169,6 +169,14 @@ describe('syncing before a read', () => {
     }
     assert.equal(proxy.accepted, before + 1);
     proxy.mute = false;
+
+    // Once any command has reached the hub, reads sync again and stop warning.
+    stopClock();
+    succeeded(await own.ctx(['sync']));
+    await share('Webhooks come twice');
+    const { stdout, stderr } = succeeded(await own.ctx(['search', 'webhooks']));
+    assert.match(stdout, /Webhooks come twice/);
+    assert.equal(stderr, '');
   });
 
   it('delays an agent only once if the hub freezes mid-session', async () => {

@@ -12,7 +12,8 @@ import { acquireLock } from '../../../../../core/machine/files/file-lock';
 import { selectNewestEntries } from '../../../../../core/machine/cache-db/queries';
 import { shareEntry } from '../../../../../core/client/publish/share';
 import { readLedger } from '../../../../../core/client/outbox/share-ledger';
-import { SyncClient, type SyncClientOptions } from '../../../../../core/client/cache/sync-client';
+import { SyncClient } from '../../../../../core/client/cache/sync-client';
+import type { SyncOptions } from '../../../../../core/client/cache/sync-connector';
 import type { SyncSnapshot } from '../../../../../core/sync/sync-state';
 import { useManualClock } from '../../../../support/clocks';
 import { FakeHub } from '../../../../support/fake-hub';
@@ -37,7 +38,7 @@ interface Watched {
   readonly settled: (hub: FakeHub) => Promise<void>;
 }
 
-type More = Partial<Pick<SyncClientOptions, 'random' | 'onChange' | 'exportDelayMs'>>;
+type More = Partial<Pick<SyncOptions, 'random' | 'onChange' | 'exportDelayMs'>>;
 
 function watch({ dir, env }: TestProject, more: More = {}): Watched {
   const seen: StoredEntry[] = [];
