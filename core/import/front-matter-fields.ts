@@ -1,9 +1,16 @@
 /** Reads the front matter fields written for static site generators, MADR, Cursor and Copilot. No I/O. */
-import { parse as parseYaml } from 'yaml';
+import { parseDocument, visit } from 'yaml';
 import { getErrorMessage, HubError } from '../base/errors';
 import { splitFrontMatter } from '../markdown/front-matter';
 import { expandIndentTabs } from '../rules/decode';
-import { readSettingGlobs, readSettingText, readSettingYaml } from '../rules/rule-settings';
+import {
+  isBlankOrComment,
+  protectHashes,
+  readSettingGlobs,
+  readSettingText,
+  readSettingYaml,
+  restoreHashes,
+} from '../rules/rule-settings';
 import type { LabeledPart } from './labels';
 
 /** Whether a front matter field specifies the files that the rules apply to. */
@@ -22,7 +29,7 @@ function quoteValue(line: string): string {
   const separatorIndex = line.search(/[:=]/);
   const name = line.slice(0, separatorIndex).trimEnd();
   const value = line.slice(separatorIndex + 1).trim();
-  if (separatorIndex === -1 || !/^[\w-][\w -]*$/.test(name) || value === '') return line;
+  if (separatorIndex === -1 || !/^[\p{L}\p{N}_-][\p{L}\p{M}\p{N}_ -]*$/u.test(name) || value === '') return line;
   return `${name}: ${/^["'[{|>]/.test(value) ? value : JSON.stringify(value)}`;
 }
 
@@ -41,7 +48,15 @@ function estimateDepth(frontMatterText: string): number {
 /** @returns undefined if the text is invalid, and null if it is valid but isn't a list of settings */
 function tryParseYamlSettings(frontMatterText: string): readonly LabeledPart[] | null | undefined {
   try {
-    const values: unknown = parseYaml(frontMatterText, { logLevel: 'error' });
+    const document = parseDocument(frontMatterText, { logLevel: 'error' });
+    if (document.errors.length > 0) return undefined;
+    visit(document, {
+      // As numbers, the version 1.10 and the ticket 0123 would each lose a zero.
+      Scalar(_key, node) {
+        if (node.value !== null && JSON.stringify(node.value) !== node.source) node.value = node.source;
+      },
+    });
+    const values: unknown = document.toJS();
     if (typeof values !== 'object' || values === null || Array.isArray(values)) return null;
     return Object.entries(values as Readonly<Record<string, unknown>>)
       .filter(([, value]) => value !== null && value !== '')
@@ -51,8 +66,8 @@ function tryParseYamlSettings(frontMatterText: string): readonly LabeledPart[] |
   }
 }
 
-const SETTING = /^\s*["']?([\p{L}_][\p{L}\p{N}_ -]{0,60})["']?[:=](.*)$/su;
-const SETTING_START = /\n(?=["']?[\p{L}_][\p{L}\p{N}_ -]{0,60}["']?[:=](?!\/\/))/u;
+const SETTING = /^\s*["']?([\p{L}_][\p{L}\p{M}\p{N}_ -]{0,60})["']?[:=](.*)$/su;
+const SETTING_START = /\n(?=["']?[\p{L}_][\p{L}\p{M}\p{N}_ -]{0,60}["']?[:=](?!\/\/))/u;
 
 /** Reads each setting separately, as in a rule file, so that one invalid value doesn't affect the others. */
 function readSettingsSeparately(frontMatterText: string): readonly LabeledPart[] {
@@ -72,13 +87,17 @@ function readSettingsSeparately(frontMatterText: string): readonly LabeledPart[]
   });
 }
 
+function protectLine(line: string): string {
+  const [prefix = ''] = /^[^:=#]*[:=]|^\s*-/.exec(line) ?? [];
+  const isProse = /^(?:title|description)\b/i.test(prefix);
+  return isBlankOrComment(line) ? line : prefix + protectHashes(line.slice(prefix.length), isProse);
+}
+
 function readSettings(frontMatterText: string, isToml: boolean): readonly LabeledPart[] | null {
   if (estimateDepth(frontMatterText) > MAX_DEPTH)
     throw new HubError('bad_data', 'The front matter is nested too deeply or has too many brackets. Simplify it.');
   const quotedText = frontMatterText.split('\n').map(quoteValue).join('\n');
-  // YAML would cut off the title `Revert PR #31` as a comment.
-  const yamlText = frontMatterText.replace(/^title:.* #\d.*$/im, quoteValue);
-  for (const text of isToml ? [quotedText] : [yamlText, quotedText]) {
+  for (const text of isToml ? [quotedText] : [frontMatterText, quotedText]) {
     const settings = tryParseYamlSettings(text);
     if (settings !== undefined) return settings;
   }
@@ -92,7 +111,9 @@ function readSettings(frontMatterText: string, isToml: boolean): readonly Labele
 export function readFrontMatter(text: string): { readonly settings: readonly LabeledPart[]; readonly text: string } {
   const { frontMatter = '', isToml = false, body = text } = splitFrontMatter(text) ?? {};
   // Prose between two horizontal rules isn't front matter.
-  const hasSettings = frontMatter.split('\n').some((line) => /^[\w"' -]+[:=]/.test(line));
-  const settings = hasSettings ? readSettings(frontMatter, isToml) : null;
-  return settings === null ? { settings: [], text } : { settings, text: body };
+  const lines = frontMatter.split('\n');
+  const hasSettings = lines.some((line) => /^[\p{L}\p{M}\p{N}_"' -]+[:=]/u.test(line));
+  const settings = hasSettings ? readSettings(lines.map(protectLine).join('\n'), isToml) : null;
+  if (settings === null) return { settings: [], text };
+  return { settings: settings.map(({ name, text: value }) => ({ name, text: restoreHashes(value) })), text: body };
 }

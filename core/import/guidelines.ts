@@ -11,6 +11,7 @@ import { isTableDelimiterRow, type LabeledPart } from './labels';
 import { getRulesScope, isGuide, isRuleFile } from './source-locations';
 import { splitTextLines, type Section, buildSectionTree } from './section-tree';
 import { extractLeadingPhrase } from './titles';
+import { splitGlobList, splitSpacedGlobs } from '../rules/globs';
 
 const MAX_RULE_LENGTH = 300;
 
@@ -165,15 +166,12 @@ function inferHeadings(text: string): string {
   return applySplices(text, splices);
 }
 
-/** Splits a glob list such as `src/*.{ts,tsx}, *.md`, ignoring commas inside braces. */
-const splitGlobs = (text: string): readonly string[] => text.match(/(?:[^,{}]|\{(?:[^{}]|\{[^{}]*\})*\})+/g) ?? [];
-
 /** Builds the "Applies to" line that is appended to each rule. */
 function formatScopeLine(settings: readonly LabeledPart[], folder: string | undefined): string | undefined {
   const globs = settings
     .filter(isScopeField)
-    .flatMap(({ text }) => splitGlobs(text))
-    .map((glob) => glob.trim())
+    .flatMap(({ text }) => splitGlobList(text))
+    .flatMap(splitSpacedGlobs)
     .filter((glob) => !['', '*', '**', '**/*'].includes(glob))
     .map((glob) => (folder === undefined ? glob : `${folder}/${glob}`));
   if (globs.length === 0 && folder !== undefined) globs.push(`${folder}/**`);

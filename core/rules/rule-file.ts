@@ -9,6 +9,7 @@ import { normalizeNewlines } from './decode';
 import {
   getSettingErrorLine,
   readSettingGlobs,
+  readSettingProse,
   readSettingText,
   readSettingYaml,
   type RuleSetting,
@@ -268,7 +269,7 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   const examples = (hasCheckSettings ? readSetting('examples', readExamples) : undefined) ?? { pass: [], fail: [] };
   const content = lines.slice(bodyStart).join('\n').trim();
   const needsDescription = !/^#{1,6}[ \t]/.test(content);
-  const [description] = needsDescription ? findSettings('description', 'title').map(readSettingText) : [];
+  const [description] = needsDescription ? findSettings('description', 'title').map(readSettingProse) : [];
   const { title, body } = splitTitle(content, description ?? '');
 
   if (title === '' && hasCheckSettings)
@@ -286,7 +287,10 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     globs,
     matchesPath,
     checks,
-    otherSettings: settings.filter((setting) => !isKnownSetting(setting)).map(readOtherSetting),
+    // A follower that runs 0.3.0 would reject the rule if a setting's name weren't ASCII.
+    otherSettings: settings
+      .filter((setting) => !isKnownSetting(setting) && /^[\w-]+$/.test(setting.key))
+      .map(readOtherSetting),
     severity,
     examples: { ...examples, line: firstLine + (findSettings('examples')[0]?.line ?? 1) - 1 },
     file,

@@ -27,7 +27,7 @@ export interface RuleFrontMatter {
   readonly bodyStart: number | undefined;
 }
 
-const SETTING_LINE = /^["']?([a-z_][\w-]*)["']?[ \t]*:(.*)$/is;
+const SETTING_LINE = /^["']?([\p{L}_][\p{L}\p{M}\p{N}_-]*)["']?[ \t]*:(.*)$/su;
 /** The maximum nesting depth. The YAML parser is recursive, and no setting needs deep nesting. */
 const MAX_NESTING = 200;
 
@@ -160,6 +160,26 @@ function getListItems(setting: RuleSetting): string[] | undefined {
 export function readSettingText(setting: RuleSetting): string {
   const parsedValue = readSettingYaml(setting);
   return typeof parsedValue === 'string' ? parsedValue.trim() : getContentLines(setting).join(' ');
+}
+
+/** A noncharacter, which stands in for a `#` that YAML would take for the start of a comment. */
+const HASH_STAND_IN = '\uFDD0';
+
+/**
+ * Keeps YAML from cutting an unquoted value at an issue number such as `#31`. Undo this with {@link restoreHashes}.
+ * @param isProse whether a `#` before a word is text too, as in a channel's name
+ */
+export const protectHashes = (value: string, isProse: boolean): string =>
+  /^\s*["']/.test(value) ? value : value.replaceAll(isProse ? /#(?=[^\s#])/g : /#(?=\d)/g, HASH_STAND_IN);
+
+export const restoreHashes = (text: string): string => text.replaceAll(HASH_STAND_IN, '#');
+
+/** Reads a title or description, in which only a `#` before a space starts a comment. */
+export function readSettingProse(setting: RuleSetting): string {
+  const lines = setting.lines.map((line, index) =>
+    index > 0 && isBlankOrComment(line) ? line : protectHashes(line, true),
+  );
+  return restoreHashes(readSettingText({ ...setting, lines }));
 }
 
 /** `[A-Z]` is a list in YAML, but its author means a character class. */
