@@ -11,6 +11,7 @@ import type { Agent } from './agent-configs';
 import { type ConfigEdit, createWholeFileEdit } from './config-edit';
 import { recordExistingFolder, recordOwners, readOwners, removeEmptyFolders } from './ownership';
 import { createConfigEdit, type TargetFile } from './target-files';
+import { requireCheckedOut } from '../../git/sparse-checkout';
 
 /** Resolves all symlinks in a path. The file doesn't have to exist. */
 async function resolveRealPath(file: string): Promise<string> {
@@ -133,6 +134,7 @@ async function findUserApprovals(target: TargetFile, key: string, oldText: strin
 async function editFile(requestedTarget: TargetFile, realPath: string, request: SetupRequest): Promise<ConfigChange> {
   const { isInstall, dryRun, env } = request;
   const { bytes, stats } = (await readRegularFile(realPath)) ?? {};
+  if (bytes === undefined && isInstall) await requireCheckedOut(realPath);
   // latin1 preserves every byte of a file in any encoding.
   const oldText = bytes?.toString('latin1');
   const dir = path.dirname(realPath);

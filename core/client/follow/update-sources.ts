@@ -30,6 +30,7 @@ import { loadProjectRules } from '../rules/load-rules';
 import { loadRulesConfig, readRuleBytes } from '../rules/rule-files';
 import { fetchGitSource } from './git-source';
 import { type FetchContext, fetchHubSource, withReaderSession } from './hub-source';
+import { requireCheckedOut } from '../../git/sparse-checkout';
 
 /**
  * Loads `rules.yml` and throws if the file has any problems. The parser omits invalid sources, so without this check, a
@@ -45,6 +46,7 @@ export function requireValidConfig(root: string): RulesConfig {
 
 /** Runs `work` under a lock that serializes changes to the project's rules. Don't fetch while holding the lock. */
 export async function withRulesLock<T>(paths: ProjectPaths, work: () => Promise<T>): Promise<T> {
+  await requireCheckedOut(paths.contextDir);
   await createHubDir(paths);
   return withLock(paths.filesLock, { timeoutMs: 2 * REQUEST_TIMEOUT_MS, resourceName: RULES_CONFIG_FILE }, work);
 }

@@ -26,6 +26,7 @@ import { syncDirectory } from '../../machine/files/platform';
 import { installMergeDriver } from './git-merge-driver';
 import { createHubDir } from './hub-directory';
 import type { ProjectPaths } from './project-directory';
+import { requireCheckedOut } from '../../git/sparse-checkout';
 
 export interface ContextFile extends ParsedFile {
   /** The file's metadata when it was read, for detecting a later change. */
@@ -115,6 +116,7 @@ export async function updateContextFiles<T>(
     return result;
   };
   if (options.dryRun === true) return attemptUpdate();
+  await requireCheckedOut(paths.contextDir);
   await createHubDir(paths);
   return withLock(paths.filesLock, { ...options, resourceName: paths.files[type] }, async () => {
     for (let attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
@@ -190,6 +192,7 @@ async function createIfMissing(file: string, text: string): Promise<boolean> {
 /** Creates `.context` and its missing files. @returns the files that were created */
 export async function createContextFiles(paths: ProjectPaths): Promise<readonly string[]> {
   const createdFiles: string[] = [];
+  await requireCheckedOut(paths.contextDir);
   await createHubDir(paths);
   for (const type of ENTRY_TYPES) {
     const file = paths.files[type];
@@ -204,6 +207,7 @@ export async function createContextFiles(paths: ProjectPaths): Promise<readonly 
 export async function prepareFileForDraft(paths: ProjectPaths, draft: Draft): Promise<string> {
   const { getNewFile, template } = getLayout(paths, draft.type);
   const file = getNewFile(draft);
+  await requireCheckedOut(paths.contextDir);
   await createParentFolder(file);
   await createIfMissing(file, template);
   return file;

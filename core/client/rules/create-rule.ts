@@ -9,6 +9,7 @@ import { formatRuleFile, type RuleDefinition } from '../../rules/format-rule';
 import { type Rule, RULES_DIR } from '../../rules/model';
 import { parseRuleFolders } from '../../rules/rule-folder';
 import type { ProjectRules } from './load-rules';
+import { requireCheckedOut } from '../../git/sparse-checkout';
 
 /** Builds the rule file's text and parses the result, so that an invalid rule is never written. */
 export function buildRuleFile(
@@ -46,6 +47,7 @@ export async function writeRuleFile(
       `${sameNameRule.file} already defines "${rule.name}". Edit it, or choose another name.`,
     );
   }
+  await requireCheckedOut(path.dirname(file));
   const stats = withFileErrors('write', rule.file, () => {
     for (const folder of [path.dirname(path.dirname(file)), path.dirname(file)]) {
       if (fs.lstatSync(folder, { throwIfNoEntry: false })?.isSymbolicLink() !== true) continue;

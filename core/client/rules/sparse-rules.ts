@@ -1,23 +1,13 @@
 /** Keeps a sparse checkout from hiding a project's rules from a check. */
-import fs from 'node:fs';
 import path from 'node:path';
-import { HubError } from '../../base/errors';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
-import { readGit, splitNul } from '../../git/stream';
-import { findGitDir, findRepositoryRoot } from '../../git/repository';
+import { createSparseError, listOmittedFiles } from '../../git/sparse-checkout';
+import { findRepositoryRoot } from '../../git/repository';
 import { listRulePaths, loadCommittedRules } from './committed-rules';
 import { isPartialClone } from '../../git/baselines';
 import { hasRuleFiles } from './has-rule-files';
 import type { ProjectRules } from './load-rules';
-
-/** Lists the files that match the pathspecs, and that Git tracks but hasn't checked out. */
-async function listOmittedFiles(repository: string, pathspecs: readonly string[]): Promise<string[]> {
-  if (!fs.existsSync(path.join(findGitDir(repository), 'info/sparse-checkout'))) return [];
-  return splitNul(await readGit(repository, ['ls-files', '-t', '-z', '--', ...pathspecs]))
-    .flatMap((record) => (record.startsWith('S ') ? [record.slice('S '.length)] : []))
-    .filter((file) => !fs.existsSync(path.join(repository, file)));
-}
 
 /** Lists the folders of the projects whose rules aren't checked out. Each ends with a slash, or is empty for the root. */
 export async function listOmittedProjects(repository: string): Promise<string[]> {
@@ -37,13 +27,7 @@ export async function loadOmittedRules(root: string, checkedOutRules: ProjectRul
   const pathspecs = listRulePaths(checkedOutRules).map((file) => `:(literal)${path.posix.join(folder, file)}`);
   const [omittedFile] = await listOmittedFiles(repository, pathspecs);
   if (omittedFile === undefined) return undefined;
-  const sparseCheckoutError = new HubError(
-    'config',
-    `This sparse checkout leaves out ${omittedFile}, so its rules can't be checked.`,
-    {
-      advice: `Run "git sparse-checkout add ${path.posix.dirname(omittedFile)}" in the repository's root.`,
-    },
-  );
+  const sparseCheckoutError = createSparseError(omittedFile, "its rules can't be checked");
   if (hasRuleFiles(root)) throw sparseCheckoutError;
   return loadCommittedRules({ repository, commit: 'HEAD', folder }).catch(async (error: unknown) => {
     throw (await isPartialClone(repository)) ? sparseCheckoutError : error;
