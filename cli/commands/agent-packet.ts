@@ -16,7 +16,7 @@ import {
   loadLocalEntries,
   type EntryScope,
 } from '../../core/client/query/load-entries';
-import { readDiff, buildDiffArgs } from '../../core/git/query';
+import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../core/git/diff';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { isActiveEntry } from '../../core/client/query/review';
 import { loadRuleEntries, withoutRuleCopies } from '../../core/client/query/rule-entries';
@@ -142,8 +142,9 @@ async function buildQuery({ for: task, diff }: PacketOptions, io: ProgramIo): Pr
   if (task !== undefined) return parseQuery(task);
   if (diff === undefined) return undefined;
   const ref = diff === true ? 'HEAD' : diff;
-  const { files, lines } = await readDiff(io.cwd, await buildDiffArgs(io.cwd, ref));
-  if (files.length > 0) return extractTopic(files, lines.join('\n'));
+  const diffArgs = await buildDiffArgs(io.cwd, ref);
+  const files = await listDiffFiles(io.cwd, diffArgs);
+  if (files.length > 0) return extractTopic(files, (await sampleDiffLines(io.cwd, diffArgs)).join('\n'));
   io.stderr(`Nothing has changed since ${sanitizeLine(ref)}. Showing the newest entries.\n`);
   return undefined;
 }

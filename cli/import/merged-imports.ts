@@ -5,7 +5,7 @@ import type { LocalChanges, NamedEntry } from '../../core/client/changes/local-c
 import { isCommittedAfter } from '../../core/client/changes/version-base';
 import { readLastCommit } from '../../core/git/file-history';
 import { setLocalMetadata, toPublishedEntry } from '../../core/client/project/local-entries';
-import { isBehindDefaultBranch } from '../../core/client/history/entry-history';
+import { isBehindDefaultBranch } from '../../core/git/default-branch';
 import { readVersions, toVersionedEntry, type VersionIndex } from '../../core/client/outbox/entry-versions';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import type { ImportedEntry, ImportResult } from './import-sources';

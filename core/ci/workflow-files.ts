@@ -18,7 +18,8 @@ export interface WorkflowOptions {
   readonly folder: string;
   /** `ctx`, plus a suffix for a project in a subfolder. */
   readonly name: string;
-  readonly defaultBranch: string;
+  /** Undefined if it is unknown. */
+  readonly defaultBranch: string | undefined;
   /** Whether the project shares its entries, which requires a hub. */
   readonly sharesEntries: boolean;
   /** The name of the secret that holds the project's repository token. */
@@ -81,6 +82,13 @@ function readHubInput(currentText: string): string | undefined {
 /** An address never contains `$`, so one that does is a variable from the current file. */
 const formatHubAddress = (address: string): string =>
   address.includes('$') ? JSON.stringify(address) : toYamlString(address);
+
+function formatPushEvent(defaultBranch: string | undefined): string {
+  if (defaultBranch !== undefined) return `  push: { branches: [${toYamlString(defaultBranch)}] }`;
+  throw new HubError('config', "Can't tell which branch is the default, and the workflow shares from that branch.", {
+    advice: 'Run "git remote set-head origin --auto", or "git config init.defaultBranch <branch>".',
+  });
+}
 
 /** Returns which optional features an existing workflow or GitLab include file has turned on. */
 export function readEnabledFeatures(
@@ -145,7 +153,7 @@ export function formatActionsWorkflow(host: 'github' | 'gitea', options: Workflo
     `name: ${name}`,
     'on:',
     ...checkEvents.map((event) => `  ${event}:`),
-    ...(sharesEntries ? [`  push: { branches: [${toYamlString(defaultBranch)}] }`] : []),
+    ...(sharesEntries ? [formatPushEvent(defaultBranch)] : []),
     `  schedule: [{ cron: '${scheduleMinute} 5 * * 1' }]`,
     '  workflow_dispatch:',
     'jobs:',

@@ -3,8 +3,9 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../base/errors';
 import { isShallowClone } from './process';
-import { readGit, tryGit } from './stream';
+import { readGit, readGitLines, tryGit } from './stream';
 import { findGitDir } from './repository';
+import { findMainRemote } from './default-branch';
 
 export interface ChangeSelection {
   /** Compare with the commit at which HEAD branched off this ref. Defaults to HEAD. */
@@ -23,26 +24,23 @@ const PLAIN_REF = /^\w[\w./-]*$/;
 const resolveCommit = (repository: string, ref: string): Promise<string | undefined> =>
   tryGit(repository, ['rev-parse', '--quiet', '--verify', `${ref}^{commit}`]);
 
-const readLines = async (repository: string, args: readonly string[]): Promise<string[]> =>
-  (await tryGit(repository, args))?.split('\n').filter((line) => line !== '') ?? [];
-
 /** Explains why Git doesn't know a name, unless fetching more history is all that's needed. */
 async function adviseOnMissingBase(repository: string, base: string, isShallow: boolean): Promise<string | undefined> {
   if (!PLAIN_REF.test(base)) return undefined;
   if (/^[\da-f]{4,}$/i.test(base)) {
-    const matches = await readLines(repository, ['rev-parse', `--disambiguate=${base}`]);
+    const matches = await readGitLines(repository, ['rev-parse', `--disambiguate=${base}`]);
     return matches.length > 1 ? 'This short ID is ambiguous. Use more of its digits.' : undefined;
   }
-  const remotes = await readLines(repository, ['remote']);
+  const remotes = await readGitLines(repository, ['remote']);
   const namedRemote = remotes.find((name) => base.startsWith(`${name}/`));
-  const remote = namedRemote ?? (remotes.includes('origin') ? 'origin' : remotes[0]);
+  const remote = namedRemote ?? (await findMainRemote(repository));
   if (remote === undefined || !PLAIN_REF.test(remote)) return undefined;
   const branch = namedRemote === undefined ? base : base.slice(remote.length + 1);
   const remoteAdvice = namedRemote === undefined ? ` Then use --base ${remote}/${branch}.` : '';
   if ((await resolveCommit(repository, `refs/remotes/${remote}/${branch}`)) !== undefined) {
     return `There is no local branch with that name. Use --base ${remote}/${branch}.`;
   }
-  const refspecs = await readLines(repository, ['config', '--get-all', `remote.${remote}.fetch`]);
+  const refspecs = await readGitLines(repository, ['config', '--get-all', `remote.${remote}.fetch`]);
   const isSingleBranch = !refspecs.some((refspec) => refspec.includes('*'));
   if (!isSingleBranch && !isShallow) return undefined;
   // A CI system may fetch one commit by its ID, whatever the refspecs say.
@@ -65,7 +63,7 @@ async function createBaseError(repository: string, base: string, isBaseKnown: bo
 /** Returns the commits to compare with: none before the first commit, and both parents during a merge. */
 export async function resolveBaselines(repository: string, selection: ChangeSelection): Promise<readonly string[]> {
   const { base, baselines, commit } = selection;
-  if (commit !== undefined) return baselines ?? readLines(repository, ['rev-parse', `${commit}^@`]);
+  if (commit !== undefined) return baselines ?? readGitLines(repository, ['rev-parse', `${commit}^@`]);
   if (base === '' || base?.startsWith('-') === true)
     throw new HubError('usage', `"${base}" is not a commit or branch.`);
   const resolveRef = (ref: string): Promise<string | undefined> => resolveCommit(repository, ref);

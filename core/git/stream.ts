@@ -38,6 +38,19 @@ export async function readGit(...args: Parameters<typeof streamGit>): Promise<st
   return Buffer.concat(chunks).toString();
 }
 
+/** Yields each line of Git's output, without its line feed. */
+export async function* streamGitLines(...args: Parameters<typeof streamGit>): AsyncGenerator<string, void> {
+  let lineParts: Buffer[] = [];
+  for await (const chunk of streamGit(...args)) {
+    let start = 0;
+    for (let end = chunk.indexOf('\n'); end !== -1; end = chunk.indexOf('\n', start)) {
+      yield Buffer.concat([...lineParts, chunk.subarray(start, end)]).toString();
+      [lineParts, start] = [[], end + 1];
+    }
+    lineParts.push(chunk.subarray(start));
+  }
+}
+
 /** Splits the output of a command that was run with `-z`. */
 export const splitNul = (output: string): string[] => output.split('\0').slice(0, -1);
 
@@ -50,6 +63,10 @@ export const tryGit = (repository: string, args: readonly string[]): Promise<str
     (output) => output.trim(),
     onHubError(() => undefined),
   );
+
+/** Returns the lines of Git's output, or no lines if Git fails. */
+export const readGitLines = async (repository: string, args: readonly string[]): Promise<string[]> =>
+  (await tryGit(repository, args))?.split('\n').filter((line) => line !== '') ?? [];
 
 type GitReader = (repository: string, args: readonly string[], input?: string) => Promise<string>;
 

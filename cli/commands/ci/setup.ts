@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import fs from 'node:fs';
 import path from 'node:path';
-import { HubError, onHubError } from '../../../core/base/errors';
+import { HubError } from '../../../core/base/errors';
 import { shellQuote } from '../../../core/base/shell-quote';
 import { getProjectSuffix, getShareSecretName } from '../../../core/ci/project-slug';
 import {
@@ -15,7 +15,10 @@ import {
   type WorkflowOptions,
 } from '../../../core/ci/workflow-files';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
-import { queryGit } from '../../../core/git/query';
+import { findDefaultBranch, findMainRemote, readCurrentBranch } from '../../../core/git/default-branch';
+import { readHeadCommit } from '../../../core/git/recent-commits';
+import { requireCheckedOut } from '../../../core/git/sparse-checkout';
+import { tryGit } from '../../../core/git/stream';
 import { findProject, projectPaths } from '../../../core/client/project/project-directory';
 import { findRepositoryRoot } from '../../../core/git/repository';
 import { readConnection } from '../../../core/client/state/connection-file';
@@ -64,14 +67,9 @@ const HOST_TOKENS: Readonly<Record<HostKind, readonly string[]>> = {
   ],
 };
 
-const tryGit = (repositoryRoot: string, args: readonly string[]): Promise<string | undefined> =>
-  queryGit(repositoryRoot, args).then(
-    (output) => output.trim(),
-    onHubError(() => undefined),
-  );
-
 async function detectHostKind(repositoryRoot: string): Promise<HostKind> {
-  const remoteUrl = (await tryGit(repositoryRoot, ['remote', 'get-url', 'origin'])) ?? '';
+  const remote = await findMainRemote(repositoryRoot);
+  const remoteUrl = (remote && (await tryGit(repositoryRoot, ['remote', 'get-url', '--', remote]))) ?? '';
   const hostname = /^(?:\w+:\/\/)?(?:[^@/]*@)?([^/:]*)/.exec(remoteUrl)?.[1]?.toLowerCase() ?? '';
   if (hostname.includes('github')) return 'github';
   if (hostname.includes('gitlab')) return 'gitlab';
@@ -82,14 +80,11 @@ async function detectHostKind(repositoryRoot: string): Promise<HostKind> {
   throw new HubError('usage', "Can't tell where this repository is hosted. Add --host github, gitea or gitlab.");
 }
 
-/** Falls back to a common name, because the current branch is often one made for this setup. */
-async function detectDefaultBranch(repositoryRoot: string): Promise<string> {
-  const remoteHead = await tryGit(repositoryRoot, ['symbolic-ref', '--short', 'refs/remotes/origin/HEAD']);
-  if (remoteHead !== undefined) return remoteHead.replace(/^origin\//, '');
-  const commonNames = ['main', 'master', 'trunk', 'develop'];
-  const branches = (await tryGit(repositoryRoot, ['branch', '--format=%(refname:short)']))?.split('\n') ?? [];
-  const currentBranch = await tryGit(repositoryRoot, ['symbolic-ref', '--short', 'HEAD']);
-  return commonNames.find((name) => branches.includes(name)) ?? currentBranch ?? 'main';
+/** The current branch is often one made for this setup. It is the default only before the first commit. */
+async function findDefaultBranchName(repositoryRoot: string): Promise<string | undefined> {
+  const defaultBranch = await findDefaultBranch(repositoryRoot);
+  if (defaultBranch !== undefined || (await readHeadCommit(repositoryRoot)) !== undefined) return defaultBranch?.name;
+  return readCurrentBranch(repositoryRoot);
 }
 
 function resolveOrigin(fromOption: string | undefined, version: string): CtxOrigin {
@@ -155,7 +150,7 @@ function planFiles(repositoryRoot: string, host: HostKind, workflow: WorkflowOpt
   ];
 }
 
-function listLinkSteps(host: HostKind, { folder, defaultBranch }: WorkflowOptions, project?: string): string[] {
+function listLinkSteps(host: HostKind, { folder }: WorkflowOptions, project?: string): string[] {
   const command = [
     host === 'gitlab' ? 'glab api projects/:id' : "gh api 'repos/{owner}/{repo}'",
     '| ctx hub link',
@@ -164,7 +159,7 @@ function listLinkSteps(host: HostKind, { folder, defaultBranch }: WorkflowOption
     ...(folder === '' ? [] : ['--folder', sanitizeLine(shellQuote(folder))]),
   ];
   return [
-    `Protect the branch ${sanitizeLine(defaultBranch)}. If the repository isn't linked yet, ask a hub operator to run this in a clone:`,
+    "Protect the default branch. If the repository isn't linked yet, ask a hub operator to run this in a clone:",
     `  ${command.join(' ')}`,
   ];
 }
@@ -217,7 +212,7 @@ export async function setUpCi(
   const folder = toRelativePath(repositoryRoot, root);
   const host = options.host ?? (await detectHostKind(repositoryRoot));
   const isConnected = fs.existsSync(root) && (await readConnection(projectPaths(root), io.env)) !== undefined;
-  const defaultBranch = await detectDefaultBranch(repositoryRoot);
+  const defaultBranch = await findDefaultBranchName(repositoryRoot);
   const suffix = getProjectSuffix(folder, sha256Hex);
   const workflowName = `ctx${suffix}`;
   const previousFeatures = readEnabledFeatures(
@@ -238,6 +233,7 @@ export async function setUpCi(
   };
   // Plan first, so that a mistake in the options leaves the repository unchanged.
   const plannedFiles = planFiles(repositoryRoot, host, workflow, options.force === true);
+  for (const { file } of plannedFiles) await requireCheckedOut(path.join(repositoryRoot, file));
 
   const stdout = options.json === true ? io.stderr : io.stdout;
   // A relative path to a source is relative to the current folder, but the steps run in the project.

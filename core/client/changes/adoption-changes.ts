@@ -15,7 +15,7 @@ import { describeSourceSettings, getFollowedFile } from '../../rules/followed-fi
 import { isReviewedVersion } from '../../rules/hub-rules';
 import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
 import { findRepositoryRoot } from '../../git/repository';
-import { isOnDefaultBranch } from '../history/entry-history';
+import { isOnDefaultBranch } from '../../git/default-branch';
 import {
   type CheckoutCommit,
   isOutdatedCheckout,

@@ -2,7 +2,7 @@
 import { onHubError } from '../../base/errors';
 import { queryGit } from '../../git/query';
 import { readLastCommit } from '../../git/file-history';
-import { isBehindDefaultBranch } from './entry-history';
+import { isBehindDefaultBranch } from '../../git/default-branch';
 
 export interface CheckoutCommit {
   readonly hash: string;

@@ -1,5 +1,6 @@
 /** Reads entries from the current branch's Git history, to determine which text is newer and what was deleted. */
 import { randomUUID } from 'node:crypto';
+import fs from 'node:fs';
 import path from 'node:path';
 import { parseContext, getSharedContent } from '../../markdown/parse';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
@@ -13,9 +14,12 @@ import { hasShallowHistory, listFileVersions, readLastCommit } from '../../git/f
 import { getLocalId } from '../project/local-entries';
 import { type ProjectPaths, isEntryFileName } from '../project/project-directory';
 import { findRepositoryRoot } from '../../git/repository';
+import { readGitLines, tryGit } from '../../git/stream';
 
 /** The maximum number of commits read per file, so that the cost doesn't grow with the project's age. */
 const MAX_COMMITS = 100;
+/** Fewer commits are read of a large file, so that its versions add up to about this size. */
+const MAX_HISTORY_BYTES = 16 * 1024 * 1024;
 
 /** An entry's text at one commit, formatted as it would be for sharing. */
 export interface CommittedText {
@@ -54,10 +58,11 @@ async function listVersions(
   needsFullHistory: boolean,
 ): Promise<string> {
   const relativePath = toRelativePath(paths.root, paths.files[type]);
+  const fileBytes = fs.statSync(paths.files[type], { throwIfNoEntry: false })?.size ?? 0;
   const logArgs = [
     ...PLAIN_LOG,
     ...refs,
-    `--max-count=${MAX_COMMITS}`,
+    `--max-count=${Math.min(MAX_COMMITS, Math.ceil(MAX_HISTORY_BYTES / fileBytes))}`,
     `--format=%H:./${relativePath} %H`,
     '--',
     relativePath,
@@ -138,13 +143,6 @@ export async function readBranchHistory(
   return (await tryReadTexts(true)) ?? tryReadTexts(false);
 }
 
-/** Returns the non-empty lines of Git's output, or no lines if Git fails. */
-const readGitLines = (root: string, args: readonly string[]): Promise<readonly string[]> =>
-  queryGit(root, args).then(
-    (output) => output.split('\n').filter((line) => line !== ''),
-    onHubError(() => []),
-  );
-
 const readReflog = (root: string, ref: string): Promise<readonly string[]> =>
   readGitLines(root, [...PLAIN_LOG, '--walk-reflogs', `--max-count=${MAX_COMMITS}`, '--format=%H', ref, '--']);
 
@@ -153,35 +151,8 @@ export const listStashCommits = (root: string): Promise<readonly string[]> => re
 
 /** Lists the previous tips of the current branch, including commits replaced by an amend or a rebase. */
 export async function listPreviousTips(root: string): Promise<readonly string[]> {
-  const [branch] = await readGitLines(root, ['symbolic-ref', '--quiet', 'HEAD']);
+  const branch = await tryGit(root, ['symbolic-ref', '--quiet', 'HEAD']);
   return branch === undefined ? [] : readReflog(root, branch);
-}
-
-const DEFAULT_BRANCHES = ['main', 'master', 'trunk', 'develop'];
-
-/** Finds the default branch's ref, preferring the remote's. */
-async function findDefaultRef(root: string): Promise<string | undefined> {
-  const remoteRefs = ['HEAD', ...DEFAULT_BRANCHES].map((name) => `refs/remotes/origin/${name}`);
-  const candidates = [...remoteRefs, ...DEFAULT_BRANCHES.map((name) => `refs/heads/${name}`)];
-  const existingRefs = await readGitLines(root, ['for-each-ref', '--format=%(refname)', ...candidates]);
-  return candidates.find((candidate) => existingRefs.includes(candidate));
-}
-
-/** Whether the default branch is checked out, as opposed to another branch or a detached commit. */
-export async function isOnDefaultBranch(root: string): Promise<boolean> {
-  const ref = await findDefaultRef(root);
-  if (ref === undefined) return false;
-  // `origin/HEAD` is a symbolic ref to the branch.
-  const [targetRef = ref] = await readGitLines(root, ['symbolic-ref', '--quiet', ref]);
-  const [currentRef] = await readGitLines(root, ['symbolic-ref', '--quiet', 'HEAD']);
-  return currentRef === targetRef.replace('refs/remotes/origin/', 'refs/heads/');
-}
-
-/** Whether the checkout is behind the default branch, or is a single-branch clone of a different branch. */
-export async function isBehindDefaultBranch(root: string): Promise<boolean> {
-  const ref = await findDefaultRef(root);
-  if (ref === undefined) return (await readGitLines(root, ['symbolic-ref', '--quiet', 'HEAD'])).length > 0;
-  return (await readGitLines(root, ['rev-list', '--max-count=1', `HEAD..${ref}`, '--'])).length > 0;
 }
 
 /** Returns the IDs of all entries ever committed to the branch, or `undefined` if the history is unavailable. */

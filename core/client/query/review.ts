@@ -20,7 +20,8 @@ import {
 } from './load-entries';
 import { findHubFolder } from '../state/hub-folder';
 import { findLocalChanges, type LocalChanges } from '../changes/local-changes';
-import { queryGit, readDiff, buildDiffArgs } from '../../git/query';
+import { queryGit } from '../../git/query';
+import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../git/diff';
 import { readFileHistory, findRemovedFiles, listGitFiles } from '../../git/file-history';
 import type { ProjectPaths } from '../project/project-directory';
 import { readReviewDates } from './review-dates';
@@ -117,16 +118,21 @@ export async function reviewDiff(
   scope: Omit<EntryScope, 'types' | 'includesArchived'>,
 ): Promise<readonly ReviewFinding<ProjectEntry>[]> {
   const diffArgs = await buildDiffArgs(paths.root, ref);
-  const { files, lines } = await readDiff(paths.root, diffArgs, GENERATED_FILES);
+  const files = await listDiffFiles(paths.root, diffArgs, GENERATED_FILES);
   const history = await findRemovedFiles(paths.root, diffArgs);
-  const changedWords = new Set(lines.flatMap((line) => line.match(/[A-Za-z_][\w-]*/g) ?? []));
+  const entries = (await loadUnchangedEntries(paths, diffArgs.at(-1) ?? ref, files, scope)).filter(isActiveEntry);
+  const mentionedNames = new Set(entries.flatMap(({ content }) => [...extractCodeNames(content)]));
+  const namesInRemovedLines = new Set<string>();
+  const lines = await sampleDiffLines(paths.root, diffArgs, GENERATED_FILES, (line) => {
+    for (const [word] of line.matchAll(/[A-Za-z_][\w-]*/g)) if (mentionedNames.has(word)) namesInRemovedLines.add(word);
+  });
   const localFindings: ReviewFinding<ProjectEntry>[] = [];
-  for (const entry of (await loadUnchangedEntries(paths, diffArgs.at(-1) ?? ref, files, scope)).filter(isActiveEntry)) {
+  for (const entry of entries) {
     const removedNames = findMissingFiles(entry.content, 0, history).flatMap((file) =>
       file.newPath === undefined ? [file.path] : [],
     );
     for (const name of extractCodeNames(entry.content)) {
-      if (changedWords.has(name) && (await isRemovedFromCode(paths.root, name))) removedNames.push(name);
+      if (namesInRemovedLines.has(name) && (await isRemovedFromCode(paths.root, name))) removedNames.push(name);
     }
     const removedNameList = removedNames.join(', ');
     if (removedNameList !== '')

@@ -4,9 +4,10 @@ import { lazy } from '../../base/lazy';
 import { normalizeNewlines } from '../../rules/decode';
 import type { BranchCommit } from '../../rules/evaluate-change';
 import { PLAIN_LOG } from '../../git/query';
-import { readGit, splitNul, tryGit } from '../../git/stream';
+import { readGit, readGitLines, splitNul, tryGit } from '../../git/stream';
 import { isPartialClone } from '../../git/baselines';
 import { type FileSelection, listSelection, type SelectionOptions } from './project-changes';
+import { findDefaultBranch } from '../../git/default-branch';
 
 export interface LoggedCommit extends BranchCommit {
   readonly parents: readonly string[];
@@ -27,7 +28,6 @@ export interface BranchEvidence {
   readonly readBranch: () => Promise<Branch | undefined>;
 }
 
-const USUAL_DEFAULT_BRANCHES = ['main', 'master', 'trunk', 'develop'];
 const LOG_FIELDS = ['%H', '%P', '%at', '%an', '%ae', '%B'];
 
 /** Reads commits with their files, oldest first. @param revisions arguments for `git log` */
@@ -66,23 +66,16 @@ export async function readCommitLog(repository: string, revisions: readonly stri
   return commits;
 }
 
-/** Returns the full name of the default branch: the remote's if there is one, and otherwise the local one. */
-async function findDefaultBranch(repository: string): Promise<string | undefined> {
-  const [refList = '', remoteList = '', configuredBranch] = await Promise.all([
-    tryGit(repository, ['for-each-ref', '--format=%(refname)', 'refs/heads', 'refs/remotes']),
-    tryGit(repository, ['remote']),
-    tryGit(repository, ['config', '--get', 'init.defaultBranch']),
-  ]);
-  const refs = new Set(refList.split('\n'));
-  const remotes = remoteList.split('\n').filter((name) => name !== '');
-  const remote = remotes.includes('origin') ? 'origin' : remotes[0];
-  const branchNames = [...(configuredBranch === undefined ? [] : [configuredBranch]), ...USUAL_DEFAULT_BRANCHES];
-  const candidates = [
-    ...(remote === undefined ? [] : ['HEAD', ...branchNames].map((name) => `refs/remotes/${remote}/${name}`)),
-    ...branchNames.map((name) => `refs/heads/${name}`),
-    ...(remote === undefined && refs.size === 1 ? refs : []),
-  ];
-  return candidates.find((ref) => refs.has(ref));
+/** The refs under which code hosts keep the merges that they make for a pull request or a merge queue. */
+const TEST_MERGE_REF = /\/(?:pull|pull-requests|merge-requests)\/\d+\/(?:merge|train)$|\/gh-readonly-queue\//;
+
+/** A person's merge is the tip of a branch, and the merge that a code host makes to test a pull request isn't. */
+async function isHeadOnBranch(repository: string): Promise<boolean> {
+  // In such a pipeline, GitLab checks out the branch's tip without fetching its name.
+  if (process.env['CI_MERGE_REQUEST_EVENT_TYPE'] === 'detached') return true;
+  const args = ['for-each-ref', '--points-at=HEAD', '--format=%(refname)', 'refs/heads', 'refs/remotes'];
+  const refs = await readGitLines(repository, args);
+  return refs.length > 0 && !refs.some((ref) => TEST_MERGE_REF.test(ref));
 }
 
 /** Reads the commits since the baselines, except for the merge that a code host creates to test a pull request. */
@@ -96,8 +89,8 @@ async function readCommitsSince(repository: string, baselines: readonly string[]
     }),
   );
   const tip = commits.at(-1);
-  const isTestMerge = tip?.isMerge === true && !commits.some(({ id }) => id === tip.parents[0]);
-  return isTestMerge ? commits.slice(0, -1) : commits;
+  const isMergeIntoBase = tip?.isMerge === true && !commits.some(({ id }) => id === tip.parents[0]);
+  return isMergeIntoBase && !(await isHeadOnBranch(repository)) ? commits.slice(0, -1) : commits;
 }
 
 /** @param root the folder that `selection` was listed for */
@@ -115,7 +108,7 @@ export function createBranchHistory(root: string, selection: FileSelection, opti
     const defaultBranch = await findDefaultBranch(topFolder);
     if (defaultBranch === undefined) return undefined;
     // Work that was just committed on the default branch itself isn't merged yet, so start from before that work.
-    const mergeBase = await tryGit(topFolder, ['merge-base', defaultBranch, ...baselines]);
+    const mergeBase = await tryGit(topFolder, ['merge-base', defaultBranch.ref, ...baselines]);
     if (mergeBase === undefined) return undefined;
     const branchSelection = await listSelection(root, { base: mergeBase, staged, baselines: [mergeBase] });
     return { selection: branchSelection, commits: await readCommitsSince(topFolder, branchSelection.baselines) };

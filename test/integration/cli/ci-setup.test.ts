@@ -36,6 +36,23 @@ describe('ctx ci setup', () => {
   });
   after(removeTempDirs);
 
+  it('shares from the default branch, and writes nothing if it is unknown', async () => {
+    const shop = createRepository({ [WORKFLOW]: '' });
+    git(shop, 'switch', '-qc', 'stable');
+    commit(shop);
+    git(shop, 'switch', '-qc', 'add-ci');
+    const { code, stderr } = await shop.ctx([...SETUP, '--connect']);
+    assert.deepEqual([code, git(shop, 'status', '--porcelain')], [78, '']);
+    assert.match(stderr, /init\.defaultBranch/);
+
+    git(shop, 'remote', 'add', 'upstream', 'git@github.example:acme/shop.git');
+    git(shop, 'update-ref', 'refs/remotes/upstream/stable', 'stable');
+    git(shop, 'remote', 'set-head', 'upstream', 'stable');
+    writeFiles(shop, { [WORKFLOW]: 'jobs:\n  share:\n    steps: [{ with: { command: share } }]\n' });
+    succeeded(await shop.ctx([...SETUP, '--force']));
+    assert.match(readFile(shop, WORKFLOW), /push: \{ branches: \['?stable'?\] \}/);
+  });
+
   it('creates the project, follows a source, writes the index and the workflow, and is safe to repeat', async () => {
     const source = createRepository(formatSqlRule('Use TIMESTAMPTZ'));
     commit(source);

@@ -199,4 +199,18 @@ describe('ctx review --diff', () => {
     assert.match(unrelated.stderr, /no common ancestor/);
     assert.equal((await shop.ctx(['review', '--markdown'])).code, 64);
   });
+
+  it('finds removed code behind a very large data file', async () => {
+    git('reset', '-q', '--hard');
+    git('clean', '-qfd');
+    change('Add rounding', () => {
+      write('src/round.ts', 'export function roundPriceEvenly() {}\n');
+      fs.appendFileSync(shop.file('CONVENTIONS.md'), '- Prices use `roundPriceEvenly`\n');
+    });
+    write('src/round.ts', '');
+    write('data.csv', `${'0'.repeat(999)}\n`.repeat(18_000));
+    git('add', '-N', 'data.csv');
+    assert.match(succeeded(await shop.ctx(['review', '--diff'])).stdout, /removes code .*: roundPriceEvenly/);
+    git('reset', '-q', '--hard');
+  });
 });
