@@ -62,8 +62,6 @@ export interface ChangeFindings {
 }
 
 interface MessageIgnore extends Omit<CommitIgnore, 'state'> {
-  /** A marker in the middle of a line may just be prose about ignore comments. */
-  readonly startsLine: boolean;
   isUsed: boolean;
 }
 
@@ -86,14 +84,28 @@ const isUpdateCommit = ({ authorEmail, files }: BranchCommit, { isUpdateFile }: 
 const normalizeTrailer = (line: string, index: number): string =>
   index === 0 ? line : line.replace(/^ctx-ignore[ \t]*:/i, 'ctx-ignore ');
 
+/** A marker in the middle of a line is prose about ignores. Squashing commits may indent their lines or add bullets. */
 const readIgnores = (commit: BranchCommit): MessageIgnore[] =>
-  findIgnoreComments(commit.message.split('\n').map(normalizeTrailer)).map(({ rule: reference, reason, start }) => ({
-    commit,
-    reference,
-    reason,
-    startsLine: start === 0,
-    isUsed: false,
-  }));
+  findIgnoreComments(
+    commit.message
+      .split('\n')
+      .map(normalizeTrailer)
+      .filter((line) => /^[\s*-]*ctx-ignore/i.test(line)),
+  ).map(({ rule: reference, reason }) => ({ commit, reference, reason, isUsed: false }));
+
+/**
+ * Gives each empty commit that has an ignore the files of the commits before it. That is how an exception is added to
+ * a branch without rewriting it.
+ * @param commits oldest first
+ */
+export function extendEmptyCommits(commits: readonly BranchCommit[]): BranchCommit[] {
+  const earlierFiles = new Set<string>();
+  return commits.map((commit) => {
+    for (const file of commit.files) earlierFiles.add(file);
+    const isException = commit.files.length === 0 && !commit.isMerge && readIgnores(commit).length > 0;
+    return isException ? { ...commit, files: [...earlierFiles] } : commit;
+  });
+}
 
 /** Returns a function that tests whether a commit's message excuses a rule, and marks those ignores as used. */
 function createIgnoreLookup(ignores: readonly MessageIgnore[]): IgnoreLookup {
@@ -199,7 +211,7 @@ function checkCommits(ruleSet: RuleSet, commits: readonly BranchCommit[], isExcu
 export function evaluateChange(ruleSet: RuleSet, evidence: ChangeEvidence): ChangeFindings {
   const { isSelected, branch } = evidence;
   const commits = evidence.commits.filter(({ files }) => isSelected === undefined || files.some(isSelected));
-  const allCommits = new Map([...(branch?.commits ?? []), ...evidence.commits].map((commit) => [commit.id, commit]));
+  const allCommits = new Map([...evidence.commits, ...(branch?.commits ?? [])].map((commit) => [commit.id, commit]));
   const ignores = [...allCommits.values()].flatMap(readIgnores);
   const isExcused = createIgnoreLookup(ignores);
   const fileFindings = checkFiles(ruleSet, evidence, new Set(ignores.map(({ commit }) => commit)), isExcused);
@@ -215,10 +227,8 @@ export function evaluateChange(ruleSet: RuleSet, evidence: ChangeEvidence): Chan
     commits.filter(({ files }) => files.every(isSelected ?? (() => true))).map(({ id }) => id),
   );
   const hasViolations = fileFindings.violations.length + commitFindings.commitViolations.length > 0;
-  const isLikelyMistake = ({ commit, reference, startsLine }: MessageIgnore): boolean =>
-    startsLine &&
-    judgedCommitIds.has(commit.id) &&
-    (hasViolations || ruleSet.rules.some((rule) => refersToRule(reference, rule)));
+  const isLikelyMistake = ({ commit, reference }: MessageIgnore): boolean =>
+    judgedCommitIds.has(commit.id) && (hasViolations || ruleSet.rules.some((rule) => refersToRule(reference, rule)));
   const commitIgnores = ignores
     .filter((ignore) => ignore.isUsed || isLikelyMistake(ignore))
     .map(({ commit, reference, reason, isUsed }): CommitIgnore => {

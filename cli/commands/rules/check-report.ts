@@ -57,6 +57,13 @@ function describeIgnore({
   return { level: 'notice', message: `Ignores ${toSingleLine(reference)}: ${toSingleLine(reason)}` };
 }
 
+function describeCommitIgnore(ignore: Parameters<typeof describeIgnore>[0]): Pick<Diagnostic, 'level' | 'message'> {
+  if (ignore.state !== 'unused') return describeIgnore(ignore);
+  const problem = `Unused ctx-ignore: this commit doesn't break "${toSingleLine(ignore.reference)}".`;
+  const advice = 'Check the name, and put the line in the commit that breaks the rule.';
+  return { level: 'warning', message: `${problem} ${advice}` };
+}
+
 export function listCheckDiagnostics({
   problems,
   violations,
@@ -96,7 +103,7 @@ export const listCommitDiagnostics = ({
     message: rule.title,
     violation: { rule, detail },
   })),
-  ...commitIgnores.map((ignore) => ({ commit: ignore.commit, ...describeIgnore(ignore) })),
+  ...commitIgnores.map((ignore) => ({ commit: ignore.commit, ...describeCommitIgnore(ignore) })),
   ...listHiddenCommitNotices(weakenedRules),
 ];
 

@@ -7,6 +7,7 @@ import {
   type ChangeEvidence,
   type ChangeFindings,
   evaluateChange,
+  extendEmptyCommits,
   type FileViolation,
 } from '../../rules/evaluate-change';
 import type { RuleSet } from '../../rules/rule-set';
@@ -14,6 +15,8 @@ import type { BranchEvidence } from './branch-evidence';
 import { isUpdateFile } from './checked-files';
 import type { ChangedFile } from '../../git/changes';
 import { createRelativizer, type ProjectChanges, toProjectChanges } from './project-changes';
+import { checkText } from '../../rules/check';
+import { readChangedTexts } from './changed-texts';
 
 /** A possible violation that never affects the exit code. */
 interface ChangeNotice extends FileViolation {
@@ -65,6 +68,28 @@ function toProjectCommits(commits: readonly BranchCommit[], folder: string): Bra
     .filter(({ files }) => folder === '' || files.length > 0);
 }
 
+/** A file that the branch has shortened may grow back to the length that it had before the branch. */
+async function omitRestoredLengths(
+  ruleSet: RuleSet,
+  violations: readonly FileViolation[],
+  branchChanges: ProjectChanges,
+): Promise<readonly FileViolation[]> {
+  const restoredFiles = new Set(violations.flatMap(({ file, amount }) => (amount === undefined ? [] : [file])));
+  const changedFiles = branchChanges.files.filter(({ path }) => restoredFiles.has(path));
+  for await (const [{ path, status }, content] of readChangedTexts(branchChanges, changedFiles)) {
+    const isRestored =
+      status === 'edited' &&
+      content.kind === 'text' &&
+      !checkText(ruleSet, {
+        path,
+        text: content.currentVersion.text,
+        previous: content.previousVersions.map(({ text }) => text),
+      }).violations.some(({ amount, isNew }) => amount !== undefined && isNew);
+    if (!isRestored) restoredFiles.delete(path);
+  }
+  return violations.filter(({ file, amount }) => amount === undefined || !restoredFiles.has(file));
+}
+
 /** @returns findings whose `violations` include the text violations that no commit message excuses */
 export async function checkBranch(
   ruleSet: RuleSet,
@@ -94,11 +119,16 @@ export async function checkBranch(
     return { ...findingsWithoutBranch, notices: [] };
 
   const wholeBranch = await history.readBranch();
-  const branch = wholeBranch && {
-    files: listPathChanges(toProjectChanges(root, wholeBranch.selection).files),
-    commits: toProjectCommits(wholeBranch.commits, folder),
+  const branchChanges = wholeBranch && toProjectChanges(root, wholeBranch.selection);
+  const branch = branchChanges && {
+    files: listPathChanges(branchChanges.files),
+    commits: toProjectCommits(extendEmptyCommits(wholeBranch.commits), folder),
   };
-  const findings = evaluateChange(ruleSet, { ...evidence, branch });
+  const textViolations =
+    branchChanges === undefined
+      ? options.textViolations
+      : await omitRestoredLengths(ruleSet, options.textViolations, branchChanges);
+  const findings = evaluateChange(ruleSet, { ...evidence, branch, textViolations });
   const findNoticeReason = ({ check, changes = [] }: FileViolation): string | undefined => {
     if (isComplete || check.subject !== 'change') return undefined;
     if (check.canBeMetLater === true) return MET_LATER_REASON;

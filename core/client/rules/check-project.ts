@@ -20,6 +20,7 @@ import {
   type MatchedFile,
   matchFilesToRules,
   selectFilesWithContent,
+  selectPathsWithoutContent,
 } from './match-rules';
 import { isNamedRule } from './named-rules';
 import {
@@ -115,7 +116,11 @@ async function checkChanges(
     matchFilesToRules(selectedFiles, { set: ruleSet, isRuleFile }, (completedCount, totalCount) =>
       options.onProgress?.(completedCount, 4 * totalCount),
     );
-  const uncheckedRules = findUncheckedRules(matchedFiles);
+  const otherPaths = changes.isWholeFiles ? [] : selectPathsWithoutContent(changes.files, options.paths);
+  const uncheckedRules = findUncheckedRules([
+    ...matchedFiles,
+    ...matchFilesToRules(otherPaths, { set: ruleSet, isRuleFile }),
+  ]);
   const filesToScan = matchedFiles.filter(({ rules }) => rules.some(hasPatterns));
 
   const violations: ProjectCheck['violations'][number][] = [];

@@ -19,6 +19,18 @@ export function selectFilesWithContent(files: readonly ChangedFile[], paths: rea
   return files.filter((file) => file.hasContent && isSelected(file.path));
 }
 
+/** Lists the changed paths that have no text: links, deleted files, and the places that files have moved from. */
+export function selectPathsWithoutContent(files: readonly ChangedFile[], paths: readonly string[] = []): ChangedFile[] {
+  const isSelected = createPathFilter(paths);
+  return files
+    .flatMap((file): ChangedFile[] => {
+      const previousPath = file.status === 'renamed' ? file.previousVersions[0]?.path : undefined;
+      const hasMoved = previousPath !== undefined && previousPath !== file.path && !previousPath.startsWith('../');
+      return [...(file.hasContent ? [] : [file]), ...(hasMoved ? [{ ...file, path: previousPath }] : [])];
+    })
+    .filter((file) => isSelected(file.path));
+}
+
 /** Returns the files that rules apply to, sorted by path. Rules don't apply to rule files. */
 export function matchFilesToRules(
   files: readonly ChangedFile[],

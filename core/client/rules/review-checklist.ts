@@ -1,6 +1,11 @@
 /** Lists the rules that a reviewer must apply to a change by hand. It runs no check, and reads no changed file. */
 import type { Rule, RuleProblem } from '../../rules/model';
-import { findUncheckedRules, matchFilesToRules, selectFilesWithContent } from './match-rules';
+import {
+  findUncheckedRules,
+  matchFilesToRules,
+  selectFilesWithContent,
+  selectPathsWithoutContent,
+} from './match-rules';
 import { toProjectChanges } from './project-changes';
 import {
   countSelectedFiles,
@@ -22,15 +27,19 @@ export interface ReviewChecklist {
 /** @throws HubError if Git can't determine what changed */
 export async function buildReviewChecklist(folder: string, options: ScopeOptions): Promise<ReviewChecklist> {
   const scope = await resolveRepositoryScope(folder, options);
+  const { isWholeFiles } = scope.selection;
   const uncheckedRules = new Map<Rule, readonly string[]>();
   const problems = await listUnreachablePaths(scope);
   for await (const { root, rules, paths, rebase } of loadScopedProjects(scope, options)) {
     if (paths.length === 0) continue;
-    const files = selectFilesWithContent(toProjectChanges(root, scope.selection).files, paths);
+    const changes = toProjectChanges(root, scope.selection).files;
+    const files = [
+      ...selectFilesWithContent(changes, paths),
+      ...(isWholeFiles ? [] : selectPathsWithoutContent(changes, paths)),
+    ];
     for (const [rule, ruleFiles] of findUncheckedRules(matchFilesToRules(files, rules)))
       uncheckedRules.set({ ...rule, file: rebase(rule.file) }, ruleFiles.map(rebase));
     problems.push(...listRuleProblems(rules).map((problem) => ({ ...problem, file: rebase(problem.file) })));
   }
-  const { isWholeFiles } = scope.selection;
   return { uncheckedRules, problems, selectedFiles: countSelectedFiles(scope), isWholeFiles };
 }

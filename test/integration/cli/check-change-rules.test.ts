@@ -5,7 +5,7 @@ import path from 'node:path';
 import { clone, commit, git } from '../../support/git';
 import { removeTempDirs } from '../../support/processes';
 import { type CliProject, succeeded } from '../../support/projects';
-import { createRuleProject, writeFiles } from '../../support/rule-project';
+import { createRuleProject, readCheck, writeFiles } from '../../support/rule-project';
 
 type Finding = Readonly<Record<'file' | 'subject' | 'rule' | 'state', string | undefined>>;
 
@@ -238,5 +238,77 @@ describe('ctx check with rules about changes and commits', () => {
       ...['short a.txt', 'frozen db/1.sql', 'note src/a.ts'].map((text) => `violations std/${text}`),
       ...['no-wip WIP', 'refs WIP'].map((text) => `commitViolations std/${text}`),
     ]);
+  });
+
+  it('takes an ignore in a commit message only from a line of its own', async () => {
+    const project = createBranch(FROZEN);
+    commitFiles(project, { 'db/1.sql': 'changed\n' });
+    for (const [line, code] of [
+      ['There is no need for ctx-ignore frozen: it adds a file.', 1],
+      ['> ctx-ignore frozen: quoted from a review', 1],
+      ['`ctx-ignore frozen: reason` is the syntax', 1],
+      ['    ctx-ignore frozen: indented by a squash', 0],
+      ['* ctx-ignore frozen: listed by a squash', 0],
+    ] as const) {
+      git(project, 'commit', '-q', '--amend', '-m', `Fix\n\n${line}`);
+      assert.equal((await check(project, '--base', 'main'))[0], code, line);
+    }
+  });
+
+  it('applies an ignore in an empty commit to the files of earlier commits, also in a nested project', async () => {
+    const project = createBranch({ ...FROZEN, 'api/.context/rules/pinned.md': rule('forbidChange: add') });
+    commitFiles(project, { 'db/1.sql': 'changed\n', 'api/new.ts': '' });
+    git(project, 'commit', '-q', '--allow-empty', '-m', 'Explain\n\nctx-ignore frozen, pinned: agreed');
+    assert.equal((await check(project, '--base', 'main'))[0], 0);
+    commitFiles(project, { 'db/2.sql': 'changed\n' });
+    commitFiles(project, { 'notes.txt': '' }, 'Add notes\n\nctx-ignore frozen: agreed');
+    const { stdout } = await project.ctx(['check', '--base', 'main']);
+    assert.deepEqual(stdout.match(/^db\S+/gm), ['db/2.sql:1']);
+    assert.match(stdout, /Unused ctx-ignore: this commit doesn't break "frozen"/);
+  });
+
+  it('lets a long file grow back to its length before the branch', async () => {
+    const project = createBranch({ ...SHORT, 'long.txt': '1\n2\n3\n4\n5\n' });
+    commitFiles(project, { 'long.txt': '1\n', 'new.txt': '1\n' });
+    for (const text of ['1\n2\n3\n4\n5\n', 'a\nb\nc\nd\n']) {
+      writeFiles(project, { 'long.txt': text });
+      assert.deepEqual(await check(project), [0]);
+    }
+    writeFiles(project, { 'long.txt': '1\n2\n3\n4\n5\n6\n', 'new.txt': '1\n2\n3\n' });
+    assert.deepEqual(await check(project), [1, 'violations short long.txt', 'violations short new.txt']);
+  });
+
+  it("checks a merge at the branch's tip, unless a code host made it", async () => {
+    const project = createBranch(COMMITS);
+    commitFiles(project, { a: '' }, 'Add\n\nRefs: 1');
+    git(project, 'switch', '-qc', 'release', 'main');
+    git(project, 'merge', '-q', '--no-ff', '-m', 'WIP merge', 'feature');
+    const found = [1, 'commitViolations no-wip WIP merge'];
+    assert.deepEqual(await check(project, '--base', 'main'), found);
+    git(project, 'switch', '-q', '--detach');
+    git(project, 'branch', '-qD', 'release');
+    for (const [ref, expected] of [
+      ['refs/remotes/origin/release', found],
+      ['refs/remotes/pull/7/head', found],
+      ['refs/remotes/pull/7/merge', [0]],
+      ['refs/heads/gh-readonly-queue/main/pr-7-abc', [0]],
+    ] as const) {
+      git(project, 'update-ref', ref, 'HEAD');
+      assert.deepEqual(await check(project, '--base', 'main'), expected, ref);
+      git(project, 'update-ref', '-d', ref);
+    }
+  });
+
+  it('lists a rule without a check for the files that a change deletes or moves away', async () => {
+    const project = createBranch({ '.context/rules/ask.md': "---\nglobs: 'db/'\n---\n# Ask first\n" });
+    git(project, 'rm', '-q', 'db/1.sql');
+    git(project, 'mv', 'db/2.sql', 'src/2.sql');
+    const listFiles = async (...paths: string[]): Promise<unknown> => {
+      const { stdout } = succeeded(await project.ctx(['rules', '--changed', '--json', ...paths]));
+      return (JSON.parse(stdout) as { rules: { files: string[] }[] }).rules.flatMap(({ files }) => files);
+    };
+    assert.deepEqual(await listFiles(), ['db/1.sql', 'db/2.sql']);
+    assert.deepEqual(await listFiles('src'), []);
+    assert.deepEqual((await readCheck(project)).uncheckedRules, ['ask']);
   });
 });
