@@ -883,7 +883,13 @@ export const mutants = [
     name: 'lets publish --merged on an old branch undo a correction',
     tests: ['test/integration/cli/outdated-versions.test.ts'],
     grep: 'shallow clone',
-    edits: [['isBehindDefaultBranch', 'if (ref === undefined) return ', 'if (ref === undefined) return false && ']],
+    edits: [
+      [
+        'isBehindDefaultBranch',
+        'if (defaultBranch === undefined) return ',
+        'if (defaultBranch === undefined) return false && ',
+      ],
+    ],
   },
   {
     name: 'sends a queued version after a newer one has reached the hub',
