@@ -2,7 +2,7 @@
 import { toSingleLine } from '../entry/untrusted-text';
 import { getLanguageName } from '../syntax/lexer';
 import type { PathChange } from './change-check';
-import { checkText } from './check';
+import { type CheckedText, checkText } from './check';
 import type { Check } from './check-kind';
 import { normalizeNewlines } from './decode';
 import { expandBraces } from './globs';
@@ -54,9 +54,12 @@ function createExampleTest(rule: Rule): (example: string, expectsViolation: bool
   }
   const ruleSet = createRuleSet([rule], [], '');
   const paths = listExamplePaths(rule.globs);
+  // A PHP snippet is usually code without its opening tag, but can also be the text of a template.
+  const listFiles = (text: string): CheckedText[] =>
+    paths.flatMap((path) => [{ path, text }, ...(path.endsWith('.php') ? [{ path, text: `<?php\n${text}` }] : [])]);
   return (text, expectsViolation) =>
-    paths.some((path) => {
-      const { violations, ignores } = checkText(ruleSet, { path, text }, [rule]);
+    listFiles(text).some((file) => {
+      const { violations, ignores } = checkText(ruleSet, file, [rule]);
       // An ignore comment hides a violation, but the example still has it.
       return (violations.length > 0 || ignores.some(({ state }) => state === 'used')) === expectsViolation;
     });

@@ -1,5 +1,7 @@
 /** How each language writes comments and strings. To add a language, add a row to `LANGUAGES`. */
+import { SQL_DIALECTS, STANDARD_SQL } from './sql';
 import {
+  BACKTICK_NAME,
   balanced,
   blockComment,
   bracedCode,
@@ -11,7 +13,9 @@ import {
   LINE_END,
   lineComment,
   type Mode,
+  NESTED_STAR_COMMENT,
   parenthesizedCode,
+  STAR_COMMENT,
   string,
   tagged,
   type SyntaxToken,
@@ -25,18 +29,20 @@ export interface Language {
   readonly tokens: readonly SyntaxToken[];
   /** The tokens at the top level of a file that only embeds code, such as an HTML page. */
   readonly outerTokens?: readonly SyntaxToken[];
+  /** Other ways to read the same files. Text is a comment or a string only if all plausible readings agree. */
+  readonly dialects?: readonly (readonly SyntaxToken[])[];
+  /** Matches the tags of template engines, which run even inside the file's comments and strings. */
+  readonly templateTag?: RegExp;
 }
 
 const SLASH_COMMENT = lineComment(/\/\//);
-const STAR_COMMENT = blockComment(/\/\*/, /\*\//);
 const HASH_COMMENT = lineComment(/#/);
 const WORD_HASH_COMMENT = lineComment(/#(?<![^\s;&|(]#)/);
 const MARKUP_COMMENT = blockComment(/<!--/, /-->/);
 const C_COMMENTS = [SLASH_COMMENT, STAR_COMMENT];
-const NESTED_COMMENTS: SyntaxToken[] = [
-  SLASH_COMMENT,
-  { pattern: /\/\*/, enter: [balanced({ kind: 'comment', tokens: [] }, /\/\*/, /\*\//)] },
-];
+const NESTED_COMMENTS = [SLASH_COMMENT, NESTED_STAR_COMMENT];
+/** Covers Jinja, Django, Go, Handlebars, Liquid, Twig, ERB, EJS, JSP and PHP. */
+const TEMPLATE_TAG = /\{\{.{0,300}?\}\}|\{%.{0,300}?%\}|<%.{0,300}?%>|<\?.{0,300}?\?>/;
 
 const DOUBLE_QUOTED_STRING = string(/"/, /"/, ESCAPE, LINE_END);
 const SINGLE_QUOTED_STRING = string(/'/, /'/, ESCAPE, LINE_END);
@@ -46,7 +52,6 @@ const CHARACTER_LITERAL: SyntaxToken = {
   pattern: /(?:\bb)?'(?:[^'\\\n]|\\[^\n][\w{}]{0,10}|[\ud800-\udbff].)'/,
   kind: 'string',
 };
-const BACKTICK_NAME = enter(/`/, 'code', close(/`/), LINE_END);
 const DOLLAR_BRACES = bracedCode(/\$\{/);
 const DOLLAR_INTERPOLATIONS = [DOLLAR_BRACES, VARIABLE];
 const HERE_DOCUMENT_END = /^[ \t]*[\w-]+(?=\r?$)/;
@@ -67,7 +72,11 @@ const TYPESCRIPT = [
   lineComment(/(?<![^])#!/),
   ...QUOTED_STRINGS,
   string(/`/, /`/, ESCAPE, DOLLAR_BRACES),
-  defineRegexLiteral(/\/(?<=(?:^|[(,=:[&|?{;]|=>|(?<![\w)\]])!|\b(?:return|case|typeof|of|await))[ \t]*\/)/),
+  defineRegexLiteral(
+    /\/(?:(?<=(?:[(,=:[&|?{;]|=>|(?<!\+)\+|(?<![\w)\]])!|\b(?:return|case|typeof|of|await|yield|else|default))[ \t]*\/)|(?<=^[ \t]*\/)(?! ))/,
+  ),
+  // After a bracket, this is a division or a regular expression. Neither opens a comment or a string.
+  ignore(/\/(?<=[)}] \/)(?! )(?:\\.|\[[^\]\n]{0,99}\]|[^\n/[\\]){1,99}\//),
 ];
 
 /** JSX text is neither a comment nor a string, whatever quotes and slashes it contains. */
@@ -88,7 +97,8 @@ function createJsxElement(): SyntaxToken {
   ];
   childTokens.push({ pattern: /</, enter: modes });
   // The last lookahead excludes type parameters: `<T,>`, `<T extends U>` and `<T>(`.
-  const start = /<(?<=(?:^|[(,=:[&|?{]|=>|\breturn)[ \t]*<)(?=[A-Za-z_>])(?!\w+(?:,| extends | = |>\())/;
+  const start =
+    /<(?<=(?:^|[(,=:[&|?{]|=>|\b(?:return|default|yield))[ \t]*<)(?=[A-Za-z_>])(?!\w+(?:,| extends | = |>\())/;
   return { pattern: start, enter: modes };
 }
 
@@ -173,6 +183,7 @@ const GROOVY = [
   string(/'''/, /'''/, ESCAPE),
   string(/"/, /"/, ESCAPE, ...DOLLAR_INTERPOLATIONS, LINE_END),
   SINGLE_QUOTED_STRING,
+  defineRegexLiteral(/\/(?<=[(,=~] ?\/)/, ...DOLLAR_INTERPOLATIONS),
 ];
 
 const RUST = [
@@ -230,7 +241,8 @@ const PHP_INTERPOLATIONS: SyntaxToken[] = [
 
 const PHP = [
   // Text outside the PHP tags is output, not code.
-  enter(/\?>|(?<![^])<(?!\?)/, 'code', close(/<\?/)),
+  enter(/\?>|(?<![^])(?!<\?(?!xml))/, 'code', close(/<\?(?!xml)/)),
+  BACKTICK_NAME,
   enter(/\/\/|#(?!\[)/, 'comment', close(/(?=\?>)/), LINE_END),
   STAR_COMMENT,
   string(/"/, /"/, ESCAPE, ...PHP_INTERPOLATIONS),
@@ -267,14 +279,16 @@ const SHELL = [
   hereDocument(/<<-? ?[A-Za-z_][\w-]{0,99}/, HERE_DOCUMENT_END, ignore(/\\./), ...SHELL_EXPANSIONS),
 ];
 
-/** Function bodies between `$$` are read as code. */
-const SQL = [
-  lineComment(/--/),
-  STAR_COMMENT,
-  string(/\b[Ee]'/, /'/, ESCAPE, ignore(/''/)),
-  string(/'/, /'/),
-  enter(/"/, 'code', close(/"/), LINE_END),
-  BACKTICK_NAME,
+const DOCKERFILE = [
+  lineComment(/^[ \t]*#/),
+  string(/"/, /"/, ESCAPE, ...SHELL_EXPANSIONS, LINE_END),
+  SINGLE_QUOTED_STRING,
+];
+
+/** Make expands its variables and functions in any quotes. */
+const MAKEFILE = [
+  WORD_HASH_COMMENT,
+  ...[/"/, /'/].map((quote) => string(quote, quote, ESCAPE, parenthesizedCode(/\$\(/), DOLLAR_BRACES, LINE_END)),
 ];
 
 const HCL_INTERPOLATIONS = [ignore(/\$\$\{|%%\{/), bracedCode(/[$%]\{/)];
@@ -287,9 +301,11 @@ const HCL = [
 ];
 
 const YAML_COMMENT = lineComment(/#(?<!\S#)/);
+/** An expression for Ansible, Helm or GitHub Actions. */
+const YAML_EXPRESSION: SyntaxToken = { pattern: /\$?\{\{[^\n{}]{0,300}\}\}/, kind: 'code' };
 const defineYamlStrings = (precedingPattern: string): SyntaxToken[] => [
-  string(new RegExp(`"(?<=${precedingPattern}")`), /"/, ESCAPE),
-  string(new RegExp(`'(?<=${precedingPattern}')`), /'/, ignore(/''/)),
+  string(new RegExp(`"(?<=${precedingPattern}")`), /"/, ESCAPE, YAML_EXPRESSION),
+  string(new RegExp(`'(?<=${precedingPattern}')`), /'/, ignore(/''/), YAML_EXPRESSION),
 ];
 /** A quote or bracket is special only at the start of a value, which can have an anchor or a tag. */
 const YAML_VALUE_START = String.raw`(?:^[ ?-]*|:[ \t]+)(?:[&!][\w!.-]* +)?`;
@@ -328,13 +344,29 @@ const TOML = [
 
 const CSS = [STAR_COMMENT, ESCAPE, ...QUOTED_STRINGS, enter(/url\((?! *['"])/, 'code', close(/\)/), LINE_END)];
 
+const SCSS = [
+  SLASH_COMMENT,
+  ...[/"/, /'/].map((quote) => string(quote, quote, ESCAPE, bracedCode(/[#@]\{/), LINE_END)),
+  ...CSS,
+];
+
+const CDATA = enter(/<!\[CDATA\[/, 'code', close(/\]\]>/));
+const SCRIPT_END = close(/<\/(?:script|SCRIPT)\b/);
+
 const HTML: SyntaxToken[] = [
+  // An empty comment, a conditional comment and an attribute's value don't open a comment.
+  ignore(/<!---?>|<!--\[if\b|="[^\n"]{0,300}"|='[^\n']{0,300}'/),
   MARKUP_COMMENT,
+  enter(/<script\b[^<>]{0,300}\btype=["']?text\/(?!javascript|babel)/, 'code', SCRIPT_END),
   {
     pattern: /<script\b/,
     enter: [
-      { kind: 'code', tokens: [close(/<\/script>/)], isExpression: true },
-      { kind: 'code', tokens: [close(/>/)] },
+      {
+        kind: 'code',
+        tokens: [SCRIPT_END, enter(/\/\//, 'comment', close(/(?=<\/script)/), LINE_END)],
+        isExpression: true,
+      },
+      { kind: 'code', tokens: [{ pattern: /\/>/, leave: 2 }, close(/>/)] },
     ],
   },
   enter(/<style\b/, 'code', close(/<\/style>/), ...CSS),
@@ -361,15 +393,12 @@ export const LANGUAGES: readonly Language[] = [
   { name: 'C++', files: '.cc .cpp .cxx .hh .hpp .hxx .cu .cuh', tokens: C },
   { name: 'CSS', files: '.css', tokens: CSS },
   { name: 'Dart', files: '.dart', tokens: DART },
-  {
-    name: 'Dockerfile',
-    files: 'dockerfile containerfile .dockerfile',
-    tokens: [lineComment(/^[ \t]*#/), ...QUOTED_STRINGS],
-  },
+  { name: 'Dockerfile', files: 'dockerfile containerfile .dockerfile', tokens: DOCKERFILE },
   { name: 'Go', files: '.go', tokens: [...C_COMMENTS, DOUBLE_QUOTED_STRING, string(/`/, /`/), CHARACTER_LITERAL] },
   { name: 'Groovy', files: '.groovy .gradle jenkinsfile', tokens: GROOVY },
   { name: 'HCL', files: '.hcl .tf .tfvars', tokens: HCL },
-  { name: 'HTML', files: '.html .htm .vue .svelte', tokens: TYPESCRIPT, outerTokens: HTML },
+  { name: 'HTML', files: '.html .htm', tokens: TYPESCRIPT, outerTokens: HTML, templateTag: TEMPLATE_TAG },
+  { name: 'HTML', files: '.vue .svelte', tokens: TYPESCRIPT, outerTokens: HTML },
   {
     name: 'Java',
     files: '.java',
@@ -379,7 +408,7 @@ export const LANGUAGES: readonly Language[] = [
   { name: 'JSON', files: '.json .jsonc .json5', tokens: [...C_COMMENTS, ...QUOTED_STRINGS] },
   { name: 'Kotlin', files: '.kt .kts', tokens: KOTLIN },
   { name: 'Lua', files: '.lua', tokens: LUA },
-  { name: 'Makefile', files: 'makefile gnumakefile .mk', tokens: [WORD_HASH_COMMENT, ...QUOTED_STRINGS] },
+  { name: 'Makefile', files: 'makefile gnumakefile .mk', tokens: MAKEFILE },
   { name: 'Markdown', files: '.md .mdx .mdc .markdown', tokens: MARKDOWN },
   { name: 'Objective-C', files: '.m .mm', tokens: C },
   { name: 'PHP', files: '.php', tokens: PHP },
@@ -388,13 +417,13 @@ export const LANGUAGES: readonly Language[] = [
   { name: 'Ruby', files: '.rb .rake .gemspec gemfile rakefile', tokens: RUBY },
   { name: 'Rust', files: '.rs', tokens: RUST },
   { name: 'Scala', files: '.scala .sbt', tokens: SCALA },
-  { name: 'SCSS', files: '.scss .less', tokens: [SLASH_COMMENT, ...CSS] },
+  { name: 'SCSS', files: '.scss .less', tokens: SCSS },
   { name: 'Shell', files: '.sh .bash .zsh', tokens: SHELL },
-  { name: 'SQL', files: '.sql', tokens: SQL },
+  { name: 'SQL', files: '.sql', tokens: STANDARD_SQL, dialects: SQL_DIALECTS, templateTag: TEMPLATE_TAG },
   { name: 'Swift', files: '.swift', tokens: SWIFT },
   { name: 'TOML', files: '.toml', tokens: TOML },
   { name: 'TSX', files: '.tsx', tokens: JAVASCRIPT },
   { name: 'TypeScript', files: '.ts .mts .cts', tokens: TYPESCRIPT },
-  { name: 'XML', files: '.xml .svg .csproj', tokens: [MARKUP_COMMENT] },
+  { name: 'XML', files: '.xml .svg .csproj', tokens: [MARKUP_COMMENT, CDATA] },
   { name: 'YAML', files: '.yml .yaml', tokens: YAML },
 ];

@@ -34,9 +34,13 @@ function maskLiterals(path: string, text: string): string {
   return parts.join('') + text.slice(offset);
 }
 
+/** A comma ends a field, a variant or a match arm, but not an item or a statement. */
+const ITEM_START =
+  /^\s*(?:#\[[^\]]*\]\s*)*(?:pub(?:\([^)]*\))? )?(?:async|const|enum|extern|fn|impl|let|mod|static|struct|trait|type|unsafe|use)\b/;
+
 /** Returns the end of the Rust item, field or statement that starts at `start`. */
 function findItemEnd(code: string, start: number): number | undefined {
-  const isField = /^\s*(?:pub(?:\(\w+\))? )?\w+ *[:,(]/.test(code.slice(start, start + 200).replace('pub(crate) ', ''));
+  const isItem = ITEM_START.test(code.slice(start, start + 1000));
   const punctuationPattern = /[()[\]{};,]/g;
   punctuationPattern.lastIndex = start;
   let depth = 0;
@@ -44,7 +48,7 @@ function findItemEnd(code: string, start: number): number | undefined {
     const [character] = match;
     if ('([{'.includes(character)) depth++;
     else if (')]}'.includes(character)) depth--;
-    const endsItem = character === '}' || character === ';' || (character === ',' && isField);
+    const endsItem = character === '}' || character === ';' || (character === ',' && !isItem);
     if (depth < 0 || (depth === 0 && endsItem)) return punctuationPattern.lastIndex;
   }
   return undefined;

@@ -22,6 +22,8 @@ export interface SyntaxToken {
   readonly enter?: readonly Mode[];
   /** The number of modes to pop. */
   readonly leave?: number;
+  /** Whether the token ends a literal that lacks its closing delimiter. Such a string counts as code. */
+  readonly isCutoff?: true;
   /** Returns what the closing delimiter has to repeat, such as the name of a here document. */
   readonly getTag?: (match: RegExpExecArray) => string;
   /** Whether this match closes a literal that was opened with `tag`. */
@@ -36,7 +38,7 @@ export const close = (pattern: RegExp): SyntaxToken => ({ pattern, leave: 1 });
 export const ESCAPE = ignore(/\\[^]/);
 
 /** Ends a single-line literal that was never closed, so that one stray quote affects only its own line. */
-export const LINE_END = close(/(?=\n)|(?![^])/);
+export const LINE_END: SyntaxToken = { ...close(/(?=\n)|(?![^])/), isCutoff: true };
 
 /** Matches a variable that is interpolated without brackets, such as `$name`. */
 export const VARIABLE: SyntaxToken = { pattern: /\$[A-Za-z_]\w*/, kind: 'code' };
@@ -61,6 +63,13 @@ export function balanced(mode: Mode, opener: RegExp, end: RegExp): Mode {
   tokens.push({ pattern: opener, enter: [nestedMode] });
   return nestedMode;
 }
+
+export const STAR_COMMENT = blockComment(/\/\*/, /\*\//);
+export const NESTED_STAR_COMMENT: SyntaxToken = {
+  pattern: /\/\*/,
+  enter: [balanced({ kind: 'comment', tokens: [] }, /\/\*/, /\*\//)],
+};
+export const BACKTICK_NAME = enter(/`/, 'code', close(/`/), LINE_END);
 
 const EXPRESSION: Mode = { kind: 'code', tokens: [], isExpression: true };
 

@@ -101,6 +101,7 @@ describe('skip', () => {
     assert.equal(countProblems('*.py', '// bad'), 1);
     assert.equal(countProblems('*.{py,ts}', '// bad'), 0);
     assert.equal(countProblems('src/', '-- bad'), 0);
+    assert.equal(countProblems('*.php', '// bad'), 0);
   });
 });
 

@@ -51,6 +51,57 @@ const SAMPLES: Record<string, string[]> = {
   Dockerfile: ['# NOTE\nRUN CODE "TEXT" #CODE'],
 };
 
+/** Each of these could make a lexer take code for a comment or a string. */
+const MISLEADING_SAMPLES: Record<string, string[]> = {
+  'a.sql': [
+    ...[
+      `('a\\'s')`,
+      `("a\\"'s")`,
+      `("one\na's")`,
+      `('C:\\')`,
+      `# it 's`,
+      `[O'Brien]`,
+      `q'[a's]'`,
+      `nq'!a's!'`,
+      `$$ 'a $$`,
+      `$x$ /* 'a $x$`,
+      `/* /* a */ 'a */`,
+      `/* /* a */`,
+      `${"'".repeat(3)}a 'b${"'".repeat(3)}`,
+      `// 'a`,
+      `{# 'a #}`,
+      `COPY a FROM stdin;\n'a\n\\.`,
+      `\\echo 'a`,
+    ].map((text) => `${text}\nCODE; -- a\n${text}\n`),
+    `/*!50001 CODE */ /* NOTE */ 'TEXT {{ CODE }}' 5--1 CODE`,
+    `('TEXT\\'s'); -- NOTE\nCODE 'TEXT'`,
+    `a #>> 'TEXT', ARRAY['TEXT'] INTO #temp 'TEXT' $$ CODE 'TEXT' -- NOTE\n$$`,
+  ],
+  'a.php': [
+    `@extends('a')\nYou 'a\n{!! CODE !!} http://CODE #CODE\n'a <?= 'TEXT' ?> 'CODE'`,
+    `<?xml a="CODE"?>'CODE'`,
+    "<?php `'a`; CODE; `'a`; // NOTE",
+  ],
+  'a.html': [
+    `<!-- NOTE {{ CODE }} <?php CODE ?> --><script>'TEXT {% CODE %} <%= CODE %>' // NOTE </script> CODE`,
+    `<a b="<!--">CODE<!-- NOTE --><!-->CODE<!--[if IE]>CODE<![endif]-->`,
+    `<script type="text/template">'CODE' http://CODE</script><script type="module">'TEXT'</SCRIPT >'CODE'<script></script>`,
+  ],
+  'a.xml': ['<![CDATA[ <!-- ]]> CODE <!-- NOTE -->'],
+  'a.js': [
+    'if (a) /[/*`]/.test(b); CODE; `TEXT` /* NOTE */',
+    `a + /'/.source; CODE('TEXT')`,
+    'a\n  / CODE / 2',
+    `export default <p>'CODE' http://CODE</p>`,
+  ],
+  'a.groovy': [`a =~ /'/; CODE('TEXT')`],
+  'a.scss': ['a: "TEXT #{CODE}"'],
+  'a.sh': [`cat <<!\nit's\n!\nCODE\ncat <<!\nit's\n!\n`, `cat <<!\n"\n!\nCODE "a"\nCODE`],
+  'a.yml': ['a: "TEXT ${{ CODE }} TEXT" # NOTE {{ NOTE }}'],
+  Dockerfile: ['RUN a "TEXT $(CODE)"'],
+  Makefile: [`a = 'TEXT $(CODE)' "TEXT $$(CODE)"`],
+};
+
 const EXPECTED = { CODE: 'code', NOTE: 'comment', TEXT: 'string' };
 
 function assertKinds(path: string, text: string): void {
@@ -79,6 +130,12 @@ describe('the lexer', () => {
     });
   }
 
+  for (const [path, samples] of Object.entries(MISLEADING_SAMPLES)) {
+    it(`hides no code in misleading ${getLanguageName(path) ?? path}`, () => {
+      for (const sample of samples) assertKinds(path, sample);
+    });
+  }
+
   it('reports an unknown language', () => {
     for (const path of ['a.zig', 'README', 'go', 'a.go/b'])
       assert.equal(findCommentsAndStrings(path, '// a'), undefined);
@@ -86,7 +143,7 @@ describe('the lexer', () => {
 
   it('never lets an unclosed delimiter hide the rest of a file', () => {
     assertKinds('a.ts', '// NOTE\n/* CODE\nCODE');
-    assertKinds('a.ts', '"TEXT\nCODE');
+    assertKinds('a.ts', '"CODE\nCODE "TEXT"');
     assertKinds('a.py', '"TEXT" """ CODE\nCODE');
     assertKinds('a.sh', 'cat <<EOF\nCODE');
   });
