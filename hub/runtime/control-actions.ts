@@ -8,15 +8,15 @@ import type { AdminRequest } from '../cluster/cluster-admin';
 import type { ClusterNode } from '../cluster/open';
 import { importEntries, importSchema } from '../engine/propose-entries';
 import type { ControlAction } from '../server/http-routes';
-import { type PeopleRequest, ADMIN_REQUEST_KINDS } from '../server/people-admin';
-import type { SessionContext } from '../server/session';
+import { ADMIN_REQUESTS, type AdminContext, handleAdminRequest, type HubAdminRequest } from '../server/admin-requests';
+import { LOCAL_OPERATOR } from '../server/authenticator';
 import type { AccessChange } from '../state/commands';
 import type { OpenedEngine } from './open-engine';
 
 const clientIdSchema = z.object({ client_id: z.string() });
 const auditQuerySchema = z.object({ since: z.string().optional(), person: z.string().optional() });
 
-export interface ControlDeps extends Pick<SessionContext, 'peopleAdmin' | 'clientAdmin' | 'audit'> {
+export interface ControlDeps extends AdminContext {
   readonly openedEngine: OpenedEngine;
   /** Begins shutdown. The response is sent before the hub exits. */
   readonly stop: () => void;
@@ -42,12 +42,12 @@ export function createControlActions(deps: ControlDeps): ReadonlyMap<string, Con
     client_id,
     access: await deps.clientAdmin.grant(client_id, change, 'control'),
   });
-  const adminActions = ADMIN_REQUEST_KINDS.filter((kind) => kind !== 'join').map((kind): [string, ControlAction] => [
+  const adminKinds = Object.keys(ADMIN_REQUESTS).filter((kind) => kind !== 'join');
+  const adminActions = adminKinds.map((kind): [string, ControlAction] => [
     kind,
     (parameters) => {
-      const request = parseRequest({ ...parameters, kind, request: 0 }) as PeopleRequest;
-      const identity = { kind: 'control', person: undefined, role: 'operator' } as const;
-      return deps.peopleAdmin.handle(request, identity, 'this machine');
+      const request = parseRequest({ ...parameters, kind, request: 0 }) as HubAdminRequest;
+      return handleAdminRequest(deps, request, LOCAL_OPERATOR, 'this machine');
     },
   ]);
   const requireCluster = (): ClusterNode => {

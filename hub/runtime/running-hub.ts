@@ -19,7 +19,6 @@ import { dataFiles } from '../data-dir/data-directory';
 import { readFreeBytes } from '../data-dir/disk';
 import { LogSummary } from '../engine/log-summary';
 import { adminTokenPath, createAdminToken } from './admin-token';
-import { fetchRemoteAuditLogs, deriveNodeToken } from './remote-audit-logs';
 import { createControlActions } from './control-actions';
 import type { OpenedEngine } from './open-engine';
 import { HubStats, type NodeSample, toNodeSamples, toPersonRows } from '../web-data/hub-stats';
@@ -31,6 +30,8 @@ import {
   type StoredToken,
   type SessionIdentity,
 } from '../server/authenticator';
+import { AuditReader, deriveNodeToken } from '../server/audit-reader';
+import { EntryMarker } from '../server/entry-marker';
 import { ClientAdmin } from '../server/client-admin';
 import { DailyQuota } from '../server/daily-quota';
 import { Feed } from '../server/feed';
@@ -115,7 +116,7 @@ export class RunningHub {
     const { engine, hiddenEntries } = openedEngine;
     this.instanceId = deriveInstanceId(deps.nonce);
     this.adminToken = deps.adminToken;
-    this.auth = new Authenticator(engine.clients, () => this.adminToken, deps.controlToken, deriveNodeToken(key));
+    this.auth = new Authenticator(engine.clients, () => this.adminToken, deps.controlToken, deriveNodeToken(key.key));
     this.feed = new Feed(engine, hiddenEntries.sequences);
     const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
     engine.onClients(() => sessions.recheck());
@@ -159,9 +160,7 @@ export class RunningHub {
     const peopleAdmin = new PeopleAdmin({
       ...context,
       clientAdmin,
-      keys: this.providerKeys,
       getConnectionInfo: () => ({ ...this.getPublicAddress(), certificate: this.certificate?.cert }),
-      readRemoteAuditLogs: (query) => fetchRemoteAuditLogs(engine.otherAddresses(), query, key),
     });
     const signIn = new WebUiSignIn(auth, engine.hubId, key.key);
     const { publishBurst, publishPerSecond, publishBytesPerDay } = config.limits;
@@ -171,6 +170,10 @@ export class RunningHub {
       feed,
       clientAdmin,
       peopleAdmin,
+      entryMarker: new EntryMarker(context),
+      auditReader: new AuditReader(context, key.trust, () => key.key),
+      keys: this.providerKeys,
+      getAddress: () => this.getPublicAddress(),
       signIn,
       gate: new RequestGate(config.guard, auth, audit, log, signIn, engine.refreshClients),
       rateLimiter: new RateLimiter(publishBurst, publishPerSecond),
@@ -216,8 +219,6 @@ export class RunningHub {
       hubKey: this.deps.key.key,
       consumeSignIn: (subject: string) => signInLimiter.tryConsume(subject, 1, performance.now()),
       ...context,
-      keys: this.providerKeys,
-      getAddress: () => this.getPublicAddress(),
       now: () => new Date(),
     };
     return {

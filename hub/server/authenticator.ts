@@ -2,7 +2,7 @@
 import { timingSafeEqual } from 'node:crypto';
 import { type ClientAccess, NO_ACCESS, type ReadFilter, toReadFilter } from '../../core/protocol/read-access';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import type { Role } from '../../core/protocol/roles';
+import { repositoryClientName, type Role } from '../../core/protocol/roles';
 import { parseToken, splitTrust, type Token, type TokenKind } from '../../core/protocol/token';
 import type { ClientDirectory } from '../state/client-directory';
 import { JOB_TOKEN_KINDS } from '../../core/protocol/sign-in';
@@ -14,52 +14,78 @@ export interface StoredToken {
 }
 
 /**
+ * How a caller authenticated, which decides its permissions. An identity's `kind` only says which record it stands for.
+ * `page` is a web UI session.
+ */
+export type Credential = SessionIdentity['credential'];
+
+/**
  * A token's owner, including the owner's role and token digest at the time the session opened. If the role or digest
  * changes, the session is closed.
  */
 interface Owner extends StoredToken {
   readonly role: Role;
+  /** Set for a CI job that signed in with an ID token. */
   readonly isJob?: true;
+  /** When a web UI session ends, in milliseconds. */
+  readonly webSessionEndMs?: number;
   /** When the token stops working, in RFC 3339 format. Signing in again can extend a user's tokens. */
   readonly expiresAt?: string | undefined;
 }
 
 export interface ClientIdentity extends Owner {
   readonly kind: 'client';
+  readonly credential: 'client' | 'repository' | 'page';
   readonly project: string;
   readonly client: string;
   /** The user's name. Undefined for a client registered with the admin token. */
   readonly person: string | undefined;
-  /** When web UI access expires, in milliseconds. Set only if the request used a cookie instead of a token. */
-  readonly webSessionEndMs?: number;
 }
 
 export interface MachineIdentity extends Owner {
   readonly kind: 'machine';
+  readonly credential: 'machine' | 'agent';
   readonly person: string;
   /** The client name for this machine's projects, such as `ada@laptop`. */
   readonly client: string;
-  /** Whether this is a read-only agent token. */
-  readonly isAgent?: boolean | undefined;
 }
 
-/** An operator on the hub's machine, authenticated by the secret in hub.json. */
+/**
+ * An operator on the hub's machine, authenticated by the secret in hub.json. Or another hub process (`node`), which can
+ * only read the audit log.
+ */
 interface ControlIdentity {
   readonly kind: 'control';
+  readonly credential: 'control' | 'node';
   readonly digest?: string;
   readonly expiresAt?: undefined;
   readonly person: undefined;
   readonly role: 'operator';
-  /** Whether the caller is another hub process, which can only read the audit log. */
-  readonly isNode?: boolean;
 }
 
-/** The holder of the admin token. See also {@link ClientIdentity.webSessionEndMs}. */
-type AdminIdentity = Owner & { readonly kind: 'admin'; readonly person: undefined; readonly webSessionEndMs?: number };
-type InvitationIdentity = Owner & { readonly kind: 'invitation'; readonly person: string };
+/** The holder of the admin token, or a web UI session that was started on the hub's machine. */
+interface AdminIdentity extends Owner {
+  readonly kind: 'admin';
+  readonly credential: 'admin' | 'page';
+  readonly person: undefined;
+}
+
+interface InvitationIdentity extends Owner {
+  readonly kind: 'invitation';
+  readonly credential: 'invitation';
+  readonly person: string;
+}
+
 export type SessionIdentity = ClientIdentity | MachineIdentity | InvitationIdentity | AdminIdentity;
 export type WebIdentity = ClientIdentity | AdminIdentity;
 export type Identity = SessionIdentity | ControlIdentity;
+
+export const LOCAL_OPERATOR: ControlIdentity = {
+  kind: 'control',
+  credential: 'control',
+  person: undefined,
+  role: 'operator',
+};
 
 /**
  * Returns the name to record in the audit log. This is the user's name or, for an unnamed operator, the type of
@@ -154,8 +180,8 @@ export class Authenticator {
     const { project, client } = job.linkRecord;
     const owner = { id, digest: job.token_digest, expiresAt: job.expires_at, client, isJob: true } as const;
     return job.purpose === 'share'
-      ? { kind: 'client', ...owner, project, person: undefined, role: 'writer' }
-      : { kind: 'machine', ...owner, person: client, role: 'reader', isAgent: true };
+      ? { kind: 'client', credential: 'repository', ...owner, project, person: undefined, role: 'writer' }
+      : { kind: 'machine', credential: 'agent', ...owner, person: client, role: 'reader' };
   }
 
   private findIdentity(kind: TokenKind, id: string): Identity | undefined {
@@ -168,21 +194,34 @@ export class Authenticator {
         const { token_digest: digest, project, client, person } = record;
         // Clients registered with the admin token are writers.
         const role = (person === undefined ? undefined : this.clients.person(person)?.role) ?? 'writer';
-        return { kind: 'client', id, digest, project, client, person, role, expiresAt: this.clients.getExpiry(record) };
+        const credential = client === repositoryClientName(project) ? 'repository' : 'client';
+        return {
+          kind: 'client',
+          credential,
+          id,
+          digest,
+          project,
+          client,
+          person,
+          role,
+          expiresAt: this.clients.getExpiry(record),
+        };
       }
       case 'mac': {
         const machine = this.clients.machine(id);
         if (machine === undefined) return this.findJobIdentity(kind, id);
         const { name: person, role } = machine.person;
         const client = `${person}@${machine.name}`;
-        const { token_digest: digest, is_agent: isAgent } = machine;
-        return { kind: 'machine', id, digest, person, role, client, isAgent, expiresAt: machine.expires_at };
+        const { token_digest: digest, expires_at: expiresAt } = machine;
+        const credential = machine.is_agent === true ? 'agent' : 'machine';
+        return { kind: 'machine', credential, id, digest, person, role, client, expiresAt };
       }
       case 'inv': {
         const invitation = this.clients.invitation(id);
         return (
           invitation && {
             kind: 'invitation',
+            credential: 'invitation',
             id,
             digest: invitation.token_digest,
             person: invitation.person.name,
@@ -193,15 +232,13 @@ export class Authenticator {
       case 'adm': {
         const adminToken = this.getAdminToken();
         return id === adminToken?.id
-          ? { kind: 'admin', ...adminToken, person: undefined, role: 'operator' }
+          ? { kind: 'admin', credential: 'admin', ...adminToken, person: undefined, role: 'operator' }
           : undefined;
       }
       case 'ctl': {
         const storedToken = [this.controlToken, this.nodeToken].find((token) => token?.id === id);
-        const isNode = storedToken === this.nodeToken;
-        return (
-          storedToken && { kind: 'control', digest: storedToken.digest, person: undefined, role: 'operator', isNode }
-        );
+        const credential = storedToken === this.controlToken ? 'control' : 'node';
+        return storedToken && { ...LOCAL_OPERATOR, credential, digest: storedToken.digest };
       }
     }
   }

@@ -3,14 +3,15 @@ import { type ClientAccess, formatReadLimits } from '../../core/protocol/read-ac
 import { isClientName, isProjectName } from '../../core/entry/entry';
 import { HubError, onHubError } from '../../core/base/errors';
 import { getPersonName, repositoryClientName } from '../../core/protocol/roles';
+import type { AgentInfo } from '../../core/protocol/responses';
 import { executeCommand } from '../engine/log-engine';
 import { withGranted } from '../state/client-table';
 import { type AccessChange, PER_CLIENT_APPROVAL_VERSION } from '../state/commands';
-import type { ClientRecord } from '../state/records';
-import type { MachineIdentity } from './authenticator';
+import type { ClientRecord, PersonRecord } from '../state/records';
+import { getAuditName, type Identity, type MachineIdentity } from './authenticator';
 import { mintToken } from '../../core/machine/mint-token';
 import type { HubContext } from './hub-context';
-import { checkNotRepositoryName } from './repository-tokens';
+import { checkNotRepositoryName, checkRevocation, reliesOnAdminToken } from './repository-tokens';
 
 /** An operator's daily limit of new projects, which is high enough to roll out a whole organization. */
 const MAX_NEW_PROJECTS_PER_OPERATOR = 1_000;
@@ -32,8 +33,28 @@ function checkNames(project: string, client: string): void {
   check(isClientName(client), 'client name must have 1 to 128 characters (a-z 0-9 . _ @', '--client');
 }
 
+const listAgents = ({ name, machines, access }: PersonRecord): readonly AgentInfo[] =>
+  machines
+    .filter(({ is_agent }) => is_agent === true)
+    .map(({ name: machine, joined_at, last_seen }) => ({
+      name,
+      client: `${name}@${machine}`,
+      created_at: joined_at,
+      last_seen,
+      access,
+    }));
+
 export class ClientAdmin {
   constructor(private readonly context: HubContext) {}
+
+  list() {
+    const { clients } = this.context.engine;
+    const clientInfos = clients.list().map(({ id: client_id, ...record }) => {
+      const { project, client, created_at, last_seen, access, revoked_at, link } = record;
+      return { client_id, project, client, created_at, last_seen, access, revoked_at, link };
+    });
+    return { clients: clientInfos, agents: clients.table.people.flatMap(listAgents) };
+  }
 
   /** Registers a client for the holder of the admin token. */
   register(registration: Registration, client: string) {
@@ -77,6 +98,15 @@ export class ClientAdmin {
       ...limitFields,
     });
     return access;
+  }
+
+  async revokeIfAllowed(clientId: string, caller: Identity): Promise<void> {
+    const { engine } = this.context;
+    // The client may just have been created on another node.
+    if (reliesOnAdminToken(caller, engine.clients)) await engine.catchUp();
+    const revokedClients = engine.clients.list().filter(({ id }) => id === clientId);
+    checkRevocation(caller, revokedClients, engine.clients);
+    await this.revoke(clientId, getAuditName(caller));
   }
 
   async revoke(clientId: string, actor: string): Promise<void> {

@@ -71,8 +71,8 @@ async function handleRequest(routes: Routes, request: IncomingMessage, response:
   if (identity === 503) return 503;
   if (identity === undefined) return gate.rejectUnauthenticated(request);
   const [, action] = KNOWN_PATH.exec(path) ?? [];
-  const isOperator = identity.kind === 'control' && isFromThisMachine(gate.guard, request);
-  const isNode = identity.kind === 'control' && identity.isNode === true;
+  const isOperator = identity.credential === 'control' && isFromThisMachine(gate.guard, request);
+  const isNode = identity.credential === 'node';
   if (isNode ? action !== NODE_ACTION : !hasPermission(identity, path === '/v1/hello' ? 'status' : 'figures'))
     return 403;
   if (action !== undefined)

@@ -1,4 +1,4 @@
-/** Handles user administration requests from sessions, the web UI and local control. Every change is audited. */
+/** Invites, lists and removes users, and changes their roles. Every change is audited. */
 import { randomBytes } from 'node:crypto';
 import { isWithin, type ReadLimits } from '../../core/protocol/read-access';
 import { HubError } from '../../core/base/errors';
@@ -10,19 +10,11 @@ import {
   deriveInvitationToken,
 } from '../../core/protocol/invitation';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import {
-  isPersonName,
-  getPersonName,
-  parseRepositoryInvitee,
-  repositoryClientName,
-  RESERVED_NAMES,
-} from '../../core/protocol/roles';
+import { isPersonName, getPersonName, parseRepositoryInvitee, repositoryClientName } from '../../core/protocol/roles';
 import { DAY_MS } from '../../core/base/units';
 import type { Request } from '../../core/protocol/requests';
-import { SerialQueue } from '../../core/base/serial-queue';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
-import type { AgentInfo, HubResponse, AuditLine, PersonInfo } from '../../core/protocol/responses';
-import { type AuditQuery, MAX_AUDIT_LINES } from '../monitoring/audit-log';
+import type { PersonInfo } from '../../core/protocol/responses';
 import { findCertifiedAddress, isLoopbackOnly } from '../network/advertised-addresses';
 import { executeCommand } from '../engine/log-engine';
 import { isClientOf } from '../engine/mark-entries';
@@ -30,30 +22,18 @@ import { RESTRICTED_TOKEN_VERSION } from '../state/commands';
 import { findInvitees, type RemovalTarget } from '../state/people';
 import type { ClientRecord, MachineRecord, PersonRecord } from '../state/records';
 import { groupBy } from '../../core/base/group-by';
+import type { AdminResponse } from './admin-requests';
 import { type Identity, getAuditName } from './authenticator';
 import type { ClientAdmin } from './client-admin';
-import { EntryMarker } from './entry-marker';
 import type { HubContext } from './hub-context';
 import { checkRepositoryTokenIssuer, checkRevocation, reliesOnAdminToken } from './repository-tokens';
-import { linkAccount, linkRepository, listTokensWithoutExpiry } from './sign-in-admin';
-import type { ProviderKeys } from '../sign-in/provider-keys';
+import { listTokensWithoutExpiry } from './sign-in-admin';
+import { checkUserName } from './user-name';
 import { formatPublicAddress } from '../../core/protocol/public-address';
 import { isActiveLink } from '../state/links';
 
-export const ADMIN_REQUEST_KINDS = [
-  ...(['join', 'person_invite', 'person_list', 'person_role', 'person_remove'] as const),
-  ...(['client_list', 'client_revoke', 'mark', 'audit'] as const),
-  ...(['address', 'link', 'person_identity'] as const),
-];
-type AdminRequestKind = (typeof ADMIN_REQUEST_KINDS)[number];
-export type PeopleRequest = Extract<Request, { kind: AdminRequestKind }>;
-type RequestOfKind<K extends AdminRequestKind> = Extract<PeopleRequest, { kind: K }>;
+type RequestOfKind<K extends Request['kind']> = Extract<Request, { kind: K }>;
 type JoiningMachine = RequestOfKind<'join'>['machine'] & Pick<MachineRecord, 'is_agent'>;
-type WithoutRequestNumber<A> = A extends HubResponse ? Omit<A, 'request'> : never;
-type AdminResponse = WithoutRequestNumber<HubResponse>;
-
-export const isPeopleRequest = (request: Request): request is PeopleRequest =>
-  (ADMIN_REQUEST_KINDS as readonly string[]).includes(request.kind);
 
 const DEFAULT_INVITATION_TTL_MS = 7 * DAY_MS;
 const MAX_INVITATION_TTL_MS = 90 * DAY_MS;
@@ -62,33 +42,15 @@ const MAX_INVITATION_TTL_MS = 90 * DAY_MS;
  */
 const MAX_LISTED_USERS = 4;
 
-export interface RemoteAuditLines {
-  readonly lines: readonly AuditLine[];
-  readonly unreachableAddresses: readonly string[];
-}
-
 interface PeopleAdminDeps extends HubContext {
   readonly clientAdmin: ClientAdmin;
-  readonly keys: ProviderKeys;
   /** Returns the addresses and trust information for invitations, and the operator's certificate in PEM format. */
   readonly getConnectionInfo: () => Pick<Invitation, 'addresses' | 'trust'> & {
     readonly certificate: string | undefined;
   };
-  readonly readRemoteAuditLogs: (query: AuditQuery) => Promise<RemoteAuditLines>;
 }
 
 const nowAsIso = (): string => new Date().toISOString();
-
-function checkName(name: string): void {
-  if (RESERVED_NAMES.has(name)) {
-    throw new HubError('invalid', `"${name}" is reserved for the hub's operator. Choose another name.`);
-  }
-  if (isPersonName(name)) return;
-  throw new HubError(
-    'invalid',
-    'A user name must have 1 to 64 characters (a-z 0-9 . _ -) and start with a letter or digit, such as ada.',
-  );
-}
 
 /**
  * Requires the request to come from the hub's machine, so that an operator's stolen laptop can't be used to create more
@@ -104,86 +66,25 @@ const formatTarget = ({ name, machine }: RemovalTarget): string =>
 
 const isActive = ({ revoked_at }: ClientRecord): boolean => revoked_at === undefined;
 
-const listAgents = ({ name, machines, access }: PersonRecord): readonly AgentInfo[] =>
-  machines
-    .filter(({ is_agent }) => is_agent === true)
-    .map(({ name: machine, joined_at, last_seen }) => ({
-      name,
-      client: `${name}@${machine}`,
-      created_at: joined_at,
-      last_seen,
-      access,
-    }));
-
 export class PeopleAdmin {
-  /** Serializes audit queries, because each query may read the entire audit log. */
-  private readonly auditQueue = new SerialQueue();
-  private readonly entryMarker: EntryMarker;
+  constructor(private readonly deps: PeopleAdminDeps) {}
 
-  constructor(private readonly deps: PeopleAdminDeps) {
-    this.entryMarker = new EntryMarker(deps);
+  redeemInvitation(machine: JoiningMachine, caller: Identity, remoteAddress: string): Promise<AdminResponse> {
+    if (caller.kind !== 'invitation') throw new Error('expected an invitation token after the permission check');
+    if (this.deps.sso?.isRequired === true) throw this.createSignInRequiredError();
+    return this.join(machine, caller.id, remoteAddress);
   }
 
-  /** Handles a request. The caller must have checked permissions. @throws HubError if the request is rejected */
-  async handle(request: PeopleRequest, identity: Identity, address: string): Promise<AdminResponse> {
-    const { clientAdmin, engine, sso } = this.deps;
-    switch (request.kind) {
-      case 'mark':
-        return { kind: 'marked', ...(await this.entryMarker.mark(request, identity)) };
-      case 'client_list': {
-        const clientInfos = engine.clients.list().map(({ id: client_id, ...record }) => {
-          const { project, client, created_at, last_seen, access, revoked_at, link } = record;
-          return { client_id, project, client, created_at, last_seen, access, revoked_at, link };
-        });
-        return { kind: 'clients', clients: clientInfos, agents: engine.clients.table.people.flatMap(listAgents) };
-      }
-      case 'client_revoke':
-        // The client may just have been created on another node.
-        if (reliesOnAdminToken(identity, engine.clients)) await engine.catchUp();
-        checkRevocation(
-          identity,
-          engine.clients.list().filter(({ id }) => id === request.client_id),
-          engine.clients,
-        );
-        await clientAdmin.revoke(request.client_id, getAuditName(identity));
-        return { kind: 'revoked', client_id: request.client_id };
-      case 'join':
-        if (identity.kind !== 'invitation') throw new Error('expected an invitation token after the permission check');
-        if (sso?.isRequired === true) throw this.createSignInRequiredError();
-        return this.join(request.machine, identity.id, address);
-      case 'person_invite':
-        return this.invite(request, identity, address);
-      case 'person_list': {
-        const usesSignIn = sso !== undefined || engine.clients.list().some(isActiveLink);
-        const no_expiry = usesSignIn ? listTokensWithoutExpiry(engine.clients) : undefined;
-        return { kind: 'people', people: this.listPeople(), no_expiry };
-      }
-      case 'person_identity':
-        checkName(request.name);
-        return { kind: 'identity', ...(await linkAccount(this.deps, request, identity)) };
-      case 'link':
-        return { kind: 'linked', ...(await linkRepository(this.deps, request, identity)) };
-      case 'address':
-        return { kind: 'address', address: formatPublicAddress(this.deps.getConnectionInfo()) };
-      case 'person_role':
-        return this.changeRole(request, identity);
-      case 'person_remove':
-        return this.remove(request, identity);
-      case 'audit':
-        return this.readAudit(request);
-    }
+  describePeople(): AdminResponse {
+    const { engine, sso } = this.deps;
+    const usesSignIn = sso !== undefined || engine.clients.list().some(isActiveLink);
+    const no_expiry = usesSignIn ? listTokensWithoutExpiry(engine.clients) : undefined;
+    return { kind: 'people', people: this.listPeople(), no_expiry };
   }
 
   createSignInRequiredError(): HubError {
     const address = formatPublicAddress(this.deps.getConnectionInfo());
     return new HubError('forbidden', `This hub requires company sign-in. To join it, run: ctx join ${address}`);
-  }
-
-  private async readAudit(query: RequestOfKind<'audit'>): Promise<AdminResponse> {
-    const localLines = await this.auditQueue.run(() => this.deps.audit.read(query));
-    const { lines, unreachableAddresses } = await this.deps.readRemoteAuditLogs(query);
-    const allLines = [...localLines, ...lines].toSorted((a, b) => (a.at < b.at ? -1 : 1));
-    return { kind: 'audit', lines: allLines.slice(-MAX_AUDIT_LINES), other_nodes: unreachableAddresses };
   }
 
   private async join(machine: JoiningMachine, invitationId: string, remoteAddress: string) {
@@ -198,7 +99,7 @@ export class PeopleAdmin {
     return { kind: 'joined', client: `${person.name}@${machineName}`, role: person.role } as const;
   }
 
-  private async invite(
+  async invite(
     request: RequestOfKind<'person_invite'>,
     caller: Identity,
     remoteAddress: string,
@@ -211,7 +112,7 @@ export class PeopleAdmin {
     if (caller.kind !== 'control') await engine.catchUp();
     const project = parseRepositoryInvitee(name);
     if (project !== undefined) return this.inviteRepository(project, request, caller);
-    checkName(name);
+    checkUserName(name);
     if (valid_ms > MAX_INVITATION_TTL_MS)
       throw new HubError('invalid', 'An invitation can be valid for at most 90 days.');
     const existingPerson = engine.clients.person(name);
@@ -223,7 +124,7 @@ export class PeopleAdmin {
     const isSelf = caller.person === name && !reliesOnAdminToken(caller, engine.clients);
     if (role === 'operator' && !isSelf) requireHubHost(caller, 'invite operators');
     // Holding the admin token must not be enough to gain a user's read access.
-    if (this.deps.needsApproval && caller.kind === 'admin' && !('webSessionEndMs' in caller)) {
+    if (this.deps.needsApproval && caller.credential === 'admin') {
       requireHubHost(caller, 'invite users with the admin token, because this hub requires approval for registrations');
     }
     const limits = this.getInheritedLimits(name, caller);
@@ -330,7 +231,7 @@ export class PeopleAdmin {
     );
   }
 
-  private async changeRole({ name, role }: RequestOfKind<'person_role'>, caller: Identity): Promise<AdminResponse> {
+  async changeRole({ name, role }: RequestOfKind<'person_role'>, caller: Identity): Promise<AdminResponse> {
     if (role === 'operator') requireHubHost(caller, 'grant the operator role');
     const { engine } = this.deps;
     const { person } = await executeCommand(engine, { kind: 'role', name, role }, 'person');
@@ -339,7 +240,7 @@ export class PeopleAdmin {
     return { kind: 'person', person: this.toPersonInfo(person, ownedClients) };
   }
 
-  private async remove(
+  async remove(
     { name, machine, invited: includeInvitees }: RequestOfKind<'person_remove'>,
     caller: Identity,
   ): Promise<AdminResponse> {

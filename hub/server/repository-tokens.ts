@@ -17,7 +17,7 @@ const OPERATOR_ADVICE = "Run the command on the hub's machine, or on a machine w
  */
 export function reliesOnAdminToken(identity: Identity, clients: ClientDirectory): boolean {
   // Only the hub's machine can sign in to the web UI as `admin`.
-  if (identity.kind === 'admin') return identity.webSessionEndMs === undefined;
+  if (identity.kind === 'admin') return identity.credential === 'admin';
   if (identity.kind !== 'client' || identity.person === undefined) return false;
   return (clients.find(identity.id)?.created_at ?? '') < (clients.person(identity.person)?.created_at ?? '');
 }

@@ -11,25 +11,21 @@ import { parseStrictJson } from '../../core/protocol/strict-json';
 import { parseRequest, type Request } from '../../core/protocol/requests';
 import { type HubResponse, type Hello, type StatusInfo, toWireError } from '../../core/protocol/responses';
 import { MAX_PENDING_REQUEST_BYTES, MAX_PENDING_REQUESTS, MAX_UNSENT_RESPONSE_BYTES } from '../config/limits';
+import { type AdminContext, handleAdminRequest, type HubAdminRequest, isAdminRequest } from './admin-requests';
 import { type ClientIdentity, getAuditName, hasExpired, type SessionIdentity } from './authenticator';
-import type { ClientAdmin } from './client-admin';
 import type { DailyQuota } from './daily-quota';
 import type { Feed, FeedListener } from './feed';
 import type { RequestGate } from './request-gate';
-import type { HubContext } from './hub-context';
 import type { LastSeen } from './last-seen';
 import { createLineFilter, findLastBefore, type LineFilter } from './line-filter';
 import type { WebUiSignIn } from './web-ui-sign-in';
-import { isPeopleRequest, type PeopleRequest, type PeopleAdmin } from './people-admin';
 import { handlePublish } from './publish';
 import type { RateLimiter } from './rate-limiter';
 import { getRequestCost, requirePermission } from './permissions';
 import { encodeEntriesFrame, encodePageFrame, type SessionSocket, encodeTextFrame } from './session-socket';
 
-export interface SessionContext extends HubContext {
+export interface SessionContext extends AdminContext {
   readonly feed: Feed;
-  readonly clientAdmin: ClientAdmin;
-  readonly peopleAdmin: PeopleAdmin;
   readonly lastSeen: LastSeen;
   readonly gate: RequestGate;
   readonly signIn: WebUiSignIn;
@@ -192,7 +188,7 @@ export class Session {
    */
   recordSeen(): void {
     const { clock, lastSeen } = this.context;
-    if ('webSessionEndMs' in this.identity && clock.now() > this.identity.webSessionEndMs) this.endWith(REVOKED_ERROR);
+    if (clock.now() > (this.identity.webSessionEndMs ?? Infinity)) this.endWith(REVOKED_ERROR);
     else lastSeen.record(this.identity.id);
   }
 
@@ -233,7 +229,7 @@ export class Session {
   private async handle(request: Request): Promise<void> {
     const { context, identity } = this;
     this.spend(getRequestCost(request.kind, identity));
-    if (isPeopleRequest(request)) return this.administer(request);
+    if (isAdminRequest(request)) return this.administer(request);
     switch (request.kind) {
       case 'publish':
         return this.publish(request);
@@ -256,11 +252,11 @@ export class Session {
     }
   }
 
-  private async administer(request: PeopleRequest): Promise<void> {
+  private async administer(request: HubAdminRequest): Promise<void> {
     const { identity, peer } = this;
     this.isRevokingAccess = request.kind === 'person_remove' || request.kind === 'person_role';
     try {
-      const response = await this.context.peopleAdmin.handle(request, identity, peer.address);
+      const response = await handleAdminRequest(this.context, request, identity, peer.address);
       this.respond({ ...response, request: request.request });
     } finally {
       this.isRevokingAccess = false;

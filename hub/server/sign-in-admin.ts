@@ -13,6 +13,7 @@ import { findLink } from '../state/links';
 import { accountSchema, type ClientRecord } from '../state/records';
 import { getAuditName, type Identity } from './authenticator';
 import type { HubContext } from './hub-context';
+import { checkUserName } from './user-name';
 
 /** Both kinds of link can give someone read access to everything, so the caller must have that access too. */
 async function requireUnlimitedOperator({ engine, auth }: HubContext, caller: Identity): Promise<void> {
@@ -56,13 +57,13 @@ export async function linkRepository(
   return { client_id, revoked_token: previousClient !== undefined && previousClient.link === undefined };
 }
 
-/** @param name a valid user name */
 export async function linkAccount(
   context: HubContext,
   { name, subject }: { readonly name: string; readonly subject: string },
   caller: Identity,
 ): Promise<{ readonly expires_at: string }> {
   const { engine, audit, sso } = context;
+  checkUserName(name);
   if (sso === undefined) throw SSO_OFF_ERROR;
   await requireUnlimitedOperator(context, caller);
   const { role = 'writer' } = engine.clients.person(name) ?? {};

@@ -30,7 +30,7 @@ async function signIn(context: SignInRouteContext, request: IncomingMessage, rem
   if (sso === undefined) throw SSO_OFF_ERROR;
   const findMachineId = (): string | undefined => {
     const identity = auth.authenticateEvenIfExpired(request.headers.authorization);
-    return identity?.kind === 'machine' && identity.isAgent !== true ? identity.id : undefined;
+    return identity?.credential === 'machine' ? identity.id : undefined;
   };
   const signInRequest = parseWithSchema(signInRequestSchema, body, 'invalid', 'Invalid request');
   return signInPerson(context, sso, signInRequest, { remoteAddress, findMachineId });

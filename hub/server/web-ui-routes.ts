@@ -31,7 +31,7 @@ import {
 } from './http-responses';
 import { PerUserQueue } from '../base/per-user-queue';
 import { renderNotFoundPage } from './not-found-page';
-import { isPeopleRequest } from './people-admin';
+import { ADMIN_REQUESTS, handleAdminRequest, isAdminRequest } from './admin-requests';
 import { getRequestCost, hasPermission, requirePermission } from './permissions';
 import type { SessionContext } from './session';
 import { HubError } from '../../core/base/errors';
@@ -47,8 +47,6 @@ declare const CTX_PAGE: Readonly<Record<string, { readonly type: string; readonl
 const SHELL_PATH = /^\/(?:e\/\d{1,16}|overview|projects|rules|hub|join)?$/;
 const DATA_PATH = /^\/v1\/(page\/sign-in|entries(?:\/\d{1,16})?|overview|projects|rules|hub)$/;
 const WEB_SIGN_IN_PATH = '/v1/page/sign-in';
-/** The requests that an operator can send from the web UI, with the permission that each requires. */
-const ADMIN_PERMISSIONS = { mark: 'page_mark', person_invite: 'page_invite', person_remove: 'page_remove' } as const;
 const MAX_QUERY_LENGTH = 400;
 const MAX_BODY_BYTES = 16 * 1024;
 /** The maximum number of queued queries per user. A browser sends only a few at a time. */
@@ -149,20 +147,19 @@ export class WebUiRoutes {
   ): Promise<Reply> {
     const { gate, engine, signIn, auth } = this.context;
     if (path === WEB_SIGN_IN_PATH && request.method !== 'GET') return this.signInOrOut(request, response);
-    const isAdminRequest = path === '/v1/hub' && request.method === 'POST';
-    if (request.method !== 'GET' && !isAdminRequest)
-      return allowOnly(response, path === '/v1/hub' ? 'GET, POST' : 'GET');
+    const isAdminPost = path === '/v1/hub' && request.method === 'POST';
+    if (request.method !== 'GET' && !isAdminPost) return allowOnly(response, path === '/v1/hub' ? 'GET, POST' : 'GET');
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
     // Require the cookie, because a token such as the admin token may have fewer permissions than a browser session.
-    if (identity === undefined || !('webSessionEndMs' in identity)) return 401;
+    if (identity?.credential !== 'page') return 401;
     if (identity.kind === 'client' && engine.getTokenTrustError() !== undefined) return 503;
     const renewedCookie = signIn.renewCookie(request.headers);
     if (renewedCookie !== undefined) response.setHeader('set-cookie', renewedCookie);
     if (path === WEB_SIGN_IN_PATH) return this.toSignedIn(identity);
     const isOperator = hasPermission(identity, 'page_hub');
     if (path === '/v1/hub')
-      return !isOperator ? 404 : isAdminRequest ? this.handleAdminRequest(identity, request) : this.getOverview();
+      return !isOperator ? 404 : isAdminPost ? this.administer(identity, request) : this.getOverview();
     if (!hasPermission(identity, 'page_entries') || auth.access(identity)?.pending === true) return 403;
     // Look up read access when the query runs, because it can change while the query is queued.
     const runQuery = (): Promise<Reply> => this.runQuery(path, query, { ...auth.getReadFilter(identity), isOperator });
@@ -195,18 +192,17 @@ export class WebUiRoutes {
    * Handles an operator's request from the web UI. The rules and the response are the same as for a request sent in a
    * session.
    */
-  private async handleAdminRequest(identity: SessionIdentity, request: IncomingMessage): Promise<Reply> {
-    const { auth, gate, peopleAdmin, rateLimiter } = this.context;
+  private async administer(identity: SessionIdentity, request: IncomingMessage): Promise<Reply> {
+    const { auth, gate, rateLimiter } = this.context;
     const parameters = await readJsonBody(request, MAX_BODY_BYTES);
     if (parameters === undefined) return 413;
     // The operator may have been removed while the body was being received.
     const owner = auth.findOwner(identity);
     if (owner?.digest !== identity.digest || owner.role !== 'operator') return 401;
     const adminRequest = parseRequest({ ...parameters, request: 0 });
-    if (!isPeopleRequest(adminRequest) || !(adminRequest.kind in ADMIN_PERMISSIONS)) return 400;
-    requirePermission(identity, ADMIN_PERMISSIONS[adminRequest.kind as keyof typeof ADMIN_PERMISSIONS]);
+    if (!isAdminRequest(adminRequest) || ADMIN_REQUESTS[adminRequest.kind].isInWebUi !== true) return 400;
     rateLimiter.spend(identity, getRequestCost(adminRequest.kind, identity), performance.now());
-    return peopleAdmin.handle(adminRequest, identity, getRemoteAddress(gate.guard, request));
+    return handleAdminRequest(this.context, adminRequest, identity, getRemoteAddress(gate.guard, request));
   }
 
   private async runQuery(path: string, query: URLSearchParams, reader: WebReader): Promise<Reply> {

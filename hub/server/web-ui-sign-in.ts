@@ -102,10 +102,12 @@ export class WebUiSignIn {
     const { identity, signedInAt } = session;
     const isOperatorExpired = Date.now() > signedInAt + OPERATOR_LIFETIME_MS;
     if (identity.kind === 'admin')
-      return isOperatorExpired ? undefined : { ...identity, webSessionEndMs: signedInAt + OPERATOR_LIFETIME_MS };
+      return isOperatorExpired
+        ? undefined
+        : { ...identity, credential: 'page', webSessionEndMs: signedInAt + OPERATOR_LIFETIME_MS };
     return {
       ...identity,
-      webSessionEndMs: Infinity,
+      credential: 'page',
       role: isOperatorExpired && identity.role === 'operator' ? 'writer' : identity.role,
     };
   }

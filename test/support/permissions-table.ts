@@ -19,7 +19,7 @@ import type { Overview, ProjectRow } from '../../core/protocol/web-api';
 import { includesRole, type Role, ROLES } from '../../core/protocol/roles';
 import { formatToken, splitTrust, withTrust } from '../../core/protocol/token';
 import type { RequestKind } from '../../core/protocol/requests';
-import { PERMISSIONS } from '../../hub/server/permissions';
+import { ADMIN_REQUESTS } from '../../hub/server/admin-requests';
 import { type AgentClient, connectAgent, startAgent } from './agent-client';
 import type { HubProcess } from './hub-process';
 import type { Layout } from './deployments';
@@ -433,8 +433,11 @@ export function rightsTable(layout: () => Layout): void {
           assert.equal(await page.order({ kind, ...body }), isOperator ? 400 : 404, `${folder.person.name} ${kind}`);
         }
       }
-      const deeds = Object.keys(PERMISSIONS).filter((deed) => deed.startsWith('page_') && deed !== 'page_code');
-      assert.deepEqual(deeds, ['page_entries', 'page_hub', 'page_mark', 'page_invite', 'page_remove']);
+      const webUiKinds = Object.entries(ADMIN_REQUESTS).flatMap(([kind, { isInWebUi }]) => (isInWebUi ? kind : []));
+      assert.deepEqual(
+        webUiKinds,
+        orders.map(({ kind }) => kind),
+      );
     });
 
     it('via HTTP', async () => {

@@ -172,16 +172,40 @@ describe('permissions', () => {
           return false;
         }
       });
-    const admin = { kind: 'admin', id: 'a', digest: 'd', person: undefined, role: 'operator' } as const;
+    const admin = {
+      kind: 'admin',
+      credential: 'admin',
+      id: 'a',
+      digest: 'd',
+      person: undefined,
+      role: 'operator',
+    } as const;
     assert.deepEqual(may(admin), ['status', 'register', ...manages]);
-    const client = { kind: 'client', id: 'a', project: 'p', client: 'c', digest: 'd', person: 'ada' } as const;
+    const client = {
+      kind: 'client',
+      credential: 'client',
+      id: 'a',
+      project: 'p',
+      client: 'c',
+      digest: 'd',
+      person: 'ada',
+    } as const;
     assert.deepEqual(may({ ...client, role: 'reader' }), reads);
     assert.deepEqual(may({ ...client, role: 'writer' }), ['publish', ...reads]);
     assert.deepEqual(may({ ...client, role: 'operator' }), ['publish', ...reads, ...manages]);
-    const machine = { kind: 'machine', id: 'a', digest: 'd', client: 'ada@laptop', person: 'ada' } as const;
+    const machine = {
+      kind: 'machine',
+      credential: 'machine',
+      id: 'a',
+      digest: 'd',
+      client: 'ada@laptop',
+      person: 'ada',
+    } as const;
     assert.deepEqual(may({ ...machine, role: 'writer' }), ['listen', 'sync', 'status', 'register']);
     assert.deepEqual(may({ ...machine, role: 'operator' }), ['listen', 'sync', 'status', 'register', ...manages]);
-    assert.deepEqual(may({ ...machine, kind: 'invitation', role: 'reader' }), ['join']);
+    assert.deepEqual(may({ ...machine, kind: 'invitation', credential: 'invitation', role: 'reader' }), ['join']);
+    assert.deepEqual(may({ ...machine, credential: 'agent', role: 'operator' }), ['listen', 'sync', 'status']);
+    assert.deepEqual(may({ ...client, credential: 'page', role: 'operator' }), ['listen']);
   });
 });
 

@@ -11,6 +11,7 @@ import { upgradeStatus } from '../../../support/raw-session';
 
 const IDENTITY: SessionIdentity = {
   ...{ kind: 'client', id: 'a'.repeat(16), project: 'alpha', client: 'ada@laptop', person: 'ada', role: 'writer' },
+  credential: 'client',
   digest: 'b'.repeat(64),
 };
 const CONNECTIONS = 5;

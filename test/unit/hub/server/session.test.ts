@@ -6,6 +6,7 @@ import { shared } from '../../../support/shared-entry';
 
 const IDENTITY: SessionIdentity = {
   ...{ kind: 'client', id: 'a'.repeat(16), project: 'alpha', client: 'ada@laptop', person: 'ada', role: 'writer' },
+  credential: 'client',
   digest: 'b'.repeat(64),
 };
 
@@ -46,7 +47,7 @@ describe('session', () => {
       close: (_code: number, why: string) => said.push(why),
     } as unknown as SessionSocket;
     const admin: SessionIdentity = {
-      ...{ kind: 'admin', id: 'a'.repeat(16), person: undefined, role: 'operator' },
+      ...{ kind: 'admin', credential: 'page', id: 'a'.repeat(16), person: undefined, role: 'operator' },
       ...{ digest: 'b'.repeat(64), webSessionEndMs: 1_000 },
     };
     const session = new Session(context, socket, admin, PEER);

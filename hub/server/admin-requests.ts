@@ -1,0 +1,142 @@
+/** Declares each admin request once: who may send it, what it costs and what handles it. */
+import { formatPublicAddress, type PublicAddress } from '../../core/protocol/public-address';
+import type { Request, RequestKind } from '../../core/protocol/requests';
+import type { HubResponse } from '../../core/protocol/responses';
+import type { Role } from '../../core/protocol/roles';
+import type { ProviderKeys } from '../sign-in/provider-keys';
+import type { AuditReader } from './audit-reader';
+import type { Credential, Identity } from './authenticator';
+import type { ClientAdmin } from './client-admin';
+import type { EntryMarker } from './entry-marker';
+import type { HubContext } from './hub-context';
+import type { PeopleAdmin } from './people-admin';
+import { linkAccount, linkRepository } from './sign-in-admin';
+
+export interface AdminContext extends HubContext {
+  readonly clientAdmin: ClientAdmin;
+  readonly peopleAdmin: PeopleAdmin;
+  readonly entryMarker: EntryMarker;
+  readonly auditReader: AuditReader;
+  readonly keys: ProviderKeys;
+  readonly getAddress: () => PublicAddress;
+}
+
+export interface AccessRule {
+  /** The minimum role for each credential. Credentials that aren't listed are denied. */
+  readonly permissions: Readonly<Partial<Record<Credential, Role>>>;
+  /**
+   * The rate limit cost, as an equivalent number of published entries. Some requests rewrite the client table or read
+   * the audit log. Others append to the audit log, where a flood would rotate out older lines. The costs are low enough
+   * for an operator to invite a large team all at once.
+   */
+  readonly cost?: number;
+}
+
+/** Every other request is an admin request, and needs a row in {@link ADMIN_REQUESTS}. */
+type AdminRequestKind = Exclude<RequestKind, 'publish' | 'listen' | 'sync' | 'status' | 'page_code' | 'register'>;
+type AdminRequests = { readonly [K in AdminRequestKind]: Extract<Request, { kind: K }> };
+export type HubAdminRequest = AdminRequests[AdminRequestKind];
+type WithoutRequestNumber<A> = A extends HubResponse ? Omit<A, 'request'> : never;
+export type AdminResponse = WithoutRequestNumber<HubResponse>;
+
+interface AdminRequestRule<K extends AdminRequestKind> extends AccessRule {
+  /** Whether an operator can also send the request from the web UI, over HTTP. */
+  readonly isInWebUi?: true;
+  readonly handle: (
+    context: AdminContext,
+    request: AdminRequests[K],
+    caller: Identity,
+    remoteAddress: string,
+  ) => AdminResponse | Promise<AdminResponse>;
+}
+
+const OPERATORS = { client: 'operator', machine: 'operator', admin: 'operator' } as const;
+
+export const ADMIN_REQUESTS: { readonly [K in AdminRequestKind]: AdminRequestRule<K> } = {
+  mark: {
+    // A machine token has no project, so it owns no entries.
+    permissions: { ...OPERATORS, client: 'writer' },
+    cost: 5,
+    isInWebUi: true,
+    handle: async ({ entryMarker }, request, caller) => ({
+      kind: 'marked',
+      ...(await entryMarker.mark(request, caller)),
+    }),
+  },
+  join: {
+    permissions: { invitation: 'reader' },
+    handle: ({ peopleAdmin }, { machine }, caller, remoteAddress) =>
+      peopleAdmin.redeemInvitation(machine, caller, remoteAddress),
+  },
+  client_list: {
+    permissions: OPERATORS,
+    handle: ({ clientAdmin }) => ({ kind: 'clients', ...clientAdmin.list() }),
+  },
+  client_revoke: {
+    permissions: OPERATORS,
+    cost: 5,
+    handle: async ({ clientAdmin }, { client_id }, caller) => {
+      await clientAdmin.revokeIfAllowed(client_id, caller);
+      return { kind: 'revoked', client_id };
+    },
+  },
+  person_invite: {
+    permissions: OPERATORS,
+    cost: 5,
+    isInWebUi: true,
+    handle: ({ peopleAdmin }, request, caller, remoteAddress) => peopleAdmin.invite(request, caller, remoteAddress),
+  },
+  person_list: {
+    permissions: OPERATORS,
+    handle: ({ peopleAdmin }) => peopleAdmin.describePeople(),
+  },
+  person_role: {
+    permissions: OPERATORS,
+    cost: 5,
+    handle: ({ peopleAdmin }, request, caller) => peopleAdmin.changeRole(request, caller),
+  },
+  person_remove: {
+    permissions: OPERATORS,
+    cost: 5,
+    isInWebUi: true,
+    handle: ({ peopleAdmin }, request, caller) => peopleAdmin.remove(request, caller),
+  },
+  person_identity: {
+    permissions: { machine: 'operator' },
+    cost: 5,
+    handle: async (context, request, caller) => ({
+      kind: 'identity',
+      ...(await linkAccount(context, request, caller)),
+    }),
+  },
+  link: {
+    permissions: { machine: 'operator' },
+    cost: 5,
+    handle: async (context, request, caller) => ({
+      kind: 'linked',
+      ...(await linkRepository(context, request, caller)),
+    }),
+  },
+  address: {
+    permissions: { client: 'reader', machine: 'reader', admin: 'reader' },
+    handle: ({ getAddress }) => ({ kind: 'address', address: formatPublicAddress(getAddress()) }),
+  },
+  audit: {
+    permissions: OPERATORS,
+    cost: 100,
+    handle: async ({ auditReader }, query) => ({ kind: 'audit', ...(await auditReader.read(query)) }),
+  },
+};
+
+export const isAdminRequest = (request: Request): request is HubAdminRequest =>
+  Object.hasOwn(ADMIN_REQUESTS, request.kind);
+
+/** Handles a request. The caller must have checked permissions. @throws HubError if the request is rejected */
+export async function handleAdminRequest<K extends AdminRequestKind>(
+  context: AdminContext,
+  request: AdminRequests[K] & { readonly kind: K },
+  caller: Identity,
+  remoteAddress: string,
+): Promise<AdminResponse> {
+  return ADMIN_REQUESTS[request.kind].handle(context, request, caller, remoteAddress);
+}
