@@ -2,23 +2,30 @@
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
+import { groupBy } from '../../core/base/group-by';
 import { getProjectSuffix } from '../../core/ci/project-slug';
 import { normalizeProjectName } from '../../core/client/project/project-name';
 import { isProjectName, toProjectName } from '../../core/entry/entry';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { LINK_HOSTS, linkSchema, type RepositoryLink } from '../../core/protocol/repository-link';
+import { isRepositoryClient } from '../../core/protocol/roles';
 import { parseWithSchema } from '../../core/protocol/schemas';
 import { addHubCommand, type CommandRun, formatTable, type HubCommandContext } from './command-helpers';
 import { addRemoteFlags, type HubFlags, requestHub } from './hub-request';
 import { DEFAULT_ISSUERS, parseRepositoryList, readRepositoryList, type RepositoryInfo } from './repository-list';
 
 type RepositoryFlag = 'codeHost' | 'repository' | 'repositoryId' | 'ownerId';
-type LinkFlags = HubFlags<RepositoryFlag | 'from' | 'issuer' | 'folder' | 'branch' | 'workflow', 'allowPublicReads'>;
+type LinkFlags = HubFlags<
+  RepositoryFlag | 'from' | 'issuer' | 'folder' | 'branch' | 'workflow',
+  'allowPublicReads' | 'takeOver' | 'dryRun'
+>;
 
 interface PlannedLink {
   readonly link: RepositoryLink;
   readonly isPublic: boolean;
+  /** Whether the repository came from a list, so that the operator may never have seen it. */
+  readonly isListed: boolean;
 }
 
 function parseProject(text: string): string {
@@ -75,7 +82,7 @@ async function readRepositories({ flags, io }: CommandRun<LinkFlags>): Promise<r
 }
 
 const describeRepository = ({ repository, repository_id }: RepositoryLink): string =>
-  `${escapeLine(repository)} (ID ${repository_id})`.trimStart();
+  repository === '' ? `the repository with ID ${repository_id}` : `${escapeLine(repository)} (ID ${repository_id})`;
 
 const isSameRepository = (a: RepositoryLink, b: RepositoryLink): boolean =>
   a.repository_id === b.repository_id && a.issuer === b.issuer;
@@ -98,17 +105,25 @@ async function planLinks(run: CommandRun<LinkFlags>, name: string | undefined) {
       const problem = `${describeRepository(plannedLink)} and ${describeRepository(link)} would both be named ${project}, so nothing was linked.`;
       throw new HubError('usage', problem, { advice: "Link each one separately, with its project's name." });
     }
-    plannedLinks.set(project, { link, isPublic: info.isPublic === true });
+    plannedLinks.set(project, { link, isPublic: info.isPublic === true, isListed: info.isListed === true });
   }
   return plannedLinks;
 }
 
-async function fetchLinks(run: CommandRun<HubFlags>) {
-  const { clients } = await requestHub(run, { kind: 'client_list' }, 'clients');
-  return clients.flatMap(({ client_id, project, link, revoked_at }) =>
+const fetchClients = async (run: CommandRun<HubFlags>) =>
+  (await requestHub(run, { kind: 'client_list' }, 'clients')).clients;
+
+type Client = Awaited<ReturnType<typeof fetchClients>>[number];
+
+const listActiveLinks = (clients: readonly Client[]) =>
+  clients.flatMap(({ client_id, project, link, revoked_at }) =>
     link === undefined || revoked_at !== undefined ? [] : { client_id, project, ...link },
   );
-}
+
+const fetchLinks = async (run: CommandRun<HubFlags>) => listActiveLinks(await fetchClients(run));
+
+const isRepositoryToken = (client: Client): boolean =>
+  isRepositoryClient(client) && client.link === undefined && client.revoked_at === undefined;
 
 async function listLinks(run: CommandRun<LinkFlags>): Promise<void> {
   const links = await fetchLinks(run);
@@ -123,32 +138,61 @@ async function listLinks(run: CommandRun<LinkFlags>): Promise<void> {
   run.printResult('hub_links', { links }, rows.length === 0 ? emptyMessage : formatTable(header, rows));
 }
 
+/**
+ * Anyone who can create a repository chooses its name, so a name alone must not hand over an existing project.
+ * @param clients the project's clients, including revoked ones, whose entries are still on the hub
+ * @param mayTakeOver whether the operator chose this project or repository, or accepts matching names
+ * @throws HubError `invalid`
+ */
+function checkLink(project: string, link: RepositoryLink, clients: readonly Client[], mayTakeOver: boolean): void {
+  const [existingLink] = listActiveLinks(clients);
+  if (existingLink !== undefined && !isSameRepository(existingLink, link)) {
+    const advice = `To replace that link, first run: ctx hub unlink ${project}`;
+    throw new HubError('invalid', `It is already linked to ${describeRepository(existingLink)}. ${advice}`);
+  }
+  if (existingLink === undefined && clients.length > 0 && !mayTakeOver) {
+    const effect = clients.some(isRepositoryToken) ? 'take it over and revoke its repository token' : 'take it over';
+    const advice = 'If it is the same project, link this repository alone, or add --take-over.';
+    throw new HubError('invalid', `The project exists, and ${describeRepository(link)} would ${effect}. ${advice}`);
+  }
+  // GitLab's ID tokens don't name a pipeline file that is outside the project.
+  if (link.host === 'gitlab' && /@|^https?:/.test(link.workflow)) {
+    const advice = `Use a token instead: ctx hub invite --repository ${project}`;
+    throw new HubError(
+      'invalid',
+      `Its pipeline is defined outside the repository, so its jobs can't sign in. ${advice}`,
+    );
+  }
+}
+
+async function applyLink(
+  run: CommandRun<LinkFlags>,
+  project: string,
+  link: RepositoryLink,
+  hasToken: boolean,
+): Promise<void> {
+  const target = `${project} to ${describeRepository(link)}`;
+  const workflowLabel = escapeLine(`${link.workflow} on ${link.branch}`);
+  if (run.flags.dryRun === true) {
+    const text = `Would link ${target}, to share from ${workflowLabel}.${hasToken ? ' Its repository token would be revoked.' : ''}\n`;
+    run.printResult('hub_link_plan', { project, ...link, revokes_token: hasToken }, text);
+    return;
+  }
+  const { client_id, revoked_token } = await requestHub(run, { kind: 'link', project, link }, 'linked', 20_000);
+  const text = `Linked ${target}. It shares from ${workflowLabel}.${revoked_token ? ' Its repository token is revoked.' : ''}\n`;
+  run.printResult('hub_link', { client_id, project, ...link, revoked_token }, text);
+}
+
 async function linkRepositories(run: CommandRun<LinkFlags>, name: string | undefined): Promise<void> {
   const { addr: _addr, tokenFile: _tokenFile, dataDir: _dataDir, json: _json, ...linkFlags } = run.flags;
   if (name === undefined && Object.keys(linkFlags).length === 0) return listLinks(run);
   const plannedLinks = await planLinks(run, name);
-  const existingLinks = await fetchLinks(run);
-  for (const [project, { link, isPublic }] of plannedLinks) {
+  const clientsByProject = groupBy(await fetchClients(run), ({ project }) => project);
+  for (const [project, { link, isPublic, isListed }] of plannedLinks) {
     try {
-      // Anyone who can create a repository chooses its name, so a name alone must not move a link.
-      const existingLink = existingLinks.find((candidate) => candidate.project === project) ?? link;
-      if (!isSameRepository(existingLink, link)) {
-        const advice = `To replace that link, first run: ctx hub unlink ${project}`;
-        throw new HubError('invalid', `It is already linked to ${describeRepository(existingLink)}. ${advice}`);
-      }
-      // GitLab's ID tokens don't name a pipeline file that is outside the project.
-      if (link.host === 'gitlab' && /@|^https?:/.test(link.workflow)) {
-        const advice = `Use a token instead: ctx hub invite --repository ${project}`;
-        throw new HubError(
-          'invalid',
-          `Its pipeline is defined outside the repository, so its jobs can't sign in. ${advice}`,
-        );
-      }
-      const { client_id, revoked_token } = await requestHub(run, { kind: 'link', project, link }, 'linked', 20_000);
-      const workflowLabel = escapeLine(`${link.workflow} on ${link.branch}`);
-      const tokenNote = revoked_token ? ' Its repository token is revoked.' : '';
-      const text = `Linked ${project} to ${describeRepository(link)}. It shares from ${workflowLabel}.${tokenNote}\n`;
-      run.printResult('hub_link', { client_id, project, ...link, revoked_token }, text);
+      const clients = clientsByProject.get(project) ?? [];
+      checkLink(project, link, clients, !isListed || name !== undefined || run.flags.takeOver === true);
+      await applyLink(run, project, link, clients.some(isRepositoryToken));
       if (isPublic && !link.allow_public_reads) {
         const advice = 'To let them, link it again with --allow-public-reads.';
         run.io.stderr(
@@ -157,7 +201,9 @@ async function linkRepositories(run: CommandRun<LinkFlags>, name: string | undef
       }
     } catch (error) {
       if (!(error instanceof HubError) || error.code !== 'invalid') throw error;
-      run.io.stderr(`ctx: ${project} was not linked: ${error.message}\n`);
+      run.io.stderr(
+        `ctx: ${project} ${run.flags.dryRun === true ? 'would not be' : 'was not'} linked: ${error.message}\n`,
+      );
       run.exit.code = error.codeInfo.exit;
     }
   }
@@ -177,9 +223,12 @@ The repository's jobs on GitHub or GitLab then sign in with their host's ID
 token, and the project's repository token is revoked. Only the linked workflow
 on the linked, protected branch can share. Without arguments, lists the links.
 
+From a list of repositories, ctx skips those named like an existing project,
+unless you add --take-over.
+
 Examples:
   $ gh api repos/acme/shop | ctx hub link --from -
-  $ gh api --paginate orgs/acme/repos | ctx hub link --from -
+  $ gh api --paginate orgs/acme/repos | ctx hub link --from - --dry-run
   $ glab api projects/acme%2Fshop | ctx hub link --from -
   $ ctx hub link shop --repository-id 74 --owner-id 65
 `;
@@ -196,7 +245,9 @@ export function addLinkCommands(hub: Command, context: HubCommandContext): void 
     .option('--folder <path>', "The project's folder in a monorepo")
     .option('--branch <name>', 'Branch that shares (default: the listed default branch, or main)')
     .option('--workflow <file>', 'Workflow file (default: as written by ctx ci setup)')
-    .option('--allow-public-reads', 'Let jobs read entries even if the repository is public');
+    .option('--allow-public-reads', 'Let jobs read entries even if the repository is public')
+    .option('--take-over', 'Also link listed repositories to existing projects')
+    .option('--dry-run', 'Show what would be linked, without changing anything');
   const unlinkHelp = '\nJobs that are running lose access too.\n\nExample:\n  $ ctx hub unlink shop\n';
   addRemoteFlags(
     addHubCommand(hub, context, 'unlink <project>', "Remove a repository's link", unlinkHelp, unlinkRepository),

@@ -21,7 +21,8 @@ export const DEFAULT_ISSUERS: Readonly<Record<LinkHost, string>> = {
 
 /** What a host's API says about a repository. An empty repository has no default branch. */
 export type RepositoryInfo = Pick<RepositoryLink, 'host' | 'issuer' | 'owner_id' | 'repository_id' | 'repository'> &
-  Partial<Record<'branch' | 'workflow', string | undefined>> & { readonly isPublic?: boolean };
+  Partial<Record<'branch' | 'workflow', string | undefined>> &
+  Partial<Readonly<Record<'isPublic' | 'isListed', boolean>>>;
 
 function getGitHubIssuer({ hostname, origin }: URL): string {
   if (hostname === 'github.com') return DEFAULT_ISSUERS.github;
@@ -107,12 +108,14 @@ function parseRepository(item: unknown, position: string): RepositoryInfo {
 /** @param source the input's name, for error messages */
 export function parseRepositoryList(text: string, source: string): readonly RepositoryInfo[] {
   const toItems = (value: unknown): unknown[] => pageSchema.safeParse(value).data ?? [value];
+  const values = parseJsonValues(text, source);
   // With `--slurp`, the pages are in one more array.
-  const items = parseJsonValues(text, source).flatMap(toItems).flatMap(toItems);
+  const items = values.flatMap(toItems).flatMap(toItems);
   if (items.length > MAX_REPOSITORIES)
     throw new HubError('usage', `${source} has more than ${MAX_REPOSITORIES} repositories. Link them in parts.`);
   if (items.length === 0) throw createListError(`${source} has no repositories`);
-  return items.map((item, index) => parseRepository(item, `${source}: item ${index + 1}`));
+  const isListed = items.length > 1 || items[0] !== values[0];
+  return items.map((item, index) => ({ ...parseRepository(item, `${source}: item ${index + 1}`), isListed }));
 }
 
 export function readRepositoryList(file: string, source: string): readonly RepositoryInfo[] {

@@ -20,8 +20,8 @@ import {
 } from '../../support/code-host/hosted-project';
 import type { JobResult } from '../../support/code-host/job-machine';
 import { commit } from '../../support/git';
-import { type HubProcess, startHub } from '../../support/hub-process';
-import { invited } from '../../support/people';
+import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
+import { invited, operate } from '../../support/people';
 import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { writeFiles } from '../../support/rule-project';
@@ -254,6 +254,38 @@ story('the rollout on GitLab, without hub secrets', function () {
     assert.match(stderr, /platform was not linked.*already linked to acme\/platform/);
     assert.match(stderr, /search was not linked.*outside the repository/);
     assert.match(stderr, /website is public.*--allow-public-reads/);
+  });
+
+  it('takes over an existing project from a list only on request, and changes nothing in a dry run', async () => {
+    await registerClient(hub, 'payroll');
+    await operate(hub, 'invite', '--repository', 'billing');
+    const describeProject = (name: string, index: number): object => ({
+      ...toGitLabProject(shop.repository, host),
+      ...{ id: 10 + index, path_with_namespace: `sandbox/${name}`, web_url: `${host.serverUrl}/sandbox/${name}` },
+    });
+    const projects = ['payroll', 'billing', 'fresh'].map(describeProject);
+    const link = (input: unknown, ...flags: readonly string[]) =>
+      runCommand(['hub', 'link', '--from', '-', '--issuer', issuer.url, ...flags], {
+        ...{ cwd: shop.dir, env: shop.env },
+        stdin: JSON.stringify(input),
+      });
+    const linksBefore = await operate(hub, 'link');
+    const dryRun = succeeded(await link(projects, '--dry-run', '--take-over'));
+    assert.match(
+      dryRun.stdout,
+      /^Would link payroll .*\nWould link billing .* token would be revoked\.\nWould link fresh /,
+    );
+    // A list with one item is still a list.
+    assert.equal((await link(projects.slice(0, 1))).code, 65);
+    assert.deepEqual(await operate(hub, 'link'), linksBefore);
+
+    const { code, stdout, stderr } = await link(projects);
+    assert.deepEqual([code, stdout.match(/^Linked \w+/gm)], [65, ['Linked fresh']]);
+    assert.match(stderr, /payroll was not linked.*--take-over[^]*billing was not linked.*revoke its repository token/);
+    assert.match(succeeded(await link(projects[0])).stdout, /^Linked payroll /);
+    assert.match(succeeded(await link(projects, '--take-over')).stdout, /^Linked billing .* token is revoked/m);
+    const unnamed = ['hub', 'link', 'docs', '--repository-id', '74', '--owner-id', '65', '--issuer', issuer.url];
+    assert.match(succeeded(await shop.ctx(unnamed)).stdout, /^Linked docs to the repository with ID 74\. /);
   });
 
   it("opens the follower's merge request after a rule changes", async () => {

@@ -76,7 +76,7 @@ describe('a list of repositories to link', () => {
     for (const issuer of ['https://gitlab.com', 'https://example.org/gitlab']) {
       const ids = { owner_id: '72', repository_id: '20', repository: 'acme/payments/billing' };
       assert.deepEqual(parseRepositoryList(toJson(gitLabProject(issuer)), 'Input'), [
-        { host: 'gitlab', issuer, ...ids, branch: undefined, workflow: undefined, isPublic: true },
+        { host: 'gitlab', issuer, ...ids, branch: undefined, workflow: undefined, isPublic: true, isListed: false },
       ]);
     }
   });
