@@ -116,7 +116,12 @@ export class RunningHub {
     const { engine, hiddenEntries } = openedEngine;
     this.instanceId = deriveInstanceId(deps.nonce);
     this.adminToken = deps.adminToken;
-    this.auth = new Authenticator(engine.clients, () => this.adminToken, deps.controlToken, deriveNodeToken(key.key));
+    this.auth = new Authenticator(
+      engine.clients,
+      () => this.adminToken,
+      deps.controlToken,
+      () => deriveNodeToken(this.getSigningKey()),
+    );
     this.feed = new Feed(engine, hiddenEntries.sequences);
     const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
     engine.onClients(() => sessions.recheck());
@@ -162,7 +167,7 @@ export class RunningHub {
       clientAdmin,
       getConnectionInfo: () => ({ ...this.getPublicAddress(), certificate: this.certificate?.cert }),
     });
-    const signIn = new WebUiSignIn(auth, engine.hubId, key.key);
+    const signIn = new WebUiSignIn(auth, engine.hubId, () => this.getSigningKey());
     const { publishBurst, publishPerSecond, publishBytesPerDay } = config.limits;
     return {
       ...context,
@@ -171,7 +176,7 @@ export class RunningHub {
       clientAdmin,
       peopleAdmin,
       entryMarker: new EntryMarker(context),
-      auditReader: new AuditReader(context, key.trust, () => key.key),
+      auditReader: new AuditReader(context, key.trust, () => this.getSigningKey()),
       keys: this.providerKeys,
       getAddress: () => this.getPublicAddress(),
       signIn,
@@ -185,6 +190,15 @@ export class RunningHub {
       isStopping: () => this.isStopping,
       countEvent: metrics.countEvent,
     };
+  }
+
+  /**
+   * Returns the key for web UI sessions and for requests between the hub's processes. The hub key isn't enough, because
+   * it is in every backup. The second part is a secret that all processes share and no backup contains.
+   */
+  private getSigningKey(): string {
+    const { key, config } = this.deps;
+    return `${key.key}\n${config.cluster?.secret ?? this.adminToken.digest}`;
   }
 
   private getPublicAddress(): PublicAddress {

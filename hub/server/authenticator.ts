@@ -119,7 +119,7 @@ export class Authenticator {
     /** Returns the current admin token, which can be replaced while the hub is running. */
     private readonly getAdminToken: () => StoredToken | undefined,
     private readonly controlToken: StoredToken,
-    private readonly nodeToken?: StoredToken,
+    private readonly getNodeToken?: () => StoredToken,
   ) {}
 
   /** Authenticates a request. @returns undefined for an invalid token, regardless of the reason */
@@ -236,7 +236,7 @@ export class Authenticator {
           : undefined;
       }
       case 'ctl': {
-        const storedToken = [this.controlToken, this.nodeToken].find((token) => token?.id === id);
+        const storedToken = [this.controlToken, this.getNodeToken?.()].find((token) => token?.id === id);
         const credential = storedToken === this.controlToken ? 'control' : 'node';
         return storedToken && { ...LOCAL_OPERATOR, credential, digest: storedToken.digest };
       }

@@ -52,11 +52,11 @@ export class WebUiSignIn {
   private readonly codes = new Map<string, { readonly owner: Owner; readonly expiresAt: number }>();
   private readonly cookieName: string;
 
-  /** @param key the private hub key, which all nodes share */
+  /** @param getSigningKey returns a key that all nodes share, and that can't be derived from a backup */
   constructor(
     private readonly auth: Authenticator,
     hubId: string,
-    private readonly key: string,
+    private readonly getSigningKey: () => string,
   ) {
     // The `__Host-` prefix stops other hosts from setting the cookie. Including the hub ID gives each hub on the same
     // machine a separate cookie.
@@ -128,7 +128,7 @@ export class WebUiSignIn {
 
   private findOwner(owner: Owner): WebIdentity | undefined {
     const identity = this.auth.findOwner(owner);
-    // A job never uses the web UI, and a cookie for one could be made from a backup.
+    // A job never uses the web UI.
     if (identity === undefined || isJob(identity)) return undefined;
     return identity.kind === 'client' || identity.kind === 'admin' ? identity : undefined;
   }
@@ -144,7 +144,9 @@ export class WebUiSignIn {
   }
 
   private sign(text: string, { digest }: WebIdentity): string {
-    return createHmac('sha256', this.key).update(`ctx-page-cookie.v1\n${text}\n${digest}`).digest('base64url');
+    return createHmac('sha256', this.getSigningKey())
+      .update(`ctx-page-cookie.v1\n${text}\n${digest}`)
+      .digest('base64url');
   }
 
   private readCookie(headers: IncomingHttpHeaders): string {

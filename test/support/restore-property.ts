@@ -27,6 +27,7 @@ import { SignInScenario } from './restore-sign-in';
 import { scaled } from './scale';
 import { SSO_FLAGS } from './sign-in/claims';
 import { TestIssuer } from './sign-in/issuer';
+import { stolenBackup } from './stolen-backup';
 
 const PROJECTS = ['shop', 'hr'] as const;
 
@@ -272,6 +273,8 @@ export function restoreProperty(layout: () => Layout): void {
     }
   });
   after(() => (issuer as TestIssuer | undefined)?.close());
+
+  stolenBackup(layout);
 
   for (const [index, remains] of REMAINS.entries()) {
     it(`no token, link or account can do more after a restore with the ${remains}`, async function () {

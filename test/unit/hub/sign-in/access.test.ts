@@ -154,7 +154,7 @@ describe('access after signing in', () => {
     it('and its jobs get no web UI session, even from someone who has the hub key', async () => {
       const { request } = await startJob();
       await register('hr', 'ada@desk');
-      const webUi = new WebUiSignIn(hub.auth, 'hub', MEMORY_HUB_KEY);
+      const webUi = new WebUiSignIn(hub.auth, 'hub', () => MEMORY_HUB_KEY);
       const ids = [...hub.state.clients.records.map(({ id }) => id), request.token.id];
       const getsSession = (id: string) => webUi.redeem(webUi.createCode({ kind: 'client', id })) !== undefined;
       assert.deepEqual(ids.map(getsSession), [false, true, false]);
