@@ -83,9 +83,9 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
 }
 
 const toJoinedNode = (
-  { uid, address }: NodeFile,
+  { uid, address, former_clusters: formerClusters = [], replaced_by: replacedBy }: NodeFile,
   { cluster, node, contacts }: NonNullable<NodeFile['joined']>,
-): JoinedNode => ({ identity: { cluster, node, uid, address }, contacts });
+): JoinedNode => ({ identity: { cluster, node, uid, address }, contacts, formerClusters, replacedBy });
 
 async function becomeMember(options: JoinOptions, nodeFile: NodeFile): Promise<JoinedNode> {
   const { disk, folder, config, bootstrapView } = options;

@@ -2,14 +2,8 @@
 import { EventEmitter } from 'node:events';
 import { HubError } from '../../core/base/errors';
 import type { RunningNode } from '../engine/batch';
-import {
-  type MemberResponse,
-  type Member,
-  type MemberInfo,
-  parseNodeInfo,
-  type PeerRow,
-  toPeerRows,
-} from './member-status';
+import { describeRestrictions } from '../state/commands';
+import { type MemberResponse, type Member, type MemberInfo, parseNodeInfo } from './member-status';
 import { encodeMessage, type Frame, isBulk } from './peers/frame';
 import { PeerLink } from './peers/peer-link';
 import type { PeerChannel, PeerIdentity } from './peers/handshake';
@@ -19,6 +13,10 @@ export interface JoinedNode {
   readonly identity: PeerIdentity;
   /** The members to contact until the first snapshot arrives. */
   readonly contacts: readonly Member[];
+  /** The IDs of the clusters that were replaced by recoveries on this node. */
+  readonly formerClusters: readonly string[];
+  /** The address of the node whose recovery replaced this node's cluster. */
+  readonly replacedBy: string | undefined;
 }
 
 interface Connections {
@@ -31,7 +29,19 @@ const INFO_TIMEOUT_MS = 1_000;
 /** The maximum number of unreachable members whose addresses are listed in a message. */
 const MAX_LISTED_MEMBERS = 3;
 
-export class MemberDirectory extends EventEmitter<{ undelivered: [node: number]; opened: []; closed: [node: number] }> {
+interface DirectoryEvents {
+  readonly undelivered: [node: number];
+  readonly opened: [];
+  readonly closed: [node: number];
+  /** Emitted when the members change, or when {@link MemberDirectory.isOpen} changes for one of them. */
+  readonly changed: [];
+  /** Emitted when a node of another cluster connects, and has proved that it knows the cluster secret. */
+  readonly stranger: [peer: PeerIdentity];
+  /** Emitted when a member proves that it was recovered into a new cluster. */
+  readonly recovered: [address: string];
+}
+
+export class MemberDirectory extends EventEmitter<DirectoryEvents> {
   readonly identity: PeerIdentity;
   leader = NO_NODE;
   /** The membership as of the last applied change. Empty until the first snapshot arrives. */
@@ -54,6 +64,7 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   update(members: readonly Member[]): void {
     this.members = members;
     this.connect(this.listMembers());
+    this.emit('changed');
   }
 
   close(): void {
@@ -98,7 +109,17 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
         if (peer.cluster !== '') this.versions.set(id, version);
         return this.findVersionProblem(address, version);
       },
-      ...(channel === 'bulk' ? { onOpen: () => this.emit('opened') } : { onClose: () => this.emit('closed', id) }),
+      onRefusedBy: (peer) => {
+        // A data directory keeps its UID and changes its cluster only in a recovery.
+        if (peer.uid === uid && peer.cluster !== '' && peer.cluster !== identity.cluster)
+          this.emit('recovered', address);
+      },
+      onOpen: () => {
+        if (channel === 'control') return;
+        this.emit('opened');
+        this.emit('changed');
+      },
+      onClose: () => (channel === 'control' ? this.emit('closed', id) : this.emit('changed')),
     });
   }
 
@@ -150,7 +171,10 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
     const { cluster } = this.identity;
     // A node that hasn't joined any cluster yet is allowed to connect, so that it can discover this cluster.
     if (peer.cluster === '') return undefined;
-    if (peer.cluster !== cluster) return `this node belongs to another cluster (${cluster})`;
+    if (peer.cluster !== cluster) {
+      this.emit('stranger', peer);
+      return `this node belongs to another cluster (${cluster})`;
+    }
     const member = this.members.find(({ id }) => id === peer.node);
     if (member !== undefined && member.uid !== peer.uid) return `node ${peer.node} has a different data directory`;
     return this.findVersionProblem(peer.address, commandVersion);
@@ -164,7 +188,7 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
   findVersionProblem(address: string, commandVersion: number): string | undefined {
     const requiredVersion = this.getRequiredVersion();
     if (requiredVersion === 1 || commandVersion >= requiredVersion) return undefined;
-    return `${address} must be upgraded: its ctx version is too old for the cluster's agent, repository or guest tokens`;
+    return `${address} must be upgraded: its ctx version is too old for the cluster's ${describeRestrictions(requiredVersion)}`;
   }
 
   /** Returns a message for each member that is excluded because its last reported version is too old. */
@@ -187,11 +211,8 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
     });
   }
 
-  async status(localInfo: MemberInfo): Promise<readonly PeerRow[]> {
-    return toPeerRows(
-      await Promise.all(this.listMembers().map((member) => this.requestMemberInfo(member, localInfo))),
-      localInfo,
-    );
+  requestMembers(localInfo: MemberInfo): Promise<readonly MemberResponse[]> {
+    return Promise.all(this.listMembers().map((member) => this.requestMemberInfo(member, localInfo)));
   }
 
   private async requestMemberInfo({ id, uid, address }: Member, localInfo: MemberInfo): Promise<MemberResponse> {
@@ -199,7 +220,8 @@ export class MemberDirectory extends EventEmitter<{ undelivered: [node: number];
     const startMs = performance.now();
     try {
       const info = parseNodeInfo((await this.request(id, 'info', {}, [], INFO_TIMEOUT_MS)).head);
-      if (info.state === 'member') return { id, address, info, roundTripMs: performance.now() - startMs };
+      const isOlder = (this.versions.get(id) ?? this.commandVersion) < this.commandVersion;
+      if (info.state === 'member') return { id, address, info, isOlder, roundTripMs: performance.now() - startMs };
       const hasSameUid = info.uid === uid;
       const problem = hasSameUid ? 'it is about to join the cluster' : 'it lost its data; remove it and add it again';
       return { id, address, problem };

@@ -76,6 +76,8 @@ export interface MemberResponse {
   readonly info?: MemberInfo;
   readonly problem?: string;
   readonly roundTripMs?: number;
+  /** Whether the node doesn't support all of this node's commands. */
+  readonly isOlder?: boolean;
 }
 
 /** Once a follower is this many entries behind, `status` shows a reason for the lag. */
@@ -93,10 +95,20 @@ function describeLag(lag: number, syncMs: number, roundTripMs: number): string |
 
 const roundToTenths = (ms: number): number => Math.round(ms * 10) / 10;
 
-export function toPeerRow(response: MemberResponse, isVoter: boolean, headSequence: number): PeerRow {
+/** @param isStalled whether the node has stopped applying committed entries */
+export function toPeerRow(
+  response: MemberResponse,
+  isVoter: boolean,
+  headSequence: number,
+  isStalled = false,
+): PeerRow {
   const { id, address, info, problem, roundTripMs = 0 } = response;
   if (info === undefined) return { node: id, address, voter: isVoter, reachable: false, why: problem };
   const lag = Math.max(0, headSequence - info.sequence);
+  const versionProblem =
+    isStalled && response.isOlder === true
+      ? `it runs ctx ${info.version} and has stopped replicating, probably at a change that needs a newer version; upgrade it`
+      : undefined;
   return {
     node: id,
     address,
@@ -110,14 +122,29 @@ export function toPeerRow(response: MemberResponse, isVoter: boolean, headSequen
     round_trip_ms: roundToTenths(roundTripMs),
     free_bytes: info.free_bytes,
     version: info.version,
-    why: info.write_fault ?? describeLag(lag, info.sync_ms, roundTripMs),
+    why: info.write_fault ?? versionProblem ?? describeLag(lag, info.sync_ms, roundTripMs),
   };
 }
 
-export function toPeerRows(responses: readonly MemberResponse[], localInfo: MemberInfo): readonly PeerRow[] {
+export const findHighest = (responses: readonly MemberResponse[], field: 'sequence' | 'applied'): number =>
+  Math.max(0, ...responses.map(({ info }) => info?.[field] ?? 0));
+
+/** @param earlierResponses the responses from a moment ago, which show whether a node is making progress */
+export function toPeerRows(
+  responses: readonly MemberResponse[],
+  localInfo: MemberInfo,
+  earlierResponses: readonly MemberResponse[],
+): readonly PeerRow[] {
   const voters = findVoters(responses, localInfo);
-  const headSequence = Math.max(0, ...responses.map(({ info }) => info?.sequence ?? 0));
-  return responses.map((response) => toPeerRow(response, voters.includes(response.id), headSequence));
+  const isStalled = ({ id, info }: MemberResponse): boolean => {
+    const earlierInfo = earlierResponses.find((response) => response.id === id)?.info;
+    if (info === undefined || info.applied >= findHighest(earlierResponses, 'applied')) return false;
+    return info.applied === earlierInfo?.applied && info.sequence === earlierInfo.sequence;
+  };
+  const headSequence = findHighest(responses, 'sequence');
+  return responses.map((response) =>
+    toPeerRow(response, voters.includes(response.id), headSequence, isStalled(response)),
+  );
 }
 
 /**

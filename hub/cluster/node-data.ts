@@ -34,6 +34,10 @@ const nodeFileSchema = z.object({
    * Set if a leader discovered that this node had lost entries. The text explains why the node must never vote again.
    */
   lost: z.string().optional(),
+  /** The IDs of the clusters that were replaced by recoveries on this node. */
+  former_clusters: z.array(z.string()).optional(),
+  /** The address of the node whose recovery replaced this node's cluster. */
+  replaced_by: z.string().optional(),
 });
 export type NodeFile = z.infer<typeof nodeFileSchema>;
 
@@ -70,6 +74,11 @@ export async function writeNodeFile(disk: Disk, dataDir: string, nodeFile: NodeF
   await replaceWholeFile(disk, nodeFilePath(dataDir), encodeJsonFile(nodeFile));
 }
 
+export async function updateNodeFile(disk: Disk, dataDir: string, change: Partial<NodeFile>): Promise<void> {
+  const nodeFile = await readNodeFile(disk, dataDir);
+  if (nodeFile !== undefined) await writeNodeFile(disk, dataDir, { ...nodeFile, ...change });
+}
+
 export const createNodeFile = (address: string): NodeFile => ({ format: 1, uid: randomUUID(), address });
 
 const REPLACE_NODE_ADVICE =
@@ -103,8 +112,7 @@ export async function recordLostEntries(disk: Disk, folder: string, error: LostE
   );
   const lostDataError = createLostDataError(lossReason);
   try {
-    const nodeFile = await readNodeFile(disk, folder);
-    if (nodeFile !== undefined) await writeNodeFile(disk, folder, { ...nodeFile, lost: lossReason });
+    await updateNodeFile(disk, folder, { lost: lossReason });
     return lostDataError;
   } catch (cause) {
     const message = `${lostDataError.message} Could not record the data loss (${getErrorMessage(cause)}), so do not restart this node.`;

@@ -3,17 +3,18 @@
  * communicates with later components through events.
  */
 import { HubError } from '../../core/base/errors';
-import { formatDuration } from '../config/cluster-config';
-import { type AlertCause, toAlertCause } from '../monitoring/alerts';
 import { readFreeBytes } from '../data-dir/disk';
 import { type LogEngine, createStoreAccessors } from '../engine/log-engine';
 import { COMMAND_VERSION, getMinNodeVersion } from '../state/commands';
+import type { HubState } from '../state/hub-state';
 import { ClusterAdmin } from './cluster-admin';
 import type { JoinOptions } from './bootstrap';
 import { joinCluster } from './join';
 import { type JoinedNode, MemberDirectory } from './member-directory';
 import type { MemberInfo, PeerRow } from './member-status';
-import { openNodeData, type NodeData, recordLostEntries, withoutRepairAdvice } from './node-data';
+import { openNodeData, type NodeData, recordLostEntries, updateNodeFile, withoutRepairAdvice } from './node-data';
+import { NodeHealth } from './node-health';
+import { PeerMonitor } from './peer-monitor';
 import { handlePeerRequest, IncomingEntryCheck, createLineFetcher } from './peer-requests';
 import { PeerServer } from './peers/peer-server';
 import type { PeerIdentity } from './peers/handshake';
@@ -22,6 +23,7 @@ import { LostEntriesError, NO_NODE } from './raft/message';
 import { RejectedEntries } from './discarded-entries';
 import { RemovalCheck } from './removal-check';
 import { Replica } from './replica';
+import { SplitCheck } from './split-check';
 import { StateMachine } from './state-machine';
 
 /** The maximum time that startup waits for previously committed entries to be applied. */
@@ -46,15 +48,15 @@ export async function openRaftEngine(options: RaftEngineOptions) {
   });
   try {
     const parts = buildNode(options, node, nodeData);
-    const { admin, directory, machine, rejectedEntries, replica } = parts;
+    const { admin, directory, machine, rejectedEntries, replica, peerMonitor } = parts;
     connectEvents(parts);
     const peerServer = openPeerServer(parts);
     directory.update(machine.clusterState.members);
     replica.start();
     rejectedEntries.start(() => replica.catchUp());
     await replica.waitApplied(replica.status().commit, START_TIMEOUT_MS);
-    const listPeers = async (): Promise<readonly PeerRow[]> => directory.status(await getMemberInfo(parts));
-    const cluster: ClusterNode = { identity: node.identity, peerServer, admin, members: listPeers };
+    peerMonitor.start();
+    const cluster: ClusterNode = { identity: node.identity, peerServer, admin, members: () => peerMonitor.poll() };
     return { engine: createLogEngine(parts, peerServer), cluster };
   } catch (error) {
     await nodeData.store.close();
@@ -74,6 +76,9 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
   const fetchLines = createLineFetcher(directory, warn, closeController.signal);
   const machine = new StateMachine({ store, state, cluster: clusterState, isRedacting, fetchLines });
   const rejectedEntries = new RejectedEntries(folder, (keys) => store.findEntries(keys), warn, crash);
+  const saveReplacement = (address: string): Promise<void> =>
+    updateNodeFile(options.disk, folder, { replaced_by: address });
+  const splitCheck = new SplitCheck(node, saveReplacement, warn);
   const replica = new Replica({
     id: node.identity.node,
     log,
@@ -81,7 +86,10 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
     machine,
     keepEntries: config.keepEntries,
     warn,
-    send: (message) => directory.send(message),
+    // A node of a replaced cluster falls silent, so that it can't give a majority to nodes that don't know yet.
+    send: (message) => {
+      if (splitCheck.error === undefined) directory.send(message);
+    },
     saveRejected: (entries) => rejectedEntries.save(entries, new Date()),
     // The replica has already stopped, so this node acknowledges nothing while the error is being recorded.
     crash: (error) => {
@@ -93,29 +101,30 @@ function buildNode(options: RaftEngineOptions, node: JoinedNode, nodeData: NodeD
   const admin = new ClusterAdmin(replica, machine, directory);
   const incomingCheck = new IncomingEntryCheck(machine, warn);
   const removalCheck = new RemovalCheck(directory, machine, crash);
-  const services = { engine, admin, incomingCheck, removalCheck };
-  return {
-    options,
-    store,
-    state,
-    log,
-    closeController,
-    directory,
-    machine,
-    rejectedEntries,
-    replica,
-    ...services,
-  };
+  const getInfo = (): Promise<MemberInfo> => getMemberInfo({ options, store, state, log, directory, machine, replica });
+  const peerMonitor = new PeerMonitor(directory, getInfo, crash);
+  const checks = { incomingCheck, removalCheck, splitCheck, peerMonitor };
+  const components = { store, directory, machine, replica, rejectedEntries, ...checks };
+  const health = new NodeHealth(components, config.maxAuthAgeMs);
+  return { options, state, closeController, engine, admin, getInfo, health, ...components };
 }
 
-function connectEvents({ options, directory, machine, replica, engine, admin }: NodeParts): void {
+function connectEvents(parts: NodeParts): void {
+  const { options, directory, machine, replica, engine, admin, health, peerMonitor, splitCheck } = parts;
   machine.on('members', (members) => directory.update(members));
+  directory.on('changed', () => {
+    health.update();
+    peerMonitor.pollInBackground();
+  });
+  directory.on('stranger', (peer) => splitCheck.handleStranger(peer));
+  directory.on('recovered', (address) => splitCheck.handleRecovery(address));
   directory.on('undelivered', (node) => replica.act((core) => core.reportUnreachable(node)));
   directory.on('closed', (node) => replica.handleDisconnect(node));
   directory.on('opened', () => engine.handleClusterChange());
   replica.on('applied', (entry, results) => engine.handleApplied(entry, results));
   replica.on('changed', () => {
     directory.leader = replica.leader;
+    health.update();
     engine.handleClusterChange();
     // A leader that can't write transfers leadership to a node that can.
     if (replica.role === 'leader' && replica.writeError !== undefined) admin.handOver().catch(options.crash);
@@ -123,9 +132,8 @@ function connectEvents({ options, directory, machine, replica, engine, admin }: 
 }
 
 function openPeerServer(parts: NodeParts): PeerServer {
-  const { options, store, directory, replica, engine, admin, incomingCheck } = parts;
+  const { options, store, directory, replica, engine, admin, incomingCheck, getInfo } = parts;
   const { key, commandVersion = COMMAND_VERSION, warn, crash } = options;
-  const getInfo = (): Promise<MemberInfo> => getMemberInfo(parts);
   return new PeerServer({
     secret: directory.secret,
     identity: directory.identity,
@@ -144,7 +152,7 @@ function openPeerServer(parts: NodeParts): PeerServer {
 }
 
 function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
-  const { store, state, directory, machine, replica, engine, admin } = parts;
+  const { store, state, directory, machine, replica, engine, admin, health, splitCheck } = parts;
   let closePromise: Promise<void> | undefined;
   return {
     ...createStoreAccessors(store, state),
@@ -161,21 +169,21 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
     refreshClients: async () => {
       if (replica.leader !== NO_NODE) await replica.catchUp();
     },
-    propose: (command) => engine.propose(command),
+    propose: (command) => (splitCheck.error === undefined ? engine.propose(command) : Promise.reject(splitCheck.error)),
     status: () => ({
       engine: 'raft',
       role: replica.role === 'leader' ? 'leader' : 'follower',
-      writeFailure: replica.writeError?.message,
+      writeFailure: health.findWriteFailure(),
     }),
     onCommit: (listener) => {
       machine.on('lines', listener);
       return () => void machine.off('lines', listener);
     },
     onClients: (listener) => void machine.on('clients', listener),
-    getTokenTrustError: () => getTokenTrustError(parts),
+    getTokenTrustError: () => health.getTokenTrustError(),
     addresses: () => directory.listMembers().map(({ address }) => address),
     otherAddresses: () => directory.listOtherMembers().map(({ address }) => address),
-    alerts: () => getAlerts(parts),
+    alerts: () => health.listAlerts(),
     handOver: () => admin.handOver(),
     close: () => (closePromise ??= closeNode(parts, peerServer)),
   };
@@ -183,6 +191,7 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
 
 async function closeNode(parts: NodeParts, peerServer: PeerServer): Promise<void> {
   const { store, closeController, directory, rejectedEntries, replica, engine, admin, removalCheck } = parts;
+  parts.peerMonitor.close();
   await engine.drain();
   closeController.abort();
   admin.close();
@@ -198,46 +207,14 @@ async function closeNode(parts: NodeParts, peerServer: PeerServer): Promise<void
   }
 }
 
-function getTokenTrustError({ options, replica }: NodeParts): HubError | undefined {
-  const { maxAuthAgeMs } = options.config;
-  if (replica.leaderlessMs <= maxAuthAgeMs) return undefined;
-  return new HubError(
-    'no_leader',
-    `This node has had no leader for more than ${formatDuration(maxAuthAgeMs)} (--max-auth-age). It may have missed token ` +
-      'revocations, so it is rejecting all clients. Use another node.',
-  );
-}
-
-function getAlerts(parts: NodeParts): readonly AlertCause[] {
-  const { store, directory, machine, rejectedEntries, replica, incomingCheck, removalCheck } = parts;
-  const { node } = directory.identity;
-  const { configuration, index } = machine.clusterState;
-  const { writeError } = replica;
-  const alerts = [...store.alerts];
-  const addAlert = (name: AlertCause['name'], message: string, advice?: string): void =>
-    void alerts.push({ name, what: message, next: advice });
-  if (writeError !== undefined) alerts.push(toAlertCause('disk_full', writeError));
-  if (rejectedEntries.errorMessage !== undefined) addAlert('disk_full', rejectedEntries.errorMessage);
-  const rejectionReason = incomingCheck.findError(replica.leader);
-  if (rejectionReason !== undefined) addAlert('versions', rejectionReason, 'Upgrade this node, or check the leader.');
-  for (const problem of directory.listVersionProblems())
-    addAlert('versions', `The node at ${problem}.`, 'Upgrade or remove it.');
-  if (replica.leader === NO_NODE) {
-    const unreachableNote = directory.describeUnreachable('. Currently ');
-    addAlert(
-      'no_leader',
-      `There is no leader. Writes are rejected until a majority of the nodes is connected${unreachableNote}.`,
-    );
-  }
-  const trustError = getTokenTrustError(parts);
-  if (trustError !== undefined) alerts.push(toAlertCause('no_leader', trustError));
-  if (index === 0) addAlert('membership', "This node has just joined and is waiting for the cluster's data.");
-  else if (removalCheck.isRemoved) {
-    const advice = 'Stop it, or empty its data directory and add it again.';
-    addAlert('membership', 'This node was removed from the cluster.', advice);
-  } else if (!configuration.voters.includes(node))
-    addAlert('membership', 'This node is catching up and cannot vote yet.');
-  return alerts;
+interface MemberInfoSources {
+  readonly options: RaftEngineOptions;
+  readonly store: NodeData['store'];
+  readonly state: HubState;
+  readonly log: NodeData['raft']['log'];
+  readonly directory: MemberDirectory;
+  readonly machine: StateMachine;
+  readonly replica: Replica;
 }
 
 async function getMemberInfo({
@@ -248,7 +225,7 @@ async function getMemberInfo({
   directory,
   machine,
   replica,
-}: NodeParts): Promise<MemberInfo> {
+}: MemberInfoSources): Promise<MemberInfo> {
   const { term, commit, followers } = replica.status();
   const { index: appliedIndex, configuration } = machine.clusterState;
   return {

@@ -92,8 +92,10 @@ async function recoverFrom({ store, raft, state: clusterState }: NodeData, nodeF
   const hardState = { term: base.term, vote: 0, commit: base.index };
   await log.write({ restore: base, hardState, entries: [], sync: true });
   await log.close();
-  // Clear `lost`, because only the old cluster was relying on this node to have the missing entries.
-  await writeNodeFile(nodeDisk, folder, { format, uid, address, joined: { cluster: randomUUID(), node, contacts } });
+  const joined = { cluster: randomUUID(), node, contacts };
+  const former_clusters = [...(nodeFile.former_clusters ?? []), nodeFile.joined.cluster];
+  // Clear `lost` and `replaced_by`, which are only about the old cluster.
+  await writeNodeFile(nodeDisk, folder, { format, uid, address, joined, former_clusters });
   const { sequence } = state.head;
   // These entries were only in this node's Raft log, and may or may not have been committed.
   const rescuedCount = sequence - previousSequence;

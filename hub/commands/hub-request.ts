@@ -4,7 +4,7 @@
  */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { type HubSession, withSession, openSession, type RequestBody } from '../../core/client/transport/hub-session';
 import { openJoinedSession } from '../../core/client/setup/join';
 import { findJoinedHub } from '../../core/client/state/joined-hubs';
@@ -62,5 +62,17 @@ export async function requestHub<K extends HubResponse['kind']>(
     return parseServerMessage({ ...(response as object), kind, request: 0 }) as Extract<HubResponse, { kind: K }>;
   }
   if (flags.addr === undefined && flags.dataDir !== undefined) throw createNotRunningError(dataDir);
-  return withSession(openRemoteSession(run), (session) => session.request(body, kind));
+  return withSession(openRemoteSession(run), (session) =>
+    session.request(body, kind).catch(
+      onHubError((error) => {
+        // Released hubs report a request that they don't know only in this way.
+        if (!error.message.includes('unknown message kind')) throw error;
+        const problem = `The hub at ${session.address} runs an older ctx, which doesn't support this command.`;
+        throw new HubError('unsupported_version', problem, {
+          advice: 'Upgrade the hub, and restart it.',
+          cause: error,
+        });
+      }, 'invalid'),
+    ),
+  );
 }

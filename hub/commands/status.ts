@@ -81,15 +81,12 @@ async function getLocalReport({ io, flags, dataDir }: StatusRun): Promise<Report
     case 'waiting':
       return { state: 'waiting', location, waitReason: hub.why };
     case 'running': {
-      const status = parseStatus((await sendStatusRequest(hub.file)).body);
-      const peers = status.engine === 'raft' ? await requestPeers(dataDir) : undefined;
-      const arePeersHealthy = peers?.every(({ reachable, why }) => reachable && why === undefined) ?? true;
-      return {
-        state: toHealthState(status.problems.length > 0 || !arePeersHealthy),
-        location: status.address,
-        status,
-        peers,
-      };
+      const requestStatus = async (): Promise<StatusInfo> => parseStatus((await sendStatusRequest(hub.file)).body);
+      const firstStatus = await requestStatus();
+      const peers = firstStatus.engine === 'raft' ? await requestPeers(dataDir) : undefined;
+      // Listing the peers has updated the alerts about them.
+      const status = peers === undefined ? firstStatus : await requestStatus();
+      return { state: toHealthState(status.problems.length > 0), location: status.address, status, peers };
     }
   }
 }

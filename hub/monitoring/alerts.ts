@@ -19,6 +19,9 @@ export const ALERTS = {
   database: 'Check the database and the network connection. The hub will reconnect automatically.',
   versions: 'Upgrade all of them to the same version.',
   no_leader: 'Start or reconnect the missing nodes.',
+  node_unreachable: 'Start it or check the network. If it is lost for good, run: ctx hub peer remove <node>',
+  node_lagging: 'Run "ctx hub status" on that node, and check its disk and network.',
+  split_cluster: 'Stop the nodes of the old cluster. Empty their data directories before you add them again.',
   membership: 'Wait for the node to catch up.',
 } as const;
 

@@ -57,11 +57,17 @@ export class Metrics {
   /** Registers this node's cluster metrics, including its replication lag. */
   addClusterMetrics({ identity, members }: ClusterNode): void {
     let membersPromise: ReturnType<typeof members> | undefined;
-    const readNodeMetric = async (field: 'term' | 'lag' | 'sync_ms'): Promise<number> => {
-      // Share one lookup across all metrics in a scrape.
-      const peers = await (membersPromise ??= members().finally(() => (membersPromise = undefined)));
-      return peers.find(({ node }) => node === identity.node)?.[field] ?? 0;
-    };
+    // Share one lookup across all metrics in a scrape.
+    const listPeers = (): ReturnType<typeof members> =>
+      (membersPromise ??= members().finally(() => (membersPromise = undefined)));
+    const readNodeMetric = async (field: 'term' | 'lag' | 'sync_ms'): Promise<number> =>
+      (await listPeers()).find(({ node }) => node === identity.node)?.[field] ?? 0;
+    this.addMetric('nodes', 'Nodes in the cluster.', async () => (await listPeers()).length);
+    this.addMetric(
+      'nodes_reachable',
+      'Nodes that this node can reach, including itself.',
+      async () => (await listPeers()).filter(({ reachable }) => reachable).length,
+    );
     this.addMetric('raft_term', 'Current Raft term.', () => readNodeMetric('term'));
     this.addMetric('lag_entries', 'Entries by which this node lags the most up-to-date node.', () =>
       readNodeMetric('lag'),

@@ -140,6 +140,12 @@ export const PER_CLIENT_APPROVAL_VERSION = 2;
 /** Earlier versions ignore links and expiry. */
 const SIGN_IN_VERSION = 4;
 
+/** Names the features that make a cluster require this version. */
+export const describeRestrictions = (version: number): string =>
+  version >= SIGN_IN_VERSION
+    ? 'linked repositories or company sign-in, which need ctx 0.3.0'
+    : 'agent, repository or guest tokens';
+
 function getClientMinVersion(record: ClientRecord): number {
   if (record.link !== undefined) return SIGN_IN_VERSION;
   const isRepository = withCurrentName(record).client === repositoryClientName(record.project);

@@ -57,10 +57,7 @@ const formatGibibytes = (bytes: number): string =>
 /** Alerts for this node and its peers, each with a suggested fix. */
 function listAlerts({ nodes, problems }: HubOverview): readonly (readonly [subject: string, text: string])[] {
   const alerts = problems.map((text): readonly [string, string] => ['', text]);
-  for (const { name, state, why = '', free_bytes: freeBytes = Infinity } of nodes) {
-    const advice = 'Start it, or check the network between the nodes.';
-    if (state === 'away') alerts.push([`${name} isn’t responding.`, `${why} ${advice}`]);
-    else if (why !== '') alerts.push([`${name}:`, why]);
+  for (const { name, free_bytes: freeBytes = Infinity } of nodes) {
     if (nodes.length === 1 || freeBytes >= GIB) continue;
     const remedy = 'Free up space: this node stops accepting entries when its disk is full.';
     alerts.push([`${name} is low on disk space.`, `${formatGibibytes(freeBytes)} free. ${remedy}`]);

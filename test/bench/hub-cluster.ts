@@ -109,7 +109,10 @@ async function roleOf(node: Node): Promise<string> {
   const session = await HubSession.open(node.port, adminToken(node));
   const answer = await session.ask({ kind: 'status' });
   session.close();
-  return answer.kind === 'status' && answer.status.problems.length === 0 ? answer.status.role : 'unknown';
+  if (answer.kind !== 'status') return 'unknown';
+  const { role, troubles = [] } = answer.status;
+  // A node works even while it reports a problem with another node.
+  return troubles.every(({ name }) => name.startsWith('node_')) ? role : 'unknown';
 }
 
 /**

@@ -6,6 +6,7 @@ import { openSession } from '../../core/client/transport/hub-session';
 import { formatPublicAddress } from '../../core/protocol/public-address';
 import { statusOf, whoLeads } from '../support/cluster-clients';
 import { freePorts, secretFileIn, startNode } from '../support/cluster-processes';
+import { expectHealthy } from '../support/hub-health';
 import { hubCommand } from '../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../support/hub-process';
 import { invited } from '../support/people';
@@ -13,11 +14,14 @@ import { isPostgresHere, PostgresServer } from '../support/postgres-server';
 import { removeTempDirs, tempDir, until } from '../support/processes';
 import { newProject, succeeded } from '../support/projects';
 import { unpackReleasedProgram } from '../support/released';
+import { Scenario } from '../support/restore-scenario';
 import { runCommand } from '../support/run-command';
 import { buildEnrollment, personClaims, SSO_FLAGS } from '../support/sign-in/claims';
 import { TestIssuer } from '../support/sign-in/issuer';
 import { postPerson, toPublicAddress } from '../support/sign-in/real-hub';
 import { story } from '../support/story';
+
+const MAX_NEW_PROJECTS = 20;
 
 describe('sign-in and version 0.2.0', () => {
   const started: HubProcess[] = [];
@@ -119,6 +123,34 @@ describe('sign-in and version 0.2.0', () => {
     it('refuses links, accounts and sign-ins, and names the old node', () =>
       assertRefused(first, `The node at ${third.address} runs an older ctx`));
 
+    it('advises an upgrade when a newer command is sent to the old node', async () => {
+      const link = ['link', 'shop', '--repository-id', '74', '--owner-id', '65'];
+      for (const args of [['address'], link, ['identity', 'alan', 'id-of-alan']]) {
+        for (const remoteFlags of [[], ['--addr', third.address, '--token-file', third.adminTokenFile]]) {
+          const { code, stderr } = await hubCommand(third.dataDir, ...args, ...remoteFlags);
+          assert.equal(code, 76, stderr);
+          assert.match(stderr, /Upgrade the hub/);
+        }
+      }
+    });
+
+    it('names the version of a node that was rolled back before it applied a newer command', async () => {
+      await third.stop();
+      third = await start(third.port);
+      await expectHealthy(first, third);
+      await third.stop();
+      const scenario = new Scenario(first);
+      const operator = await scenario.join(await scenario.invite('olga', 'operator'));
+      // Only a command of version 3 lets an operator exceed a user's daily number of new projects.
+      for (let index = 0; index <= MAX_NEW_PROJECTS; index++) await scenario.register(`app-${index}`, {}, operator);
+      third = await start(third.port, oldProgram);
+      await until('the version is named', async () =>
+        (await statusOf(toNode(first))).problems
+          .join()
+          .includes(`(${third.address}) is falling behind: it runs ctx 0.2.0`),
+      );
+    });
+
     it('accepts them once the node is upgraded', async () => {
       await third.stop();
       third = await start(third.port);
@@ -156,6 +188,7 @@ describe('sign-in and version 0.2.0', () => {
         (await statusOf(toNode(third))).problems.join().includes('must be upgraded'),
       );
       await until('the old node rejects all clients', async () => !(await isAccepted()));
+      assert.match((await statusOf(toNode(first))).problems.join(), /too old for the cluster's linked repositories/);
     });
   });
 

@@ -20,6 +20,10 @@ export async function statusOf(node: Pick<ClusterNode, 'address' | 'hub'>): Prom
   }
 }
 
+/** Whether the node itself works, whatever it reports about other nodes. */
+const hasOnlyPeerAlerts = ({ troubles = [] }: StatusInfo): boolean =>
+  troubles.every(({ name }) => name.startsWith('node_'));
+
 /** Waits until there is a leader, and returns it. */
 export function whoLeads<N extends Pick<ClusterNode, 'address' | 'hub'>>(
   nodes: readonly N[],
@@ -30,7 +34,7 @@ export function whoLeads<N extends Pick<ClusterNode, 'address' | 'hub'>>(
     async () => {
       for (const node of nodes) {
         const status = await statusOf(node).catch(() => undefined);
-        if (status?.role === 'leader' && status.problems.length === 0) return node;
+        if (status?.role === 'leader' && hasOnlyPeerAlerts(status)) return node;
       }
       return undefined;
     },

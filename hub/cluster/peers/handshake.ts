@@ -38,6 +38,8 @@ export const acceptSchema = z.object({
   identity: identitySchema.optional(),
   commandVersion: commandVersionSchema,
   refused: z.string().max(300).optional(),
+  /** Proves who refused. It is a separate field, because older nodes take `mac` and `identity` for an acceptance. */
+  refused_by: z.object({ mac: hashSchema, identity: identitySchema }).optional(),
 });
 
 export const createNonce = (): string => randomBytes(32).toString('hex');

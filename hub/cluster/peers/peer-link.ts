@@ -44,6 +44,8 @@ export interface PeerLinkOptions {
   readonly commandVersion?: number | undefined;
   /** @returns the reason to reject the responding node, or undefined if it is the expected peer */
   readonly findRejectionReason: (peer: PeerIdentity, commandVersion: number) => string | undefined;
+  /** Called when a node that knows the secret has rejected the connection. */
+  readonly onRefusedBy?: (peer: PeerIdentity) => void;
   readonly onOpen?: () => void;
   readonly onClose?: () => void;
 }
@@ -179,12 +181,13 @@ export class PeerLink {
   private checkHandshakeResponse(ws: WebSocket, data: Buffer, proofInput: Omit<ProofInput, 'side' | 'identity'>): void {
     const response = acceptSchema.safeParse(tryParseJson(data.toString('utf8'))).data;
     if (response === undefined) return this.disconnect(ws, NOT_A_NODE_REASON);
-    const { mac, identity, refused: rejectionReason } = response;
+    const { mac, identity, refused: rejectionReason, refused_by: refuser } = response;
+    const isProved = (proof: string, peer: PeerIdentity): boolean =>
+      verifyProof(proof, this.options.secret, { ...proofInput, side: 'accept', identity: peer });
+    if (refuser !== undefined && isProved(refuser.mac, refuser.identity)) this.options.onRefusedBy?.(refuser.identity);
     if (mac === undefined || identity === undefined)
       return this.disconnect(ws, rejectionReason ?? 'it rejected the connection');
-    if (!verifyProof(mac, this.options.secret, { ...proofInput, side: 'accept', identity })) {
-      return this.disconnect(ws, 'it does not know the cluster secret');
-    }
+    if (!isProved(mac, identity)) return this.disconnect(ws, 'it does not know the cluster secret');
     const mismatchReason = this.options.findRejectionReason(identity, response.commandVersion);
     if (mismatchReason !== undefined) return this.disconnect(ws, mismatchReason);
     this.peerVersion = response.commandVersion;

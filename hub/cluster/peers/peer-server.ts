@@ -126,14 +126,14 @@ export class PeerServer {
     if (!verifyProof(dialMessage.mac, secret, { ...proofInput, side: 'dial', identity: dialMessage.identity })) {
       throw new HubError('unauthenticated', 'wrong cluster secret');
     }
+    const mac = computeProof(secret, { ...proofInput, side: 'accept', identity });
     const rejectionReason = findRejectionReason(dialMessage.identity, dialMessage.commandVersion);
     if (rejectionReason !== undefined) {
       this.rejections.record(remoteAddress, rejectionReason);
-      ws.send(JSON.stringify({ refused: rejectionReason }));
+      ws.send(JSON.stringify({ refused: rejectionReason, refused_by: { mac, identity } }));
       ws.close();
       return undefined;
     }
-    const mac = computeProof(secret, { ...proofInput, side: 'accept', identity });
     ws.send(JSON.stringify({ mac, identity, commandVersion }));
     return dialMessage.identity;
   }

@@ -12,7 +12,8 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { ALERTS, type AlertName } from '../../../hub/monitoring/alerts';
 import { connectAgent } from '../../support/agent-client';
 import { makeAuthority, makePair } from '../../support/certificates';
-import { startCluster } from '../../support/cluster-processes';
+import { type ClusterNode, startCluster } from '../../support/cluster-processes';
+import { whoLeads } from '../../support/cluster-clients';
 import { hubCommand, logFile, published } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
@@ -23,6 +24,7 @@ interface Made {
   readonly hub: HubProcess;
   /** The data directory's current path. */
   readonly dataDir?: string;
+  readonly staysReady?: true;
   /** Fixes the problem. Absent if the only fix is a restart. */
   readonly mend?: () => unknown;
 }
@@ -97,6 +99,16 @@ async function withDatabase(disk?: string): Promise<{ server: PostgresServer; hu
 }
 const noPostgres = isPostgresHere ? undefined : 'needs PostgreSQL: install the package postgresql';
 
+async function startLeaderAndFollower(nodeCount = 3): Promise<Record<'leader' | 'follower', ClusterNode>> {
+  const { nodes } = await startCluster(nodeCount);
+  cleanups.push(() => Promise.all(nodes.map(({ hub }) => hub.kill9())));
+  const leader = await whoLeads(nodes);
+  return { leader, follower: nodes.find((node) => node !== leader) ?? assert.fail('no follower') };
+}
+
+/** The alerts that mean that a hub can't accept entries. */
+const UNREADY_ALERTS: readonly AlertName[] = ['disk_full', 'write_failed', 'database', 'no_leader'];
+
 const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefined; readonly make: Fault }[]>> = {
   disk_full: [
     {
@@ -108,7 +120,8 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
         const { token } = await registerClient(hub, 'writer');
         const mend = fillUp(disk);
         await refusedWrite(hub, token);
-        return { hub, mend };
+        // A single hub is the only one that can serve reads and revoke clients, so it must keep getting requests.
+        return { hub, mend, staysReady: true };
       },
     },
     {
@@ -266,6 +279,41 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
       },
     },
   ],
+  node_unreachable: [
+    {
+      make: async (meet) => {
+        const { leader, follower } = await startLeaderAndFollower();
+        await meet(leader.hub);
+        await follower.hub.kill9();
+        return { hub: leader.hub, mend: follower.restart };
+      },
+    },
+  ],
+  node_lagging: [
+    {
+      impossible: spawnSync('prlimit', ['--version']).error === undefined ? undefined : 'needs Linux and prlimit',
+      make: async (meet) => {
+        const { leader, follower } = await startLeaderAndFollower();
+        await meet(leader.hub);
+        const limitFileSize = (bytes: string): unknown =>
+          execFileSync('prlimit', ['--pid', String(follower.hub.process.process.pid), `--fsize=${bytes}:`]);
+        limitFileSize('1');
+        await publishSome(leader.hub);
+        return { hub: leader.hub, mend: () => limitFileSize('unlimited') };
+      },
+    },
+  ],
+  split_cluster: [
+    {
+      make: async (meet) => {
+        const { leader, follower } = await startLeaderAndFollower(2);
+        await meet(leader.hub);
+        await leader.hub.stop();
+        assert.equal((await hubCommand(leader.dataDir, 'recover', '--force')).code, 0);
+        return { hub: await leader.restart(), mend: follower.hub.kill9 };
+      },
+    },
+  ],
   membership: [
     {
       make: async (meet) => {
@@ -290,6 +338,9 @@ async function textAt({ port, adminToken }: HubProcess, route: string): Promise<
   return answer.text();
 }
 
+const untilReadyIs = (hub: HubProcess, ready: boolean): Promise<unknown> =>
+  until(`/readyz says ${ready}`, async () => (await textAt(hub, '/readyz')) === `{"ready":${ready}}\n`, 30_000);
+
 interface Told {
   readonly status: { readonly troubles: readonly { name: string; what: string; next: string; since: string }[] };
 }
@@ -307,6 +358,9 @@ async function isToldEverywhere(name: AlertName, made: Made, project: CliProject
   const health = JSON.parse(await textAt(hub, '/healthz')) as { degraded: boolean; troubles: string[] };
   assert.ok(health.degraded && health.troubles.includes(name));
   assert.match(await textAt(hub, '/metrics'), new RegExp(`^ctx_hub_trouble{name="${name}"} 1$`, 'm'));
+  // These faults may or may not have made a write fail yet.
+  if (!['disk_silent', 'hub_log', 'membership'].includes(name))
+    await untilReadyIs(hub, made.staysReady ?? !UNREADY_ALERTS.includes(name));
   const lines = hub.process.stderr().split('\n');
   const said = lines.filter((each) => each.includes(`"trouble":"${name}"`));
   const next = JSON.stringify(trouble.next).slice(1, -1);
@@ -338,6 +392,8 @@ describe('FM-67: a hub reports alerts on every channel', () => {
           await made.mend();
           await until('it is over', async () => !(await textAt(made.hub, '/healthz')).includes(`"${name}"`));
           assert.match(made.hub.process.stderr(), new RegExp(`"trouble":"${name}".*"over: `));
+          assert.match(await textAt(made.hub, '/metrics'), new RegExp(`^ctx_hub_trouble{name="${name}"} 0$`, 'm'));
+          await untilReadyIs(made.hub, true);
         }
         await made.hub.kill9();
       });

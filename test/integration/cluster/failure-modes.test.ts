@@ -14,6 +14,7 @@ import { RemoteClock, useManualClock } from '../../support/clocks';
 import { changeConnection, connectionOf } from '../../support/connection';
 import { publishAnywhere, sameLogs, statusOf, whoLeads } from '../../support/cluster-clients';
 import { logOf, startCluster, type ClusterNode, type TestCluster } from '../../support/cluster-processes';
+import { expectDown, expectHealth, expectHealthy } from '../../support/hub-health';
 import { hubCommand, logEntries, published } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
 import { preloading, removeTempDirs, start, until, type Finished } from '../../support/processes';
@@ -70,6 +71,13 @@ describe('cluster failure modes', () => {
     const { stdout } = await hubCommand(node.dataDir, 'status', '--json');
     return (JSON.parse(stdout) as { peers: readonly Row[] }).peers;
   };
+
+  const expectAllHealthy = (): Promise<void> => expectHealthy(...cluster.nodes.map(({ hub }) => hub));
+  async function expectOnlyLost(node: ClusterNode): Promise<void> {
+    await expectDown(node);
+    for (const { hub } of othersThan(node))
+      await expectHealth(hub, { alerts: ['node_unreachable'], ready: true, metrics: { nodes: 3, nodes_reachable: 2 } });
+  }
 
   /** Returns the Raft term that the node reports. */
   const termAt = async (node: ClusterNode): Promise<number | undefined> =>
@@ -129,8 +137,10 @@ describe('cluster failure modes', () => {
         ...others.filter((each) => each !== next).map((each) => each.address),
       ]);
       assert.equal((await leader.hub.process.finished).code, 0);
+      await expectOnlyLost(leader);
       await leader.restart();
       await sameLogs(cluster.nodes);
+      await expectAllHealthy();
       assert.equal(fromWriter().length, notes);
       await readerHasAll();
       listener.process.kill('SIGTERM');
@@ -146,7 +156,9 @@ describe('cluster failure modes', () => {
       assert.equal((await killed).signal, 'SIGKILL');
       for (const code of codes) assert.ok(code === 0 || code === 75, `exit code ${String(code)}`);
       assert.ok(codes.includes(0), 'one is acknowledged while that node is gone');
+      await expectOnlyLost(leader);
       await leader.restart();
+      await expectAllHealthy();
       succeeded(await writer.ctx(['connection', 'publish']));
       await sameLogs(cluster.nodes);
       assert.equal(fromWriter().length, notes);
@@ -195,10 +207,12 @@ describe('cluster failure modes', () => {
           (await rows(leader)).some(({ address, why = '' }) => address === still.address && GIVEN_UP.test(why)),
         30_000,
       );
+      await expectHealth(leader.hub, { alerts: ['node_unreachable'], ready: true, metrics: { nodes_reachable: 2 } });
     } finally {
       still.hub.process.process.kill('SIGCONT');
     }
     assert.ok((await sameLogs(cluster.nodes)).length > before.length);
+    await expectAllHealthy();
   });
 
   it('FM-14: if a majority hangs, every command reports “no leader” in time, whichever address it tries first', async () => {
@@ -214,6 +228,7 @@ describe('cluster failure modes', () => {
       const published = await project.ctx(['connection', 'publish']);
       assert.deepEqual([shared.code, published.code], [75, 69]);
       for (const { stderr } of [shared, published]) assert.match(stderr, /\(no_leader\): There is no leader/);
+      await expectHealth(leader.hub, { alerts: ['no_leader'], ready: false, metrics: { nodes_reachable: 1 } });
     } finally {
       for (const { hub } of silent) hub.process.process.kill('SIGCONT');
     }
@@ -266,6 +281,7 @@ describe('cluster failure modes', () => {
         30_000,
       );
       await publishPastPeerTimeout([leader]);
+      await expectHealthy(leader.hub);
       return (await statusOf(leader)).role === 'leader' && (await termAt(leader)) === term;
     } finally {
       fs.writeFileSync(clock, '0');
@@ -297,11 +313,13 @@ describe('cluster failure modes', () => {
         30_000,
       );
       assert.ok((await rows(others[0])).some(({ address, why }) => address === leader.address && why !== undefined));
+      await expectHealth(leader.hub, { alerts: ['disk_full'], ready: false });
+      await expectHealth(others[0].hub, { alerts: ['node_lagging'], ready: true });
     } finally {
       limit('unlimited');
     }
     await sameLogs(cluster.nodes);
-    await until('it has no fault any more', async () => (await statusOf(leader)).problems.length === 0, 30_000);
+    await expectAllHealthy();
   });
 
   it('FM-47: a node refuses to start with an edited clients.json and suggests a command, and revoked clients stay revoked', async () => {
@@ -322,8 +340,10 @@ describe('cluster failure modes', () => {
     if (refused.code === 0) await hubCommand(node.dataDir, 'stop');
     assert.equal(refused.code, 78, refused.stderr);
     assert.match(refused.stderr, /revoked tester@here .* no longer revoked[\s\S]*ctx hub client revoke/);
+    await expectOnlyLost(node);
     fs.writeFileSync(file, before);
     await node.restart();
+    await expectAllHealthy();
     await assert.rejects(openSession({ address: node.address, token: revoked.token }), { code: 'unauthenticated' });
   });
 
@@ -358,7 +378,9 @@ describe('cluster failure modes', () => {
     const { problems } = await statusOf(kept);
     assert.ok(problems.some((problem) => problem.startsWith('There is no leader')));
     assert.ok(problems.some((problem) => problem.includes('--max-auth-age')));
+    await expectHealth(kept.hub, { alerts: ['no_leader'], ready: false, metrics: { nodes: 3, nodes_reachable: 1 } });
     await Promise.all(lost.map((node) => node.restart()));
+    await expectAllHealthy();
     await publishOne([kept]);
     await sameLogs(cluster.nodes);
   });

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { openSession } from '../../../core/client/transport/hub-session';
 import {
   publishAnywhere,
   rejectedFile,
@@ -21,6 +22,7 @@ import {
   type ClusterNode,
   type TestCluster,
 } from '../../support/cluster-processes';
+import { expectHealth, expectHealthy } from '../../support/hub-health';
 import { hubCommand, published } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
@@ -61,9 +63,10 @@ describe('a cluster that loses nodes', () => {
     assert.match(again.stdout, /^Replayed 0 entries, 1 already present,/);
     assert.match((await sameLogs(cluster.nodes)).toString(), /"id":"lost-1".*"origin":"alpha"/);
     for (const node of cluster.nodes) assert.equal(fs.existsSync(rejectedFile(node)), node === leader);
+    await expectHealthy(...cluster.nodes.map(({ hub }) => hub));
   });
 
-  it('recovers a single survivor after losing the majority, keeps every entry and the old state, and accepts new nodes', async () => {
+  it('recovers a single survivor after losing the majority, keeps every entry and the old state, stops the old nodes and accepts new ones', async () => {
     const [behind, ...others] = cluster.nodes;
     assert.ok(behind !== undefined);
     await behind.hub.kill9();
@@ -77,7 +80,7 @@ describe('a cluster that loses nodes', () => {
     assert.equal(least.node, behind);
     assert.equal(kept.sequence, before.toString().split('\n').length - 1);
     assert.equal(least.sequence, kept.sequence - 1);
-    await goesOnAlone(kept.node, behind, before);
+    await goesOnAlone(kept.node, before);
   });
 
   /** Checks that `ctx hub recover` prints the right report for a stopped node without changing anything. */
@@ -102,7 +105,7 @@ describe('a cluster that loses nodes', () => {
     return { node, term: Number(term), index: Number(index), sequence: Number(sequence) };
   }
 
-  async function goesOnAlone(kept: ClusterNode, old: ClusterNode, before: Buffer): Promise<void> {
+  async function goesOnAlone(kept: ClusterNode, before: Buffer): Promise<void> {
     const done = await hubCommand(kept.dataDir, 'recover', '--force', '--json');
     assert.equal(done.code, 0, done.stderr);
     const { copy, node } = JSON.parse(done.stdout) as { copy: string; node: number };
@@ -110,12 +113,11 @@ describe('a cluster that loses nodes', () => {
     await kept.restart();
     assert.ok(logOf(kept).equals(before));
     await publishAnywhere([kept], token, published('after'));
-    // A node from the old cluster is now rejected, because it belongs to a different cluster.
-    await old.restart();
-    const oldLog = logOf(old).toString();
+    await expectHealthy(kept.hub);
+    await fencesOldNodes(kept);
     const fresh = await newcomer(kept);
     await sameLogs([kept, fresh]);
-    assert.doesNotMatch(oldLog, /"id":"after"/);
+    await expectHealthy(kept.hub, fresh.hub);
     const rows = await hubCommand(kept.dataDir, 'peer', 'list', '--json');
     const { peers } = JSON.parse(rows.stdout) as { peers: { node: number }[] };
     assert.deepEqual(
@@ -123,6 +125,30 @@ describe('a cluster that loses nodes', () => {
       [node, 4],
     );
     await fresh.hub.stop();
+  }
+
+  /** The old nodes are a majority of their cluster, so they could elect a leader under the same hub ID. */
+  async function fencesOldNodes(kept: ClusterNode): Promise<void> {
+    const oldNodes = cluster.nodes.filter((node) => node !== kept);
+    const restartAndExpectFenced = async (): Promise<void> => {
+      await Promise.all(oldNodes.map((node) => node.restart()));
+      for (const old of oldNodes) {
+        await expectHealth(old.hub, { alerts: ['split_cluster'], ready: false });
+        const invited = await hubCommand(old.dataDir, 'invite', 'mallory');
+        assert.equal(invited.code, 69);
+        assert.ok(invited.stderr.includes(`recover --force" on ${kept.address}`), invited.stderr);
+        await assert.rejects(openSession({ address: old.address, token }), { code: 'no_leader' });
+        assert.doesNotMatch(logOf(old).toString(), /"id":"after"/);
+      }
+    };
+    const stopOldNodes = (): Promise<unknown> => Promise.all(oldNodes.map(({ hub }) => hub.kill9()));
+    await restartAndExpectFenced();
+    await expectHealth(kept.hub, { alerts: ['split_cluster'], ready: true });
+    // They remember it, even if the recovered node isn't there to tell them again.
+    await Promise.all([stopOldNodes(), kept.hub.stop()]);
+    await restartAndExpectFenced();
+    await stopOldNodes();
+    await kept.restart();
   }
 
   async function newcomer(kept: ClusterNode): Promise<Pick<ClusterNode, 'dataDir' | 'hub'>> {

@@ -1,7 +1,17 @@
 /** A peer link that is down reports why it closed. A link that is up doesn't report a reason. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import http from 'node:http';
-import type { Socket } from 'node:net';
+import https from 'node:https';
+import type { AddressInfo, Socket } from 'node:net';
+import { WebSocketServer } from 'ws';
+import {
+  computeProof,
+  createNonce,
+  dialSchema,
+  PEER_SUBPROTOCOL,
+  type PeerIdentity,
+} from '../../../../../hub/cluster/peers/handshake';
 import { addTls } from '../../../../../hub/network/tls-certificate';
 import { PeerServer } from '../../../../../hub/cluster/peers/peer-server';
 import { PeerLink } from '../../../../../hub/cluster/peers/peer-link';
@@ -95,6 +105,44 @@ describe('a peer link', function () {
     } finally {
       link.close();
       await stop();
+    }
+  });
+
+  it('believes who refused it only with a proof of the cluster secret', async () => {
+    const identity = { cluster: 'recovered', node: 2, uid: 'u-2', address: '' };
+    for (const [secret, expected] of [
+      [SECRET, [identity]],
+      ['guessed', []],
+    ] as const) {
+      const server = https.createServer(TEST_KEY).listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      new WebSocketServer({ server, handleProtocols: () => PEER_SUBPROTOCOL }).on('connection', (ws) => {
+        const acceptNonce = createNonce();
+        ws.send(JSON.stringify({ nonce: acceptNonce }));
+        ws.once('message', (data: Buffer) => {
+          const dialNonce = dialSchema.parse(JSON.parse(data.toString())).nonce;
+          const input = {
+            side: 'accept',
+            channel: 'bulk',
+            dialNonce,
+            acceptNonce,
+            identity,
+            trust: TEST_KEY.trust,
+          } as const;
+          ws.send(JSON.stringify({ refused: 'no', refused_by: { identity, mac: computeProof(secret, input) } }));
+        });
+      });
+      const refusers: PeerIdentity[] = [];
+      const link = new PeerLink({
+        ...{ address: `127.0.0.1:${(server.address() as AddressInfo).port}`, channel: 'bulk', secret: SECRET },
+        ...{ identity: { cluster: 'c', node: 1, uid: 'u-1', address: '' }, findRejectionReason: () => undefined },
+        onRefusedBy: (peer) => refusers.push(peer),
+      });
+      await until('it is refused', () => link.downReason === 'no', DEADLINE_MS).finally(() => {
+        link.close();
+        server.close();
+      });
+      assert.deepEqual(refusers.slice(0, 1), expected);
     }
   });
 });
