@@ -1092,4 +1092,14 @@ export const mutants = [
     grep: 'blame the agent for moving',
     edits: [['selectNewFindings', '[...poolsByLocation.values()].flat()', 'knownFindings.slice(0, 0)']],
   },
+  {
+    name: 'fixes: a fix splits a character in an unknown encoding',
+    tests: ['test/integration/cli/fix-property.test.ts'],
+    edits: [['createCopyingEncoder', 'offset > 0 &&', 'offset < 0 &&']],
+  },
+  {
+    name: 'fixes: a second run changes the file again',
+    tests: ['test/integration/cli/fix-property.test.ts'],
+    edits: [['findRepeatedFix', '&& isFixable(violation)', '&& false']],
+  },
 ];

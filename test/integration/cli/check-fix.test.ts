@@ -131,6 +131,12 @@ describe('ctx check --fix', () => {
     await assertSkips(project, ['hard.go', 'linked/a.go', 'nested/a.go'], /link|another repository/);
   });
 
+  it('skips a read-only file', async () => {
+    const project = createRuleProject({ ...FIX, 'a.go': 'os.A' });
+    fs.chmodSync(path.join(project.dir, 'a.go'), 0o444);
+    await assertSkips(project, ['a.go'], /read-only/);
+  });
+
   it('skips a conflicted file that has no markers', async () => {
     const project = createRepository({ ...FIX, 'a.go': 'one\n' });
     git(project, 'switch', '-qc', 'side');
