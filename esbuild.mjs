@@ -14,8 +14,7 @@ const SQLITE = 'node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.js';
 const products = {
   'page-index': 'hub/web-data/worker-main.ts',
   extension: 'extension/extension.ts',
-  'language-server': 'extension/language/server-main.ts',
-  'rules-service': 'extension/rules/service-main.ts',
+  'language-server': 'extension/server-main.ts',
   uninstall: 'extension/uninstall.ts',
   sqlite: SQLITE,
   names: 'node_modules/any-ascii/any-ascii.js',

@@ -79,10 +79,10 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const sharing = new Sharing(hub, workspaceState, log, projects);
   const statusBar = new StatusBar(projects);
   const view = new FeedView(projects, (count) => statusBar.setNewCount(count));
-  const rules = createRulesFeature(context, projects, log);
+  const languageService = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
+  const rules = createRulesFeature(context, projects, languageService, log);
   const feed = new FeedController(view, projects, workspaceState, rules.findUnshared);
   const app: App = { rules, context, log, projects, view, feed, hub, sharing };
-  const languageService = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
   const agentServers = new AgentServers(projects, hub, log);
   projects.onDidChange((project) => {
     updateContextKeys(projects);

@@ -11,6 +11,7 @@ import { type CommandHandler, showInfo } from '../common/vscode-helpers';
 import { parseFieldArguments } from '../common/field-prompts';
 import { setUpAgents } from './agents';
 import { type App, chooseTrustedProject, requireConnected } from './app';
+import { deleteRule, editRule, turnOffRule, turnOnRule } from './change-rule';
 import { connectToRemoteHub, connectToLocalHub, followInvitation, signInAgain } from './connect';
 import { draftRulesWithAgent } from './draft-rules';
 import * as feed from './feed-commands';
@@ -109,6 +110,10 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.draftRules': inNamedProject(draftRulesWithAgent),
     'ctxHub.openRule': (location) => openRule(app, location as RuleAddress),
     'ctxHub.openRuleMatch': (range) => openRuleMatch(range as FileRange),
+    'ctxHub.editRule': (row) => editRule(app, row),
+    'ctxHub.turnOffRule': (row) => turnOffRule(app, row),
+    'ctxHub.turnOnRule': (row) => turnOnRule(app, row),
+    'ctxHub.deleteRule': (row) => deleteRule(app, row),
     'ctxHub.shareRule': (target) => shareRule(app, target),
     'ctxHub.updateRuleIndex': (row) => updateRuleIndexCommand(app, row),
     'ctxHub.showFileRules': () => app.rules.view.revealThisFile(),

@@ -16,7 +16,7 @@ import type { PendingUpdate } from '../rules/rule-info';
 import type { RuleProject } from '../rules/rule-project';
 import { type App, ensureContextFolder, requireTrust } from './app';
 import type { SelectedRow } from './feed-commands';
-import { getRuleTarget, refreshAgentIndex, RULE_COMMAND_TIMEOUT_MS } from './rule-files';
+import { getRuleTarget, refreshAgentIndex } from './rule-files';
 
 const withProgress = <T>(title: string, work: () => Promise<T>): Thenable<T> =>
   vscode.window.withProgress({ location: vscode.ProgressLocation.Window, title }, work);
@@ -237,7 +237,7 @@ export async function unfollowRules(app: App, argument: unknown): Promise<void> 
   const { state, name } = chosenSource;
   const detail = `Its rules, and your exceptions to them, will be removed from ${state.project.name}.`;
   if (!(await showConfirmation(`Stop following ${name}?`, detail, 'Unfollow'))) return;
-  await app.hub.runJsonCommand(state.project.id, ['rules', 'unfollow', name], RULE_COMMAND_TIMEOUT_MS);
+  for (const warning of await app.rules.service.call('unfollow', state.project.id, name)) void showWarning(warning);
   await state.reload();
   showSuccess(`Stopped following ${name}`);
 }

@@ -8,8 +8,6 @@ import type { RuleProject } from '../rules/rule-project';
 import type { RuleRow, RuleTarget } from '../rules/rule-rows';
 import { type App, requireTrust } from './app';
 
-export const RULE_COMMAND_TIMEOUT_MS = 60_000;
-
 /** Returns the target of a command that was run from a row of a rule view. */
 export const getRuleTarget = (argument: unknown): RuleTarget | undefined =>
   typeof argument === 'object' && argument !== null ? (argument as RuleRow).target : undefined;
@@ -18,10 +16,11 @@ export const getRuleTarget = (argument: unknown): RuleTarget | undefined =>
  * Regenerates the rule index in AGENTS.md, and reloads the views. The rules are already saved, so a failure only
  * produces a warning.
  */
-export async function refreshAgentIndex({ hub, rules }: App, { id }: RuleProject): Promise<void> {
-  await hub.runJsonCommand(id, ['rules', 'update', '--offline'], RULE_COMMAND_TIMEOUT_MS).catch((error: unknown) => {
-    void showWarning(`Couldn't update the rule index for agents. ${getErrorMessage(error)}`);
-  });
+export async function refreshAgentIndex({ rules }: App, { id }: RuleProject): Promise<void> {
+  const warnings = await rules.service
+    .call('updateIndex', id)
+    .catch((error: unknown) => [`Couldn't update the rule index for agents. ${getErrorMessage(error)}`]);
+  for (const warning of warnings) void showWarning(warning);
   await rules.workspace.byRoot(id)?.reload();
 }
 

@@ -1,4 +1,4 @@
-/** Starts the language server when an open file has something to check, and shows the server's prompts. */
+/** Starts the language server when an open file has something to check or a view needs rules, and shows the server's prompts. */
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
@@ -13,6 +13,10 @@ import {
   type ExtensionOptions,
   type LocationList,
   OPEN_RULE_COMMAND,
+  OPERATION_REQUEST,
+  type OperationRequest,
+  type OperationResponse,
+  RULES_CHANGED_NOTIFICATION,
   SHOW_MATCHES_COMMAND,
   type ReasonPrompt,
   SHOW_LOCATIONS_NOTIFICATION,
@@ -118,6 +122,10 @@ export class LanguageService implements vscode.Disposable {
   private readonly shares = new Map<string, ProjectShares>();
   private readonly listeners: vscode.Disposable;
   private startPromise: Promise<void> | undefined;
+  private isClosed = false;
+  private readonly rulesEmitter = new vscode.EventEmitter<string | undefined>();
+  /** Has a project's root, or undefined if the server has started and knows no projects. */
+  readonly onDidChangeRules = this.rulesEmitter.event;
 
   constructor(
     serverModule: string,
@@ -163,6 +171,10 @@ export class LanguageService implements vscode.Disposable {
     const sendTrust = (): Promise<void> => this.send(TRUST_NOTIFICATION, readTrust());
     const startIfNeeded = (): void => this.startFor(vscode.workspace.textDocuments);
     this.listeners = vscode.Disposable.from(
+      this.rulesEmitter,
+      this.client.onNotification(RULES_CHANGED_NOTIFICATION, ({ root }: { root: string }) =>
+        this.rulesEmitter.fire(root),
+      ),
       newRuleWatcher,
       newRuleWatcher.onDidCreate(startIfNeeded),
       vscode.workspace.onDidOpenTextDocument((document) => this.startFor([document])),
@@ -177,6 +189,7 @@ export class LanguageService implements vscode.Disposable {
       this.client.onDidChangeState(({ newState }) => {
         if (newState !== State.Running) return;
         for (const shares of this.shares.values()) void this.send(SHARES_NOTIFICATION, shares);
+        this.rulesEmitter.fire(undefined);
       }),
     );
     startIfNeeded();
@@ -189,7 +202,20 @@ export class LanguageService implements vscode.Disposable {
     await this.send(SHARES_NOTIFICATION, shares);
   }
 
+  /** Starts the server if it isn't running, even after VS Code has given up restarting it. */
+  async sendOperation(request: OperationRequest, token?: vscode.CancellationToken): Promise<OperationResponse> {
+    if (this.isClosed) throw new HubError('going_away', 'The window is closing.');
+    if (this.client.state === State.Stopped) this.start();
+    try {
+      await this.startPromise;
+      return await this.client.sendRequest(OPERATION_REQUEST, request, ...(token === undefined ? [] : [token]));
+    } catch (error) {
+      throw new HubError('internal', `The language server didn't answer (${getErrorMessage(error)}). Try again.`);
+    }
+  }
+
   async close(): Promise<void> {
+    this.isClosed = true;
     await this.startPromise;
     if (this.client.isRunning()) await this.client.stop();
   }
@@ -201,7 +227,10 @@ export class LanguageService implements vscode.Disposable {
   }
 
   private startFor(documents: readonly vscode.TextDocument[]): void {
-    if (this.startPromise !== undefined || !documents.some(needsServer)) return;
+    if (this.startPromise === undefined && documents.some(needsServer)) this.start();
+  }
+
+  private start(): void {
     this.startPromise = this.client.start().catch((error: unknown) => {
       this.log.error(`the language server did not start: ${getErrorMessage(error)}`);
     });

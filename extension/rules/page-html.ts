@@ -61,10 +61,12 @@ dd { margin: 0; }
 .vscode-dark input, .vscode-high-contrast:not(.vscode-high-contrast-light) input { color-scheme: dark; }
 summary, label, button, input { cursor: pointer; }
 input { margin: 0 4px 0 0; position: relative; top: 2px; accent-color: var(--vscode-button-background); }
-button { flex: none; padding: 5px 14px; font: inherit; border: 1px solid var(--vscode-button-border, transparent); border-radius: 4px; color: var(--vscode-button-foreground); background: var(--vscode-button-background); }
+.buttons { display: flex; flex-wrap: wrap; gap: 8px; margin: 12px 0; }
+a.button { padding: 3px 12px; text-decoration: none; }
+button, .button { flex: none; padding: 5px 14px; font: inherit; border: 1px solid var(--vscode-button-border, transparent); border-radius: 4px; color: var(--vscode-button-foreground); background: var(--vscode-button-background); }
 button:hover { background: var(--vscode-button-hoverBackground); }
-button.secondary { color: var(--vscode-button-secondaryForeground); background: var(--vscode-button-secondaryBackground); }
-button.secondary:hover { background: var(--vscode-button-secondaryHoverBackground); }
+.secondary, a.secondary:hover { color: var(--vscode-button-secondaryForeground); background: var(--vscode-button-secondaryBackground); }
+.secondary:hover, a.secondary:hover { background: var(--vscode-button-secondaryHoverBackground); }
 button:disabled { opacity: 0.5; cursor: default; }
 `;
 

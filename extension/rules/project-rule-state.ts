@@ -7,7 +7,6 @@ import { loadLocalEntries, type ProjectEntry } from '../../core/client/query/loa
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { getEntryStatus } from '../../core/entry/status';
-import { MAIN_INSTRUCTION_FILE } from '../../core/rules/agent-block';
 import { RULES_CONFIG_FILE } from '../../core/rules/model';
 import { getSetting, watchFolder } from '../common/vscode-helpers';
 import { isNamedByAbout, listAboutPaths } from './about-paths';
@@ -25,8 +24,7 @@ export class ProjectRuleState implements vscode.Disposable {
   readonly sources: SourceChecks;
   private entriesAboutFiles: readonly { readonly entry: ProjectEntry; readonly about: readonly string[] }[] = [];
   private readonly loadQueue = new SerialQueue();
-  private readonly watchers: vscode.Disposable;
-  private folderWatchers: vscode.Disposable | undefined;
+  private readonly firstRuleWatcher: vscode.Disposable;
   /** `shares` is replaced whenever an entry file changes. */
   private lastProjectState: { readonly shares: RuleProject['shares']; readonly isLive: boolean } | undefined;
   private isDisposed = false;
@@ -44,9 +42,11 @@ export class ProjectRuleState implements vscode.Disposable {
       mayFetchGit: () => getSetting('ctxHub.rules.checkGitSources'),
       onChange: listeners.changed,
     });
-    this.watchers = vscode.Disposable.from(
-      watchFolder(paths.contextDir, '{rules.yml,rules,rules/**,followed,followed/**}', () => this.reload()),
-      watchFolder(paths.root, MAIN_INSTRUCTION_FILE, () => this.reload()),
+    // Once the project has rules, the language server watches them.
+    this.firstRuleWatcher = watchFolder(
+      paths.contextDir,
+      '{rules.yml,rules,rules/**}',
+      () => this.snapshot === NO_RULES && this.reload(),
     );
   }
 
@@ -105,8 +105,7 @@ export class ProjectRuleState implements vscode.Disposable {
   dispose(): void {
     this.isDisposed = true;
     this.sources.dispose();
-    this.watchers.dispose();
-    this.folderWatchers?.dispose();
+    this.firstRuleWatcher.dispose();
     if (this.snapshot !== NO_RULES) void this.unload();
   }
 
@@ -116,7 +115,7 @@ export class ProjectRuleState implements vscode.Disposable {
 
   private async readSnapshot(): Promise<RulesSnapshot> {
     const { root } = this.project.paths;
-    // A project without rules never starts the service.
+    // A project without rules doesn't start the language server.
     if (!hasRuleFiles(root)) {
       if (this.snapshot !== NO_RULES) await this.unload();
       return NO_RULES;
@@ -130,12 +129,6 @@ export class ProjectRuleState implements vscode.Disposable {
   private async load(): Promise<void> {
     const snapshot = await this.readSnapshot();
     if (this.isDisposed) return;
-    if (snapshot.folders.join('\n') !== this.snapshot.folders.join('\n')) {
-      const watch = (folder: string): vscode.Disposable =>
-        watchFolder(path.join(this.project.paths.root, folder), '**', () => this.reload());
-      this.folderWatchers?.dispose();
-      this.folderWatchers = vscode.Disposable.from(...snapshot.folders.map(watch));
-    }
     if (hashOwnRules(snapshot) !== hashOwnRules(this.snapshot)) this.listeners.ownRulesChanged();
     this.snapshot = snapshot;
     // Nothing is fetched in Restricted Mode.

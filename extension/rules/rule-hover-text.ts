@@ -1,13 +1,31 @@
 /** The formatted part of a violation's hover. All of a rule's text is untrusted. Does not import `vscode`. */
-import { escapeInvisible } from '../../core/entry/untrusted-text';
-import { findCodeSpans } from '../../core/markdown/code-spans';
+import { escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
+import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/limits';
 import { sanitizeMarkdown } from '../feed/entry-markdown';
 import type { RuleDetails } from './rule-info';
 
-/** The diagnostic above already has the title as plain text, so the title is repeated only if it has code to format. */
-export function formatRuleHover({ title, excerpt }: Pick<RuleDetails, 'title' | 'excerpt'>): string {
-  const paragraphs = findCodeSpans(title).length === 0 ? [excerpt] : [title, excerpt];
-  return paragraphs
+/** A rule without a heading takes its title from a line of its text. */
+function removeTitle(text: string, title: string): string {
+  const toComparable = (line: string): string =>
+    toPlainTitle(line.trim().replace(/^(?:#{1,6}|[-*>])\s/, ''), MAX_RULE_TITLE_LENGTH);
+  const lines = text.split('\n');
+  const titleIndex = lines.map(toComparable).indexOf(toComparable(title));
+  return lines
+    .filter((_, index) => index !== titleIndex)
+    .join('\n')
+    .trim();
+}
+
+/** The diagnostic above already has the title. @param isNew false if the violation is already in `HEAD` */
+export function formatRuleHover(
+  { title, excerpt, source }: Pick<RuleDetails, 'title' | 'excerpt' | 'source'>,
+  isNew: boolean,
+): string {
+  const notes = [
+    ...(source === undefined ? [] : [`Rule from ${source}.`]),
+    ...(isNew ? [] : ["This violation isn't new."]),
+  ];
+  return [removeTitle(excerpt, title), notes.join(' ')]
     .map((text) => sanitizeMarkdown(escapeInvisible(text)))
     .filter((text) => text !== '')
     .join('\n\n');

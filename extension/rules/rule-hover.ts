@@ -7,12 +7,16 @@ import type { RuleServiceClient } from './service-client';
 export function provideRuleHover(service: RuleServiceClient): vscode.Disposable {
   return vscode.languages.registerHoverProvider([{ scheme: 'file' }, { scheme: 'untitled' }], {
     provideHover: async ({ uri }, position) => {
-      const locations = vscode.languages
-        .getDiagnostics(uri)
-        .filter(({ range }) => range.contains(position))
-        .flatMap((diagnostic) => getLinkedRule(diagnostic) ?? []);
-      const rules = await Promise.all(locations.map((location) => service.call('findRule', location)));
-      const texts = new Set(rules.map((rule) => (rule === undefined ? '' : formatRuleHover(rule))));
+      const describe = async (diagnostic: vscode.Diagnostic): Promise<string> => {
+        const location = getLinkedRule(diagnostic);
+        const rule = location && (await service.call('findRule', location));
+        // Only a new violation has the rule's own severity.
+        return rule === undefined
+          ? ''
+          : formatRuleHover(rule, diagnostic.severity <= vscode.DiagnosticSeverity.Warning);
+      };
+      const diagnostics = vscode.languages.getDiagnostics(uri).filter(({ range }) => range.contains(position));
+      const texts = new Set(await Promise.all(diagnostics.map(describe)));
       const contents = [...texts].filter((text) => text !== '').map((text) => new vscode.MarkdownString(text));
       return contents.length === 0 ? undefined : new vscode.Hover(contents);
     },

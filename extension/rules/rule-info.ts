@@ -1,6 +1,7 @@
-/** The plain data that the rule service sends to the extension host. */
+/** The plain data that the language server sends to the extension host. */
 import type { Rule, RuleProblem, RuleSeverity } from '../../core/rules/model';
 import type { SummarizedRule } from '../../core/rules/rule-summary';
+import type { MatchList } from '../language/rules/rule-matches';
 
 export interface RuleDetails {
   readonly id: string;
@@ -18,6 +19,8 @@ export interface RuleDetails {
   readonly checks: readonly string[];
   /** Why the rule is turned off, if it is. */
   readonly off: string | undefined;
+  /** Whether `rules.yml` turns the rule off, at least for some files. */
+  readonly hasException: boolean;
   /** The absolute path of the file that defines the rule. */
   readonly path: string;
   readonly line: number;
@@ -85,8 +88,6 @@ export interface RulePageData extends Pick<Rule, 'id' | 'name' | 'title' | 'body
   /** Where the rule comes from, and its version. */
   readonly source: string;
   readonly exceptions: readonly string[];
-  /** The absolute path of the rule's file, if the project can edit it. */
-  readonly definition: string | undefined;
 }
 
 /** The rules of a source that the project doesn't follow yet. */
@@ -94,29 +95,6 @@ export interface SourceOffer {
   readonly rules: readonly RulePageData[];
   /** Warnings, as plain text. */
   readonly notes: readonly string[];
-}
-
-export interface MatchList {
-  readonly count: number;
-  /** False if a file couldn't be searched. */
-  readonly isComplete: boolean;
-  /** The files with a match, relative to the project. */
-  readonly files: readonly string[];
-  /** The first matches. Lines and columns are one-based. */
-  readonly listed: readonly {
-    readonly file: string;
-    readonly line: number;
-    readonly column: number;
-    readonly endColumn: number;
-    readonly text: string;
-  }[];
-}
-
-/** A file with changes that are only in the editor. */
-export interface UnsavedFile {
-  /** Relative to the project, with forward slashes. */
-  readonly file: string;
-  readonly text: string;
 }
 
 /** A rule that hasn't been written yet. */

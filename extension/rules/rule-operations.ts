@@ -1,9 +1,15 @@
-/** The operations of the rule service. This module does not import `vscode`. */
+/**
+ * What the rule views and commands ask of the language server. Arguments and results travel as JSON.
+ * This module does not import `vscode`.
+ */
 import fs from 'node:fs';
 import path from 'node:path';
+import type { CancellationToken } from 'vscode-languageserver';
 import { formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { HubError } from '../../core/base/errors';
+import { syncRuleIndex } from '../../core/client/agent-files/write-rule-index';
 import { resolveRuleEntry } from '../../core/client/changes/rule-changes';
+import { removeRuleExceptions, removeSource } from '../../core/client/follow/edit-rules';
 import {
   listRuleOffers,
   parseSourceArgument,
@@ -22,9 +28,11 @@ import { readRetractedRules } from '../../core/client/follow/withdrawn-rules';
 import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readVersions } from '../../core/client/outbox/entry-versions';
+import { type Deletion, deleteLocalItem, planDeletion, planRetirement } from '../../core/client/publish/delete-entry';
+import type { LocalItem } from '../../core/client/publish/local-item';
 import { buildRuleFile, writeRuleFile } from '../../core/client/rules/create-rule';
-import { loadProjectRules } from '../../core/client/rules/load-rules';
-import { ensureHubFolder } from '../../core/client/state/hub-folder';
+import type { ProjectRules } from '../../core/client/rules/load-rules';
+import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import type { PublishedEntry } from '../../core/entry/entry';
 import { toRuleEntryId } from '../../core/entry/rule-id';
 import type { Env } from '../../core/machine/files/platform';
@@ -34,36 +42,38 @@ import type { RulesConfig } from '../../core/rules/config';
 import { describeRuleException, describeRuleScope } from '../../core/rules/describe';
 import { describeSourceSettings, formatFollowedFile, getFollowedFile } from '../../core/rules/followed-file';
 import type { RuleDefinition } from '../../core/rules/format-rule';
-import { hasChecks, type Rule, RULES_DIR } from '../../core/rules/model';
+import { hasChecks, hasPatterns, type Rule, RULES_DIR } from '../../core/rules/model';
 import { formatRuleEntry } from '../../core/rules/rule-entry';
 import { findRuleException, type RuleSet } from '../../core/rules/rule-set';
 import { formatCheckSummary } from '../../core/rules/rule-summary';
 import type { SourceSettings } from '../../core/rules/source-update';
 import type { RuleAddress } from '../language/rule-links';
+import { changeRules } from '../language/rules/change-rules';
 import { findEnclosingProjects } from '../language/rules/document-projects';
+import { findRuleMatches, type MatchList } from '../language/rules/rule-matches';
+import type { WatchedProjects } from '../language/rules/watched-projects';
 import { findUnsharedEntries, type UnsharedEntry } from '../share/unshared-entries';
-import { canAffectMatches, findMatchesInUnsaved, findProjectMatches } from './project-matches';
 import type {
   DraftPreview,
-  MatchList,
   PendingUpdate,
   RuleDetails,
   RulePageData,
   RuleReference,
   RulesSnapshot,
   SourceOffer,
-  UnsavedFile,
 } from './rule-info';
 import { describeProjectRule, listAllRules, parseSharedRule, toRulePageData } from './rule-page-data';
 import { suggestRuleName, toUnusedName } from './suggestions';
 import { describeRuleUpdate, listOfferNotes } from './describe-update';
 
 const MAX_EXCERPT_LENGTH = 600;
+const MAX_LISTED_MATCHES = 200;
 
-function toRuleDetails(root: string, rule: Rule, off: string | undefined): RuleDetails {
+function toRuleDetails(root: string, set: RuleSet, rule: Rule, off: string | undefined): RuleDetails {
   const { id, name, source, title, body, line } = rule;
   return {
     ...{ id, name, source, title, line, root, off },
+    hasException: set.exceptions.has(id),
     excerpt: body.length > MAX_EXCERPT_LENGTH ? `${body.slice(0, MAX_EXCERPT_LENGTH).toWellFormed()}…` : body,
     scope: describeRuleScope(rule),
     severity: hasChecks(rule) ? rule.severity : undefined,
@@ -82,11 +92,11 @@ function listRules(root: string, set: RuleSet, file?: string): RuleDetails[] {
   return [
     ...set.rules.filter(appliesToFile).map((rule) => {
       const exception = findRuleException(set, rule, file);
-      return toRuleDetails(root, rule, exception && describeRuleException(exception));
+      return toRuleDetails(root, set, rule, exception && describeRuleException(exception));
     }),
     ...set.shadowed
       .filter(({ rule }) => appliesToFile(rule))
-      .map(({ rule, localRule }) => toRuleDetails(root, rule, `Off: replaced by ${localRule.file}`)),
+      .map(({ rule, localRule }) => toRuleDetails(root, set, rule, `Off: replaced by ${localRule.file}`)),
   ];
 }
 
@@ -96,15 +106,10 @@ function computeFingerprint(root: string, { sources }: RulesConfig, name: string
   return JSON.stringify([source && describeSourceSettings(source), stats?.ino, stats?.size, stats?.mtimeMs]);
 }
 
-const resolveReference = (root: string, reference: RuleReference): Rule | undefined =>
-  'content' in reference
-    ? parseSharedRule(reference.content, reference.origin)
-    : listAllRules(loadProjectRules(root)).find(({ id }) => id === reference.id);
-
 /** Avoids the names of followed rules too, because a local rule would replace them. */
-function chooseRuleName(root: string, { title }: RuleDefinition): string {
+function chooseRuleName(root: string, { set }: ProjectRules, { title }: RuleDefinition): string {
   const files = listDirectory(path.join(root, RULES_DIR)).map((file) => path.parse(file).name.toLowerCase());
-  const takenNames = [...loadProjectRules(root).set.rules.map(({ name }) => name), ...files];
+  const takenNames = [...set.rules.map(({ name }) => name), ...files];
   return toUnusedName(suggestRuleName(title), (candidate) => takenNames.includes(candidate));
 }
 
@@ -114,20 +119,25 @@ interface FetchedUpdate {
   readonly update: PreparedUpdate;
 }
 
+export interface OperationContext {
+  readonly projects: WatchedProjects;
+  readonly env: Env;
+  readonly signal: AbortSignal;
+  readonly trusts: (root: string) => boolean;
+  /** Whether a document is waiting for its diagnostics. */
+  readonly isBusy: () => boolean;
+}
+
 export class RuleOperations {
-  private readonly ruleSetsByRoot = new Map<string, RuleSet>();
   /** The latest fetch of each source, by the path of its pinned file. */
   private readonly fetchedUpdates = new Map<string, FetchedUpdate>();
 
-  constructor(
-    private readonly env: Env,
-    private readonly signal: AbortSignal,
-  ) {}
+  constructor(private readonly context: OperationContext) {}
 
-  /** Reads a project's rules, and keeps them for {@link matchFile} until the next call or {@link unload}. */
+  /** Describes a project's rules. Until {@link unload}, the server reports each change to them. */
   async load(root: string): Promise<RulesSnapshot> {
-    const { config, set, problems } = loadProjectRules(root);
-    this.ruleSetsByRoot.set(root, set);
+    this.context.projects.retain(root);
+    const { config, set, problems } = this.getRules(root);
     const sources = config.sources.map(({ name, project, git }) => ({
       name,
       project,
@@ -135,7 +145,7 @@ export class RuleOperations {
       fingerprint: computeFingerprint(root, config, name),
     }));
     const followsHub = sources.some(({ project }) => project !== undefined);
-    const warnings = followsHub ? await readRetractedRules(projectPaths(root), this.env) : [];
+    const warnings = followsHub ? await readRetractedRules(projectPaths(root), this.context.env) : [];
     const isRetracted = (rule: Rule): boolean =>
       warnings.some(({ file, line }) => file === rule.file && line === rule.line);
     return {
@@ -148,18 +158,22 @@ export class RuleOperations {
   }
 
   unload(root: string): void {
-    this.ruleSetsByRoot.delete(root);
+    this.context.projects.release(root);
   }
 
   /** Lists the rules for a project-relative path, including those that are turned off. */
   matchFile(root: string, file: string): RuleDetails[] {
-    return listRules(root, this.ruleSetsByRoot.get(root) ?? loadProjectRules(root).set, file);
+    return listRules(root, this.context.projects.get(root).rules.set, file);
+  }
+
+  getRule(root: string, id: string): RuleDetails | undefined {
+    return listRules(root, this.getRules(root).set).find((rule) => rule.id === id);
   }
 
   /** Finds the rule that is defined at a line, or else the only rule in that file. */
   findRule({ file, line }: RuleAddress): RuleDetails | undefined {
     const rulesInFile = findEnclosingProjects(file)
-      .flatMap((root) => listRules(root, this.ruleSetsByRoot.get(root) ?? loadProjectRules(root).set))
+      .flatMap((root) => listRules(root, this.context.projects.get(root).rules.set))
       .filter((rule) => path.relative(rule.path, file) === '');
     return rulesInFile.find((rule) => rule.line === line || rule.source === undefined);
   }
@@ -170,43 +184,24 @@ export class RuleOperations {
       const sharedRule = parseSharedRule(reference.content, reference.origin);
       return sharedRule && toRulePageData(sharedRule, reference.source);
     }
-    const rules = loadProjectRules(root);
+    const rules = this.getRules(root);
     const rule = listAllRules(rules).find(({ id }) => id === reference.id);
     return rule && describeProjectRule(root, rules, rule);
   }
 
   async previewDraft(root: string, definition: RuleDefinition, source: string): Promise<DraftPreview> {
-    const { rule, text } = buildRuleFile(chooseRuleName(root, definition), definition);
-    const [matches] = await findProjectMatches(root, [rule]);
+    const { rule, text } = buildRuleFile(chooseRuleName(root, this.getRules(root), definition), definition);
+    const [matches] = await this.search(root, [rule]);
     return { rule: toRulePageData(rule, source), text, matches };
   }
 
-  async findMatches(
-    root: string,
-    reference: RuleReference,
-    excludedFiles: readonly string[] = [],
-  ): Promise<MatchList | undefined> {
-    const rule = resolveReference(root, reference);
-    return rule && (await findProjectMatches(root, [rule], excludedFiles))[0];
-  }
-
-  async findUnsavedMatches(
-    root: string,
-    reference: RuleReference,
-    unsaved: readonly UnsavedFile[],
-  ): Promise<MatchList | undefined> {
-    const rule = resolveReference(root, reference);
-    return rule && findMatchesInUnsaved(root, rule, unsaved);
-  }
-
-  async areMatchesStale(
-    root: string,
-    reference: RuleReference,
-    changedPaths: readonly string[],
-    matchedFiles: readonly string[],
-  ): Promise<boolean> {
-    const rule = resolveReference(root, reference);
-    return rule === undefined || canAffectMatches(root, rule, changedPaths, matchedFiles);
+  /** @returns undefined if the rule doesn't look at the text of files, or if the search was canceled */
+  async findMatches(root: string, reference: RuleReference, token?: CancellationToken): Promise<MatchList | undefined> {
+    const rule =
+      'content' in reference
+        ? parseSharedRule(reference.content, reference.origin)
+        : listAllRules(this.getRules(root)).find(({ id }) => id === reference.id);
+    return rule && (await this.search(root, [rule], token))[0];
   }
 
   async formatDraftProcedure(root: string): Promise<string> {
@@ -224,7 +219,7 @@ export class RuleOperations {
   }
 
   countOfferMatches(root: string, source: string): Promise<(MatchList | undefined)[]> {
-    return findProjectMatches(
+    return this.search(
       root,
       this.getFetchedUpdate(root, source).next.rules.map(({ rule }) => rule),
     );
@@ -285,10 +280,45 @@ export class RuleOperations {
 
   /** Writes a rule, under an unused name that is derived from its title. @returns the file's absolute path */
   async create(root: string, definition: RuleDefinition): Promise<string> {
-    const existingRules = loadProjectRules(root);
-    const { rule, text } = buildRuleFile(chooseRuleName(root, definition), definition);
+    const existingRules = this.getRules(root);
+    const { rule, text } = buildRuleFile(chooseRuleName(root, existingRules, definition), definition);
     await writeRuleFile(root, rule, text, existingRules);
     return path.join(root, rule.file);
+  }
+
+  /** Removes all of a rule's exceptions. @returns warnings for the user */
+  turnOn(root: string, id: string): Promise<string[]> {
+    return changeRules(this.getContext(root), () => removeRuleExceptions(root, id));
+  }
+
+  planDeletion(root: string, project: string, name: string): Promise<Deletion> {
+    return planDeletion(this.getHubFolder(root), project, `rule:${name}`);
+  }
+
+  /** Deletes the file that {@link planDeletion} found, and the rule's exceptions. @returns warnings for the user */
+  delete(root: string, project: string, name: string, item: LocalItem): Promise<string[]> {
+    return changeRules(this.getContext(root), async () => {
+      await deleteLocalItem(this.getHubFolder(root), project, item);
+      const { set, config } = this.getRules(root);
+      // An exception that has only the name also applies to a followed rule with that name.
+      const isNameInUse = set.rules.some((rule) => rule.name === name);
+      if (!isNameInUse && config.exceptions.some(({ rule }) => rule === name)) await removeRuleExceptions(root, name);
+    });
+  }
+
+  /** Builds the entry that tells followers that a rule was deleted. */
+  planRetirement(root: string, project: string, name: string): Promise<PublishedEntry | undefined> {
+    return planRetirement(this.getHubFolder(root), project, `rule:${name}`);
+  }
+
+  /** @returns warnings for the user */
+  unfollow(root: string, source: string): Promise<string[]> {
+    return changeRules(this.getContext(root), () => removeSource(root, source));
+  }
+
+  /** Regenerates the rule index in `AGENTS.md`. @returns warnings for the user */
+  async updateIndex(root: string): Promise<readonly string[]> {
+    return (await withRulesLock(projectPaths(root), () => syncRuleIndex(root, this.context.env))).warnings;
   }
 
   /**
@@ -301,10 +331,10 @@ export class RuleOperations {
     name: string,
     replace: boolean,
   ): Promise<{ readonly entry: PublishedEntry; readonly previous: string | undefined }> {
-    if (!loadProjectRules(root).localRules.some((rule) => rule.name === name)) {
+    if (!this.getRules(root).localRules.some((rule) => rule.name === name)) {
       throw new HubError('bad_data', `"${name}" is no longer a valid rule. Fix its file, then share it again.`);
     }
-    const folder = ensureHubFolder(projectPaths(root), this.env);
+    const folder = this.getHubFolder(root);
     const entry = await resolveRuleEntry(folder, `rule:${name}`, replace);
     const newestVersion = (await readVersions(folder)).get(toRuleEntryId(name, sha256Hex))?.at(-1);
     return { entry, previous: newestVersion?.redacted === true ? undefined : newestVersion?.entry?.content };
@@ -317,11 +347,31 @@ export class RuleOperations {
 
   /** Leaves out a convention that was never shared and has become a rule, which would otherwise be listed twice. */
   async findUnshared(root: string, project: string): ReturnType<typeof findUnsharedEntries> {
-    const unshared = await findUnsharedEntries(ensureHubFolder(projectPaths(root), this.env), project);
-    const titles = new Set(loadProjectRules(root).localRules.map(({ title }) => title));
+    const unshared = await findUnsharedEntries(this.getHubFolder(root), project);
+    const titles = new Set(this.getRules(root).localRules.map(({ title }) => title));
     const isReplaced = ({ kind, state, title }: UnsharedEntry): boolean =>
       kind === 'convention' && state === 'new' && titles.has(title);
     return { ...unshared, entries: unshared.entries.filter((entry) => !isReplaced(entry)) };
+  }
+
+  private getRules(root: string): ProjectRules {
+    return this.context.projects.getFresh(root).rules;
+  }
+
+  /** @returns a result for each rule, which is undefined if the rule doesn't look at the text of files */
+  private async search(
+    root: string,
+    rules: readonly Rule[],
+    token?: CancellationToken,
+  ): Promise<(MatchList | undefined)[]> {
+    const { projects, trusts, isBusy } = this.context;
+    const textRules = rules.filter(hasPatterns);
+    if (textRules.length === 0) return rules.map(() => undefined);
+    // Listing the project's files runs Git.
+    if (!trusts(root)) throw new HubError('forbidden', "To list the matches, open the project's folder and trust it.");
+    const options = { limit: MAX_LISTED_MATCHES, isBusy, token };
+    const lists = await findRuleMatches(projects.getFresh(root), textRules, options);
+    return rules.map((rule) => lists?.[textRules.indexOf(rule)]);
   }
 
   private getFetchedUpdate(root: string, source: string): PreparedUpdate {
@@ -330,8 +380,12 @@ export class RuleOperations {
     return fetched.update;
   }
 
+  private getHubFolder(root: string): HubFolder {
+    return ensureHubFolder(projectPaths(root), this.context.env);
+  }
+
   private getContext(root: string): FetchContext {
-    return { paths: projectPaths(root), env: this.env, signal: this.signal };
+    return { paths: projectPaths(root), env: this.context.env, signal: this.context.signal };
   }
 
   private async fetchUpdate(

@@ -1,5 +1,4 @@
 /** Collects what a rule's page shows. Does not import `vscode`. */
-import path from 'node:path';
 import { readFollowedFile } from '../../core/client/rules/followed-rules';
 import type { ProjectRules } from '../../core/client/rules/load-rules';
 import { describeRuleException } from '../../core/rules/describe';
@@ -14,7 +13,7 @@ const SHORT_COMMIT_LENGTH = 7;
 /** @param source where the rule comes from, and its version */
 export function toRulePageData(rule: Rule, source: string): RulePageData {
   const { id, name, title, body } = rule;
-  return { ...toSummarizedRule(rule), id, name, title, body, source, exceptions: [], definition: undefined };
+  return { ...toSummarizedRule(rule), id, name, title, body, source, exceptions: [] };
 }
 
 function describeSource(root: string, { config }: ProjectRules, { source: name, file }: Rule): string {
@@ -36,7 +35,6 @@ export function describeProjectRule(root: string, rules: ProjectRules, rule: Rul
       ...(replacement === undefined ? [] : [`Off: replaced by ${replacement.file}`]),
       ...(rules.set.exceptions.get(rule.id) ?? []).map(describeRuleException),
     ],
-    definition: rule.source === undefined ? path.join(root, rule.file) : undefined,
   };
 }
 

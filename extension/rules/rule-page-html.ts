@@ -3,12 +3,23 @@ import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
 import type { SummaryText } from '../../core/rules/pattern-summary';
 import { type SummaryField, summarizeRule } from '../../core/rules/rule-summary';
+import type { MatchList } from '../language/rules/rule-matches';
 import { formatMatchTotal } from './match-lists';
 import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from './page-html';
-import type { MatchList, RulePageData } from './rule-info';
+import type { RuleDetails, RulePageData } from './rule-info';
 
-/** The only command that a rule's page can run, with a {@link FileRange}. */
+/** Takes a {@link FileRange}. */
 export const OPEN_MATCH_COMMAND = 'ctxHub.openRuleMatch';
+
+const ACTIONS = {
+  edit: ['Edit', 'ctxHub.editRule'],
+  turnOff: ['Turn Off…', 'ctxHub.turnOffRule'],
+  turnOn: ['Turn On', 'ctxHub.turnOnRule'],
+  delete: ['Delete…', 'ctxHub.deleteRule'],
+} as const;
+
+/** The only commands that a rule's page can run. */
+export const PAGE_COMMANDS = [OPEN_MATCH_COMMAND, ...Object.values(ACTIONS).map(([, command]) => command)];
 
 export interface FileRange {
   /** An absolute path. */
@@ -62,6 +73,8 @@ export function renderMatches(root: string, matches: MatchList): string {
 export interface RulePageContent {
   readonly root: string;
   readonly rule: RulePageData;
+  /** Undefined for a rule in the feed, which the project can't change. */
+  readonly details?: Pick<RuleDetails, 'source' | 'off' | 'hasException'> | undefined;
   /** Plain text to show above the rule. */
   readonly warnings: readonly string[];
   /** A string says why the matches aren't shown. */
@@ -71,16 +84,28 @@ export interface RulePageContent {
 export const renderNotes = (notes: readonly string[]): string =>
   notes.map((note) => `<p class="note">${textToHtml(note)}</p>`).join('');
 
-export function renderRulePage({ root, rule, warnings, matches }: RulePageContent): string {
-  const definitionRange = { file: rule.definition, line: 1, column: 1, endColumn: 1 };
-  const editLink =
-    rule.definition === undefined
-      ? ''
-      : ` · <a href="${toCommandHref(OPEN_MATCH_COMMAND, definitionRange)}" title="Open the rule's file">Edit</a>`;
+function renderActions({ root, rule, details }: RulePageContent): string {
+  if (details === undefined) return '';
+  const isOwn = details.source === undefined;
+  const links = [
+    ...(isOwn ? [ACTIONS.edit] : []),
+    ...(details.off === undefined ? [ACTIONS.turnOff] : []),
+    ...(details.hasException ? [ACTIONS.turnOn] : []),
+    ...(isOwn ? [ACTIONS.delete] : []),
+  ].map(([label, command]) => {
+    const href = toCommandHref(command, { target: { root, rule: rule.id } });
+    return `<a class="button secondary" href="${href}">${label}</a>`;
+  });
+  return `<p class="buttons">${links.join('')}</p>`;
+}
+
+export function renderRulePage(content: RulePageContent): string {
+  const { root, rule, details, warnings, matches } = content;
   return [
     `<h1>${titleToHtml(rule.title)}</h1>`,
-    `<p class="muted">Rule ${textToHtml(rule.id)}${editLink}</p>`,
-    renderNotes(warnings),
+    `<p class="muted">Rule ${textToHtml(rule.id)}</p>`,
+    renderActions(content),
+    renderNotes([...warnings, ...(details?.off === undefined ? [] : [details.off])]),
     renderRuleDetails(rule),
     typeof matches === 'string' ? `<p class="muted">${textToHtml(matches)}</p>` : '',
     typeof matches === 'object' ? renderMatches(root, matches) : '',

@@ -1,34 +1,21 @@
 /** Shows the page of one of a project's rules, or of a rule in the feed, and keeps it up to date. */
 import * as vscode from 'vscode';
-import { getErrorMessage } from '../../core/base/errors';
+import { getErrorMessage, HubError } from '../../core/base/errors';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { getWarnings } from '../../core/entry/entry-warnings';
-import { toRelativePath } from '../../core/machine/files/relative-path';
 import { getPersonName } from '../../core/protocol/roles';
 import { coalesce } from '../common/coalesce';
-import { throttle } from '../common/throttle';
 import { findEntry, parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-document-provider';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import { isWithinFolder } from '../language/rules/document-projects';
 import type { WorkspaceProjects } from '../project/projects';
-import { MatchSearch } from './match-search';
 import { markdownToHtml, textToHtml, toHtmlDocument } from './page-html';
-import type { RuleDetails, RulePageData, RuleReference, UnsavedFile } from './rule-info';
-import { type FileRange, OPEN_MATCH_COMMAND, renderRulePage, type RulePageContent } from './rule-page-html';
+import type { RuleDetails, RulePageData, RuleReference } from './rule-info';
+import { type FileRange, PAGE_COMMANDS, renderRulePage, type RulePageContent } from './rule-page-html';
 import { WITHDRAWN_NOTE } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
 
-const TYPING_PAUSE_MS = 500;
-const DISK_CHANGE_INTERVAL_MS = 2_000;
-
-type Matches = RulePageContent['matches'];
-
-const listUnsavedFiles = (root: string): UnsavedFile[] =>
-  vscode.workspace.textDocuments
-    .filter(({ isDirty, uri }) => isDirty && uri.scheme === 'file' && isWithinFolder(root, uri.fsPath))
-    .map((document) => ({ file: toRelativePath(root, document.uri.fsPath), text: document.getText() }));
-
-interface PageSubject extends Pick<RulePageContent, 'root' | 'warnings'> {
+interface PageSubject extends Pick<RulePageContent, 'root' | 'details' | 'warnings'> {
   readonly reference: RuleReference;
   /** What to show if the rule can't be read. */
   readonly fallback: string;
@@ -38,12 +25,25 @@ interface ShownRule extends PageSubject {
   readonly rule: RulePageData;
 }
 
+const parsePageQuery = ({ query }: vscode.Uri): Readonly<Record<string, unknown>> =>
+  (tryParseJson(query) ?? {}) as Readonly<Record<string, unknown>>;
+
 export async function showRulePage(
   { root, id }: Pick<RuleDetails, 'root' | 'id'>,
   options: vscode.TextDocumentShowOptions = { preview: true },
 ): Promise<void> {
   const uri = createRulePageUri(id, { root, id });
   await vscode.commands.executeCommand('vscode.openWith', uri, RULE_PAGE_EDITOR, options);
+}
+
+export async function closeRulePages({ root, id, path }: RuleDetails): Promise<void> {
+  const showsRule = ({ input }: vscode.Tab): boolean => {
+    if (!(input instanceof vscode.TabInputCustom) || input.uri.scheme !== RULE_PAGE_SCHEME) return false;
+    const query = parsePageQuery(input.uri);
+    return query['file'] === path || (query['root'] === root && query['id'] === id);
+  };
+  const { tabGroups } = vscode.window;
+  await tabGroups.close(tabGroups.all.flatMap(({ tabs }) => tabs.filter(showsRule)));
 }
 
 /** Opens a match next to the rule's page, so that the list stays in view. */
@@ -57,6 +57,11 @@ export async function openRuleMatch({ file, line, column }: FileRange): Promise<
     [activeTabGroup, ...all].find((group) => !showsPage(group))?.viewColumn ?? vscode.ViewColumn.Beside;
   const selection = new vscode.Range(line - 1, column - 1, line - 1, column - 1);
   await vscode.window.showTextDocument(vscode.Uri.file(file), { selection, viewColumn });
+}
+
+function explainFailedSearch(error: unknown): string {
+  const isUntrusted = error instanceof HubError && error.code === 'forbidden';
+  return `${isUntrusted ? '' : "Couldn't search this project. "}${getErrorMessage(error)}`;
 }
 
 export class RulePages implements vscode.CustomReadonlyEditorProvider {
@@ -78,21 +83,16 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
 
   resolveCustomEditor({ uri }: vscode.CustomDocument, panel: vscode.WebviewPanel): void {
     const { webview } = panel;
-    webview.options = { enableCommandUris: [OPEN_MATCH_COMMAND], localResourceRoots: [] };
+    webview.options = { enableCommandUris: PAGE_COMMANDS, localResourceRoots: [] };
     let shownHtml = '';
     let shownRule: ShownRule | undefined;
     let isDisposed = false;
     let drawCount = 0;
-    let typingTimer: NodeJS.Timeout | undefined;
-    let matches: Matches;
-    let hasSearched = false;
+    let matches: RulePageContent['matches'];
+    /** The checks and globs that `matches` is for. Undefined if the project has to be searched again. */
+    let searchKey: string | undefined;
     const { service } = this.workspaceRules;
-    const matchSearch = new MatchSearch(service);
-    const search = async ({ root, reference, rule }: ShownRule): Promise<Matches> =>
-      // Listing the project's files runs Git.
-      vscode.workspace.isTrusted
-        ? matchSearch.find({ root, reference, rule, unsaved: listUnsavedFiles(root) })
-        : "Matches aren't listed in Restricted Mode.";
+    const cancellation = new vscode.CancellationTokenSource();
     const show = (html: string): void => {
       if (!isDisposed && html !== shownHtml) webview.html = toHtmlDocument((shownHtml = html));
     };
@@ -101,17 +101,23 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     };
     const showInsteadOfRule = (html: string): void => {
       shownRule = undefined;
+      searchKey = undefined;
       show(html);
     };
-    // In a large project, files can change faster than it can be searched.
+    // In a large project, files can be saved faster than it can be searched.
     const searches = coalesce(async () => {
       if (shownRule === undefined || !panel.visible) return;
-      matches = await search(shownRule).catch(
-        (error: unknown) => `Couldn't search this project. ${getErrorMessage(error)}`,
-      );
-      hasSearched = true;
+      const { root, reference, rule } = shownRule;
+      const key = JSON.stringify([rule.checks, rule.globs]);
+      if (key === searchKey) return;
+      searchKey = key;
+      matches = await service.findMatches(root, reference, cancellation.token).catch(explainFailedSearch);
       showRule();
     });
+    const searchAgain = (): void => {
+      searchKey = undefined;
+      searches.request();
+    };
     const draw = async (): Promise<void> => {
       const currentDraw = ++drawCount;
       try {
@@ -122,7 +128,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
           showInsteadOfRule(markdownToHtml(subject?.fallback ?? 'This rule is no longer available.'));
           return;
         }
-        if (!hasSearched && rule.checks.length > 0) matches = 'Searching this project…';
+        if (shownRule === undefined && rule.checks.length > 0) matches = 'Searching this project…';
         shownRule = { ...subject, rule };
         showRule();
         searches.request();
@@ -131,33 +137,24 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
           showInsteadOfRule(`<p>Couldn't show the rule. ${textToHtml(getErrorMessage(error))}</p>`);
       }
     };
-    const diskThrottle = throttle(DISK_CHANGE_INTERVAL_MS, () => void draw());
-    const onDiskChange = ({ path, fsPath }: vscode.Uri): void => {
-      if (path.includes('/.git/')) return;
-      matchSearch.recordChange(fsPath);
-      if (panel.visible) diskThrottle.changed();
-    };
-    // A pattern without a base folder uses the workspace's existing watcher.
-    const watcher = vscode.workspace.createFileSystemWatcher('**');
+    let wasVisible = panel.visible;
     const listeners = vscode.Disposable.from(
-      watcher,
-      ...[watcher.onDidCreate, watcher.onDidChange, watcher.onDidDelete].map((subscribe) => subscribe(onDiskChange)),
-      // Don't rely on the watcher alone, because it drops events under load and users can disable it.
-      vscode.workspace.onDidSaveTextDocument(({ uri: savedUri }) => onDiskChange(savedUri)),
+      vscode.workspace.onDidSaveTextDocument(({ uri: { fsPath } }) => {
+        if (shownRule !== undefined && isWithinFolder(shownRule.root, fsPath)) searchAgain();
+      }),
+      vscode.workspace.onDidGrantWorkspaceTrust(searchAgain),
       this.workspaceRules.onDidChange(draw),
       this.projects.onFeedEvent(([, { kind }]) => kind === 'marked' && draw()),
-      vscode.workspace.onDidChangeTextDocument(({ document }) => {
-        if (!panel.visible || document.uri.scheme !== 'file') return;
-        clearTimeout(typingTimer);
-        typingTimer = setTimeout(() => void draw(), TYPING_PAUSE_MS);
+      panel.onDidChangeViewState(() => {
+        // Other programs may have changed files while the page was hidden.
+        if (panel.visible && !wasVisible) searchAgain();
+        wasVisible = panel.visible;
       }),
-      panel.onDidChangeViewState(draw),
     );
     panel.onDidDispose(() => {
       listeners.dispose();
-      diskThrottle.close();
-      clearTimeout(typingTimer);
       searches.close();
+      cancellation.cancel();
       isDisposed = true;
     });
     void draw();
@@ -165,17 +162,17 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
 
   private async findSubject(uri: vscode.Uri): Promise<PageSubject | undefined> {
     if (uri.scheme === RULE_PAGE_SCHEME) {
-      const query = (tryParseJson(uri.query) ?? {}) as Readonly<Record<string, unknown>>;
+      const query = parsePageQuery(uri);
       // A diagnostic's link says only where the rule is defined.
       const { file, line } = query;
       const isLink = typeof file === 'string' && typeof line === 'number';
       const { root, id } =
         (isLink ? await this.workspaceRules.service.call('findRule', { file, line }) : undefined) ?? query;
       if (typeof root !== 'string' || typeof id !== 'string') return undefined;
-      const state = this.workspaceRules.byRoot(root);
-      const isWithdrawn = state?.snapshot.rules.some((rule) => rule.id === id && state.isWithdrawn(rule)) === true;
+      const details = await this.workspaceRules.service.call('getRule', root, id);
+      const isWithdrawn = details !== undefined && this.workspaceRules.byRoot(root)?.isWithdrawn(details) === true;
       const fallback = 'This rule no longer exists, or its file has an error.';
-      return { root, reference: { id }, warnings: isWithdrawn ? [WITHDRAWN_NOTE] : [], fallback };
+      return { root, reference: { id }, details, warnings: isWithdrawn ? [WITHDRAWN_NOTE] : [], fallback };
     }
     const address = parseEntryUri(uri);
     const project = address && this.projects.byId(address.source);

@@ -17,6 +17,8 @@ export interface RuleRow extends Pick<vscode.TreeItem, keyof vscode.TreeItem> {
 export interface RuleTarget {
   readonly root: string;
   readonly source?: string | undefined;
+  /** A rule's ID. */
+  readonly rule?: string;
   /** The absolute path of a rule file. */
   readonly path?: string;
 }
@@ -80,10 +82,10 @@ export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: st
         rule,
         [isWithdrawn ? WITHDRAWN_NOTE : undefined, off, note, violationText].filter((text) => text !== undefined),
       ),
-    contextValue: source === undefined ? 'rule.own' : 'rule.followed',
+    contextValue: `rule.${source === undefined ? 'own' : 'followed'}${off === undefined ? '.on' : ''}${rule.hasException ? '.excepted' : ''}`,
     accessibilityInformation: { label: `Rule from ${source ?? 'this project'}, ${spokenDetails}: ${label}` },
     command: { command: 'ctxHub.openRule', title: 'Open Rule', arguments: [{ file: path, line }] },
-    target: { root, source, path },
+    target: { root, source, rule: id, path },
   };
 }
 

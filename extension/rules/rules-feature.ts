@@ -1,7 +1,7 @@
 /** Creates the Rules view, the rule pages and the services behind them. */
-import path from 'node:path';
 import type * as vscode from 'vscode';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
+import type { LanguageService } from '../language/client';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { findUnsharedEntries } from '../share/unshared-entries';
@@ -23,18 +23,17 @@ export interface RulesFeature {
   readonly promptPage: PromptPage;
   readonly thisFile: ThisFile;
   readonly view: RulesView;
-  /** Lists a project's unshared entries. If that involves compiling rules, the service does it. */
+  /** Lists a project's unshared entries. If that involves compiling rules, the language server does it. */
   readonly findUnshared: (project: Project) => ReturnType<typeof findUnsharedEntries>;
 }
 
 export function createRulesFeature(
-  { extensionPath, workspaceState, subscriptions }: vscode.ExtensionContext,
+  { workspaceState, subscriptions }: vscode.ExtensionContext,
   projects: WorkspaceProjects,
+  languageService: LanguageService,
   log: vscode.LogOutputChannel,
 ): RulesFeature {
-  const service = new RuleServiceClient(path.join(extensionPath, 'dist', 'rules-service.js'), (text) =>
-    log.error(text),
-  );
+  const service = new RuleServiceClient((request, token) => languageService.sendOperation(request, token));
   const workspace = new WorkspaceRules(projects, service, log);
   const activeFile = new ActiveFile(workspace, log);
   const thisFile = new ThisFile(workspace, activeFile);
@@ -42,6 +41,7 @@ export function createRulesFeature(
   const promptPage = new PromptPage();
   subscriptions.push(
     promptPage,
+    languageService.onDidChangeRules((root) => workspace.reload(root)),
     provideCountBadges(),
     new RulePages(projects, workspace).register(),
     provideRuleHover(service),

@@ -29,9 +29,6 @@ export class WorkspaceRules implements vscode.Disposable {
     readonly service: RuleServiceClient,
     log: vscode.LogOutputChannel,
   ) {
-    const reloadAll = (): void => {
-      for (const state of this.all) void state.reload();
-    };
     const timer = setInterval(() => {
       for (const { sources } of this.all) sources.checkGitSources();
     }, HOUR_MS);
@@ -54,12 +51,12 @@ export class WorkspaceRules implements vscode.Disposable {
       vscode.window.onDidChangeActiveTextEditor(() => {
         if (this.listNewNestedRoots().length > 0) this.updateProjectList();
       }),
-      vscode.workspace.onDidGrantWorkspaceTrust(reloadAll),
+      vscode.workspace.onDidGrantWorkspaceTrust(() => this.reload()),
       // Don't rely on the file watcher alone, because it drops events under load and users can disable it.
       vscode.workspace.onDidSaveTextDocument(({ uri }) =>
         this.all.find((state) => state.definesRules(uri.fsPath))?.reload(),
       ),
-      vscode.window.onDidChangeWindowState(({ focused }) => focused && reloadAll()),
+      vscode.window.onDidChangeWindowState(({ focused }) => focused && this.reload()),
     );
   }
 
@@ -69,6 +66,14 @@ export class WorkspaceRules implements vscode.Disposable {
 
   get updates(): ProjectUpdate[] {
     return this.all.flatMap((state) => state.sources.updates.map((update) => ({ state, update })));
+  }
+
+  /** @param root defaults to all projects */
+  reload(root?: string): void {
+    const states = this.all.filter(({ project }) => root === undefined || project.id === root);
+    for (const state of states) void state.reload();
+    // A file outside the workspace has rules too.
+    if (states.length === 0) this.changeEmitter.fire();
   }
 
   byRoot(root: string): ProjectRuleState | undefined {
@@ -91,7 +96,6 @@ export class WorkspaceRules implements vscode.Disposable {
   dispose(): void {
     this.subscriptions.dispose();
     for (const state of this.all) state.dispose();
-    this.service.dispose();
   }
 
   private listNewNestedRoots(): string[] {

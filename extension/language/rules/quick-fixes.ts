@@ -1,5 +1,5 @@
 /**
- * Quick fixes for a violation: apply the rule's fix, ignore it, turn the rule off, or open the rule. In VS Code,
+ * Quick fixes for a violation: apply the rule's fix, open the rule, ignore it, or turn the rule off. In VS Code,
  * ignoring and turning off ask for a reason. In other editors, they leave the reason for the user to type.
  */
 import { type CodeAction, CodeActionKind, type CodeActionParams, Command, TextEdit } from 'vscode-languageserver';
@@ -10,7 +10,7 @@ import { isFixable, type TextFix } from '../../../core/rules/apply-fixes';
 import type { RuleViolation } from '../../../core/rules/check';
 import { type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
 import type { ConnectedEditor } from './editor';
-import { OPEN_RULE_COMMAND, SHOW_MATCHES_COMMAND } from './editor-protocol';
+import { OPEN_RULE_COMMAND, SHOW_MATCHES_COMMAND, TURN_OFF_COMMAND } from './editor-protocol';
 import { createIgnoreEdit } from './ignore-edit';
 import type { ProjectFindings } from './open-file';
 import { createFindingLocator } from './positions';
@@ -19,7 +19,7 @@ import { mergeViolations, type ProjectViolation } from './violation-diagnostics'
 
 export const RULE_COMMANDS = {
   ignore: 'ctx.rules.ignore',
-  turnOff: 'ctx.rules.turnOff',
+  turnOff: TURN_OFF_COMMAND,
   open: OPEN_RULE_COMMAND,
   showMatches: SHOW_MATCHES_COMMAND,
 } as const;
@@ -139,10 +139,11 @@ export async function getViolationFixes(
     const { root } = findings.project;
     const fixes = [
       await createReplacementFix(violation, context),
+      // The first fix is one keystroke away, so it must not be a way around the rule.
+      createCommandFix(`Open Rule ${rule.id}`, RULE_COMMANDS.open, { root, file: rule.file, line: rule.line }),
       createIgnoreFix(projectViolation, detail === undefined ? line : undefined, context) ??
         createTurnOffFix(projectViolation, [toExactGlob(findings.file)], context),
       createTurnOffFix(projectViolation, [], context),
-      createCommandFix(`Open Rule ${rule.id}`, RULE_COMMANDS.open, { root, file: rule.file, line: rule.line }),
     ];
     return fixes.flatMap((fix) =>
       fix ? [{ ...fix, kind: CodeActionKind.QuickFix, diagnostics: ruleDiagnostics }] : [],

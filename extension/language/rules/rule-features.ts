@@ -22,10 +22,11 @@ import {
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { getErrorMessage, HubError, onHubError } from '../../../core/base/errors';
 import { SerialQueue } from '../../../core/base/serial-queue';
-import { hasPatterns, RULES_CONFIG_FILE } from '../../../core/rules/model';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { hasPatterns, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
 import { getDocumentPath, isWithinFolder } from './document-projects';
 import type { ConnectedEditor } from './editor';
-import { DIAGNOSTIC_SOURCE } from './editor-protocol';
+import { DIAGNOSTIC_SOURCE, RULES_CHANGED_NOTIFICATION } from './editor-protocol';
 import { createIgnoreEdit } from './ignore-edit';
 import { OpenFile } from './open-file';
 import { toFileLocation } from './positions';
@@ -39,33 +40,47 @@ import {
 } from './quick-fixes';
 import { getRuleCompletions } from './rule-completion';
 import { findRuleProblems, locateRuleFile, matchesSavedConfig, parseRuleDocument } from './rule-document';
-import { findRuleMatches, formatMatchCount, getRuleMatchKey, type RuleMatches } from './rule-matches';
-import { runRulesOff } from './turn-off';
+import { findRuleMatches, formatMatchCount, getRuleMatchKey, type MatchList } from './rule-matches';
 import { getViolationDiagnostics } from './violation-diagnostics';
-import { WatchedProjects } from './watched-projects';
+import { type WatchedProject, WatchedProjects } from './watched-projects';
+
+const MAX_LISTED_MATCHES = 1000;
+
+/** What the rule features need from the server. */
+export interface ServerState {
+  readonly getEditor: () => ConnectedEditor;
+  /** Schedules new diagnostics for a document. */
+  readonly recheck: (uri: string) => void;
+  /** Whether a document is waiting for its diagnostics. */
+  readonly isBusy: () => boolean;
+  /** Aborts when the server shuts down. */
+  readonly signal: AbortSignal;
+}
 
 export class RuleFeatures {
   private readonly files = new Map<string, OpenFile>();
   /** The last search for each open rule file. */
-  private readonly searches = new Map<string, { readonly key: string; readonly matches: RuleMatches }>();
+  private readonly searches = new Map<string, { readonly key: string; readonly matches: MatchList }>();
   private readonly gitQueue = new SerialQueue();
-  private readonly projects = new WatchedProjects({
-    rulesChanged: () => this.recheckAll(),
+  readonly projects = new WatchedProjects({
+    rulesChanged: (root) => {
+      this.recheckAll();
+      if (this.server.getEditor().isExtension)
+        void this.connection.sendNotification(RULES_CHANGED_NOTIFICATION, { root });
+    },
     gitChanged: () => this.refreshAll(),
   });
 
-  /** @param recheck schedules new diagnostics for a document */
   constructor(
     private readonly connection: Connection,
-    private readonly getEditor: () => ConnectedEditor,
-    private readonly recheck: (uri: string) => void,
+    private readonly server: ServerState,
   ) {}
 
   open(document: TextDocument): void {
     const file = getDocumentPath(document.uri);
     if (file === undefined) return;
     const { projects, gitQueue } = this;
-    const trusts = (root: string): boolean => this.getEditor().trusts(root);
+    const trusts = (root: string): boolean => this.server.getEditor().trusts(root);
     const log = (message: string): void => this.connection.console.warn(message);
     this.files.set(document.uri, new OpenFile(document, file, { projects, gitQueue, trusts, log }));
   }
@@ -85,7 +100,7 @@ export class RuleFeatures {
   }
 
   recheckAll(): void {
-    for (const uri of this.files.keys()) this.recheck(uri);
+    for (const uri of this.files.keys()) this.server.recheck(uri);
   }
 
   /** Reads every open file's previous versions again. */
@@ -102,7 +117,7 @@ export class RuleFeatures {
     const problems = file.projects.flatMap((project) => findRuleProblems(file.document, project, file.path));
     return [
       ...getProblemDiagnostics(file.document, problems),
-      ...getViolationDiagnostics(file.document, results, !this.getEditor().isExtension),
+      ...getViolationDiagnostics(file.document, results, !this.server.getEditor().isExtension),
     ];
   }
 
@@ -113,7 +128,7 @@ export class RuleFeatures {
     const findOpenConfig = (root: string): TextDocument | undefined => this.findOpenConfig(root);
     const context = {
       document: file.document,
-      editor: this.getEditor(),
+      editor: this.server.getEditor(),
       findOpenConfig,
       planFix: file.planFix.bind(file),
     };
@@ -123,7 +138,7 @@ export class RuleFeatures {
   /** @returns undefined if the document isn't a rule file */
   getCompletions(uri: string, position: Position): CompletionItem[] | undefined {
     const document = this.findRuleFile(uri)?.document;
-    return document && getRuleCompletions(document, position, this.getEditor().hasCompletionSnippets);
+    return document && getRuleCompletions(document, position, this.server.getEditor().hasCompletionSnippets);
   }
 
   /** The lens gets its title later, because the editor can cancel that step while the user is still typing. */
@@ -141,7 +156,7 @@ export class RuleFeatures {
       const matches =
         cachedSearch?.key === key
           ? cachedSearch.matches
-          : await findRuleMatches(searchableRule.project, searchableRule.rule, token);
+          : await this.search(searchableRule.project, searchableRule.rule, token);
       if (matches === undefined) throw new ResponseError(LSPErrorCodes.RequestCancelled, 'The search was canceled.');
       this.searches.set(uri, { key, matches });
       return formatMatchCount(searchableRule.rule, matches);
@@ -153,12 +168,16 @@ export class RuleFeatures {
 
   async findMatches(uri: string, token: CancellationToken): Promise<Location[] | undefined> {
     const searchable = this.findSearchableRule(uri);
-    const matches = searchable && (await findRuleMatches(searchable.project, searchable.rule, token));
-    return matches && [...matches.locations];
+    if (searchable === undefined) return undefined;
+    const matches = await this.search(searchable.project, searchable.rule, token);
+    return matches?.listed.map(({ file, line, column, endColumn }) => ({
+      uri: toFileLocation(searchable.project.root, file).uri,
+      range: Range.create(line - 1, column - 1, line - 1, endColumn - 1),
+    }));
   }
 
   async execute({ command, arguments: [args] = [] }: ExecuteCommandParams): Promise<void> {
-    const editor = this.getEditor();
+    const editor = this.server.getEditor();
     try {
       if (command === RULE_COMMANDS.ignore) await this.ignore(args as IgnoreArguments);
       else if (command === RULE_COMMANDS.turnOff) await this.turnOff(args as TurnOffArguments);
@@ -173,9 +192,14 @@ export class RuleFeatures {
     }
   }
 
+  private async search(project: WatchedProject, rule: Rule, token: CancellationToken): Promise<MatchList | undefined> {
+    const options = { limit: MAX_LISTED_MATCHES, isBusy: this.server.isBusy, token };
+    return (await findRuleMatches(project, [rule], options))?.[0];
+  }
+
   private async ignore({ uri, version, root, rule: id, line }: IgnoreArguments): Promise<void> {
     const prompt = 'Why is this an exception? The reason is saved in a comment.';
-    const reason = await this.getEditor().askReason({ title: `Ignore ${id}`, prompt });
+    const reason = await this.server.getEditor().askReason({ title: `Ignore ${id}`, prompt });
     if (reason === undefined) return;
     const document = this.files.get(uri)?.document;
     const rule = this.projects.get(root).rules.set.rules.find((candidate) => candidate.id === id);
@@ -185,8 +209,9 @@ export class RuleFeatures {
   }
 
   private async turnOff({ root, ...scope }: TurnOffArguments): Promise<void> {
-    const editor = this.getEditor();
-    if (!editor.trusts(root)) throw new HubError('config', 'Trust this workspace to turn off a rule.');
+    const editor = this.server.getEditor();
+    if (!editor.trusts(root))
+      throw new HubError('config', "To turn off a rule, open its project's folder and trust it.");
     const config = this.findOpenConfig(root);
     if (config !== undefined && !matchesSavedConfig(config, this.projects.get(root))) {
       throw new HubError('config', `${RULES_CONFIG_FILE} has unsaved changes. Save it and try again.`);
@@ -194,22 +219,29 @@ export class RuleFeatures {
     const prompt = `Why doesn't this rule apply here? The reason is saved in ${RULES_CONFIG_FILE}.`;
     const reason = await editor.askReason({ title: `Turn Off ${scope.rule}`, prompt });
     if (reason === undefined) return;
-    const warnings = await runRulesOff(root, scope, reason);
-    this.projects.reload(root);
-    await editor.showMessage(`Turned off ${scope.rule} in ${RULES_CONFIG_FILE}. ${warnings}`.trim());
+    // Load the modules that write files and reach the hub on demand, because most sessions only check.
+    const { changeRules } = await import('./change-rules');
+    const { addRuleException } = await import('../../../core/client/follow/edit-rules');
+    const context = { paths: projectPaths(root), env: process.env, signal: this.server.signal };
+    const warnings = await changeRules(context, () =>
+      addRuleException(root, scope.rule, { reason, paths: scope.paths }),
+    );
+    this.projects.getFresh(root);
+    await editor.showMessage(`Turned off ${scope.rule} in ${RULES_CONFIG_FILE}. ${warnings.join(' ')}`.trim());
   }
 
   private async showMatches(uri: string): Promise<void> {
     const locations = await this.findMatches(uri, CancellationToken.None);
     const root = this.findRuleFile(uri)?.project.root;
     this.refreshLenses();
-    if (locations !== undefined && root !== undefined) await this.getEditor().showLocations({ uri, locations }, root);
+    if (locations !== undefined && root !== undefined)
+      await this.server.getEditor().showLocations({ uri, locations }, root);
   }
 
   private refresh(files: readonly OpenFile[]): void {
     for (const file of files) {
       file.refreshBaselines().then(
-        () => this.recheck(file.document.uri),
+        () => this.server.recheck(file.document.uri),
         (error: unknown) => this.connection.console.error(getErrorMessage(error)),
       );
     }
@@ -218,7 +250,7 @@ export class RuleFeatures {
 
   private refreshLenses(): void {
     this.searches.clear();
-    if (this.getEditor().capabilities.workspace?.codeLens?.refreshSupport !== true) return;
+    if (this.server.getEditor().capabilities.workspace?.codeLens?.refreshSupport !== true) return;
     this.connection.sendRequest(CodeLensRefreshRequest.type).catch(() => undefined);
   }
 
@@ -235,7 +267,7 @@ export class RuleFeatures {
   /** Searching runs Git to list the project's files, so it needs trust. */
   private findSearchableRule(uri: string) {
     const ruleFile = this.findRuleFile(uri);
-    if (ruleFile === undefined || !this.getEditor().trusts(ruleFile.project.root)) return undefined;
+    if (ruleFile === undefined || !this.server.getEditor().trusts(ruleFile.project.root)) return undefined;
     const { rule } = parseRuleDocument(ruleFile.document, ruleFile);
     return rule && (hasPatterns(rule) || rule.scope === 'globs') ? { rule, project: ruleFile.project } : undefined;
   }

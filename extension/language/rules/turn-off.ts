@@ -1,16 +1,12 @@
-/** Adds an exception to `rules.yml`, either on disk or as an edit for the user to complete. */
-import { execFile } from 'node:child_process';
-import path from 'node:path';
+/** Drafts an exception in `rules.yml`, for editors that can't ask for its reason. */
 import { CreateFile, Range, TextDocumentEdit, TextEdit, type WorkspaceEdit } from 'vscode-languageserver';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { HubError } from '../../../core/base/errors';
 import { parseRulesConfig } from '../../../core/rules/config';
 import { editRulesConfig } from '../../../core/rules/edit-config';
 import { RULES_CONFIG_FILE } from '../../../core/rules/model';
 import { toFileLocation } from './positions';
 import type { WatchedProject } from './watched-projects';
 
-const TIMEOUT_MS = 60_000;
 /** Stands in for the reason while the edit is built, because an exception without a reason is invalid. */
 const REASON_PLACEHOLDER = 'ctx-reason-placeholder';
 
@@ -21,22 +17,6 @@ export interface ExceptionScope {
 }
 
 export const toExactGlob = (file: string): string => `/${file.replaceAll(/[*?[\]{},!]/g, '\\$&')}`;
-
-/**
- * Runs the bundled `ctx rules off`, which also updates the files that are generated from `rules.yml`.
- * @returns the command's warnings
- */
-export function runRulesOff(root: string, { rule, paths }: ExceptionScope, reason: string): Promise<string> {
-  const args = ['rules', 'off', ...paths.map((glob) => `--path=${glob}`), '--', rule, reason];
-  const options = { cwd: root, timeout: TIMEOUT_MS, windowsHide: true };
-  return new Promise((resolve, reject) => {
-    execFile(process.execPath, [path.join(__dirname, 'ctx.js'), ...args], options, (error, _stdout, stderr) => {
-      const message = stderr.replaceAll(/^ctx: /gm, '').trim();
-      if (error === null) resolve(message);
-      else reject(new HubError('io_failed', `Couldn't turn off ${rule}. ${message || error.message}`));
-    });
-  });
-}
 
 /**
  * Builds an edit that adds an exception with an empty reason. The rule stays on until the user types one and saves.

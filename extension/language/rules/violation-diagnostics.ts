@@ -4,7 +4,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { getTextBeforeFence } from '../../../core/base/code-fence';
 import { groupBy } from '../../../core/base/group-by';
 import { pluralize } from '../../../core/base/units';
-import { stripInlineMarkdown, toSingleLine } from '../../../core/entry/untrusted-text';
+import { stripInlineMarkdown, toPlainTitle, toSingleLine } from '../../../core/entry/untrusted-text';
 import { describeIgnoreProblem, type RuleIgnore, type RuleViolation } from '../../../core/rules/check';
 import type { Rule, RuleSeverity } from '../../../core/rules/model';
 import { DIAGNOSTIC_SOURCE } from './editor-protocol';
@@ -81,7 +81,7 @@ function selectNewFirst<T>(items: readonly T[], isNew: (item: T) => boolean, lim
   return [...items.filter(isNew), ...items.filter((item) => !isNew(item))].slice(0, limit);
 }
 
-/** @param showsReason false if the editor adds the rule's formatted reason to the hover */
+/** @param showsReason false if the editor adds the rule's reason and origin to the hover, as formatted text */
 export function getViolationDiagnostics(
   document: TextDocument,
   results: readonly ProjectFindings[],
@@ -100,12 +100,15 @@ export function getViolationDiagnostics(
       code: rule.id,
       codeDescription: { href },
       source: DIAGNOSTIC_SOURCE,
-      message: [
-        toDiagnosticText(message, MAX_TITLE_LENGTH),
-        toSingleLine(detail),
-        showsReason ? reason : '',
-        isNew ? origin : `${origin} This violation isn't new.`,
-      ]
+      message: (showsReason
+        ? [
+            toDiagnosticText(message, MAX_TITLE_LENGTH),
+            toSingleLine(detail),
+            reason,
+            isNew ? origin : `${origin} This violation isn't new.`,
+          ]
+        : [toPlainTitle(message, MAX_TITLE_LENGTH), toSingleLine(detail)]
+      )
         .filter((line) => line !== '')
         .join('\n'),
     };

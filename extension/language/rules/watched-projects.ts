@@ -9,7 +9,7 @@ import { findGitCommonDir, findRepositoryRoot } from '../../../core/git/reposito
 import { resolveExistingPart } from '../../../core/client/rules/checked-files';
 import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
 import { loadRulesConfig, readRuleBytes } from '../../../core/client/rules/rule-files';
-import { watchFiles } from '../../../core/machine/files/file-watch';
+import { getFileStamp, watchFiles } from '../../../core/machine/files/file-watch';
 import { formatLocalDay } from '../../../core/markdown/draft';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
 import type { RulesConfig } from '../../../core/rules/config';
@@ -92,12 +92,21 @@ function readConfigText(root: string): string | undefined {
   }
 }
 
+interface RuleWatcher {
+  readonly stop: () => void;
+  readonly hasChanged: () => boolean;
+}
+
 export class WatchedProjects {
   private readonly loadedProjects = new Map<string, WatchedProject>();
-  private readonly ruleWatchers = new Map<string, (() => void)[]>();
+  private readonly ruleWatchers = new Map<string, RuleWatcher[]>();
   private readonly gitWatchers = new Map<string, () => void>();
 
-  constructor(private readonly listeners: { readonly rulesChanged: () => void; readonly gitChanged: () => void }) {}
+  private readonly retainedRoots = new Set<string>();
+
+  constructor(
+    private readonly listeners: { readonly rulesChanged: (root: string) => void; readonly gitChanged: () => void },
+  ) {}
 
   get(root: string): WatchedProject {
     const cachedProject = this.loadedProjects.get(root);
@@ -105,12 +114,17 @@ export class WatchedProjects {
     if (cachedProject?.today === today) return cachedProject;
     this.unload(root);
     // Watch before reading, so that no change is missed.
-    const watch = (files: readonly string[]): (() => void) => watchFiles(files, () => this.reload(root));
+    const watchers: RuleWatcher[] = [];
+    const watch = (files: readonly string[]): void => {
+      const readStamps = (): string => files.map(getFileStamp).join();
+      const stamps = readStamps();
+      watchers.push({ stop: watchFiles(files, () => this.reload(root)), hasChanged: () => readStamps() !== stamps });
+    };
     const inProject = (file: string): string => path.join(root, file);
-    const watchers = [watch([RULES_CONFIG_FILE, MAIN_INSTRUCTION_FILE].map(inProject))];
     this.ruleWatchers.set(root, watchers);
+    watch([RULES_CONFIG_FILE, MAIN_INSTRUCTION_FILE].map(inProject));
     const folders = [FOLLOWED_RULES_DIR, ...listRuleFolderPaths(loadRulesConfig(root, []))];
-    watchers.push(watch(folders.map(inProject).flatMap(listWatchedPaths)));
+    watch(folders.map(inProject).flatMap(listWatchedPaths));
     if (!this.gitWatchers.has(root)) this.watchGit(root);
     const realRoot = resolveExistingPart(root);
     const project = { root, realRoot, rules: loadProjectRules(root), configText: readConfigText(root), today };
@@ -118,16 +132,34 @@ export class WatchedProjects {
     return project;
   }
 
+  /** Like {@link get}, but also sees a change that the watcher hasn't reported yet. Unchanged rules aren't compiled again. */
+  getFresh(root: string): WatchedProject {
+    if (this.ruleWatchers.get(root)?.some(({ hasChanged }) => hasChanged()) === true) this.reload(root);
+    return this.get(root);
+  }
+
+  /** Keeps a project loaded while none of its files is open, until {@link release}. */
+  retain(root: string): void {
+    this.retainedRoots.add(root);
+  }
+
+  release(root: string): void {
+    this.retainedRoots.delete(root);
+    this.keepOnly((otherRoot) => otherRoot !== root);
+    // An open file may still need the project, and loads it again.
+    this.listeners.rulesChanged(root);
+  }
+
   /** The rules are read again when they are next needed. */
   reload(root: string): void {
     this.unload(root);
-    this.listeners.rulesChanged();
+    this.listeners.rulesChanged(root);
   }
 
   /** Forgets the other projects, and stops watching their files. */
   keepOnly(isNeeded: (root: string) => boolean): void {
     for (const root of new Set([...this.ruleWatchers.keys(), ...this.gitWatchers.keys()])) {
-      if (isNeeded(root)) continue;
+      if (this.retainedRoots.has(root) || isNeeded(root)) continue;
       this.unload(root);
       this.gitWatchers.get(root)?.();
       this.gitWatchers.delete(root);
@@ -135,7 +167,7 @@ export class WatchedProjects {
   }
 
   private unload(root: string): void {
-    for (const stop of this.ruleWatchers.get(root) ?? []) stop();
+    for (const { stop } of this.ruleWatchers.get(root) ?? []) stop();
     this.ruleWatchers.delete(root);
     this.loadedProjects.delete(root);
   }

@@ -1,13 +1,14 @@
-/** Tests the editor's rule service and update checks against a real hub and the CLI, without starting VS Code. */
+/** Tests the editor's operations on rules and its update checks against a real hub and the CLI, without starting VS Code. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { CancellationTokenSource } from 'vscode-languageserver';
 import { projectPaths } from '../../../core/client/project/project-directory';
+import { OPERATION_REQUEST, RULES_CHANGED_NOTIFICATION } from '../../../extension/language/rules/editor-protocol';
+import { WatchedProjects } from '../../../extension/language/rules/watched-projects';
 import { createIgnoredCheck } from '../../../extension/project/ignored-check';
 import { renderChanges } from '../../../extension/rules/changes-page-html';
-import { mergeMatchLists } from '../../../extension/rules/match-lists';
-import { MatchSearch } from '../../../extension/rules/match-search';
-import { RuleOperations } from '../../../extension/rules/rule-operations';
+import { type OperationContext, RuleOperations } from '../../../extension/rules/rule-operations';
 import { RuleServiceClient } from '../../../extension/rules/service-client';
 import { SourceChecks } from '../../../extension/rules/source-checks';
 import { toDraftDefinition } from '../../../extension/rules/suggestions';
@@ -23,11 +24,16 @@ import {
 } from '../../support/followed-rules';
 import { commit } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
-import { CTX, hasGit, removeTempDirs, tempDir, until } from '../../support/processes';
+import { LspEditor } from '../../support/lsp-editor';
+import { hasGit, removeTempDirs, tempDir, until } from '../../support/processes';
 import { type CliProject, connect, logOf, newProject, projectAt, succeeded } from '../../support/projects';
 import { story } from '../../support/story';
 
-const operationsFor = ({ env }: CliProject): RuleOperations => new RuleOperations(env, new AbortController().signal);
+const projects = new WatchedProjects({ rulesChanged: () => undefined, gitChanged: () => undefined });
+const { signal } = new AbortController();
+const operationsFor = ({ env }: CliProject, overrides: Partial<OperationContext> = {}): RuleOperations =>
+  new RuleOperations({ projects, env, signal, trusts: () => true, isBusy: () => false, ...overrides });
+const NO_DROP = "---\nglobs: '*.sql'\nforbid: DROP\n---\n# Never drop\n";
 
 describe('rules in the editor', function () {
   this.timeout(120_000);
@@ -205,52 +211,57 @@ describe('rules in the editor', function () {
     assert.equal(await operations.checkSource(shop.dir, 'standards'), undefined, 'no update is pending');
   });
 
-  it('counts the matches in unsaved text instead of those in the saved file', async () => {
-    const shop = await newProject('shop');
-    writeRule(shop, 'no-drop', "---\nglobs: '*.sql'\nforbid: DROP\n---\n# Never drop\n");
-    for (const file of ['a.sql', 'b.sql']) writeProjectFile(shop, file, 'DROP\n');
-    const unsaved = [
-      { file: 'a.sql', text: '\nDROP\nDROP\n' },
-      { file: 'notes.txt', text: 'DROP\n' },
-    ];
-    const operations = operationsFor(shop);
-    const saved = await operations.findMatches(shop.dir, { id: 'no-drop' }, ['a.sql', 'notes.txt']);
-    const edited = await operations.findUnsavedMatches(shop.dir, { id: 'no-drop' }, unsaved);
-    assert.ok(saved && edited);
-    const { count, listed } = mergeMatchLists(saved, edited);
-    assert.deepEqual(
-      [count, listed.map(({ file, line }) => `${file}:${line}`)],
-      [3, ['a.sql:2', 'a.sql:3', 'b.sql:1']],
-    );
-  });
-
-  it('counts the matches again after a change on disk, but only if the rule covers it', async function () {
+  it('counts the matches in the files that ctx check reads', async function () {
     if (!hasGit) this.skip();
     const shop = await newRepository('shop');
-    writeRule(shop, 'no-drop', "---\nglobs: '*.sql'\nforbid: DROP\n---\n# Never drop\n");
-    writeProjectFile(shop, '.gitignore', 'build/\n');
-    const operations = operationsFor(shop);
-    let searchCount = 0;
-    const call = (method: keyof RuleOperations, ...args: unknown[]): unknown => {
-      if (method === 'findMatches') searchCount++;
-      return Reflect.apply(operations[method].bind(operations), undefined, args);
-    };
-    const search = new MatchSearch({ call } as Pick<RuleServiceClient, 'call'>);
-    const query = { root: shop.dir, reference: { id: 'no-drop' }, rule: { checks: [], globs: [] }, unsaved: [] };
-    const countAfterChange = async (...files: string[]): Promise<unknown> => {
-      for (const file of files) search.recordChange(path.join(shop.dir, file));
-      return { matches: (await search.find(query))?.count, searches: searchCount };
-    };
-    assert.deepEqual(await countAfterChange(), { matches: 0, searches: 1 });
+    writeRule(shop, 'no-drop', NO_DROP.replace('DROP', '{ pattern: DROP, skip: [generated] }'));
+    const files = { '.gitignore': 'build/\n', '.gitattributes': 'made.sql linguist-generated\n' };
+    for (const [file, text] of Object.entries(files)) writeProjectFile(shop, file, text);
+    for (const file of ['b.sql', 'build/a.sql', 'made.sql', 'a.txt']) writeProjectFile(shop, file, 'DROP\n');
+    writeProjectFile(shop, 'db/a.sql', '\n  DROP\n'.repeat(300));
+    const matches = await operationsFor(shop).findMatches(shop.dir, { id: 'no-drop' });
+    assert.deepEqual([matches?.count, matches?.isComplete, matches?.listed.length], [301, true, 200]);
+    assert.deepEqual(matches?.listed[1], { file: 'db/a.sql', line: 2, column: 3, endColumn: 7, text: 'DROP' });
+  });
 
-    for (const file of ['build/a.sql', 'server.log']) writeProjectFile(shop, file, 'DROP\n');
-    assert.deepEqual(await countAfterChange('build/a.sql', 'server.log', '../other'), { matches: 0, searches: 1 });
-    writeProjectFile(shop, 'db/a.sql', 'DROP\n');
-    assert.deepEqual(await countAfterChange('db'), { matches: 1, searches: 2 });
-    fs.rmSync(path.join(shop.dir, 'db'), { recursive: true });
-    assert.deepEqual(await countAfterChange('db'), { matches: 0, searches: 3 });
-    writeProjectFile(shop, '.gitignore', '');
-    assert.deepEqual(await countAfterChange('.gitignore'), { matches: 1, searches: 4 });
+  it('pauses a search while diagnostics are due, and stops it when it is canceled', async () => {
+    const shop = await newProject('shop');
+    writeRule(shop, 'no-drop', NO_DROP);
+    writeProjectFile(shop, 'a.sql', '');
+    let [isBusy, askCount] = [true, 0];
+    const operations = operationsFor(shop, { isBusy: () => ++askCount > 0 && isBusy });
+    const cancellation = new CancellationTokenSource();
+    const searches = [undefined, cancellation.token].map((token) =>
+      operations.findMatches(shop.dir, { id: 'no-drop' }, token),
+    );
+    await until('the searches wait', () => askCount > 6);
+    // A search that hadn't waited would have read the file already.
+    writeProjectFile(shop, 'a.sql', 'DROP\n');
+    cancellation.cancel();
+    isBusy = false;
+    const [finished, canceled] = await Promise.all(searches);
+    assert.deepEqual([finished?.count, canceled], [1, undefined]);
+  });
+
+  it('deletes a rule with its exceptions and its index line, unless its file changed during the question', async () => {
+    const shop = await newProject('shop');
+    writeRule(shop, 'no-drop', NO_DROP);
+    succeeded(await shop.ctx(['rules', 'off', 'no-drop', 'Frozen', '--path', 'legacy/']));
+    assert.match(readProjectFile(shop, 'AGENTS.md'), /\*\.sql/);
+    const operations = operationsFor(shop);
+    const deleteRule = async (editMeanwhile: () => void): Promise<string[]> => {
+      const { item } = await operations.planDeletion(shop.dir, 'shop', 'no-drop');
+      assert.ok(item);
+      editMeanwhile();
+      return operations.delete(shop.dir, 'shop', 'no-drop', item);
+    };
+    await assert.rejects(
+      deleteRule(() => writeRule(shop, 'no-drop', `${NO_DROP}\nData is lost.\n`)),
+      /was changed/,
+    );
+    assert.deepEqual(await deleteRule(() => undefined), []);
+    const { rules, problems } = await operations.load(shop.dir);
+    assert.deepEqual([rules, problems], [[], []]);
   });
 
   it("shows a draft's matches without writing it, and lists a convention once after it has become a rule", async () => {
@@ -285,49 +296,59 @@ describe('rules in the editor', function () {
     ]);
   });
 
-  describe('the service process', () => {
-    it('creates a rule without replacing another, and says why a rule is off for a file', async () => {
+  describe('in the language server', () => {
+    let editor: LspEditor;
+    let service: RuleServiceClient;
+    before(async () => {
+      editor = await new LspEditor().initialize({ initializationOptions: { extension: { trustedFolders: [] } } });
+      service = new RuleServiceClient((request) => editor.connection.sendRequest(OPERATION_REQUEST, request));
+    });
+    after(() => editor.stop());
+
+    it('creates a rule without replacing another, says why a rule is off for a file, and turns it on', async () => {
       const shop = await newProject('shop');
       writeRule(shop, 'use-utc', TIMESTAMP_RULE);
       succeeded(await shop.ctx(['rules', 'off', 'use-utc', 'Frozen schema', '--path', 'legacy/']));
-      const service = new RuleServiceClient(path.join(path.dirname(CTX), 'rules-service.js'), (message) =>
-        assert.fail(message),
+      const definition = toDraftDefinition({ title: 'Use UTC', body: '', globs: [], pattern: '' });
+      assert.equal(await service.call('create', shop.dir, definition), shop.file('rules/use-utc-2.md'));
+      assert.equal(readProjectFile(shop, '.context/rules/use-utc.md'), TIMESTAMP_RULE);
+      await assert.rejects(
+        service.call('create', shop.dir, { ...definition, checks: [{ kind: 'forbid', value: '(' }] }),
+        { code: 'bad_data' },
       );
-      try {
-        const text = { title: 'Use UTC', body: '', scope: 'always', severity: 'warning' } as const;
-        const definition = { ...text, globs: [], checks: [], examples: { pass: [], fail: [] } };
-        assert.equal(await service.call('create', shop.dir, definition), shop.file('rules/use-utc-2.md'));
-        assert.equal(readProjectFile(shop, '.context/rules/use-utc.md'), TIMESTAMP_RULE);
-        await assert.rejects(
-          service.call('create', shop.dir, { ...definition, checks: [{ kind: 'forbid', value: '(' }] }),
-          { code: 'bad_data' },
-        );
-        const rules = await service.call('matchFile', shop.dir, 'legacy/a.sql');
-        assert.deepEqual(
-          rules.map(({ id, severity, off }) => [id, severity, off]),
-          [
-            ['use-utc-2', undefined, undefined],
-            ['use-utc', 'error', 'Off for legacy/: Frozen schema'],
-          ],
-        );
-      } finally {
-        service.dispose();
-      }
+      const rules = await service.call('matchFile', shop.dir, 'legacy/a.sql');
+      assert.deepEqual(
+        rules.map(({ id, severity, off }) => [id, severity, off]),
+        [
+          ['use-utc-2', undefined, undefined],
+          ['use-utc', 'error', 'Off for legacy/: Frozen schema'],
+        ],
+      );
+      assert.deepEqual(await service.call('turnOn', shop.dir, 'use-utc'), []);
+      assert.equal((await service.call('getRule', shop.dir, 'use-utc'))?.hasException, false);
+      assert.equal(await service.call('getRule', shop.dir, 'other'), undefined);
     });
 
-    it('fails the waiting call when it crashes, and starts again for the next one', async () => {
-      const script = path.join(tempDir(), 'service.js');
-      fs.writeFileSync(
-        script,
-        "process.on('message', ({ id, args }) => args[0] === 'crash' ? process.exit(3) : process.send({ id, result: [] }));",
-      );
-      const service = new RuleServiceClient(script, (message) => assert.fail(message));
-      try {
-        await assert.rejects(service.call('listOffers', 'crash'), /exit code 3/);
-        assert.deepEqual(await service.call('listOffers', 'shop'), []);
-      } finally {
-        service.dispose();
-      }
+    it('reports a change to the rules of a loaded project that has no open file', async () => {
+      const shop = await newProject('shop');
+      writeRule(shop, 'no-drop', NO_DROP);
+      await service.call('load', shop.dir);
+      await editor.open(path.join(shop.dir, 'a.sql'), '');
+      await editor.closeAll();
+      // The answer shows that the server has handled the close.
+      await service.call('findRule', { file: path.join(tempDir(), 'none.md'), line: 1 });
+      writeRule(shop, 'brief', '# Be brief\n');
+      const isReported = ({ method, params }: LspEditor['received'][number]): boolean =>
+        method === RULES_CHANGED_NOTIFICATION && (params as { root: string }).root === shop.dir;
+      await until('the change is reported', () => editor.received.some(isReported));
+      assert.equal((await service.call('load', shop.dir)).rules.length, 2);
+    });
+
+    it("doesn't search a project that isn't trusted", async () => {
+      const shop = await newProject('shop');
+      writeRule(shop, 'no-drop', NO_DROP);
+      const { token } = new CancellationTokenSource();
+      await assert.rejects(service.findMatches(shop.dir, { id: 'no-drop' }, token), { code: 'forbidden' });
     });
   });
 });

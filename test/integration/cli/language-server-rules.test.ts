@@ -371,8 +371,9 @@ describe('rules in the language server', () => {
       assert.deepEqual(await editor.summaries(uri), ['2:3 error timestamptz', HINT]);
       assert.deepEqual(
         (await editor.fixes(uri)).map(({ title }) => title),
-        ['Ignore timestamptz on This Line…', 'Open Rule timestamptz'],
+        ['Open Rule timestamptz', 'Ignore timestamptz on This Line…'],
       );
+      assert.equal((await editor.diagnostics(uri))[0]?.message, 'Use TIMESTAMPTZ, never TIMESTAMP');
       const rule = await editor.open(at(project, RULE_FILE));
       await trust(tempDir());
       assert.equal(await resolveLens(editor, rule), undefined);
@@ -436,7 +437,7 @@ describe('rules in the language server', () => {
       report(1)
       vim.api.nvim_buf_set_lines(0, 1, 1, true, { '😀 timestamp,' })
       report(2)
-      vim.ui.select = function(items, _, choose) choose(items[1]) end
+      vim.ui.select = function(items, _, choose) choose(items[2]) end
       vim.api.nvim_win_set_cursor(0, { 2, 6 })
       vim.lsp.buf.code_action()
       vim.wait(90000, function() return vim.api.nvim_buf_line_count(0) == 3 end, 20)

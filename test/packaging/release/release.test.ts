@@ -46,7 +46,6 @@ const ALLOWED = [
   'dist/names.js',
   'dist/node-sqlite3-wasm.wasm',
   'dist/page-index.js',
-  'dist/rules-service.js',
   'dist/sqlite.js',
   'dist/uninstall.js',
   ...fs.readdirSync('docs').map((name) => `docs/${name}`),

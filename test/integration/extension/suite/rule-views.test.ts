@@ -1,5 +1,6 @@
 /** The rule views in a multi-root workspace. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
@@ -31,6 +32,7 @@ const flatten = (rows: readonly RuleRow[]): string[] =>
 
 story('the rule views', () => {
   let dir: string;
+  let extensionPath: string;
   let rules: ExtensionParts['rules'];
 
   const listProjectRows = (): RuleRow[] => rules.view.tree.getChildren().filter(({ label }) => label !== 'This file');
@@ -45,6 +47,7 @@ story('the rule views', () => {
   before(async () => {
     const extension = vscode.extensions.getExtension<ExtensionParts>('ctx-hub.ctx-hub');
     assert.ok(extension);
+    ({ extensionPath } = extension);
     ({ rules } = await extension.activate());
     dir = tempDir('ctx-rule-views');
     for (const [file, text] of Object.entries(FILES)) {
@@ -92,6 +95,20 @@ story('the rule views', () => {
     await show(path.join(dir, 'shop/notes.txt'));
     await expectRows('thisFile', ['This file (no rules for notes.txt)']);
     assert.equal(rules.thisFile.statusText, '');
+  });
+
+  it('use one process, and follow changes again after it crashes (not on Windows)', async function () {
+    if (process.platform === 'win32') this.skip();
+    const children = execFileSync('ps', ['-A', '-ww', '-o', 'ppid=,pid=,args='], { encoding: 'utf8' })
+      .split('\n')
+      .map((line) => line.trim().split(/\s+/))
+      .filter(([parent, , ...args]) => Number(parent) === process.pid && args.join(' ').includes(extensionPath));
+    assert.equal(children.length, 1, children.join('\n'));
+    process.kill(Number(children[0]?.[1]), 'SIGKILL');
+    for (const title of ['One after the crash', 'Two after the crash']) {
+      fs.writeFileSync(path.join(dir, 'shop/.context/rules/index.md'), `# ${title}\n`);
+      await until('the change is listed', () => flatten(listProjectRows()).includes(`${title} (no check)`), 60_000);
+    }
   });
 
   it('list a nested project once one of its files is opened', async () => {

@@ -113,6 +113,8 @@ story('the first rule', function () {
     const hover = window.page.locator('.monaco-hover:visible', { hasText: 'never' });
     const reason = hover.locator('code', { hasText: /^logger$/ });
     await window.screenshotThemes('first-rule-hover', () => pressUntil(['Escape', 'Control+K', 'Control+I'], reason));
+    assert.equal((await hover.innerText()).match(/never `?console/g)?.length, 1, 'the title is shown once');
+    assert.doesNotMatch(await hover.innerText(), /`/);
     const fix = window.page.locator('.action-widget .monaco-list-row.focused', {
       hasText: 'Replace with "logger.info',
     });
@@ -126,19 +128,39 @@ story('the first rule', function () {
     await window.webview.getByText('1 match in this project').waitFor();
   });
 
-  it("updates the rule's page when another program adds or deletes a match", async () => {
-    writeFiles({ dir: shop }, { 'src/tax.ts': "console.log('taxed');\n" });
-    await window.webview.getByText("console.log('taxed')").waitFor({ timeout: 40_000 });
-    fs.rmSync(path.join(shop, 'src/tax.ts'));
-    await window.webview.getByText('1 match in this project').waitFor();
-  });
-
-  it("goes from the rule's page to a match and to the rule's file", async () => {
+  it("goes from the rule's page to a match, and counts again when the file is saved", async () => {
     await window.webview.getByText("console.log('paid')").click();
     await window.page.locator('.tab.active', { hasText: 'pay.ts' }).waitFor();
+    await line(/'paid'/).click();
+    await window.page.keyboard.press('Control+End');
+    await window.page.keyboard.insertText("console.log('taxed');");
+    await window.page.keyboard.press('Control+S');
+    await window.webview.getByText('2 matches in this project').waitFor();
+  });
+
+  it('turns the rule off on its page, and on in its menu', async () => {
+    await window.webview.getByText('Turn Off…').click();
+    await window.answer([["Why doesn't this rule apply here?", 'No logger yet']]);
+    await window.webview.locator('.note', { hasText: 'Off: No logger yet' }).waitFor();
+    await window.page.locator('.editor-instance .squiggly-warning').waitFor({ state: 'detached' });
+    await window.screenshotThemes('first-rule-off', (theme) => window.webviewHasTheme(theme));
+    await window.contextMenu(window.viewRow('Rules', 'never console.log'), 'Turn On');
+    await window.webview.getByText('Turn Off…').waitFor();
+    assert.doesNotMatch(read('.context/rules.yml'), /No logger yet/);
+    await window.clearToasts();
+  });
+
+  it('edits the rule from its page, and deletes it from its menu after asking', async () => {
     await window.webview.getByText('Edit', { exact: true }).click();
     await window.page.locator('.tab.active', { hasText: path.basename(RULE_FILE) }).waitFor();
-    await window.screenshotThemes('first-rule-rule-file');
+    await window.contextMenu(window.viewRow('Rules', 'never console.log'), 'Delete');
+    await window.dialog("Its text isn't in Git").waitFor();
+    await window.screenshot('first-rule-delete');
+    await window.clickDialog('Delete');
+    await window.status(/Deleted use-logger-info/);
+    assert.ok(!fs.existsSync(path.join(shop, RULE_FILE)));
+    assert.doesNotMatch(read('AGENTS.md'), /\*\.ts/);
+    assert.equal(await window.page.locator('iframe.webview:visible').count(), 0, "the rule's page is closed");
     await window.palette('Close All Editors', 'View');
   });
 

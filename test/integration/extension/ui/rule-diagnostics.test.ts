@@ -76,7 +76,7 @@ story('a rule while typing', function () {
     const hover = window.page.locator('.monaco-hover:visible', { hasText: 'Two regions disagreed' });
     await window.screenshotThemes('rule-hover', () => pressUntil(['Escape', 'Control+K', 'Control+I'], hover));
     await hover.locator('a', { hasText: 'timestamptz' }).click();
-    await window.webview.getByText("Matches aren't listed in Restricted Mode").waitFor();
+    await window.webview.getByText("To list the matches, open the project's folder and trust it").waitFor();
     assert.deepEqual([fs.existsSync(gitLog), fs.readdirSync(path.join(project, '.context'))], [false, ['rules']]);
   });
 

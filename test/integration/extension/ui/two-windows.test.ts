@@ -259,7 +259,7 @@ story('two windows', function () {
     await beta.viewRow('Rules', 'Use TIMESTAMPTZ').click();
     await beta.webview.getByText(/Hub project alpha, pinned at version \d+/).waitFor();
     // The violation hasn't been saved.
-    await beta.webview.getByText('1 match in this project').waitFor();
+    await beta.webview.getByText('No matches in this project').waitFor();
   });
 
   it('opens a rule in the feed on the same page', async () => {

@@ -1,23 +1,22 @@
-/** A violation's hover keeps the code formatting of its rule. */
+/** A violation's hover adds the rule's reason to the diagnostic, which has the title. */
 import assert from 'node:assert/strict';
 import { formatRuleHover } from '../../../../extension/rules/rule-hover-text';
 
+const format = (title: string, excerpt: string): string => formatRuleHover({ title, excerpt, source: undefined }, true);
+
 describe("a violation's hover", () => {
-  it('formats the code in a rule that has only a title', () => {
-    assert.equal(formatRuleHover({ title: 'Never use `var`', excerpt: '' }), 'Never use `var`');
+  it('has the reason, and never the title', () => {
+    assert.equal(format('Never use `var`', ''), '');
+    for (const start of ['', 'No `var`\n', '- No `var`\n\n', '**No `var`**\n\n'])
+      assert.equal(format('No `var`', `${start}Use \`let\`.`), 'Use `let`.', start);
   });
 
-  it('puts the reason below a title with code', () => {
-    assert.equal(formatRuleHover({ title: 'No `var`', excerpt: 'Use `let`.' }), 'No `var`\n\nUse `let`.');
+  it("names a followed rule's source, and says that a violation is old", () => {
+    const rule = { title: 'No globals', excerpt: '', source: 'platform' };
+    assert.equal(formatRuleHover(rule, false), "Rule from platform. This violation isn't new.");
   });
 
-  it("doesn't repeat a title without code", () => {
-    assert.equal(formatRuleHover({ title: 'No globals', excerpt: '' }), '');
-    assert.equal(formatRuleHover({ title: 'No globals', excerpt: 'Use `let`.' }), 'Use `let`.');
-  });
-
-  it("shows a title's images and command links as text", () => {
-    const title = '`a` ![b](https://example.org/b.png) [c](command:ctxHub.newRule)';
-    assert.doesNotMatch(formatRuleHover({ title, excerpt: '' }), /\]\(/);
+  it('shows images and command links as text', () => {
+    assert.doesNotMatch(format('a', '![b](https://example.org/b.png) [c](command:ctxHub.newRule)'), /\]\(/);
   });
 });

@@ -5,7 +5,7 @@ import type { RulePageData } from '../../../../extension/rules/rule-info';
 import { renderRulePage } from '../../../../extension/rules/rule-page-html';
 
 const createRule = (text: string): RulePageData => ({
-  ...{ id: text, name: text, title: text, body: text, source: text, definition: undefined },
+  ...{ id: text, name: text, title: text, body: text, source: text },
   ...{ scope: 'globs', globs: [text, `!${text}`], severity: 'error', exceptions: [text] },
   checks: [
     {
@@ -33,6 +33,17 @@ describe("a rule's page", () => {
     assert.ok(html.includes('<dt>Not allowed</dt><dd><div><code>a</code><br><code>b</code></div>'));
   });
 
+  it('offers the changes that apply to the rule', () => {
+    const listActions = (source: string | undefined, off: string | undefined): unknown => {
+      const details = { source, off, hasException: off !== undefined };
+      const html = renderRulePage({ root: '/', rule: createRule('a'), details, warnings: [], matches: undefined });
+      return [...html.matchAll(/href="command:[^>]*>([^<]*)/g)].map(([, label]) => label);
+    };
+    assert.deepEqual(listActions(undefined, undefined), ['Edit', 'Turn Off…', 'Delete…']);
+    assert.deepEqual(listActions(undefined, 'Off: Frozen'), ['Edit', 'Turn On', 'Delete…']);
+    assert.deepEqual(listActions('platform', undefined), ['Turn Off…']);
+  });
+
   it('has no element or link that the rule supplied', () => {
     const texts = [
       '<img src=x onerror=alert(1)>',
@@ -45,7 +56,7 @@ describe("a rule's page", () => {
     ];
     for (const text of texts) {
       const listed = [{ file: text, line: 1, column: 1, endColumn: 1, text }];
-      const matches = { count: 1, isComplete: true, files: [text], listed };
+      const matches = { count: 1, isComplete: true, listed };
       const html = renderRulePage({ root: '/', rule: createRule(text), warnings: [text], matches });
       assert.doesNotMatch(html, /<(?:img|script)/, text);
       assert.equal(html.match(/href="command:/g)?.length, 1, text);

@@ -1,4 +1,7 @@
-/** The entry point of the language server for `.context` files and rules. */
+/**
+ * The entry point of the language server for `.context` files and rules. Compiling hundreds of patterns would stall
+ * every extension, so all of the editor's work on rules happens in this process.
+ */
 import { v7 as uuid } from 'uuid';
 import {
   CodeActionKind,
@@ -15,12 +18,12 @@ import {
   type InitializeResult,
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { getErrorMessage } from '../../core/base/errors';
-import { diagnose } from '../../core/markdown/diagnose';
-import { formatLocalDate, formatLocalDay } from '../../core/markdown/draft';
-import type { ContextDocument } from '../../core/markdown/model';
-import { parseContext } from '../../core/markdown/parse';
-import { classifyContextFile, getScanType, type ContextFileKind } from './context-file';
+import { getErrorMessage, HubError } from '../core/base/errors';
+import { diagnose } from '../core/markdown/diagnose';
+import { formatLocalDate, formatLocalDay } from '../core/markdown/draft';
+import type { ContextDocument } from '../core/markdown/model';
+import { parseContext } from '../core/markdown/parse';
+import { classifyContextFile, getScanType, type ContextFileKind } from './language/context-file';
 import {
   getCompletions,
   getDiagnostics,
@@ -30,13 +33,14 @@ import {
   getReviewActions,
   getSecretDiagnostics,
   getDocumentSymbols,
-} from './features';
-import { getDocumentPath } from './rules/document-projects';
-import { ConnectedEditor } from './rules/editor';
-import { TRUST_NOTIFICATION, type WorkspaceTrust } from './rules/editor-protocol';
-import { RULE_COMMANDS } from './rules/quick-fixes';
-import { RuleFeatures } from './rules/rule-features';
-import { SHARES_NOTIFICATION, type ProjectShares } from './share-states';
+} from './language/features';
+import { getDocumentPath } from './language/rules/document-projects';
+import { ConnectedEditor } from './language/rules/editor';
+import { TRUST_NOTIFICATION, type WorkspaceTrust } from './language/rules/editor-protocol';
+import { RULE_COMMANDS } from './language/rules/quick-fixes';
+import { RuleFeatures, type ServerState } from './language/rules/rule-features';
+import { SHARES_NOTIFICATION, type ProjectShares } from './language/share-states';
+import { serveRuleOperations } from './rules/serve-operations';
 
 /** The pause in typing after which a document is checked. */
 const DEBOUNCE_MS = 75;
@@ -49,7 +53,15 @@ const documents = new TextDocuments(TextDocument);
 const shares = new Map<string, ProjectShares>();
 const pendingChecks = new Map<string, NodeJS.Timeout>();
 let editor = new ConnectedEditor(connection);
-const rules = new RuleFeatures(connection, () => editor, scheduleDiagnostics);
+const shutdown = new AbortController();
+const server: ServerState = {
+  getEditor: () => editor,
+  recheck: scheduleDiagnostics,
+  isBusy: () => pendingChecks.size > 0,
+  signal: shutdown.signal,
+};
+const rules = new RuleFeatures(connection, server);
+const operations = serveRuleOperations(connection, rules.projects, server);
 
 interface ParsedFile {
   readonly text: TextDocument;
@@ -135,6 +147,12 @@ connection.onInitialized(() => {
   void connection.client.register(FoldingRangeRequest.type, entryFileOptions);
   void connection.client.register(CodeLensRequest.type, { ...markdownOptions, ...CODE_LENS_OPTIONS });
   void connection.client.register(CompletionRequest.type, { ...markdownOptions, ...COMPLETION_OPTIONS });
+});
+
+// Stop waiting for the network, and let a write finish.
+connection.onShutdown(() => {
+  shutdown.abort(new HubError('going_away', 'The window was closed.'));
+  return operations.settled();
 });
 
 connection.onDocumentSymbol(({ textDocument }) => {

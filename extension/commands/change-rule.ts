@@ -1,0 +1,72 @@
+/** Edit, Turn Off, Turn On and Delete, from a rule's menu or its page. */
+import * as vscode from 'vscode';
+import { HubError } from '../../core/base/errors';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { toMessageText } from '../common/safe-text';
+import { showSuccess, showWarning } from '../common/vscode-helpers';
+import { TURN_OFF_COMMAND } from '../language/rules/editor-protocol';
+import type { TurnOffArguments } from '../language/rules/quick-fixes';
+import { closeRulePages, openRuleMatch } from '../rules/rule-pages';
+import type { RuleDetails } from '../rules/rule-info';
+import { type App, requireTrust } from './app';
+import { getRuleTarget } from './rule-files';
+
+async function requireRule({ rules }: App, argument: unknown): Promise<RuleDetails> {
+  const { root, rule: id } = getRuleTarget(argument) ?? {};
+  // VS Code passes no row if the user chooses a menu item while the tree is being refreshed.
+  if (root === undefined || id === undefined) throw new HubError('usage', 'Select the rule, and try again.');
+  const rule = await rules.service.call('getRule', root, id);
+  if (rule === undefined) throw new HubError('bad_data', `The rule ${id} no longer exists, or its file has an error.`);
+  return rule;
+}
+
+export async function editRule(app: App, argument: unknown): Promise<void> {
+  const { path: file } = await requireRule(app, argument);
+  await openRuleMatch({ file, line: 1, column: 1, endColumn: 1 });
+}
+
+/** Runs the quick fix, which asks for the reason. */
+export async function turnOffRule(app: App, argument: unknown): Promise<void> {
+  const { root, id } = await requireRule(app, argument);
+  if (!(await requireTrust())) return;
+  await vscode.commands.executeCommand(TURN_OFF_COMMAND, { root, rule: id, paths: [] } satisfies TurnOffArguments);
+}
+
+export async function turnOnRule(app: App, argument: unknown): Promise<void> {
+  const { root, id } = await requireRule(app, argument);
+  if (!(await requireTrust())) return;
+  for (const warning of await app.rules.service.call('turnOn', root, id)) void showWarning(warning);
+  showSuccess(`Turned on ${id}`);
+}
+
+const [DELETE, DELETE_AND_SHARE, DELETE_HERE] = ['Delete', 'Delete and Tell Followers', 'Delete Only Here'];
+
+export async function deleteRule(app: App, argument: unknown): Promise<void> {
+  const rule = await requireRule(app, argument);
+  const { root, name, title, source } = rule;
+  if (source !== undefined) throw new HubError('usage', `This rule comes from ${source}. Turn it off instead.`);
+  if (!(await requireTrust())) return;
+  const { service, workspace } = app.rules;
+  const state = workspace.byRoot(root);
+  if (state === undefined) throw new HubError('config', "To delete a rule, open its project's folder.");
+  const { origin } = state.project;
+  const { item, isInGit, canRetire } = await service.call('planDeletion', root, origin, name);
+  if (item === undefined) throw new HubError('bad_data', `The rule ${name} no longer exists.`);
+  const project = canRetire && state.project.connection !== undefined ? app.projects.byId(root) : undefined;
+  const detail = [
+    `This deletes ${toMessageText(vscode.workspace.asRelativePath(item.file))}.`,
+    isInGit ? 'You can restore it from Git.' : "Its text isn't in Git, so you can't undo this.",
+    ...(project === undefined ? [] : ['Projects that follow the rule keep it until you tell them, and they accept.']),
+  ].join(' ');
+  const choice = await vscode.window.showWarningMessage(
+    toMessageText(`Delete the rule "${toPlainTitle(title, 150)}"?`),
+    { modal: true, detail },
+    ...(project === undefined ? [DELETE] : [DELETE_AND_SHARE, DELETE_HERE]),
+  );
+  if (choice === undefined) return;
+  for (const warning of await service.call('delete', root, origin, name, item)) void showWarning(warning);
+  await Promise.all([closeRulePages(rule), state.reload()]);
+  showSuccess(`Deleted ${name}`);
+  const retirement = choice === DELETE_AND_SHARE ? await service.call('planRetirement', root, origin, name) : undefined;
+  if (project !== undefined && retirement !== undefined) await app.sharing.share(project, retirement);
+}
