@@ -1,4 +1,5 @@
 /** Reads a running process's peak memory, I/O and CPU time from /proc. Returns `undefined` on systems without /proc. */
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 
 function countOf(pid: number, file: 'status' | 'io', name: string): number | undefined {
@@ -12,6 +13,20 @@ function countOf(pid: number, file: 'status' | 'io', name: string): number | und
 export function peakMib(pid: number | undefined): number | undefined {
   const kib = countOf(pid ?? 0, 'status', 'VmHWM');
   return kib === undefined ? undefined : kib / 1024;
+}
+
+/** Returns the resident memory in MiB, without the program files that all processes share. */
+export function anonymousMib(pid: number): number | undefined {
+  const kib = countOf(pid, 'status', 'RssAnon');
+  return kib === undefined ? undefined : kib / 1024;
+}
+
+/** Lists the IDs of a process's children whose command line contains a text. Needs `ps`. */
+export function listChildProcesses(parent: number, text: string): number[] {
+  return execFileSync('ps', ['-A', '-ww', '-o', 'ppid=,pid=,args='], { encoding: 'utf8' })
+    .split('\n')
+    .filter((line) => Number.parseInt(line) === parent && line.includes(text))
+    .map((line) => Number(line.trim().split(/\s+/)[1]));
 }
 
 /** Returns the bytes read and written so far, including socket traffic. */

@@ -43,8 +43,8 @@ const RULES: readonly Rule[] = [
   { folder: 'cli', packages: /^(node:|commander$|zod$|uuid$)/ },
   { folder: 'extension/language', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
   { folder: 'extension/feed', packages: /^(node:|vscode$|marked$)/ },
-  { folder: 'extension/rules', packages: /^(node:|vscode$|marked$)/ },
-  { folder: 'extension', packages: /^(node:|vscode$|vscode-languageclient|uuid$)/ },
+  { folder: 'extension/rules', packages: /^(node:|vscode$|marked$|vscode-languageserver$)/ },
+  { folder: 'extension', packages: /^(node:|vscode$|vscode-languageclient|vscode-languageserver|uuid$)/ },
 ];
 
 /** Returns the folders in the ARCHITECTURE.md layer map, from lowest to highest. */

@@ -1,11 +1,11 @@
 /** The rule views in a multi-root workspace. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import type { ExtensionParts } from '../../../../extension/extension';
 import type { RuleRow } from '../../../../extension/rules/rule-rows';
+import { listChildProcesses } from '../../../support/process-stats';
 import { removeTempDirs, tempDir, until } from '../../../support/processes';
 import { story } from '../../../support/story';
 import { closeOpened, openProject, show } from './host';
@@ -99,12 +99,10 @@ story('the rule views', () => {
 
   it('use one process, and follow changes again after it crashes (not on Windows)', async function () {
     if (process.platform === 'win32') this.skip();
-    const children = execFileSync('ps', ['-A', '-ww', '-o', 'ppid=,pid=,args='], { encoding: 'utf8' })
-      .split('\n')
-      .map((line) => line.trim().split(/\s+/))
-      .filter(([parent, , ...args]) => Number(parent) === process.pid && args.join(' ').includes(extensionPath));
-    assert.equal(children.length, 1, children.join('\n'));
-    process.kill(Number(children[0]?.[1]), 'SIGKILL');
+    const [server, ...others] = listChildProcesses(process.pid, extensionPath);
+    assert.ok(server !== undefined);
+    assert.deepEqual(others, []);
+    process.kill(server, 'SIGKILL');
     for (const title of ['One after the crash', 'Two after the crash']) {
       fs.writeFileSync(path.join(dir, 'shop/.context/rules/index.md'), `# ${title}\n`);
       await until('the change is listed', () => flatten(listProjectRows()).includes(`${title} (no check)`), 60_000);

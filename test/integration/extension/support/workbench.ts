@@ -53,8 +53,8 @@ export interface WorkbenchOptions {
 }
 
 export interface WindowOptions {
-  /** A folder, or a `.code-workspace` file. */
-  readonly open: string;
+  /** A folder, or a `.code-workspace` file. Undefined for an empty window. */
+  readonly open: string | undefined;
   readonly payload?: readonly (readonly [string, string])[];
   /** Runs before the page navigates to the workbench. */
   readonly prepare?: (page: Page) => Promise<void>;
@@ -273,7 +273,9 @@ async function goTo(context: BrowserContext, port: number, window: WindowOptions
   await window.prepare?.(page);
   const payload = JSON.stringify([['skipWelcome', 'true'], ['skipReleaseNotes', 'true'], ...(window.payload ?? [])]);
   const query = new URLSearchParams({
-    [window.open.endsWith('.code-workspace') ? 'workspace' : 'folder']: window.open,
+    ...(window.open === undefined
+      ? { ew: 'true' }
+      : { [window.open.endsWith('.code-workspace') ? 'workspace' : 'folder']: window.open }),
     payload,
   });
   // The caller is responsible for waiting until the workbench loads.

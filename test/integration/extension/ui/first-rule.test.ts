@@ -182,7 +182,7 @@ story('the first rule', function () {
     await offer('TIMESTAMPTZ').getByText('1 match').click();
     await offer('Keep functions short').getByRole('checkbox').uncheck();
     await window.screenshotThemes('first-rule-follow', (theme) => window.webviewHasTheme(theme));
-    assert.ok(!fs.existsSync(path.join(shop, '.context/rules.yml')));
+    assert.doesNotMatch(read('.context/rules.yml'), /standards/);
     await window.webview.getByRole('button', { name: 'Follow 2 Rules' }).waitFor();
     await window.page.keyboard.press('F9');
     await window.status(/Following standards/);
