@@ -113,7 +113,9 @@ function readTrust(): WorkspaceTrust {
 
 async function askReason({ title, prompt }: ReasonPrompt): Promise<string | null> {
   const validateInput = (text: string): string | undefined => (text.trim() === '' ? 'Enter a reason.' : undefined);
-  return (await vscode.window.showInputBox({ title, prompt, placeHolder: 'Reason', validateInput })) ?? null;
+  // A rule's page can take the focus back after a click on its button.
+  const options = { title, prompt, placeHolder: 'Reason', validateInput, ignoreFocusOut: true };
+  return (await vscode.window.showInputBox(options)) ?? null;
 }
 
 export class LanguageService implements vscode.Disposable {

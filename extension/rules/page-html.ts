@@ -52,8 +52,12 @@ dd { margin: 0; }
 .diff del::before { content: '−'; }
 .diff ins { background: var(--vscode-diffEditor-insertedLineBackground); }
 .diff del { background: var(--vscode-diffEditor-removedLineBackground); }
-.diff mark { color: inherit; font-weight: 600; background: var(--vscode-diffEditor-insertedTextBackground); }
+.diff mark { forced-color-adjust: none; color: var(--vscode-foreground); font-weight: 600; background: var(--vscode-diffEditor-insertedTextBackground); }
 .diff del mark { background: var(--vscode-diffEditor-removedTextBackground); }
+/* High-contrast themes have borders instead of these backgrounds. */
+.diff mark { outline: 1px dashed var(--vscode-diffEditor-insertedTextBorder, transparent); }
+.diff del mark { outline-color: var(--vscode-diffEditor-removedTextBorder, transparent); }
+.vscode-high-contrast .diff mark { background: none; }
 .actions { position: sticky; top: 0; display: flex; gap: 16px; align-items: center; padding: 10px 0; background: var(--vscode-editor-background); }
 .offer { display: flex; gap: 8px; align-items: baseline; padding: 8px 0; border-top: 1px solid var(--vscode-panel-border); }
 .offer details { flex: 1; min-width: 0; }

@@ -106,7 +106,7 @@ export function renderRulePage(content: RulePageContent): string {
     `<p class="muted">Rule ${textToHtml(rule.id)}</p>`,
     renderActions(content),
     renderNotes([...warnings, ...(details?.off === undefined ? [] : [details.off])]),
-    renderRuleDetails(rule),
+    renderRuleDetails({ ...rule, exceptions: rule.exceptions.filter((exception) => exception !== details?.off) }),
     typeof matches === 'string' ? `<p class="muted">${textToHtml(matches)}</p>` : '',
     typeof matches === 'object' ? renderMatches(root, matches) : '',
   ].join('\n');

@@ -6,7 +6,7 @@ import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { findUnsharedEntries } from '../share/unshared-entries';
 import { ActiveFile } from './active-file';
-import { provideCountBadges } from './count-badges';
+import { provideRowBadges } from './row-badges';
 import { PromptPage } from './prompt-page';
 import { provideRuleHover } from './rule-hover';
 import { RulePages } from './rule-pages';
@@ -42,7 +42,7 @@ export function createRulesFeature(
   subscriptions.push(
     promptPage,
     languageService.onDidChangeRules((root) => workspace.reload(root)),
-    provideCountBadges(),
+    provideRowBadges(),
     new RulePages(projects, workspace).register(),
     provideRuleHover(service),
     workspace,

@@ -9,6 +9,7 @@ import { setContext } from '../common/vscode-helpers';
 import type { ProjectRuleState } from './project-rule-state';
 import type { PendingUpdate, RuleDetails, SourceInfo } from './rule-info';
 import type { RuleProject } from './rule-project';
+import { UNSHARED_URI } from './row-badges';
 import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow, RuleTree } from './rule-rows';
 import type { ThisFile } from './this-file';
 import type { WorkspaceRules } from './workspace-rules';
@@ -72,7 +73,13 @@ function buildProjectRows(state: ProjectRuleState, fileRows: readonly RuleRow[] 
   const { project, snapshot, sources } = state;
   const localRows = snapshot.rules
     .filter(({ source }) => source === undefined)
-    .map((rule) => createRuleRow(rule, false, describeShareState(project, rule)));
+    .map((rule) => {
+      const shareState = describeShareState(project, rule);
+      return {
+        ...createRuleRow(rule, false, shareState),
+        ...(shareState !== undefined && { resourceUri: UNSHARED_URI }),
+      };
+    });
   const localGroup = {
     ...createGroupRow(`own:${project.id}`, 'This project', localRows, snapshot.sources.length === 0),
     iconPath: new vscode.ThemeIcon('home'),

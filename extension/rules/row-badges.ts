@@ -1,0 +1,19 @@
+/** Shows a badge at the end of a tree row, where it stays visible when a narrow side bar cuts off the description. */
+import * as vscode from 'vscode';
+
+const SCHEME = 'ctx-hub-badge';
+/** VS Code allows two characters in a badge. */
+const MAX_BADGE_COUNT = 99;
+
+/** Returns the resource that gives a row its badge. */
+const getBadgeUri = (badge: string): vscode.Uri => vscode.Uri.from({ scheme: SCHEME, path: `/${badge}` });
+
+export const getCountUri = (count: number): vscode.Uri => getBadgeUri(count > MAX_BADGE_COUNT ? '++' : String(count));
+export const UNSHARED_URI = getBadgeUri('↑');
+
+export function provideRowBadges(): vscode.Disposable {
+  return vscode.window.registerFileDecorationProvider({
+    provideFileDecoration: ({ scheme, path }) =>
+      scheme === SCHEME ? new vscode.FileDecoration(path.slice(1)) : undefined,
+  });
+}
