@@ -20,6 +20,7 @@ import {
 } from '../../core/client/agent-files/instruction-targets';
 import { createConfigEdit, detectAgents, findConfigTargets } from '../../core/client/agent-files/target-files';
 import { formatLineDiff, formatJsonOutput, type JsonFlag, sanitizeLine } from '../common/output';
+import { warnIfIgnored } from '../common/warn-if-ignored';
 import { requireCurrentProject, type CommandContext } from './command-context';
 
 export interface SetupOptions extends JsonFlag {
@@ -72,7 +73,8 @@ async function findUninstallTargets(agentNames: readonly AgentName[], root: stri
 
 export async function runAgentSetup(options: SetupOptions, context: CommandContext): Promise<void> {
   const { io } = context;
-  const { root } = requireCurrentProject(context);
+  const paths = requireCurrentProject(context);
+  const { root } = paths;
   const isInstall = options.install === true;
   const dryRun = options.dryRun === true;
   const detectedAgents = detectAgents(root, io.env);
@@ -97,6 +99,10 @@ export async function runAgentSetup(options: SetupOptions, context: CommandConte
     ...(isInstall ? listTextLinks(root) : []),
   ];
   for (const warning of warnings) io.stderr(`ctx: warning: ${sanitizeLine(warning)}\n`);
+  const projectFiles = allChanges.flatMap(({ target, newText }) =>
+    target.inProject && newText !== undefined ? [target.file] : [],
+  );
+  if (isInstall) await warnIfIgnored(paths, projectFiles, io);
   context.exit.code = problems[0]?.codeInfo.exit ?? 0;
   const loginShellAgent = agentNames.map((name) => AGENTS[name]).find(({ hasLoginShell }) => hasLoginShell);
   const pathProblem = isInstall && agentNames.length > 0 ? findPathProblem(io.env, loginShellAgent) : undefined;

@@ -5,7 +5,7 @@
 import { Argument, Option, type Command } from 'commander';
 import { HubError } from '../../core/base/errors';
 import { getHookKind, HOOK_FORMATS, type HookOptions } from '../agent-hooks/hook-options';
-import { AGENT_NAMES, type AgentName, CLIENT_NAMES } from '../../core/client/agent-files/agent-configs';
+import { AGENT_NAMES, type AgentName, AGENTS, CLIENT_NAMES } from '../../core/client/agent-files/agent-configs';
 import type { PacketOptions } from './agent-packet';
 import type { SetupOptions } from './agent-setup';
 import { addCommand } from '../common/output';
@@ -37,7 +37,7 @@ Detects your AI agents and configures them to search shared entries.
 Examples:
   $ ctx agent install --dry-run
   $ ctx agent install
-  $ ctx agent install --client cursor`;
+  $ ctx agent install claude cursor`;
 
 const UNINSTALL_HELP = '\nExample:\n  $ ctx agent uninstall';
 const CONFIG_HELP = '\nExample:\n  $ ctx agent config kiro';
@@ -49,6 +49,14 @@ function assertKnownAgents(names: readonly string[], knownNames: readonly string
       'usage',
       `"${unknownName}" is not a supported agent. Allowed choices are ${knownNames.join(', ')}.`,
     );
+}
+
+/** Also accepts an agent's title, such as "Claude Code" or claude-code. */
+function toAgentName(text: string): AgentName {
+  const toKey = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '');
+  const agentName = CLIENT_NAMES.find((name) => [name, AGENTS[name].title].map(toKey).includes(toKey(text)));
+  // An unknown name is rejected together with those from --client.
+  return agentName ?? (text as AgentName);
 }
 
 async function runAgent(options: AgentOptions, context: CommandContext): Promise<void> {
@@ -118,15 +126,15 @@ export function addTo(program: Command, context: CommandContext): void {
     ['uninstall', "Remove ctx from your agents' configuration", UNINSTALL_HELP],
   ] as const) {
     const command = addCommand(agentCommand, name, description, help)
-      .addOption(
-        new Option(
-          '--client <names...>',
-          'Limit the command to these agents, whether or not they are detected',
-        ).choices(CLIENT_NAMES),
-      )
+      .argument('[agent...]', `Limit the command to these agents, detected or not: ${CLIENT_NAMES.join(', ')}`)
+      .option('--client <names...>', 'The same as naming the agents')
       .option('--dry-run', 'Only show what would change')
       .option('--json', 'Print the result as JSON');
-    command.action(() => runAgent({ ...getSubcommandOptions(agentCommand, command), [name]: true }, context));
+    command.action((agentNames: readonly string[]) => {
+      const options = getSubcommandOptions(agentCommand, command);
+      const client = [...new Set([...(options.client ?? []), ...agentNames.map(toAgentName)])];
+      return runAgent({ ...options, ...(client.length === 0 ? {} : { client }), [name]: true }, context);
+    });
   }
   const configCommand = addCommand(
     agentCommand,

@@ -9,6 +9,7 @@ import { parse as parseJson } from 'jsonc-parser';
 import { parse as parseToml } from 'smol-toml';
 import { parse as parseYaml } from 'yaml';
 import { APPROVED_COMMANDS } from '../../../core/client/agent-files/approvals';
+import { git } from '../../support/git';
 import { unpackReleasedProgram } from '../../support/released';
 import { ctx, removeTempDirs, tempDir, withSlashes } from '../../support/processes';
 import { newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
@@ -190,6 +191,15 @@ describe('ctx agent --install', () => {
     succeeded(await uninstall());
     assert.deepEqual(all(), before);
     assert.ok(!fs.existsSync(path.join(project.dir, '.codex')), 'nor an empty folder');
+  });
+
+  it('takes agents as arguments, and warns about files that Git ignores', async () => {
+    const installFor = (name: string) => project.ctx(['agent', 'install', name]);
+    assert.equal((await installFor('nonesuch')).code, 64);
+    git(project, 'init', '-q');
+    fs.writeFileSync(path.join(project.dir, '.gitignore'), '.cursor/\n');
+    assert.doesNotMatch(succeeded(await installFor('claude')).stderr, /Git ignores/);
+    assert.match(succeeded(await installFor('Cursor')).stderr, /Git ignores \.cursor\/.*\.gitignore:1/);
   });
 
   it('writes only the instructions if no agent is detected, and --client selects an undetected one', async () => {
