@@ -311,7 +311,7 @@ const HELP = `
 Copies existing documents into .context/ without changing the originals:
   Decisions    ADRs, MADRs, decision logs and arc42 chapter 9
   Conventions  AGENTS.md, CLAUDE.md and similar instruction files
-  Entry files  .context/{decisions,learnings,conventions}/*.md
+  Theme files  .context/{decisions,learnings,conventions}/*.md
 
 Without a path, ctx searches the standard locations, shows what it found and
 asks before writing. Running the import again adds new entries and updates

@@ -26,6 +26,7 @@ import {
 import { requireCurrentProject, type CommandContext } from './command-context';
 import { collectListing, resolveEntryVersions, resolveProjectName } from './entry-lookup';
 import { warnIfNeverConnected } from '../common/sync-before-read';
+import { warnAboutThemes } from '../import/unimported-themes';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -67,6 +68,7 @@ async function runList(kind: EntryKind | undefined, options: BrowseOptions, { io
   const listedEntries = kind === 'rule' ? await addProjectRules(matchingEntries, options, context) : matchingEntries;
   if (options.hub === true) await warnIfNeverConnected(requireCurrentProject(context), context.io);
   else warnAboutEntryFiles(entries, context);
+  if (options.hub !== true) await warnAboutThemes(requireCurrentProject(context), context.io);
   if (options.json === true) io.stdout(formatJsonOutput('entries', { entries: listedEntries.map(toEntryJson) }));
   else {
     io.stdout(formatEntryLines(listedEntries, types.length > 1).join(''));

@@ -8,6 +8,7 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { userHome } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
 import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
+import { listThemeFiles } from '../../core/client/project/theme-files';
 import { checkAgents } from './agent-checks';
 import { type CheckResult, type CheckResults, okResult, skippedResult, unreadableResult } from './check-result';
 import { checkConnection, checkHub, checkLocalHub, findHubToCheck } from './hub-checks';
@@ -48,11 +49,12 @@ async function runChecks(
     const projectResult = skippedResult(`no .context in ${sanitizeLine(io.cwd)} or its parents`, 'Create it: ctx init');
     return { ...machineResults, ...signInResults, project: projectResult, command: checkCommand(io) };
   }
+  const hasImports = fs.existsSync(getImportHistoryPath(paths)) || listThemeFiles(paths).length > 0;
   const projectResults = {
     project: okResult(sanitizeLine(paths.root)),
     'context files': await catchUnreadable(checkContextFiles(paths)),
     git: await catchUnreadable(checkGit(paths)),
-    ...(fs.existsSync(getImportHistoryPath(paths)) ? { imports: await catchUnreadable(checkImports(paths, io)) } : {}),
+    ...(hasImports ? { imports: await catchUnreadable(checkImports(paths, io)) } : {}),
   };
   const isConnected = connection !== undefined && !(connection instanceof HubError);
   return {

@@ -21,6 +21,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { findCtxOnPath, canWrite } from '../agent-setup/path-check';
 import { formatStaleSource } from '../../core/import/stale-source';
 import { findStaleSources } from '../import/stale-imports';
+import { describeUnimportedThemes } from '../import/unimported-themes';
 import { pluralize, sanitizeLine } from '../common/output';
 import { failedResult, type CheckResult, okResult, skippedResult, warningResult } from './check-result';
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
@@ -180,6 +181,8 @@ export async function checkGit(paths: ProjectPaths): Promise<CheckResult> {
 }
 
 export async function checkImports(paths: ProjectPaths, { signal }: ProgramIo): Promise<CheckResult> {
+  const themeWarning = await describeUnimportedThemes(paths, signal);
+  if (themeWarning !== undefined) return warningResult(themeWarning.problem, themeWarning.advice);
   const staleSources = await findStaleSources(paths, signal);
   if (staleSources.length === 0) return okResult('imported entries match their sources');
   const lines = staleSources.slice(0, MAX_PROBLEMS).map((source) => `\n${sanitizeLine(formatStaleSource(source))}`);

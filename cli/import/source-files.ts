@@ -24,6 +24,7 @@ import {
 } from '../../core/import/source-locations';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { toRelativePath } from '../../core/machine/files/relative-path';
+import { listThemeFiles } from '../../core/client/project/theme-files';
 
 interface FoundFile {
   readonly file: string;
@@ -99,12 +100,14 @@ async function findIgnoredFiles(root: string): Promise<readonly string[]> {
 }
 
 /** Finds importable files in the project's well-known locations. */
-async function findDefaultFiles({ root, files }: ProjectPaths): Promise<readonly FoundFile[]> {
+async function findDefaultFiles(paths: ProjectPaths): Promise<readonly FoundFile[]> {
+  const { root, files } = paths;
   const allFiles = await listSearchedFiles(root);
   const contextFiles = Object.values(files);
   const foundFiles: FoundFile[] = contextFiles.map((file) => ({ file, isNamed: false }));
   const candidatePaths = [
     ...contextFiles.map(getHandwrittenPath),
+    ...listThemeFiles(paths).map((name) => path.join(root, name)),
     ...allFiles
       // Importing these would make each one both a convention and a rule.
       .filter((name) => isDefaultLocation(name) && getAgentRuleFolder(name) === undefined)

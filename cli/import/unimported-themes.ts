@@ -1,0 +1,40 @@
+/** Finds entries that the original ctx has moved to theme folders, where only an import reads them. */
+import path from 'node:path';
+import { onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { pluralize } from '../../core/base/units';
+import { readImportHistory } from '../../core/client/project/import-history';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { listThemeFiles, THEME_FOLDERS } from '../../core/client/project/theme-files';
+import { formatLocalDate } from '../../core/markdown/draft';
+import { createNoticePrinter } from '../common/output';
+
+/** Describes the entries in theme files that were never imported. Later changes to a file show up as stale imports. */
+export async function describeUnimportedThemes(paths: ProjectPaths, signal: AbortSignal) {
+  const themeFiles = listThemeFiles(paths);
+  if (themeFiles.length === 0) return undefined;
+  const history = await readImportHistory(paths);
+  const importedSources = new Set([...history.values()].map(({ source }) => source));
+  const files = themeFiles
+    .filter((source) => !importedSources.has(source))
+    .map((source) => ({ source, file: path.join(paths.root, source), isNamed: false }));
+  if (files.length === 0) return undefined;
+  // The parsers are slow to load, and `ctx list` gets here in every project.
+  const [{ readSources }, { importSources }] = [await import('./read-sources'), await import('./import-sources')];
+  const options = { now: formatLocalDate(new Date()), dryRun: true, skipCommitDates: true, signal };
+  const { entries } = await importSources(paths, files, await readSources(paths, files, options), history, options);
+  const newEntries = entries.filter(({ addedEntry }) => addedEntry.added);
+  if (newEntries.length === 0) return undefined;
+  const folders = THEME_FOLDERS.filter((folder) => newEntries.some(({ source }) => source.startsWith(`${folder}/`)));
+  const [count, folderList] = [newEntries.length, new Intl.ListFormat('en-GB').format(folders)];
+  return {
+    problem: `${pluralize(count, 'entry', 'entries')} in ${folderList} won't be listed or searched until imported`,
+    advice: `Run this in the project's root: ctx import ${folders.join(' ')}`,
+  };
+}
+
+export async function warnAboutThemes(paths: ProjectPaths, io: ProgramIo): Promise<void> {
+  // An unreadable entry file is reported when the entries are loaded.
+  const warning = await describeUnimportedThemes(paths, io.signal).catch(onHubError(() => undefined));
+  if (warning !== undefined) createNoticePrinter(io)(`${warning.problem}. ${warning.advice}`);
+}
