@@ -15,7 +15,7 @@ import { type ProjectPaths } from './project-directory';
 import { findGitCommonDir, findRepositoryRoot } from '../../git/repository';
 import { buildGitEnvironment } from '../../git/environment';
 
-const ATTRIBUTES = `# git merges these files entry by entry if ctx is installed. "ctx init" in a clone sets that up.
+export const MERGE_ATTRIBUTES = `# git merges these files entry by entry if ctx is installed. "ctx init" in a clone sets that up.
 /*.md merge=ctx
 /imported.jsonl merge=union
 `;
@@ -41,7 +41,7 @@ function buildDriverCommand(script: string): string {
 export function installMergeDriver({ root, contextDir }: ProjectPaths): void {
   try {
     // Write `.gitattributes` even if there is no repository yet, so that the first commit includes the file.
-    fs.writeFileSync(path.join(contextDir, '.gitattributes'), ATTRIBUTES, { flag: 'wx' });
+    fs.writeFileSync(path.join(contextDir, '.gitattributes'), MERGE_ATTRIBUTES, { flag: 'wx' });
   } catch (error) {
     if (getErrno(error) !== 'EEXIST') return;
   }

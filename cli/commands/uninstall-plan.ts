@@ -1,0 +1,160 @@
+/** Finds what ctx added to a project, and how to remove each part. Planning changes nothing. */
+import fs from 'node:fs';
+import fsp from 'node:fs/promises';
+import path from 'node:path';
+import { HubError, onHubError } from '../../core/base/errors';
+import { getProjectSuffix, getShareSecretName } from '../../core/ci/project-slug';
+import { isGeneratedWorkflow, removeGitLabInclude } from '../../core/ci/remove-workflow';
+import { disconnect } from '../../core/client/cache/cache-lifecycle';
+import { MERGE_ATTRIBUTES } from '../../core/client/project/git-merge-driver';
+import { CONTEXT_DIR, type ProjectPaths } from '../../core/client/project/project-directory';
+import { getClientId, readConnection } from '../../core/client/state/connection-file';
+import { listGitFiles } from '../../core/git/file-history';
+import { queryGit } from '../../core/git/query';
+import { findRepositoryRoot } from '../../core/git/repository';
+import { writeFileAtomic } from '../../core/machine/files/atomic-file';
+import { rethrowFileError } from '../../core/machine/files/file-errors';
+import type { Env } from '../../core/machine/files/platform';
+import { readRegularFile } from '../../core/machine/files/regular-file';
+import { toRelativePath } from '../../core/machine/files/relative-path';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { CLIENT_NAMES } from '../../core/client/agent-files/agent-configs';
+import { applyAgentEdits } from '../../core/client/agent-files/apply-edits';
+import { removeAgentBlock } from '../../core/client/agent-files/instruction-block';
+import { createBlockTarget } from '../../core/client/agent-files/instruction-targets';
+import { AGENT_BLOCK_FILES, findConfigTargets } from '../../core/client/agent-files/target-files';
+
+export interface Removal {
+  readonly description: string;
+  readonly remove: () => Promise<unknown>;
+  /** What is left for the user to do afterward. */
+  readonly followUp?: string;
+}
+
+/** Something to remove, a sentence about something that stays, or the reason why a part couldn't be examined. */
+type PlanItem = Removal | string | HubError;
+
+export interface RemovalPlan {
+  readonly removals: readonly Removal[];
+  readonly kept: readonly string[];
+  readonly problems: readonly HubError[];
+}
+
+async function planAgentFiles({ root }: ProjectPaths, env: Env): Promise<PlanItem[]> {
+  const edit = { insert: (text: string | undefined) => text, remove: removeAgentBlock };
+  const blockTargets = AGENT_BLOCK_FILES.flatMap((name) => [
+    createBlockTarget(root, name, edit),
+    // A generated instruction file has a copy of the block from its source.
+    { readers: [], file: path.join(root, name), inProject: true, edit },
+  ]).filter(({ file }) => fs.existsSync(file));
+  const request = { root, env, isInstall: false };
+  const targets = [...findConfigTargets(CLIENT_NAMES, root, env), ...blockTargets];
+  const { changes, problems } = await applyAgentEdits(targets, { ...request, dryRun: true });
+  const items = changes.flatMap(({ target, oldText, newText, warning }): PlanItem[] => {
+    const name = target.inProject ? toRelativePath(root, target.file) : target.file;
+    const keptItems = warning === undefined ? [] : [warning];
+    if (oldText === newText) {
+      const isEdited = oldText !== undefined && target.inProject && target.config?.content !== undefined;
+      return isEdited ? [`${name} differs from what ctx writes, so it stays.`] : keptItems;
+    }
+    const remove = async (): Promise<void> => {
+      const [problem] = (await applyAgentEdits([target], { ...request, dryRun: false })).problems;
+      if (problem !== undefined) throw problem;
+    };
+    const part = blockTargets.includes(target) ? 'The ctx block' : "ctx's settings and hooks";
+    return [{ description: newText === undefined ? name : `${part} in ${name}`, remove }, ...keptItems];
+  });
+  return [...items, ...problems];
+}
+
+/** Reads a file, unless the way to it leads through a link, which a repository could use to redirect a deletion. */
+async function readOwnFile(root: string, name: string): Promise<string | undefined> {
+  const file = path.join(root, name);
+  if (!fs.existsSync(file) || fs.realpathSync(file) !== path.join(fs.realpathSync(root), name)) return undefined;
+  return (await readRegularFile(file))?.bytes.toString('utf8');
+}
+
+/** Deletes a file, along with the folders that it leaves empty. */
+async function deleteFile(root: string, name: string): Promise<void> {
+  await fsp.rm(path.join(root, name)).catch(rethrowFileError('delete', path.join(root, name)));
+  for (let dir = path.dirname(name); dir !== '.' && dir !== CONTEXT_DIR; dir = path.dirname(dir))
+    await fsp.rmdir(path.join(root, dir)).catch(() => undefined);
+}
+
+const WORKFLOW_FOLDERS = ['.github/workflows', '.gitea/workflows', '.forgejo/workflows', '.gitlab'];
+const GITLAB_PIPELINE = '.gitlab-ci.yml';
+
+async function planWorkflows({ root }: ProjectPaths): Promise<PlanItem[]> {
+  const repository = findRepositoryRoot(root);
+  if (repository === undefined) return [];
+  const folder = toRelativePath(repository, root);
+  const suffix = getProjectSuffix(folder, sha256Hex);
+  const project = { folder, name: `ctx${suffix}`, shareSecretName: getShareSecretName(suffix) };
+  const followUp = "On your Git host, delete ctx's secrets, and stop requiring its check for merges.";
+  const items: PlanItem[] = [];
+  for (const file of WORKFLOW_FOLDERS.map((workflowFolder) => `${workflowFolder}/${project.name}.yml`)) {
+    const text = await readOwnFile(repository, file);
+    if (text === undefined) continue;
+    const pipeline = file.startsWith('.gitlab/') ? ((await readOwnFile(repository, GITLAB_PIPELINE)) ?? '') : '';
+    const newPipeline = pipeline.includes(file) ? removeGitLabInclude(pipeline, file, project.name) : pipeline;
+    if (!isGeneratedWorkflow(text, project, pipeline))
+      items.push(`${file} differs from what ctx writes, so it stays. Delete it to stop the CI jobs.`);
+    // A pipeline file that isn't UTF-8 couldn't be written back unchanged.
+    else if (newPipeline === undefined || newPipeline.includes('\uFFFD'))
+      items.push(`${file} stays, because ${GITLAB_PIPELINE} depends on it. Remove its include and jobs there first.`);
+    else {
+      const remove = async (): Promise<void> => {
+        if (newPipeline !== pipeline && newPipeline === '') await deleteFile(repository, GITLAB_PIPELINE);
+        else if (newPipeline !== pipeline) await writeFileAtomic(path.join(repository, GITLAB_PIPELINE), newPipeline);
+        await deleteFile(repository, file);
+      };
+      const includeNote = newPipeline === pipeline ? '' : `, and its include in ${GITLAB_PIPELINE}`;
+      items.push({ description: `The CI workflow ${file}${includeNote}`, remove, followUp });
+    }
+  }
+  return items;
+}
+
+async function planMergeDriver({ root }: ProjectPaths): Promise<PlanItem[]> {
+  const file = `${CONTEXT_DIR}/.gitattributes`;
+  const text = (await readOwnFile(root, file))?.replaceAll('\r\n', '\n');
+  const items: PlanItem[] = [];
+  if (text === MERGE_ATTRIBUTES) items.push({ description: file, remove: () => deleteFile(root, file) });
+  else if (text?.includes('merge=ctx') === true) items.push(`${file} differs from what ctx writes, so it stays.`);
+  const repository = findRepositoryRoot(root);
+  if (repository === undefined) return items;
+  const runConfig = (...args: string[]): Promise<string> => queryGit(repository, ['config', '--local', ...args]);
+  if ((await runConfig('--get', 'merge.ctx.driver').catch(() => '')) === '') return items;
+  const isOfOtherProject = (name: string): boolean =>
+    `/${name}`.endsWith(`/${file}`) &&
+    path.join(repository, name) !== path.join(root, file) &&
+    fs.existsSync(path.join(repository, name));
+  if ((await listGitFiles(repository))?.some(isOfOtherProject) === true)
+    return [
+      ...items,
+      "The merge driver stays in Git's configuration, because another project in this repository uses it.",
+    ];
+  const remove = (): Promise<string> => runConfig('--remove-section', 'merge.ctx');
+  return [...items, { description: "The merge driver in Git's configuration (merge.ctx)", remove }];
+}
+
+async function planConnection(paths: ProjectPaths, env: Env): Promise<PlanItem[]> {
+  const remove = (): Promise<boolean> => disconnect(paths, env);
+  const connection = await readConnection(paths, env).catch(onHubError((error) => error, 'config'));
+  if (connection === undefined) return [];
+  if (connection instanceof HubError) return [{ description: 'The unusable hub connection', remove }];
+  const description = `The connection to ${connection.hub_addr}, and the copies of other projects' entries`;
+  const followUp = `Shared entries stay on the hub. An operator can revoke the token: ctx hub client revoke ${getClientId(connection)}`;
+  return [{ description, remove, followUp }];
+}
+
+export async function planRemoval(paths: ProjectPaths, env: Env): Promise<RemovalPlan> {
+  const items: PlanItem[] = [];
+  for (const planPart of [planAgentFiles, planWorkflows, planMergeDriver, planConnection])
+    items.push(...(await planPart(paths, env).catch(onHubError((error) => [error]))));
+  return {
+    removals: items.filter((item): item is Removal => typeof item !== 'string' && !(item instanceof HubError)),
+    kept: items.filter((item) => typeof item === 'string'),
+    problems: items.filter((item) => item instanceof HubError),
+  };
+}

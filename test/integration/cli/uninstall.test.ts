@@ -1,0 +1,90 @@
+/** `ctx uninstall` returns a repository to how it was, apart from its entries and rules. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { commit, git } from '../../support/git';
+import { startHub } from '../../support/hub-process';
+import { hasGit, removeTempDirs, tempDir, until } from '../../support/processes';
+import { type CliProject, connect, logOf, projectAt, succeeded } from '../../support/projects';
+import { writeFiles } from '../../support/rule-project';
+import { hasTerminal, startOnTerminal } from '../../support/terminal';
+
+const CI_SETUP = ['ci', 'setup', '--from', 'acme/ctx-hub@v1', '--host'];
+
+async function createRepository(host: string): Promise<CliProject> {
+  const project = projectAt(tempDir());
+  git(project, 'init', '-q');
+  writeFiles(project, {
+    'AGENTS.md': '# Our notes\n',
+    'CLAUDE.md': 'Be brief.\n',
+    '.claude/settings.json': '{\n  "model": "ours"\n}\n',
+    '.gitlab-ci.yml': 'build:\n  script: make\n',
+  });
+  commit(project);
+  for (const args of [
+    ['init'],
+    ['add', 'rule', 'no-console', 'Use the logger', '--globs', '*.ts'],
+    ['agent', 'install', 'Claude-Code', 'codex', 'gemini'],
+    [...CI_SETUP, host],
+  ])
+    succeeded(await project.ctx(args));
+  return project;
+}
+
+const listChanges = (project: CliProject): string => git(project, 'status', '--porcelain');
+const hasMergeDriver = (project: CliProject): boolean => git(project, 'config', '--list').includes('merge.ctx');
+
+describe('ctx uninstall', () => {
+  before(function () {
+    if (!hasGit) this.skip();
+  });
+  after(removeTempDirs);
+
+  it('removes everything but entries and rules once confirmed, and warns about pending entries', async () => {
+    const [project, hub] = [await createRepository('gitlab'), await startHub()];
+    await connect(project, hub);
+    succeeded(await project.ctx(['add', 'convention', 'Shared', '--share']));
+    await hub.stop();
+    assert.equal((await project.ctx(['add', 'convention', 'Sent later', '--share'])).code, 75);
+    const changes = listChanges(project);
+    const unconfirmed = await project.ctx(['uninstall']);
+    assert.equal(unconfirmed.code, 64);
+    assert.match(unconfirmed.stdout, /\.mcp\.json[^]*AGENTS\.md[^]*\.gitlab\/ctx\.yml[^]*merge\.ctx[^]*connection/);
+    assert.match(unconfirmed.stderr, /1 entry hasn't reached the hub[^]*--yes/);
+    succeeded(await project.ctx(['uninstall', '--dry-run', '--yes']));
+    assert.deepEqual([listChanges(project), hasMergeDriver(project)], [changes, true]);
+
+    succeeded(await project.ctx(['uninstall', '--yes']));
+    assert.deepEqual([listChanges(project), hasMergeDriver(project)], ['?? .context/\n', false]);
+    assert.match(project.read('CONVENTIONS.md') + project.read('rules/no-console.md'), /Sent later[^]*Use the logger/);
+    assert.equal((await project.ctx(['sync'])).code, 78);
+    assert.equal(logOf(hub).length, 1);
+    assert.match(succeeded(await project.ctx(['uninstall'])).stdout, /nothing to remove/);
+  });
+
+  it("keeps and names edited files, and keeps another project's merge driver", async () => {
+    const project = await createRepository('github');
+    succeeded(await project.ctx([...CI_SETUP, 'github', 'api']));
+    const editedFiles = ['.github/workflows/ctx.yml', '.claude/skills/draft-rules/SKILL.md', '.context/.gitattributes'];
+    for (const file of editedFiles) fs.appendFileSync(path.join(project.dir, file), '# Ours\n');
+    const { stderr } = succeeded(await project.ctx(['uninstall', '--yes']));
+    for (const file of editedFiles)
+      assert.ok(stderr.includes(file) && fs.existsSync(path.join(project.dir, file)), file);
+    assert.ok(hasMergeDriver(project));
+    succeeded(await projectAt(path.join(project.dir, 'api')).ctx(['uninstall', '--yes']));
+    assert.deepEqual(fs.readdirSync(path.join(project.dir, '.github/workflows')), ['ctx.yml']);
+  });
+
+  it('asks in a terminal, also after .context was deleted (needs script)', async function () {
+    if (!hasTerminal) this.skip();
+    const project = await createRepository('gitea');
+    fs.rmSync(path.join(project.dir, '.context'), { recursive: true });
+    for (const answer of ['', 'y']) {
+      const terminal = startOnTerminal(['uninstall'], { cwd: project.dir, env: project.env });
+      await until('the question', () => terminal.stdout().includes('[y/N]'));
+      terminal.type(`${answer}\r`);
+      succeeded(await terminal.finished);
+      assert.equal(listChanges(project) === '', answer === 'y', listChanges(project));
+    }
+  });
+});
