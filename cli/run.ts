@@ -18,7 +18,7 @@ const COMMAND_GROUPS: CommandGroups = {
   'Get started': ['init', 'join', 'import', 'agent', 'ci'],
   'Work with entries': ['add', 'search', 'list', 'show', 'task', 'review', 'rules', 'check'],
   Share: ['status', 'share', 'sync', 'flag', 'retract', 'open'],
-  Administer: ['connection', 'hub', 'doctor', 'completion'],
+  Administer: ['connection', 'hub', 'projects', 'doctor', 'uninstall', 'completion'],
 };
 
 const FOOTER = `
@@ -57,6 +57,8 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
     ['connection', 'status', 'share', 'publish', 'sync', 'listen', 'register'],
     () => import('./commands/connection/program'),
   ],
+  [['projects'], () => import('./commands/projects')],
+  [['uninstall'], () => import('./commands/uninstall')],
   [['doctor'], () => import('./doctor/doctor')],
   [['mcp', 'lsp'], () => import('./commands/mcp-and-lsp')],
   // Completion needs every command. An empty word list here causes all modules to be loaded.

@@ -10,23 +10,27 @@ import {
   usesRepositoryToken,
   wasConnectedWithAnotherKey,
 } from '../../core/client/state/connection-file';
-import { ERROR_CODE_INFO } from '../../core/base/errors';
+import { requireProjectName } from '../../core/client/project/project-name';
+import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import type { Program, ProgramIo } from '../../core/base/program-io';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { formatEntryLines } from '../common/entry-output';
 import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { collectEntries } from './entry-lookup';
+import { warnAboutThemes } from '../import/unimported-themes';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 
 interface InitFlags extends JsonFlag {
   readonly share?: boolean;
+  readonly project?: string;
   readonly oneFilePerEntry?: boolean;
 }
 
 /** Connects the project to this machine's hub, starting a local hub if there is none. @returns the exit code */
-async function connectToHub(run: Program, io: ProgramIo): Promise<number> {
-  const register = (commandIo: ProgramIo): Promise<number> => run(['register', '--no-input'], commandIo);
+async function connectToHub(run: Program, io: ProgramIo, project: string | undefined): Promise<number> {
+  const args = ['register', '--no-input', ...(project === undefined ? [] : ['--project', project])];
+  const register = (commandIo: ProgramIo): Promise<number> => run(args, commandIo);
   let errorOutput = '';
   const exitCode = await register({ ...io, stderr: (text) => void (errorOutput += text) });
   if (exitCode !== ERROR_CODE_INFO.usage.exit) {
@@ -56,6 +60,9 @@ const ONE_FILE_NOTE =
   'Your teammates and CI jobs need ctx 0.2.0 or later to read the new files.';
 
 async function runInit(folder: string | undefined, flags: InitFlags, { io, exit, run }: CommandContext): Promise<void> {
+  if (flags.project !== undefined && flags.share !== true) throw new HubError('usage', '--project needs --share.');
+  // Check the name first, because a usage error from registering is taken to mean that there is no hub yet.
+  const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
   const requestedPaths =
     folder === undefined ? findProject(io.cwd, userHome(io.env)) : projectPaths(path.resolve(io.cwd, folder));
   const paths = requestedPaths ?? projectPaths(chooseProjectRoot(io.cwd));
@@ -70,6 +77,7 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   const advice = flags.oneFilePerEntry === true ? ONE_FILE_NOTE : await suggestOneFilePerEntry(paths);
   if (flags.json !== true && advice !== undefined) io.stderr(`${advice}\n`);
   await warnIfIgnored(paths, Object.values(paths.files), io);
+  await warnAboutThemes(paths, io);
   if (flags.json !== true) await (await import('../import/guideline-advice')).printGuidelineAdvice(paths.root, io);
   const stdout = flags.json === true ? io.stderr : io.stdout;
   if (flags.share !== true) return;
@@ -83,7 +91,7 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   if (await wasConnectedWithAnotherKey(paths, io.env))
     io.stderr(`ctx: warning: this project needs a new connection. ${LOST_KEY_REASON}.\n`);
   const projectIo = { ...io, stdout, cwd: paths.root };
-  exit.code = await connectToHub(run, projectIo);
+  exit.code = await connectToHub(run, projectIo, project);
   if (exit.code === 0) await printNewestEntries(projectIo);
 }
 
@@ -93,6 +101,10 @@ export function addTo(program: Command, context: CommandContext): void {
   addCommand(program, 'init', 'Set up .context/ in this project', help)
     .argument('[folder]', 'Project directory, for repositories with several projects (default: the repository root)')
     .option('--share', 'Also connect to a hub, starting a local one if needed')
+    .option(
+      '--project <name>',
+      "With --share, the project's name (default: from .context/project.yml, or the folder's name)",
+    )
     .option('--one-file-per-entry', "Write each new entry to its own file, so that pull requests don't conflict")
     .option('--json', 'Print the result as JSON')
     .option('--no-input', 'Ignored, because this command never prompts')

@@ -16,6 +16,11 @@ export async function findMainRemote(cwd: string): Promise<string | undefined> {
   return USUAL_REMOTES.find((name) => remotes.includes(name)) ?? remotes[0];
 }
 
+export async function readMainRemoteUrl(cwd: string): Promise<string | undefined> {
+  const remote = await findMainRemote(cwd);
+  return remote === undefined ? undefined : tryGit(cwd, ['remote', 'get-url', '--', remote]);
+}
+
 /** @returns undefined if the repository doesn't show which branch is the default, as in a single-branch clone */
 export async function findDefaultBranch(cwd: string): Promise<DefaultBranch | undefined> {
   const [refLines, remote, configuredName] = await Promise.all([

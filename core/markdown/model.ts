@@ -96,6 +96,7 @@ const hashId = (scheme: string, parts: readonly string[], sha256: Sha256): strin
   scheme + sha256('hex', parts.join('\n')).slice(0, 32);
 
 export const isDerivedId = (id: string): boolean => /^h1-[0-9a-f]{32}$/.test(id);
+export const isRevisionId = (id: string): boolean => /^r1-[0-9a-f]{32}$/.test(id);
 
 /**
  * Derives the ID of an entry that has no `ctx:id` comment. The same file yields the same ID on every machine

@@ -2,6 +2,9 @@
 import * as vscode from 'vscode';
 import { buildFolderClientName, getDefaultNames, requireConnection } from '../../core/client/state/connection-file';
 import { findOrphanedOutboxes } from '../../core/client/setup/moved-project';
+import { getDefaultProjectName } from '../../core/client/project/project-directory';
+import { readProjectFile } from '../../core/client/project/project-file';
+import { ProjectChoiceError } from '../../core/client/setup/choose-project';
 import { describeInvitation, joinWithInvitation } from '../../core/client/setup/join';
 import { type JoinedHub, readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { Outbox } from '../../core/client/outbox/outbox';
@@ -29,12 +32,31 @@ import { listAddresses } from '../../core/client/transport/address-failover';
 
 const { env } = process;
 
-type Register = (name?: string) => Promise<RegistrationResult>;
+type Register = (options: Pick<Registration, 'project' | 'onNotice'>) => Promise<RegistrationResult>;
+
+/** @returns undefined if the user canceled */
+async function askWhichProject({ problem, recordedName, newName }: ProjectChoiceError): Promise<string | undefined> {
+  const items = [
+    { label: recordedName, description: 'The same project, in a renamed repository or another clone' },
+    { label: newName, description: 'A new project, such as a fork or a copy of a template' },
+  ];
+  const options = { title: 'Connect to a Hub', placeHolder: problem, ignoreFocusOut: true };
+  return (await vscode.window.showQuickPick(items, options))?.label;
+}
 
 /** @param customName overrides the default project name */
 async function connect(app: App, project: Project, registerAs: Register, customName?: string): Promise<void> {
   await ensureContextFolder(project);
-  const { connection, taken } = await registerAs(customName);
+  const onNotice = (message: string): void => void queueNotification(() => showInfo(toMessageText(message)));
+  const result = await registerAs({ project: customName, onNotice }).catch((error: unknown) => {
+    if (error instanceof ProjectChoiceError) return error;
+    throw error;
+  });
+  if (result instanceof ProjectChoiceError) {
+    const chosenName = await askWhichProject(result);
+    return chosenName === undefined ? undefined : connect(app, project, registerAs, chosenName);
+  }
+  const { connection, taken } = result;
   const { hub_addr: address, project: name, hub_id: hubId } = connection;
   const previousConnection = project.connection;
   await app.sharing.trustHub(project, address);
@@ -57,16 +79,16 @@ async function connect(app: App, project: Project, registerAs: Register, customN
 }
 
 const connectWithAdminToken = (app: App, project: Project, registration: Registration): Promise<void> =>
-  connect(app, project, (name = registration.project) =>
-    registerWithAdminToken(project.paths, env, { ...registration, project: name }),
+  connect(
+    app,
+    project,
+    (options) => registerWithAdminToken(project.paths, env, { ...registration, ...options }),
+    registration.project,
   );
 
 /** Connects a project using this machine's existing hub credentials, so no token prompt is needed. */
 const connectToJoinedHub = (app: App, project: Project, hub: JoinedHub): Promise<void> =>
-  connect(app, project, async (customName) => {
-    const name = customName ?? (await getConnectionNames(project)).project;
-    return registerWithJoinedHub(project.paths, env, hub, { project: name });
-  });
+  connect(app, project, (options) => registerWithJoinedHub(project.paths, env, hub, options));
 
 /**
  * Joins a hub after confirming its address with the user, because anyone can craft an invite link.
@@ -114,12 +136,12 @@ async function offerOrphanedEntries(project: Project, origin: string): Promise<v
   project.syncNow();
 }
 
-/** The default project and client names for a connection. */
+/** The default client names for a connection. */
 async function getConnectionNames({ paths }: Project): Promise<Omit<Registration, 'address' | 'adminToken'>> {
   const [previous, defaults] = [await readPreviousConnection(paths, env), await getDefaultNames(paths, env)];
-  const { project, client } = previous ?? defaults;
+  const { client } = previous ?? defaults;
   const formerClient = previous === undefined ? defaults.accountClient : undefined;
-  return { project, client, formerClient, fallbackClient: buildFolderClientName(client, paths) };
+  return { client, formerClient, fallbackClient: buildFolderClientName(client, paths) };
 }
 
 export async function connectToLocalHub(app: App, project: Project): Promise<void> {
@@ -208,9 +230,13 @@ export async function connectToRemoteHub(app: App, project: Project): Promise<vo
   if (hub !== undefined) return connectToJoinedHub(app, project, hub);
   if (address === '') return;
   const names = await getConnectionNames(project);
+  const defaultName =
+    project.connection?.project ??
+    (await readProjectFile(project.paths).catch(() => undefined))?.name ??
+    getDefaultProjectName(project.paths.root);
   const name = await promptStep(2, {
     prompt: 'Enter the project name that other users will see',
-    value: names.project,
+    value: defaultName,
     validateInput: (text) =>
       isProjectName(text.trim())
         ? undefined

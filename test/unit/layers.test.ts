@@ -24,6 +24,7 @@ const RULES: readonly Rule[] = [
   { folder: 'core/machine', packages: /^(node:|zod$|uuid$|pino$|openid-client$)/ },
   { folder: 'core/git', packages: /^node:/ },
   { folder: 'core/client/agent-files', packages: /^(node:|zod$|jsonc-parser$|smol-toml$)/ },
+  { folder: 'core/client/project', packages: /^(node:|zod$|uuid$|yaml$)/ },
   { folder: 'core/client', packages: /^(node:|ws$|zod$|uuid$|openid-client$)/ },
   { folder: 'core/command-line', packages: /^(commander|csv-parse\/sync)$/, forbidden: IMPURE },
   { folder: 'core/search', packages: /^(stemmer$|@orama\/stemmers\/)/, forbidden: IMPURE },

@@ -11,14 +11,14 @@ import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { findJoinedHub } from '../../../core/client/state/joined-hubs';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { findMainWorktreeRoot } from '../../../core/git/repository';
-import { normalizeProjectName } from '../../../core/client/project/project-name';
+import { requireProjectName } from '../../../core/client/project/project-name';
 import {
   readPreviousConnection,
   registerWithAdminToken as registerProject,
   type RegistrationResult,
   registerWithJoinedHub,
 } from '../../../core/client/setup/registration';
-import { isClientName, isProjectName } from '../../../core/entry/entry';
+import { isClientName } from '../../../core/entry/entry';
 import { HubError } from '../../../core/base/errors';
 import { isLoopbackHost, parseHubAddress } from '../../../core/protocol/hub-address';
 import { readSmallFile } from '../../../core/machine/files/regular-file';
@@ -27,7 +27,7 @@ import { findLocalHub, localAddress, defaultDataDir } from '../../../core/machin
 import { promptSecret } from '../../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { requireToken } from '../../../core/protocol/token';
-import { addCommand, printResult, createNoticePrinter, pluralize } from '../../common/output';
+import { addCommand, printResult, createNoticePrinter, pluralize, sanitizeLine } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { type SubscriptionFlags, parseSubscriptionFlags, addSubscriptionFlags } from './subscription';
 
@@ -41,11 +41,7 @@ interface RegisterFlags extends SubscriptionFlags {
   readonly input: boolean;
 }
 
-function checkNames(project: string, client: string): void {
-  if (!isProjectName(project)) {
-    const advice = 'Use up to 64 characters of a-z 0-9 . _ - and begin with a letter or digit.';
-    throw new HubError('usage', `"${project}" is not a valid project name. ${advice}`);
-  }
+function checkClientName(client: string): void {
   if (!isClientName(client)) {
     const advice = 'Use a-z 0-9 . _ @ - and begin with a letter or digit, such as ada@laptop.';
     throw new HubError('usage', `"${client}" is not a valid client name. ${advice}`);
@@ -143,10 +139,11 @@ async function runRegister(
   const knownConnection =
     previousConnection ?? (await readPreviousConnection(projectPaths(findMainWorktreeRoot(paths.root)), env));
   const defaultNames = await getDefaultNames(paths, env);
-  const project = normalizeProjectName(flags.project ?? previousConnection?.project ?? defaultNames.project);
+  const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
   const client = flags.client ?? previousConnection?.client ?? defaultNames.client;
-  checkNames(project, client);
-  const registrationOptions = { project, subscription: parseSubscriptionFlags(flags), signal };
+  checkClientName(client);
+  const onNotice = (message: string): void => io.stderr(`ctx: ${sanitizeLine(message)}\n`);
+  const registrationOptions = { project, subscription: parseSubscriptionFlags(flags), signal, onNotice };
   const adminToken = await readAdminToken(flags, stdinArgument, io);
   const joinedHub = adminToken === undefined ? await findJoinedHub(env, address, knownConnection?.hub_addr) : undefined;
   if (joinedHub !== undefined && flags.client !== undefined) {
@@ -178,7 +175,7 @@ async function runRegister(
     : registerWithJoinedHub(paths, env, joinedHub, registrationOptions));
   printRegistration(result, flags, io);
   // A rebuilt container has a new key, but entries signed with the old key may still be pending.
-  for (const { file, entries } of await findOrphanedOutboxes(ensureHubFolder(paths, env), project)) {
+  for (const { file, entries } of await findOrphanedOutboxes(ensureHubFolder(paths, env), result.connection.project)) {
     const pendingNotice = `${pluralize(entries.length, 'entry is', 'entries are')} pending in ${file}, which belongs to another user or a previous connection`;
     createNoticePrinter(io)(`${pendingNotice}. To send them: ctx share --from ${file} (add --dry-run to preview).`);
   }
@@ -219,7 +216,8 @@ function printRegistration(
 
 const HELP = `
 You don't need an address or token after "ctx join", or on the hub's own
-machine. It's safe to run this command again.
+machine. It's safe to run this command again. Another --project name starts a
+second project: it doesn't rename this one.
 
 Examples:
   $ ctx connection register
@@ -233,7 +231,10 @@ export function addRegisterCommand(parentCommand: Command, context: CommandConte
   const command = addCommand(parentCommand, 'register', 'Connect this project to a hub', HELP)
     .argument('[address]', 'Hub address, as host or host:port')
     .argument('[-]', 'Read the admin token from standard input')
-    .option('--project <name>', "Project name shown to other users (default: the repository's directory name)")
+    .option(
+      '--project <name>',
+      "Project name shown to other users (default: from .context/project.yml, or the folder's name)",
+    )
     .option('--client <name>', 'Name for this user and machine (default: user@host)')
     .option(
       '--token <token>',

@@ -237,6 +237,11 @@ export class Outbox {
     });
   }
 
+  /** Records entries that were retracted under the project's previous name. */
+  async recordRetracted(records: readonly SharedRecord[]): Promise<void> {
+    if (records.length > 0) await this.withOutboxLock(() => this.folder.ledger.append(records));
+  }
+
   /** Erases retracted text. Also erases any newer, unshared versions that were written before the retraction. */
   eraseText(ids: readonly string[], untilMs?: number): Promise<void> {
     return this.withOutboxLock(async ({ pendingById }) => {

@@ -1,9 +1,10 @@
 /** Derives the name that the hub knows a project by. */
 import path from 'node:path';
 import { isProjectName, sanitizeName, toProjectName } from '../../entry/entry';
+import { HubError } from '../../base/errors';
 import { MAX_PROJECT_LENGTH } from '../../base/limits';
 import { readFolderPrefix } from '../../git/file-history';
-import { queryGit } from '../../git/query';
+import { readMainRemoteUrl } from '../../git/default-branch';
 import { findMainWorktreeRoot } from '../../git/repository';
 import { getDefaultProjectName, transliterate } from './project-directory';
 
@@ -24,7 +25,15 @@ export async function suggestProjectName(root: string, takenName: string): Promi
   // In a monorepo, use the repository's name as the prefix.
   if (prefix !== '')
     return toProjectName(`${getDefaultProjectName(path.join(mainRoot, path.relative(prefix, '')))}-${takenName}`);
-  const remoteUrl = (await queryGit(root, ['config', '--get', 'remote.origin.url']).catch(() => '')).trim();
+  const remoteUrl = (await readMainRemoteUrl(root)) ?? '';
   const owner = remoteUrl.match(/[^/:\\]+/g)?.at(-2);
   return toProjectName(`${owner ?? getDefaultProjectName(path.dirname(mainRoot))}-${takenName}`);
+}
+
+/** Like {@link normalizeProjectName}. @throws HubError `usage` if the result isn't a valid name */
+export function requireProjectName(text: string): string {
+  const name = normalizeProjectName(text);
+  if (isProjectName(name)) return name;
+  const advice = 'Use up to 64 characters of a-z 0-9 . _ - and begin with a letter or digit.';
+  throw new HubError('usage', `"${name}" is not a valid project name. ${advice}`);
 }

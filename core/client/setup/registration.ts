@@ -22,11 +22,22 @@ import type { JoinedHub } from '../state/joined-hubs';
 import type { ProjectPaths } from '../project/project-directory';
 import { readRepositoryId } from '../../git/file-history';
 import { suggestProjectName } from '../project/project-name';
-import { archiveLedger } from '../outbox/share-ledger';
+import { archiveLedger, type SharedRecord } from '../outbox/share-ledger';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { pluralize } from '../../base/units';
+import { readVersions } from '../outbox/entry-versions';
+import { Outbox } from '../outbox/outbox';
+import { openProjectSession } from '../transport/address-failover';
+import { carryRetractions, readProjectIds } from './carry-retractions';
+import { chooseProject, type ProjectChoice, recordChoice } from './choose-project';
+import { type FindProjectUse, findUseByClients, findUseByEntries } from './project-use';
 import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/token';
 
 interface RegistrationOptions {
-  readonly project: string;
+  /** The name that the user chose. For the default, see {@link chooseProject}. */
+  readonly project?: string | undefined;
+  /** Receives messages for the user about the project's name. */
+  readonly onNotice?: ((message: string) => void) | undefined;
   /** Changes to the subscription. Setting a field to `undefined` removes that filter. */
   readonly subscription?: Subscription;
   readonly signal?: AbortSignal | undefined;
@@ -67,6 +78,7 @@ export interface RegistrationResult {
 
 /** A token that the hub has issued for the project. */
 interface IssuedToken extends Awaited<ReturnType<HubSession['register']>> {
+  readonly choice: ProjectChoice;
   readonly client: string;
   readonly address: string;
   readonly peers: readonly string[];
@@ -99,6 +111,34 @@ async function verifyToken({ address, token, trust }: IssuedToken, signal: Abort
 export const readPreviousConnection = (paths: ProjectPaths, env: Env): Promise<Connection | undefined> =>
   readConnection(paths, env).catch(onHubError(() => undefined, 'config'));
 
+/** Carries retractions over from the former project. @returns records for the new ledger */
+async function protectRetractedText(
+  paths: ProjectPaths,
+  env: Env,
+  { address, token, trust, choice: { name, formerName } }: IssuedToken,
+  previousConnection: Connection | undefined,
+  signal: AbortSignal | undefined,
+): Promise<readonly SharedRecord[]> {
+  if (formerName === undefined) return [];
+  const versions = await readVersions(ensureHubFolder(paths, env));
+  return withSession(openSession({ address, token, trust, signal }), async (session) => {
+    // With read limits, only the former project's own token can read it.
+    const formerIds =
+      previousConnection &&
+      (await withSession(openProjectSession({ paths, env }, previousConnection, REQUEST_TIMEOUT_MS, signal), (former) =>
+        readProjectIds(former, formerName),
+      ).catch(onHubError(() => undefined)));
+    const former = { ...(formerIds ?? (await readProjectIds(session, formerName))), name: formerName, versions };
+    return carryRetractions(session, paths, former, name, signal);
+  });
+}
+
+interface TokenRequest {
+  readonly previousConnection: Connection | undefined;
+  readonly repository: string | undefined;
+  readonly choose: (findUse: FindProjectUse) => Promise<ProjectChoice>;
+}
+
 /**
  * Saves a new connection with the previous subscription plus any changes. Archives the ledger if the hub or project
  * name has changed.
@@ -106,16 +146,29 @@ export const readPreviousConnection = (paths: ProjectPaths, env: Env): Promise<C
 async function saveRegistration(
   paths: ProjectPaths,
   env: Env,
-  { project, subscription, signal }: RegistrationOptions,
-  issueToken: (previousConnection: Connection | undefined, repository: string | undefined) => Promise<IssuedToken>,
+  { project: requestedName, subscription, signal, onNotice }: RegistrationOptions,
+  issueToken: (request: TokenRequest) => Promise<IssuedToken>,
 ): Promise<RegistrationResult> {
   const previousConnection = await readPreviousConnection(paths, env);
   // Issuing a token revokes this folder's previous token and adds a client on the hub, so first check that the new
   // token can be saved.
   if (previousConnection === undefined) await checkConnectionWritable(paths, env);
   else await writeConnection(paths, env, previousConnection);
-  const issuedToken = await issueToken(previousConnection, await readRepositoryId(paths.root));
+  const notify = (message: string | undefined): void => (message === undefined ? undefined : onNotice?.(message));
+  const choose = async (findUse: FindProjectUse): Promise<ProjectChoice> => {
+    const choice = await chooseProject({
+      paths,
+      env,
+      requestedName,
+      connectedName: previousConnection?.project,
+      findUse,
+    });
+    notify(choice.notice);
+    return choice;
+  };
+  const issuedToken = await issueToken({ previousConnection, repository: await readRepositoryId(paths.root), choose });
   const {
+    choice: { name: project, formerName },
     token,
     hub,
     client,
@@ -132,6 +185,7 @@ async function saveRegistration(
     previousConnection.client === client;
   const hello = await verifyToken(issuedToken, signal);
   if (previousConnection?.hub_id !== hub) await startReadMarks(env, hello);
+  const retractedRecords = await protectRetractedText(paths, env, issuedToken, previousConnection, signal);
   const isDifferentTarget =
     previousConnection !== undefined && (previousConnection.hub_id !== hub || previousConnection.project !== project);
   if (isDifferentTarget) archiveLedger(ensureHubFolder(paths, env), previousConnection);
@@ -150,7 +204,15 @@ async function saveRegistration(
     admin_token_file: issuedToken.adminTokenFile,
     ...(sharingUsers === undefined ? {} : { sharing: sharingUsers }),
   };
+  await new Outbox(ensureHubFolder(paths, env)).recordRetracted(retractedRecords);
   await replaceConnection(paths, env, previousConnection, connection);
+  if (retractedRecords.length > 0) {
+    const subject = pluralize(retractedRecords.length, 'entry that was', 'entries that were');
+    notify(
+      `${subject} retracted in ${formerName} won't be shared in ${project}. To share a rewritten one: ctx share --id <id> --replace`,
+    );
+  }
+  notify(await recordChoice(paths, issuedToken.choice));
   const nameConflict =
     otherRepositoryUsers.length === 0
       ? undefined
@@ -186,15 +248,18 @@ export function registerWithAdminToken(
   env: Env,
   registration: Registration,
 ): Promise<RegistrationResult> {
-  const { address, adminToken, adminTokenFile, project, signal, peers = [] } = registration;
+  const { address, adminToken, adminTokenFile, signal, peers = [] } = registration;
   const { trust = CERTIFICATE_AUTHORITY } = splitTrust(adminToken);
-  return saveRegistration(paths, env, registration, (previousConnection, repository) =>
+  return saveRegistration(paths, env, registration, ({ previousConnection, repository, choose }) =>
     withSession(openSession({ address, token: adminToken, trust, signal }), async (session) => {
       if (session.hello.identity.kind !== 'admin') {
         const problem = "That is a project token, not the hub's admin token";
         throw new HubError('forbidden', `${problem}. Ask the hub's operator for the admin token.`);
       }
-      const clients = (await session.listClients()).filter((clientInfo) => clientInfo.project === project);
+      const allClients = await session.listClients();
+      const choice = await choose((name) => Promise.resolve(findUseByClients(allClients, name, registration.client)));
+      const project = choice.name;
+      const clients = allClients.filter((clientInfo) => clientInfo.project === project);
       const clientNames = clients.map((clientInfo) => clientInfo.client);
       const { client, fallbackClient } = chooseClientNames(paths, registration, clientNames);
       const isNameTaken = clients.some(
@@ -205,7 +270,7 @@ export function registerWithAdminToken(
       const clientName = fallbackName ?? client;
       const issuedToken = await session.register(project, { client: clientName, repository });
       const wasRegistered = isNameTaken && fallbackName === undefined;
-      return { ...issuedToken, client: clientName, address, peers, trust, wasRegistered, adminTokenFile };
+      return { ...issuedToken, choice, client: clientName, address, peers, trust, wasRegistered, adminTokenFile };
     }),
   );
 }
@@ -217,14 +282,16 @@ export function registerWithJoinedHub(
   hub: JoinedHub,
   options: RegistrationOptions,
 ): Promise<RegistrationResult> {
-  const { project, signal } = options;
+  const { signal } = options;
   const { client, trust, addresses: peers } = hub;
-  return saveRegistration(paths, env, options, (previousConnection, repository) =>
+  return saveRegistration(paths, env, options, ({ previousConnection, repository, choose }) =>
     withSession(openJoinedSession(hub, { env, signal }), async (session) => {
+      const choice = await choose((name) => findUseByEntries(session, paths, name, client));
+      const project = choice.name;
       const isSameProject = previousConnection?.hub_id === hub.hub_id && previousConnection.project === project;
       const previousClient = isSameProject ? { client_id: getClientId(previousConnection) } : {};
       const issuedToken = await session.register(project, { ...previousClient, repository });
-      return { ...issuedToken, client, address: session.address, peers, trust, wasRegistered: false };
+      return { ...issuedToken, choice, client, address: session.address, peers, trust, wasRegistered: false };
     }),
   );
 }

@@ -27,7 +27,7 @@ import {
 import { readJoinedHubs } from './joined-hubs';
 import { getDefaultClientName } from '../project/client-name';
 import { readGitUserName } from '../../git/query';
-import { getDefaultProjectName, type ProjectPaths, projectPaths } from '../project/project-directory';
+import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
 import { findMainWorktreeRoot } from '../../git/repository';
 import { readUserKey } from './signed-file';
 
@@ -103,27 +103,23 @@ export function buildFolderClientName(client: string, { root }: ProjectPaths): s
 }
 
 interface DefaultNames {
-  readonly project: string;
   readonly client: string;
   /** The client name from the operating system account, which earlier versions used by default. */
   readonly accountClient: string;
 }
 
 /**
- * Returns the default names for a first registration. A worktree uses its main checkout's project name but its own
- * client name, so that both tokens stay valid.
+ * Returns the default client names for a first registration. A worktree has its own client name, so that its main
+ * checkout's token stays valid.
  */
 export async function getDefaultNames(paths: ProjectPaths, env: Env): Promise<DefaultNames> {
-  const mainRoot = findMainWorktreeRoot(paths.root);
-  const isWorktree = mainRoot !== paths.root;
+  const isWorktree = findMainWorktreeRoot(paths.root) !== paths.root;
   const buildClientName = (gitName?: string): string => {
     const client = getDefaultClientName(env, undefined, gitName);
     const worktreeClient = `${client}.${toProjectName(path.basename(paths.root))}`;
     return isWorktree && isClientName(worktreeClient) ? worktreeClient : client;
   };
-  const connection = isWorktree ? await readConnection(projectPaths(mainRoot), env).catch(() => undefined) : undefined;
-  const project = connection?.project ?? getDefaultProjectName(mainRoot);
-  return { project, client: buildClientName(await readGitUserName(paths.root, env)), accountClient: buildClientName() };
+  return { client: buildClientName(await readGitUserName(paths.root, env)), accountClient: buildClientName() };
 }
 
 /**

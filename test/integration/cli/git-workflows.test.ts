@@ -156,7 +156,7 @@ describe('everyday Git workflows', () => {
 
   it('renamed fork: identical entries are listed once, and each project edits its own', async () => {
     const fork = clone(shop, { name: `fork-${number}` });
-    await connect(fork, hub, ['--client', `eve@${number}`]);
+    await connect(fork, hub, ['--client', `eve@${number}`, '--project', `fork-${number}`]);
     assert.deepEqual(titles(await listed(fork, 'convention')), ['Ports start at 7000', 'Retry three times']);
     const id = logOf(hub).findLast(({ content }) => content === 'Retry three times')?.id ?? '?';
     succeeded(await fork.ctx(['connection', 'publish', '--id', id]));

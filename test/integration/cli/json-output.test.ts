@@ -172,6 +172,8 @@ const ROWS: Readonly<Record<string, Row>> = {
   'review confirm': { kind: 'reviewed', run: inProject('review', 'confirm', 'of-their-own'), wrong: ['nothing'] },
   'review retire': { kind: 'reviewed', run: inProject('review', 'retire', 'of-their-own'), wrong: ['nothing'] },
   agent: { kind: 'agent_packet', run: inProject('agent', '--include-hub') },
+  projects: { kind: 'projects', run: inProject('projects') },
+  uninstall: { kind: 'uninstalled', run: inProject('uninstall', '--dry-run'), wrong: ['surplus'] },
   doctor: { kind: 'doctor', run: inProject('doctor'), reportsFailure: true },
   'agent install': { kind: 'agent_setup', run: inProject('agent', 'install', '--client', 'cursor') },
   // The output of this command is checked in help-and-completion.test.ts.

@@ -1,0 +1,122 @@
+/**
+ * Keeps retracted text from being shared under a project's new name. The text is still in the project's files or their
+ * history, where it would look like an entry that was never shared. So each retracted ID is taken in the new project by
+ * a placeholder, which is retracted too. That way every clone and CI job learns of it, whatever its version of ctx.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import { HubError } from '../../base/errors';
+import { isAdoptionEntry } from '../../entry/adoption-id';
+import { type EntryType, isMark } from '../../entry/entry';
+import { getRuleEntryId } from '../../entry/rule-id';
+import { sha256, sha256Hex } from '../../machine/files/sha256';
+import { deriveRevisionId, isDerivedId, isRevisionId } from '../../markdown/model';
+import { getSharedContent } from '../../markdown/parse';
+import { fromWireError } from '../../protocol/responses';
+import { createPlaceholder, PLACEHOLDER_TEXT } from '../outbox/retraction-placeholder';
+import { type VersionIndex, wasRetracted } from '../outbox/entry-versions';
+import { createWithheldRecord, type SharedRecord } from '../outbox/share-ledger';
+import { getLocalId, readLocalEntries } from '../project/local-entries';
+import type { ProjectPaths } from '../project/project-directory';
+import type { HubSession } from '../transport/hub-session';
+import { readSyncPages } from '../transport/sync-pages';
+
+export interface ProjectIds {
+  /** The IDs of the readable entries, and of the versions that they supersede. */
+  readonly readableIds: ReadonlySet<string>;
+  readonly retractedTypes: ReadonlyMap<string, EntryType>;
+}
+
+export async function readProjectIds(session: HubSession, project: string): Promise<ProjectIds> {
+  const readableIds = new Set<string>();
+  const retractedTypes = new Map<string, EntryType>();
+  for await (const { entries } of readSyncPages(session, { origins: [project] })) {
+    // Whatever the filter, the hub also sends other projects' marks, and the entries of the token's own project.
+    for (const { id, origin, supersedes = id, content, mark } of entries) {
+      if (isMark(mark)) {
+        const ids = mark.kind === 'redacted' && mark.origin === project ? mark.ids : [];
+        for (const retractedId of ids) retractedTypes.set(retractedId, mark.type);
+      } else if (origin === project && content.trim() !== '' && content !== PLACEHOLDER_TEXT) {
+        readableIds.add(id).add(supersedes);
+      }
+    }
+  }
+  return { readableIds, retractedTypes };
+}
+
+interface FormerProject extends ProjectIds {
+  readonly name: string;
+  /** What this folder knows about the former project's entries. Empty in a fresh clone. */
+  readonly versions: VersionIndex;
+}
+
+/** Lists the retracted entries by the ID that they would be shared with in the new project. */
+async function listRetractedRecords(paths: ProjectPaths, former: FormerProject, project: string) {
+  const records = new Map<string, SharedRecord>();
+  const addRecord = (id: string, type: EntryType, formerId = id): void => {
+    // Only a machine that had the text knows its hash, which tells the retracted text from a rewritten one.
+    const { sha256: hash = '' } = former.versions.get(formerId)?.findLast(({ redacted }) => redacted === true) ?? {};
+    records.set(id, { ...createWithheldRecord(id), type, sha256: hash });
+  };
+  for (const [id, type] of former.retractedTypes) {
+    if (!isDerivedId(id) && !isRevisionId(id) && !isAdoptionEntry({ id })) addRecord(getRuleEntryId(id) ?? id, type);
+  }
+  for (const { entry, id } of await readLocalEntries(paths, former.name)) {
+    const content = getSharedContent(entry);
+    const isRetractedEdit = (supersedes: string): boolean =>
+      former.retractedTypes.has(deriveRevisionId({ supersedes, type: entry.type, content }, sha256));
+    const isRetracted =
+      former.retractedTypes.has(id) ||
+      isRetractedEdit(id) ||
+      wasRetracted(former.versions.get(id) ?? [], sha256Hex(content));
+    if (isRetracted) addRecord(getLocalId(entry, project), entry.type, id);
+  }
+  return [...records.values()];
+}
+
+const MAX_RATE_LIMIT_PAUSES = 10;
+
+async function waitOutRateLimit<T>(request: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  for (let pauseCount = 0; ; pauseCount++) {
+    try {
+      return await request();
+    } catch (error) {
+      const isRateLimit = error instanceof HubError && error.code === 'rate_limited';
+      if (!isRateLimit || pauseCount === MAX_RATE_LIMIT_PAUSES) throw error;
+      await delay(error.retryAfterMs ?? 1_000, undefined, { signal });
+    }
+  }
+}
+
+/**
+ * Retracts in the new project what was retracted in the former one. It is safe to repeat after a failure.
+ * @param session a session of the new project
+ * @returns records for the new project's ledger
+ */
+export async function carryRetractions(
+  session: HubSession,
+  paths: ProjectPaths,
+  former: FormerProject,
+  project: string,
+  signal: AbortSignal | undefined,
+): Promise<readonly SharedRecord[]> {
+  const allRecords = await listRetractedRecords(paths, former, project);
+  if (allRecords.length === 0) return [];
+  const { readableIds, retractedTypes } = await readProjectIds(session, project);
+  // The new project may be an existing one, whose entries must stay as they are.
+  const records = allRecords.filter(({ id }) => !readableIds.has(id));
+  // A reader can't publish a placeholder, but can't share the text either.
+  const { identity } = session.hello;
+  if (identity.kind === 'client' && identity.role === 'reader') return records;
+  for (const { id, type } of records.filter((record) => !retractedTypes.has(record.id))) {
+    await waitOutRateLimit(async () => {
+      const [result] = await session.publish([createPlaceholder(id, type)]);
+      if (result !== undefined && 'error' in result) {
+        // A hidden entry has the ID, which protects it just as well.
+        if (result.error.code === 'id_conflict') return;
+        throw fromWireError(result.error);
+      }
+      await session.mark({ mark: 'redacted', reason: '', of: { origin: project, id } });
+    }, signal);
+  }
+  return records;
+}

@@ -1,0 +1,167 @@
+/** Decides which project on the hub a folder connects to, and records the name for other clones. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError, onHubError } from '../../base/errors';
+import { isProjectName } from '../../entry/entry';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { findMainWorktreeRoot } from '../../git/repository';
+import type { Env } from '../../machine/files/platform';
+import { getDefaultProjectName, type ProjectPaths, projectPaths } from '../project/project-directory';
+import {
+  PROJECT_FILE,
+  type ProjectLocation,
+  type ProjectRecord,
+  readProjectFile,
+  readProjectLocation,
+  writeProjectFile,
+} from '../project/project-file';
+import { normalizeProjectName, suggestProjectName } from '../project/project-name';
+import { findPreviousFolder, readConnection, readFolderConnection } from '../state/connection-file';
+import type { FindProjectUse } from './project-use';
+
+/** Thrown before anything is registered, when only the user can tell which project is meant. */
+export class ProjectChoiceError extends HubError {
+  constructor(
+    reason: string,
+    readonly recordedName: string,
+    readonly newName: string,
+  ) {
+    super('config', `Which project is this? ${reason}`, {
+      advice:
+        `\nIf it is ${recordedName}: ctx init --share --project ${recordedName}` +
+        `\nIf it is a new project, such as a fork or a copy of a template: ctx init --share --project ${newName}`,
+    });
+  }
+}
+
+interface ChoiceRequest {
+  readonly paths: ProjectPaths;
+  readonly env: Env;
+  /** The name that the user gave. */
+  readonly requestedName: string | undefined;
+  /** The name under which this folder is already connected. */
+  readonly connectedName: string | undefined;
+  readonly findUse: FindProjectUse;
+}
+
+export interface ProjectChoice {
+  readonly name: string;
+  /** The project that this folder's entries have belonged to until now, if that is a different one. */
+  readonly formerName?: string | undefined;
+  /** The new content of the project file, if it should change. */
+  readonly record?: ProjectRecord | undefined;
+  /** What the user should know before the project is connected. */
+  readonly notice?: string | undefined;
+}
+
+/** Returns the name that a fresh clone would get from its folder. A project in a subfolder has its own name. */
+function getOriginName({ origin, folder }: ProjectLocation): string | undefined {
+  const name = normalizeProjectName(path.posix.basename(origin ?? ''));
+  return folder === undefined && isProjectName(name) ? name : undefined;
+}
+
+/** Explains why the project file may have been copied from another project. */
+function describeMismatch(record: ProjectRecord, location: ProjectLocation, folderName: string): string | undefined {
+  const describe = (text: string | undefined, fallback: string): string => toSingleLine(text ?? fallback, 200);
+  const subject = `${PROJECT_FILE} records ${record.name}`;
+  if (record.folder !== location.folder) {
+    const root = "the repository's root";
+    return `${subject} for ${describe(record.folder, root)}, but is in ${describe(location.folder, root)}.`;
+  }
+  if (record.origin === location.origin) return undefined;
+  // A project is often connected before it is first pushed.
+  if (record.origin === undefined && [folderName, getOriginName(location)].includes(record.name)) return undefined;
+  const recordedOrigin = describe(record.origin, 'a repository without a remote');
+  return `${subject} for ${recordedOrigin}, but this clone's origin is ${describe(location.origin, 'not set')}.`;
+}
+
+const describeSecondProject = (name: string, formerName: string): string =>
+  `This doesn't rename ${formerName}: ${name} is a separate project. Shared entries, followers of its rules, CI links ` +
+  `and read limits stay with ${formerName}. Followers get no more updates until they follow ${name}. ` +
+  `To go back: ctx connection register --project ${formerName}`;
+
+async function chooseRequestedName(
+  name: string,
+  { paths, connectedName }: ChoiceRequest,
+  location: ProjectLocation,
+): Promise<ProjectChoice> {
+  // An invalid file is replaced.
+  const record = await readProjectFile(paths).catch(onHubError(() => undefined, 'config'));
+  const isOwnRecord = record !== undefined && describeMismatch(record, location, record.name) === undefined;
+  const ownName = connectedName ?? (isOwnRecord ? record.name : undefined);
+  const formerName = [ownName ?? record?.name].find((candidate) => candidate !== name);
+  // A contributor's fork must not change the file for the original repository.
+  const isRecorded = record?.name === name && record.origin !== undefined;
+  const moveHint = `If the project has moved for good, update ${PROJECT_FILE}, so that other clones aren't asked.`;
+  const unchangedNotice = isRecorded && !isOwnRecord && connectedName === undefined ? moveHint : undefined;
+  return {
+    name,
+    formerName,
+    record: isRecorded ? undefined : { name, ...location },
+    notice: ownName === undefined || ownName === name ? unchangedNotice : describeSecondProject(name, ownName),
+  };
+}
+
+async function confirmRecordedName(
+  record: ProjectRecord,
+  { paths, findUse }: ChoiceRequest,
+  location: ProjectLocation,
+  copiedFrom: string | undefined,
+): Promise<ProjectChoice> {
+  const { name } = record;
+  const folderName = getDefaultProjectName(paths.root);
+  const findDoubt = async (): Promise<string | undefined> => {
+    // With either name, the user could see which project this is without opening the file.
+    if ([folderName, getOriginName(location)].includes(name)) return undefined;
+    if (copiedFrom !== undefined && location.origin === undefined)
+      return `This folder is a copy of ${toSingleLine(copiedFrom, 200)}, which is connected as ${name}.`;
+    if ((await findUse(name)) !== 'others') return undefined;
+    return `${PROJECT_FILE} records ${name}, but other users share under that name, possibly from another repository.`;
+  };
+  const doubt = describeMismatch(record, location, folderName) ?? (await findDoubt());
+  if (doubt === undefined) return { name };
+  const newName = [folderName, getOriginName(location)].find((candidate) => (candidate ?? name) !== name);
+  throw new ProjectChoiceError(doubt, name, newName ?? (await suggestProjectName(paths.root, name)));
+}
+
+async function chooseFolderName({ paths, findUse }: ChoiceRequest, location: ProjectLocation): Promise<ProjectChoice> {
+  const name = getDefaultProjectName(paths.root);
+  // Only the first clone writes the file. In any other, an untracked copy would block the pull that brings it.
+  if ((await findUse(name)) !== 'unused') return { name };
+  const originName = getOriginName(location) ?? name;
+  if (originName === name || (await findUse(originName)) === 'unused') return { name, record: { name, ...location } };
+  const notice =
+    `This clone's origin is named ${originName}, which is a project on the hub, but its folder makes it a new project, ${name}. ` +
+    `To connect to ${originName} instead: ctx init --share --project ${originName}`;
+  return { name, formerName: originName, notice };
+}
+
+/** @throws ProjectChoiceError if the project file may belong to another project */
+export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoice> {
+  const { paths, env, requestedName, connectedName } = request;
+  if (requestedName !== undefined) return chooseRequestedName(requestedName, request, await readProjectLocation(paths));
+  if (connectedName !== undefined) return { name: connectedName };
+  const mainRoot = findMainWorktreeRoot(paths.root);
+  const mainConnection =
+    mainRoot === paths.root ? undefined : await readConnection(projectPaths(mainRoot), env).catch(() => undefined);
+  if (mainConnection !== undefined) return { name: mainConnection.project };
+  const previousFolder = await findPreviousFolder(paths, env).catch(onHubError(() => undefined));
+  const wasMoved = previousFolder !== undefined && !fs.existsSync(previousFolder.realRoot);
+  const movedConnection = wasMoved ? await readFolderConnection(previousFolder) : undefined;
+  if (movedConnection !== undefined) return { name: movedConnection.project };
+  const [record, location] = [await readProjectFile(paths), await readProjectLocation(paths)];
+  return record === undefined
+    ? chooseFolderName(request, location)
+    : confirmRecordedName(record, request, location, previousFolder?.realRoot);
+}
+
+/** Writes the project file if it should change. @returns a message for the user, also if writing failed */
+export async function recordChoice(paths: ProjectPaths, { record }: ProjectChoice): Promise<string | undefined> {
+  if (record === undefined) return undefined;
+  const currentRecord = await readProjectFile(paths).catch(onHubError(() => undefined));
+  if (JSON.stringify(currentRecord) === JSON.stringify(record)) return undefined;
+  return writeProjectFile(paths, record).then(
+    () => `Recorded the name ${record.name} in ${PROJECT_FILE}. Commit it, so that every clone uses this name.`,
+    onHubError(({ message }) => `Other clones won't know the name ${record.name}. ${message}`),
+  );
+}

@@ -1,0 +1,45 @@
+/** Asks the hub who uses a project name, before registering under it notifies those users. */
+import { isMark } from '../../entry/entry';
+import { getRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
+import { sha256Hex } from '../../machine/files/sha256';
+import { getPersonName } from '../../protocol/roles';
+import type { ClientInfo } from '../../protocol/responses';
+import { readLocalEntries } from '../project/local-entries';
+import type { ProjectPaths } from '../project/project-directory';
+import { loadLocalRules } from '../rules/rule-files';
+import { filterOtherUsers } from '../state/connection-file';
+import type { HubSession } from '../transport/hub-session';
+import { readSyncPages } from '../transport/sync-pages';
+
+/** `ours` means that this user uses the name, or that this folder has entries that were shared under it. */
+type ProjectUse = 'unused' | 'ours' | 'others';
+export type FindProjectUse = (project: string) => Promise<ProjectUse>;
+
+/** Judges by the project's entries, for a machine that has joined the hub. It can't list clients. */
+export async function findUseByEntries(
+  session: HubSession,
+  paths: ProjectPaths,
+  project: string,
+  client: string,
+): Promise<ProjectUse> {
+  const localIds = new Set([
+    // An unreadable file must not keep the project from connecting.
+    ...(await readLocalEntries(paths, project).catch(() => [])).map(({ id }) => id),
+    ...loadLocalRules(paths.root).rules.map(({ name }) => toRuleEntryId(name, sha256Hex)),
+  ]);
+  let use: ProjectUse = 'unused';
+  for await (const { entries } of readSyncPages(session, { origins: [project] })) {
+    for (const { id, client: author } of entries.filter(({ mark }) => !isMark(mark))) {
+      if (getPersonName(author) === getPersonName(client) || localIds.has(getRuleEntryId(id) ?? id)) return 'ours';
+      use = 'others';
+    }
+  }
+  return use;
+}
+
+/** Judges by the project's clients, for the admin token. It can't read entries. */
+export function findUseByClients(clients: readonly ClientInfo[], project: string, client: string): ProjectUse {
+  const names = clients.filter((clientInfo) => clientInfo.project === project).map((clientInfo) => clientInfo.client);
+  if (names.length === 0) return 'unused';
+  return filterOtherUsers(names, { client, project }).length < names.length ? 'ours' : 'others';
+}
