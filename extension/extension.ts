@@ -3,10 +3,11 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../core/base/errors';
 import { AgentServers } from './commands/agent-servers';
-import { showFirstRunOffers } from './commands/agents';
+import { showFirstShareOffers } from './commands/agents';
 import type { App } from './commands/app';
 import { createCommandTable } from './commands/command-table';
 import { watchImports } from './commands/stale-imports';
+import { completeWalkthroughStep } from './commands/walkthrough';
 import { provideDocuments } from './feed/entry-document-provider';
 import { provideEntryWarnings } from './feed/entry-warning-lenses';
 import { FeedController } from './feed/feed-controller';
@@ -92,7 +93,11 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
       project: project.origin,
       states: project.shares.states,
     });
-    void showFirstRunOffers(app, project);
+  });
+  sharing.onDidShare((project) => {
+    setContext('ctxHub.hasShared', true);
+    completeWalkthroughStep(app, 'share');
+    void showFirstShareOffers(app, project);
   });
   rules.workspace.onDidChange(() => {
     for (const project of projects.all) {

@@ -32,6 +32,7 @@ import {
   getCodeLenses,
   getReviewActions,
   getSecretDiagnostics,
+  getShareActions,
   getDocumentSymbols,
 } from './language/features';
 import { getDocumentPath } from './language/rules/document-projects';
@@ -172,6 +173,7 @@ connection.onCodeAction(async (params) => {
   return [
     ...ruleActions,
     ...getQuickFixes(editable.text, editable.document, range, editor.hasEditSnippets),
+    ...(editor.isExtension ? getShareActions(editable.text, editable.document, range) : []),
     ...getReviewActions(editable.text, editable.document, range, today),
   ];
 });

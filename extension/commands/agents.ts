@@ -1,9 +1,16 @@
-/** Sets up AI agents: the setup command and the first-run offer. */
+/** Sets up AI agents: the setup command, and the offers that follow a project's first share. */
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
 import type { Project } from '../project/project';
 import { queueNotification } from '../common/notification-queue';
-import { showInfo, createAction, type MessageAction, setContext, showSuccess } from '../common/vscode-helpers';
+import {
+  showInfo,
+  createAction,
+  DISMISS_ACTION,
+  type MessageAction,
+  setContext,
+  showSuccess,
+} from '../common/vscode-helpers';
 import { getErrorMessage } from '../../core/base/errors';
 import { type App, ensureContextFolder } from './app';
 import { findBuiltInAgent } from './editor-forks';
@@ -57,44 +64,26 @@ export async function setUpAgents(app: App, project: Project): Promise<void> {
   );
 }
 
-interface Offer extends MessageAction {
-  readonly message: string;
-}
-
-/** Shows all offers in one notification. Choosing one closes the notification, so the others are shown again. */
-async function showOffers(offers: readonly Offer[]): Promise<void> {
-  if (offers.length === 0) return;
-  const actions = offers.map((offer) => ({
-    title: offer.title,
-    run: async () => {
-      await offer.run();
-      void showOffers(offers.filter((other) => other !== offer));
-    },
-  }));
-  await queueNotification(() => showInfo(offers.map(({ message }) => message).join(' '), ...actions));
-}
-
-/** Offers, once per project, to import existing ADRs and rules and to set up AI agents. */
-export async function showFirstRunOffers(app: App, project: Project): Promise<void> {
+/** Offers, once per project and one at a time, to set up AI agents and to import existing ADRs and guidelines. */
+export async function showFirstShareOffers(app: App, project: Project): Promise<void> {
   const { globalState } = app.context;
   const promptedIds = globalState.get<readonly string[]>(PROMPTED_PROJECTS_KEY, []);
-  if (project.connection === undefined || promptedIds.includes(project.id)) return;
+  if (promptedIds.includes(project.id)) return;
   await globalState.update(PROMPTED_PROJECTS_KEY, [...promptedIds.slice(-200), project.id]);
+  const offer = (question: string, action: MessageAction): Promise<void> =>
+    queueNotification(() => showInfo(question, action, { ...DISMISS_ACTION, title: 'Not Now' }));
   try {
-    const offers: Offer[] = [];
-    const count = (await findImportable(app, project)).length;
-    if (count > 0) {
-      const countText = pluralize(count, 'decision or guideline', 'decisions and guidelines');
-      const message = `${project.name} has ${countText} that you can import and share.`;
-      offers.push({ message, ...createAction('Import…', 'ctxHub.importEntries', project.id) });
-    }
     const { changed } = await install(app, project, '--dry-run');
     if (changed.length === 0) markAgentsSetUp(app);
     else {
-      const message = `Let AI agents in this project search entries from other projects? This changes ${formatFileList(changed)}.`;
-      offers.push({ message, ...createAction('Set Up AI Agents', 'ctxHub.setUpAgents', project.id) });
+      const question = `Let AI agents in this project search entries from other projects? This changes ${formatFileList(changed)}.`;
+      await offer(question, createAction('Set Up AI Agents', 'ctxHub.setUpAgents', project.id));
     }
-    await showOffers(offers);
+    const count = (await findImportable(app, project)).length;
+    if (count === 0) return;
+    const countText = pluralize(count, 'decision or guideline', 'decisions and guidelines');
+    const question = `${project.name} already has ${countText}. Import and share ${count === 1 ? 'it' : 'them'} too?`;
+    await offer(question, createAction('Import…', 'ctxHub.importEntries', project.id));
   } catch (error) {
     app.log.error(`${project.name}: first-run checks failed: ${getErrorMessage(error)}`);
   }

@@ -53,13 +53,15 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
       share.createEntry(app, type, parseFieldArguments(type, args));
   const withSelectedRow =
     (run: (app: App, row: feed.SelectedRow) => unknown): CommandHandler =>
-    async (argument) => {
-      const row = await feed.resolveRow(app, argument);
-      // VS Code passes no row if the user chooses a menu item while the tree is being refreshed.
+    async (...args) => {
+      // A keybinding passes nothing. A menu passes `undefined` if its row was being redrawn, and then the selected row
+      // may be a different one.
+      const row = args.length === 0 ? app.view.selected : await feed.resolveRow(app, args[0]);
       return row === undefined ? void showInfo('Select the entry in the feed, and try again.') : run(app, row);
     };
   const { promptPage } = app.rules;
   return {
+    'ctxHub.shareDecision': inNamedProject(share.shareDecision),
     'ctxHub.newDecision': createEntryHandler('decision'),
     'ctxHub.newLearning': createEntryHandler('learning'),
     'ctxHub.shareConvention': createEntryHandler('convention'),

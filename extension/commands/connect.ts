@@ -24,7 +24,6 @@ import { showConfirmation, showInfo, getSetting, showSuccess } from '../common/v
 import { queueNotification } from '../common/notification-queue';
 import { toMessageText } from '../common/safe-text';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
-import { completeWalkthroughStep } from './walkthrough';
 import { parsePublicAddress } from '../../core/protocol/public-address';
 import { isSignInExpired } from '../project/connection-status';
 import { signInToHub } from './sign-in';
@@ -61,7 +60,6 @@ async function connect(app: App, project: Project, registerAs: Register, customN
   const previousConnection = project.connection;
   await app.sharing.trustHub(project, address);
   await project.refresh();
-  completeWalkthroughStep(app, 'share');
   app.log.info(`${project.name}: connected to ${address} as ${name}`);
   if (previousConnection === undefined || previousConnection.hubId === hubId)
     showSuccess(`${name} is connected to ${address}`);
@@ -130,7 +128,8 @@ async function offerOrphanedEntries(project: Project, origin: string): Promise<v
     entry,
   }));
   const title = 'These entries were queued by a previous connection or another user. Share them now?';
-  const pickedItems = (await vscode.window.showQuickPick(items, { title, canPickMany: true })) ?? [];
+  const pickedItems =
+    (await vscode.window.showQuickPick(items, { title, canPickMany: true, ignoreFocusOut: true })) ?? [];
   if (pickedItems.length === 0) return;
   await new Outbox(project.folder).add(pickedItems.map(({ entry }) => entry));
   project.syncNow();
@@ -157,6 +156,38 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
     throw new HubError('config', `${problem} Run "Connect to a Hub…" to enter it manually.`);
   }
   await connectWithAdminToken(app, project, { address, adminToken, ...(await getConnectionNames(project)) });
+}
+
+/**
+ * Connects a project after one confirmation: to a hub that the user has joined, or to the local hub.
+ * @returns whether the project is connected
+ */
+export async function ensureConnected(app: App, project: Project): Promise<boolean> {
+  if (project.connection !== undefined) return true;
+  const joinedHubs = await readJoinedHubs(env);
+  const getAddress = ({ addresses }: JoinedHub): string => toMessageText(addresses[0] ?? '');
+  const choices = [
+    ...joinedHubs.map((hub) => ({
+      title: `Connect to ${getAddress(hub)}`,
+      run: () => connectToJoinedHub(app, project, hub),
+    })),
+    {
+      title: joinedHubs.length === 0 ? 'Start Sharing' : 'Use This Machine Only',
+      run: () => connectToLocalHub(app, project),
+    },
+  ];
+  const localHub = (await app.hub.find()) === undefined ? 'starts a local hub' : 'connects to your local hub';
+  const [question, detail] =
+    joinedHubs.length === 0
+      ? ['your other projects', `This ${localHub}. Nothing leaves your machine.`]
+      : ['your team', 'Everyone on the hub can read the entries that you share.'];
+  const choice = await vscode.window.showInformationMessage(
+    toMessageText(`Connect ${project.name} to ${question}?`),
+    { modal: true, detail: `${detail} Entries are saved as Markdown in the project's .context folder.` },
+    ...choices,
+  );
+  await choice?.run();
+  return project.status.kind === 'connected';
 }
 
 /** Distinguishes an invitation or a public address from a plain address by its slash. */

@@ -27,7 +27,7 @@ import { openRule } from './rule-files';
 
 export type SelectedRow = EntryNode;
 
-/** Resolves a command's target row from the menu argument, the open entry document or the current selection. */
+/** Resolves a command's target row from the menu argument or the open entry document. */
 export async function resolveRow(app: App, argument: unknown): Promise<SelectedRow | undefined> {
   const address = argument instanceof vscode.Uri ? parseEntryUri(argument) : undefined;
   if (address !== undefined) {
@@ -35,7 +35,7 @@ export async function resolveRow(app: App, argument: unknown): Promise<SelectedR
     return storedEntry && { kind: 'entry', entry: toFeedEntry(storedEntry), source: address.source, unread: false };
   }
   const isRow = typeof argument === 'object' && argument !== null && 'kind' in argument && argument.kind === 'entry';
-  return isRow ? (argument as SelectedRow) : app.view.selected;
+  return isRow ? (argument as SelectedRow) : undefined;
 }
 
 export async function openEntry(app: App, { source, entry }: SelectedRow): Promise<void> {
@@ -207,7 +207,11 @@ export async function filterFeed({ view, feed }: App): Promise<void> {
     ),
   ];
   const placeHolder = 'Select filters, or clear them all to show every entry';
-  const pickedItems = await vscode.window.showQuickPick(items, { canPickMany: true, placeHolder });
+  const pickedItems = await vscode.window.showQuickPick(items, {
+    canPickMany: true,
+    placeHolder,
+    ignoreFocusOut: true,
+  });
   const unfiltered: Arrangement = { ...SHOW_ALL, by };
   if (pickedItems !== undefined)
     feed.arrange(pickedItems.reduce((current, { apply }) => ({ ...current, ...apply?.(current) }), unfiltered));

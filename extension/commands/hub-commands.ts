@@ -66,6 +66,7 @@ export async function chooseSubscriptions(_: App, project: Project): Promise<voi
     title: `Choose Subscriptions: ${project.name}`,
     placeHolder: 'Select the entry types to receive from other projects',
     canPickMany: true,
+    ignoreFocusOut: true,
   });
   if (pickedItems === undefined) return;
   const connection = await requireConnection(project.paths, env);

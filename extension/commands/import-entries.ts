@@ -81,6 +81,7 @@ export async function runImport(app: App, project: Project): Promise<void> {
   if (folderItems.length === 0) return showInfo(`Nothing new to import in ${name}.`);
   const pickedItems = await vscode.window.showQuickPick(folderItems, {
     canPickMany: true,
+    ignoreFocusOut: true,
     title: 'Import into .context',
     placeHolder: "Your original files won't be changed",
   });

@@ -12,9 +12,8 @@ import {
 } from '../../core/client/project/local-entries';
 import { checkDraftStructure, cleanDraft, formatLocalDate, formatLocalDay } from '../../core/markdown/draft';
 import { isPlaceholder } from '../../core/markdown/fields';
-import { insertEntry } from '../../core/markdown/insert';
-import type { ContextEntry } from '../../core/markdown/model';
-import { hasHeadingEntries, getSharedContent } from '../../core/markdown/parse';
+import type { ContextEntry, Span } from '../../core/markdown/model';
+import { hasHeadingEntries, getSharedContent, parseContext } from '../../core/markdown/parse';
 import { ENTRY_TYPES, type EntryType, type PublishedEntry, getTitle } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { HubError } from '../../core/base/errors';
@@ -23,17 +22,19 @@ import { formatReference } from '../../core/review/references';
 import { buildRetiredFields } from '../../core/review/verdicts';
 import { getEntryStatus } from '../../core/entry/status';
 import { belongsToProject, classifyContextFile } from '../language/context-file';
-import { createEmptyDraft, toPlainTemplate, toSnippet } from '../language/snippets';
+import { createEmptyDraft } from '../language/snippets';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
 import { addCodeSelection, type CodeSelection } from '../share/code-selection';
 import { addLocally, toPublishable, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
-import { listUnfilledFields } from '../share/unshared-entries';
+import { insertTemplate } from '../share/insert-template';
+import { findGap, findUntouchedFields } from '../share/unfinished-entry';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
 import { toQuickPickText } from '../common/safe-text';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
+import { ensureConnected } from './connect';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 
 type FieldValues = Readonly<Record<string, string>>;
@@ -45,7 +46,8 @@ type FieldValues = Readonly<Record<string, string>>;
 export async function createEntry(app: App, type: EntryType, values: FieldValues): Promise<unknown> {
   const project = await chooseTrustedProject(app);
   if (project === undefined) return undefined;
-  const isComplete = FIELD_STEPS[type].every(([name]) => (values[name] ?? '') !== '');
+  // The Decision field defaults to the title.
+  const isComplete = FIELD_STEPS[type].every(([name]) => name === 'decision' || (values[name] ?? '') !== '');
   if (!isComplete && hasHeadingEntries(type)) return insertDraft(project, type, values);
   const { workspaceState } = app.context;
   const saveDraft = (text?: string): void => void workspaceState.update(`title.${type}`, text);
@@ -57,6 +59,11 @@ export async function createEntry(app: App, type: EntryType, values: FieldValues
   // Skip the prompts when a keybinding or another extension provides every value.
   const entryToShare = isComplete ? entry : await promptForReplacedEntries(project, entry, app.sharing);
   return entryToShare && app.sharing.share(project, entryToShare);
+}
+
+/** The first run: connects the project if needed, and opens a draft. */
+export async function shareDecision(app: App, project: Project): Promise<void> {
+  if (await ensureConnected(app, project)) await insertDraft(project, 'decision', {});
 }
 
 /**
@@ -99,21 +106,7 @@ async function insertDraft(
   await ensureContextFolder(project);
   const file = await prepareFileForDraft(project.paths, { ...draft, title: values['title'] ?? '' });
   void showIgnoredWarning(project.paths, [file]);
-  const document = await vscode.workspace.openTextDocument(file);
-  const editor = await vscode.window.showTextDocument(document, { preview: false });
-  const { span, text } = insertEntry(document.getText(), draft);
-  const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
-  // Without `keepWhitespace`, VS Code would reindent the selected code.
-  const options = { undoStopBefore: true, undoStopAfter: true, keepWhitespace: true };
-  if (!(await editor.insertSnippet(new vscode.SnippetString(toSnippet(type, text)), range, options))) {
-    // VS Code rejects the snippet if the user has switched to another file.
-    const edit = new vscode.WorkspaceEdit();
-    edit.replace(document.uri, range, toPlainTemplate(type, text));
-    await vscode.workspace.applyEdit(edit);
-  }
-  // Reveal the CodeLens above the heading, which may have scrolled out of view.
-  const lineAbove = new vscode.Position(Math.max(0, range.start.line - 1), 0);
-  editor.revealRange(new vscode.Range(lineAbove, lineAbove), vscode.TextEditorRevealType.AtTop);
+  await insertTemplate(await vscode.workspace.openTextDocument(file), draft);
 }
 
 /** Reads every selection. One that starts in or right after a line's indentation includes the whole indentation. */
@@ -180,12 +173,42 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   if (!belongsToProject(file, project.paths.root))
     return showInfo(`This entry doesn't belong to ${project.name}. Open its project folder to share it.`);
   if (!(await requireTrust())) return undefined;
-  const entry = await saveAndFindEntry(file.type, location.uri, location.offset);
+  const document = await vscode.workspace.openTextDocument(location.uri);
+  const draft = findEntryAt(file.type, document, location.offset);
+  if (draft === undefined) return showInfo('There is no entry at the cursor.');
+  const gap = findGap(draft);
+  if (gap !== undefined) {
+    await vscode.window.showTextDocument(document, { selection: toRange(document, gap.span) });
+    return void showInfo(`Not shared yet. ${gap.message}`);
+  }
+  await deleteSpans(document, findUntouchedFields(document.getText(), draft));
+  const entry = await saveAndFindEntry(file.type, location.uri, draft.span.start);
   if (entry === undefined) return showInfo('There is no entry at the cursor.');
-  const missingFields = listUnfilledFields(entry).join(', ');
-  if (missingFields !== '') return showInfo(`Fill in these fields before sharing: ${missingFields}.`);
+  if (!(await ensureConnected(app, project))) {
+    showSuccess('Saved in .context, not shared');
+    return undefined;
+  }
   await requireShareable(project.paths, project.origin, getLocalId(entry, project.origin));
   return shareLocalEntry(app.sharing, project, entry);
+}
+
+/** A cursor on the blank lines below an entry still counts as being in it. */
+function findEntryAt(type: EntryType, document: vscode.TextDocument, offset: number): ContextEntry | undefined {
+  const text = document.getText();
+  const entry = parseContext(type, text).entries.findLast(({ span }) => span.start <= offset);
+  return entry && text.slice(entry.span.end, offset).trim() === '' ? entry : undefined;
+}
+
+const toRange = (document: vscode.TextDocument, { start, end }: Span): vscode.Range =>
+  new vscode.Range(document.positionAt(start), document.positionAt(end));
+
+/** @throws HubError `io_failed` if the user has typed in the meantime */
+async function deleteSpans(document: vscode.TextDocument, spans: readonly Span[]): Promise<void> {
+  if (spans.length === 0) return;
+  const edit = new vscode.WorkspaceEdit();
+  for (const span of spans) edit.delete(document.uri, toRange(document, span));
+  if (!(await vscode.workspace.applyEdit(edit)))
+    throw new HubError('io_failed', 'The entry changed while it was being shared. Share it again.');
 }
 
 /**

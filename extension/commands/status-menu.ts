@@ -64,7 +64,8 @@ export async function showMenu({ projects, hub, rules, view }: App): Promise<voi
       kind: command === undefined ? Separator : Default,
     }));
   const placeHolder = project && toMessageText(`${project.origin}: ${describePhase(project.status)}`);
-  const options = { title: 'ctx Hub', ...(placeHolder === undefined ? {} : { placeHolder }) };
+  // Without `ignoreFocusOut`, a preview that takes the focus back from the Command Palette would close the menu.
+  const options = { title: 'ctx Hub', ignoreFocusOut: true, ...(placeHolder === undefined ? {} : { placeHolder }) };
   const command = (await vscode.window.showQuickPick(items, options))?.command;
   if (command !== undefined) await vscode.commands.executeCommand(command);
 }

@@ -2,21 +2,25 @@
 import type { EntryType } from '../../core/entry/entry';
 
 /** `name` is `title` or a lowercase field name. */
-type FieldStep = readonly [name: string, prompt: string, example: string];
+type FieldStep = readonly [name: string, prompt: string, example?: string];
 
-/** The required fields for each entry type. Optional fields, such as section and priority, are edited in the file. */
+/**
+ * The template's fields for each entry type. Each prompt is a question, which is how Share recognizes an untouched field.
+ * Other fields, such as section and priority, are edited in the file.
+ */
 export const FIELD_STEPS: Readonly<Record<EntryType, readonly FieldStep[]>> = {
   decision: [
-    ['title', 'What was decided?', 'Store timestamps in UTC'],
-    ['context', 'What problem prompted this?', 'Two services disagreed by an hour after a clock change'],
-    ['rationale', 'Why this option?', 'UTC has no clock changes'],
-    ['consequence', 'What are the consequences?', 'Local time is for display only'],
+    ['title', 'What was decided?'],
+    ['context', 'Why? One sentence is enough'],
+    ['decision', 'What exactly will you do? Optional'],
+    ['rationale', 'Why this option? Optional'],
+    ['consequence', 'What are the consequences? Optional'],
   ],
   learning: [
-    ['title', 'What did you learn?', 'The build cache ignores environment variables'],
-    ['context', 'What happened?', 'A release was built with the staging address'],
-    ['lesson', 'What is the lesson?', 'Include every variable that affects the output in the cache key'],
-    ['application', 'What will you do differently from now on?', 'New build steps declare their variables'],
+    ['title', 'What did you learn?'],
+    ['context', 'What happened? One sentence is enough'],
+    ['lesson', 'What is the lesson? Optional'],
+    ['application', 'What will you do differently? Optional'],
   ],
   convention: [['title', 'What is the convention?', 'Error messages say what to do next']],
   task: [['title', 'What needs to be done?', 'Write the upgrade guide']],

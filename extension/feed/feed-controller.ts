@@ -134,7 +134,9 @@ export class FeedController {
       const { id: source, name } = owner;
       const project = connectedProjects.length > 1 ? name : undefined;
       const { entries } = await this.findUnshared(owner);
-      return entries.map(({ id, type, kind, title, state, location }) => ({
+      // The Rules view marks unshared rules, but it has no row for a deleted one.
+      const listedEntries = entries.filter(({ kind, state }) => kind !== 'rule' || state === 'deleted');
+      return listedEntries.map(({ id, type, kind, title, state, location }) => ({
         id,
         type,
         entryKind: kind,

@@ -16,6 +16,8 @@ import { buildHover, canClearFlag } from './entry-document-provider';
 import { type Arrangement, arrangeRows, type FeedGroup, isFiltering, isListedByArrival, SHOW_ALL } from './feed-groups';
 import { type FeedEntry, FeedModel, type FeedRow } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
+import { shortenNames } from './short-names';
+import { TreeChanges } from './tree-changes';
 import { provideUnreadDecorations, UNREAD_URI } from './unread-decorations';
 import { createUnsharedGroupItem, createUnsharedItem, type UnsharedRow } from './unshared-items';
 
@@ -85,10 +87,15 @@ function getRuleContext({ entry, source }: EntryNode, projects: WorkspaceProject
 }
 
 /**
- * Builds an entry's row. A narrow sidebar cuts off the end of the row, so the title comes first and the icon shows
- * the state. The description has only the details that aren't in the group heading.
+ * Builds an entry's row. A narrow sidebar cuts off the end of the row, so the project comes first, unless the group's
+ * heading names it, and the icon shows the state.
  */
-function createEntryItem(node: EntryNode, by: Arrangement['by'], projects: WorkspaceProjects): vscode.TreeItem {
+function createEntryItem(
+  node: EntryNode,
+  by: Arrangement['by'],
+  projects: WorkspaceProjects,
+  shortName: string,
+): vscode.TreeItem {
   const { entry, unread, source } = node;
   const { kind, own, origin, status } = entry;
   const project = projects.byId(source);
@@ -102,7 +109,7 @@ function createEntryItem(node: EntryNode, by: Arrangement['by'], projects: Works
   const details = [
     ...warnings,
     ...(own === undefined || own.state === 'shared' ? [] : [STATE_LABELS[own.state]]),
-    ...(by === 'date' ? [formatProjectLabel(origin, isFromThisWorkspace(entry))] : []),
+    ...(by === 'date' && isFromThisWorkspace(entry) ? ['you'] : []),
     ...(timestamp === '' ? [] : [prefix + formatShortAge(timestamp, Date.now(), language)]),
   ];
   const state = own === undefined ? (unread ? 'unread' : undefined) : STATE_LABELS[own.state];
@@ -114,7 +121,8 @@ function createEntryItem(node: EntryNode, by: Arrangement['by'], projects: Works
   const icon =
     reportedWarnings.length === 0 ? (STATE_ICONS[own?.state ?? 'shared'] ?? STATUS_ICONS[status]) : 'warning';
   const color = status === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
-  return Object.assign(new vscode.TreeItem(isolateRtl(title)), {
+  const label = `${by === 'date' ? `${escapeLine(shortName)}: ` : ''}${isolateRtl(title)}`;
+  return Object.assign(new vscode.TreeItem(label), {
     id: `${source}#${entryKey(entry)}`,
     resourceUri: unread ? UNREAD_URI : undefined,
     description: details.join(' · '),
@@ -154,11 +162,19 @@ function createReviewItem({ entry, why }: StaleEntry): vscode.TreeItem {
   });
 }
 
-export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Disposable {
+export class FeedView implements vscode.Disposable {
   readonly model = new FeedModel();
-  private readonly changeEmitter = new vscode.EventEmitter<FeedNode | undefined>();
-  readonly onDidChangeTreeData = this.changeEmitter.event;
-  private readonly tree = vscode.window.createTreeView<FeedNode>('ctxHub.feed', { treeDataProvider: this });
+  private readonly changeEmitter = new vscode.EventEmitter<FeedNode[] | undefined>();
+  private readonly treeChanges = new TreeChanges<FeedNode>(this);
+  private readonly tree = vscode.window.createTreeView<FeedNode>('ctxHub.feed', {
+    treeDataProvider: {
+      onDidChangeTreeData: this.changeEmitter.event,
+      getChildren: (node) => this.treeChanges.getChildren(node),
+      getTreeItem: (node) => this.getTreeItem(node),
+      resolveTreeItem: (item, node) => this.addHover(item, node),
+    },
+  });
+  private shortNames: ReadonlyMap<string, string> = new Map();
   private readonly viewTitle = this.tree.title ?? 'Shared Feed';
   private readonly redrawThrottle = throttle(REDRAW_THROTTLE_MS, () => this.redraw());
   onViewed: () => void = () => undefined;
@@ -180,7 +196,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     private readonly showNewCount: (count: number) => void,
   ) {
     const ageTimer = setInterval(() => {
-      if (this.tree.visible) this.changeEmitter.fire(undefined);
+      if (this.tree.visible) this.changed();
     }, AGE_REFRESH_MS);
     this.subscriptions = vscode.Disposable.from(
       ...[this.tree, this.changeEmitter, provideUnreadDecorations()],
@@ -258,7 +274,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     const { by } = this.arrangement;
     switch (node.kind) {
       case 'entry':
-        return createEntryItem(node, by, this.projects);
+        return createEntryItem(node, by, this.projects, this.shortNames.get(node.entry.origin) ?? node.entry.origin);
       case 'group':
         return createGroupItem(node, by, this.initiallyExpanded.get(node.name) ?? true);
       case 'unsharedGroup':
@@ -274,7 +290,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     }
   }
 
-  async resolveTreeItem(item: vscode.TreeItem, node: FeedNode): Promise<vscode.TreeItem> {
+  private async addHover(item: vscode.TreeItem, node: FeedNode): Promise<vscode.TreeItem> {
     // The fallback tooltip is a plain string, so Markdown in the title isn't rendered.
     if (node.kind === 'entry')
       item.tooltip = (await buildHover(this.projects, node)) ?? toSingleLine(node.entry.title, 400);
@@ -295,13 +311,14 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
 
   private getRootNodes(): FeedNode[] {
     const groups = this.buildGroups();
+    this.shortNames = shortenNames(this.model.rows.map(({ entry }) => entry.origin));
     const nodes: FeedNode[] = [];
     // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem.
     const showsLocal = !isFiltering(this.arrangement) && (groups.length > 0 || this.state === 'empty');
     if (showsLocal && this.unsharedRows.length > 0) nodes.push({ kind: 'unsharedGroup', isOpen: groups.length === 0 });
     if (showsLocal && this.staleEntries.length > 0 && groups.length > 0)
       nodes.push({ kind: 'reviewGroup', findings: this.staleEntries });
-    return [...nodes, ...groups];
+    return [...groups, ...nodes];
   }
 
   private paginate<Row>(group: string, rows: readonly Row[], toNode: (row: Row) => FeedNode): FeedNode[] {
@@ -341,6 +358,7 @@ export class FeedView implements vscode.TreeDataProvider<FeedNode>, vscode.Dispo
     this.tree.badge = newCount === 0 ? undefined : { value: newCount, tooltip: `${newCount} new` };
     this.showNewCount(newCount);
     setContext('ctxHub.feedHeld', deferredCount > 0);
-    this.changeEmitter.fire(undefined);
+    const changedNodes = this.treeChanges.findChanged();
+    if (changedNodes?.length !== 0) this.changeEmitter.fire(changedNodes);
   }
 }

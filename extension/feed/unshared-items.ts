@@ -18,7 +18,7 @@ const STATE_DISPLAY = {
   new: { icon: undefined, explanation: 'Never shared' },
   edited: { icon: 'diff-modified', explanation: 'Edited since it was shared' },
   deleted: { icon: 'diff-removed', explanation: 'Deleted here, but followers still have it' },
-  draft: { icon: 'edit', explanation: 'Fill in its fields to share it' },
+  draft: { icon: 'edit', explanation: 'Finish it, and select Share above it' },
 };
 
 export function createUnsharedGroupItem(count: number, isOpen: boolean): vscode.TreeItem {
@@ -41,9 +41,7 @@ export function createUnsharedItem({ entryKind, title, state, location, project 
   item.contextValue = state === 'draft' ? 'draft' : entryKind === 'rule' ? 'unshared.rule' : 'unshared';
   item.tooltip = summary;
   item.accessibilityInformation = { label: summary };
-  if (location !== undefined && entryKind === 'rule') {
-    item.command = { command: 'ctxHub.openRule', title: 'Open Rule', arguments: [location] };
-  } else if (location !== undefined) {
+  if (location !== undefined) {
     const selection = new vscode.Range(location.line - 1, 0, location.line - 1, 0);
     item.command = {
       command: 'vscode.open',

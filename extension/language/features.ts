@@ -28,7 +28,7 @@ import { sha256Hex } from '../../core/machine/files/sha256';
 import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { getEntryStatus } from '../../core/entry/status';
-import type { ContextDocument, Problem, ProblemCode, Span } from '../../core/markdown/model';
+import type { ContextDocument, ContextEntry, Problem, ProblemCode, Span } from '../../core/markdown/model';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';
 import { lensTitle, type ProjectShares } from './share-states';
 import {
@@ -46,6 +46,8 @@ const SYMBOL_KINDS: Readonly<Record<EntryType, SymbolKind>> = {
   convention: SymbolKind.Constant,
   task: SymbolKind.Boolean,
 };
+
+const SHARE_COMMAND = 'ctxHub.shareEntry';
 
 /** The problems that are reported as errors. All other problems are warnings. */
 const ERROR_CODES: readonly ProblemCode[] = ['duplicate-id', 'conflict'];
@@ -146,15 +148,25 @@ export function getQuickFixes(
   });
 }
 
+const findEntryAt = ({ entries }: ContextDocument, offset: number): ContextEntry | undefined =>
+  entries.find(({ span }) => span.start <= offset && offset <= span.end);
+
+/** Puts Share in the lightbulb menu. Only the extension has this command. */
+export function getShareActions(text: TextDocument, document: ContextDocument, range: Range): CodeAction[] {
+  if (findEntryAt(document, text.offsetAt(range.start)) === undefined) return [];
+  const title = 'Share This Entry';
+  const location = { uri: text.uri, offset: text.offsetAt(range.start) };
+  return [{ title, kind: CodeActionKind.QuickFix, command: { title, command: SHARE_COMMAND, arguments: [location] } }];
+}
+
 /** Review actions for the entry under the cursor: add search questions, confirm or retire. */
 export function getReviewActions(
   text: TextDocument,
-  { entries }: ContextDocument,
+  document: ContextDocument,
   range: Range,
   today: string,
 ): CodeAction[] {
-  const offset = text.offsetAt(range.start);
-  const entry = entries.find(({ span }) => span.start <= offset && offset <= span.end);
+  const entry = findEntryAt(document, text.offsetAt(range.start));
   if (entry === undefined || getEntryStatus(entry) === 'past') return [];
   const createAction = (title: string, fields: MetadataFields): CodeAction => {
     const splices = setMetadataFields(text.getText(), entry, fields);
@@ -229,7 +241,7 @@ export function getCodeLenses(text: TextDocument, document: ContextDocument, sha
       command: {
         title,
         tooltip: state?.kind === 'refused' ? state.reason : title,
-        command: 'ctxHub.shareEntry',
+        command: SHARE_COMMAND,
         arguments: [location],
       },
     };

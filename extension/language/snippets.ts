@@ -25,20 +25,20 @@ const escapeSnippet = (text: string): string => text.replaceAll(/[$}\\]/g, Strin
 /**
  * Returns a field's prompt in brackets. The brackets mark the text as a placeholder, so it can't be shared by mistake.
  */
-export function formatFieldPrompt(type: ContextEntry['type'], name: string): string {
+function formatFieldPrompt(type: ContextEntry['type'], name: string): string {
   const [, prompt = name] = FIELD_STEPS[type].find(([field]) => field === name) ?? [];
   return `[${prompt}]`;
 }
 
 /** @returns a snippet in VS Code and Language Server Protocol syntax */
 export function toSnippet(type: ContextEntry['type'], rendered: string): string {
-  const tabStopNames: string[] = [];
-  return escapeSnippet(rendered).replaceAll(TAB_STOP, (_, name: string) => {
-    // Reuse the same tab stop for a repeated field, so the user types the value only once.
-    if (tabStopNames.includes(name)) return `$${tabStopNames.indexOf(name) + 1}`;
-    tabStopNames.push(name);
-    return `\${${tabStopNames.length}:${escapeSnippet(formatFieldPrompt(type, name))}}`;
-  });
+  let stopCount = 0;
+  const snippet = escapeSnippet(rendered).replaceAll(
+    TAB_STOP,
+    (_, name: string) => `\${${++stopCount}:${escapeSnippet(formatFieldPrompt(type, name))}}`,
+  );
+  // The status is the last stop, because it rarely changes.
+  return snippet.replace(/(?<=^\*\*Status\*\*: )Accepted/m, (status) => `\${${stopCount + 1}:${status}}`);
 }
 
 /** Converts a rendered draft to plain text, for editors that don't support snippets. */

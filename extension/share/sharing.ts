@@ -54,6 +54,9 @@ export class Sharing {
   /** The IDs of hubs that the user has already been warned about during the current outage. */
   private readonly warnedHubs = new Set<string>();
   private readonly showLogAction: MessageAction;
+  private readonly shareEmitter = new vscode.EventEmitter<Project>();
+  /** Fires when the hub has accepted an entry that the user shared in this window. */
+  readonly onDidShare = this.shareEmitter.event;
 
   constructor(
     private readonly hub: HubService,
@@ -100,6 +103,7 @@ export class Sharing {
     project.syncNow();
     await project.refreshShares();
     this.reportOutcomes(allowedEntries, outcomes);
+    if (outcomes.some(({ kind }) => kind === 'shared')) this.shareEmitter.fire(project);
     if (pendingOutcome !== undefined && !wasRestarted) {
       const reason = isLocalHubStopped(project.status) ? 'The local hub is stopped.' : pendingOutcome.reason.message;
       this.log.warn(`${name}: not shared yet: ${pendingOutcome.reason.message}`);

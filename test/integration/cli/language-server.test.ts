@@ -62,7 +62,7 @@ describe('ctx lsp', () => {
     const start = { line: 2, character: 0 };
     const asked = { textDocument: { uri }, range: { start, end: start }, context: { diagnostics: told } };
     const [fix] = ((await editor.sendRequest(CodeActionRequest.type, asked)) ?? []) as CodeAction[];
-    assert.match(JSON.stringify(fix?.edit), /\*\*Rationale\*\*: \[Why this option\?\]/);
+    assert.match(JSON.stringify(fix?.edit), /\*\*Rationale\*\*: \[Why this option\? Optional\]/);
     const place = { textDocument: { uri }, position: { line: 9, character: 2 } };
     const items = (await editor.sendRequest(CompletionRequest.type, place)) as CompletionItem[];
     assert.deepEqual(

@@ -82,7 +82,7 @@ story('capturing and sharing entries', () => {
       const content = parseContext(type, document.getText()).entries[0]?.content ?? '';
       assert.ok(content.endsWith(`\`pay.go\`, lines 2–4\n\n\`\`\`\`go\n${CODE}\n\`\`\`\``), content);
       assert.match(content, /^\[What .*\?\]\n[^]*\*\*About\*\*: `pay.go`/);
-      assert.equal(content.includes('**Decision**: [What was decided?]'), type === 'decision');
+      assert.equal(content.includes('**Decision**: [What exactly'), type === 'decision');
       await vscode.commands.executeCommand('workbench.action.files.revert');
     }
     assert.deepEqual(sharedTitles(), []);
@@ -94,15 +94,15 @@ story('capturing and sharing entries', () => {
     await unsharedRows('new: Run make before you push');
   });
 
-  it("doesn't mark the old decisions unread for readers, and shows their project and age after the title", async () => {
+  it("doesn't mark the old decisions unread for readers, and shows their project and age", async () => {
     const { feed, feedTree } = await extensionApi();
     const row = await until('another project receives it', () =>
       feed.rows.find(({ entry }) => entry.title === 'Book in cents' && entry.own === undefined),
     );
     assert.equal(row.unread, false);
     const { label, description } = feedTree.getTreeItem({ kind: 'entry', ...row });
-    assert.equal(label, 'Book in cents');
-    assert.match(String(description), /^ledger · \d+y$/);
+    assert.equal(label, 'ledger: Book in cents');
+    assert.match(String(description), /^\d+y$/);
   });
 
   it('shares one row after showing it, and only if the user confirms', async () => {

@@ -347,6 +347,10 @@ export class Driver {
     await this.page.locator('.sidebar .welcome-view-content .monaco-button', { hasText: label }).first().click();
   }
 
+  async clickWelcomeLink(label: string): Promise<void> {
+    await this.page.locator('.sidebar .welcome-view-content p a', { hasText: label }).first().click();
+  }
+
   toasts(text: string): Locator {
     return this.page.locator('.notification-toast', { hasText: text });
   }

@@ -17,7 +17,7 @@ interface Manifest {
 }
 
 /** The maximum number of clicks allowed between opening a folder and sharing an entry. */
-const MAX_CLICKS = 6;
+const MAX_CLICKS = 5;
 const SIDE_BAR_PX = 220;
 
 story('a default VS Code profile', function () {
@@ -68,21 +68,18 @@ story('a default VS Code profile', function () {
   }
 
   const trustIt = ({ trustPage }: Driver): Locator => trustPage.locator('.monaco-button', { hasText: /^Trust$/ });
-  const FIELDS = ['Weeks start on Saturday', 'Reports differed', 'Customers count so', 'All reports follow'] as const;
+  const FIELDS = ['Weeks start on Saturday', 'Reports differed'] as const;
 
   it(`a second project shares its first entry after at most ${MAX_CLICKS} clicks, on a narrow side bar`, async () => {
     const window = await open('second');
     const { page } = window;
     await page.evaluate('globalThis.clicks = 0; addEventListener("mousedown", () => clicks++, true)');
     await window.openFeed();
-    await window.welcome('your running local hub').waitFor();
-    await window.clickWelcome('Start Sharing on This Machine');
+    await window.clickWelcome('Share a Decision');
     await trustIt(window).click();
-    await window.connected();
+    await window.dialog('connects to your local hub').waitFor();
+    await window.clickDialog('Start Sharing');
     await window.row('first').waitFor();
-    await window.toasts('second has 1 decision or guideline').filter({ hasText: 'Set Up AI Agents' }).waitFor();
-    assert.equal(await window.toasts('Source: ctx Hub').count(), 1);
-    await page.locator('.sidebar .action-label[aria-label^="New Decision"]').first().click();
     await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
     await window.fillIn(...FIELDS);
     await window.lens('Share').click();
@@ -114,12 +111,13 @@ story('a default VS Code profile', function () {
     await window.status(/Shared as #\d/);
     await window.palette('Focus on Shared Feed View');
     const focused = page.locator('.sidebar .monaco-list:focus .monaco-list-row.focused');
-    await window.row('third (you)').waitFor();
+    await window.row('third: Weeks').waitFor();
     await window.row('Primary keys are ULIDs').waitFor();
     // On first use, VS Code focuses the view before loading its rows.
     await window.palette('Focus on Shared Feed View');
     await page.locator('.sidebar .monaco-list:focus').waitFor();
-    await page.keyboard.press('End');
+    // Typing in the list jumps to a row.
+    await page.keyboard.type('first');
     await focused.filter({ hasText: 'Primary keys are ULIDs' }).waitFor();
     await page.keyboard.press('Enter');
     await page.locator('.tab.active', { hasText: 'Primary keys are ULIDs' }).waitFor();

@@ -255,7 +255,7 @@ story('a feed with many projects', function () {
     await groups.filter({ hasText: 'warehouse' }).waitFor();
     await shop.moreCommand('Group Feed by Date');
     await groups.filter({ hasText: 'Today' }).waitFor();
-    await shop.row('Answer the auditors').filter({ hasText: 'shop (you)' }).waitFor();
+    await shop.row('shop: Answer the auditors').filter({ hasText: 'you' }).waitFor();
     await shop.screenshot('46-feed-days');
     await shop.moreCommand('Group Feed by Project');
     await groups.filter({ hasText: 'billing' }).waitFor();

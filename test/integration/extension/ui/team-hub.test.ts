@@ -95,7 +95,7 @@ story('a team hub', function () {
     const { token } = await registerClient(team.process, 'delta');
     const box = alpha.page.locator('.quick-input-widget:visible');
     await alpha.openFeed();
-    await alpha.clickWelcome('Connect to a Hub');
+    await alpha.clickWelcomeLink("join your team's hub");
     await alpha.answer([[ADDRESS_STEP, 'no address at all']]);
     await box.filter({ hasText: 'is not a hub address' }).waitFor();
     await alpha.page.keyboard.press('Control+A');
@@ -111,20 +111,6 @@ story('a team hub', function () {
     await alpha.answer([['Try another token', team.process.adminToken]]);
     await alpha.connected();
     await alpha.screenshot('21-connected');
-  });
-
-  it('offers to set up AI agents after connecting', async () => {
-    await alpha.clickToast('Let AI agents in this project search', 'Set Up AI Agents');
-    await until('AGENTS.md says so', () => fs.existsSync(inBench('alpha', 'AGENTS.md')));
-    assert.match(textOf('alpha', 'AGENTS.md'), /search_team_knowledge/);
-  });
-
-  it('checks off the completed steps of the walkthrough', async () => {
-    await alpha.palette('Open Walkthrough', 'Welcome');
-    await alpha.choose('Get Started with ctx Hub');
-    for (const step of ['share', 'agents'])
-      await alpha.page.locator(`.complete[data-done-step-id="ctx-hub.ctx-hub#start#${step}"]`).first().waitFor();
-    await alpha.palette('Close All Editors', 'View');
   });
 
   it('keeps the entered token out of settings, arguments and logs', async () => {
@@ -171,6 +157,20 @@ story('a team hub', function () {
     const [entry] = team.log();
     assert.equal(entry?.origin, 'alpha');
     assert.match(entry.content, /^Caches are keyed by what they read\n/);
+  });
+
+  it('offers to set up AI agents after the first share', async () => {
+    await alpha.clickToast('Let AI agents in this project search', 'Set Up AI Agents');
+    await until('AGENTS.md says so', () => fs.existsSync(inBench('alpha', 'AGENTS.md')));
+    assert.match(textOf('alpha', 'AGENTS.md'), /search_team_knowledge/);
+  });
+
+  it('checks off the completed steps of the walkthrough', async () => {
+    await alpha.palette('Open Walkthrough', 'Welcome');
+    await alpha.choose('Get Started with ctx Hub');
+    for (const step of ['share', 'agents'])
+      await alpha.page.locator(`.complete[data-done-step-id="ctx-hub.ctx-hub#start#${step}"]`).first().waitFor();
+    await alpha.palette('Close All Editors', 'View');
   });
 
   it('receives only subscribed types, and backfills after resubscribing', async () => {

@@ -70,12 +70,12 @@ story('two windows', function () {
 
   after(() => (bench as Workbench | undefined)?.close());
 
-  it('sets up sharing with one click per project', async () => {
+  it('asks for trust, and connects both projects to the local hub', async () => {
     await alpha.openFeed();
-    await alpha.welcome('This creates a .context folder').waitFor();
+    await alpha.welcome('Share a Decision').waitFor();
     await alpha.screenshot('01-welcome');
     began = performance.now();
-    await alpha.clickWelcome('Start Sharing on This Machine');
+    await alpha.palette('Start Sharing on This Machine');
     await alpha.trustPage.waitFor();
     await alpha.screenshot('01-trust');
     await alpha.trustPage.locator('.monaco-button', { hasText: /^Trust$/ }).click();
@@ -85,7 +85,7 @@ story('two windows', function () {
     assert.ok(readHub(bench.home));
     await alpha.screenshot('02-connected-empty');
     await beta.openFeed();
-    await beta.clickWelcome('Start Sharing on This Machine');
+    await beta.clickWelcomeLink('connect to your local hub');
     await beta.connected();
   });
 
@@ -96,7 +96,7 @@ story('two windows', function () {
     await alpha.fillIn('Prefer boring technology', 'Three services run on three databases');
     await alpha.screenshot('03-new-decision');
     await alpha.page.keyboard.press('Tab');
-    await alpha.fillIn('One that we know well has fewer surprises', 'New services use PostgreSQL');
+    await alpha.fillIn('', 'One that we know well has fewer surprises', 'New services use PostgreSQL');
     // Meanwhile the user works on something else in that window.
     await beta.page.keyboard.press('Control+Shift+E');
     await beta.title(/explorer/i).waitFor();
@@ -112,11 +112,10 @@ story('two windows', function () {
     await alpha.status(/Shared as #1/);
     await alpha.row('Prefer boring technology').waitFor();
     assert.notEqual(await alpha.page.evaluate('globalThis.spokeOfFilter'), true);
-    assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Decision\*\*: Prefer boring technology$/m);
+    assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Rationale\*\*: One that we know/m);
     await beta.status(/1 new/);
     await beta.openFeed();
     await beta.row('Prefer boring technology').waitFor();
-    await badge.waitFor({ state: 'detached' });
     const label = await beta.row('Prefer boring technology').getAttribute('aria-label');
     assert.match(label ?? '', /^decision from alpha, now, unread: Prefer boring technology/);
   });

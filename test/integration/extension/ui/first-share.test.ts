@@ -1,0 +1,115 @@
+/** The main job, from a fresh install of the VSIX: sharing a decision, and reading it in another project's feed. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import type { Locator } from 'playwright-core';
+import { until } from '../../../support/processes';
+import { writeFiles } from '../../../support/rule-project';
+import { story } from '../../../support/story';
+import { Driver, isIn } from '../support/driver';
+import { freePort, readHub } from '../support/hub';
+import { uiSetup } from '../support/ui-setup';
+import { openWorkbench, type Workbench } from '../support/workbench';
+
+const TITLE = 'Pin httpx below 1.0 until the transport rewrite lands';
+const SHOP = {
+  'AGENTS.md': '# Shop\n',
+  'docs/adr/0001-utc.md': '# 1. Use UTC\n\nDate: 4 May 2020\n\n## Decision\n\nYes.\n',
+};
+
+story('the first share', function () {
+  this.timeout(600_000);
+  const { shots, ...setup } = uiSetup();
+  let bench: Workbench;
+  let shop: Driver;
+  let billing: Driver;
+
+  const readDecisions = (): string => fs.readFileSync(path.join(bench.dir, 'shop/.context/DECISIONS.md'), 'utf8');
+  const line = (text: string | RegExp): Locator => shop.page.locator('.view-line', { hasText: text }).first();
+
+  async function open(name: string): Promise<Driver> {
+    fs.mkdirSync(path.join(bench.dir, name), { recursive: true });
+    const window = new Driver(await bench.openWindow({ open: path.join(bench.dir, name) }), shots);
+    await window.ready();
+    return window;
+  }
+
+  before(async () => {
+    bench = await openWorkbench({ ...setup, machineSettings: { 'ctxHub.localHub.port': await freePort() } });
+    writeFiles({ dir: path.join(bench.dir, 'shop') }, SHOP);
+    [shop, billing] = await Promise.all([open('shop'), open('billing')]);
+  });
+  afterEach(async function () {
+    if (this.currentTest?.state !== 'failed') return;
+    await shop.saveScreenshot('first-share-failed-shop');
+    await billing.saveScreenshot('first-share-failed-billing');
+  });
+  after(() => bench.close());
+
+  it('shares a decision with three clicks and two fields, and shows it live in a second window', async () => {
+    await shop.page.evaluate('globalThis.clicks = 0; addEventListener("mousedown", () => clicks++, true)');
+    await shop.openFeed();
+    await shop.welcome('Share a Decision').waitFor();
+    assert.equal(await shop.page.locator('.sidebar .monaco-button:visible').count(), 1);
+    await shop.screenshotThemes('first-share-welcome');
+    await shop.clickWelcome('Share a Decision');
+    await shop.dialog('Nothing leaves your machine').waitFor();
+    assert.deepEqual(fs.readdirSync(path.join(bench.dir, 'shop')).sort(), ['AGENTS.md', 'docs']);
+    assert.equal(readHub(bench.home), undefined);
+    await shop.screenshotThemes('first-share-confirm');
+    await shop.clickDialog('Start Sharing');
+    // Type as soon as the editor has the focus, which must not be before it has the template.
+    await shop.page.locator('.editor-instance .monaco-editor.focused').waitFor();
+    await shop.fillIn(TITLE, 'It removes the client that our tests use.');
+    await shop.lens('Share').waitFor();
+    await shop.screenshotThemes('first-share-draft');
+
+    await billing.openFeed();
+    await billing.clickWelcomeLink('connect to your local hub');
+    await billing.welcome('Nothing has been shared yet').waitFor();
+    assert.equal(await shop.toasts('').count(), 0, 'nothing interrupts the first draft');
+
+    await shop.page.keyboard.press('Shift+Alt+S');
+    await shop.status(/Shared as #1/);
+    assert.equal(await shop.page.evaluate('clicks'), 3);
+    assert.ok(readDecisions().endsWith('**Context**: It removes the client that our tests use.\n'), readDecisions());
+    await billing.unreadRow(`shop: ${TITLE}`).waitFor();
+    await billing.page.locator('.activitybar .badge-content', { hasText: /^1$/ }).waitFor();
+    await billing.screenshotThemes('first-share-feed');
+  });
+
+  it('then asks about agents and importing, one at a time', async () => {
+    await shop.toasts('Let AI agents in this project search').waitFor();
+    assert.equal(await shop.toasts('').count(), 1);
+    await shop.screenshot('first-share-offer');
+    await shop.clickToast('Let AI agents', 'Not Now');
+    await shop.clickToast('shop already has 1 decision or guideline', 'Not Now');
+  });
+
+  it('stops at every field, and puts the cursor where Share needs more', async () => {
+    await shop.palette('New Decision');
+    await line('What was decided?').waitFor();
+    await shop.fillIn('Weeks start on Monday', '', 'tbd', '', '', 'Proposed');
+    await shop.page.keyboard.press('Shift+Alt+S');
+    await shop.toasts('Decision is a placeholder').waitFor();
+    await shop.screenshot('first-share-refused');
+    await shop.page.keyboard.press('Delete');
+    await shop.page.keyboard.press('Shift+Alt+S');
+    await shop.toasts('Add one sentence').waitFor();
+    await shop.page.keyboard.insertText('Reports disagreed.');
+    await shop.clearToasts();
+    const share = shop.page.locator('.action-widget .monaco-list-row.focused', { hasText: 'Share This Entry' });
+    // VS Code closes the menu when the diagnostics change.
+    const openLightbulb = async (): Promise<boolean> => {
+      await shop.page.keyboard.press('Control+.');
+      return isIn(share, 'visible', 3000);
+    };
+    await until('the lightbulb menu offers Share', openLightbulb, 60_000);
+    await shop.page.keyboard.press('Enter');
+    await shop.status(/Shared as #2/);
+    assert.match(
+      readDecisions(),
+      /Monday\n\n.*\n\n\*\*Status\*\*: Proposed\n\n\*\*Context\*\*: Reports disagreed\.\n\n---\n/,
+    );
+  });
+});
