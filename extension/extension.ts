@@ -79,10 +79,10 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const projects = new WorkspaceProjects(log, hub);
   const sharing = new Sharing(hub, workspaceState, log, projects);
   const statusBar = new StatusBar(projects);
-  const view = new FeedView(projects, (count) => statusBar.setNewCount(count));
+  const view = new FeedView(projects, (count) => statusBar.setUnreadCount(count));
   const languageService = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
   const rules = createRulesFeature(context, projects, languageService, log);
-  const feed = new FeedController(view, projects, workspaceState, rules.findUnshared);
+  const feed = new FeedController(view, projects, { ...rules, workspaceState, log });
   const app: App = { rules, context, log, projects, view, feed, hub, sharing };
   const agentServers = new AgentServers(projects, hub, log);
   projects.onDidChange((project) => {
@@ -99,15 +99,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     completeWalkthroughStep(app, 'share');
     void showFirstShareOffers(app, project);
   });
-  rules.workspace.onDidChange(() => {
-    for (const project of projects.all) {
-      const sources = rules.workspace.byRoot(project.id)?.snapshot.sources ?? [];
-      feed.setFollowed(
-        project,
-        sources.flatMap((source) => source.project ?? []),
-      );
-    }
-  });
+  rules.workspace.onDidChange(() => feed.reloadReadStates());
   shutDown = () => Promise.all([projects.close(), languageService.close()]);
   watchLocalHub(app);
   const handleUri = ({ path: action, query }: vscode.Uri): void => {
@@ -118,7 +110,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     await startLocalHubIfUsed(app);
   };
   subscriptions.push(
-    ...[log, projects, view, statusBar, languageService, provideDocuments(projects), agentServers.register()],
+    ...[log, projects, view, feed, statusBar, languageService, provideDocuments(projects), agentServers.register()],
     provideEntryWarnings(projects),
     registerCommands(createCommandTable(app), log),
     watchImports(app),

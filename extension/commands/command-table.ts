@@ -2,6 +2,7 @@
 import * as vscode from 'vscode';
 import type { EntryType } from '../../core/entry/entry';
 import { SHOW_ALL } from '../feed/feed-groups';
+import type { FeedRow, LocalAddress } from '../feed/feed-model';
 import type { UnsharedRow } from '../feed/unshared-items';
 import type { RuleAddress } from '../language/rule-links';
 import type { Project } from '../project/project';
@@ -20,6 +21,7 @@ import * as hub from './hub-commands';
 import { runImport } from './import-entries';
 import { newRule, turnIntoRule, turnLocalRowIntoRule, turnRowIntoRule } from './new-rule';
 import { openRule, updateRuleIndexCommand } from './rule-files';
+import { deleteEntry, editEntry } from './own-entries';
 import { updateImports } from './stale-imports';
 import { showMenu } from './status-menu';
 import { showSearch } from './search';
@@ -28,6 +30,8 @@ import * as share from './share-commands';
 import { shareRule } from './share-rule';
 
 type ProjectCommand = (app: App, project: Project) => unknown;
+
+const NO_ROW_MESSAGE = 'Select the entry in the feed, and try again.';
 
 const isUnsharedRow = (row: unknown): row is UnsharedRow =>
   typeof row === 'object' && row !== null && 'kind' in row && row.kind === 'unshared';
@@ -50,14 +54,20 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
   const createEntryHandler =
     (type: EntryType): CommandHandler =>
     (args) =>
-      share.createEntry(app, type, parseFieldArguments(type, args));
+      share.newEntry(app, type, parseFieldArguments(type, args));
   const withSelectedRow =
     (run: (app: App, row: feed.SelectedRow) => unknown): CommandHandler =>
     async (...args) => {
       // A keybinding passes nothing. A menu passes `undefined` if its row was being redrawn, and then the selected row
       // may be a different one.
       const row = args.length === 0 ? app.view.selected : await feed.resolveRow(app, args[0]);
-      return row === undefined ? void showInfo('Select the entry in the feed, and try again.') : run(app, row);
+      return row === undefined ? void showInfo(NO_ROW_MESSAGE) : run(app, row);
+    };
+  const withLocalEntry =
+    (run: (app: App, address: LocalAddress) => unknown): CommandHandler =>
+    (row) => {
+      const { local } = (row ?? {}) as Pick<FeedRow, 'local'>;
+      return local === undefined ? void showInfo(NO_ROW_MESSAGE) : run(app, local);
     };
   const { promptPage } = app.rules;
   return {
@@ -99,9 +109,12 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.copyEntry': withSelectedRow(feed.copyEntry),
     'ctxHub.feed.markOutdated': withSelectedRow(feed.markOutdated),
     'ctxHub.feed.clearFlag': withSelectedRow(feed.clearFlag),
+    'ctxHub.feed.editEntry': withLocalEntry(editEntry),
+    'ctxHub.feed.deleteEntry': withLocalEntry(deleteEntry),
     'ctxHub.feed.takeBack': withSelectedRow(feed.retractFromFeed),
     'ctxHub.feed.markRead': withSelectedRow((_, { entry }) => app.feed.markRead(entry)),
-    'ctxHub.feed.shareEntry': (row) => shareUnsharedRow(app, row),
+    'ctxHub.feed.shareEntry': (row) =>
+      isUnsharedRow(row) && row.state === 'draft' && row.location !== undefined ? share.shareDraft(app, row.location) : shareUnsharedRow(app, row),
     'ctxHub.feed.loadMore': (group) => app.view.loadMore(String(group)),
     'ctxHub.feed.hideProject': (group) => feed.hideProject(app, group),
     'ctxHub.feed.turnIntoRule': (row) =>

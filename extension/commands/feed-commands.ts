@@ -38,10 +38,11 @@ export async function resolveRow(app: App, argument: unknown): Promise<SelectedR
   return isRow ? (argument as SelectedRow) : undefined;
 }
 
-export async function openEntry(app: App, { source, entry }: SelectedRow): Promise<void> {
+export async function openEntry(app: App, { source, entry, needsUpdate }: SelectedRow): Promise<void> {
   if (entry.own !== undefined) return entry.kind === 'rule' ? openRule(app, entry.own) : showLocalEntry(entry.own);
-  await showEntry(entryUri(source, entry));
-  app.feed.markRead(entry);
+  if (needsUpdate === true) void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate');
+  else await showEntry(entryUri(source, entry));
+  await app.feed.markRead(entry);
 }
 
 async function withStoredEntry(
@@ -99,15 +100,15 @@ async function confirmCopy(text: string, file: string): Promise<boolean> {
 }
 
 /** Retracts an entry after asking for confirmation, because the hub cannot restore retracted text. */
-export async function retractFromFeed(app: App, { source, entry }: SelectedRow): Promise<void> {
-  const project = app.projects.byId(source);
-  if (project === undefined || entry.own === undefined || !(await requireTrust())) return;
+export async function retractFromFeed(app: App, { local, entry }: SelectedRow): Promise<void> {
+  const project = local && app.projects.byId(local.source);
+  if (local === undefined || project === undefined || !(await requireTrust())) return;
   const detail =
     'The text will be deleted from the hub and other projects. Your local copy is kept. If it contains a secret, rotate the secret first: someone may already have read it.';
   if (!(await showConfirmation(`Retract "${toPlainTitle(entry.title)}"?`, detail, 'Retract'))) return;
   const localEntries = await loadLocalEntries(project.paths, entry.type, project.origin, () => undefined);
-  const hasSecret = findSecret(localEntries.find(({ id }) => id === entry.id)?.content ?? '') !== undefined;
-  const report = await retractEntry(project.paths.root, entry.id, { env: process.env });
+  const hasSecret = findSecret(localEntries.find(({ id }) => id === local.id)?.content ?? '') !== undefined;
+  const report = await retractEntry(project.paths.root, local.id, { env: process.env });
   await project.refreshShares();
   const message = describeRetraction(report);
   if (!hasSecret) {

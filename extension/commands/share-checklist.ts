@@ -129,7 +129,7 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
 /** Asks again about an entry that changed while the checklist was open, because an agent or Git may have changed it. */
 async function sharePicked(app: App, project: Project, picked: readonly UnsharedEntry[]): Promise<void> {
   const { unchanged, changed } = matchPickedEntries(picked, (await loadShareable(app, project)).entries);
-  const entriesToShare = unchanged.map(({ nextVersion }) => ({ ...nextVersion, meta: { tool: 'vscode' } }));
+  const entriesToShare = unchanged.map(({ nextVersion }) => nextVersion);
   await app.sharing.shareAll(project, entriesToShare);
   if (changed.length === 0) return;
   const ids = new Set(changed.map(({ id }) => id));

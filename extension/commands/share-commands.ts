@@ -11,8 +11,9 @@ import {
   setLocalMetadata,
 } from '../../core/client/project/local-entries';
 import { checkDraftStructure, cleanDraft, formatLocalDate, formatLocalDay } from '../../core/markdown/draft';
+import { removeUnfilledFields } from '../../core/markdown/completeness';
 import { isPlaceholder } from '../../core/markdown/fields';
-import type { ContextEntry, Span } from '../../core/markdown/model';
+import type { ContextEntry, Span, Splice } from '../../core/markdown/model';
 import { hasHeadingEntries, getSharedContent, parseContext } from '../../core/markdown/parse';
 import { ENTRY_TYPES, type EntryType, type PublishedEntry, getTitle } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
@@ -29,7 +30,7 @@ import { addCodeSelection, type CodeSelection } from '../share/code-selection';
 import { addLocally, toPublishable, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
 import { insertTemplate } from '../share/insert-template';
-import { findGap, findUntouchedFields } from '../share/unfinished-entry';
+import { findGap } from '../share/unfinished-entry';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
 import { toQuickPickText } from '../common/safe-text';
@@ -43,7 +44,7 @@ type FieldValues = Readonly<Record<string, string>>;
  * Creates an entry, and shares it if all required values are provided. If any are missing, prompts for them or inserts
  * a template.
  */
-export async function createEntry(app: App, type: EntryType, values: FieldValues): Promise<unknown> {
+export async function newEntry(app: App, type: EntryType, values: FieldValues): Promise<unknown> {
   const project = await chooseTrustedProject(app);
   if (project === undefined) return undefined;
   // The Decision field defaults to the title.
@@ -164,6 +165,12 @@ function getLocation(argument: unknown): { readonly uri: vscode.Uri; readonly of
   return editor && { uri: editor.document.uri, offset: editor.document.offsetAt(editor.selection.active) };
 }
 
+/** Shares the entry of a draft's row in "Not shared yet". */
+export async function shareDraft(app: App, { file, line }: { readonly file: string; readonly line: number }): Promise<unknown> {
+  const { document } = await vscode.window.showTextDocument(vscode.Uri.file(file));
+  return shareExisting(app, { uri: document.uri.toString(), offset: document.offsetAt(new vscode.Position(line - 1, 0)) });
+}
+
 export async function shareExisting(app: App, argument: unknown): Promise<unknown> {
   const location = getLocation(argument);
   const file = location && classifyContextFile(location.uri.fsPath);
@@ -181,7 +188,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
     await vscode.window.showTextDocument(document, { selection: toRange(document, gap.span) });
     return void showInfo(`Not shared yet. ${gap.message}`);
   }
-  await deleteSpans(document, findUntouchedFields(document.getText(), draft));
+  await applySplices(document, removeUnfilledFields(document.getText(), draft));
   const entry = await saveAndFindEntry(file.type, location.uri, draft.span.start);
   if (entry === undefined) return showInfo('There is no entry at the cursor.');
   if (!(await ensureConnected(app, project))) {
@@ -203,10 +210,10 @@ const toRange = (document: vscode.TextDocument, { start, end }: Span): vscode.Ra
   new vscode.Range(document.positionAt(start), document.positionAt(end));
 
 /** @throws HubError `io_failed` if the user has typed in the meantime */
-async function deleteSpans(document: vscode.TextDocument, spans: readonly Span[]): Promise<void> {
-  if (spans.length === 0) return;
+async function applySplices(document: vscode.TextDocument, splices: readonly Splice[]): Promise<void> {
+  if (splices.length === 0) return;
   const edit = new vscode.WorkspaceEdit();
-  for (const span of spans) edit.delete(document.uri, toRange(document, span));
+  for (const { span, text } of splices) edit.replace(document.uri, toRange(document, span), text);
   if (!(await vscode.workspace.applyEdit(edit)))
     throw new HubError('io_failed', 'The entry changed while it was being shared. Share it again.');
 }

@@ -5,8 +5,7 @@ import type { EntryType } from '../../core/entry/entry';
 type FieldStep = readonly [name: string, prompt: string, example?: string];
 
 /**
- * The template's fields for each entry type. Each prompt is a question, which is how Share recognizes an untouched field.
- * Other fields, such as section and priority, are edited in the file.
+ * The template's fields for each entry type. Other fields, such as section and priority, are edited in the file.
  */
 export const FIELD_STEPS: Readonly<Record<EntryType, readonly FieldStep[]>> = {
   decision: [

@@ -175,7 +175,11 @@ const RECEIVED_ENTRY_ACTIONS = [
   ['ctxHub.feed.markOutdated', 'Mark as Outdated'],
 ];
 const CLEAR_FLAG_ACTION = ['ctxHub.feed.clearFlag', 'Clear Flag'];
-const LOCAL_ENTRY_ACTIONS = [OPEN_ACTION, ['ctxHub.feed.takeBack', 'Retract']];
+const LOCAL_ENTRY_ACTIONS = [
+  ['ctxHub.feed.editEntry', 'Edit'],
+  ['ctxHub.feed.deleteEntry', 'Delete'],
+  ['ctxHub.feed.takeBack', 'Retract'],
+];
 
 /**
  * Builds the hover for a feed row. The entry text is sanitized, so only the action links below it can run commands.
@@ -185,16 +189,16 @@ export async function buildHover(
   projects: WorkspaceProjects,
   row: FeedRow,
 ): Promise<vscode.MarkdownString | undefined> {
-  const { entry, source, unread } = row;
+  const { entry, source, unread, local } = row;
   const project = projects.byId(source);
   const getExcerpt = (content: string): string => truncateForHover(getPreviewText(entry.kind, content));
   const text = project && (await renderEntry(project, entry, { getExcerpt, note: describeShareState(entry) }));
   if (text === undefined) return undefined;
   const actions = [
-    ...(entry.own === undefined ? RECEIVED_ENTRY_ACTIONS : LOCAL_ENTRY_ACTIONS),
+    ...(local === undefined ? RECEIVED_ENTRY_ACTIONS : LOCAL_ENTRY_ACTIONS),
     ...(canClearFlag(project, entry) ? [CLEAR_FLAG_ACTION] : []),
   ];
-  const argumentsJson = JSON.stringify([{ kind: 'entry', entry, source, unread }]);
+  const argumentsJson = JSON.stringify([{ kind: 'entry', entry, source, unread, local }]);
   // Escape parentheses, which would end the Markdown link early.
   const argument = encodeURIComponent(argumentsJson).replaceAll('(', '%28').replaceAll(')', '%29');
   const links = actions.map(([command = '', title = '']) => `[${title}](command:${command}?${argument})`);

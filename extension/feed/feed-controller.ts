@@ -4,7 +4,7 @@ import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { reviewProject } from '../../core/client/query/review';
 import { ENTRY_TYPES, entryKey } from '../../core/entry/entry';
 import { onHubError } from '../../core/base/errors';
-import { EVERYTHING_READ, type ReadMark } from '../../core/entry/read-mark';
+import { markAsRead, markReadUpTo } from '../../core/client/feed/load-feed';
 import { getEntryStatus } from '../../core/entry/status';
 import { throttle } from '../common/throttle';
 import type { FeedEvent, Project } from '../project/project';
@@ -14,9 +14,9 @@ import type { findUnsharedEntries } from '../share/unshared-entries';
 import { type Arrangement, isFiltering, SHOW_ALL } from './feed-groups';
 import { type FeedEntry, type FeedModel, toReceivedEntries } from './feed-model';
 import type { FeedView } from './feed-view';
+import { type ReadServices, ReadTracker } from './read-tracker';
 import type { UnsharedRow } from './unshared-items';
 
-const MAX_SAVED_READ_KEYS = 1_000;
 /** Throttles the check for entries that need review, because scanning Git history is slow. */
 const REVIEW_THROTTLE_MS = 30_000;
 const UNSHARED_THROTTLE_MS = 1_000;
@@ -26,11 +26,15 @@ const UNSHARED_THROTTLE_MS = 1_000;
 const GROUP_BY_KEY = 'feed.by';
 const HIDDEN_PROJECTS_KEY = 'feed.hidden';
 
+interface FeedServices extends ReadServices {
+  readonly findUnshared: (project: Project) => ReturnType<typeof findUnsharedEntries>;
+}
+
 export class FeedController {
   private readonly model: FeedModel;
   /** For each project, the share state and project name at the time its local entries were last loaded. */
   private readonly loadedInputs = new Map<Project, readonly unknown[]>();
-  private readonly followedSourcesByProject = new WeakMap<Project, string>();
+  private readonly readTrackers = new Map<Project, ReadTracker>();
 
   private readonly reviewThrottle = throttle(REVIEW_THROTTLE_MS, () => void this.findStale());
   private readonly unsharedThrottle = throttle(UNSHARED_THROTTLE_MS, () => void this.showUnshared());
@@ -40,22 +44,15 @@ export class FeedController {
   constructor(
     private readonly view: FeedView,
     private readonly projects: WorkspaceProjects,
-    private readonly workspaceState: vscode.Memento,
-    private readonly findUnshared: (project: Project) => ReturnType<typeof findUnsharedEntries>,
+    private readonly services: FeedServices,
   ) {
+    const { workspaceState } = services;
     this.model = view.model;
     const by = workspaceState.get(GROUP_BY_KEY) === 'project' ? 'project' : 'date';
     view.arrange({ ...SHOW_ALL, by, hidden: workspaceState.get<readonly string[]>(HIDDEN_PROJECTS_KEY, []) });
-    view.onViewed = () => {
-      this.model.markViewed();
-      this.saveReadMarks();
-    };
     projects.onFeedEvent(([project, event]) => this.applyEvent(project, event));
     projects.onDidChange((project) => {
-      if (project !== undefined) {
-        this.clampReadMark(project);
-        void this.showLocalEntries(project);
-      }
+      if (project !== undefined) void this.showLocalEntries(project);
       this.showState();
     });
   }
@@ -69,29 +66,45 @@ export class FeedController {
   arrange(change: Partial<Arrangement>): void {
     const arrangement = { ...this.view.arrangement, ...change };
     this.view.arrange(arrangement);
-    if (change.by !== undefined) void this.workspaceState.update(GROUP_BY_KEY, change.by);
-    void this.workspaceState.update(HIDDEN_PROJECTS_KEY, arrangement.hidden);
+    if (change.by !== undefined) void this.services.workspaceState.update(GROUP_BY_KEY, change.by);
+    void this.services.workspaceState.update(HIDDEN_PROJECTS_KEY, arrangement.hidden);
     this.redraw();
   }
 
-  markRead(entry: FeedEntry): void {
-    this.model.markRead(entry);
-    this.saveReadMarks();
+  async markRead(entry: FeedEntry): Promise<void> {
+    const sources = this.model.markRead(entry);
     this.redraw();
+    for (const project of this.projects.all.filter(({ id }) => sources.includes(id)))
+      await this.getReadTracker(project).write(() => markAsRead(project.paths, process.env, [entry]));
   }
 
-  /** @param sources the hub projects whose rules the project follows */
-  setFollowed(project: Project, sources: readonly string[]): void {
-    if (this.followedSourcesByProject.get(project) === sources.join()) return;
-    this.followedSourcesByProject.set(project, sources.join());
-    this.model.setFollowed(project.id, sources);
+  async markAllRead(): Promise<void> {
+    const writes = this.projects.all.map((project) => {
+      const sequence = this.model.markAllRead(project.id);
+      return this.getReadTracker(project).write(() => markReadUpTo(project.paths, process.env, sequence));
+    });
     this.redraw();
+    await Promise.all(writes);
   }
 
-  markAllRead(): void {
-    for (const project of this.projects.all) this.model.markAllRead(project.id);
-    this.saveReadMarks();
-    this.redraw();
+  /** Call this when the rules change, because a followed rule is unread only if it has an update. */
+  reloadReadStates(): void {
+    for (const tracker of this.readTrackers.values()) tracker.reload();
+  }
+
+  dispose(): void {
+    for (const tracker of this.readTrackers.values()) tracker.close();
+  }
+
+  private getReadTracker(project: Project): ReadTracker {
+    const tracker =
+      this.readTrackers.get(project) ??
+      new ReadTracker(project, this.services, (state) => {
+        this.model.setReadState(project.id, state);
+        this.redraw();
+      });
+    this.readTrackers.set(project, tracker);
+    return tracker;
   }
 
   private applyEvent(project: Project, event: FeedEvent): void {
@@ -99,10 +112,12 @@ export class FeedController {
     if (event.kind === 'gone') {
       this.model.remove(id);
       this.loadedInputs.delete(project);
+      this.readTrackers.get(project)?.close();
+      this.readTrackers.delete(project);
       this.unsharedThrottle.changed();
     } else {
       if (event.kind === 'loaded') {
-        this.model.reset(id, toReceivedEntries(event.entries, name), this.getSavedReadMark(project) ?? EVERYTHING_READ);
+        this.model.reset(id, toReceivedEntries(event.entries, name));
       } else if ('entries' in event) this.model.addReceived(id, toReceivedEntries(event.entries, name));
       else {
         const removalMarks = event.marks.filter(({ kind }) => kind === 'redacted' || kind === 'hidden');
@@ -110,6 +125,7 @@ export class FeedController {
         this.model.removeEntries(id, new Set(keys));
       }
       this.model.setFlags(id, flags);
+      this.getReadTracker(project).reload();
     }
     this.redraw();
   }
@@ -133,7 +149,7 @@ export class FeedController {
     const listRows = async (owner: Project): Promise<UnsharedRow[]> => {
       const { id: source, name } = owner;
       const project = connectedProjects.length > 1 ? name : undefined;
-      const { entries } = await this.findUnshared(owner);
+      const { entries } = await this.services.findUnshared(owner);
       // The Rules view marks unshared rules, but it has no row for a deleted one.
       const listedEntries = entries.filter(({ kind, state }) => kind !== 'rule' || state === 'deleted');
       return listedEntries.map(({ id, type, kind, title, state, location }) => ({
@@ -144,6 +160,7 @@ export class FeedController {
         state,
         location,
         source,
+        local: { source, id },
         project,
       }));
     };
@@ -157,39 +174,13 @@ export class FeedController {
    */
   private async findStale(): Promise<void> {
     if (!vscode.workspace.isTrusted) return;
-    const findings = this.projects.all.map(({ paths, origin }) => {
+    const findings = this.projects.all.map(async ({ id: source, paths, origin }) => {
       const options = { project: origin, env: process.env, onWarning: () => undefined };
       // Edited entries are listed under "Not shared yet" instead.
-      return reviewProject(paths, options, new Date(), { changed: [] }).catch(onHubError(() => []));
+      const found = await reviewProject(paths, options, new Date(), { changed: [] }).catch(onHubError(() => []));
+      return found.map((finding) => ({ ...finding, local: { source, id: finding.entry.id } }));
     });
     this.view.showStale((await Promise.all(findings)).flat());
-  }
-
-  /**
-   * Clamps the read mark to the hub's latest sequence number. Entries that predate the first connection count as read.
-   * Without clamping, new entries would also count as read after the hub is restored from a backup.
-   */
-  private clampReadMark(project: Project): void {
-    const { status } = project;
-    if (status.kind !== 'connected' || status.sync.phase !== 'live') return;
-    const lastSequence = status.sync.cursor?.sequence ?? 0;
-    const { upTo, beyond, looked } = this.getSavedReadMark(project) ?? EVERYTHING_READ;
-    if (Math.max(upTo, looked) <= lastSequence) return;
-    const mark = { upTo: Math.min(upTo, lastSequence), beyond, looked: Math.min(looked, lastSequence) };
-    this.model.setReadMark(project.id, mark);
-    void this.workspaceState.update(this.getReadMarkKey(project), mark);
-    this.redraw();
-  }
-
-  private saveReadMarks(): void {
-    for (const project of this.projects.all) {
-      const mark = this.model.readMark(project.id);
-      if (this.getSavedReadMark(project) === undefined || mark.upTo === EVERYTHING_READ.upTo) continue;
-      void this.workspaceState.update(this.getReadMarkKey(project), {
-        ...mark,
-        beyond: mark.beyond.slice(-MAX_SAVED_READ_KEYS),
-      });
-    }
   }
 
   private redraw(): void {
@@ -208,18 +199,6 @@ export class FeedController {
     if (isEmpty) this.view.setState(state, undefined, reason);
     else this.view.setState(nonEmptyState, note, note === undefined ? undefined : reason);
   }
-
-  /**
-   * Returns the storage key for a read mark. The key includes the hub ID, because each hub has its own sequence
-   * numbers.
-   */
-  private getReadMarkKey(project: Project): string {
-    return `read:${project.id}:${project.connection?.hubId ?? ''}`;
-  }
-
-  private getSavedReadMark(project: Project): ReadMark | undefined {
-    return this.workspaceState.get<ReadMark>(this.getReadMarkKey(project));
-  }
 }
 
 const FEED_STATE_BY_SHARE_KIND = { shared: 'shared', pending: 'waiting', refused: 'refused' } as const;
@@ -231,7 +210,7 @@ async function loadSharedLocalEntries({ paths, origin, shares }: Project): Promi
     const { id, type, kind, title, date, file, line } = entry;
     const state = shares.states[id];
     if (state === undefined) return [];
-    const reason = state.kind === 'refused' ? { reason: state.reason } : {};
+    const detail = state.kind === 'refused' ? { reason: state.reason } : state.kind === 'shared' ? { versionId: state.id } : {};
     const writtenAt = shares.times[id] ?? date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
     return {
       ...{ id, type, kind, title, origin, writtenAt, receivedAt: writtenAt },
@@ -239,7 +218,7 @@ async function loadSharedLocalEntries({ paths, origin, shares }: Project): Promi
       isUpdated: state.kind === 'shared' && state.id !== id,
       status: getEntryStatus(entry),
       sequence: state.kind === 'shared' ? state.sequence : 0,
-      own: { state: FEED_STATE_BY_SHARE_KIND[state.kind], file, line, ...reason },
+      own: { state: FEED_STATE_BY_SHARE_KIND[state.kind], file, line, ...detail },
     };
   });
 }

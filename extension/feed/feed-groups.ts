@@ -33,6 +33,9 @@ function isShown(row: FeedRow, { unreadOnly, kinds, projects, hidden }: Arrangem
   return (kinds.length === 0 || kinds.includes(kind)) && (projects.length === 0 || projects.includes(origin));
 }
 
+/** The group of the user's own entries that have a flag to answer. No project or period has this name. */
+export const FLAGGED_GROUP = 'Flagged by readers';
+
 /** The periods of the date view, each with the number of days before today on which it starts. */
 const PERIODS = [
   ['Today', 0],
@@ -69,7 +72,7 @@ export function isListedByArrival(row: FeedRow, by: Arrangement['by'], now: Date
 /**
  * Filters, sorts and groups rows.
  * @param openEntry the entry being read, which is exempt from filters
- * @returns the groups, newest first
+ * @returns the groups, newest first, after any flagged entries
  */
 export function arrangeRows(
   rows: readonly FeedRow[],
@@ -82,8 +85,11 @@ export function arrangeRows(
   const visibleRows = rows.filter((row) => isShown(row, arrangement) || row.entry === openEntry);
   visibleRows.sort((a, b) => Number(sortTime(a) < sortTime(b)) - Number(sortTime(a) > sortTime(b)));
   const getPeriod = createPeriodLookup(now);
-  const groups = groupBy(visibleRows, (row) => (isByDate ? getPeriod(sortTime(row)) : row.entry.origin));
-  return [...groups].map(([name, groupRows]) => {
+  const flaggedRows = visibleRows.filter(({ needsAnswer }) => needsAnswer === true);
+  const otherRows = visibleRows.filter(({ needsAnswer }) => needsAnswer !== true);
+  const groups = groupBy(otherRows, (row) => (isByDate ? getPeriod(sortTime(row)) : row.entry.origin));
+  const flaggedGroups = flaggedRows.length === 0 ? [] : [[FLAGGED_GROUP, flaggedRows] as const];
+  return [...flaggedGroups, ...groups].map(([name, groupRows]) => {
     const unflaggedRows = groupRows.filter(({ flag }) => flag === undefined);
     const rows =
       unflaggedRows.length === groupRows.length

@@ -1,33 +1,24 @@
 /**
- * The feed's state: its entries, and which of them are unread, new, or deferred while the user browses. This module
+ * The feed's state: its entries, and which of them are unread, or deferred while the user browses. This module
  * does no I/O.
  */
 import { entryKey, type Flag, getTitle, type EntryType, type StoredEntry } from '../../core/entry/entry';
-import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
-import { EVERYTHING_READ, isBacklog, type ReadMark } from '../../core/entry/read-mark';
-import { getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
+import { toArrivedEntry } from '../../core/client/feed/load-feed';
+import { ANONYMOUS_READER, type ArrivedEntry, createUnreadTest, EVERYTHING_READ, type FeedReader, isChangedRule, mergeReadMarks, type ReadMark } from '../../core/entry/read-mark';
 import { selectFairShare } from '../../core/entry/version-chains';
 import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
 import type { EntryFlags } from '../../core/sync/entry-flags';
 import { MAX_FEED_ENTRIES } from '../project/connection-status';
 
 /** An entry without its content. The content is left on disk to save memory. */
-export interface FeedEntry {
-  readonly id: string;
+export interface FeedEntry extends ArrivedEntry {
   readonly type: EntryType;
-  readonly kind: EntryKind;
   readonly title: string;
   readonly status: EntryStatus;
-  readonly origin: string;
-  readonly sequence: number;
-  readonly receivedAt: string;
-  /** When this version was written. For a new version of an entry, this is the time of the update. */
-  readonly writtenAt: string;
   readonly isUpdated: boolean;
-  readonly supersedes?: string | undefined;
   /** Present only if the entry is local to one of the workspace's projects. */
   readonly own?: LocalEntryInfo;
-  /** Whether the project shared this rule itself. It arrives like another project's entry, but is never unread. */
+  /** Whether the project shared this rule itself. It arrives like another project's entry. */
   readonly isOwnRule?: boolean;
 }
 
@@ -37,10 +28,18 @@ interface LocalEntryInfo {
   /** The 1-based line number. */
   readonly line: number;
   readonly reason?: string;
+  /** The ID of the newest shared version. The file keeps that of the first. */
+  readonly versionId?: string;
 }
 
 /** Identifies one project's connection. Entries from the same source are ordered by sequence number. */
 export type SourceId = string;
+
+/** Identifies an entry in the files of one of the workspace's projects. */
+export interface LocalAddress {
+  readonly source: SourceId;
+  readonly id: string;
+}
 
 export interface FeedRow {
   readonly entry: FeedEntry;
@@ -50,6 +49,21 @@ export interface FeedRow {
   readonly isRecentArrival?: boolean;
   /** Set if a user flagged the entry as outdated or wrong. */
   readonly flag?: Flag | undefined;
+  /** Whether the entry is the project's own, and has a flag that the project has yet to answer. */
+  readonly needsAnswer?: boolean;
+  /** Whether this is a followed rule that an update would change. */
+  readonly needsUpdate?: boolean;
+  /** Where the entry can be edited. */
+  readonly local?: LocalAddress | undefined;
+}
+
+/** What decides which of a project's entries need the user's attention. It is plain data, so it can cross processes. */
+export interface ReadState {
+  readonly mark: ReadMark;
+  readonly reader: Pick<FeedReader, 'project' | 'client'> & Record<'followedProjects' | 'changedRules', readonly string[]>;
+  /** The project's own entries that are unread or flagged. Those in its files don't arrive as received entries. */
+  readonly projectEntries: readonly FeedEntry[];
+  readonly flaggedSequences: readonly number[];
 }
 
 class FeedSource {
@@ -58,19 +72,18 @@ class FeedSource {
   deferredEntries: readonly FeedEntry[] = [];
   /** The project's local entries. */
   localEntries: readonly FeedEntry[] = [];
-  /** The {@link entryKey} of every shown, deferred and superseded entry. `readKeys` uses the same keys. */
+  /** The {@link entryKey} of every shown, deferred and superseded entry. */
   readonly entryKeys = new Set<string>();
-  readUpToSequence = EVERYTHING_READ.upTo;
-  lastViewedSequence = EVERYTHING_READ.looked;
-  readKeys = new Set<string>();
   flags: EntryFlags = {};
-  /** The projects whose rules this project follows. */
-  followedProjects: ReadonlySet<string> = new Set();
+  mark = EVERYTHING_READ;
+  reader = ANONYMOUS_READER;
+  projectEntries: readonly FeedEntry[] = [];
+  flaggedSequences: ReadonlySet<number> = new Set();
 
-  isUnread(entry: FeedEntry): boolean {
-    // The user has seen a followed rule in its preview, and its updates have their own notice.
-    if (entry.isOwnRule === true || (entry.kind === 'rule' && this.followedProjects.has(entry.origin))) return false;
-    return entry.sequence > this.readUpToSequence && !this.readKeys.has(entryKey(entry)) && !isBacklog(entry);
+  /** Includes the entries that only {@link ReadState} has. */
+  get receivedEntries(): readonly FeedEntry[] {
+    const extraEntries = this.projectEntries.filter((entry) => !this.entryKeys.has(entryKey(entry)));
+    return extraEntries.length === 0 ? this.shownEntries : [...extraEntries, ...this.shownEntries];
   }
 
   show(entries: readonly FeedEntry[]): void {
@@ -83,11 +96,7 @@ class FeedSource {
     if (newestFirst.length <= MAX_FEED_ENTRIES) return;
     const retainedEntries = selectFairShare(newestFirst, MAX_FEED_ENTRIES);
     this.shownEntries = newestFirst.filter((entry) => retainedEntries.has(entry));
-    for (const entry of newestFirst) {
-      if (retainedEntries.has(entry)) continue;
-      this.entryKeys.delete(entryKey(entry));
-      this.readKeys.delete(entryKey(entry));
-    }
+    for (const entry of newestFirst) if (!retainedEntries.has(entry)) this.entryKeys.delete(entryKey(entry));
   }
 }
 
@@ -95,13 +104,9 @@ const getLatestSequence = (entries: readonly FeedEntry[]): number =>
   entries.reduce((max, { sequence }) => Math.max(max, sequence), 0);
 
 export function toFeedEntry(entry: StoredEntry): FeedEntry {
-  const { id, type, content, origin, sequence, received_at: receivedAt, supersedes } = entry;
+  const { type, content, supersedes } = entry;
   const [title, status] = [getTitle(content), getEntryStatus(entry)];
-  const isUpdated = supersedes !== undefined;
-  // The cache gives an edit the timestamp of its first version, so only the hub's time is the same in every window.
-  const writtenAt = isUpdated ? receivedAt : getUtcTimestamp(entry);
-  const kind = getEntryKind(entry);
-  return { id, type, kind, title, status, origin, sequence, receivedAt, supersedes, writtenAt, isUpdated };
+  return { ...toArrivedEntry(entry), type, title, status, isUpdated: supersedes !== undefined };
 }
 
 /** @param project the hub name of the project that received the entries */
@@ -122,13 +127,12 @@ export class FeedModel {
   }
 
   /** Replaces a source's received entries, for example with entries reloaded from disk. */
-  reset(id: SourceId, entries: readonly FeedEntry[], readMark: ReadMark): void {
+  reset(id: SourceId, entries: readonly FeedEntry[]): void {
     const source = this.editSource(id);
     source.shownEntries = [];
     source.deferredEntries = [];
     source.entryKeys.clear();
     for (const entry of entries) source.entryKeys.add(entryKey(entry));
-    this.setReadMark(id, readMark);
     source.show(entries);
   }
 
@@ -136,8 +140,13 @@ export class FeedModel {
     this.editSource(id).localEntries = entries;
   }
 
-  setFollowed(id: SourceId, projects: readonly string[]): void {
-    this.editSource(id).followedProjects = new Set(projects);
+  setReadState(id: SourceId, { mark, reader, projectEntries, flaggedSequences }: ReadState): void {
+    const source = this.editSource(id);
+    const { followedProjects, changedRules } = reader;
+    source.mark = mark;
+    source.reader = { ...reader, followedProjects: new Set(followedProjects), changedRules: new Set(changedRules) };
+    source.projectEntries = projectEntries;
+    source.flaggedSequences = new Set(flaggedSequences);
   }
 
   setFlags(id: SourceId, flags: EntryFlags): void {
@@ -189,24 +198,17 @@ export class FeedModel {
   }
 
   /**
-   * Counts unread entries that arrived since the user last viewed the feed.
+   * Counts the unread entries, including deferred ones.
    * @param hidden projects to exclude
    */
-  newCount(hidden: readonly string[]): number {
-    const newKeys = new Set<string>();
-    for (const source of this.sources.values()) {
-      for (const entry of [...source.shownEntries, ...source.deferredEntries]) {
-        const isNew = entry.sequence > source.lastViewedSequence && source.isUnread(entry);
-        if (isNew && !hidden.includes(entry.origin)) newKeys.add(entryKey(entry));
-      }
-    }
-    return newKeys.size;
-  }
-
-  /** Deferred entries don't count as seen. */
-  markViewed(): void {
-    for (const source of this.sources.values())
-      source.lastViewedSequence = Math.max(source.lastViewedSequence, getLatestSequence(source.shownEntries));
+  countUnread(hidden: readonly string[]): number {
+    const deferredEntries = [...this.sources.values()].flatMap(({ deferredEntries: entries, mark, reader }) =>
+      entries.length === 0 ? [] : entries.filter(createUnreadTest(mark, reader)),
+    );
+    const entries = [...this.rows.filter(({ unread }) => unread).map(({ entry }) => entry), ...deferredEntries];
+    const supersededKeys = new Set(deferredEntries.map(({ origin, supersedes: id = '' }) => entryKey({ origin, id })));
+    const keys = entries.filter(({ origin }) => !hidden.includes(origin)).map(entryKey);
+    return new Set(keys.filter((key) => !supersededKeys.has(key))).size;
   }
 
   /** All rows, newest first within each source. An entry received by several workspace projects appears once. */
@@ -216,56 +218,72 @@ export class FeedModel {
 
   get isEmpty(): boolean {
     return [...this.sources.values()].every(
-      ({ shownEntries, localEntries }) => shownEntries.length + localEntries.length === 0,
+      ({ shownEntries, localEntries, projectEntries }) =>
+        shownEntries.length + localEntries.length + projectEntries.length === 0,
     );
   }
 
-  markRead(entry: FeedEntry): void {
+  /** @returns the sources in which the entry was unread */
+  markRead(entry: FeedEntry): SourceId[] {
     const key = entryKey(entry);
-    for (const source of this.sources.values()) if (source.entryKeys.has(key)) source.readKeys.add(key);
-    this.cachedRows = undefined;
-  }
-
-  markAllRead(id: SourceId): void {
-    const source = this.editSource(id);
-    source.readUpToSequence = Math.max(
-      source.readUpToSequence,
-      getLatestSequence(source.shownEntries),
-      getLatestSequence(source.deferredEntries),
+    const unreadSources = [...this.sources].filter(
+      ([, { receivedEntries, mark, reader }]) =>
+        receivedEntries.some((other) => entryKey(other) === key) && createUnreadTest(mark, reader)(entry),
     );
-    source.readKeys.clear();
+    for (const [id, { mark }] of unreadSources) this.editSource(id).mark = mergeReadMarks(mark, { beyond: [key] });
+    return unreadSources.map(([id]) => id);
   }
 
-  setReadMark(id: SourceId, { upTo, looked, beyond }: ReadMark): void {
+  /** @returns the sequence number up to which the source is now read */
+  markAllRead(id: SourceId): number {
     const source = this.editSource(id);
-    source.readUpToSequence = upTo;
-    source.lastViewedSequence = looked;
-    source.readKeys = new Set(beyond);
-  }
-
-  readMark(id: SourceId): ReadMark {
-    const { readUpToSequence, lastViewedSequence, readKeys } = this.sources.get(id) ?? new FeedSource();
-    return { upTo: readUpToSequence, beyond: [...readKeys], looked: lastViewedSequence };
+    const upTo = getLatestSequence([...source.receivedEntries, ...source.deferredEntries]);
+    source.mark = mergeReadMarks(source.mark, { upTo });
+    return upTo;
   }
 
   private mergeSources(): readonly FeedRow[] {
-    const listRows = (list: 'shownEntries' | 'localEntries'): FeedRow[] =>
-      [...this.sources].flatMap(([id, source]) =>
-        source[list].map((entry) => {
-          const isRecentArrival = list === 'shownEntries' && entry.sequence > source.readUpToSequence;
-          return {
-            entry,
-            source: id,
-            isRecentArrival,
-            unread: isRecentArrival && source.isUnread(entry),
-            flag: source.flags[entryKey(entry)],
-          };
-        }),
-      );
-    const seenKeys = new Set<string>();
-    // If another workspace project received a local entry, show only the received copy.
-    return [...listRows('shownEntries'), ...listRows('localEntries')].filter(
-      ({ entry }) => seenKeys.size < seenKeys.add(entryKey(entry)).size,
+    const localRows = [...this.sources].flatMap(([id, source]) =>
+      source.localEntries.map((entry): FeedRow => ({
+        ...createRow(id, source, entry),
+        local: { source: id, id: entry.id },
+      })),
     );
+    const localRowsByKey = new Map(localRows.flatMap((row) => listVersionKeys(row.entry).map((key) => [key, row])));
+    const coveredRows = new Set<FeedRow | undefined>();
+    const receivedRows = [...this.sources].flatMap(([id, source]) => {
+      const isUnread = createUnreadTest(source.mark, source.reader);
+      return source.receivedEntries.map((entry): FeedRow => {
+        const localRow = localRowsByKey.size === 0 ? undefined : listVersionKeys(entry).map((key) => localRowsByKey.get(key)).find(Boolean);
+        coveredRows.add(localRow);
+        const row = createRow(id, source, entry);
+        const needsAnswer = row.needsAnswer === true || localRow?.needsAnswer === true;
+        if (localRow?.source === id && !isUnread(entry)) return { ...localRow, needsAnswer };
+        const isRecentArrival = entry.sequence > source.mark.upTo;
+        return { ...row, needsAnswer, isRecentArrival, unread: isUnread(entry), local: localRow?.local };
+      });
+    });
+    // If several projects have an entry, show the copy that needs attention.
+    const rowsByKey = new Map<string, FeedRow>();
+    for (const row of [...receivedRows, ...localRows.filter((localRow) => !coveredRows.has(localRow))]) {
+      const shownRow = rowsByKey.get(entryKey(row.entry));
+      if (shownRow === undefined || countReasons(row) > countReasons(shownRow)) rowsByKey.set(entryKey(row.entry), row);
+    }
+    return [...rowsByKey.values()];
   }
 }
+
+const countReasons = ({ unread, needsAnswer, needsUpdate }: FeedRow): number =>
+  [unread, needsAnswer, needsUpdate].filter(Boolean).length;
+
+const listVersionKeys = ({ origin, id, supersedes, own }: FeedEntry): string[] =>
+  [id, supersedes ?? own?.versionId ?? id].map((versionId) => entryKey({ origin, id: versionId }));
+
+const createRow = (id: SourceId, { flags, flaggedSequences, reader }: FeedSource, entry: FeedEntry): FeedRow => ({
+  entry,
+  source: id,
+  unread: false,
+  flag: flags[entryKey(entry)],
+  needsAnswer: flaggedSequences.has(entry.sequence),
+  needsUpdate: entry.kind === 'rule' && isChangedRule(entry, reader),
+});

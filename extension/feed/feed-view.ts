@@ -13,8 +13,8 @@ import type { FeedState } from '../project/connection-status';
 import { throttle } from '../common/throttle';
 import { setContext, getSetting } from '../common/vscode-helpers';
 import { buildHover, canClearFlag } from './entry-document-provider';
-import { type Arrangement, arrangeRows, type FeedGroup, isFiltering, isListedByArrival, SHOW_ALL } from './feed-groups';
-import { type FeedEntry, FeedModel, type FeedRow } from './feed-model';
+import { type Arrangement, arrangeRows, type FeedGroup, FLAGGED_GROUP, isFiltering, isListedByArrival, SHOW_ALL } from './feed-groups';
+import { type FeedEntry, FeedModel, type FeedRow, type LocalAddress } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
 import { shortenNames } from './short-names';
 import { TreeChanges } from './tree-changes';
@@ -36,7 +36,7 @@ interface GroupNode extends FeedGroup {
 }
 
 /** A local entry that needs review, because it may be out of date. */
-type StaleEntry = ReviewFinding<ProjectEntry>;
+type StaleEntry = ReviewFinding<ProjectEntry> & { readonly local: LocalAddress };
 
 type FeedNode =
   | EntryNode
@@ -65,7 +65,8 @@ const formatProjectLabel = (project: string, isOwn: boolean): string =>
   `${escapeLine(project)}${isOwn ? ' (you)' : ''}`;
 
 /** A project can be collapsed, so its heading counts the unread rows. The rows of a period speak for themselves. */
-function createGroupItem({ name, rows, unread }: GroupNode, by: Arrangement['by'], isOpen: boolean): vscode.TreeItem {
+function createGroupItem({ name, rows, unread }: GroupNode, groupedBy: Arrangement['by'], isOpen: boolean): vscode.TreeItem {
+  const by = name === FLAGGED_GROUP ? 'flag' : groupedBy;
   const isOwn = rows.some(({ entry }) => isFromThisWorkspace(entry));
   const label = by === 'project' ? formatProjectLabel(name, isOwn) : name;
   const countText = unread === 0 ? String(rows.length) : `${unread} unread`;
@@ -102,7 +103,7 @@ function createEntryItem(
   const language = vscode.env.language;
   const title = toPlainTitle(entry.title);
   const reportedWarnings = getWarnings(project?.getReports(entry) ?? {});
-  const warnings = [...(status === 'holds' ? [] : [getStatusLabel(status)]), ...reportedWarnings.map(formatWarning)];
+  const warnings = [...(node.needsUpdate === true ? ['update available'] : []), ...(status === 'holds' ? [] : [getStatusLabel(status)]), ...reportedWarnings.map(formatWarning)];
   const timestamp = entry.writtenAt;
   // Without "written", an age of three days would contradict the heading "Today".
   const prefix = entry.isUpdated ? 'updated ' : isListedByArrival(node, by, new Date()) ? 'written ' : '';
@@ -119,7 +120,7 @@ function createEntryItem(
     ...warnings,
   ];
   const icon =
-    reportedWarnings.length === 0 ? (STATE_ICONS[own?.state ?? 'shared'] ?? STATUS_ICONS[status]) : 'warning';
+    reportedWarnings.length === 0 ? (STATE_ICONS[own?.state ?? 'shared'] ?? (node.needsUpdate === true ? 'sync' : STATUS_ICONS[status])) : 'warning';
   const color = status === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
   const label = `${by === 'date' ? `${escapeLine(shortName)}: ` : ''}${isolateRtl(title)}`;
   return Object.assign(new vscode.TreeItem(label), {
@@ -127,7 +128,7 @@ function createEntryItem(
     resourceUri: unread ? UNREAD_URI : undefined,
     description: details.join(' · '),
     iconPath: new vscode.ThemeIcon(icon ?? getKindInfo(kind).icon, color),
-    contextValue: `${own !== undefined ? 'own' : unread ? 'entry.unread' : 'entry.read'}${canClearFlag(project, entry) ? '.clearable' : ''}${getRuleContext(node, projects)}`,
+    contextValue: `${own !== undefined ? 'own' : unread ? 'entry.unread' : 'entry.read'}${node.local === undefined ? '' : '.editable'}${canClearFlag(project, entry) ? '.clearable' : ''}${getRuleContext(node, projects)}`,
     accessibilityInformation: { label: `${kind} from ${escapeLine(origin)}, ${ariaDetails.join(', ')}: ${title}` },
     command: { command: 'ctxHub.feed.openEntry', title: 'Open', arguments: [node] },
   });
@@ -152,6 +153,7 @@ function createReviewItem({ entry, why }: StaleEntry): vscode.TreeItem {
   const position = new vscode.Position(line - 1, 0);
   return Object.assign(new vscode.TreeItem(isolateRtl(toPlainTitle(title))), {
     description: toSingleLine(why[0] ?? ''),
+    contextValue: 'review.editable',
     tooltip: why.map((reason) => toSingleLine(reason)).join('\n'),
     iconPath: new vscode.ThemeIcon(getKindInfo(kind).icon),
     command: {
@@ -177,7 +179,6 @@ export class FeedView implements vscode.Disposable {
   private shortNames: ReadonlyMap<string, string> = new Map();
   private readonly viewTitle = this.tree.title ?? 'Shared Feed';
   private readonly redrawThrottle = throttle(REDRAW_THROTTLE_MS, () => this.redraw());
-  onViewed: () => void = () => undefined;
   private deferTimer: NodeJS.Timeout | undefined;
   private currentArrangement: Arrangement = { ...SHOW_ALL, by: 'date' };
   private staleEntries: readonly StaleEntry[] = [];
@@ -192,15 +193,13 @@ export class FeedView implements vscode.Disposable {
 
   constructor(
     private readonly projects: WorkspaceProjects,
-    /** Receives the number of entries that arrived since the user last viewed the feed. */
-    private readonly showNewCount: (count: number) => void,
+    private readonly showUnreadCount: (count: number) => void,
   ) {
     const ageTimer = setInterval(() => {
       if (this.tree.visible) this.changed();
     }, AGE_REFRESH_MS);
     this.subscriptions = vscode.Disposable.from(
       ...[this.tree, this.changeEmitter, provideUnreadDecorations()],
-      vscode.window.onDidChangeWindowState(() => this.changed()),
       // VS Code reports an empty selection for a click during a redraw, so that doesn't mean that the user is done.
       this.tree.onDidChangeSelection(({ selection }) => selection.length > 0 && this.setDeferring(true)),
       this.tree.onDidChangeVisibility(({ visible }) => {
@@ -316,8 +315,11 @@ export class FeedView implements vscode.Disposable {
     // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem.
     const showsLocal = !isFiltering(this.arrangement) && (groups.length > 0 || this.state === 'empty');
     if (showsLocal && this.unsharedRows.length > 0) nodes.push({ kind: 'unsharedGroup', isOpen: groups.length === 0 });
-    if (showsLocal && this.staleEntries.length > 0 && groups.length > 0)
-      nodes.push({ kind: 'reviewGroup', findings: this.staleEntries });
+    const flaggedRows = groups.find(({ name }) => name === FLAGGED_GROUP)?.rows ?? [];
+    const findings = this.staleEntries.filter(
+      ({ local }) => !flaggedRows.some((row) => isDeepStrictEqual(row.local, local)),
+    );
+    if (showsLocal && findings.length > 0 && groups.length > 0) nodes.push({ kind: 'reviewGroup', findings });
     return [...groups, ...nodes];
   }
 
@@ -332,7 +334,7 @@ export class FeedView implements vscode.Disposable {
     const openEntry = this.arrangement.unreadOnly ? this.selected?.entry : undefined;
     const groups = arrangeRows(this.model.rows, this.arrangement, new Date(), openEntry);
     for (const { name, unread } of groups) {
-      const isOpen = this.arrangement.by === 'date' || groups.length <= MAX_EXPANDED_GROUPS || unread > 0;
+      const isOpen = this.arrangement.by === 'date' || groups.length <= MAX_EXPANDED_GROUPS || unread > 0 || name === FLAGGED_GROUP;
       if (!this.initiallyExpanded.has(name)) this.initiallyExpanded.set(name, isOpen);
     }
     return groups.map((group) => ({ kind: 'group', ...group }));
@@ -351,12 +353,13 @@ export class FeedView implements vscode.Disposable {
   }
 
   private redraw(): void {
-    if (this.tree.visible && vscode.window.state.focused) this.onViewed();
     const { deferredCount } = this.model;
-    const newCount = this.model.newCount(this.arrangement.hidden);
+    const unreadCount = this.model.countUnread(this.arrangement.hidden);
+    const flagCount = this.model.rows.filter(({ needsAnswer }) => needsAnswer === true).length;
+    const counts = [...(unreadCount > 0 ? [`${unreadCount} unread`] : []), ...(flagCount > 0 ? [`${flagCount} flagged`] : [])];
     this.tree.title = deferredCount === 0 ? this.viewTitle : `${deferredCount} new · ${this.viewTitle}`;
-    this.tree.badge = newCount === 0 ? undefined : { value: newCount, tooltip: `${newCount} new` };
-    this.showNewCount(newCount);
+    this.tree.badge = counts.length === 0 ? undefined : { value: unreadCount + flagCount, tooltip: counts.join(', ') };
+    this.showUnreadCount(unreadCount);
     setContext('ctxHub.feedHeld', deferredCount > 0);
     const changedNodes = this.treeChanges.findChanged();
     if (changedNodes?.length !== 0) this.changeEmitter.fire(changedNodes);

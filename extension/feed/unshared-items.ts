@@ -4,12 +4,13 @@ import { type EntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { pluralize } from '../../core/base/units';
 import type { UnsharedEntry } from '../share/unshared-entries';
-import type { SourceId } from './feed-model';
+import type { LocalAddress, SourceId } from './feed-model';
 
 export interface UnsharedRow extends Omit<UnsharedEntry, 'nextVersion' | 'kind'> {
   /** Not named `kind`, which tells the tree's nodes apart. */
   readonly entryKind: EntryKind;
   readonly source: SourceId;
+  readonly local: LocalAddress;
   /** The project's name, if the window has several projects. */
   readonly project: string | undefined;
 }
@@ -18,7 +19,7 @@ const STATE_DISPLAY = {
   new: { icon: undefined, explanation: 'Never shared' },
   edited: { icon: 'diff-modified', explanation: 'Edited since it was shared' },
   deleted: { icon: 'diff-removed', explanation: 'Deleted here, but followers still have it' },
-  draft: { icon: 'edit', explanation: 'Finish it, and select Share above it' },
+  draft: { icon: 'edit', explanation: 'Not finished' },
 };
 
 export function createUnsharedGroupItem(count: number, isOpen: boolean): vscode.TreeItem {
@@ -38,7 +39,7 @@ export function createUnsharedItem({ entryKind, title, state, location, project 
   const summary = `${getKindInfo(entryKind).name}: ${toPlainTitle(title)}. ${explanation}.`;
   item.description = [...(state === 'new' ? [] : [state]), ...(project === undefined ? [] : [project])].join(' · ');
   item.iconPath = new vscode.ThemeIcon(icon);
-  item.contextValue = state === 'draft' ? 'draft' : entryKind === 'rule' ? 'unshared.rule' : 'unshared';
+  item.contextValue = entryKind === 'rule' ? 'unshared.rule' : `unshared${state === 'draft' ? '.draft' : ''}.editable`;
   item.tooltip = summary;
   item.accessibilityInformation = { label: summary };
   if (location !== undefined) {

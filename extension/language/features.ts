@@ -144,7 +144,7 @@ export function getQuickFixes(
         ? { range: toRange(text, span), snippet: { kind: 'snippet' as const, value: toSnippet(type, insertedText) } }
         : { range: toRange(text, span), newText: toPlainTemplate(type, insertedText) },
     );
-    return edits.length === 0 ? [] : { ...createQuickFix(text, 'Add Missing Fields', edits), isPreferred: true };
+    return edits.length === 0 ? [] : createQuickFix(text, 'Add Missing Fields', edits);
   });
 }
 

@@ -140,13 +140,13 @@ export const describePhase = (status: ProjectStatus): string => getStatusDisplay
 export function formatStatusText(
   status: ProjectStatus | undefined,
   trusted: boolean,
-  { newCount, pendingCount }: { readonly newCount: number; readonly pendingCount: number },
+  { unreadCount, pendingCount }: { readonly unreadCount: number; readonly pendingCount: number },
 ): { readonly text: string; readonly problem: boolean } | undefined {
   if (status === undefined || status.kind === 'noContext') return undefined;
   const { icon, problem = false } = trusted ? getStatusDisplay(status) : { icon: 'shield' };
   const stateLabels = isLocalHubStopped(status) ? ['stopped'] : isSignInExpired(status) ? ['sign-in expired'] : [];
   const counts = [
-    ...(newCount > 0 ? [`${newCount} new`] : []),
+    ...(unreadCount > 0 ? [`${unreadCount} unread`] : []),
     ...(pendingCount > 0 ? [`${pendingCount} pending`] : []),
   ];
   return { text: [`$(${icon}) ctx Hub`, ...stateLabels, ...counts].join(' · '), problem };

@@ -1,5 +1,5 @@
 /**
- * The status bar item. It shows the connection status and the numbers of new and pending entries, and opens a menu when
+ * The status bar item. It shows the connection status and the numbers of unread and pending entries, and opens a menu when
  * clicked.
  */
 import * as vscode from 'vscode';
@@ -46,7 +46,7 @@ function buildTooltip(project: Project): vscode.MarkdownString {
 export class StatusBar implements vscode.Disposable {
   private readonly statusItem = vscode.window.createStatusBarItem('ctxHub.status', vscode.StatusBarAlignment.Left, 10);
   private readonly subscriptions: vscode.Disposable;
-  private newCount = 0;
+  private unreadCount = 0;
 
   constructor(private readonly projects: WorkspaceProjects) {
     this.statusItem.name = 'ctx Hub';
@@ -62,10 +62,9 @@ export class StatusBar implements vscode.Disposable {
     return this.statusItem.text;
   }
 
-  /** @param newCount the number of entries that arrived since the user last viewed the feed */
-  setNewCount(newCount: number): void {
-    if (newCount === this.newCount) return;
-    this.newCount = newCount;
+  setUnreadCount(unreadCount: number): void {
+    if (unreadCount === this.unreadCount) return;
+    this.unreadCount = unreadCount;
     this.draw();
   }
 
@@ -77,13 +76,13 @@ export class StatusBar implements vscode.Disposable {
     const project = this.projects.current;
     const pendingCount = project?.shares.pending ?? 0;
     const display = formatStatusText(project?.status, vscode.workspace.isTrusted, {
-      newCount: this.newCount,
+      unreadCount: this.unreadCount,
       pendingCount,
     });
     if (project === undefined || display === undefined) return this.statusItem.hide();
     this.statusItem.text = display.text;
     this.statusItem.tooltip = buildTooltip(project);
-    const labelParts = [describePhase(project.status), `${this.newCount} new`, `${pendingCount} pending`];
+    const labelParts = [describePhase(project.status), `${this.unreadCount} unread`, `${pendingCount} pending`];
     this.statusItem.accessibilityInformation = { label: `ctx Hub: ${labelParts.join(', ')}` };
     this.statusItem.backgroundColor = display.problem
       ? new vscode.ThemeColor('statusBarItem.warningBackground')

@@ -49,6 +49,7 @@ import { formatCheckSummary } from '../../core/rules/rule-summary';
 import type { SourceSettings } from '../../core/rules/source-update';
 import type { RuleAddress } from '../language/rule-links';
 import { changeRules } from '../language/rules/change-rules';
+import { loadReadState } from '../feed/read-state';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import { findRuleMatches, type MatchList } from '../language/rules/rule-matches';
 import type { WatchedProjects } from '../language/rules/watched-projects';
@@ -352,6 +353,10 @@ export class RuleOperations {
     const isReplaced = ({ kind, state, title }: UnsharedEntry): boolean =>
       kind === 'convention' && state === 'new' && titles.has(title);
     return { ...unshared, entries: unshared.entries.filter((entry) => !isReplaced(entry)) };
+  }
+
+  loadReadState(root: string): ReturnType<typeof loadReadState> {
+    return loadReadState(root);
   }
 
   private getRules(root: string): ProjectRules {

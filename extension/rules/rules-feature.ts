@@ -1,6 +1,7 @@
 /** Creates the Rules view, the rule pages and the services behind them. */
 import type * as vscode from 'vscode';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
+import { loadReadState } from '../feed/read-state';
 import type { LanguageService } from '../language/client';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
@@ -25,6 +26,8 @@ export interface RulesFeature {
   readonly view: RulesView;
   /** Lists a project's unshared entries. If that involves compiling rules, the language server does it. */
   readonly findUnshared: (project: Project) => ReturnType<typeof findUnsharedEntries>;
+  /** Loads what is unread. If that may involve followed rules, the language server does it. */
+  readonly loadReadState: (project: Project) => ReturnType<typeof loadReadState>;
 }
 
 export function createRulesFeature(
@@ -55,5 +58,7 @@ export function createRulesFeature(
   );
   const findUnshared: RulesFeature['findUnshared'] = ({ id, folder, origin }) =>
     hasRuleFiles(id) ? service.call('findUnshared', id, origin) : findUnsharedEntries(folder, origin);
-  return { workspace, service, promptPage, thisFile, view, findUnshared };
+  const loadProjectReadState: RulesFeature['loadReadState'] = ({ id }) =>
+    hasRuleFiles(id) ? service.call('loadReadState', id) : loadReadState(id);
+  return { workspace, service, promptPage, thisFile, view, findUnshared, loadReadState: loadProjectReadState };
 }

@@ -3,12 +3,26 @@ import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
 import { insertEntry } from '../../core/markdown/insert';
 import type { Draft } from '../../core/markdown/model';
+import { setContext } from '../common/vscode-helpers';
 import { toPlainTemplate, toSnippet } from '../language/snippets';
 
 /** VS Code rejects an edit if the user has typed since it was computed. */
 const MAX_ATTEMPTS = 10;
 /** Without `keepWhitespace`, VS Code would reindent selected code in the draft. */
 const SNIPPET_OPTIONS = { undoStopBefore: true, undoStopAfter: true, keepWhitespace: true };
+
+/** Lets the empty feed offer to share the draft instead of starting another one, until it is saved or left. */
+function trackDraft(document: vscode.TextDocument): void {
+  const stop = (): void => {
+    setContext('ctxHub.isDrafting', false);
+    listeners.dispose();
+  };
+  const listeners = vscode.Disposable.from(
+    vscode.window.onDidChangeActiveTextEditor((editor) => editor?.document !== document && stop()),
+    vscode.workspace.onDidSaveTextDocument((saved) => saved === document && stop()),
+  );
+  setContext('ctxHub.isDrafting', true);
+}
 
 /** @throws HubError `io_failed` */
 export async function insertTemplate(document: vscode.TextDocument, draft: Draft): Promise<void> {
@@ -23,6 +37,7 @@ export async function insertTemplate(document: vscode.TextDocument, draft: Draft
       // Reveal the CodeLens above the heading, which may have scrolled out of view.
       const lineAbove = new vscode.Position(Math.max(0, range.start.line - 1), 0);
       editor.revealRange(new vscode.Range(lineAbove, lineAbove), vscode.TextEditorRevealType.AtTop);
+      trackDraft(document);
       return;
     }
     if (document.version !== version) continue;

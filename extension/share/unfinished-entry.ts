@@ -1,21 +1,9 @@
-/** Decides what happens to the unfilled parts of an entry template when it is shared. This module has no side effects. */
-import { isPlaceholder, toFieldKey } from '../../core/markdown/fields';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import type { ContextEntry, ContextField, Span } from '../../core/markdown/model';
-import { hasHeadingEntries } from '../../core/markdown/parse';
+/** Finds what an entry still needs before it can be shared. This module has no side effects. */
+import { hasExplanation } from '../../core/markdown/completeness';
 import { parseContent } from '../../core/markdown/draft';
-
-/** Matches an empty value, or a question in brackets, as every template writes its prompts. */
-const UNTOUCHED_VALUE = /^(?:\[[^[\]?]*\?[^[\]]*\])?$/;
-
-const isUntouched = ({ value }: ContextField): boolean => UNTOUCHED_VALUE.test(value);
-
-/** Returns the spans to delete: each field that the user left as it was, with the blank lines above it. */
-export const findUntouchedFields = (text: string, { span, fields }: ContextEntry): Span[] =>
-  fields.filter(isUntouched).map((field) => ({
-    start: span.start + text.slice(span.start, field.span.start).trimEnd().length,
-    end: field.span.end,
-  }));
+import { isPlaceholder, isUnfilled, toFieldKey } from '../../core/markdown/fields';
+import type { ContextEntry, ContextField, Span } from '../../core/markdown/model';
+import { FIELD_STEPS } from '../common/field-prompts';
 
 export interface Gap {
   readonly message: string;
@@ -25,26 +13,32 @@ export interface Gap {
 
 const getValueSpan = ({ value, span }: ContextField): Span => ({ start: span.end - value.length, end: span.end });
 
-/** Finds the first thing that the user must still write before the entry can be shared. */
-export function findGap(entry: ContextEntry): Gap | undefined {
-  const { type, title, titleSpan, fields } = entry;
-  if (isPlaceholder(title)) return { message: `Give this ${type} a title.`, span: titleSpan };
-  const placeholder = fields.find((field) => isPlaceholder(field.value) && !isUntouched(field));
-  if (placeholder !== undefined) {
-    const message = `${placeholder.name} is a placeholder ("${placeholder.value}"). Write a sentence, or delete the field.`;
-    return { message, span: getValueSpan(placeholder) };
-  }
-  if (!hasHeadingEntries(type) || hasSentence(entry)) return undefined;
-  const firstPrompt = fields.find(isUntouched);
-  const span = firstPrompt === undefined ? { start: entry.span.end, end: entry.span.end } : getValueSpan(firstPrompt);
-  return { message: 'Add one sentence that says why.', span };
+type EntryText = Pick<ContextEntry, 'type' | 'content'>;
+
+/** Looks only at the template's fields. An imported record stays as it was written. */
+function listPlaceholderFields({ type, content }: EntryText): string[] {
+  const { fields } = parseContent(type, content);
+  const names = fields['source'] === undefined ? FIELD_STEPS[type].map(([name]) => name) : [];
+  return names.filter((name) => fields[name] !== undefined && isPlaceholder(fields[name]));
 }
 
-function hasSentence({ type, title, fields, content }: ContextEntry): boolean {
-  const explains = (field: ContextField): boolean =>
-    getTypeInfo(type).fields.includes(toFieldKey(field.name)) &&
-    toFieldKey(field.name) !== 'status' &&
-    !isUntouched(field) &&
-    field.value !== title;
-  return parseContent(type, content).body !== undefined || fields.some(explains);
+/** Whether an entry can't be shared as it is. */
+export function isDraft(entry: EntryText): boolean {
+  const parts = { type: entry.type, ...parseContent(entry.type, entry.content) };
+  return isPlaceholder(parts.title) || !hasExplanation(parts) || listPlaceholderFields(entry).length > 0;
+}
+
+/** Returns the first gap. A field that still shows its prompt isn't one, because Share removes it. */
+export function findGap({ type, title, titleSpan, span, fields, content }: ContextEntry): Gap | undefined {
+  if (isPlaceholder(title)) return { message: `Give this ${type} a title.`, span: titleSpan };
+  const placeholderKeys = listPlaceholderFields({ type, content });
+  const placeholder = fields.find(({ name, value }) => placeholderKeys.includes(toFieldKey(name)) && isPlaceholder(value) && !isUnfilled(value));
+  if (placeholder !== undefined) {
+    const message = `${placeholder.name} is a placeholder ("${placeholder.value}"). Write a sentence, or delete it.`;
+    return { message, span: getValueSpan(placeholder) };
+  }
+  if (hasExplanation({ type, ...parseContent(type, content) })) return undefined;
+  const prompt = fields.find(({ value }) => isUnfilled(value));
+  const gapSpan = prompt === undefined ? { start: span.end, end: span.end } : getValueSpan(prompt);
+  return { message: 'Add one sentence that explains it.', span: gapSpan };
 }

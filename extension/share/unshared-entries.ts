@@ -6,12 +6,8 @@ import { loadLocalEntries } from '../../core/client/query/load-entries';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { ENTRY_TYPES, type PublishedEntry } from '../../core/entry/entry';
 import { type EntryKind, getEntryKind } from '../../core/entry/entry-kind';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { hasExplanation } from '../../core/markdown/completeness';
-import { parseContent } from '../../core/markdown/draft';
-import { isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
-import { formatFieldPrompt } from '../language/snippets';
+import { isDraft } from './unfinished-entry';
 
 interface EntryLocation {
   readonly file: string;
@@ -35,19 +31,6 @@ interface UnsharedChanges {
   readonly contested: readonly NamedEntry[];
   /** Messages about entries that can't be shared, such as a copy that still has the original's ID. */
   readonly conflicts: readonly string[];
-}
-
-/** Lists what must be filled in before an entry can be shared: its title, and a field if it has no sentence at all. */
-export function listUnfilledFields({ type, content }: Pick<PublishedEntry, 'type' | 'content'>): readonly string[] {
-  const { title, body, fields } = parseContent(type, content);
-  const { requiredFields } = getTypeInfo(type);
-  // Don't share the template's prompts. `removeUnfilledFields` removes them.
-  const unfilledFields = hasExplanation({ type, title, body, fields })
-    ? requiredFields.filter((name) => fields[name] !== undefined && isPlaceholder(fields[name]))
-    : requiredFields;
-  // The template's Decision field mirrors the title while it's typed, so it keeps the prompt if the title is typed later.
-  const hasPrompt = fields['decision'] === formatFieldPrompt(type, 'title') && !isPlaceholder(title);
-  return [...(isPlaceholder(title) ? ['title'] : []), ...(hasPrompt ? ['decision'] : []), ...unfilledFields];
 }
 
 /**
@@ -93,7 +76,7 @@ export async function findUnsharedEntries(folder: HubFolder, project: string): P
   const entries = candidates.map(({ entry: { id, type, title }, nextVersion, state }): UnsharedEntry => {
     const entry = { id, type, kind: getEntryKind({ id, type }), title, nextVersion, location: locations.get(id) };
     if (entry.kind === 'rule') return { ...entry, state: entry.location === undefined ? 'deleted' : state };
-    return { ...entry, state: state === 'new' && listUnfilledFields(nextVersion).length > 0 ? 'draft' : state };
+    return { ...entry, state: state === 'new' && isDraft(nextVersion) ? 'draft' : state };
   });
   return { entries, contested, conflicts };
 }

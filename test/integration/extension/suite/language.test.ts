@@ -29,7 +29,7 @@ async function lensTitles(uri: vscode.Uri): Promise<readonly string[]> {
 }
 
 story('language server', () => {
-  it('reports missing fields on the entry title', async () => {
+  it('reports a missing sentence on the entry title', async () => {
     const uri = uriOf('beta', 'decision');
     const { document } = await show(uri.fsPath);
     const found = await until('problems are reported', () => {
@@ -37,7 +37,7 @@ story('language server', () => {
       return problems.length > 0 && problems;
     });
     const messages = found.map(({ message }) => message).sort();
-    assert.deepEqual(messages, ['This decision has no Consequence.', 'This decision has no Rationale.']);
+    assert.deepEqual(messages, ['This decision has only a title. Add a sentence that explains it.']);
     assert.equal(document.getText(found[0]?.range), 'A decision without its reasons');
   });
 
@@ -50,10 +50,10 @@ story('language server', () => {
       const at = editor.document.positionAt(editor.document.getText().indexOf(text));
       return new vscode.Selection(at, at);
     };
-    editor.selection = place('Something happened');
+    editor.selection = place('Proposed');
     await until('they are gone', () => problems() === 0);
     editor.selection = place('Use UTC everywhere');
-    await until('they are back', () => problems() === 2);
+    await until('they are back', () => problems() === 1);
   });
 
   it('adds the missing fields with one fix', async () => {
@@ -69,7 +69,7 @@ story('language server', () => {
     const fix = actions.find(({ title }) => title === 'Add Missing Fields');
     assert.ok(fix?.edit);
     assert.ok(await vscode.workspace.applyEdit(fix.edit));
-    assert.match(editor.document.getText(), /Something happened\n\n\*\*Rationale\*\*: .*\n\n\*\*Consequence\*\*: /);
+    assert.match(editor.document.getText(), /Proposed\n\n\*\*Context\*\*: .*\n\n\*\*Rationale\*\*: .*\n\n\*\*Consequence\*\*: /);
     await vscode.commands.executeCommand('workbench.action.files.revert');
     assert.equal(editor.document.getText(), before);
   });

@@ -96,7 +96,7 @@ story('sharing', () => {
     assert.equal(row.entry.origin, 'alpha');
     assert.equal(row.entry.sequence, sequence);
     assert.equal(row.source, project('beta').root);
-    assert.equal(row.unread, true);
+    await until('it is unread', async () => (await rowOf(DECISION.title)).unread);
   });
 
   it('rejects a placeholder and writes nothing', async () => {
@@ -203,16 +203,15 @@ story('sharing', () => {
     await closeOpened();
   });
 
-  it('does not share an entry with a missing title or required field', async () => {
+  it('does not share an entry with a missing title or sentence', async () => {
     const { document } = await show(project('alpha').files.decision);
     const title = 'A decision without its reasons';
-    // Don't await this: the confirmation prompt is never answered in this test.
-    void run('shareEntry', placeIn(document, title));
+    await run('shareEntry', placeIn(document, title));
     const tasks = await show(project('alpha').files.task);
     const end = tasks.document.lineAt(tasks.document.lineCount - 1).range.end;
     await tasks.edit((change) => change.insert(end, '- [ ] [What needs to be done?]\n'));
-    void run('shareEntry', placeIn(tasks.document, '[What needs to'));
-    await until('the file is saved', () => !tasks.document.isDirty);
+    await run('shareEntry', placeIn(tasks.document, '[What needs to'));
+    await until('the title is selected', () => tasks.document.getText(tasks.selection) === '[What needs to be done?]');
     shared(await run('shareTask', { title: 'Come after it' }));
     await rowOf('Come after it');
     const { feed } = await extensionApi();

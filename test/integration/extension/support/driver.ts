@@ -133,16 +133,10 @@ export class Driver {
 
   /** Runs a command that the palette offers only under More Commands. */
   async moreCommand(title: string): Promise<void> {
-    const menu = this.page.locator('.quick-input-widget:visible .quick-input-title', { hasText: /^ctx Hub$/ });
-    const row = this.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: title });
-    // The menu closes if anything else takes the focus.
-    const find = async (): Promise<boolean> => {
-      await this.palette('More Commands');
-      if (!(await isIn(menu, 'visible', SEARCH_TIMEOUT_MS))) return false;
-      await this.page.keyboard.insertText(title);
-      return isIn(row, 'visible', PALETTE_TIMEOUT_MS);
-    };
-    await until(`More Commands has "${title}"`, find, DEADLINE_MS);
+    await this.palette('More Commands');
+    await this.page.locator('.quick-input-widget:visible .quick-input-title', { hasText: /^ctx Hub$/ }).waitFor();
+    await this.input.fill(title);
+    await this.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: title }).waitFor();
     await this.page.keyboard.press('Enter');
   }
 

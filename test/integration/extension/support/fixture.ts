@@ -22,7 +22,7 @@ const FILES: Readonly<Record<string, string>> = {
     '',
     '## [2026-01-01-090000] A decision without its reasons',
     '',
-    '**Context**: Something happened',
+    '**Status**: Proposed',
     '',
   ].join('\n'),
   'LEARNINGS.md': '# Learnings\n',

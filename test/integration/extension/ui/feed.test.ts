@@ -6,9 +6,8 @@ import { ENTRY_TYPES } from '../../../../core/entry/entry';
 import { startHub, type HubProcess } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';
 import { connect, projectAt } from '../../../support/projects';
-import { scaled } from '../../../support/scale';
 import { story } from '../../../support/story';
-import { Driver, isIn } from '../support/driver';
+import { Driver } from '../support/driver';
 import { makeProject } from '../support/fixture';
 import { freePort } from '../support/hub';
 import { shareAs } from '../support/team-hub';
@@ -16,7 +15,7 @@ import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
 const STEP_DEADLINE_MS = 300_000;
-const PROJECTS = ['billing', 'catalog', 'identity', 'mobile-app', 'payments', 'search', 'warehouse', 'web'];
+const PROJECTS = ['billing', 'catalog', 'identity', 'mobile-app', 'payments', 'warehouse', 'web', 'acme-commerce-gateway', 'acme-commerce-admin', 'notification-service'];
 const TOPICS = [
   'Store money as integer cents, never as floating point numbers',
   'Retry webhooks with exponential backoff and a dead letter queue',
@@ -33,24 +32,21 @@ const TOPICS = [
   'Prefer small pull requests',
 ];
 
-/** Brings the total to 30 projects, and at full scale to 10,000 entries. `many-entries` always tests that many. */
-const MANY_PROJECTS = 22;
-const ENTRIES_OF_EACH = scaled(13, 450);
+/** `many-entries` tests 10,000 entries. */
+const ENTRIES_OF_EACH = 50;
 
-/** Runs in the window. Of the titles that are cut off, finds the fewest characters before the ellipsis. */
-const FEWEST_VISIBLE_CHARACTERS = `Math.min(...[...document.querySelectorAll('.sidebar [aria-level="2"] .label-name')].map((label) => {
+/** Runs in the window. Returns the part of each entry's row that is visible before the ellipsis. */
+const VISIBLE_LABELS = `[...document.querySelectorAll('.sidebar [aria-level="2"] .label-name')].map((label) => {
   const edge = label.closest('.monaco-icon-label-container').getBoundingClientRect().right - 13;
   const text = document.createTreeWalker(label, NodeFilter.SHOW_TEXT).nextNode();
-  // Right-to-left text starts at the other end.
-  if (text.data.startsWith('\\u2068')) return Infinity;
   const range = document.createRange();
-  for (let count = 1; count <= text.length; count++) {
-    range.setStart(text, 0);
-    range.setEnd(text, count);
-    if (range.getBoundingClientRect().right > edge) return count - 1;
-  }
-  return Infinity;
-}))`;
+  const visible = text.data.split('').filter((_, at) => {
+    range.setStart(text, at);
+    range.setEnd(text, at + 1);
+    return range.getBoundingClientRect().right <= edge;
+  });
+  return [label.closest('.monaco-list-row').dataset.index, visible.join('')];
+})`;
 
 const bodyOf = (title: string): string =>
   [
@@ -74,31 +70,25 @@ story('a feed with many projects', function () {
   before(async () => {
     hub = await startHub();
     const machineSettings = { 'ctxHub.localHub.port': await freePort() };
-    const opening = openWorkbench({ ...setup, machineSettings });
-    for (let at = 0; at < MANY_PROJECTS; at++) {
-      const entries = Array.from({ length: ENTRIES_OF_EACH }, (_, index) => ({
-        type: ENTRY_TYPES[index % ENTRY_TYPES.length] ?? 'decision',
-        content: bodyOf(`Rule ${index} of service ${at} about ${TOPICS[index % TOPICS.length]?.toLowerCase() ?? ''}`),
-      }));
-      await shareAs(hub, `service-${at}`, entries);
-    }
+    const opening = openWorkbench({ ...setup, machineSettings, settings: { 'ctxHub.feed.pageSize': 500 } });
+    bench = await opening;
+    const dir = makeProject(path.join(bench.dir, 'shop'));
+    // Connect first, so that every entry is unread, and its dot takes room from the title.
+    await connect(projectAt(dir, bench.home), hub);
     for (const [at, project] of PROJECTS.entries()) {
-      const entries = TOPICS.map((title, index) => ({
+      const entries = Array.from({ length: ENTRIES_OF_EACH }, (_, index) => ({
         type: ENTRY_TYPES[(at + index) % ENTRY_TYPES.length] ?? 'decision',
-        content: bodyOf(`${title} (${project})`),
+        content: bodyOf(`${TOPICS[index % TOPICS.length] ?? ''} (${project} ${index})`),
       }));
       await shareAs(hub, project, entries);
     }
-    bench = await opening;
-    const dir = makeProject(path.join(bench.dir, 'shop'));
-    await connect(projectAt(dir, bench.home), hub);
     shop = new Driver(await bench.openWindow({ open: dir }), shots);
     await shop.ready();
     await shop.connected();
     const began = performance.now();
     await shop.openFeed();
     await shop.row('Today').waitFor();
-    console.log(`    the view of 30 projects opens in ${Math.round(performance.now() - began)} ms`);
+    console.log(`    the view of 500 entries opens in ${Math.round(performance.now() - began)} ms`);
   });
 
   afterEach(async function () {
@@ -111,20 +101,37 @@ story('a feed with many projects', function () {
     removeTempDirs();
   });
 
-  it('lists each entry once by date, with 20 characters of its title visible in a 250 px side bar', async () => {
+  it('shows the project and 20 characters of the title in each of 500 rows, in a 300 px side bar', async () => {
     const { page } = shop;
-    await shareAs(hub, 'mobile-app', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
-    await shop.unreadRow('Crash reports need consent').waitFor();
-    assert.equal(await page.locator('.sidebar .monaco-list-row', { hasText: 'Crash reports need consent' }).count(), 1);
-    await shop.resizeSideBar(250);
-    await page.mouse.move(600, 400);
-    const visible = await page.evaluate<number>(FEWEST_VISIBLE_CHARACTERS);
-    console.log(
-      `      ${visible} characters are visible at ${(await page.locator('.part.sidebar').boundingBox())?.width} px`,
-    );
-    await shop.screenshotThemes('43-feed-dates');
-    assert.ok(visible >= 20 && visible < 60, `${visible} characters`);
     await shop.resizeSideBar(300);
+    assert.ok(((await page.locator('.part.sidebar').boundingBox())?.width ?? Infinity) <= 300);
+    await page.mouse.move(600, 400);
+    await shop.unreadRow(TOPICS.at(-1) ?? '').waitFor();
+    await shop.screenshotThemes('43-feed-dates');
+    await shop.palette('Focus on Shared Feed View');
+    await page.locator('.sidebar .monaco-list:focus').waitFor();
+    const labels = new Map<string, string>();
+    // The list renders only the rows in view.
+    const readPage = async (): Promise<boolean> => {
+      for (const [index, label] of await page.evaluate<[string, string][]>(VISIBLE_LABELS)) labels.set(index, label);
+      await page.keyboard.press('PageDown');
+      return labels.size >= PROJECTS.length * ENTRIES_OF_EACH;
+    };
+    await until('every row was seen', readPage, 120_000);
+    const rows = [...labels.values()].slice(0, PROJECTS.length * ENTRIES_OF_EACH).map((label) => label.split(': '));
+    assert.equal(new Set(rows.map(([project]) => project)).size, PROJECTS.length);
+    const shortestTitle = rows.map(([, title = '']) => title).reduce((a, b) => (b.length < a.length ? b : a));
+    console.log(`      the shortest visible title has ${shortestTitle.length} characters`);
+    assert.ok(shortestTitle.length >= 20, shortestTitle);
+    await page.keyboard.press('Home');
+    await shop.moreCommand('Mark All as Read');
+    await shop.unreadRow('').waitFor({ state: 'detached' });
+  });
+
+  it('lists a new entry once', async () => {
+    await shareAs(hub, 'kiosk', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
+    await shop.unreadRow('kiosk: Crash reports need consent').waitFor();
+    assert.equal(await shop.page.locator('.sidebar .monaco-list-row', { hasText: 'Crash reports' }).count(), 1);
   });
 
   it('shows projects with entry counts, unread markers and local entries', async () => {
@@ -133,27 +140,18 @@ story('a feed with many projects', function () {
       page.locator('.sidebar .monaco-list-row[aria-level="1"]', { hasText: name });
     await shop.title(/shared feed/i).hover();
     await page.locator('.sidebar .action-label[aria-label^="Group Feed by Project"]').first().click();
-    await group('mobile-app').filter({ hasText: '1 unread' }).waitFor();
-    // This group loads last and pushes the other groups down.
+    await group('kiosk').filter({ hasText: '1 unread' }).waitFor();
+    await shop.unreadRow('Crash reports need consent').waitFor();
+    await shop.screenshotThemes('43-feed-projects');
     await group('Needs review').filter({ hasText: '1' }).waitFor();
     await group('Not shared yet').waitFor();
-    await shop.unreadRow('Crash reports need consent').waitFor();
     const entries = page.locator('.sidebar .monaco-list-row[aria-level="2"]');
-    assert.equal(await entries.count(), TOPICS.length + 1, 'projects without unread entries start collapsed');
-    await shop.screenshotThemes('43-feed-projects');
+    assert.equal(await entries.count(), 1, 'projects without unread entries start collapsed');
     await shop.palette('Share Task');
     await shop.answer([['What needs to be done?', 'Answer the auditors']]);
     await shop.clickDialog('Share');
     await group('shop (you)').waitFor();
-    // VS Code can drop a click while it refreshes the tree.
-    await until(
-      'the group is expanded',
-      async () => {
-        await group('shop (you)').click();
-        return isIn(shop.row('Answer the auditors'), 'visible', 10_000);
-      },
-      60_000,
-    );
+    await group('shop (you)').click();
     await shop.row('Answer the auditors').filter({ hasNotText: 'pending' }).waitFor();
     await shop.screenshot('44-feed-own');
     await group('Needs review').click();
@@ -168,7 +166,7 @@ story('a feed with many projects', function () {
       'the entry is opened',
       async () => {
         const hover = await shop.hover('Crash reports need consent', 'Two teams had solved this');
-        const links = await hover.filter({ hasText: 'mobile-app' }).locator('a').allTextContents();
+        const links = await hover.filter({ hasText: 'kiosk' }).locator('a').allTextContents();
         if (links.length === 0) return false;
         assert.deepEqual(links, ['Open', 'Copy into This Project', 'Mark as Outdated']);
         await shop.screenshot('47-hover');
@@ -185,12 +183,7 @@ story('a feed with many projects', function () {
 
   it('marks a received entry as outdated and retracts a local one', async () => {
     const { page } = shop;
-    // The feed may still be refreshing, and VS Code drops a menu's row while its tree is being refreshed.
-    const choose = async (): Promise<boolean> => {
-      await shop.contextMenu(shop.row('Crash reports need consent'), 'Mark as Outdated');
-      return isIn(shop.input, 'visible', 10_000);
-    };
-    await until('it asks what changed', choose, 60_000);
+    await shop.contextMenu(shop.row('Crash reports need consent'), 'Mark as Outdated');
     await shop.answer([['What changed?', 'The app store asks for it now']]);
     await shop.status(/Marked as outdated/);
     await shop.row('Crash reports need consent').filter({ hasText: 'outdated' }).waitFor();
@@ -202,11 +195,8 @@ story('a feed with many projects', function () {
     await shop.palette('Share Task');
     await shop.answer([['What needs to be done?', 'Shared by mistake']]);
     await shop.row('Shared by mistake').filter({ hasNotText: 'pending' }).waitFor();
-    // On a busy machine, the menu can close before the click registers.
-    await until('it asks', async () => {
-      await shop.contextMenu(shop.row('Shared by mistake'), 'Retract');
-      return isIn(shop.dialog('Your local copy is kept'), 'visible', 10_000);
-    });
+    await shop.contextMenu(shop.row('Shared by mistake'), 'Retract');
+    await shop.dialog('Your local copy is kept').waitFor();
     await shop.clickDialog('Retract');
     await shop.toasts('Entry retracted').waitFor();
     assert.equal(

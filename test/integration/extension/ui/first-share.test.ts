@@ -3,7 +3,10 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Locator } from 'playwright-core';
-import { until } from '../../../support/processes';
+import { markReadUpTo } from '../../../../core/client/feed/load-feed';
+import { projectPaths } from '../../../../core/client/project/project-directory';
+import { until, userEnv } from '../../../support/processes';
+import { projectAt, succeeded } from '../../../support/projects';
 import { writeFiles } from '../../../support/rule-project';
 import { story } from '../../../support/story';
 import { Driver, isIn } from '../support/driver';
@@ -26,6 +29,16 @@ story('the first share', function () {
 
   const readDecisions = (): string => fs.readFileSync(path.join(bench.dir, 'shop/.context/DECISIONS.md'), 'utf8');
   const line = (text: string | RegExp): Locator => shop.page.locator('.view-line', { hasText: text }).first();
+
+  const badge = ({ page }: Driver, count: number): Locator =>
+    page
+      .locator('.activitybar .action-item', { has: page.locator('a[aria-label^="ctx Hub"]') })
+      .locator('.badge-content:visible', { hasText: new RegExp(`^${count}$`) });
+
+  async function readFeed(project: string): Promise<{ entries: { title: string; unread: boolean }[]; flags: unknown[] }> {
+    const output = succeeded(await projectAt(path.join(bench.dir, project), bench.home).ctx(['feed', '--json']));
+    return JSON.parse(output.stdout) as Awaited<ReturnType<typeof readFeed>>;
+  }
 
   async function open(name: string): Promise<Driver> {
     fs.mkdirSync(path.join(bench.dir, name), { recursive: true });
@@ -74,7 +87,7 @@ story('the first share', function () {
     assert.equal(await shop.page.evaluate('clicks'), 3);
     assert.ok(readDecisions().endsWith('**Context**: It removes the client that our tests use.\n'), readDecisions());
     await billing.unreadRow(`shop: ${TITLE}`).waitFor();
-    await billing.page.locator('.activitybar .badge-content', { hasText: /^1$/ }).waitFor();
+    await badge(billing, 1).waitFor();
     await billing.screenshotThemes('first-share-feed');
   });
 
@@ -111,5 +124,60 @@ story('the first share', function () {
       readDecisions(),
       /Monday\n\n.*\n\n\*\*Status\*\*: Proposed\n\n\*\*Context\*\*: Reports disagreed\.\n\n---\n/,
     );
+  });
+
+  it('agrees with ctx feed about unread entries and flags', async () => {
+    const { entries } = await readFeed('billing');
+    assert.deepEqual(entries.map(({ title }) => title), ['Weeks start on Monday', TITLE]);
+    await badge(billing, 2).waitFor();
+    await billing.row(TITLE).click();
+    await badge(billing, 1).waitFor();
+    await until('ctx feed has one entry left', async () => (await readFeed('billing')).entries.length === 1);
+
+    await billing.webview.locator('h1', { hasText: TITLE }).waitFor();
+    await billing.contextMenu(billing.row(TITLE), 'Mark as Outdated');
+    await billing.answer([['What changed?', 'The rewrite has landed']]);
+    await shop.row('Flagged by readers').waitFor();
+    await shop.row(TITLE).filter({ hasText: 'The rewrite has landed' }).waitFor();
+    await badge(shop, 1).waitFor();
+    assert.equal((await readFeed('shop')).flags.length, 1);
+    await shop.screenshotThemes('first-share-flagged');
+    await shop.contextMenu(shop.row(TITLE), 'Clear Flag');
+    await badge(shop, 1).waitFor({ state: 'hidden' });
+
+    await markReadUpTo(projectPaths(path.join(bench.dir, 'billing')), userEnv(bench.home), 2);
+    await billing.unreadRow('Weeks start on Monday').waitFor({ state: 'detached' });
+  });
+
+  it('keeps a prompt open when a preview takes the focus back', async () => {
+    const menu = billing.page.locator('.quick-input-widget:visible .quick-input-title', { hasText: /^ctx Hub$/ });
+    await billing.palette('More Commands');
+    await menu.waitFor();
+    // On a busy machine, a webview answers the palette's request to focus it only after the next prompt has opened.
+    await billing.webview.locator('h1').evaluate('window.focus()');
+    await billing.page.locator('.quick-input-widget:visible:not(:focus-within)').waitFor();
+    await billing.input.click();
+    await billing.choose('Group Feed by Project');
+    await billing.page.locator('.sidebar [aria-level="1"]', { hasText: 'shop' }).waitFor();
+    await billing.moreCommand('Group Feed by Date');
+  });
+
+  it('edits and deletes an entry from its row, and retires it for readers', async () => {
+    await shop.palette('Close All Editors', 'View');
+    await shop.contextMenu(shop.row('Weeks start on Monday'), 'Edit');
+    await shop.page.locator('.tab.active', { hasText: 'DECISIONS.md' }).waitFor();
+    await shop.contextMenu(shop.row('Weeks start on Monday'), 'Delete');
+    await shop.dialog('Readers will see it as retired').waitFor();
+    await shop.screenshot('first-share-delete');
+    await shop.clickDialog('Delete');
+    await shop.status(/Entry deleted and retired/);
+    assert.doesNotMatch(readDecisions(), /Weeks start/);
+    assert.ok(readDecisions().includes(TITLE));
+    await shop.row('Weeks start on Monday').waitFor({ state: 'detached' });
+    await billing.palette('Close All Editors', 'View');
+    await billing.page.keyboard.press('Control+Shift+E');
+    await billing.title(/explorer/i).waitFor();
+    await billing.openFeed();
+    await billing.row('Weeks start on Monday').locator('.codicon-archive').waitFor();
   });
 });

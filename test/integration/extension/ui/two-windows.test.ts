@@ -113,7 +113,7 @@ story('two windows', function () {
     await alpha.row('Prefer boring technology').waitFor();
     assert.notEqual(await alpha.page.evaluate('globalThis.spokeOfFilter'), true);
     assert.match(textOf('alpha', 'DECISIONS.md'), /^\*\*Rationale\*\*: One that we know/m);
-    await beta.status(/1 new/);
+    await beta.status(/1 unread/);
     await beta.openFeed();
     await beta.row('Prefer boring technology').waitFor();
     const label = await beta.row('Prefer boring technology').getAttribute('aria-label');

@@ -5,10 +5,12 @@ import fc from 'fast-check';
 import type { StoredEntry } from '../../../../core/entry/entry';
 import { toRuleEntryId } from '../../../../core/entry/rule-id';
 import { arrangeRows, SHOW_ALL } from '../../../../extension/feed/feed-groups';
-import { FeedModel, type FeedEntry, toReceivedEntries } from '../../../../extension/feed/feed-model';
+import { FeedModel, type FeedEntry, type ReadState, toReceivedEntries } from '../../../../extension/feed/feed-model';
 import { MAX_FEED_ENTRIES } from '../../../../extension/project/connection-status';
 
-const NOTHING_READ = { upTo: 0, beyond: [], looked: 0 };
+const READER = { project: 'shop', client: 'ida@laptop', followedProjects: [], changedRules: [] };
+const NOTHING_READ: ReadState = { mark: { upTo: 0, beyond: [], looked: 0 }, reader: READER, projectEntries: [], flaggedSequences: [] };
+const OWN = { state: 'shared', file: 'DECISIONS.md', line: 3 } as const;
 
 function entry(sequence: number, more: Partial<FeedEntry> = {}): FeedEntry {
   return {
@@ -31,8 +33,8 @@ function model(sequences: readonly number[]): FeedModel {
   made.reset(
     'a',
     sequences.map((each) => entry(each)),
-    NOTHING_READ,
   );
+  made.setReadState('a', NOTHING_READ);
   return made;
 }
 
@@ -57,37 +59,61 @@ describe('feed model', () => {
     assert.deepEqual(shown(made), [7, 6, 4, 2]);
   });
 
-  it('counts entries since the last view as new, including deferred ones but not hidden projects', () => {
+  it('counts unread entries, including deferred ones but not hidden projects or old versions', () => {
     const made = model([1, 2]);
-    assert.equal(made.newCount([]), 2);
-    made.markViewed();
-    assert.equal(made.newCount([]), 0);
     made.setDeferring(true);
-    made.addReceived('a', [entry(3), entry(4, { origin: 'noisy' })]);
-    made.markViewed();
-    assert.equal(made.newCount([]), 2, 'deferred entries have not been seen');
-    assert.equal(made.newCount(['noisy']), 1);
-    made.markRead(entry(3));
-    assert.equal(made.newCount(['noisy']), 0);
+    made.addReceived('a', [entry(3, { supersedes: 'id-2' }), entry(4, { origin: 'noisy' })]);
+    assert.equal(made.countUnread([]), 3);
+    assert.equal(made.countUnread(['noisy']), 2);
+    made.markRead(entry(1));
+    assert.equal(made.countUnread(['noisy']), 1);
+  });
+
+  it("shows a teammate's version of a local entry once, as unread until it is read", () => {
+    const made = model([]);
+    made.setOwn('a', [entry(1, { origin: 'shop', own: OWN })]);
+    const edit = entry(2, { origin: 'shop', supersedes: 'id-1', client: 'ada@laptop' });
+    made.setReadState('a', { ...NOTHING_READ, projectEntries: [edit] });
+    const describeRows = (): unknown => made.rows.map((row) => [row.entry.id, row.unread, row.local?.id]);
+    assert.deepEqual(describeRows(), [['id-2', true, 'id-1']]);
+    assert.deepEqual(made.markRead(edit), ['a']);
+    assert.deepEqual(describeRows(), [['id-1', false, 'id-1']]);
+  });
+
+  it('lists an edited entry once if another project in the window receives it, and keeps it editable', () => {
+    const made = model([]);
+    made.setOwn('b', [entry(3, { id: 'id-1', own: { ...OWN, versionId: 'id-3' } })]);
+    made.addReceived('a', [entry(3, { supersedes: 'id-2' })]);
+    assert.deepEqual(made.rows.map(({ local }) => local), [{ source: 'b', id: 'id-1' }]);
+  });
+
+  it('lists the flagged entries of the project first, whether or not they are in its files', () => {
+    const made = model([3]);
+    const flagged = [1, 2].map((sequence) => entry(sequence, { origin: 'shop', client: READER.client }));
+    made.setOwn('a', [entry(1, { origin: 'shop', own: OWN })]);
+    made.setReadState('a', { ...NOTHING_READ, projectEntries: flagged, flaggedSequences: [1, 2] });
+    const groups = arrangeRows(made.rows, { ...SHOW_ALL, by: 'project' }, new Date());
+    assert.deepEqual(groups.map(({ name, rows }) => [name, rows.length]), [['Flagged by readers', 2], ['beta', 1]]);
   });
 
   it("doesn't treat the project's own shared rules as unread or new", () => {
     const ruleId = toRuleEntryId('timestamptz', (text) => createHash('sha256').update(text).digest('hex'));
     const time = '2026-01-01T00:00:00.000Z';
-    const common = { type: 'convention', content: 'Title', client: 'ida', timestamp: time, received_at: time } as const;
+    const common = { type: 'convention', content: 'Title', client: 'ida@laptop', timestamp: time, received_at: time } as const;
     const stored = (sequence: number, origin: string, id: string): StoredEntry => ({
       ...common,
       sequence,
       origin,
       id,
       digest: '',
+      ...(id === ruleId ? {} : { client: 'ada@laptop' }),
     });
     const received = toReceivedEntries(
       [stored(1, 'shop', ruleId), stored(2, 'billing', ruleId), stored(3, 'shop', 'from-another-branch')],
       'shop',
     );
     const [loaded, live] = [model([]), model([])];
-    loaded.reset('a', received, NOTHING_READ);
+    loaded.reset('a', received);
     live.setDeferring(true);
     live.addReceived('a', received);
     assert.equal(live.deferredCount, 2);
@@ -98,14 +124,13 @@ describe('feed model', () => {
         made.rows.map((row) => row.unread),
         [true, true, false],
       );
-      assert.equal(made.newCount([]), 2);
+      assert.equal(made.countUnread([]), 2);
     }
   });
 
   it('lists local entries as read, without duplicating ones that another project received', () => {
     const made = model([1, 3]);
-    const own = { state: 'shared', file: 'DECISIONS.md', line: 3 } as const;
-    made.setOwn('a', [entry(2, { id: 'mine', origin: 'shop', own }), entry(9, { id: 'id-3', own })]);
+    made.setOwn('a', [entry(2, { id: 'mine', origin: 'shop', own: OWN }), entry(9, { id: 'id-3', own: OWN })]);
     assert.deepEqual(
       made.rows.map((row) => [row.entry.id, row.unread]),
       [
@@ -114,7 +139,7 @@ describe('feed model', () => {
         ['mine', false],
       ],
     );
-    assert.equal(made.newCount([]), 2);
+    assert.equal(made.countUnread([]), 2);
   });
 
   it('tracks flags, and removes retracted entries even if they are deferred', () => {
@@ -140,7 +165,7 @@ describe('feed model', () => {
       made.rows.map((row) => row.unread),
       [true, true, false],
     );
-    assert.equal(made.newCount([]), 2);
+    assert.equal(made.countUnread([]), 2);
   });
 
   it('two projects may use the same id', () => {
@@ -175,10 +200,8 @@ describe('feed model', () => {
     const made = model([1, 2, 3]);
     made.markRead(entry(2));
     assert.equal(unread(made), 2);
-    assert.deepEqual(made.readMark('a'), { upTo: 0, beyond: ['beta/id-2'], looked: 0 });
-    made.markAllRead('a');
+    assert.equal(made.markAllRead('a'), 3);
     assert.equal(unread(made), 0);
-    assert.deepEqual(made.readMark('a'), { upTo: 3, beyond: [], looked: 0 });
     made.addReceived('a', [entry(4)]);
     assert.equal(unread(made), 1);
     assert.deepEqual(
@@ -190,13 +213,16 @@ describe('feed model', () => {
   it("counts the rules of a followed project as read, but not the project's other entries", () => {
     const made = new FeedModel();
     const rule = { type: 'convention', kind: 'rule' } as const;
-    made.reset('a', [entry(1, rule), entry(2), entry(3, { ...rule, origin: 'other' })], NOTHING_READ);
-    made.setFollowed('a', ['beta']);
+    made.reset('a', [entry(1, rule), entry(2), entry(3, { ...rule, origin: 'other' })]);
+    const reader = { ...READER, followedProjects: ['beta'] };
+    made.setReadState('a', { ...NOTHING_READ, reader });
     assert.deepEqual(
       made.rows.map((row) => row.unread),
       [true, true, false],
     );
-    assert.equal(made.newCount([]), 2);
+    made.setReadState('a', { ...NOTHING_READ, reader: { ...reader, changedRules: ['beta/id-1'] } });
+    assert.equal(made.countUnread([]), 3, 'a changed rule is unread');
+    assert.equal(made.rows.at(-1)?.needsUpdate, true);
   });
 
   it('gives an edit the same age whether it arrives live or is loaded from the cache', () => {
@@ -218,7 +244,7 @@ describe('feed model', () => {
 
   it('an entry that two projects of a window receive is shown once', () => {
     const made = model([1, 2]);
-    made.reset('b', [entry(2), entry(7, { id: 'other' })], NOTHING_READ);
+    made.reset('b', [entry(2), entry(7, { id: 'other' })]);
     const [group] = arrangeRows(made.rows, { ...SHOW_ALL, by: 'project' }, new Date());
     assert.deepEqual(
       group?.rows.map((row) => row.entry.sequence),
@@ -232,8 +258,8 @@ describe('feed model', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.integer({ min: 0, max: 50 })), { maxLength: 60 }), (arrivals) => {
         const made = new FeedModel();
-        made.reset('a', [], NOTHING_READ);
-        made.reset('b', [], NOTHING_READ);
+        made.reset('a', []);
+        made.reset('b', []);
         arrivals.forEach(([first, second], at) => {
           const source = first ? 'a' : 'b';
           const receivedAt = new Date(Date.UTC(2026, 0, 1) + second * 1000).toISOString();
@@ -261,7 +287,7 @@ describe('feed model', () => {
   it('evicts entries from the busiest project first', () => {
     const flood = Array.from({ length: MAX_FEED_ENTRIES + 10 }, (_, at) => entry(at + 2));
     const made = new FeedModel();
-    made.reset('a', [entry(1, { origin: 'quiet' }), ...flood], NOTHING_READ);
+    made.reset('a', [entry(1, { origin: 'quiet' }), ...flood]);
     made.addReceived('a', [entry(MAX_FEED_ENTRIES * 2)]);
     assert.equal(made.rows.length, MAX_FEED_ENTRIES);
     assert.equal(made.rows.at(-1)?.entry.origin, 'quiet');

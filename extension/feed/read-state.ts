@@ -1,0 +1,33 @@
+/** Loads what `ctx feed` knows about a project's unread entries and open flags. Does not import `vscode`. */
+import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
+import { loadFeed } from '../../core/client/feed/load-feed';
+import { projectPaths } from '../../core/client/project/project-directory';
+import { readConnection } from '../../core/client/state/connection-file';
+import { MAX_FEED_ENTRIES } from '../project/connection-status';
+import { type ReadState, toFeedEntry } from './feed-model';
+
+export interface LoadedReadState extends ReadState {
+  /** The file that changes when the user reads an entry in another window or a terminal. */
+  readonly markFile: string;
+}
+
+/** @returns `undefined` if the project isn't connected, or hasn't synced yet */
+export async function loadReadState(root: string): Promise<LoadedReadState | undefined> {
+  const [paths, env] = [projectPaths(root), process.env];
+  const connection = await readConnection(paths, env);
+  const page = connection && (await loadFeed(paths, env, { project: connection.project, limit: MAX_FEED_ENTRIES }));
+  const mark = await loadReadMark(paths, env);
+  if (connection === undefined || page === undefined || mark === undefined) return undefined;
+  const { items, flags, reader } = page;
+  const unreadEntries = items.map(({ content: _, flag: __, ...item }) => ({
+    ...item,
+    isUpdated: item.supersedes !== undefined,
+  }));
+  return {
+    markFile: getReadMarksPath(env, connection.hub_id),
+    mark,
+    reader: { ...reader, followedProjects: [...reader.followedProjects], changedRules: [...reader.changedRules] },
+    projectEntries: [...unreadEntries, ...flags.map(({ entry }) => toFeedEntry(entry))],
+    flaggedSequences: flags.map(({ entry }) => entry.sequence),
+  };
+}

@@ -1,0 +1,86 @@
+/** Keeps a project's unread entries in step with the read mark that all windows and `ctx feed` share. */
+import type * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { SerialQueue } from '../../core/base/serial-queue';
+import { updateReadMark } from '../../core/client/cache/read-marks';
+import type { ReadMark } from '../../core/entry/read-mark';
+import { watchFiles } from '../../core/machine/files/file-watch';
+import { throttle } from '../common/throttle';
+import type { Project } from '../project/project';
+import type { ReadState } from './feed-model';
+import type { LoadedReadState } from './read-state';
+
+const RELOAD_THROTTLE_MS = 300;
+
+export interface ReadServices {
+  readonly workspaceState: vscode.Memento;
+  readonly log: vscode.LogOutputChannel;
+  readonly loadReadState: (project: Project) => Promise<LoadedReadState | undefined>;
+}
+
+export class ReadTracker {
+  private readonly queue = new SerialQueue();
+  private readonly reloadThrottle = throttle(RELOAD_THROTTLE_MS, () => this.enqueueLoad());
+  private watcher: { readonly file: string; readonly stop: () => void } | undefined;
+  private isLoadWaiting = false;
+  private pendingWriteCount = 0;
+  private isClosed = false;
+
+  constructor(
+    private readonly project: Project,
+    private readonly services: ReadServices,
+    private readonly show: (state: ReadState) => void,
+  ) {}
+
+  reload(): void {
+    this.reloadThrottle.changed();
+  }
+
+  /** Runs a change to the mark that the feed already shows. If it fails, the reload shows the entries as unread again. */
+  async write(change: () => Promise<void>): Promise<void> {
+    this.pendingWriteCount++;
+    await this.queue.run(change).finally(() => {
+      this.pendingWriteCount--;
+      this.reload();
+    });
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.reloadThrottle.close();
+    this.watcher?.stop();
+  }
+
+  private enqueueLoad(): void {
+    if (this.isLoadWaiting) return;
+    this.isLoadWaiting = true;
+    const { log } = this.services;
+    this.queue
+      .run(() => this.load())
+      .catch((error: unknown) => log.warn(`${this.project.name}: can't load unread entries: ${getErrorMessage(error)}`));
+  }
+
+  private async load(): Promise<void> {
+    this.isLoadWaiting = false;
+    await this.migrateMark();
+    const state = await this.services.loadReadState(this.project);
+    if (state === undefined || this.isClosed) return;
+    if (this.watcher?.file !== state.markFile) {
+      this.watcher?.stop();
+      this.watcher = { file: state.markFile, stop: watchFiles([state.markFile], () => this.reload()) };
+    }
+    // This state is older than the change that is waiting to be written.
+    if (this.pendingWriteCount === 0) this.show(state);
+  }
+
+  /** Version 0.3 kept a mark for each workspace. */
+  private async migrateMark(): Promise<void> {
+    const { workspaceState } = this.services;
+    const { id, paths, connection } = this.project;
+    const key = `read:${id}:${connection?.hubId ?? ''}`;
+    const oldMark = workspaceState.get<ReadMark>(key);
+    if (oldMark === undefined) return;
+    if ((await updateReadMark(paths, process.env, (mark) => mark, oldMark)) !== undefined)
+      await workspaceState.update(key, undefined);
+  }
+}
