@@ -114,7 +114,9 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.takeBack': withSelectedRow(feed.retractFromFeed),
     'ctxHub.feed.markRead': withSelectedRow((_, { entry }) => app.feed.markRead(entry)),
     'ctxHub.feed.shareEntry': (row) =>
-      isUnsharedRow(row) && row.state === 'draft' && row.location !== undefined ? share.shareDraft(app, row.location) : shareUnsharedRow(app, row),
+      isUnsharedRow(row) && row.state === 'draft' && row.location !== undefined
+        ? share.shareDraft(app, row.location)
+        : shareUnsharedRow(app, row),
     'ctxHub.feed.loadMore': (group) => app.view.loadMore(String(group)),
     'ctxHub.feed.hideProject': (group) => feed.hideProject(app, group),
     'ctxHub.feed.turnIntoRule': (row) =>

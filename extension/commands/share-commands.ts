@@ -166,9 +166,15 @@ function getLocation(argument: unknown): { readonly uri: vscode.Uri; readonly of
 }
 
 /** Shares the entry of a draft's row in "Not shared yet". */
-export async function shareDraft(app: App, { file, line }: { readonly file: string; readonly line: number }): Promise<unknown> {
+export async function shareDraft(
+  app: App,
+  { file, line }: { readonly file: string; readonly line: number },
+): Promise<unknown> {
   const { document } = await vscode.window.showTextDocument(vscode.Uri.file(file));
-  return shareExisting(app, { uri: document.uri.toString(), offset: document.offsetAt(new vscode.Position(line - 1, 0)) });
+  return shareExisting(app, {
+    uri: document.uri.toString(),
+    offset: document.offsetAt(new vscode.Position(line - 1, 0)),
+  });
 }
 
 export async function shareExisting(app: App, argument: unknown): Promise<unknown> {

@@ -210,7 +210,8 @@ async function loadSharedLocalEntries({ paths, origin, shares }: Project): Promi
     const { id, type, kind, title, date, file, line } = entry;
     const state = shares.states[id];
     if (state === undefined) return [];
-    const detail = state.kind === 'refused' ? { reason: state.reason } : state.kind === 'shared' ? { versionId: state.id } : {};
+    const detail =
+      state.kind === 'refused' ? { reason: state.reason } : state.kind === 'shared' ? { versionId: state.id } : {};
     const writtenAt = shares.times[id] ?? date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
     return {
       ...{ id, type, kind, title, origin, writtenAt, receivedAt: writtenAt },

@@ -4,7 +4,16 @@
  */
 import { entryKey, type Flag, getTitle, type EntryType, type StoredEntry } from '../../core/entry/entry';
 import { toArrivedEntry } from '../../core/client/feed/load-feed';
-import { ANONYMOUS_READER, type ArrivedEntry, createUnreadTest, EVERYTHING_READ, type FeedReader, isChangedRule, mergeReadMarks, type ReadMark } from '../../core/entry/read-mark';
+import {
+  ANONYMOUS_READER,
+  type ArrivedEntry,
+  createUnreadTest,
+  EVERYTHING_READ,
+  type FeedReader,
+  isChangedRule,
+  mergeReadMarks,
+  type ReadMark,
+} from '../../core/entry/read-mark';
 import { selectFairShare } from '../../core/entry/version-chains';
 import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
 import type { EntryFlags } from '../../core/sync/entry-flags';
@@ -60,7 +69,8 @@ export interface FeedRow {
 /** What decides which of a project's entries need the user's attention. It is plain data, so it can cross processes. */
 export interface ReadState {
   readonly mark: ReadMark;
-  readonly reader: Pick<FeedReader, 'project' | 'client'> & Record<'followedProjects' | 'changedRules', readonly string[]>;
+  readonly reader: Pick<FeedReader, 'project' | 'client'> &
+    Record<'followedProjects' | 'changedRules', readonly string[]>;
   /** The project's own entries that are unread or flagged. Those in its files don't arrive as received entries. */
   readonly projectEntries: readonly FeedEntry[];
   readonly flaggedSequences: readonly number[];
@@ -254,7 +264,12 @@ export class FeedModel {
     const receivedRows = [...this.sources].flatMap(([id, source]) => {
       const isUnread = createUnreadTest(source.mark, source.reader);
       return source.receivedEntries.map((entry): FeedRow => {
-        const localRow = localRowsByKey.size === 0 ? undefined : listVersionKeys(entry).map((key) => localRowsByKey.get(key)).find(Boolean);
+        const localRow =
+          localRowsByKey.size === 0
+            ? undefined
+            : listVersionKeys(entry)
+                .map((key) => localRowsByKey.get(key))
+                .find(Boolean);
         coveredRows.add(localRow);
         const row = createRow(id, source, entry);
         const needsAnswer = row.needsAnswer === true || localRow?.needsAnswer === true;

@@ -13,7 +13,15 @@ import type { FeedState } from '../project/connection-status';
 import { throttle } from '../common/throttle';
 import { setContext, getSetting } from '../common/vscode-helpers';
 import { buildHover, canClearFlag } from './entry-document-provider';
-import { type Arrangement, arrangeRows, type FeedGroup, FLAGGED_GROUP, isFiltering, isListedByArrival, SHOW_ALL } from './feed-groups';
+import {
+  type Arrangement,
+  arrangeRows,
+  type FeedGroup,
+  FLAGGED_GROUP,
+  isFiltering,
+  isListedByArrival,
+  SHOW_ALL,
+} from './feed-groups';
 import { type FeedEntry, FeedModel, type FeedRow, type LocalAddress } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
 import { shortenNames } from './short-names';
@@ -65,7 +73,11 @@ const formatProjectLabel = (project: string, isOwn: boolean): string =>
   `${escapeLine(project)}${isOwn ? ' (you)' : ''}`;
 
 /** A project can be collapsed, so its heading counts the unread rows. The rows of a period speak for themselves. */
-function createGroupItem({ name, rows, unread }: GroupNode, groupedBy: Arrangement['by'], isOpen: boolean): vscode.TreeItem {
+function createGroupItem(
+  { name, rows, unread }: GroupNode,
+  groupedBy: Arrangement['by'],
+  isOpen: boolean,
+): vscode.TreeItem {
   const by = name === FLAGGED_GROUP ? 'flag' : groupedBy;
   const isOwn = rows.some(({ entry }) => isFromThisWorkspace(entry));
   const label = by === 'project' ? formatProjectLabel(name, isOwn) : name;
@@ -103,7 +115,11 @@ function createEntryItem(
   const language = vscode.env.language;
   const title = toPlainTitle(entry.title);
   const reportedWarnings = getWarnings(project?.getReports(entry) ?? {});
-  const warnings = [...(node.needsUpdate === true ? ['update available'] : []), ...(status === 'holds' ? [] : [getStatusLabel(status)]), ...reportedWarnings.map(formatWarning)];
+  const warnings = [
+    ...(node.needsUpdate === true ? ['update available'] : []),
+    ...(status === 'holds' ? [] : [getStatusLabel(status)]),
+    ...reportedWarnings.map(formatWarning),
+  ];
   const timestamp = entry.writtenAt;
   // Without "written", an age of three days would contradict the heading "Today".
   const prefix = entry.isUpdated ? 'updated ' : isListedByArrival(node, by, new Date()) ? 'written ' : '';
@@ -120,7 +136,9 @@ function createEntryItem(
     ...warnings,
   ];
   const icon =
-    reportedWarnings.length === 0 ? (STATE_ICONS[own?.state ?? 'shared'] ?? (node.needsUpdate === true ? 'sync' : STATUS_ICONS[status])) : 'warning';
+    reportedWarnings.length === 0
+      ? (STATE_ICONS[own?.state ?? 'shared'] ?? (node.needsUpdate === true ? 'sync' : STATUS_ICONS[status]))
+      : 'warning';
   const color = status === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
   const label = `${by === 'date' ? `${escapeLine(shortName)}: ` : ''}${isolateRtl(title)}`;
   return Object.assign(new vscode.TreeItem(label), {
@@ -334,7 +352,8 @@ export class FeedView implements vscode.Disposable {
     const openEntry = this.arrangement.unreadOnly ? this.selected?.entry : undefined;
     const groups = arrangeRows(this.model.rows, this.arrangement, new Date(), openEntry);
     for (const { name, unread } of groups) {
-      const isOpen = this.arrangement.by === 'date' || groups.length <= MAX_EXPANDED_GROUPS || unread > 0 || name === FLAGGED_GROUP;
+      const isOpen =
+        this.arrangement.by === 'date' || groups.length <= MAX_EXPANDED_GROUPS || unread > 0 || name === FLAGGED_GROUP;
       if (!this.initiallyExpanded.has(name)) this.initiallyExpanded.set(name, isOpen);
     }
     return groups.map((group) => ({ kind: 'group', ...group }));
@@ -356,7 +375,10 @@ export class FeedView implements vscode.Disposable {
     const { deferredCount } = this.model;
     const unreadCount = this.model.countUnread(this.arrangement.hidden);
     const flagCount = this.model.rows.filter(({ needsAnswer }) => needsAnswer === true).length;
-    const counts = [...(unreadCount > 0 ? [`${unreadCount} unread`] : []), ...(flagCount > 0 ? [`${flagCount} flagged`] : [])];
+    const counts = [
+      ...(unreadCount > 0 ? [`${unreadCount} unread`] : []),
+      ...(flagCount > 0 ? [`${flagCount} flagged`] : []),
+    ];
     this.tree.title = deferredCount === 0 ? this.viewTitle : `${deferredCount} new · ${this.viewTitle}`;
     this.tree.badge = counts.length === 0 ? undefined : { value: unreadCount + flagCount, tooltip: counts.join(', ') };
     this.showUnreadCount(unreadCount);

@@ -1,14 +1,21 @@
 /** Loads what `ctx feed` knows about a project's unread entries and open flags. Does not import `vscode`. */
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
-import { loadFeed } from '../../core/client/feed/load-feed';
+import { type FeedItem, loadFeed } from '../../core/client/feed/load-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import { MAX_FEED_ENTRIES } from '../project/connection-status';
-import { type ReadState, toFeedEntry } from './feed-model';
+import { type FeedEntry, type ReadState, toFeedEntry } from './feed-model';
 
 export interface LoadedReadState extends ReadState {
   /** The file that changes when the user reads an entry in another window or a terminal. */
   readonly markFile: string;
+}
+
+/** Leaves out the content. */
+function toUnreadEntry(item: FeedItem): FeedEntry {
+  const { id, type, kind, origin, client, sequence, supersedes, writtenAt, receivedAt, title, status } = item;
+  const isUpdated = supersedes !== undefined;
+  return { id, type, kind, origin, client, sequence, supersedes, writtenAt, receivedAt, title, status, isUpdated };
 }
 
 /** @returns `undefined` if the project isn't connected, or hasn't synced yet */
@@ -19,15 +26,11 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
   const { items, flags, reader } = page;
-  const unreadEntries = items.map(({ content: _, flag: __, ...item }) => ({
-    ...item,
-    isUpdated: item.supersedes !== undefined,
-  }));
   return {
     markFile: getReadMarksPath(env, connection.hub_id),
     mark,
     reader: { ...reader, followedProjects: [...reader.followedProjects], changedRules: [...reader.changedRules] },
-    projectEntries: [...unreadEntries, ...flags.map(({ entry }) => toFeedEntry(entry))],
+    projectEntries: [...items.map(toUnreadEntry), ...flags.map(({ entry }) => toFeedEntry(entry))],
     flaggedSequences: flags.map(({ entry }) => entry.sequence),
   };
 }

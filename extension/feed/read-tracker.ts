@@ -57,7 +57,9 @@ export class ReadTracker {
     const { log } = this.services;
     this.queue
       .run(() => this.load())
-      .catch((error: unknown) => log.warn(`${this.project.name}: can't load unread entries: ${getErrorMessage(error)}`));
+      .catch((error: unknown) =>
+        log.warn(`${this.project.name}: can't load unread entries: ${getErrorMessage(error)}`),
+      );
   }
 
   private async load(): Promise<void> {

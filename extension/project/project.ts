@@ -133,7 +133,9 @@ export class OpenProject {
   findReceived({ type, origin, id }: EntryName): Promise<StoredEntry | undefined> {
     return this.readReceived((sql) => {
       // A teammate's version of an entry in the project's files counts as local, even before it has been pulled.
-      const matches = selectEntriesByReference(sql, { localSequences: [], types: [type] }, id).map(({ entry }) => entry);
+      const matches = selectEntriesByReference(sql, { localSequences: [], types: [type] }, id).map(
+        ({ entry }) => entry,
+      );
       return matches.find((candidate) => candidate.id === id && candidate.origin === origin);
     });
   }

@@ -32,7 +32,9 @@ export function isDraft(entry: EntryText): boolean {
 export function findGap({ type, title, titleSpan, span, fields, content }: ContextEntry): Gap | undefined {
   if (isPlaceholder(title)) return { message: `Give this ${type} a title.`, span: titleSpan };
   const placeholderKeys = listPlaceholderFields({ type, content });
-  const placeholder = fields.find(({ name, value }) => placeholderKeys.includes(toFieldKey(name)) && isPlaceholder(value) && !isUnfilled(value));
+  const placeholder = fields.find(
+    ({ name, value }) => placeholderKeys.includes(toFieldKey(name)) && isPlaceholder(value) && !isUnfilled(value),
+  );
   if (placeholder !== undefined) {
     const message = `${placeholder.name} is a placeholder ("${placeholder.value}"). Write a sentence, or delete it.`;
     return { message, span: getValueSpan(placeholder) };

@@ -69,7 +69,10 @@ story('language server', () => {
     const fix = actions.find(({ title }) => title === 'Add Missing Fields');
     assert.ok(fix?.edit);
     assert.ok(await vscode.workspace.applyEdit(fix.edit));
-    assert.match(editor.document.getText(), /Proposed\n\n\*\*Context\*\*: .*\n\n\*\*Rationale\*\*: .*\n\n\*\*Consequence\*\*: /);
+    assert.match(
+      editor.document.getText(),
+      /Proposed\n\n\*\*Context\*\*: .*\n\n\*\*Rationale\*\*: .*\n\n\*\*Consequence\*\*: /,
+    );
     await vscode.commands.executeCommand('workbench.action.files.revert');
     assert.equal(editor.document.getText(), before);
   });

@@ -15,7 +15,18 @@ import { uiSetup } from '../support/ui-setup';
 import { openWorkbench, type Workbench } from '../support/workbench';
 
 const STEP_DEADLINE_MS = 300_000;
-const PROJECTS = ['billing', 'catalog', 'identity', 'mobile-app', 'payments', 'warehouse', 'web', 'acme-commerce-gateway', 'acme-commerce-admin', 'notification-service'];
+const PROJECTS = [
+  'billing',
+  'catalog',
+  'identity',
+  'mobile-app',
+  'payments',
+  'warehouse',
+  'web',
+  'acme-commerce-gateway',
+  'acme-commerce-admin',
+  'notification-service',
+];
 const TOPICS = [
   'Store money as integer cents, never as floating point numbers',
   'Retry webhooks with exponential backoff and a dead letter queue',

@@ -35,7 +35,9 @@ story('the first share', function () {
       .locator('.activitybar .action-item', { has: page.locator('a[aria-label^="ctx Hub"]') })
       .locator('.badge-content:visible', { hasText: new RegExp(`^${count}$`) });
 
-  async function readFeed(project: string): Promise<{ entries: { title: string; unread: boolean }[]; flags: unknown[] }> {
+  async function readFeed(
+    project: string,
+  ): Promise<{ entries: { title: string; unread: boolean }[]; flags: unknown[] }> {
     const output = succeeded(await projectAt(path.join(bench.dir, project), bench.home).ctx(['feed', '--json']));
     return JSON.parse(output.stdout) as Awaited<ReturnType<typeof readFeed>>;
   }
@@ -128,7 +130,10 @@ story('the first share', function () {
 
   it('agrees with ctx feed about unread entries and flags', async () => {
     const { entries } = await readFeed('billing');
-    assert.deepEqual(entries.map(({ title }) => title), ['Weeks start on Monday', TITLE]);
+    assert.deepEqual(
+      entries.map(({ title }) => title),
+      ['Weeks start on Monday', TITLE],
+    );
     await badge(billing, 2).waitFor();
     await billing.row(TITLE).click();
     await badge(billing, 1).waitFor();

@@ -95,7 +95,12 @@ describe('feed groups', () => {
     const entries = ['2024-03-01', '2020-03-01', '2022-03-01', '2019-03-01'].map((day, at) => imported(at + 1, day));
     model.reset('a', entries);
     const reader = { project: 'shop', client: '', followedProjects: [], changedRules: [] };
-    model.setReadState('a', { mark: { upTo: 3, beyond: [], looked: 3 }, reader, projectEntries: [], flaggedSequences: [] });
+    model.setReadState('a', {
+      mark: { upTo: 3, beyond: [], looked: 3 },
+      reader,
+      projectEntries: [],
+      flaggedSequences: [],
+    });
     const groups = (by: Arrangement['by']): string[] => arrangeRows(model.rows, { ...SHOW_ALL, by }, NOW).map(format);
     assert.deepEqual(groups('date'), ['Older: 1 3 2 4']);
     assert.deepEqual(groups('project'), ['web: 4 1 3 2']);

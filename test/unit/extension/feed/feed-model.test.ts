@@ -9,7 +9,12 @@ import { FeedModel, type FeedEntry, type ReadState, toReceivedEntries } from '..
 import { MAX_FEED_ENTRIES } from '../../../../extension/project/connection-status';
 
 const READER = { project: 'shop', client: 'ida@laptop', followedProjects: [], changedRules: [] };
-const NOTHING_READ: ReadState = { mark: { upTo: 0, beyond: [], looked: 0 }, reader: READER, projectEntries: [], flaggedSequences: [] };
+const NOTHING_READ: ReadState = {
+  mark: { upTo: 0, beyond: [], looked: 0 },
+  reader: READER,
+  projectEntries: [],
+  flaggedSequences: [],
+};
 const OWN = { state: 'shared', file: 'DECISIONS.md', line: 3 } as const;
 
 function entry(sequence: number, more: Partial<FeedEntry> = {}): FeedEntry {
@@ -84,7 +89,10 @@ describe('feed model', () => {
     const made = model([]);
     made.setOwn('b', [entry(3, { id: 'id-1', own: { ...OWN, versionId: 'id-3' } })]);
     made.addReceived('a', [entry(3, { supersedes: 'id-2' })]);
-    assert.deepEqual(made.rows.map(({ local }) => local), [{ source: 'b', id: 'id-1' }]);
+    assert.deepEqual(
+      made.rows.map(({ local }) => local),
+      [{ source: 'b', id: 'id-1' }],
+    );
   });
 
   it('lists the flagged entries of the project first, whether or not they are in its files', () => {
@@ -93,13 +101,25 @@ describe('feed model', () => {
     made.setOwn('a', [entry(1, { origin: 'shop', own: OWN })]);
     made.setReadState('a', { ...NOTHING_READ, projectEntries: flagged, flaggedSequences: [1, 2] });
     const groups = arrangeRows(made.rows, { ...SHOW_ALL, by: 'project' }, new Date());
-    assert.deepEqual(groups.map(({ name, rows }) => [name, rows.length]), [['Flagged by readers', 2], ['beta', 1]]);
+    assert.deepEqual(
+      groups.map(({ name, rows }) => [name, rows.length]),
+      [
+        ['Flagged by readers', 2],
+        ['beta', 1],
+      ],
+    );
   });
 
   it("doesn't treat the project's own shared rules as unread or new", () => {
     const ruleId = toRuleEntryId('timestamptz', (text) => createHash('sha256').update(text).digest('hex'));
     const time = '2026-01-01T00:00:00.000Z';
-    const common = { type: 'convention', content: 'Title', client: 'ida@laptop', timestamp: time, received_at: time } as const;
+    const common = {
+      type: 'convention',
+      content: 'Title',
+      client: 'ida@laptop',
+      timestamp: time,
+      received_at: time,
+    } as const;
     const stored = (sequence: number, origin: string, id: string): StoredEntry => ({
       ...common,
       sequence,
@@ -245,6 +265,7 @@ describe('feed model', () => {
   it('an entry that two projects of a window receive is shown once', () => {
     const made = model([1, 2]);
     made.reset('b', [entry(2), entry(7, { id: 'other' })]);
+    made.setReadState('b', NOTHING_READ);
     const [group] = arrangeRows(made.rows, { ...SHOW_ALL, by: 'project' }, new Date());
     assert.deepEqual(
       group?.rows.map((row) => row.entry.sequence),

@@ -10,8 +10,18 @@ describe('an unfinished entry', () => {
     ['only prompts', 'Use UTC\n\n**Status**: Accepted\n\n**Context**: [Why?]\n\n**Rationale**: [How?]', '[Why?]', true],
     ['only a title', 'Use UTC', '', true],
     ['a typed placeholder', 'Use UTC\r\n\r\n**Context**: Clocks\r\n\r\n**Consequences**: tbd', 'tbd', true],
-    ['short values elsewhere', 'Use UTC\n\n**Status**: Pending\n\n**Context**: Clocks\n\n**Cost**: None', undefined, false],
-    ['an imported placeholder', 'Use UTC\n\n**Context**: Clocks\n\n**Rationale**: N/A\n\n**Source**: 1.md', undefined, false],
+    [
+      'short values elsewhere',
+      'Use UTC\n\n**Status**: Pending\n\n**Context**: Clocks\n\n**Cost**: None',
+      undefined,
+      false,
+    ],
+    [
+      'an imported placeholder',
+      'Use UTC\n\n**Context**: Clocks\n\n**Rationale**: N/A\n\n**Source**: 1.md',
+      undefined,
+      false,
+    ],
   ];
   for (const [title, entryText, selected, expectedDraft] of CASES) {
     it(`has ${title}`, () => {
