@@ -29,6 +29,8 @@ export interface GuidelineSources {
   readonly instructionFiles: readonly string[];
   /** Guides for people, such as `CONTRIBUTING.md`. */
   readonly guides: readonly string[];
+  /** The `SKILL.md` files of the project's own skills. */
+  readonly skills: readonly string[];
   /** Folders of Cursor, Copilot or Claude Code rules. */
   readonly ruleFolders: readonly string[];
 }
@@ -37,20 +39,23 @@ const DRAFT_STEPS = `## Steps
 
 1. **Read** those files and the guides that they link to. Run "ctx rules" to see the rules that already exist, and
    "ctx init" if there is no .context folder. List every statement that a setting below can verify, in whole or in
-   part: banned or preferred calls and imports, required headers, file names and locations, generated or frozen files,
-   files that change together, file size, commit messages. Skip what the project's formatter, linter or compiler
-   already enforces: look at their configuration.
+   part: banned or preferred calls and imports, required headers, file names and locations, frozen files, files that
+   only a bot edits, files that change together, file size, commit messages. Skip what the project's formatter, linter
+   or compiler already enforces: look at their configuration.
 2. **Write** one file for each statement, .context/rules/<name>.md, as shown below. Use the author's own reason and the
    narrowest globs. A guideline in a nested file applies only to that folder. Never make a rule stricter than its
    guideline: keep the stated exceptions, and don't turn "consider" or "where it helps" into a ban.
 3. **Try** the rules. "ctx rules --try" prints one line for each rule. For each one that has matches, run "ctx rules
    --try <name>" and read them (it prints a sample), opening the file if the line alone doesn't settle it. Existing
    code is mostly right, so suspect a wrong pattern or a missed exception before you conclude that the code is old.
-   Judge a rule about changes or commits by the past commits that it flags. Refine the rule until at least nine in ten
-   matches are ones that the guideline's author would ask to change. If you can't get there, narrow the rule to the
-   part that is certain, or drop it. A rule with no matches is fine if its failing example is caught and its globs
-   match files.
-4. **Finish** with "ctx rules update --offline", which lists the rules for agents, and "ctx check". Leave every
+   Refine the rule until at least nine in ten matches are ones that the guideline's author would ask to change. If you
+   can't get there, narrow the rule to the part that is certain, and drop it only if no such part exists. A rule with
+   no matches is fine if its failing example is caught.
+4. **Replay** the rules about changes and commits: "ctx rules --try <name> --commits 300". Those commits passed review,
+   so most of the flagged ones are probably innocent. Open them with "git show", and ask whether a reviewer should have
+   sent each one back. Add the condition, excluded glob or exempt author that sets the innocent ones apart, and replay
+   until at least four in five deserve it.
+5. **Finish** with "ctx rules update --offline", which lists the rules for agents, and "ctx check". Leave every
    severity at warning, and don't fix existing violations: only new ones count. Tell the user which guidelines now have
    a check, which don't and why, and offer to remove the prose that the rules now repeat. Don't share or commit
    anything unless asked.`;
@@ -74,49 +79,118 @@ examples:
 Console output never reaches the log service.
 ~~~
 
-A bare name such as "*.sql" or "db/" matches at any depth, "/db/" only at the top, and "!" excludes. Patterns use RE2
-syntax, which has no lookaround or backreferences. Put them in single quotes, and start one with (?i) to ignore case.
+Every setting below goes under "checks". A bare name such as "*.sql" or "db/" matches at any depth, "/db/" only at the
+top, and "!" excludes. Patterns use RE2 syntax, which has no lookaround or backreferences. Start one with (?i) to ignore
+case. Put every pattern, glob and author in single quotes. For several checks of one kind, write a list.
 
-## Settings
-
-Put these under "checks", so that teammates with an older ctx see no errors.
+## Checks of a file's text
 
 ~~~yaml
-forbid: '\bTIMESTAMP\b'           # no line may match; also a list, or a mapping:
+forbid: '\bTIMESTAMP\b'             # no line may match
+
 forbid:
   pattern: '\bunsafe \{'
-  unless: 'SAFETY:'               # allowed if this matches the line, or the comment lines directly above it
+  unless: 'SAFETY:'                 # allowed if this matches the line, or the comment lines directly above it
   skip: [tests, generated, comments, strings]
-  message: Explain why this is safe   # replaces the title, if a rule has several patterns
-  fix: 't.Setenv('                # replaces the match ($1 is a group); only if that is always correct
-require: 'SPDX-License-Identifier'    # each file must contain this; it can span lines
-require: { pattern: 'Close\(', when: 'sql\.Open\(', skip: [tests] }   # only in files that match "when"
-forbidChange: [edit, delete]      # files in the globs must not change; [add] bans a file name or location
-requireChange: 'changes/*.md'     # if a file in the globs changes, one of these must be added or edited too
-maxLines: 500                     # a file must not cross this limit, or grow while it is over it
-forbidCommit: '(?i)^co-authored-by:'  # no commit message may match
-requireCommit: '(?i)^signed-off-by:'  # each commit message must match; \A is the start of the subject
+  message: Explain why this is safe # replaces the title, if a rule has several patterns
+  fix: 't.Setenv('                  # replaces the match ($1 is a group); only if that is always correct
+
+multilineForbid: 'catch \(\w+\) \{\s*\}'  # like forbid, but sees 5 lines at a time; \s and \n cross lines, "." doesn't
+
+multilineForbid:
+  pattern: 'catch \(Throwable\b'
+  unless: '\brethrow'               # may also match in the lines below
+  lines: 2                          # the matching line and the next one; up to 20
+
+require: 'SPDX-License-Identifier'  # each file must contain this; it can span lines
+
+require:
+  pattern: 'Close\('
+  when: 'sql\.Open\('               # only in files that contain this; forbid takes "when" too
+
+maxLines: 500                       # a file must not cross this limit, or grow while it is over it
 ~~~
 
 - Most false matches are in tests, generated files, comments and strings, so start with all four in "skip". Leave out
-  the ones that the guideline is about. A match is skipped if it starts inside a comment or a string.
-- "forbid" sees one line at a time. To ban everything except a few forms, match broadly and list those in "unless".
-- For a naming convention, use forbidChange: [add] with globs that match only the wrong names.
-- Don't use forbidChange for generated files that are meant to be regenerated and committed. Use requireChange to ask
-  for a change to their source.
-- "examples" test forbid and require. Take them from the guideline or from real code.
-- A guideline that needs judgment can stay where it is. If it applies to only some files, a rule with globs and no check
-  puts it on the reviewer's checklist, "ctx rules --changed".`;
+  the ones that the guideline is about. A match is skipped if it starts inside a comment or a string. Quoted import
+  paths count as strings, and so do Markdown's code fences and code spans.
+- To ban everything except a few forms, match broadly and list those in "unless".
+- Use multilineForbid if a formatter may wrap the call, or if the next lines decide: "X must be followed by Y" is the
+  pattern X, unless Y. It can't have a fix.
+
+## Checks of a change
+
+The rule's globs select the files whose change is checked. A rename counts as a delete and an add.
+
+~~~yaml
+forbidChange: [edit, delete]        # these files are frozen; [add] bans a file name or location
+
+onlyChangedBy: ['release-bot', '*[bot]']  # only these commit authors may change the files (names or addresses)
+
+onlyChangedBy:
+  authors: ['release-bot']
+  on: [edit, delete]                # anyone may add one
+
+requireChange: 'changes/*.md'       # ANY change to the files needs one of these to be added or edited too
+
+alsoChange:                         # like requireChange, but only under the conditions that you set
+  files: 'docs/docs.json'
+  on: [add]                         # "a new page must be listed"; any of add, edit and delete
+
+alsoChange:
+  files: ['test/**', '*.test.ts']
+  addedLine: '\.option\('           # "a new option needs a test": an added or edited line matches; a moved one doesn't
+  removedLine: '\.option\('         # or a removed or edited line does
+  skip: [tests, comments]           # where those lines don't count
+  exceptAuthors: ['renovate[bot]']  # this author's commits need nothing
+
+forbidCommit: '(?i)^co-authored-by:'  # no commit message may match
+
+requireCommit: '\A(feat|fix|docs): '  # each message must match, except a bot's; \A is the start of the subject
+message: 'Start the subject with feat, fix or docs'  # shown instead of the pattern
+~~~
+
+- Plain requireChange fits only if every change needs it, even a typo fix or a refactoring. Otherwise, find what the
+  guideline is really about (a new file, a new option, route or export, a version number), and use alsoChange with that
+  condition. List in "files" every place that can meet it, and exclude tests and docs from the globs.
+- For a naming convention, use forbidChange: [add] with globs that match only the wrong names, such as
+  ['db/*.sql', '!db/[0-9][0-9][0-9][0-9]_*.sql']. Take bots' names from "git log --format='%an <%ae>'".
+- "Don't edit generated files" usually can't be checked if people regenerate and commit them. They also change with the
+  generator or a dependency, and many edits to their source change nothing. Use onlyChangedBy if a bot commits them, or
+  alsoChange on the source with an addedLine that always alters the output. Otherwise, write no check.
+
+## Examples
+
+Give every rule a passing and a failing example, from the guideline or from real code. Don't mix checks of text, of
+changes and of commits in one rule, because the examples differ:
+
+~~~yaml
+fail: ['console.log(x)', "try {\n} catch (e) {\n}"]   # text: a snippet; in double quotes, \n is a line break
+fail: ['add src/Utils.ts']                            # change: paths, each with add, edit or delete
+pass: ['add docs/faq.md, edit docs/docs.json']
+fail: ["edit src/cli.ts\n+  .option('--dry-run')"]    # lines with + or - below a path test addedLine and removedLine
+fail: ['WIP']                                         # commit: a message
+~~~
+
+A guideline that needs judgment can stay where it is. If it applies to only some files, a rule with globs and no check
+puts it on the reviewer's checklist, "ctx rules --changed".`;
 
 const MAX_LISTED_PATHS = 40;
 
-function formatSourceList({ instructionFiles, guides, ruleFolders }: GuidelineSources): string {
-  const paths = [...instructionFiles, ...ruleFolders.map((folder) => `${folder}/`), ...guides];
-  if (paths.length === 0) return 'ctx found no instruction files here. Ask the user where the guidelines are.';
+function formatPathList(heading: string, paths: readonly string[]): string[] {
   const lines = paths.slice(0, MAX_LISTED_PATHS).map((path) => `- ${JSON.stringify(path)}`);
   const overflowLines =
     paths.length > MAX_LISTED_PATHS ? [`- and ${paths.length - MAX_LISTED_PATHS} more with similar names`] : [];
-  return ['The guidelines are in:', '', ...lines, ...overflowLines].join('\n');
+  return paths.length === 0 ? [] : [[heading, '', ...lines, ...overflowLines].join('\n')];
+}
+
+function formatSourceList({ instructionFiles, guides, ruleFolders, skills }: GuidelineSources): string {
+  const paths = [...instructionFiles, ...ruleFolders.map((folder) => `${folder}/`), ...guides];
+  const lists = [
+    ...formatPathList('The guidelines are in:', paths),
+    ...formatPathList("Skills aren't rules, but these may state conventions for the code among their steps:", skills),
+  ];
+  return lists.join('\n\n') || 'ctx found no instruction files here. Ask the user where the guidelines are.';
 }
 
 export const formatDraftProcedure = (sources: GuidelineSources): string =>

@@ -109,12 +109,24 @@ export const getAgentRuleFolder = (file: string): string | undefined => AGENT_RU
 export const isAgentInstructions = (file: string): boolean => AGENT_FILE.test(file) && isDefaultLocation(file);
 
 const CONTRIBUTOR_GUIDE = new RegExp(
-  `^(?:(?:docs?|\\.github)/(?:[^/]+/)?)?(?:contributing|style|${GUIDE_NAMES})\\.\\w+$`,
+  `^(?:(?:docs?|\\.github)/(?:[^/]+/)?)?(?:contributing|style|${GUIDE_NAMES})\\.\\w+$|(?:^|/)contributing\\.\\w+$`,
   'i',
 );
+/** In lowercase, these are often pages of a product's manual. */
+const CAPITALIZED_GUIDE = /(?:^|\/)(?:(?:CODE[-_])?REVIEW(?:ING)?|BUGBOT|DEVELOP(?:MENT|ING)|HACKING)\.\w+$/;
 
-/** Whether a file is one of the project's guides for contributors. */
-export const isContributorGuide = (file: string): boolean => CONTRIBUTOR_GUIDE.test(file) && isImportable(file);
+const isProjectFolder = (file: string): boolean =>
+  ![SAMPLE_FOLDER, VENDORED_FOLDER, TEST_FOLDER].some((folder) => folder.test(file));
+
+/** Whether a file is one of the project's guides for contributors or reviewers. */
+export const isContributorGuide = (file: string): boolean =>
+  (CONTRIBUTOR_GUIDE.test(file) || CAPITALIZED_GUIDE.test(file)) && isImportable(file) && isProjectFolder(file);
+
+/** Whether a file is a skill for this project's agents, and not one that the project only publishes. */
+export function isProjectSkill(file: string): boolean {
+  const parentPath = /^((?:[^/]+\/)*?)\.[\w-]+\/skills\/.+\/SKILL\.md$/.exec(file)?.[1];
+  return parentPath !== undefined && isProjectFolder(parentPath);
+}
 
 /** Whether a file is imported by default, without being listed explicitly. */
 export function isDefaultLocation(file: string): boolean {

@@ -67,12 +67,21 @@ export interface CheckCompiler {
 export interface CheckKind {
   /** The name of the setting. */
   readonly name: string;
+  /**
+   * The kind to which this one adds settings. It needs a name of its own, because ctx 0.3.0 rejects a known check with
+   * an unknown field, but skips an unknown check. That version warns about a name that starts with "forbid" or "require".
+   */
+  readonly extends?: string;
   /** One sentence that explains the setting in the editor. */
   readonly summary: string;
   /** The value that completion inserts, in the editor's snippet syntax. */
   readonly snippet: string;
-  /** Validates the setting. @throws HubError `bad_data`, which is reported with the setting's file and line */
-  readonly read: (setting: RuleSetting, compiler: CheckCompiler) => readonly Check[];
+  /**
+   * Validates the setting.
+   * @param message the `message` that stands beside the setting, which the caller adds to the checks
+   * @throws HubError `bad_data`, which is reported with the setting's file and line
+   */
+  readonly read: (setting: RuleSetting, compiler: CheckCompiler, message: string | undefined) => readonly Check[];
   /**
    * Whether a check with the new value finds all that one with the old value does. Without this function, any
    * change to the value is reported as weakening the rule.

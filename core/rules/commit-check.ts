@@ -5,11 +5,14 @@ import type { CheckBase } from './check-base';
 /** Identifies the commits in which ctx's CI job updates followed rules. */
 export const UPDATE_AUTHOR = { name: 'ctx', email: 'ctx@noreply.invalid' };
 
-export interface CheckedCommit {
-  /** The whole message, with normalized line endings and without the final one. */
-  readonly message: string;
+export interface CommitAuthor {
   readonly authorName: string;
   readonly authorEmail: string;
+}
+
+export interface CheckedCommit extends CommitAuthor {
+  /** The whole message, with normalized line endings and without the final one. */
+  readonly message: string;
   readonly isMerge: boolean;
 }
 
@@ -28,3 +31,5 @@ export const getCommitSubject = ({ message }: CheckedCommit): string => message.
 /** Names a commit as `git log --oneline` does. */
 export const describeCommit = (commit: CheckedCommit & { readonly id: string }): string =>
   `${commit.id.slice(0, SHORT_ID_LENGTH)} ${toSingleLine(getCommitSubject(commit), MAX_SUBJECT_LENGTH)}`;
+
+export const describeAuthor = ({ authorName, authorEmail }: CommitAuthor): string => `${authorName} <${authorEmail}>`;

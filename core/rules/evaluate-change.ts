@@ -1,9 +1,16 @@
 /** Evaluates the rules about changes and commits. It reads nothing, so it can also be replayed over past commits. */
 import { groupBy } from '../base/group-by';
-import type { ChangeCheck, CheckedChange, PathChange } from './change-check';
+import {
+  type ChangeCheck,
+  type CheckedChange,
+  describeChangedFiles,
+  type PathChange,
+  type TriggeringLines,
+} from './change-check';
 import { createFileViolation, type RuleIgnore, type RuleViolation } from './check';
 import type { Check } from './check-kind';
-import { type CheckedCommit, type CommitCheck, UPDATE_AUTHOR } from './commit-check';
+import { type CheckedCommit, type CommitAuthor, type CommitCheck, describeAuthor, UPDATE_AUTHOR } from './commit-check';
+import { type AuthoredFiles, findExemptFiles } from './exempt-authors';
 import { findIgnoreComments } from './ignore-comments';
 import { MAX_LINES_KIND } from './max-lines-check';
 import { refersToRule, type Rule } from './model';
@@ -21,12 +28,21 @@ export interface FileViolation extends RuleViolation {
   readonly changes?: readonly PathChange[];
 }
 
+/** A possible violation that never affects the exit code. */
+interface ChangeNotice extends FileViolation {
+  /** Why it doesn't count. */
+  readonly reason: string;
+}
+
 /** All paths are relative to the project. */
 export interface ChangeEvidence {
   /** The change to judge. */
   readonly files: readonly PathChange[];
   /** The commits to judge. */
   readonly commits: readonly BranchCommit[];
+  /** The rest of the change. Needed only for a check that exempts authors. */
+  readonly uncommittedWork?: AuthoredFiles | undefined;
+  readonly triggeringLines?: TriggeringLines | undefined;
   /** The branch that the change is part of. Defaults to the change itself. */
   readonly branch?: { readonly files: readonly PathChange[]; readonly commits: readonly BranchCommit[] } | undefined;
   /** The violations in the files' text, some of which a commit message can excuse. */
@@ -53,6 +69,7 @@ interface CommitIgnore extends Pick<RuleIgnore, 'reference' | 'reason' | 'state'
 export interface ChangeFindings {
   /** The violations of rules about the change, and the text violations that no commit message excuses. */
   readonly violations: readonly FileViolation[];
+  readonly notices: readonly ChangeNotice[];
   readonly commitViolations: readonly CommitViolation[];
   readonly commitIgnores: readonly CommitIgnore[];
   /** The selected files that a rule about the change applies to. */
@@ -140,6 +157,21 @@ function findUpdatedFiles(evidence: ChangeEvidence): Set<string> {
   return files;
 }
 
+/** Anyone can commit under a bot's name, so each use of an exemption is shown to reviewers. */
+function createExemptionNotice(
+  rule: Rule,
+  check: ChangeCheck,
+  changes: readonly PathChange[],
+  authorsByFile: ReadonlyMap<string, CommitAuthor>,
+): ChangeNotice[] {
+  const [firstChange] = changes;
+  if (firstChange === undefined) return [];
+  const authors = new Set(changes.flatMap(({ path }) => authorsByFile.get(path) ?? []).map(describeAuthor));
+  const detail = `${describeChangedFiles(changes)} changed in the name of ${[...authors].join(' and ')}`;
+  const reason = 'the rule exempts this author';
+  return [{ ...createFileViolation(rule, check, detail), file: firstChange.path, changes, reason }];
+}
+
 function checkFiles(
   ruleSet: RuleSet,
   evidence: ChangeEvidence,
@@ -151,6 +183,7 @@ function checkFiles(
   const changeContext: Omit<CheckedChange, 'files'> = {
     contentChanges: [...files, ...branch.files].filter(({ isModeOnly }) => isModeOnly !== true),
     branch: indexByPath(branch.files),
+    triggeringLines: evidence.triggeringLines,
   };
   const commitsByFile = groupBy(
     [...commitsWithIgnores].flatMap((commit) => commit.files.map((file) => ({ file, commit }))),
@@ -164,6 +197,8 @@ function checkFiles(
     .filter(({ path }) => isSelected(path) && !updatedFiles.has(path))
     .sort((a, b) => (a.path < b.path ? -1 : 1));
   const checkedPaths = new Set<string>();
+  const notices: ChangeNotice[] = [];
+  const works = [...evidence.commits, ...(evidence.uncommittedWork === undefined ? [] : [evidence.uncommittedWork])];
 
   const evaluateCheck = (rule: Rule, check: ChangeCheck): FileViolation[] => {
     // As with patterns, a broad glob such as `*.md` isn't meant for the rule files.
@@ -176,8 +211,13 @@ function checkFiles(
     const violatingChanges = check
       .findViolations({ ...changeContext, files: coveredChanges })
       .flatMap(({ changes }) => changes);
+    const authorsByFile = check.isExemptAuthor && findExemptFiles(works, check.isExemptAuthor);
+    const isExempt = ({ path }: PathChange): boolean => authorsByFile?.has(path) === true;
+    if (authorsByFile !== undefined)
+      notices.push(...createExemptionNotice(rule, check, violatingChanges.filter(isExempt), authorsByFile));
+    const remainingChanges = violatingChanges.filter((change) => !isExempt(change) && !isIgnored(rule, change.path));
     return check
-      .findViolations({ ...changeContext, files: violatingChanges.filter(({ path }) => !isIgnored(rule, path)) })
+      .findViolations({ ...changeContext, files: remainingChanges })
       .map(({ changes, detail }) => ({ ...createFileViolation(rule, check, detail), file: changes[0].path, changes }));
   };
   const changeViolations = ruleSet.rules.flatMap((rule) =>
@@ -188,6 +228,7 @@ function checkFiles(
   );
   return {
     violations: [...remainingTextViolations, ...changeViolations].sort(compareLocations),
+    notices,
     checkedPaths: [...checkedPaths],
   };
 }
@@ -207,7 +248,7 @@ function checkCommits(ruleSet: RuleSet, commits: readonly BranchCommit[], isExcu
   return { commitViolations, checkedCommits: [...new Set(commitChecks.map(({ commit }) => commit.id))] };
 }
 
-/** Finds the violations of `forbidChange`, `requireChange`, `forbidCommit` and `requireCommit`, in linear time. */
+/** Finds the violations of the rules about changes and commits, in linear time. */
 export function evaluateChange(ruleSet: RuleSet, evidence: ChangeEvidence): ChangeFindings {
   const { isSelected, branch } = evidence;
   const commits = evidence.commits.filter(({ files }) => isSelected === undefined || files.some(isSelected));

@@ -7,6 +7,7 @@ import { groupBy } from '../base/group-by';
 import { tryParseJson } from '../base/try-parse-json';
 import { escapeInvisible, escapeLine } from '../entry/untrusted-text';
 import { formatFrontMatter, splitFrontMatter } from '../markdown/front-matter';
+import { isExtendedKind } from './check-kinds';
 import type { RuleSource } from './config';
 import { findConflictMarkerLine, normalizeNewlines } from './decode';
 import {
@@ -112,6 +113,21 @@ function getSectionTitle({ scope, globs }: Rule): string {
   return scope === 'always' ? 'Every change' : 'On demand';
 }
 
+/**
+ * Keeps the spelling of the checks that ctx 0.3.0 skips. That version compares them as plain data, so it would otherwise
+ * see a change in every update, and pin the rule again without its severity.
+ */
+function formatSettingsBlock(rule: Rule, definition: RuleDefinition): string {
+  const standardText = formatRuleSettings(definition, rule).join('\n');
+  if (rule.writtenSettings === undefined) return standardText;
+  const checks = definition.checks.filter(({ kind }) => !isExtendedKind(kind));
+  const writtenText = formatRuleSettings({ ...definition, checks }, { otherSettings: rule.writtenSettings }).join('\n');
+  // Plain data can't hold everything that a rule file accepts, such as a glob without its quotes.
+  const { rule: copy } = parseRuleFile(`${formatFrontMatter([writtenText])}# Title`, { file: 'rule.md', name: 'rule' });
+  const hasSameMeaning = copy && formatRuleSettings(toRuleDefinition(copy), copy).join('\n') === standardText;
+  return hasSameMeaning === true ? writtenText : standardText;
+}
+
 function toRuleBlocks({ rule, entryId }: PinnedRule): Block[] {
   const definition = toPinnedDefinition(rule);
   const legacyChecks = selectLegacyChecks(definition.checks);
@@ -120,7 +136,7 @@ function toRuleBlocks({ rule, entryId }: PinnedRule): Block[] {
     text: escapeConflictMarkers(formatRuleFile({ ...definition, checks: legacyChecks }).trimEnd()),
   };
   if (legacyChecks.length === definition.checks.length && rule.otherSettings.length === 0) return [block];
-  return [block, { info: `${SETTINGS_BLOCK} ${rule.name}`, text: formatRuleSettings(definition, rule).join('\n') }];
+  return [block, { info: `${SETTINGS_BLOCK} ${rule.name}`, text: formatSettingsBlock(rule, definition) }];
 }
 
 const isSettingsBlock = ({ info }: Block): boolean => info.startsWith(`${SETTINGS_BLOCK} `);

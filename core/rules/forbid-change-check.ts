@@ -1,14 +1,15 @@
 /** `forbidChange`: files that must not be added, edited or deleted. */
 import { HubError } from '../base/errors';
-import type { ChangeCheck, PathChange } from './change-check';
+import type { ChangeCheck, CheckedChange, PathChange } from './change-check';
 import { isSubset, listValues } from './check-base';
 import type { CheckKind } from './check-kind';
+import { splitSettingFields } from './nested-settings';
 import { toSummaryItem } from './pattern-summary';
 import { readSettingText, readSettingYaml, type RuleSetting } from './rule-settings';
 
 type ChangeType = PathChange['type'];
 
-const CHANGE_TYPES: readonly ChangeType[] = ['add', 'edit', 'delete'];
+export const CHANGE_TYPES: readonly ChangeType[] = ['add', 'edit', 'delete'];
 const CHANGE_TYPE_SPELLINGS: Readonly<Record<ChangeType, RegExp>> = {
   add: /^(?:add(?:ed)?|created?)$/i,
   edit: /^(?:edit(?:ed)?|modify|modified)$/i,
@@ -20,7 +21,7 @@ const VIOLATION_DETAILS: Readonly<Record<ChangeType, string>> = {
   delete: 'This file must not be deleted or renamed.',
 };
 
-function readChangeTypes(setting: RuleSetting): ChangeType[] {
+export function readChangeTypes(setting: RuleSetting): ChangeType[] {
   const value = readSettingYaml(setting);
   const text = Array.isArray(value)
     ? value.map((item) => (typeof item === 'string' ? item : '?')).join()
@@ -35,6 +36,10 @@ function readChangeTypes(setting: RuleSetting): ChangeType[] {
   return CHANGE_TYPES.filter((type) => words.some((word) => CHANGE_TYPE_SPELLINGS[type].test(word)));
 }
 
+/** A file that the branch itself added can still be edited or deleted, and undoing a change is always allowed. */
+export const selectChanges = ({ files, branch }: CheckedChange, types: readonly ChangeType[]): PathChange[] =>
+  files.filter(({ path, type }) => types.includes(type) && branch.get(path) === type);
+
 const createForbidChangeCheck = (types: readonly ChangeType[]): ChangeCheck => ({
   subject: 'change',
   kind: 'forbidChange',
@@ -43,17 +48,21 @@ const createForbidChangeCheck = (types: readonly ChangeType[]): ChangeCheck => (
   summarize: () => toSummaryItem(`Forbids these changes: ${types.join(', ')}`),
   pattern: types.join(', '),
   size: 0,
-  // A file that the branch itself added can still be edited or deleted, and undoing a change is always allowed.
-  findViolations: ({ files, branch }) =>
-    files
-      .filter(({ path, type }) => types.includes(type) && branch.get(path) === type)
-      .map((change) => ({ changes: [change], detail: VIOLATION_DETAILS[change.type] })),
+  forbidsEdits: types.includes('edit'),
+  findViolations: (checkedChange) =>
+    selectChanges(checkedChange, types).map((change) => ({
+      changes: [change],
+      detail: VIOLATION_DETAILS[change.type],
+    })),
 });
 
 export const FORBID_CHANGE_KIND: CheckKind = {
   name: 'forbidChange',
   summary: 'The changes that are not allowed for these files: add, edit or delete.',
   snippet: '[${1:edit, delete}]',
-  read: (setting) => [createForbidChangeCheck(readChangeTypes(setting))],
+  read: (setting) => {
+    if (splitSettingFields(setting) === undefined) return [createForbidChangeCheck(readChangeTypes(setting))];
+    throw new HubError('bad_data', 'Expected a list of add, edit and delete. To exempt an author, use onlyChangedBy.');
+  },
   isAtLeastAsStrict: (newValue, oldValue) => isSubset(listValues(oldValue), listValues(newValue)),
 };

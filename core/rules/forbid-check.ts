@@ -16,7 +16,7 @@ import type { RegexMatch } from './regex';
 import { findUnskippedMatch, MAX_SEARCHES } from './skip';
 
 /** Returns a test for whether `unless` matches a line or the comment lines directly above it. Ask in line order. */
-function createUnlessTest(
+export function createUnlessTest(
   { getLines, regions }: ScannedFile,
   unlessPatterns: readonly Pattern[],
 ): (line: number) => boolean {

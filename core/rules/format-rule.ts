@@ -45,6 +45,8 @@ const isList = (value: SettingValue): value is readonly SettingValue[] => Array.
 const isMapping = (value: SettingValue): value is Readonly<Record<string, SettingValue>> =>
   typeof value !== 'string' && !isList(value);
 
+const hasMapping = (checks: readonly CheckDefinition[]): boolean => checks.some(({ value }) => isMapping(value));
+
 /** Formats a value on one line. */
 function formatValue(value: SettingValue): string {
   if (typeof value === 'string') return quoteYamlString(value);
@@ -70,7 +72,7 @@ function formatChecks(kind: string, checks: readonly CheckDefinition[]): string[
       ...linesPerCheck.flatMap((lines) => lines.map((line, index) => (index === 0 ? '  - ' : '    ') + line)),
     ];
   }
-  return firstLines.length === 1
+  return !hasMapping(checks)
     ? [`${kind}: ${firstLines.join()}`]
     : [`${kind}:`, ...firstLines.map((line) => `  ${line}`)];
 }
@@ -80,8 +82,6 @@ function formatChecks(kind: string, checks: readonly CheckDefinition[]): string[
  * versions read its fields as if they were at the top level.
  */
 export const CHECKS_KEY = 'checks';
-
-const hasMapping = (checks: readonly CheckDefinition[]): boolean => checks.some(({ value }) => isMapping(value));
 
 /** Selects the checks that ctx 0.2.0 reads in a rule file that this version wrote. */
 export const selectLegacyChecks = (checks: readonly CheckDefinition[]): CheckDefinition[] =>

@@ -20,6 +20,9 @@ export const MAX_PATTERN_LENGTH = 1000;
  */
 export const MAX_PATTERN_SIZE = 2000;
 
+/** The most lines that `multilineForbid` can look at together. The matching time grows with this number. */
+export const MAX_PATTERN_LINES = 20;
+
 /** The maximum length of a match that can be fixed, and of its replacement. */
 export const MAX_FIX_LENGTH = 10_000;
 

@@ -16,22 +16,25 @@ type LineMatches = ReadonlyMap<Pattern, readonly LineMatch[]>;
 
 const MAX_LITERAL_SCANS = 40;
 
-/** Collects matches, and gives up before they use too much memory. */
+/** Gives up before a file's matches use too much memory. @throws HubError `too_large` */
+export function assertMatchCount(count: number): void {
+  if (count <= MAX_VIOLATIONS) return;
+  const advice = 'Exclude it from the rules, or narrow their patterns.';
+  throw new HubError('too_large', `The file has more than ${MAX_VIOLATIONS} matches. ${advice}`);
+}
+
 function createMatchCollector(): { matches: LineMatches; add: (pattern: Pattern, match: LineMatch) => void } {
   const matches = new Map<Pattern, LineMatch[]>();
   let matchCount = 0;
   const addMatch = (pattern: Pattern, match: LineMatch): void => {
-    if (++matchCount > MAX_VIOLATIONS) {
-      const advice = 'Exclude it from the rules, or narrow their patterns.';
-      throw new HubError('too_large', `The file has more than ${MAX_VIOLATIONS} matches. ${advice}`);
-    }
+    assertMatchCount(++matchCount);
     if (matches.get(pattern)?.push(match) === undefined) matches.set(pattern, [match]);
   };
   return { matches, add: addMatch };
 }
 
 /** Lists the zero-based numbers of the lines in which an expression finds something. */
-function listMatchingLineIndexes(literalsRegex: RegExp, text: string): number[] {
+export function listMatchingLineIndexes(literalsRegex: RegExp, text: string): number[] {
   const lineIndexes: number[] = [];
   let [lineIndex, lineStart] = [0, 0];
   for (literalsRegex.lastIndex = 0; literalsRegex.test(text); literalsRegex.lastIndex = lineStart) {

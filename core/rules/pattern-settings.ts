@@ -1,25 +1,19 @@
-/** Reads the value of `forbid` and `require`: a pattern, a mapping with a pattern and its options, or a list of both. */
+/** Reads the value of a check like `forbid`: a pattern, a mapping with a pattern and its options, or a list of both. */
 import { HubError } from '../base/errors';
-import { toSingleLine } from '../entry/untrusted-text';
 import { isSubset, listValues, type SettingValue } from './check-base';
 import type { CheckCompiler, ScannedFile } from './check-kind';
-import {
-  readSettingPatterns,
-  readSettingText,
-  readSettingYaml,
-  type RuleSetting,
-  withSettingLine,
-} from './rule-settings';
-import { MAX_RULE_PATTERNS, MAX_RULE_TITLE_LENGTH } from './limits';
+import { readSettingPatterns, type RuleSetting, withSettingLine } from './rule-settings';
+import { MAX_RULE_PATTERNS } from './limits';
 import { findTypoOf, normalizeSettingKey } from './misspellings';
 import { splitSettingFields, splitSettingItems } from './nested-settings';
 import { describeFix, describePattern, describePatterns, type SummaryItem } from './pattern-summary';
 import type { Pattern, PatternScope } from './patterns';
-import { findUnskippedMatch, SKIP_TARGETS, type SkipTarget } from './skip';
+import { indexFields, readCheckMessage, readField, readSkipTargets, type SettingFields } from './setting-fields';
+import { findUnskippedMatch, type SkipTarget } from './skip';
 
 /** The fields of a mapping, in the order in which they are written. */
 export const PATTERN_FIELDS = ['pattern', 'when', 'unless', 'skip', 'message', 'fix'] as const;
-type PatternField = (typeof PATTERN_FIELDS)[number];
+type PatternField = (typeof PATTERN_FIELDS)[number] | 'lines';
 
 export interface PatternSettings {
   readonly pattern: Pattern;
@@ -30,9 +24,11 @@ export interface PatternSettings {
   readonly message: string | undefined;
   /** Left for the kind to read, because only `forbid` has fixes. */
   readonly fix: RuleSetting | undefined;
+  /** Likewise, for `multilineForbid`. */
+  readonly lines?: RuleSetting | undefined;
 }
 
-const isField = (key: string): key is PatternField => PATTERN_FIELDS.some((field) => field === key);
+const isField = (key: string): boolean => PATTERN_FIELDS.some((field) => field === key);
 
 /** `TODO: x` is a mapping in YAML, but its author means a pattern. */
 function findMappingFields(item: RuleSetting): readonly RuleSetting[] | undefined {
@@ -42,49 +38,13 @@ function findMappingFields(item: RuleSetting): readonly RuleSetting[] | undefine
   return fields.length > 1 || fields.some(isKnownField) ? fields : undefined;
 }
 
-function indexFields(fields: readonly RuleSetting[]): Partial<Record<PatternField, RuleSetting>> {
-  const fieldsByName: Partial<Record<PatternField, RuleSetting>> = {};
-  for (const field of fields) {
-    withSettingLine(field, () => {
-      const name = normalizeSettingKey(field.key);
-      if (!isField(name)) {
-        const suggestion = findTypoOf(name, PATTERN_FIELDS);
-        const advice =
-          suggestion === undefined ? `Expected ${PATTERN_FIELDS.join(', ')}.` : `Did you mean "${suggestion}"?`;
-        throw new HubError('bad_data', `Unknown setting "${toSingleLine(field.key, 60)}". ${advice}`);
-      }
-      if (name in fieldsByName) throw new HubError('bad_data', `"${field.key}" is set twice.`);
-      fieldsByName[name] = field;
-    });
-  }
-  return fieldsByName;
-}
-
-function readSkipTargets(setting: RuleSetting): SkipTarget[] {
-  const items: unknown[] = [readSettingYaml(setting) ?? readSettingText(setting)].flat();
-  const words = items.flatMap((item) => (typeof item === 'string' ? item.split(/[\s,]+/) : JSON.stringify(item)));
-  const targets = words.filter(Boolean).map((word) => {
-    const name = word.toLowerCase();
-    const target = SKIP_TARGETS.find((candidate) => candidate === name || candidate === `${name}s`);
-    if (target !== undefined) return target;
-    const advice = `Expected any of ${SKIP_TARGETS.join(', ')}. To exclude paths, add a ! glob to globs.`;
-    throw new HubError('bad_data', `Can't skip "${toSingleLine(word, 60)}". ${advice}`);
-  });
-  return SKIP_TARGETS.filter((target) => targets.includes(target));
-}
-
-function readMessage(setting: RuleSetting): string | undefined {
-  const text = toSingleLine(readSettingText(setting), MAX_RULE_TITLE_LENGTH);
-  return text === '' ? undefined : text;
-}
-
 /** @param scope how the kind matches `pattern` and `unless` */
 export function readPatternSettings(
   setting: RuleSetting,
   compiler: CheckCompiler,
   scope: PatternScope,
+  fieldNames: readonly PatternField[] = PATTERN_FIELDS,
 ): PatternSettings[] {
-  const kind = normalizeSettingKey(setting.key);
   const compileField = (field: RuleSetting | undefined, name: string, fieldScope: PatternScope): Pattern[] =>
     field === undefined
       ? []
@@ -93,23 +53,18 @@ export function readPatternSettings(
         );
   const readItem = (item: RuleSetting): PatternSettings[] => {
     const mappingFields = findMappingFields(item);
-    const {
-      pattern,
-      when: whenSetting,
-      unless: unlessSetting,
-      skip,
-      message,
-      fix,
-    } = mappingFields === undefined ? { pattern: item } : indexFields(mappingFields);
-    if (pattern === undefined) throw new HubError('bad_data', 'The "pattern" setting is missing.');
+    const fields: SettingFields<PatternField> =
+      mappingFields === undefined ? { pattern: item } : indexFields(mappingFields, fieldNames);
+    if (fields.pattern === undefined) throw new HubError('bad_data', 'The "pattern" setting is missing.');
     const options = {
-      when: compileField(whenSetting, 'when', 'text'),
-      unless: compileField(unlessSetting, 'unless', scope),
-      skip: skip === undefined ? [] : withSettingLine(skip, () => readSkipTargets(skip)),
-      message: message && readMessage(message),
-      fix,
+      when: compileField(fields.when, 'when', 'text'),
+      unless: compileField(fields.unless, 'unless', scope),
+      skip: readField(fields.skip, readSkipTargets) ?? [],
+      message: readField(fields.message, readCheckMessage),
+      fix: fields.fix,
+      lines: fields.lines,
     };
-    return compileField(pattern, kind, scope).map((compiledPattern) => ({ ...options, pattern: compiledPattern }));
+    return compileField(fields.pattern, setting.key, scope).map((pattern) => ({ ...options, pattern }));
   };
   const items = splitSettingItems(setting) ?? [];
   const settings: PatternSettings[] = [];
@@ -130,9 +85,16 @@ export function readPatternSettings(
   return settings;
 }
 
-const listSources = (patterns: readonly Pattern[]): string[] => patterns.map(({ source }) => source);
+/** @throws HubError `bad_data` */
+export function rejectFix({ fix }: PatternSettings): void {
+  readField(fix, () => {
+    throw new HubError('bad_data', 'Only forbid can have a fix.');
+  });
+}
 
-const describeSkipTargets = (skip: readonly SkipTarget[]): string =>
+export const listSources = (patterns: readonly Pattern[]): string[] => patterns.map(({ source }) => source);
+
+export const describeSkipTargets = (skip: readonly SkipTarget[]): string =>
   skip.join(', ').replace('generated', 'generated files');
 
 function summarizePatternCheck(verb: string, settings: PatternSettings, fix: string | undefined): SummaryItem {
@@ -146,7 +108,7 @@ function summarizePatternCheck(verb: string, settings: PatternSettings, fix: str
   return { text: [`${verb} `, ...describePattern(pattern.source)], notes: notes.filter((note) => note !== false) };
 }
 
-/** Returns the fields that `forbid` and `require` checks have in common. @param verb such as "Forbids" */
+/** Returns the fields that all checks with a pattern have in common. @param verb such as "Forbids" */
 export function describePatternCheck(verb: string, settings: PatternSettings, fix?: string) {
   const { pattern, when: whenPatterns, unless: unlessPatterns, skip, message } = settings;
   const toValue = (patterns: readonly Pattern[]): SettingValue =>
@@ -175,8 +137,8 @@ export function describePatternCheck(verb: string, settings: PatternSettings, fi
   };
 }
 
-/** Reads one field from the value that {@link describePatternCheck} returns. */
-export function listFieldValues(value: SettingValue, field: PatternField): string[] {
+/** Reads one field from a check's value. A value that isn't a mapping is a pattern. */
+export function listFieldValues(value: SettingValue, field: string): string[] {
   const fields = typeof value === 'string' ? { pattern: value } : value;
   return listValues(Object.entries(fields).find(([name]) => name === field)?.[1]);
 }

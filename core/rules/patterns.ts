@@ -103,6 +103,9 @@ function removeDelimiters(writtenSource: string): string {
   return flags.includes('i') ? `(?i)${body}` : body;
 }
 
+const suggestMultiline = (settingName: string): string =>
+  /^(?:forbid|unless)$/i.test(settingName) ? '. Use multilineForbid' : '';
+
 function findWarning(
   source: string,
   tokens: readonly string[],
@@ -123,7 +126,7 @@ function findWarning(
     return `${messagePrefix} has \\b next to a letter outside ASCII, where it finds no word boundary. Use (?:^|\\PL) or (?:\\PL|$).`;
   const spansLines = /(?<!\\)\(\?[imU]*s[imU-]*[:)]|\[\\s\\S\]|\[\\S\\s\]|(?<![\\^])\\x0a/i.test(source);
   return scope === 'line' && spansLines
-    ? `${messagePrefix} can't span lines, because ${settingName} matches one line at a time.`
+    ? `${messagePrefix} can't span lines, because ${settingName} matches one line at a time${suggestMultiline(settingName)}.`
     : undefined;
 }
 
@@ -145,7 +148,9 @@ export function compilePattern(writtenSource: string, settingName: string, scope
   const size = expandedSize + estimateClassCost(source, tokens);
   if (size > MAX_PATTERN_SIZE) throw createPatternError('it has too many large Unicode classes or ranges');
   if (scope === 'line' && (tokens.includes('\\n') || tokens.includes('\n'))) {
-    throw createPatternError(`${settingName} matches one line at a time, so it can't contain a line break`);
+    throw createPatternError(
+      `${settingName} matches one line at a time, so it can't contain a line break${suggestMultiline(settingName)}`,
+    );
   }
   let regex: Regex;
   try {

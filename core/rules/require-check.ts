@@ -1,8 +1,6 @@
 /** `require`: a pattern that each file must contain. */
-import { HubError } from '../base/errors';
 import { isSubset, type SettingValue } from './check-base';
 import type { CheckKind, FileCheck, ScannedFile, WholeFileFinding } from './check-kind';
-import { withSettingLine } from './rule-settings';
 import {
   describePatternCheck,
   hasAtLeastAsStrictPatterns,
@@ -11,6 +9,7 @@ import {
   meetsCondition,
   type PatternSettings,
   readPatternSettings,
+  rejectFix,
 } from './pattern-settings';
 
 function findMissingPattern(file: ScannedFile, settings: PatternSettings): WholeFileFinding[] {
@@ -20,16 +19,16 @@ function findMissingPattern(file: ScannedFile, settings: PatternSettings): Whole
   if (!meetsCondition(file, effectiveSettings) || hasUnskippedMatch(file, pattern, effectiveSettings.skip)) return [];
   const skipReason = fileSkipReason ?? (unlessPatterns.some(file.contains) ? 'unless' : undefined);
   const skipNote = file.contains(pattern) ? ` (not counting ${skip.join(', ')})` : '';
-  return [{ detail: `Nothing in this file matches: ${pattern.source}${skipNote}`, skipped: skipReason }];
+  const detail =
+    settings.message === undefined
+      ? `Nothing in this file matches: ${pattern.source}`
+      : "This file doesn't have the required text";
+  return [{ detail: detail + skipNote, skipped: skipReason }];
 }
 
 function createCheck(settings: PatternSettings): FileCheck {
-  const { pattern, when: whenPatterns, unless: unlessPatterns, fix } = settings;
-  if (fix !== undefined) {
-    withSettingLine(fix, () => {
-      throw new HubError('bad_data', 'Only forbid can have a fix.');
-    });
-  }
+  const { pattern, when: whenPatterns, unless: unlessPatterns } = settings;
+  rejectFix(settings);
   return {
     subject: 'file',
     kind: 'require',

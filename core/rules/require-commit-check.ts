@@ -16,7 +16,7 @@ const SIGN_OFF = /igned.{0,8}ff|(?:eviewed|cked|pproved|ested).{1,6}y\b/i;
 const hasAuthoredMessage = ({ message, isMerge, authorName, authorEmail }: CheckedCommit): boolean =>
   !isMerge && !FIXUP_SUBJECT.test(message) && !/\[bot\]$/i.test(authorName) && !BOT_EMAIL.test(authorEmail);
 
-const createCheck = (pattern: Pattern): CommitCheck => ({
+const createCheck = (pattern: Pattern, hasMessage: boolean): CommitCheck => ({
   subject: 'commit',
   kind: 'requireCommit',
   value: pattern.source,
@@ -27,7 +27,13 @@ const createCheck = (pattern: Pattern): CommitCheck => ({
   needsPerson: SIGN_OFF.test(pattern.source),
   findViolations: (commit) =>
     hasAuthoredMessage(commit) && !pattern.test(commit.message)
-      ? [{ detail: `Nothing in the message matches: ${pattern.source}` }]
+      ? [
+          {
+            detail: hasMessage
+              ? "The message doesn't have the required text"
+              : `Nothing in the message matches: ${pattern.source}`,
+          },
+        ]
       : [],
 });
 
@@ -35,5 +41,8 @@ export const REQUIRE_COMMIT_KIND: CheckKind = {
   name: 'requireCommit',
   summary: 'An RE2 pattern that each commit message must contain, except for merge, fixup and bot commits.',
   snippet: "'${1:pattern}'",
-  read: (setting, compiler) => readCommitPatterns('requireCommit', setting, compiler).map(createCheck),
+  read: (setting, compiler, message) =>
+    readCommitPatterns('requireCommit', setting, compiler).map((pattern) =>
+      createCheck(pattern, message !== undefined),
+    ),
 };

@@ -2,16 +2,18 @@
 import { toSingleLine } from '../entry/untrusted-text';
 import { getLanguageName } from '../syntax/lexer';
 import type { PathChange } from './change-check';
+import { compareMatchingLines, type ComparedText, findTriggeringLines, type LineCondition } from './changed-lines';
 import { type CheckedText, checkText } from './check';
 import type { Check } from './check-kind';
+import { isExtendedKind } from './check-kinds';
 import { normalizeNewlines } from './decode';
+import { CHANGE_TYPES } from './forbid-change-check';
 import { expandBraces } from './globs';
 import { hasPatterns, type Rule, type RuleProblem } from './model';
 import { createRuleSet } from './rule-set';
 
 /** One file for each common style of comment, for globs that don't reveal a language. */
 const DEFAULT_PATHS = ['example.ts', 'example.py', 'example.rs', 'example.sql', 'example.html'];
-const CHANGE_TYPES: readonly PathChange['type'][] = ['add', 'edit', 'delete'];
 
 /** Returns a file name for each language that the globs select, because `skip` and `unless` depend on the language. */
 function listExamplePaths(globs: readonly string[]): string[] {
@@ -25,22 +27,58 @@ function listExamplePaths(globs: readonly string[]): string[] {
   return [...new Map(paths.map((path) => [getLanguageName(path), path])).values()];
 }
 
-/** Reads the example as a commit message, or as changed paths such as `src/a.ts, add changes/a.md`. */
+interface ExampleFile {
+  readonly path: string;
+  readonly type: PathChange['type'] | undefined;
+  /** The lines below the path that start with `+` or `-`, as in a diff. */
+  readonly diffLines: string[];
+}
+
+/** Reads changed paths such as `src/a.ts, add changes/a.md`. */
+function readExampleFiles(text: string): ExampleFile[] {
+  const files: ExampleFile[] = [];
+  for (const line of text.split('\n')) {
+    const lastFile = files.at(-1);
+    if (lastFile !== undefined && /^[+-]/.test(line)) lastFile.diffLines.push(line);
+    else {
+      for (const item of line.split(',').map((part) => part.trim())) {
+        const type = CHANGE_TYPES.find((changeType) => item.toLowerCase().startsWith(`${changeType} `));
+        files.push({ path: item.slice(type?.length).trim().normalize('NFC'), type, diffLines: [] });
+      }
+    }
+  }
+  return files;
+}
+
+/** An example that shows no lines is only about paths, so each of its files meets the condition. */
+function findExampleLines(condition: LineCondition, files: readonly ExampleFile[]): Map<string, string> {
+  if (files.every(({ diffLines }) => diffLines.length === 0)) return new Map(files.map(({ path }) => [path, '']));
+  const balances = files.map(({ path, diffLines }) => {
+    const toVersion = (sign: string): ComparedText => ({
+      path,
+      text: diffLines.flatMap((line) => (line.startsWith(sign) ? line.slice(1) : [])).join('\n'),
+    });
+    return [path, compareMatchingLines(condition, toVersion('+'), [toVersion('-')])] as const;
+  });
+  return findTriggeringLines(condition, new Map(balances));
+}
+
+/** Reads the example as a commit message, or as changed paths. */
 function violatesCheck(rule: Rule, check: Check, example: string): boolean {
   const text = normalizeNewlines(example).trimEnd();
   if (check.subject === 'commit')
     return check.findViolations({ message: text, authorName: '', authorEmail: '', isMerge: false }).length > 0;
   if (check.subject !== 'change') return false;
-  const listedChanges = text.split(/[\n,]/).map((item) => {
-    const type = CHANGE_TYPES.find((changeType) => item.trim().toLowerCase().startsWith(`${changeType} `));
-    return { path: item.trim().slice(type?.length).trim().normalize('NFC'), type };
-  });
+  const exampleFiles = readExampleFiles(text);
+  const triggeringLines = new Map(
+    check.lineConditions?.map((condition) => [condition, findExampleLines(condition, exampleFiles)]),
+  );
   // A path without a type stands for any change that the rule is about.
   return CHANGE_TYPES.filter((type) => type !== 'delete' || check.canBeMetLater !== true).some((defaultType) => {
-    const allChanges = listedChanges.map(({ path, type = defaultType }) => ({ path, type }));
+    const allChanges = exampleFiles.map(({ path, type = defaultType }) => ({ path, type }));
     const branch = new Map(allChanges.map(({ path, type }) => [path, type]));
     const files = allChanges.filter(({ path }) => rule.matchesPath(path));
-    return check.findViolations({ files, contentChanges: allChanges, branch }).length > 0;
+    return check.findViolations({ files, contentChanges: allChanges, branch, triggeringLines }).length > 0;
   });
 }
 
@@ -65,8 +103,7 @@ function createExampleTest(rule: Rule): (example: string, expectsViolation: bool
     });
 }
 
-/** Reports each example for which the rule's checks give the wrong result. */
-export function checkRuleExamples(rule: Rule): RuleProblem[] {
+function findFailedExamples(rule: Rule): RuleProblem[] {
   const { pass, fail, line } = rule.examples;
   if (pass.length + fail.length === 0) return [];
   const matchesExpectation = createExampleTest(rule);
@@ -78,4 +115,16 @@ export function checkRuleExamples(rule: Rule): RuleProblem[] {
       .filter((text) => !matchesExpectation(text, true))
       .map((text) => `The fail example "${toSingleLine(text, 60)}" doesn't break the rule.`),
   ].map((message) => ({ file: rule.file, line, severity: 'error', message }));
+}
+
+/** Reports each example for which the rule's checks give the wrong result. */
+export function checkRuleExamples(rule: Rule): RuleProblem[] {
+  const problems = findFailedExamples(rule);
+  const extendedCheck = rule.checks.find(({ kind }) => isExtendedKind(kind));
+  const checks = rule.checks.filter(({ kind }) => !isExtendedKind(kind));
+  if (problems.length > 0 || extendedCheck === undefined || checks.length === 0) return problems;
+  const message = `ctx 0.3.0 skips ${extendedCheck.kind}, so it would fail on these examples. Move that check to a rule of its own.`;
+  return findFailedExamples({ ...rule, checks })
+    .slice(0, 1)
+    .map((problem) => ({ ...problem, severity: 'warning', message }));
 }

@@ -4,7 +4,7 @@ import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
 import type { CheckDefinition, SettingValue } from './check-base';
 import type { Check, CheckCompiler, CheckKind } from './check-kind';
-import { CHECK_KINDS } from './check-kinds';
+import { CHECK_KINDS, isExtendedKind } from './check-kinds';
 import { normalizeNewlines } from './decode';
 import {
   getSettingErrorLine,
@@ -37,13 +37,16 @@ import {
   toRuleName,
 } from './model';
 import { compilePattern, type Pattern } from './patterns';
+import { readCheckMessage } from './setting-fields';
 import {
   CHECK_KEYS,
   EXCLUDE_KEYS,
   findMisplacedSetting,
   findUnknownSettings,
   GLOB_KEYS,
+  hasPatternSetting,
   isKnownSetting,
+  listSettingsUnknownTo030,
   resolveAliases,
   RULE_KEYS,
   unwrapChecks,
@@ -125,6 +128,10 @@ function readOtherSetting(setting: RuleSetting): CheckDefinition {
   };
   return { kind: setting.key, value: toValue(readSettingYaml(setting) ?? readSettingText(setting)) };
 }
+
+/** A follower that runs 0.3.0 would reject the rule if a setting's name weren't ASCII. */
+const readOtherSettings = (settings: readonly RuleSetting[]): CheckDefinition[] =>
+  settings.filter(({ key }) => /^[\w-]+$/.test(key)).map(readOtherSetting);
 
 /**
  * Whether a rule without globs is loaded only on demand, as it is in Cursor and Copilot. Claude Code and ctx always
@@ -256,11 +263,13 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
   };
   const matchesPath =
     scope === 'on-demand' ? () => false : tryStep(globSettings[0], () => compiler.compileGlobs(globs).matches);
+  // A pattern has its message inside, but the other checks aren't mappings.
+  const [ruleMessage] = hasPatternSetting(settings) ? [] : findSettings('message').map(readCheckMessage);
   const readChecks = (kind: CheckKind, setting: RuleSetting): readonly Check[] => {
     patternWarnings.length = 0;
-    const settingChecks = kind.read(setting, compiler);
+    const settingChecks = kind.read(setting, compiler, ruleMessage);
     for (const message of patternWarnings) warn(setting.line, message);
-    return settingChecks;
+    return settingChecks.map((check) => ({ ...check, message: check.message ?? ruleMessage }));
   };
   const checks = CHECK_KINDS.flatMap((kind) => readSetting(kind.name, (setting) => readChecks(kind, setting)) ?? []);
   // Other tools give `severity` and `examples` different meanings, so read these keys only if the rule has checks.
@@ -287,10 +296,10 @@ export function parseRuleFile(text: string, location: RuleLocation): ParsedRuleF
     globs,
     matchesPath,
     checks,
-    // A follower that runs 0.3.0 would reject the rule if a setting's name weren't ASCII.
-    otherSettings: settings
-      .filter((setting) => !isKnownSetting(setting) && /^[\w-]+$/.test(setting.key))
-      .map(readOtherSetting),
+    otherSettings: readOtherSettings(settings.filter((setting) => !isKnownSetting(setting))),
+    writtenSettings: checks.some(({ kind }) => isExtendedKind(kind))
+      ? readOtherSettings(listSettingsUnknownTo030(topLevelSettings, isCtxRule))
+      : undefined,
     severity,
     examples: { ...examples, line: firstLine + (findSettings('examples')[0]?.line ?? 1) - 1 },
     file,

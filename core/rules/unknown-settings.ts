@@ -1,6 +1,6 @@
 /** Finds the settings that ctx would otherwise ignore although their author expects them to work. */
 import { startsWithFence } from '../base/code-fence';
-import { CHECK_KINDS } from './check-kinds';
+import { CHECK_KINDS, findCheckKind, isExtendedKind } from './check-kinds';
 import { CHECKS_KEY } from './format-rule';
 import type { RuleSetting } from './rule-settings';
 import { findTypoOf, normalizeSettingKey } from './misspellings';
@@ -29,12 +29,22 @@ const SYNONYMS: Readonly<Record<string, RegExp>> = {
 /** Ignoring one of these would make a check stricter than it was written. */
 const NARROWING_FIELDS = ['when', 'unless', 'skip'];
 
+/** The fields of each extended kind, and the names that people guess for them. */
+const EXTENDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
+  multilineForbid: ['lines', 'multiline'],
+  alsoChange: ['on', 'addedLine', 'removedLine', 'exceptAuthors', ...NARROWING_FIELDS],
+  onlyChangedBy: ['on', 'exceptAuthors'],
+};
+
 type SettingProblem = Omit<RuleProblem, 'file'>;
 
 const hasKey = (keys: readonly string[], key: string): boolean =>
   keys.some((knownKey) => knownKey.toLowerCase() === normalizeSettingKey(key));
 
 export const isKnownSetting = ({ key }: RuleSetting): boolean => hasKey([...KNOWN_KEYS, 'description', 'title'], key);
+
+export const hasPatternSetting = (settings: readonly RuleSetting[]): boolean =>
+  settings.some(({ key }) => hasKey(['forbid', 'multilineForbid', 'require'], key));
 
 /** Replaces `checks` with its fields. @throws HubError `bad_data` */
 export function unwrapChecks(setting: RuleSetting): readonly RuleSetting[] {
@@ -53,6 +63,30 @@ export function resolveAliases(settings: readonly RuleSetting[], isCtxRule: bool
   return settings.map((setting) => ({ ...setting, key: findCanonicalKey(ALIASES, setting.key) ?? setting.key }));
 }
 
+/** Lists the settings that ctx 0.3.0 passes on unread. It unwraps `checks` only if it knows one of the checks inside. */
+export function listSettingsUnknownTo030(settings: readonly RuleSetting[], isCtxRule: boolean): RuleSetting[] {
+  const unwrappedSettings = settings.flatMap((setting) => {
+    const fields = unwrapChecks(setting);
+    return fields.some(({ key }) => findCheckKind(key) !== undefined && !isExtendedKind(key)) ? fields : [setting];
+  });
+  return resolveAliases(unwrappedSettings, isCtxRule).filter(
+    (setting) => !isKnownSetting(setting) || isExtendedKind(setting.key),
+  );
+}
+
+/** Finds a field that stands beside its check instead of inside it, which leaves the check broader than it was written. */
+function findStrayField({ key, line }: RuleSetting, settings: readonly RuleSetting[]): SettingProblem | undefined {
+  for (const [kind, fields] of Object.entries(EXTENDED_FIELDS)) {
+    if (!hasKey(fields, key)) continue;
+    const hasKind = (name = ''): boolean => settings.some((setting) => hasKey([name], setting.key));
+    if (hasKind(kind)) return { line, severity: 'error', message: `"${key}" belongs inside ${kind}. Indent it.` };
+    const baseKind = findCheckKind(kind)?.extends;
+    if (hasKind(baseKind))
+      return { line, severity: 'warning', message: `"${key}" has no effect on ${baseKind}. Use ${kind} instead.` };
+  }
+  return undefined;
+}
+
 /** Finds a check that is indented under another setting, where it would never run. */
 function findNestedCheck({ key, line, lines }: RuleSetting): SettingProblem | undefined {
   const isFreeText = /^[|>"']/.test(lines[0] ?? '');
@@ -69,7 +103,7 @@ const turnsRuleOff = ({ key, lines }: RuleSetting): boolean =>
 
 /** @param isCtxRule false for another tool's rule, whose settings may mean something to that tool */
 export function findUnknownSettings(settings: readonly RuleSetting[], isCtxRule: boolean): SettingProblem[] {
-  const hasPattern = settings.some(({ key }) => hasKey(['forbid', 'require'], key));
+  const hasPattern = hasPatternSetting(settings);
   const hasCheck = settings.some(({ key }) => hasKey(CHECK_KEYS, key));
   const nestedProblems = isCtxRule || hasCheck ? settings.flatMap((setting) => findNestedCheck(setting) ?? []) : [];
   const unknownProblems = settings.flatMap((setting): SettingProblem[] => {
@@ -83,9 +117,14 @@ export function findUnknownSettings(settings: readonly RuleSetting[], isCtxRule:
       const message = `"${key}" belongs inside forbid or require. Indent it, next to "pattern: '…'".`;
       return [{ line, severity: hasKey(NARROWING_FIELDS, key) ? 'error' : 'warning', message }];
     }
+    const strayField = findStrayField(setting, settings);
+    if (strayField !== undefined) return [strayField];
     if (hasCheck && hasKey(['pass', 'fail'], key))
       return [{ line, severity: 'warning', message: `"${key}" belongs inside examples. Indent it.` }];
-    if (hasKey([CHECKS_KEY], key) && /\b(?:forbid|require)\w*["']? *:/i.test(setting.lines.join('\n')))
+    if (
+      hasKey([CHECKS_KEY], key) &&
+      /\b(?:(?:multiline)?forbid|require|alsoChange|onlyChangedBy)\w*["']? *:/i.test(setting.lines.join('\n'))
+    )
       return [
         { line, severity: 'warning', message: `"${key}" has no effect. Indent each check below it, without a dash.` },
       ];

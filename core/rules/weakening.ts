@@ -1,7 +1,7 @@
 /** Compares a project's rules before and after a change, to find the ways in which the change weakens its own check. */
 import { toSingleLine } from '../entry/untrusted-text';
 import type { CheckDefinition } from './check-base';
-import { CHECK_KINDS } from './check-kinds';
+import { CHECK_KINDS, getBaseKind } from './check-kinds';
 import type { RuleException, RulesConfig } from './config';
 import { getFollowedFile } from './followed-file';
 import { expandBraces } from './globs';
@@ -109,7 +109,7 @@ function compareSettings(oldRule: Rule, newRule: Rule, paths: readonly string[])
     weakenings.push(['narrowed', `Narrows ${id} from ${describeScope(oldRule)} to ${describeScope(newRule)}`]);
   const lostChecks = listLostChecks(oldRule, newRule);
   if (lostChecks.length > 0) {
-    const isReplaced = newRule.checks.some(({ kind }) => kind === lostChecks[0]?.kind);
+    const isReplaced = newRule.checks.some(({ kind }) => getBaseKind(kind) === getBaseKind(lostChecks[0]?.kind ?? ''));
     // A source may have retracted the old version because it contains a secret, so only a local rule is quoted.
     const details = lostChecks.map(({ kind, description }) => (oldRule.source === undefined ? description : kind));
     const lostChecksText = toExcerpt([...new Set(details)].join('; '));

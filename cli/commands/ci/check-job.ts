@@ -16,10 +16,9 @@ import {
   countCheckFindings,
   formatCheckAnnotations,
   formatCheckText,
-  formatCommitIgnoreAdvice,
   listCheckDiagnostics,
   listCommitDiagnostics,
-  needsCommitIgnore,
+  listExceptionAdvice,
 } from '../rules/check-report';
 import { createPathRebaser } from '../rules/project-paths';
 import { buildCheckReport, getCheckExitCode } from '../rules/run-check';
@@ -57,7 +56,9 @@ function formatFindings(report: CheckReport, rebasePath: (file: string) => strin
       return `${LEVEL_LABELS[level]} in ${location}: ${quoteForHost(message)}${ruleSuffix}${detailSuffix}`;
     },
   );
-  const advice = needsCommitIgnore(report) ? `\n\n${formatCommitIgnoreAdvice('`')}` : '';
+  const advice = listExceptionAdvice(report, '`')
+    .map((line) => `\n\n${line}`)
+    .join('');
   const counts = `${pluralize(errors, 'error')}, ${pluralize(warnings, 'warning')}`;
   return `**Rule check: ${counts}**${summarizeWeakenings(report.weakenedRules)}\n\n${formatHostList(items)}${advice}`;
 }

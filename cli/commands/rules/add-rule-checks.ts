@@ -1,46 +1,54 @@
 /** Converts the options of `ctx add rule` to checks. Each option is named after its setting. */
 import { HubError } from '../../../core/base/errors';
-import type { CheckDefinition } from '../../../core/rules/check-base';
+import { ALSO_CHANGE_FIELDS } from '../../../core/rules/also-change-check';
+import type { CheckDefinition, SettingValue } from '../../../core/rules/check-base';
 import { CHECK_KINDS } from '../../../core/rules/check-kinds';
+import { ONLY_CHANGED_BY_FIELDS } from '../../../core/rules/only-changed-by-check';
 
 type OptionValues = readonly string[];
 
+/** The other options are named after a kind of check or one of its fields. */
 export interface CheckOptions {
   readonly forbid?: OptionValues;
   readonly require?: OptionValues;
-  readonly when?: OptionValues;
-  readonly unless?: OptionValues;
-  readonly skip?: OptionValues;
-  readonly message?: string;
-  readonly fix?: string;
 }
 
-const splitWords = (values: OptionValues): string[] => values.flatMap((value) => value.split(/[\s,]+/)).filter(Boolean);
-const unwrapSingleValue = (values: OptionValues): string | OptionValues =>
-  values.length === 1 ? values.join() : values;
+const PATTERN_OPTIONS = ['pattern', 'when', 'unless', 'skip', 'message'];
 
-/** @throws HubError `usage` if an option has no pattern to apply to */
+/** The fields of the kinds that can be mappings. The kind's own option fills the first field. */
+const FIELDS_BY_KIND: Readonly<Record<string, readonly string[]>> = {
+  forbid: [...PATTERN_OPTIONS, 'fix'],
+  require: PATTERN_OPTIONS,
+  multilineForbid: [...PATTERN_OPTIONS, 'lines'],
+  alsoChange: ALSO_CHANGE_FIELDS,
+  onlyChangedBy: ONLY_CHANGED_BY_FIELDS,
+};
+
+const splitWords = (values: OptionValues): string[] => values.flatMap((value) => value.split(/[\s,]+/)).filter(Boolean);
+const unwrapSingleValue = (values: OptionValues): SettingValue => (values.length === 1 ? values.join() : values);
+const toFlag = (name: string): string => `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+
+/** @throws HubError `usage` if an option has no check to apply to */
 export function toCheckDefinitions(options: CheckOptions): CheckDefinition[] {
-  const { forbid = [], require = [], when, unless, skip, message, fix } = options;
-  const sharedFields = {
-    ...(when && { when: unwrapSingleValue(when) }),
-    ...(unless && { unless: unwrapSingleValue(unless) }),
-    ...(skip && { skip: splitWords(skip) }),
-    ...(message !== undefined && { message }),
-  };
-  const [unusedOption] = forbid.length + require.length === 0 ? Object.keys(sharedFields) : [];
-  if (unusedOption !== undefined)
-    throw new HubError('usage', `--${unusedOption} needs a pattern. Add --forbid or --require.`);
-  if (fix !== undefined && forbid.length === 0) throw new HubError('usage', '--fix needs a pattern. Add --forbid.');
   const valuesByOption = new Map(Object.entries(options) as [string, string | OptionValues | undefined][]);
-  return CHECK_KINDS.flatMap(({ name: kind }): CheckDefinition[] => {
-    const values = [valuesByOption.get(kind) ?? []].flat();
-    if (kind !== 'forbid' && kind !== 'require')
-      return values.length === 0 ? [] : [{ kind, value: unwrapSingleValue(values) }];
-    const fields = { ...sharedFields, ...(kind === 'forbid' && fix !== undefined && { fix }) };
-    return values.map((pattern) => ({
+  const getValues = (name: string): OptionValues => [valuesByOption.get(name) ?? []].flat();
+  const isSet = (name: string): boolean => getValues(name).length > 0;
+  for (const field of new Set(Object.values(FIELDS_BY_KIND).flat().filter(isSet))) {
+    const kinds = Object.keys(FIELDS_BY_KIND).filter((kind) => FIELDS_BY_KIND[kind]?.includes(field));
+    if (!kinds.some(isSet))
+      throw new HubError('usage', `${toFlag(field)} needs a check. Add ${kinds.map(toFlag).join(' or ')}.`);
+  }
+  return CHECK_KINDS.filter(({ name }) => isSet(name)).flatMap(({ name: kind }): CheckDefinition[] => {
+    const [mainField, ...otherFields] = FIELDS_BY_KIND[kind] ?? [];
+    const fields = otherFields.filter(isSet).map((field) => {
+      const values = getValues(field);
+      return [field, field === 'skip' || field === 'on' ? splitWords(values) : unwrapSingleValue(values)] as const;
+    });
+    const values = mainField === 'pattern' ? getValues(kind) : [unwrapSingleValue(getValues(kind))];
+    const isMapping = mainField !== undefined && (fields.length > 0 || kind === 'alsoChange');
+    return values.map((value) => ({
       kind,
-      value: Object.keys(fields).length === 0 ? pattern : { pattern, ...fields },
+      value: isMapping ? { [mainField]: value, ...Object.fromEntries(fields) } : value,
     }));
   });
 }

@@ -44,6 +44,7 @@ interface CommitDiagnostic {
 const MAX_EXCERPT_LENGTH = 120;
 const MAX_ANNOTATION_BODY_LENGTH = 1000;
 const PRE_COMMIT_ADVICE = `A pre-commit hook can't see the message, so skip the hook with "git commit --no-verify".`;
+const UNSTAGE_ADVICE = 'To leave a file out of the commit, run "git reset -- <file>".';
 const WHOLE_FILES_NOTE = 'A check of whole files skips any rules about changes and commits.';
 const COLORS = { error: 31, warning: 33, notice: 36, dim: 2 };
 const WIDE_CHARACTER = /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFF00-\uFF60\p{Emoji_Presentation}]/gu;
@@ -97,10 +98,10 @@ export const listCommitDiagnostics = ({
   commitIgnores,
   weakenedRules,
 }: CheckReport): CommitDiagnostic[] => [
-  ...commitViolations.map(({ commit, rule, detail }) => ({
+  ...commitViolations.map(({ commit, rule, check, detail }) => ({
     commit,
     level: rule.severity,
-    message: rule.title,
+    message: check.message ?? rule.title,
     violation: { rule, detail },
   })),
   ...commitIgnores.map((ignore) => ({ commit: ignore.commit, ...describeCommitIgnore(ignore) })),
@@ -117,12 +118,28 @@ export function countCheckFindings(report: CheckReport): { errors: number; warni
   return { errors: errorCount, warnings: severities.length - errorCount + invalidIgnores.length };
 }
 
-/** Whether a violation has no line for an ignore comment, so that the exception goes in a commit message. */
-export const needsCommitIgnore = ({ violations, commitViolations }: CheckReport): boolean =>
-  commitViolations.length > 0 || violations.some(({ check }) => check.subject === 'change');
-
-export const formatCommitIgnoreAdvice = (quote: '"' | '`'): string =>
-  `To make an exception, add the line ${quote}ctx-ignore <rule>: <reason>${quote} to the commit message.`;
+/** Explains exceptions if a violation has no line for an ignore comment, because the way to make one isn't obvious. */
+export function listExceptionAdvice(
+  { violations, commitViolations }: CheckReport,
+  quote: '"' | '`',
+  isStaged = false,
+): string[] {
+  const changeViolations = violations.filter(({ check }) => check.subject === 'change');
+  if (changeViolations.length + commitViolations.length === 0) return [];
+  const ignore = `${quote}ctx-ignore <rule>: <reason>${quote}`;
+  const hasTextViolations = changeViolations.length < violations.length;
+  const advice = hasTextViolations
+    ? [
+        `To make an exception for a file's text, add the comment ${ignore} beside it.`,
+        'For a rule about changes or commits, add that line to the commit message.',
+      ]
+    : [`To make an exception, add the line ${ignore} to the commit message.`];
+  // A banned file, such as `.env`, is usually staged by mistake, and skipping the hook would commit it.
+  if (isStaged && changeViolations.some(({ changes }) => changes?.[0]?.type === 'add'))
+    return [UNSTAGE_ADVICE, ...advice];
+  // Skipping the hook would also let the other violations through.
+  return isStaged && !hasTextViolations ? [...advice, PRE_COMMIT_ADVICE] : advice;
+}
 
 /** Returns the width of escaped text in terminal columns. */
 const measureWidth = (text: string): number => text.replaceAll(/\p{M}/gu, '').replaceAll(WIDE_CHARACTER, '  ').length;
@@ -228,8 +245,9 @@ export function formatCheckText(report: CheckReport, style: CheckReportStyle): s
   const diagnostics = [...listCheckDiagnostics(report), ...listCommitDiagnostics(report)].map((diagnostic) =>
     formatDiagnostic(diagnostic, style),
   );
-  const hookAdvice = style.isStaged === true ? `${PRE_COMMIT_ADVICE}\n` : '';
-  const advice = needsCommitIgnore(report) ? `${formatCommitIgnoreAdvice('"')}\n${hookAdvice}` : '';
+  const advice = listExceptionAdvice(report, '"', style.isStaged)
+    .map((line) => `${line}\n`)
+    .join('');
   return `${diagnostics.join('')}${advice}${formatSummary(report, style.base)}\n`;
 }
 

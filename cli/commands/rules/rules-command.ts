@@ -11,6 +11,7 @@ interface RulesOptions extends JsonFlag {
   readonly try?: boolean;
   readonly changed?: boolean;
   readonly base?: string;
+  readonly commits?: number;
 }
 
 const HELP = `
@@ -35,8 +36,17 @@ const MODES = ['draft', 'try', 'changed'] as const;
 const createModeOption = (name: (typeof MODES)[number], description: string): Option =>
   new Option(`--${name}`, description).conflicts(MODES.filter((otherMode) => otherMode !== name));
 
+const MAX_TRIED_COMMITS = 10_000;
+
+function parseCommitCount(text: string): number {
+  const count = Number(text.replaceAll(/[,_]/g, ''));
+  if (Number.isInteger(count) && count >= 1 && count <= MAX_TRIED_COMMITS) return count;
+  throw new HubError('usage', `--commits needs a whole number from 1 to ${MAX_TRIED_COMMITS}.`);
+}
+
 async function runRules(args: readonly string[], options: RulesOptions, context: CommandContext): Promise<void> {
   if (options.base !== undefined && options.changed !== true) throw new HubError('usage', '--base needs --changed.');
+  if (options.commits !== undefined && options.try !== true) throw new HubError('usage', '--commits needs --try.');
   if (options.draft === true && args.length > 0) throw new HubError('usage', '--draft takes no paths.');
   if (options.draft === true) return (await import('./draft')).printDraftProcedure(options, context.io);
   if (options.try === true) return (await import('./try')).tryProjectRules(args, options, context);
@@ -46,7 +56,7 @@ async function runRules(args: readonly string[], options: RulesOptions, context:
 
 /** A subcommand would ignore these options, and write files although the user only wanted to look. */
 function rejectModeOptions(rulesCommand: Command, subcommand: Command): void {
-  const option = [...MODES, 'base'].find((name) => rulesCommand.getOptionValue(name) !== undefined);
+  const option = [...MODES, 'base', 'commits'].find((name) => rulesCommand.getOptionValue(name) !== undefined);
   if (option !== undefined)
     throw new HubError('usage', `--${option} doesn't work with "ctx rules ${subcommand.name()}".`);
 }
@@ -56,7 +66,8 @@ export function addTo(program: Command, context: CommandContext): void {
     .argument('[path...]', 'Show the rules for these files or folders')
     .option('--json', 'Print the result as JSON')
     .addOption(createModeOption('draft', 'Print the steps with which an AI agent turns your guidelines into rules'))
-    .addOption(createModeOption('try', "Try the named rules, or all, on today's code and the last 100 commits"))
+    .addOption(createModeOption('try', "Try the named rules, or all, on today's code and recent commits"))
+    .option('--commits <count>', 'With --try, how many commits to try. Defaults to 100', parseCommitCount)
     .addOption(createModeOption('changed', 'List the rules without a check that apply to the changed files'))
     .option('--base <ref>', 'With --changed, include everything since your branch left this one')
     .hook('preSubcommand', rejectModeOptions)

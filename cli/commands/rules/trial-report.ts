@@ -7,7 +7,7 @@ import type { RuleTrial, TrialResult } from '../../../core/client/rules/try-rule
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { describeCommit, getCommitSubject } from '../../../core/rules/commit-check';
 import type { FileViolation } from '../../../core/rules/evaluate-change';
-import { hasChecks } from '../../../core/rules/model';
+import { hasChecks, hasPatterns, type Rule } from '../../../core/rules/model';
 
 type PathRebaser = (file: string) => string;
 
@@ -15,6 +15,7 @@ const MAX_SHOWN_MATCHES = 10;
 const MAX_SHOWN_COMMITS = 10;
 const MAX_SHOWN_TYPES = 8;
 const MAX_EXCERPT_LENGTH = 140;
+const MAX_DETAIL_LENGTH = 200;
 const MAX_JSON_EXCERPT_LENGTH = 500;
 
 const formatCount = (count: number, noun: string, plural = `${noun}s`): string =>
@@ -48,10 +49,13 @@ function sampleMatches(matches: readonly FileViolation[]): FileViolation[] {
   return matches.filter((match) => firstMatches.has(match) || extraMatches.has(match));
 }
 
-const formatMatch = (match: FileViolation, rebasePath: PathRebaser): string =>
-  match.detail === undefined
-    ? `${rebasePath(match.file)}:${match.line}    ${getExcerpt(match, MAX_EXCERPT_LENGTH).replaceAll('\t', ' ').trim()}`
-    : `${rebasePath(match.file)}    ${toSingleLine(match.detail, MAX_EXCERPT_LENGTH)}`;
+function formatMatch(match: FileViolation, rebasePath: PathRebaser): string {
+  const { file, line, detail, check } = match;
+  const message = check.message === undefined ? '' : `${check.message}: `;
+  return detail === undefined
+    ? `${rebasePath(file)}:${line}    ${message}${getExcerpt(match, MAX_EXCERPT_LENGTH).replaceAll('\t', ' ').trim()}`
+    : `${rebasePath(file)}    ${message}${toSingleLine(detail, MAX_DETAIL_LENGTH)}`;
+}
 
 function describeSkippedMatches({ skipped: skipCounts = {} }: RuleTrial): string {
   const parts = Object.entries(skipCounts).map(([reason, count]) => {
@@ -61,9 +65,18 @@ function describeSkippedMatches({ skipped: skipCounts = {} }: RuleTrial): string
   return parts.length === 0 ? '' : ` (skipped: ${parts.join(', ')})`;
 }
 
+/** A correct ban on a name matches no file, just like a mistyped glob. Only an example can tell them apart. */
+function describeUnusedGlobs(rule: Rule): string {
+  if (hasPatterns(rule) || rule.checks.some(({ subject }) => subject === 'commit'))
+    return 'applies to no existing file';
+  return rule.examples.fail.length > 0
+    ? 'no file has such a path'
+    : 'no file has such a path (to test the globs, add a path as a fail example)';
+}
+
 function describeCurrentMatches({ rule, matches, fileCount }: RuleTrial): string {
   if (matches === undefined && rule.checks.every(({ subject }) => subject === 'commit')) return 'checks commits';
-  if (fileCount === 0) return 'applies to no existing file';
+  if (fileCount === 0) return describeUnusedGlobs(rule);
   if (matches === undefined) return `applies to ${formatCount(fileCount, 'file')}`;
   if (matches.length === 0) return `no matches in ${formatCount(fileCount, 'file')}`;
   const matchedFileCount = new Set(matches.map(({ file }) => file)).size.toLocaleString('en-US');
@@ -81,8 +94,10 @@ function formatFlaggedCommit(
 ): string[] {
   const details = [
     ...violations.slice(0, 1).map((violation) => formatMatch(violation, rebasePath)),
-    ...commitViolations.map(({ commit: mergedCommit, detail }) =>
-      mergedCommit.id === commit.id ? detail : `${describeCommit(mergedCommit)}: ${detail}`,
+    ...commitViolations.map(({ commit: mergedCommit, check, detail }) =>
+      [mergedCommit.id === commit.id ? undefined : describeCommit(mergedCommit), check.message, detail]
+        .filter(Boolean)
+        .join(': '),
     ),
   ];
   const omittedCount = violations.length + commitViolations.length - 1;
@@ -159,8 +174,8 @@ export function formatTrials(result: TrialResult, style: 'details' | 'overview',
 }
 
 function toMatchJson(match: FileViolation): object {
-  const { file, line, column, kind, detail } = match;
-  return { file, line, column, check: kind, source: getExcerpt(match, MAX_JSON_EXCERPT_LENGTH), detail };
+  const { file, line, column, kind, message, detail } = match;
+  return { file, line, column, check: kind, message, source: getExcerpt(match, MAX_JSON_EXCERPT_LENGTH), detail };
 }
 
 export const toTrialsJson = ({ trials, replayedCommitCount, historyGaps, problems }: TrialResult): object => ({

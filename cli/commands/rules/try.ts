@@ -21,7 +21,12 @@ import { createPathRebaser } from './project-paths';
 import { toSafeLines } from './safe-lines';
 import { formatTrials, toTrialsJson } from './trial-report';
 
-interface TrialRequest extends JsonFlag {
+interface TrialOptions extends JsonFlag {
+  /** How many past commits to try. */
+  readonly commits?: number;
+}
+
+interface TrialRequest extends TrialOptions {
   /** The project that the rules belong to. */
   readonly root: string;
   /** The rules to try, which need not be part of the project yet. */
@@ -31,6 +36,8 @@ interface TrialRequest extends JsonFlag {
   readonly problems?: readonly RuleProblem[];
   readonly closingLines: readonly string[];
 }
+
+const PROGRESS_LOG_INTERVAL_MS = 10_000;
 
 /** Exceptions for some paths apply. A rule that is off everywhere is still tried, to see whether to turn it on. */
 async function printTrial(projectRules: ProjectRules, request: TrialRequest, context: CommandContext): Promise<void> {
@@ -42,8 +49,16 @@ async function printTrial(projectRules: ProjectRules, request: TrialRequest, con
   const ruleSet = createRuleSet(request.rules, exceptions, '');
   const isRuleFile = (file: string): boolean =>
     projectRules.isRuleFile(file) || ruleSet.rules.some((rule) => rule.file === file);
-  const progress = showProgress(io, 'Trying recent commits');
-  const result = await tryRules(root, { set: ruleSet, isRuleFile }, progress.update).finally(progress.end);
+  // Agents run this command without a terminal, and may give up on one that stays silent.
+  const fileProgress = showProgress(io, "Trying today's code", PROGRESS_LOG_INTERVAL_MS);
+  const commitProgress = showProgress(io, 'Trying past commits', PROGRESS_LOG_INTERVAL_MS);
+  const result = await tryRules(
+    root,
+    { set: ruleSet, isRuleFile },
+    { commitCount: request.commits, onFileProgress: fileProgress.update, onProgress: commitProgress.update },
+  )
+    .finally(fileProgress.end)
+    .finally(commitProgress.end);
 
   const problems = [...(request.problems ?? []), ...result.problems];
   const errors = [...problems, ...result.trials.flatMap(({ failedExamples }) => failedExamples)];
@@ -74,7 +89,7 @@ async function listProjectRoots({ cwd, env }: ProgramIo): Promise<[string, ...st
 }
 
 /** Tries rules of the first project that has them all. */
-async function tryNamedRules(names: readonly string[], options: JsonFlag, context: CommandContext): Promise<void> {
+async function tryNamedRules(names: readonly string[], options: TrialOptions, context: CommandContext): Promise<void> {
   const { io } = context;
   const errors: string[] = [];
   const unknownNames = new Set(names);
@@ -111,12 +126,13 @@ async function tryNamedRules(names: readonly string[], options: JsonFlag, contex
 }
 
 /** @param names rule names, IDs or files. If there are none, all rules of the nearest project are tried. */
-export async function tryProjectRules(names: readonly string[], options: JsonFlag, context: CommandContext) {
-  if (names.length > 0) return tryNamedRules(names, options, context);
+export async function tryProjectRules(names: readonly string[], options: TrialOptions, context: CommandContext) {
   const { io } = context;
   const [root, ...otherRoots] = await listProjectRoots(io);
   const projectRules = loadProjectRules(root);
   const { set: ruleSet } = projectRules;
+  const meansAll = names.join() === 'all' && !ruleSet.rules.some((rule) => refersToRule('all', rule));
+  if (names.length > 0 && !meansAll) return tryNamedRules(names, options, context);
   if (otherRoots.length > 0) {
     const folders = otherRoots.map((otherRoot) => toRelativePath(io.cwd, otherRoot) || '.').join(', ');
     createNoticePrinter(io)(`Didn't try the rules in ${folders}. Name a rule, or run this command in its project.`);

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
+import { pluralize } from '../../base/units';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { parseRulesConfig } from '../../rules/config';
 import { decodeTextFile } from '../../rules/decode';
@@ -139,6 +140,32 @@ function createNotFolderError(file: string): HubError {
   return new HubError('bad_data', `${toSingleLine(file)} is a file, not a folder.`, { advice });
 }
 
+/**
+ * Leaves out each `SKILL.md` and the files that belong to it. A skill has no globs, so it would become a rule for every
+ * change. A project that already follows nothing but skills keeps them, or else its updates would start to fail.
+ */
+function omitSkills<File extends { readonly file: string }>(
+  files: readonly File[],
+  isFollowed: boolean,
+  notices: string[],
+): readonly File[] {
+  const skillFolders = new Set(
+    files.flatMap(({ file }) => (path.posix.basename(file) === 'SKILL.md' ? path.posix.dirname(file) : [])),
+  );
+  if (skillFolders.size === 0) return files;
+  const isInSkill = (file: string): boolean =>
+    file !== '.' && (skillFolders.has(path.posix.dirname(file)) || isInSkill(path.posix.dirname(file)));
+  const ruleFiles = files.filter(({ file }) => !isInSkill(file));
+  const explanation = "Skills aren't rules: an agent loads a skill for one task, but a rule applies to every change.";
+  const skillCount = pluralize(skillFolders.size, 'skill');
+  if (ruleFiles.length === 0 && !isFollowed) {
+    const advice = `${explanation} Install skills with your agent, or select a folder of rules with --folder.`;
+    throw new HubError('bad_data', `It has ${skillCount} there, and no rules.`, { advice });
+  }
+  notices.push(ruleFiles.length > 0 ? `Skipped ${skillCount}. ${explanation}` : `${explanation} Unfollow this source.`);
+  return ruleFiles.length > 0 ? ruleFiles : files;
+}
+
 async function readRules(
   repository: SourceRepository,
   source: SourceSettings,
@@ -163,7 +190,8 @@ async function readRules(
       notices.push(`Skipped ${toSingleLine(link)}: linked folders and submodules can't be followed.`);
     }
   }
-  const allRuleFiles = [...blobIdsByFile.keys()].flatMap((file) => locateRule(folders, file));
+  const markdownFiles = [...blobIdsByFile.keys()].flatMap((file) => locateRule(folders, file));
+  const allRuleFiles = omitSkills(markdownFiles, isFollowed, notices);
   if (allRuleFiles.length === 0) return failWithoutRules(repository, folders, isFollowed);
   const selectedFiles = allRuleFiles.filter(({ name }) => source.only.length === 0 || source.only.includes(name));
   if (selectedFiles.length > MAX_RULES) {

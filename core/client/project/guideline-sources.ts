@@ -2,10 +2,18 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { GuidelineSources } from '../../agent/draft-procedure';
-import { getAgentRuleFolder, isAgentInstructions, isContributorGuide } from '../../import/source-locations';
+import {
+  getAgentRuleFolder,
+  isAgentInstructions,
+  isContributorGuide,
+  isProjectSkill,
+} from '../../import/source-locations';
 import { compareStrings } from '../../markdown/fields';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../../rules/agent-block';
 import { listSearchedFiles } from './searched-files';
+
+/** The skills that `ctx agent install` writes. */
+const CTX_SKILL = /\/(?:team-knowledge|draft-rules)\/SKILL\.md$/;
 
 /** Whether an instruction file has any text besides the block that ctx wrote. */
 function hasOwnText(root: string, file: string): boolean {
@@ -18,12 +26,27 @@ function hasOwnText(root: string, file: string): boolean {
   }
 }
 
+/** Keeps one path for each file, and prefers the file itself to a link. Broken links are dropped. */
+function omitLinkedCopies(root: string, files: readonly string[]): string[] {
+  const realRoot = fs.realpathSync.native(root);
+  const filesByRealPath = new Map<string, string>();
+  for (const file of files.filter((candidate) => fs.existsSync(path.join(root, candidate)))) {
+    const realPath = fs.realpathSync.native(path.join(root, file));
+    if (!filesByRealPath.has(realPath) || realPath === path.join(realRoot, file)) filesByRealPath.set(realPath, file);
+  }
+  const keptFiles = new Set(filesByRealPath.values());
+  return files.filter((file) => keptFiles.has(file));
+}
+
+const isTeamSkill = (file: string): boolean => isProjectSkill(file) && !CTX_SKILL.test(file);
+
 /** Finds the files in which a project has written down its guidelines, with the shallowest first. */
 async function listGuidelineFiles(root: string): Promise<string[]> {
   const getDepth = (file: string): number => file.split('/').length;
-  return (await listSearchedFiles(root))
-    .filter((file) => (isAgentInstructions(file) || isContributorGuide(file)) && fs.existsSync(path.join(root, file)))
+  const files = (await listSearchedFiles(root))
+    .filter((file) => isAgentInstructions(file) || isContributorGuide(file) || isTeamSkill(file))
     .sort((a, b) => getDepth(a) - getDepth(b) || compareStrings(a, b));
+  return omitLinkedCopies(root, files);
 }
 
 export async function findGuidelineSources(root: string): Promise<GuidelineSources> {
@@ -33,7 +56,8 @@ export async function findGuidelineSources(root: string): Promise<GuidelineSourc
     instructionFiles: instructionFiles.filter(
       (file) => getAgentRuleFolder(file) === undefined && hasOwnText(root, file),
     ),
-    guides: files.filter((file) => !isAgentInstructions(file)),
+    guides: files.filter((file) => !isAgentInstructions(file) && !isTeamSkill(file)),
+    skills: files.filter((file) => !isAgentInstructions(file) && isTeamSkill(file)),
     ruleFolders: [...new Set(instructionFiles.flatMap((file) => getAgentRuleFolder(file) ?? []))],
   };
 }

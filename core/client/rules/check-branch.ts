@@ -18,17 +18,10 @@ import { createRelativizer, type ProjectChanges, toProjectChanges } from './proj
 import { checkText } from '../../rules/check';
 import { readChangedTexts } from './changed-texts';
 
-/** A possible violation that never affects the exit code. */
-interface ChangeNotice extends FileViolation {
-  /** Why it doesn't count. */
-  readonly reason: string;
-}
-
-export interface BranchCheck extends ChangeFindings {
-  readonly notices: readonly ChangeNotice[];
-}
-
-export interface BranchCheckOptions extends Pick<ChangeEvidence, 'isSelected' | 'isRuleFile'> {
+export interface BranchCheckOptions extends Pick<
+  ChangeEvidence,
+  'isSelected' | 'isRuleFile' | 'triggeringLines' | 'uncommittedWork'
+> {
   readonly history: BranchEvidence;
   /** Whether the work is finished, so that no later commit will meet a rule. */
   readonly isComplete: boolean;
@@ -95,7 +88,7 @@ export async function checkBranch(
   ruleSet: RuleSet,
   { root, folder, files, isWholeFiles }: ProjectChanges,
   { history, isComplete, ...options }: BranchCheckOptions,
-): Promise<BranchCheck> {
+): Promise<ChangeFindings> {
   if (isWholeFiles || !ruleSet.rules.some(({ checks }) => checks.some(acceptsCommitIgnore))) {
     const emptyFindings = {
       commitViolations: [],
@@ -115,8 +108,7 @@ export async function checkBranch(
   };
   const findingsWithoutBranch = evaluateChange(ruleSet, evidence);
   // The branch can only excuse, so most checks don't need to read it.
-  if (!findingsWithoutBranch.violations.some(({ check }) => acceptsCommitIgnore(check)))
-    return { ...findingsWithoutBranch, notices: [] };
+  if (!findingsWithoutBranch.violations.some(({ check }) => acceptsCommitIgnore(check))) return findingsWithoutBranch;
 
   const wholeBranch = await history.readBranch();
   const branchChanges = wholeBranch && toProjectChanges(root, wholeBranch.selection);
@@ -141,7 +133,7 @@ export async function checkBranch(
   });
   return {
     ...findings,
-    notices,
+    notices: [...findings.notices, ...notices],
     violations: findings.violations.filter((violation) => findNoticeReason(violation) === undefined),
   };
 }

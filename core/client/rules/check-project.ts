@@ -3,14 +3,14 @@ import fs from 'node:fs';
 import { HubError } from '../../base/errors';
 import { MAIN_INSTRUCTION_FILE } from '../../rules/agent-block';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
-import type { FileViolation } from '../../rules/evaluate-change';
+import type { ChangeFindings, FileViolation } from '../../rules/evaluate-change';
 import { MAX_VIOLATIONS } from '../../rules/limits';
 import { hasPatterns, type Rule, type RuleProblem, type RuleSeverity } from '../../rules/model';
 import { getRulesForPath } from '../../rules/rule-set';
 import { addSkipCounts, type SkipCounts } from '../../rules/skip';
 import { type BranchEvidence, createBranchHistory } from './branch-evidence';
 import { readChangedTexts } from './changed-texts';
-import { type BranchCheck, checkBranch } from './check-branch';
+import { checkBranch } from './check-branch';
 import { resolveInstructionFile } from './checked-files';
 import { explainPartialClone } from '../../git/baselines';
 import type { ChangedFile } from '../../git/changes';
@@ -31,6 +31,8 @@ import {
   type SelectionOptions,
   toProjectChanges,
 } from './project-changes';
+import { readTriggeringLines } from './triggering-lines';
+import { readUncommittedWork } from './uncommitted-work';
 
 export interface ProjectCheckOptions extends SelectionOptions {
   /** Limits the check to these files and folders, relative to the project. */
@@ -50,7 +52,7 @@ export interface ProjectCheckOptions extends SelectionOptions {
   readonly onProgress?: ((completedCount: number, totalCount: number) => void) | undefined;
 }
 
-export interface ProjectCheck extends BranchCheck {
+export interface ProjectCheck extends ChangeFindings {
   /** Whether whole files were checked. True if `all` is set or the project isn't in a Git repository. */
   readonly isWholeFiles: boolean;
   /** The number of selected files, whether or not a rule applies to them. */
@@ -180,7 +182,12 @@ async function checkChanges(
     }
   }
   const { isWholeFiles } = changes;
+  const { triggeringLines, problems: lineProblems } = await readTriggeringLines(ruleSet, changes);
+  const reportedFiles = new Set(problems.map(({ file }) => file));
+  problems.push(...lineProblems.filter(({ file }) => isSelected(file) && !reportedFiles.has(file)));
   const branchCheck = await checkBranch(ruleSet, changes, {
+    triggeringLines,
+    uncommittedWork: await readUncommittedWork(ruleSet, changes, options),
     history: options.history,
     isComplete: options.isComplete === true || (options.base ?? options.commit) !== undefined,
     textViolations: violations,

@@ -4,6 +4,7 @@
  */
 import fs from 'node:fs';
 import { groupBy } from '../../base/group-by';
+import { getBaseKind } from '../../rules/check-kinds';
 import type { RuleSource } from '../../rules/config';
 import { describeSourceSettings, getFollowedFile } from '../../rules/followed-file';
 import type { Rule } from '../../rules/model';
@@ -76,7 +77,8 @@ async function findHiddenViolations(
     currentViolations: readonly T[],
     getLocationKey: (violation: T) => string,
   ): T[] => {
-    const toKey = (violation: T, { id }: Rule): string => `${id} ${violation.check.kind} ${getLocationKey(violation)}`;
+    const toKey = (violation: T, { id }: Rule): string =>
+      `${id} ${getBaseKind(violation.check.kind)} ${getLocationKey(violation)}`;
     const reportedKeys = new Set(currentViolations.map((violation) => toKey(violation, violation.rule)));
     return previousViolations.filter((violation) => {
       const successor = successors.get(violation.rule);

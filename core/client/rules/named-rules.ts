@@ -2,7 +2,10 @@
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { refersToRule, type Rule } from '../../rules/model';
+import { getRuleNameFromPath } from '../../rules/rule-file';
 import type { ProjectRules } from './load-rules';
+
+const MAX_REASON_LENGTH = 500;
 
 /** @param names IDs or names, in lowercase. Undefined selects every rule. */
 export const isNamedRule = (rule: Rule, names: readonly string[] | undefined): boolean =>
@@ -13,7 +16,15 @@ export function assertRulesExist(names: readonly string[], projects: readonly Pr
   const rules = projects.flatMap(({ set }) => set.rules);
   const unknownName = names.find((name) => !rules.some((rule) => refersToRule(name, rule)));
   if (unknownName === undefined) return;
-  const hasInvalidRules = projects.some(({ problems }) => problems.some(({ severity }) => severity === 'error'));
+  const errors = projects.flatMap(({ problems }) => problems.filter(({ severity }) => severity === 'error'));
+  const ownErrors = errors.filter(({ file }) => `-${getRuleNameFromPath(file)}`.endsWith(`-${unknownName}`));
+  if (ownErrors.length > 0) {
+    const reasons = ownErrors.map(({ file, line, message }) =>
+      toSingleLine(`${file}:${line}: ${message}`, MAX_REASON_LENGTH),
+    );
+    throw new HubError('usage', `The rule "${toSingleLine(unknownName)}" is invalid.`, { advice: reasons.join(' ') });
+  }
+  const hasInvalidRules = errors.length > 0;
   throw new HubError(
     'usage',
     `There is no ${hasInvalidRules ? 'valid ' : ''}rule named "${toSingleLine(unknownName)}".`,

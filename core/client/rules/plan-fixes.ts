@@ -49,7 +49,7 @@ const isAscii = (text: string): boolean => !/[^\0-\x7F]/.test(text);
 
 /** Whether a rule would report an edit to a file that it applies to. */
 const forbidsEdits = ({ checks }: Rule): boolean =>
-  checks.some(({ kind, value }) => kind === 'forbidChange' && [value].flat().includes('edit'));
+  checks.some((check) => check.subject === 'change' && check.forbidsEdits === true);
 
 const exampleResults = new WeakMap<Rule, boolean>();
 

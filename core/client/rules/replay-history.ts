@@ -23,7 +23,15 @@ export interface HistoryReplay {
   readonly gaps: readonly string[];
 }
 
-const MAX_REPLAYED_COMMITS = 100;
+export interface ReplayOptions {
+  /** How many commits to replay. */
+  readonly commitCount?: number | undefined;
+  readonly onProgress?: ((completedCount: number, totalCount: number) => void) | undefined;
+}
+
+const DEFAULT_COMMIT_COUNT = 100;
+/** The IDs are passed as arguments, and Windows limits a command line to 32 KB. */
+const COMMITS_PER_LOG = 500;
 /** Most of the time is spent waiting for Git. */
 const CONCURRENT_COMMITS = 4;
 
@@ -40,26 +48,29 @@ async function replayCommit(root: string, repository: string, rules: CheckedRule
 export async function replayHistory(
   projectRoot: string,
   rules: CheckedRules,
-  onProgress?: (completedCount: number, totalCount: number) => void,
+  { commitCount = DEFAULT_COMMIT_COUNT, onProgress }: ReplayOptions,
 ): Promise<HistoryReplay> {
   const root = fs.realpathSync.native(projectRoot);
   const repository = findRepositoryRoot(root);
   if (repository === undefined) return { commits: [], gaps: ["The project isn't in a Git repository."] };
   if ((await tryGit(repository, ['rev-parse', '--verify', 'HEAD'])) === undefined) return { commits: [], gaps: [] };
   const folder = toRelativePath(repository, root);
-  const rangeArgs = ['--first-parent', `--max-count=${MAX_REPLAYED_COMMITS}`, 'HEAD', '--'];
+  const rangeArgs = ['--first-parent', `--max-count=${commitCount}`, 'HEAD', '--'];
   const revListOutput = await readGit(repository, [
     'rev-list',
     ...rangeArgs,
     ...(folder === '' ? [] : [`:(literal)${folder}`]),
   ]);
   const orderedIds = revListOutput.split('\n').filter((id) => id !== '');
-  const loggedCommits = orderedIds.length === 0 ? [] : await readCommitLog(repository, ['--no-walk', ...orderedIds]);
+  const commitsById = new Map<string, LoggedCommit>();
+  for (let start = 0; start < orderedIds.length; start += COMMITS_PER_LOG) {
+    const ids = orderedIds.slice(start, start + COMMITS_PER_LOG);
+    for (const commit of await readCommitLog(repository, ['--no-walk', ...ids])) commitsById.set(commit.id, commit);
+  }
+  const loggedCommits = orderedIds.flatMap((id) => commitsById.get(id) ?? []);
   const isShallow = await isShallowClone((args) => readGit(repository, args));
   // The oldest commit of a shallow clone appears to add every file.
-  const pendingCommits = loggedCommits
-    .filter(({ parents }) => !isShallow || parents.length > 0)
-    .sort((a, b) => orderedIds.indexOf(a.id) - orderedIds.indexOf(b.id));
+  const pendingCommits = loggedCommits.filter(({ parents }) => !isShallow || parents.length > 0);
 
   const gaps = new Set<string>();
   if (pendingCommits.length < loggedCommits.length)

@@ -144,7 +144,8 @@ export async function* loadScopedProjects(
 
 /** Lists the problems in a project's rule files, including the failed examples of the named rules. */
 export const listRuleProblems = (rules: ProjectRules, ruleNames?: readonly string[]): RuleProblem[] => [
-  ...rules.problems,
+  // The index is out of date whenever a rule is being written, and says nothing about that rule.
+  ...rules.problems.filter(({ kind }) => kind !== 'index' || ruleNames === undefined),
   ...listSkippedFileProblems(rules.skipped),
   ...rules.localRules.filter((rule) => isNamedRule(rule, ruleNames)).flatMap(checkRuleExamples),
 ];

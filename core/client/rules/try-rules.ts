@@ -10,7 +10,7 @@ import { getLanguageName } from '../../syntax/lexer';
 import { checkProject } from './check-project';
 import { type CheckedRules, groupFilesByRule, matchFilesToRules } from './match-rules';
 import { listSelection, toProjectChanges } from './project-changes';
-import { type ReplayedCommit, replayHistory } from './replay-history';
+import { type ReplayedCommit, replayHistory, type ReplayOptions } from './replay-history';
 
 export interface RuleTrial {
   readonly rule: Rule;
@@ -56,14 +56,19 @@ function selectFlaggedCommits(rule: Rule, commits: readonly ReplayedCommit[]): R
 export async function tryRules(
   projectRoot: string,
   rules: CheckedRules,
-  onProgress?: (completed: number, total: number) => void,
+  { onFileProgress, ...replayOptions }: ReplayOptions & { readonly onFileProgress?: ReplayOptions['onProgress'] } = {},
 ): Promise<TrialResult> {
   const root = fs.realpathSync.native(projectRoot);
   const selection = await listSelection(root, { all: true });
   const matchedFiles = matchFilesToRules(toProjectChanges(root, selection).files, rules);
-  const currentCheck = await checkProject(root, rules, { all: true, selection, matchedFiles });
+  const currentCheck = await checkProject(root, rules, {
+    all: true,
+    selection,
+    matchedFiles,
+    onProgress: onFileProgress,
+  });
   const history = rules.set.rules.some(hasChecks)
-    ? await replayHistory(root, rules, onProgress)
+    ? await replayHistory(root, rules, replayOptions)
     : { commits: [], gaps: [] };
   const filesByRule = groupFilesByRule(matchedFiles);
   const matchesByRule = groupBy(currentCheck.violations, ({ rule }) => rule.id);

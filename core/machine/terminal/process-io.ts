@@ -77,7 +77,7 @@ export function createProcessIo(): ProgramIo {
 }
 
 /**
- * Shows progress on a single line and clears the line at the end. Shows nothing unless standard error is a terminal.
+ * Shows progress on a single line and clears the line at the end.
  */
 export interface ProgressReporter {
   readonly update: (doneCount: number, total: number) => void;
@@ -87,17 +87,24 @@ export interface ProgressReporter {
 const UPDATE_INTERVAL_MS = 100;
 const INITIAL_DELAY_MS = 500;
 
-export function showProgress(io: Pick<ProgramIo, 'stderr' | 'stderrIsTty'>, label: string): ProgressReporter {
+/** @param logIntervalMs how often to print a line if standard error isn't a terminal. By default, none is printed. */
+export function showProgress(
+  io: Pick<ProgramIo, 'stderr' | 'stderrIsTty'>,
+  label: string,
+  logIntervalMs = Infinity,
+): ProgressReporter {
   const startMs = performance.now();
-  let lastUpdateMs = startMs + INITIAL_DELAY_MS - UPDATE_INTERVAL_MS;
+  const intervalMs = io.stderrIsTty ? UPDATE_INTERVAL_MS : logIntervalMs;
+  let lastUpdateMs = io.stderrIsTty ? startMs + INITIAL_DELAY_MS - UPDATE_INTERVAL_MS : startMs;
   let isShown = false;
   return {
     update: (doneCount, total) => {
       const now = performance.now();
-      if (!io.stderrIsTty || now - lastUpdateMs < UPDATE_INTERVAL_MS || total === 0) return;
+      if (now - lastUpdateMs < intervalMs || total === 0) return;
       lastUpdateMs = now;
-      isShown = true;
-      io.stderr(`\r${label}: ${Math.floor((100 * doneCount) / total)} %\u001b[K`);
+      isShown = io.stderrIsTty;
+      const text = `${label}: ${Math.floor((100 * doneCount) / total)} %`;
+      io.stderr(isShown ? `\r${text}\u001b[K` : `${text}\n`);
     },
     end: () => {
       if (isShown) io.stderr('\r\u001b[K');

@@ -40,11 +40,25 @@ const PATTERN_OPTIONS: readonly Suggestion[] = [
   ['message', "message: '${1:text}'", "The text to report instead of the rule's title."],
 ];
 
+const ON_OPTION: Suggestion = ['on', 'on: [${1:add}]', 'Checks only these changes: add, edit or delete.'];
+
+const ALSO_CHANGE_OPTIONS: readonly Suggestion[] = [
+  ['files', "files: '${1:docs.json}'", 'Globs. One of these files must be added or edited too.'],
+  ON_OPTION,
+  ['addedLine', "addedLine: '${1:pattern}'", 'Applies only if an added or edited line matches.'],
+  ['removedLine', "removedLine: '${1:pattern}'", 'Applies only if a removed or edited line matches.'],
+  ['exceptAuthors', "exceptAuthors: ['${1:renovate[bot]}']", 'The commit authors who are exempt.'],
+  ...PATTERN_OPTIONS.filter(([label]) => label === 'skip' || label === 'message'),
+];
+
 /** The settings that can be nested in another one. */
 const NESTED_SETTINGS = new Map<string, readonly Suggestion[]>([
   ['examples', EXAMPLE_LISTS],
   ['checks', CHECKS],
   ['require', PATTERN_OPTIONS],
+  ['multilineforbid', [...PATTERN_OPTIONS, ['lines', 'lines: ${1:2}', 'How many lines the patterns see at a time.']]],
+  ['onlychangedby', [['authors', "authors: ['${1:release-bot}']", 'Their names or email addresses.'], ON_OPTION]],
+  ['alsochange', ALSO_CHANGE_OPTIONS],
   [
     'forbid',
     [...PATTERN_OPTIONS, ['fix', "fix: '${1:text}'", 'The text that replaces a match. $1 is the first group.']],

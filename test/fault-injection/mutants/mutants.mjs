@@ -1025,7 +1025,12 @@ export const mutants = [
     ],
     ['ignores the index of a pre-commit hook', 'buildGitEnvironment', 'findHookIndex(repository, env)', 'undefined'],
     ['passes when Git fails', 'streamGit', 'reason !== undefined', 'false'],
-    ['passes with an invalid rule', 'listRuleProblems', '...rules.problems,', ''],
+    [
+      'passes with an invalid rule',
+      'listRuleProblems',
+      '...rules.problems.filter(',
+      '...rules.problems.slice(0, 0).filter(',
+    ],
     ['lets a file name forge a workflow command', 'formatCheckAnnotations', '/[%\\n]/g', '/%/g'],
   ].map(([name, ...edit]) => ({
     name: `rules: check ${name}`,
@@ -1084,7 +1089,13 @@ export const mutants = [
     name: 'change rules: the branch accuses a file that it added',
     tests: ['test/unit/core/rules/evaluate-change.test.ts'],
     grep: 'lets the branch excuse',
-    edits: [['createForbidChangeCheck', 'branch.get(path) === type', 'branch.has(path)']],
+    edits: [['selectChanges', 'branch.get(path) === type', 'branch.has(path)']],
+  },
+  {
+    name: "change rules: a bot's commit exempts a person's change to the same file",
+    tests: ['test/integration/cli/check-change-conditions.test.ts'],
+    grep: 'only the bot has changed it',
+    edits: [['findExemptFiles', '!exemptWorks.has(work)', 'false']],
   },
   {
     name: "stop hook: the agent is blamed for moving the user's violation",

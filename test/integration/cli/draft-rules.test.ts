@@ -44,6 +44,40 @@ describe('drafting rules from guidelines', () => {
     assert.deepEqual([guides, ruleFolders], [['CONTRIBUTING.md'], ['web/.cursor/rules']]);
   });
 
+  it('lists guides for reviewers, nested guides and skills, and a linked file once', async function () {
+    if (process.platform === 'win32') this.skip();
+    const guides = ['REVIEW.md', 'packages/ui/CONTRIBUTING.md'];
+    const skills = ['.agents/skills/tests/SKILL.md'];
+    const others = [
+      'docs/review.md',
+      'vendor/a/CONTRIBUTING.md',
+      '.claude/skills/draft-rules/SKILL.md',
+      'skills/a/SKILL.md',
+    ];
+    const files = ['CLAUDE.md', ...guides, ...skills, ...others];
+    const project = createRuleProject(Object.fromEntries(files.map((file) => [file, GUIDELINES])));
+    for (const link of ['AGENTS.md', 'GEMINI.md']) fs.symlinkSync('CLAUDE.md', path.join(project.dir, link));
+    const sources = JSON.parse(await run(project, 'rules', '--draft', '--json')) as GuidelineSources;
+    assert.deepEqual([sources.instructionFiles, sources.guides, sources.skills], [['CLAUDE.md'], guides, skills]);
+  });
+
+  it('shows only settings that are valid', async () => {
+    const text = await run(createRuleProject(), 'rules', '--draft');
+    const blocks = [...text.matchAll(/~~~yaml\n([^]*?)\n~~~/g)]
+      .slice(0, 2)
+      .flatMap(([, block = '']) => block.split('\n\n'));
+    assert.ok(blocks.length > 10);
+    const rules = blocks.map((block, index): [string, string] => [
+      `.context/rules/r${index}.md`,
+      `---\nchecks:\n${block.replaceAll(/^/gm, '  ')}\n---\n# Title\n`,
+    ]);
+    const output = JSON.parse(await run(createRuleProject(Object.fromEntries(rules)), 'rules', '--json')) as {
+      rules: { checks: unknown[] }[];
+      problems: unknown[];
+    };
+    assert.deepEqual([output.problems, output.rules.map(({ checks }) => checks.length)], [[], blocks.map(() => 1)]);
+  });
+
   it('shows a rule file that works as written', async () => {
     const project = createRuleProject({ 'src/a.ts': '// console.log(1)\nconsole.log(2)\n' });
     const [, rule = ''] = /~~~markdown\n([^]*?)~~~/.exec(await run(project, 'rules', '--draft')) ?? [];

@@ -319,7 +319,7 @@ describe('rules in the language server', () => {
         [await labels(3, 10), await labels(4, 2), await labels(6, 2), await labels(8, 0)],
         [
           'error,warning',
-          'require,maxLines,forbidChange,requireChange,forbidCommit,requireCommit,exclude,alwaysApply',
+          'multilineForbid,require,maxLines,forbidChange,onlyChangedBy,requireChange,alsoChange,forbidCommit,requireCommit,exclude,alwaysApply',
           'pass,fail',
           '',
         ],

@@ -113,6 +113,72 @@ describe('trying rules', () => {
     assert.match(invalid.stderr, /rules\/b\.md:2[^]*no valid rule named "b"/);
   });
 
+  it('tries as many commits as asked for, and takes "all" for every rule', async () => {
+    assert.match(await run(project, 'rules', '--try', 'all', '--commits', '2'), /^notes .* 1 of the last 2 commits$/m);
+  });
+
+  it("prints a rule's message instead of its pattern", async () => {
+    const messages = createRuleProject({
+      '.context/rules/a.md': rule("globs: '*.ts'\nrequire: { pattern: 'x{3}', message: Add the header }"),
+      '.context/rules/b.md': rule("requireCommit: 'x{3}'\nmessage: Name the ticket"),
+    });
+    git(messages, 'init', '-q');
+    commit(messages);
+    writeFiles(messages, { 'a.ts': 'a\n' });
+    commit(messages);
+    for (const args of [
+      ['rules', '--try', 'a', 'b'],
+      ['check', '--base', 'HEAD^'],
+    ]) {
+      const text = await run(messages, ...args);
+      assert.match(text, /Add the header[^]*Name the ticket/);
+      assert.doesNotMatch(text, /x\{3\}/);
+    }
+  });
+
+  it('tells a correct ban on a path from a mistyped glob', async () => {
+    const bans = createRuleProject({
+      '.context/rules/right.md': rule('globs: .env\nforbidChange: add\nexamples: { fail: [add api/.env] }'),
+      '.context/rules/typo.md': rule('globs: .evn\nforbidChange: add\nexamples: { fail: [add api/.env] }'),
+      '.context/rules/untested.md': rule('globs: .env\nforbidChange: add'),
+    });
+    const { stdout } = await bans.ctx(['rules', '--try']);
+    assert.match(
+      stdout,
+      /^right +no file has such a path;.*examples pass\ntypo .*1 failing example\nuntested .*add a path/,
+    );
+  });
+
+  it('says why the rule of "check --rule" is invalid, and leaves out the index', async () => {
+    const drafts = createRuleProject({ '.context/rules/a.md': rule('forbid: zzz') });
+    await run(drafts, 'rules', 'update', '--offline');
+    writeFiles(drafts, { '.context/rules/b.md': rule('forbid: zzz', 'Another rule') });
+    assert.match(await run(drafts, 'check'), /index is out of date/);
+    assert.match(await run(drafts, 'check', '--rule', 'b', '--strict'), /^No violations/);
+    writeFiles(drafts, { '.context/rules/api/c.md': rule("forbid: '('") });
+    const { code, stderr } = await drafts.ctx(['check', '--rule', 'api-c']);
+    assert.equal(code, 64);
+    assert.match(stderr, /api\/c\.md:2: Invalid forbid pattern/);
+  });
+
+  it("doesn't follow skills", async () => {
+    const skill = '---\nname: pdf\ndescription: Fill in forms\n---\n# PDF\n';
+    const source = createRuleProject({
+      'agents/skills/pdf/SKILL.md': skill,
+      'agents/skills/pdf/references/forms.md': '# Forms\n',
+      'agents/style.md': '# Keep it short\n',
+    });
+    git(source, 'init', '-q');
+    commit(source);
+    const follow = (folder: string) =>
+      project.ctx(['rules', 'follow', source.dir, '--name', 'team', '--folder', folder, '--dry-run']);
+    const [skills, mixed] = [await follow('agents/skills'), await follow('agents')];
+    assert.deepEqual([skills.code, mixed.code], [65, 0]);
+    assert.match(skills.stderr, /Skills aren't rules/);
+    assert.match(mixed.stdout, /^team\/style: /m);
+    assert.match(mixed.stdout + mixed.stderr, /Skipped 1 skill/);
+  });
+
   it('lists the rules without a check for the changed files', async () => {
     const rules = await readRules(project, '--changed', '--base', 'HEAD^');
     const items = rules.map(({ id, files }) => [id, files]);
@@ -130,6 +196,8 @@ describe('trying rules', () => {
     for (const args of [
       ['--try', '--changed'],
       ['--base', 'main'],
+      ['--commits', '5'],
+      ['--try', '--commits', '0'],
       ['--draft', 'src'],
       ['--try', 'unfollow', 'x'],
     ])

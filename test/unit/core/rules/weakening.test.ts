@@ -26,6 +26,8 @@ function createSnapshot(setup: Setup): RuleSnapshot {
 
 const UNLESS = 'forbid:\n  pattern: bad\n  unless: fine';
 const skipping = (kind: string, skip: string): Setup => ({ check: `${kind}:\n  pattern: bad\n  skip: [${skip}]` });
+const also = (fields: string): Setup => ({ check: `alsoChange: { files: a, ${fields} }` });
+const spanning = (fields: string): Setup => ({ check: `multilineForbid: { pattern: bad, ${fields} }` });
 const CASES: Record<string, readonly [before: Setup, after: Setup, ...kinds: string[]]> = {
   'a new title': [{}, { title: 'Never bad' }],
   'a new name': [{}, { name: 'other' }],
@@ -70,6 +72,29 @@ const CASES: Record<string, readonly [before: Setup, after: Setup, ...kinds: str
   'more forbidden changes': [{ check: 'forbidChange: [edit]' }, { check: 'forbidChange: [edit, delete]' }],
   'fewer forbidden changes': [{ check: 'forbidChange: [edit, delete]' }, { check: 'forbidChange: [edit]' }, 'changed'],
   'more ways to meet a rule': [{ check: 'requireChange: a' }, { check: 'requireChange: [a, b]' }, 'changed'],
+  'a condition for a required change': [{ check: 'requireChange: a' }, also('on: add'), 'changed'],
+  'fewer changes that need another': [also('on: [add, edit]'), also('on: add'), 'changed'],
+  'more changes that need another': [also('on: add'), also('message: Why')],
+  'more ways to meet alsoChange': [also('on: add'), { check: 'alsoChange: { files: [a, b], on: add }' }, 'changed'],
+  'a new condition on lines': [also('on: add'), also('on: add, addedLine: x'), 'changed'],
+  'a dropped condition on lines': [also('on: add, addedLine: x, skip: tests'), also('on: add')],
+  'another condition on lines': [also('addedLine: x'), also('addedLine: [x, y], removedLine: z')],
+  'fewer lines that need a change': [also('addedLine: x, removedLine: x'), also('addedLine: x'), 'changed'],
+  'a new skip for lines': [also('addedLine: x'), also('addedLine: x, skip: tests'), 'changed'],
+  'another exempt author': [also('exceptAuthors: a'), also('exceptAuthors: [a, b]'), 'changed'],
+  'fewer exempt authors': [also('exceptAuthors: [a, b]'), also('exceptAuthors: a')],
+  'an author who may change frozen files': [{ check: 'forbidChange: edit' }, { check: 'onlyChangedBy: a' }, 'changed'],
+  'another author who may change files': [{ check: 'onlyChangedBy: a' }, { check: 'onlyChangedBy: [a, b]' }, 'changed'],
+  'fewer authors who may change files': [{ check: 'onlyChangedBy: [a, b]' }, { check: 'onlyChangedBy: a' }],
+  'fewer reserved changes': [
+    { check: 'onlyChangedBy: a' },
+    { check: 'onlyChangedBy: { authors: a, on: edit }' },
+    'changed',
+  ],
+  'fewer lines for a pattern': [spanning('lines: 3'), spanning('lines: 2'), 'changed'],
+  'more lines for a pattern': [spanning('lines: 3'), spanning('lines: 10')],
+  'more lines for unless': [spanning('unless: ok, lines: 2'), spanning('unless: ok'), 'changed'],
+  'a new unless across lines': [spanning('lines: 2'), spanning('lines: 2, unless: ok'), 'changed'],
   'an invalid pattern': [{}, { check: "forbid: '('" }, 'invalid'],
   'a new exception': [{}, { exception: '' }, 'turned-off'],
   'an exception with more paths': [{ exception: ', paths: [a]' }, { exception: ', paths: [a, b]' }, 'turned-off'],

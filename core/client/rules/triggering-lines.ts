@@ -1,0 +1,61 @@
+/** Reads the changed files for the rules about changes that depend on a changed line. */
+import type { ChangedFile } from '../../git/changes';
+import type { TriggeringLines } from '../../rules/change-check';
+import {
+  compareMatchingLines,
+  findTriggeringLines,
+  type LineBalance,
+  type LineCondition,
+} from '../../rules/changed-lines';
+import type { RuleProblem } from '../../rules/model';
+import { getRulesForPath, type RuleSet } from '../../rules/rule-set';
+import { readChangedTexts } from './changed-texts';
+import type { ProjectChanges } from './project-changes';
+
+const listConditions = ({ rules }: Pick<RuleSet, 'rules'>): LineCondition[] =>
+  rules.flatMap(({ checks }) =>
+    checks.flatMap((check) => (check.subject === 'change' ? (check.lineConditions ?? []) : [])),
+  );
+
+/** A deleted file's last version is read in place of its content. */
+function toReadableFile(file: ChangedFile): ChangedFile[] {
+  if (file.hasContent) return [file];
+  const blob = file.status === 'deleted' ? file.previousVersions[0]?.blob : undefined;
+  return blob === undefined ? [] : [{ ...file, blob, previousVersions: [] }];
+}
+
+/** @returns the lines, and a problem for each file that couldn't be read */
+export async function readTriggeringLines(
+  ruleSet: RuleSet,
+  changes: ProjectChanges,
+): Promise<{ readonly triggeringLines: TriggeringLines; readonly problems: readonly RuleProblem[] }> {
+  const balances = new Map(listConditions(ruleSet).map((condition) => [condition, new Map<string, LineBalance>()]));
+  const problems: RuleProblem[] = [];
+  if (balances.size === 0 || changes.isWholeFiles) return { triggeringLines: new Map(), problems };
+  const files = changes.files
+    .flatMap(toReadableFile)
+    .map((file) => ({ ...file, conditions: listConditions({ rules: getRulesForPath(ruleSet, file.path) }) }))
+    .filter(({ conditions }) => conditions.length > 0);
+  for await (const [{ path, status, conditions }, content] of readChangedTexts(changes, files)) {
+    const reportUnchecked = (reason: string, severity: RuleProblem['severity'] = 'warning'): void =>
+      void problems.push({ file: path, line: 1, severity, message: `Not checked. ${reason}`, kind: 'unchecked-file' });
+    if (content.kind === 'unreadable')
+      reportUnchecked(content.reason, status === 'deleted' ? 'warning' : content.severity);
+    else if (content.kind === 'text' && content.isPreviousUnknown)
+      reportUnchecked('Its previous version is in Git LFS.');
+    else if (content.kind === 'text') {
+      const { currentVersion, previousVersions } = content;
+      for (const condition of conditions) {
+        const balance =
+          status === 'deleted'
+            ? compareMatchingLines(condition, undefined, [currentVersion])
+            : compareMatchingLines(condition, currentVersion, previousVersions);
+        balances.get(condition)?.set(path, balance);
+      }
+    }
+  }
+  const triggeringLines = new Map(
+    [...balances].map(([condition, balancesByPath]) => [condition, findTriggeringLines(condition, balancesByPath)]),
+  );
+  return { triggeringLines, problems };
+}
