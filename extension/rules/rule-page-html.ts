@@ -103,7 +103,7 @@ export function renderRulePage(content: RulePageContent): string {
   const { root, rule, details, warnings, matches } = content;
   return [
     `<h1>${titleToHtml(rule.title)}</h1>`,
-    `<p class="muted">Rule ${textToHtml(rule.id)}</p>`,
+    `<p class="muted">Rule ${textToHtml(rule.id)}${details === undefined ? '' : ` in ${textToHtml(path.basename(root))}`}</p>`,
     renderActions(content),
     renderNotes([...warnings, ...(details?.off === undefined ? [] : [details.off])]),
     renderRuleDetails({ ...rule, exceptions: rule.exceptions.filter((exception) => exception !== details?.off) }),

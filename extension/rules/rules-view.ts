@@ -68,8 +68,11 @@ function createSourceRow(state: ProjectRuleState, { name, git, project }: Source
   };
 }
 
-/** @param fileRows go below the updates and problems, which need attention first */
-function buildProjectRows(state: ProjectRuleState, fileRows: readonly RuleRow[] = []): RuleRow[] {
+/**
+ * @param ownLabel names the group of the project's own rules
+ * @param fileRows go below the updates and problems, which need attention first
+ */
+function buildProjectRows(state: ProjectRuleState, ownLabel: string, fileRows: readonly RuleRow[] = []): RuleRow[] {
   const { project, snapshot, sources } = state;
   const localRows = snapshot.rules
     .filter(({ source }) => source === undefined)
@@ -81,7 +84,7 @@ function buildProjectRows(state: ProjectRuleState, fileRows: readonly RuleRow[] 
       };
     });
   const localGroup = {
-    ...createGroupRow(`own:${project.id}`, 'This project', localRows, snapshot.sources.length === 0),
+    ...createGroupRow(`own:${project.id}`, ownLabel, localRows, snapshot.sources.length === 0),
     iconPath: new vscode.ThemeIcon('home'),
   };
   return [
@@ -111,7 +114,9 @@ export class RulesView implements vscode.Disposable {
   async revealThisFile(): Promise<void> {
     await vscode.commands.executeCommand('ctxHub.rules.focus');
     const group = this.thisFile.buildGroup();
-    if (group !== undefined) await this.tree.view.reveal(group, { expand: true, focus: true, select: false });
+    if (group === undefined) return;
+    // This fails if the tree is refreshed meanwhile, as it is when it first opens. The group is at the top then anyway.
+    await this.tree.view.reveal(group, { expand: true, select: false }).then(undefined, () => undefined);
   }
 
   dispose(): void {
@@ -122,12 +127,13 @@ export class RulesView implements vscode.Disposable {
     const { all } = this.workspaceRules;
     const fileGroup = this.thisFile.buildGroup();
     const fileRows = fileGroup === undefined ? [] : [fileGroup];
-    if (all.length === 1) return all.flatMap((state) => buildProjectRows(state, fileRows));
+    if (all.length === 1) return all.flatMap((state) => buildProjectRows(state, 'This project', fileRows));
     const projectRows = all
       .filter(({ hasRules }) => hasRules)
       .map((state) => ({
-        ...createGroupRow(state.project.id, state.project.name, buildProjectRows(state)),
+        ...createGroupRow(state.project.id, state.project.name, buildProjectRows(state, 'Own rules')),
         description: '',
+        iconPath: new vscode.ThemeIcon('root-folder'),
       }));
     return [...fileRows, ...projectRows];
   }

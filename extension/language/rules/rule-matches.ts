@@ -6,7 +6,7 @@ import { pluralize } from '../../../core/base/units';
 import { readChangedTexts } from '../../../core/client/rules/changed-texts';
 import { resolveInstructionFile } from '../../../core/client/rules/checked-files';
 import type { MatchedFile } from '../../../core/client/rules/match-rules';
-import { listSelection, toProjectChanges } from '../../../core/client/rules/project-changes';
+import { listSelection, type ProjectChanges, toProjectChanges } from '../../../core/client/rules/project-changes';
 import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
 import { checkText, type RuleViolation } from '../../../core/rules/check';
 import { hasPatterns, type Rule } from '../../../core/rules/model';
@@ -16,6 +16,8 @@ import type { WatchedProject } from './watched-projects';
 /** How long the search runs before the server handles other messages. */
 const TIME_SLICE_MS = 4;
 const BUSY_POLL_MS = 10;
+/** Git's attributes for a batch are parsed in one step, which has to be short. */
+const FILES_PER_BATCH = 1_000;
 const MAX_LINE_LENGTH = 200;
 /** How much of a long line is kept before the match. */
 const CONTEXT_BEFORE_LENGTH = 40;
@@ -69,6 +71,11 @@ function createPacer({ isBusy, token }: SearchOptions): () => Promise<boolean> {
   };
 }
 
+async function* readInBatches(changes: ProjectChanges, files: readonly MatchedFile[]) {
+  for (let start = 0; start < files.length; start += FILES_PER_BATCH)
+    yield* readChangedTexts(changes, files.slice(start, start + FILES_PER_BATCH));
+}
+
 /**
  * Finds the violations of rules with distinct names, regardless of exceptions, in the files that `ctx check --all`
  * reads. For a rule without patterns, finds the files that it applies to. Runs Git.
@@ -89,7 +96,9 @@ export async function findRuleMatches(
     for (const [rule, list] of lists) if (file.rules.includes(rule)) list.isComplete = false;
   };
   const pace = createPacer(options);
-  const changes = toProjectChanges(realRoot, await listSelection(realRoot, { all: true }));
+  const selection = await listSelection(realRoot, { all: true });
+  await pace();
+  const changes = toProjectChanges(realRoot, selection);
   const textFiles: MatchedFile[] = [];
   for (const file of changes.files.toSorted((a, b) => (a.path < b.path ? -1 : 1))) {
     if (!(await pace())) return undefined;
@@ -101,7 +110,7 @@ export async function findRuleMatches(
     if (fileRules.some(hasPatterns)) textFiles.push({ ...file, rules: fileRules.filter(hasPatterns) });
   }
   const instructionLinkTarget = resolveInstructionFile(realRoot);
-  for await (const [file, content] of readChangedTexts(changes, textFiles)) {
+  for await (const [file, content] of readInBatches(changes, textFiles)) {
     if (!(await pace())) return undefined;
     if (content.kind === 'unreadable') markIncomplete(file);
     if (content.kind !== 'text') continue;

@@ -113,7 +113,7 @@ story('the rule views', () => {
     await show(path.join(dir, 'blog/api/list.txt'));
     const findRow = (): RuleRow | undefined => listProjectRows().find(({ label }) => label === 'blog/api');
     const row = await until('the project is listed', findRow, 60_000);
-    assert.deepEqual(flatten(row.children ?? []), ['This project (1)', 'Page every list (no check)']);
+    assert.deepEqual(flatten(row.children ?? []), ['Own rules (1)', 'Page every list (no check)']);
   });
 
   it('drop a project that is removed from the workspace', async () => {

@@ -68,7 +68,9 @@ story('rules in each kind of window', function () {
     await window.page.locator('.sidebar', { hasText: "Updates aren't checked in Restricted Mode" }).waitFor();
     await window.viewRow('Rules', 'Use TIMESTAMPTZ').click();
     await window.webview.getByText('To list the matches').waitFor();
+    await window.webview.getByText('Rule standards/timestamptz in shop').waitFor();
     await screenshotPage('untrusted');
+    assert.equal(await window.toasts('').count(), 0);
   });
 
   it('asks for trust before it turns a rule off, and then lists the matches', async () => {

@@ -356,6 +356,16 @@ story('two windows', function () {
     assert.doesNotMatch(listed, /Start Local Hub|Start Sharing|Share Rule/);
   });
 
+  it('deletes a shared rule, and offers its removal to the follower', async () => {
+    await alpha.openFeed();
+    await alpha.contextMenu(alpha.viewRow('Rules', 'Use TIMESTAMPTZ'), 'Delete');
+    await alpha.dialog('Projects that follow the rule').waitFor();
+    await alpha.screenshot('15-delete-shared-rule');
+    await alpha.clickDialog('Delete and Tell Followers');
+    await beta.status(/alpha removed 1 rule/);
+    assert.ok(!fs.existsSync(path.join(bench.dir, 'alpha/.context/rules/use-timestamptz.md')));
+  });
+
   it('unfollows a source', async () => {
     await beta.moreCommand('Unfollow Rules');
     await beta.clickDialog('Unfollow');
