@@ -1,10 +1,11 @@
 /** Finds the local and cached entries that a command works on. */
 import { requireReadableProject } from '../../core/client/query/reader-project';
 import { readProjectName as registeredName } from '../../core/client/state/connection-file';
-import { lookUpEntry, type FoundEntry } from '../../core/client/query/find-entry';
+import { lookUpEntry, type FoundEntry, parseIdentifier } from '../../core/client/query/find-entry';
 import { loadEntriesWithReplacements, type ProjectEntry } from '../../core/client/query/load-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
+import type { ListFilter } from '../../core/machine/cache-db/queries';
 import { HubError } from '../../core/base/errors';
 import type { BrowseOptions } from '../common/entry-options';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
@@ -23,33 +24,39 @@ export async function collectListing(
   { local: isLocalOnly = false, hub: isHubOnly = false, all: includesSuperseded = false }: BrowseOptions,
   includesArchived: boolean,
   context: IoContext,
-): Promise<{ readonly entries: ProjectEntry[]; readonly isPartial: boolean }> {
+  filter?: ListFilter,
+) {
   const { io } = context;
-  const paths = requireCurrentProject(context);
+  const paths = isLocalOnly ? requireCurrentProject(context) : await requireReadableProject(io.cwd, io.env);
   const readerPaths = isLocalOnly ? paths : await syncBeforeRead(paths, io);
   const project = await resolveProjectName(paths, context);
-  const listing = await loadEntriesWithReplacements(paths, {
+  const scope = {
     types,
     reader: readerPaths,
     project,
     includesArchived,
+    includesUnfiled: !isLocalOnly && !isHubOnly,
+    filter,
     env: io.env,
     onWarning: createNoticePrinter(io),
-  });
+  };
+  const listing = await loadEntriesWithReplacements(paths, scope);
   const entries = listing.entries.filter(
     ({ source, superseded_by: newerId }) =>
       (includesSuperseded || newerId === undefined) &&
       (isLocalOnly ? source === 'local' : !isHubOnly || source === 'hub'),
   );
-  return { entries, isPartial: !isLocalOnly && listing.isPartial };
+  return { entries, isPartial: !isLocalOnly && listing.isPartial, paths, scope };
 }
 
 export const collectEntries = async (...args: Parameters<typeof collectListing>): Promise<ProjectEntry[]> =>
   (await collectListing(...args)).entries;
 
 /** Turns `shop/0198a2` into `0198a2`, for commands that accept only local entries. */
-export const stripProjectPrefix = (reference: string, project: string): string =>
-  reference.startsWith(`${project}/`) ? reference.slice(project.length + 1) : reference;
+export function stripProjectPrefix(reference: string, project: string): string {
+  const identifier = parseIdentifier(reference);
+  return identifier.project === project ? identifier.id : reference;
+}
 
 /**
  * Resolves any identifier that ctx prints: `12`, `#12`, an ID or part of one, `shop/019c`, `web/no-console` or
@@ -65,7 +72,13 @@ export async function resolveEntryVersions(reference: string, { io }: IoContext)
     project: await resolveProjectName(paths, { io }),
     env,
   };
-  const scope = { ...readerScope, types: ENTRY_TYPES, includesArchived: true, onWarning: createNoticePrinter(io) };
+  const scope = {
+    ...readerScope,
+    types: ENTRY_TYPES,
+    includesArchived: true,
+    includesUnfiled: true,
+    onWarning: createNoticePrinter(io),
+  };
   const requireEntry = async (id: string): Promise<FoundEntry> => {
     const match = await lookUpEntry(id, paths, scope);
     if (match !== undefined) return match;

@@ -11,10 +11,12 @@ import { getRuleEntryId, toRuleEntryId } from '../../core/entry/rule-id';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { isRuleName } from '../../core/rules/model';
+import { shellQuote } from '../../core/base/shell-quote';
 import { HubError, onHubError } from '../../core/base/errors';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
 import { addCommand, printResult, type JsonFlag, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
+import { IDENTIFIER_HELP } from '../common/entry-options';
 import { flagSharedEntry } from '../common/hub-operations';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, resolveProjectName, stripProjectPrefix } from './entry-lookup';
@@ -75,7 +77,8 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
   const id = await resolveLocalId(reference, localIds, project, io);
   const ruleId = getRuleEntryId(id);
   const ruleFile = ruleId === undefined ? undefined : await findRuleFile(paths, ruleId, io);
-  const versionIds = (await readVersions(ensureHubFolder(paths, io.env))).get(id)?.map((version) => version.id) ?? [id];
+  const sharedVersions = (await readVersions(ensureHubFolder(paths, io.env))).get(id);
+  const versionIds = sharedVersions?.map((version) => version.id) ?? [id];
   const listLocations = (ids: readonly string[]): string[] => [
     ...localEntries.flatMap((entry) =>
       ids.includes(entry.id) ? [`${path.relative(io.cwd, entry.file)}:${entry.line}`] : [],
@@ -98,7 +101,13 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     files: unerasedFiles,
     copies: quotingEntries,
     restored: restoredEntries,
-  } = await retractEntry(paths.root, id, io);
+  } = await retractEntry(paths.root, id, io).catch(
+    onHubError((cause) => {
+      if (firstLocation === undefined || sharedVersions !== undefined) throw cause;
+      const advice = `To delete it from your file, run "ctx delete ${id}".`;
+      throw new HubError(cause.code, `${cause.message}\n${advice}`, { cause });
+    }, 'invalid'),
+  );
   const retractedIds = [id, ...entries.map((entry) => entry.id)];
   const localLocations = listLocations(retractedIds);
   const lines = [
@@ -134,21 +143,36 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
   printResult(flags, io, 'retracted', fields, lines.join('\n'));
 }
 
+/** The reason is often typed in place of the kind, so the message shows the complete command. */
+function createFlagKindError(id: string, text: string): HubError {
+  const problem = `The flag must be outdated, wrong or none${text === '' ? '' : `, not "${sanitizeLine(text)}"`}.`;
+  const words = ['ctx', 'flag', id, 'wrong', text.includes(' ') ? text : 'The reason'];
+  return new HubError('usage', `${problem} For example: ${sanitizeLine(words.map(shellQuote).join(' '))}`);
+}
+
 async function runFlag(
   idArgument: string,
-  kind: string,
+  kindArgument: string,
   reason: string,
   flags: JsonFlag,
   io: ProgramIo,
 ): Promise<void> {
+  const kind = kindArgument.toLowerCase();
   const flagChange = kind === 'none' ? 'unflagged' : kind;
-  if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) {
-    throw new HubError('usage', `The flag must be outdated, wrong or none, not "${sanitizeLine(kind)}".`);
-  }
+  if (flagChange !== 'unflagged' && !isFlagKind(flagChange)) throw createFlagKindError(idArgument, kindArgument);
   const paths = requireCurrentProject({ io });
   const entry = await resolveEntry(idArgument, { io });
   const { id, type, origin = await resolveProjectName(paths, { io }) } = entry;
-  await flagSharedEntry(paths.root, { origin, type, id }, flagChange, reason, io);
+  // The hub may have a followed rule that this project doesn't subscribe to, so only the hub can tell.
+  const explainMissingRule = (cause: HubError): never => {
+    if (entry.kind !== 'rule' || entry.source !== 'local' || !cause.message.includes('not found')) throw cause;
+    const advice =
+      entry.origin === undefined ? `Run "ctx edit ${id}" to change it.` : 'Report it in its Git repository.';
+    throw new HubError(cause.code, "This rule isn't on the hub, so it can't be flagged.", { cause, advice });
+  };
+  await flagSharedEntry(paths.root, { origin, type, id }, flagChange, reason, io).catch(
+    onHubError(explainMissingRule, 'invalid'),
+  );
   const text = `${kind === 'none' ? 'Cleared the flag:' : `Marked as ${kind}:`} ${sanitizeLine(entry.title)}\n`;
   printResult(flags, io, 'flagged', { id, type, origin, flag: kind }, text);
 }
@@ -171,22 +195,23 @@ Examples:
   $ ctx retract 12`;
 
 const FLAG_HELP = `
-You can flag an entry from any project. Everyone who can read the entry sees the
-flag, and the entry ranks lower in search results. The flag stays when the entry
-is edited, until the entry is confirmed, retired or replaced, or you clear it.
+You can flag an entry or rule from any project. Everyone who can read it sees
+the flag, and it ranks lower in search results. Its owner sees the flag in
+"ctx status", "ctx feed" and "ctx review" until they confirm, retire or replace
+the entry, or change the rule. To answer a flag, run "ctx review confirm <id>".
 
 Examples:
   $ ctx flag 12 outdated "The API has a new version"
-  $ ctx flag 0198a2 wrong
+  $ ctx flag web/no-console wrong "It fires in comments"
   $ ctx flag 12 none`;
 
 export function addTo(program: Command, { io }: CommandContext): void {
   addCommand(program, 'retract', 'Remove an entry you shared', RETRACT_HELP)
-    .argument('<id>', 'Entry ID, ID prefix or the number assigned by the hub')
+    .argument('<id>', IDENTIFIER_HELP)
     .option('--json', 'Print the result as JSON')
     .action((id: string, flags: JsonFlag) => runRetract(id, flags, io));
   addCommand(program, 'flag', 'Report an entry as outdated or wrong', FLAG_HELP)
-    .argument('<id>', 'Entry ID, ID prefix or the number assigned by the hub')
+    .argument('<id>', IDENTIFIER_HELP)
     .argument('<flag>', 'outdated, wrong, or none to clear the flag')
     .argument('[reason]', 'One-line reason')
     .option('--json', 'Print the result as JSON')

@@ -3,17 +3,30 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles } from '../../core/client/project/entry-files';
-import { requireReadableProject } from '../../core/client/query/reader-project';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { resolveTitles } from '../../core/client/query/reference-titles';
 import { loadRuleEntries, withUnlistedRules } from '../../core/client/query/rule-entries';
-import { markEntriesRead } from '../../core/client/query/unread-entries';
+import { compareNewestFirst } from '../../core/entry/entry-time';
+import { formatLocalDay } from '../../core/markdown/draft';
+import { onHubError } from '../../core/base/errors';
 import { ENTRY_TYPES, isEntryType } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind, toEntryType } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { formatFlag, renderUntrustedEntry } from '../../core/entry/untrusted-text';
-import { addSourceOptions, type BrowseOptions, parseKind, toKindFilter } from '../common/entry-options';
-import { formatEntryLines, toEntryJson } from '../common/entry-output';
+import {
+  addFilterOptions,
+  addSourceOptions,
+  type BrowseOptions,
+  type FilterOptions,
+  IDENTIFIER_HELP,
+  parseFilter,
+  parseKindArgument,
+  toKindFilter,
+} from '../common/entry-options';
+import { describeEmptyFilter, formatEntryRows, toEntryJson, withInferredDate } from '../common/entry-output';
+import { formatFlagAnswers } from '../common/flag-report';
+import { TERMINAL_ROWS } from '../common/terminal-style';
 import {
   addCommand,
   createNoticePrinter,
@@ -23,61 +36,92 @@ import {
   sanitizeLine,
   sanitizeBlock,
 } from '../common/output';
-import { requireCurrentProject, type CommandContext } from './command-context';
-import { collectListing, resolveEntryVersions, resolveProjectName } from './entry-lookup';
+import type { CommandContext } from './command-context';
+import { collectListing, resolveEntryVersions } from './entry-lookup';
 import { warnIfNeverConnected } from '../common/sync-before-read';
 import { warnAboutThemes } from '../import/unimported-themes';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
-/** Rules are in their own files, so a listing of entries has only the shared ones. */
-async function addProjectRules(
-  sharedRules: readonly ProjectEntry[],
-  { local: isLocalOnly, hub: isHubOnly }: BrowseOptions,
-  context: IoContext,
-): Promise<readonly ProjectEntry[]> {
-  if (isHubOnly === true) return sharedRules;
-  const paths = requireCurrentProject(context);
-  const rules = await loadRuleEntries(paths.root, await resolveProjectName(paths, context));
-  return withUnlistedRules(sharedRules, rules, isLocalOnly === true);
-}
+type ListOptions = BrowseOptions & FilterOptions;
 
 /** Warns about entry files that were copied with their ID, or moved to a folder that isn't read. */
-function warnAboutEntryFiles(entries: readonly ProjectEntry[], context: IoContext): void {
+function warnAboutEntryFiles(entries: readonly ProjectEntry[], paths: ProjectPaths, context: IoContext): void {
   const duplicateGroups = findDuplicateIds(entries.filter(({ source }) => source === 'local'));
-  const messages = [
-    ...duplicateGroups.map(describeDuplicateId),
-    ...describeUnreadEntryFiles(requireCurrentProject(context)),
-  ];
+  const messages = [...duplicateGroups.map(describeDuplicateId), ...describeUnreadEntryFiles(paths)];
   const [firstMessage, ...otherMessages] = messages;
   const moreHint = otherMessages.length === 0 ? '' : ` (and ${otherMessages.length} more: run "ctx doctor")`;
   if (firstMessage !== undefined) createNoticePrinter(context.io)(firstMessage + moreHint);
 }
 
-async function runList(kind: EntryKind | undefined, options: BrowseOptions, { io }: IoContext): Promise<void> {
+const getNumber = ({ sequence, shared_as }: ProjectEntry): number =>
+  sequence ?? shared_as?.at(-1) ?? Number.MAX_SAFE_INTEGER;
+
+/** Compares days, because a received entry's date has no time. The hub's numbers decide within a day. */
+function sortNewestFirst(entries: readonly ProjectEntry[]): ProjectEntry[] {
+  const datedEntries = entries.map((entry) => ({ entry, dated: withInferredDate(entry) }));
+  const getDay = ({ date = '' }: ProjectEntry): string => date.slice(0, 10);
+  datedEntries.sort(
+    ({ dated: a }, { dated: b }) =>
+      Number(getDay(b) > getDay(a)) - Number(getDay(b) < getDay(a)) ||
+      getNumber(b) - getNumber(a) ||
+      compareNewestFirst(a, b),
+  );
+  return datedEntries.map(({ entry }) => entry);
+}
+
+/** Lists this project's entries first. If there are too many, they share the rows with the latest of the others. */
+function selectTerminalRows(entries: readonly ProjectEntry[]): readonly ProjectEntry[] {
+  const localEntries = entries.filter(({ source }) => source === 'local');
+  const receivedEntries = sortNewestFirst(entries.filter(({ source }) => source === 'hub'));
+  const localCount = Math.max(TERMINAL_ROWS / 2, TERMINAL_ROWS - receivedEntries.length);
+  const shownEntries = new Set(sortNewestFirst(localEntries).slice(0, localCount));
+  return [...localEntries.filter((entry) => shownEntries.has(entry)), ...receivedEntries].slice(0, TERMINAL_ROWS);
+}
+
+export async function runList(kind: EntryKind | undefined, options: ListOptions, { io }: IoContext): Promise<void> {
+  const filter = parseFilter(kind, options);
+  const { project, limit } = filter;
+  const since = filter.since && formatLocalDay(filter.since);
   const warnings: string[] = [];
   const stderr = (text: string): void => {
     warnings.push(text);
     io.stderr(text);
   };
-  // The archive can be very large, so only `--all` reads it.
   const context = { io: { ...io, stderr } };
   const types = kind === undefined ? ENTRY_TYPES : [toEntryType(kind)];
-  const { entries, isPartial } = await collectListing(types, options, options.all === true, context);
-  const matchingEntries = entries.filter((entry) => entry.kind === (toKindFilter(kind, options) ?? entry.kind));
-  const listedEntries = kind === 'rule' ? await addProjectRules(matchingEntries, options, context) : matchingEntries;
-  if (options.hub === true) await warnIfNeverConnected(requireCurrentProject(context), context.io);
-  else warnAboutEntryFiles(entries, context);
-  if (options.hub !== true) await warnAboutThemes(requireCurrentProject(context), context.io);
+  const isFiltered = (project ?? since) !== undefined;
+  // The archive can be very large, so only `--all` reads all of it.
+  const listing = await collectListing(types, options, options.all === true || isFiltered, context, { project, since });
+  const { entries, isPartial, paths, scope } = listing;
+  const entriesOfKind = entries.filter((entry) => entry.kind === (toKindFilter(kind, options) ?? entry.kind));
+  // Rules are in their own files, so a listing of entries has only the shared ones.
+  const rules = kind === 'rule' && options.hub !== true ? await loadRuleEntries(paths.root, scope.project) : undefined;
+  const matchingEntries = (
+    rules ? withUnlistedRules(entriesOfKind, rules, options.local === true) : entriesOfKind
+  ).filter(
+    (entry) =>
+      (project === undefined || project === (entry.origin ?? scope.project)) &&
+      (since === undefined || entry.source === 'hub' || (withInferredDate(entry).date ?? '') >= since),
+  );
+  if (options.hub === true) await warnIfNeverConnected(paths, context.io);
+  else warnAboutEntryFiles(entries, paths, context);
+  if (options.hub !== true) await warnAboutThemes(paths, context.io);
+  const isCapped = io.stdoutIsTty && options.json !== true && options.all !== true;
+  const unlimitedEntries = isCapped ? selectTerminalRows(matchingEntries) : matchingEntries;
+  const listedEntries = limit === undefined ? unlimitedEntries : sortNewestFirst(matchingEntries).slice(0, limit);
   if (options.json === true) io.stdout(formatJsonOutput('entries', { entries: listedEntries.map(toEntryJson) }));
-  else {
-    io.stdout(formatEntryLines(listedEntries, types.length > 1).join(''));
-    await markEntriesRead(requireCurrentProject({ io }), io.env, matchingEntries);
-  }
-  if (isPartial) stderr('Older entries from other projects are not shown. Add --all to see them.\n');
+  else io.stdout((await formatEntryRows(listedEntries, listing, io)).join(''));
+  const { length: total } = matchingEntries;
+  if (listedEntries.length < total)
+    stderr(
+      `Showing ${listedEntries.length} of ${total}. Add --limit ${total} to see the rest, or filter by --project or --since.\n`,
+    );
+  else if (isPartial) stderr('Older entries from other projects are not shown. Add --all to see them.\n');
   // If there were warnings, some entries may have failed to parse.
-  if (options.json !== true && listedEntries.length === 0 && warnings.length === 0)
-    io.stderr(`There are no ${kind === undefined ? 'entries' : `${kind}s`} yet. To add one, see "ctx add --help".\n`);
+  if (options.json === true || total > 0 || warnings.length > 0) return;
+  const emptyText = `There are no ${kind === undefined ? 'entries' : `${kind}s`} yet. To add one, see "ctx add --help".`;
+  io.stderr(`${isFiltered ? describeEmptyFilter(filter) : emptyText}\n`);
 }
 
 /** Formats one `name: value` line for each defined field. */
@@ -144,26 +188,34 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   const titledEntries = await resolveTitles([...new Set([newestEntry, requestedEntry])], paths, scope);
   const texts = titledEntries.map((entry) => formatEntry(entry, requestedEntry, io.cwd));
   printResult(options, io, 'entry', fields, texts.join('\n'));
-  if (options.json !== true)
-    await markEntriesRead(await requireReadableProject(io.cwd, io.env), io.env, [newestEntry, requestedEntry]);
+  if (options.json === true) return;
+  const { kind, flag, origin = scope.project, id: newestId, sequence, shared_as } = newestEntry;
+  const number = sequence ?? shared_as?.at(-1);
+  if (flag !== undefined && origin === scope.project) io.stderr(`${formatFlagAnswers(kind, number ?? newestId)}\n`);
+  if (!io.stdoutIsTty || number === undefined) return;
+  const { markVersionRead } = await import('../../core/client/feed/load-feed');
+  await markVersionRead(scope.reader, io.env, number).catch(
+    onHubError(({ message }) => createNoticePrinter(io)(`This entry stays unread. ${message}`)),
+  );
 }
 
 export function addTo(program: Command, context: CommandContext): void {
-  const help = '\nExamples:\n  $ ctx list\n  $ ctx list rule\n  $ ctx list decision --json';
-  addSourceOptions(addCommand(program, 'list', 'List entries from this project and others', help))
+  const help =
+    '\nExamples:\n  $ ctx list\n  $ ctx list rule\n  $ ctx list --project web --since 30d\n  $ ctx list decision --json';
+  addFilterOptions(addSourceOptions(addCommand(program, 'list', 'List entries from this project and others', help)))
     .argument('[type]', ENTRY_KINDS.join(', '))
-    .action((type: string | undefined, options: BrowseOptions) =>
-      runList(type === undefined ? undefined : parseKind(type), options, context),
+    .action((type: string | undefined, options: ListOptions) =>
+      runList(parseKindArgument(type, 'list'), options, context),
     );
   for (const typeCommand of program.commands) {
     const type = typeCommand.name();
     if (!isEntryType(type)) continue;
     const listCommand = addCommand(typeCommand, 'list', `List ${type}s`, `\nExample:\n  $ ctx ${type} list --json`);
-    addSourceOptions(listCommand).action((options: BrowseOptions) => runList(type, options, context));
+    addFilterOptions(addSourceOptions(listCommand)).action((options: ListOptions) => runList(type, options, context));
   }
-  const examples = '\nExamples:\n  $ ctx show 0198a2\n  $ ctx show 12\n  $ ctx show shop/0198a2';
+  const examples = '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/0198a2c4\n  $ ctx show web/no-console';
   addCommand(program, 'show', 'Show an entry', examples)
-    .argument('<id>', 'Entry ID, ID prefix or the number assigned by the hub')
+    .argument('<id>', IDENTIFIER_HELP)
     .option('--json', 'Print the result as JSON')
     .action((id: string, options: JsonFlag) => runShow(id, options, context));
 }

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { getMetadataField, type MetadataFields } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { isActiveEntry, reviewDiff, reviewProject } from '../../core/client/query/review';
+import { isActiveEntry, reviewDiff, reviewProject, addFlagFindings } from '../../core/client/query/review';
 import { matchEntry, type ProjectEntry } from '../../core/client/query/load-entries';
 import { formatDiffReview } from '../../core/review/diff-relevance';
 import type { ReviewFinding } from '../../core/review/findings';
@@ -14,6 +14,7 @@ import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verd
 import { editLocalEntry, type LocalEditResult, getToday } from '../common/edit-local-entry';
 import { parseLimit } from '../common/entry-options';
 import { toEntryJson } from '../common/entry-output';
+import { formatFlagAnswers } from '../common/flag-report';
 import { syncBeforeRead } from '../common/sync-before-read';
 import {
   printResult,
@@ -27,6 +28,7 @@ import {
 import { readAnswersFile } from './answers-file';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, collectEntries, resolveProjectName } from './entry-lookup';
+import { answerWithoutFile } from './review-without-file';
 import { reportShares } from './share-report';
 
 export interface ReviewOptions extends JsonFlag {
@@ -49,7 +51,8 @@ const findEntry = async (
   localEntries: readonly ProjectEntry[],
   id: string,
   context: CommandContext,
-): Promise<ProjectEntry> => matchEntry(localEntries, id) ?? resolveEntry(id, context);
+): Promise<ProjectEntry> =>
+  (/^#?\d+$/.test(id) ? undefined : matchEntry(localEntries, id)) ?? resolveEntry(id, context);
 
 type EntryLocation = Pick<ProjectEntry, 'file' | 'line' | 'sequence'>;
 
@@ -78,7 +81,8 @@ async function collectFindings(base: string | undefined, context: CommandContext
     env: io.env,
     onWarning: createNoticePrinter(io),
   };
-  return base === undefined ? reviewProject(paths, scope, new Date()) : reviewDiff(paths, base, scope);
+  if (base !== undefined) return reviewDiff(paths, base, scope);
+  return addFlagFindings(await reviewProject(paths, scope, new Date()), paths, scope);
 }
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */
@@ -102,12 +106,14 @@ function printFindings(
     io.stdout(formatJsonOutput('review', { entries, left: findings.length - shownFindings.length }));
     return;
   }
-  for (const { entry, why: reasons } of shownFindings) {
+  for (const { entry, why: reasons, about } of shownFindings) {
     const originLabel = entry.origin === undefined ? '' : `${entry.origin}  `;
     io.stdout(
-      `${entry.id}  ${entry.type}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
+      `${entry.id}  ${entry.kind}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
     );
     for (const reason of reasons) if (reason !== '') io.stdout(`    ${sanitizeLine(reason)}\n`);
+    if (entry.flag !== undefined && about === undefined)
+      io.stdout(`    ${formatFlagAnswers(entry.kind, entry.sequence ?? entry.shared_as?.at(-1) ?? entry.id)}\n`);
   }
   if (shownFindings.length === 0) io.stderr('No entries need review.\n');
   else if (findings.length > shownFindings.length)
@@ -160,12 +166,9 @@ async function editMetadata(
 ): Promise<LocalEditResult> {
   const { io, exit } = context;
   const paths = requireCurrentProject(context);
-  const result = await editLocalEntry(
-    { paths, project: await resolveProjectName(paths, context) },
-    entry,
-    { metadata },
-    io,
-  );
+  const target = { paths, project: await resolveProjectName(paths, context) };
+  const result =
+    (await answerWithoutFile(target, entry, metadata, io)) ?? (await editLocalEntry(target, entry, { metadata }, io));
   if (result.outcome?.kind === 'refused') exit.code = reportShares([result.outcome], io);
   return result;
 }
@@ -190,12 +193,16 @@ export async function recordVerdicts(
     ? ['Retired', buildRetiredFields(getToday(), reason, replacement)]
     : ['Confirmed', buildConfirmedFields(getToday())];
   const editResults: LocalEditResult[] = [];
-  for (const entry of await Promise.all(ids.map((id) => findEntry(localEntries, id, context)))) {
-    editResults.push(await editMetadata(entry, metadata, context));
-  }
-  const lines = editResults.map((result) => {
+  const requestedEntries: ProjectEntry[] = [];
+  for (const id of ids) requestedEntries.push(await findEntry(localEntries, id, context));
+  for (const entry of requestedEntries) editResults.push(await editMetadata(entry, metadata, context));
+  const flagNotes = requestedEntries.map(({ flag }, index) =>
+    flag === undefined || (editResults[index]?.outcome?.kind ?? 'shared') !== 'shared' ? '' : ' The flag is cleared.',
+  );
+  const lines = editResults.map((result, index) => {
     const sharingNote = result.outcome === undefined ? '' : SHARING_NOTES[result.outcome.kind];
-    return `${verdict}: ${sanitizeLine(result.title)} (${formatLocation(result, context)}).${sharingNote}\n`;
+    const location = result.line === 0 ? '' : ` (${formatLocation(result, context)})`;
+    return `${verdict}: ${sanitizeLine(result.title)}${location}.${sharingNote}${flagNotes[index] ?? ''}\n`;
   });
   const entries = editResults.map(({ outcome, ...fields }) => ({ ...fields, shared: outcome?.kind }));
   printResult(flags, context.io, 'reviewed', { entries }, lines.join(''));

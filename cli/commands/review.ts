@@ -5,13 +5,13 @@ import type { CommandContext } from './command-context';
 import type { ReviewOptions } from './review-entries';
 
 const HELP = `
-Lists this project's entries that need review, most urgent first. An entry is
+Lists this project's flagged rules and the entries that need review. An entry is
 listed if it was flagged or replaced, mentions deleted code, or is a task that
 has been open for six months. Checks that need Git history are skipped if the
 history isn't available.
 
 Confirm or retire each entry, or edit its Markdown file. Confirming or retiring
-a shared entry also shares the new version.
+a shared entry also shares the new version, and clears its flag.
 
 --diff lists entries that mention code removed by a change. It also lists
 closely related decisions and conventions from other projects.
@@ -41,8 +41,8 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
   // The parent command also has a `--json` option, so Commander stores the value on the parent.
   const getJsonFlag = (command: Command): JsonFlag => command.optsWithGlobals<JsonFlag>();
   const confirmHelp = '\nExample:\n  $ ctx review confirm 0198a2';
-  addCommand(reviewCommand, 'confirm', 'Confirm that entries still apply', confirmHelp)
-    .argument('<id...>', 'Entry IDs or ID prefixes')
+  addCommand(reviewCommand, 'confirm', 'Confirm that entries or rules still apply', confirmHelp)
+    .argument('<id...>', 'Entry numbers, IDs, ID prefixes or rule names')
     .option('--json', 'Print the result as JSON')
     .action(async (ids: readonly string[], _options: object, command: Command) => {
       const { recordVerdicts } = await import('./review-entries');
@@ -50,7 +50,7 @@ export function addReviewCommand(program: Command, context: CommandContext): voi
     });
   const retireHelp = '\nExample:\n  $ ctx review retire 0198a2 "The API has a new version" --by 0199c1';
   addCommand(reviewCommand, 'retire', 'Mark an entry as obsolete', retireHelp)
-    .argument('<id>', 'Entry ID or ID prefix')
+    .argument('<id>', 'Entry number, ID or ID prefix')
     .argument('[reason]', 'One-line reason')
     .option('--by <id>', 'The entry that replaces the retired one')
     .option('--json', 'Print the result as JSON')

@@ -1,67 +1,61 @@
 /** `ctx search`: searches local and received entries. The query never leaves this machine. */
 import type { Command } from 'commander';
-import { normalizeProjectName } from '../../core/client/project/project-name';
 import { requireReadableProject } from '../../core/client/query/reader-project';
 import { searchEntries } from '../../core/client/query/entry-search';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { loadRuleEntries, withUnlistedRules } from '../../core/client/query/rule-entries';
 import { formatLocalDay } from '../../core/markdown/draft';
-import { ENTRY_TYPES, getTitle, isCalendarDay } from '../../core/entry/entry';
+import { ENTRY_TYPES, getTitle } from '../../core/entry/entry';
 import { ENTRY_KINDS, toEntryType } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { parseAllWordsQuery, parseQuery } from '../../core/search/search';
-import { addSourceOptions, type BrowseOptions, parseKind, parseLimit, toKindFilter } from '../common/entry-options';
-import { formatEntryLines, toEntryJson } from '../common/entry-output';
+import {
+  addFilterOptions,
+  addSourceOptions,
+  type BrowseOptions,
+  type FilterOptions,
+  parseFilter,
+  parseKind,
+  toKindFilter,
+} from '../common/entry-options';
+import { formatEntryRows, toEntryJson, withInferredDate } from '../common/entry-output';
+import { formatRow, getTerminalStyle, type TerminalStyle } from '../common/terminal-style';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
 import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { resolveProjectName } from './entry-lookup';
 
-interface SearchOptions extends BrowseOptions {
+interface SearchOptions extends BrowseOptions, FilterOptions {
   readonly type?: string;
-  readonly project?: string;
-  readonly since?: string;
   readonly allWords?: boolean;
-  readonly limit?: string;
 }
 
 /** The default number of results. Refining the query works better than reading a longer list. */
 const DEFAULT_LIMIT = 20;
 
-/** Parses `--since` into `YYYY-MM-DD`. @throws HubError `usage` */
-function parseSince(text: string): string {
-  const days = /^(\d{1,5})d$/.exec(text)?.[1];
-  if (days !== undefined) {
-    const day = new Date();
-    day.setDate(day.getDate() - Number(days));
-    return formatLocalDay(day);
-  }
-  if (/^\d{4}-\d{2}-\d{2}$/.test(text) && isCalendarDay(text)) return text;
-  const expectedFormat = 'a date such as 2026-01-31, or 30d for the last 30 days';
-  throw new HubError('usage', `--since must be ${expectedFormat}, not "${sanitizeLine(text)}".`);
-}
-
 /**
  * Formats the matching line. Omits a line that just repeats the title, as a decision's `**Decision**` field does by
  * default.
  */
-function formatMatch(line: string, content: string): string {
-  return line === '' || line === `**Decision**: ${getTitle(content)}` ? '' : `    ${toSingleLine(line)}\n`;
+function formatMatch(line: string, content: string, style: TerminalStyle): string {
+  return line === '' || line === `**Decision**: ${getTitle(content)}`
+    ? ''
+    : formatRow([[`    ${toSingleLine(line)}`, 'dim']], style);
 }
 
 async function runSearch(text: string, options: SearchOptions, context: CommandContext): Promise<void> {
   const { io } = context;
-  const { type, since, limit: limitText } = options;
-  const projectFilter = options.project && normalizeProjectName(options.project);
   if (text.trim() === '') throw new HubError('usage', 'Search for at least one word.');
-  const limit =
-    limitText === undefined ? (options.allWords === true ? Infinity : DEFAULT_LIMIT) : parseLimit(limitText);
-  const kind = type === undefined ? undefined : parseKind(type);
+  const kind = options.type === undefined ? undefined : parseKind(options.type);
+  if (text.trim() === '*') return (await import('./list-and-show')).runList(kind, options, context);
+  const defaultLimit = options.allWords === true ? Infinity : DEFAULT_LIMIT;
+  const { project: projectFilter, since, limit = defaultLimit } = parseFilter(kind, options);
   const types = kind === undefined ? ENTRY_TYPES : [toEntryType(kind)];
   const paths = await requireReadableProject(io.cwd, io.env);
   const project = await resolveProjectName(paths, context);
-  const includesReceived = options.local !== true && projectFilter !== project;
+  const includesReceived = options.local !== true;
+  const includesLocal = options.hub !== true && (projectFilter === undefined || projectFilter === project);
   // Reading the rule files would slow down every search, so only a search for rules includes unshared ones.
   const rules = kind === 'rule' && options.hub !== true ? await loadRuleEntries(paths.root, project) : undefined;
   const scope = {
@@ -71,27 +65,33 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     needsLineNumbers: options.json === true,
     includesReceived,
     reader: includesReceived ? await syncBeforeRead(paths, io) : paths,
-    includesLocal: options.hub !== true && (projectFilter === undefined || projectFilter === project),
+    includesLocal,
+    includesUnfiled: includesLocal && includesReceived,
     env: io.env,
     onWarning: createNoticePrinter(io),
-    adjustCandidates:
-      rules && ((entries: readonly ProjectEntry[]) => withUnlistedRules(entries, rules, !includesReceived)),
+    adjustCandidates(entries: readonly ProjectEntry[]) {
+      const candidates = rules
+        ? withUnlistedRules(entries, rules, !includesReceived || projectFilter === project)
+        : entries;
+      return since === undefined ? candidates : candidates.map(withInferredDate);
+    },
   };
   const allHits = await searchEntries(
     paths,
     (options.allWords === true ? parseAllWordsQuery : parseQuery)(text),
     scope,
     {
-      project: projectFilter === project ? undefined : projectFilter,
+      project: projectFilter,
       kind: toKindFilter(kind, options),
-      since: since === undefined ? undefined : parseSince(since),
+      since: since && formatLocalDay(since),
       superseded: options.all,
       // Fetch one extra result to find out whether there are more.
       limit: limit + 1,
     },
   );
   const hits = allHits.slice(0, limit);
-  if (includesReceived && (hits.length === 0 || !scope.includesLocal)) await warnIfNeverConnected(paths, io);
+  if (includesReceived && projectFilter !== project && (hits.length === 0 || !scope.includesLocal))
+    await warnIfNeverConnected(paths, io);
   if (options.json === true) {
     const entries = hits.map(({ entry, score, line }) => {
       return { ...toEntryJson(entry), score: Number(score.toFixed(3)), match: line };
@@ -100,8 +100,11 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
     return;
   }
   const hitEntries = hits.map(({ entry }) => entry);
-  const lines = formatEntryLines(hitEntries, types.length > 1);
-  io.stdout(hits.map(({ entry, line }, index) => `${lines[index] ?? ''}${formatMatch(line, entry.content)}`).join(''));
+  const lines = await formatEntryRows(hitEntries, { paths, scope }, io);
+  const style = getTerminalStyle(io);
+  io.stdout(
+    hits.map(({ entry, line }, index) => `${lines[index] ?? ''}${formatMatch(line, entry.content, style)}`).join(''),
+  );
   const projectSuffix = projectFilter === undefined ? '' : ` in the project "${sanitizeLine(projectFilter)}"`;
   if (hits.length === 0) io.stderr(`Nothing found${projectSuffix}. Try synonyms or technology names.\n`);
   else if (allHits.length > limit)
@@ -120,12 +123,10 @@ Examples:
   $ ctx search 'retry "rate limit" backoff' --type learning --since 90d`;
 
 export function addTo(program: Command, context: CommandContext): void {
-  addSourceOptions(addCommand(program, 'search', 'Search entries from all projects', HELP))
+  const command = addSourceOptions(addCommand(program, 'search', 'Search entries from all projects', HELP));
+  addFilterOptions(command, 'Maximum number of results (default: 20; unlimited with --all-words)')
     .argument('<words...>', 'Words or a question to search for')
     .option('--type <type>', `Only this type: ${ENTRY_KINDS.join(', ')}`)
-    .option('--project <name>', 'Only entries from the named project')
-    .option('--since <date>', 'Only entries since this date, such as 2026-01-31, or 30d for the last 30 days')
     .option('--all-words', 'Only entries that contain every search word, even as part of a longer word')
-    .option('--limit <count>', 'Maximum number of results (default: 20; unlimited with --all-words)')
     .action((words: string[], options: SearchOptions) => runSearch(words.join(' '), options, context));
 }

@@ -1,9 +1,13 @@
 /** Command-line options and arguments that select entries. */
 import { Option, type Command } from 'commander';
-import { ENTRY_TYPES, type EntryType, isEntryType } from '../../core/entry/entry';
+import { ENTRY_TYPES, type EntryType, isEntryType, isProjectName } from '../../core/entry/entry';
 import type { EntryKind } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
+import { normalizeProjectName } from '../../core/client/project/project-name';
 import { type JsonFlag, sanitizeLine } from './output';
+import { parseSinceTime } from './parse-since';
+
+export const IDENTIFIER_HELP = 'Entry number (12 for #12), ID, ID prefix or rule name';
 
 export interface BrowseOptions extends JsonFlag {
   readonly local?: boolean;
@@ -34,6 +38,45 @@ export function parseLimit(limit: string): number {
   if (/^[1-9]\d{0,8}$/.test(limit)) return Number(limit);
   throw new HubError('usage', `--limit must be a whole number above 0, not "${sanitizeLine(limit)}".`);
 }
+
+/** Like {@link parseKind}, for a command whose argument is easily mistaken for a project. */
+export function parseKindArgument(argument: string | undefined, command: string): EntryKind | undefined {
+  try {
+    return argument === undefined ? undefined : parseKind(argument);
+  } catch (error) {
+    if (!(error instanceof HubError) || !isProjectName(argument ?? '')) throw error;
+    const advice = `For one project's entries, run "ctx ${command} --project ${argument ?? ''}".`;
+    throw new HubError('usage', error.message, { advice });
+  }
+}
+
+export interface FilterOptions {
+  readonly project?: string;
+  readonly since?: string;
+  readonly limit?: string;
+}
+
+export interface EntryFilter {
+  readonly kind: EntryKind | undefined;
+  readonly project: string | undefined;
+  readonly since: Date | undefined;
+  readonly limit: number | undefined;
+}
+
+/** Adds the filters that `feed`, `list` and `search` share. */
+export const addFilterOptions = (command: Command, limitHelp = 'Maximum number of entries, newest first'): Command =>
+  command
+    .option('--project <name>', 'Only entries from the named project')
+    .option('--since <date>', 'Only entries since this date or period, such as 2026-01-31, monday or 30d')
+    .option('--limit <count>', limitHelp);
+
+/** @throws HubError `usage` */
+export const parseFilter = (kind: EntryKind | undefined, { project, since, limit }: FilterOptions): EntryFilter => ({
+  kind,
+  project: project === undefined || project === '' ? undefined : normalizeProjectName(project),
+  since: since === undefined ? undefined : parseSinceTime(since, new Date()),
+  limit: limit === undefined ? undefined : parseLimit(limit),
+});
 
 export const addSourceOptions = (command: Command): Command =>
   command

@@ -1,8 +1,15 @@
 /** Formats lists of entries for the terminal and for `--json`. */
-import type { ProjectEntry } from '../../core/client/query/load-entries';
+import type { ProgramIo } from '../../core/base/program-io';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import type { EntryScope, ProjectEntry } from '../../core/client/query/load-entries';
+import { listShortIds } from '../../core/client/query/short-ids';
+import { getIdTime } from '../../core/entry/entry-time';
+import { formatLocalDay } from '../../core/markdown/draft';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { getStaleNote, type EntryStatus, getEntryStatus } from '../../core/entry/status';
+import type { EntryFilter } from './entry-options';
+import { formatRow, getTerminalStyle, PIPED_STYLE, type RowPart } from './terminal-style';
 
 /** Converts an entry to its `--json` form. */
 export const toEntryJson = <E extends ProjectEntry>(entry: E): E & { readonly standing: EntryStatus } => ({
@@ -18,25 +25,59 @@ const MAX_ID_WIDTH = 36;
 /**
  * Formats entries for a terminal. The type, date and project come before the title, so that a title can't spoof them.
  * Each warning gets an indented line below the entry.
+ * @param ids the identifier to show for each entry
  */
-export function formatEntryLines(entries: readonly ProjectEntry[], showsType: boolean): string[] {
-  const longestIdLength = entries.reduce((length, { id, name = id }) => Math.max(length, name.length), 0);
-  const idWidth = Math.min(longestIdLength, MAX_ID_WIDTH);
+export function formatEntryLines(
+  entries: readonly ProjectEntry[],
+  showsType: boolean,
+  style = PIPED_STYLE,
+  ids = entries.map(({ id, name = id }) => name),
+): string[] {
+  const idWidth = Math.min(
+    ids.reduce((width, { length }) => Math.max(width, length), 0),
+    MAX_ID_WIDTH,
+  );
   const originWidth = entries.reduce((width, { origin = '' }) => Math.max(width, origin.length), 0);
-  return entries.map((entry) => {
-    const { id, name = id, kind, date = '', title, state, origin = '', content } = entry;
+  return entries.map((entry, index) => {
+    const { kind, date = '', title, state, origin = '', content } = entry;
     const status = getEntryStatus(entry);
     const staleLabel = getStaleNote(content) === undefined ? undefined : 'not confirmed';
     const warnings = getWarnings(entry);
     const optionalLabels = [status === 'holds' ? undefined : status, staleLabel, ...warnings.map(({ label }) => label)];
     const labels = optionalLabels.filter((label) => label !== undefined);
-    const columns = [
-      name.padEnd(idWidth),
-      ...(showsType ? [kind.padEnd(10)] : []),
-      date.slice(0, 10).padEnd(10),
-      ...(originWidth === 0 ? [] : [origin.padEnd(originWidth)]),
-      `${labels.map((label) => `[${label}] `).join('')}${state === undefined ? '' : TASK_CHECKBOXES[state]}${toSingleLine(title)}`,
+    const columns: RowPart[] = [
+      [`${(ids[index] ?? '').padEnd(idWidth)}  `, 'yellow'],
+      [showsType ? `${kind.padEnd(10)}  ` : '', 'dim'],
+      [`${date.slice(0, 10).padEnd(10)}  `, 'dim'],
+      [originWidth === 0 ? '' : `${origin.padEnd(originWidth)}  `, 'cyan'],
+      [labels.map((label) => `[${label}] `).join(''), 'yellow'],
+      [`${state === undefined ? '' : TASK_CHECKBOXES[state]}${toSingleLine(title)}`],
     ];
-    return `${[columns.join('  '), ...warnings.map((warning) => `    ${formatWarning(warning)}`)].join('\n')}\n`;
+    const warningRows = warnings.map((warning): RowPart[] => [[`    ${formatWarning(warning)}`, 'dim']]);
+    return [columns, ...warningRows].map((parts) => formatRow(parts, style)).join('');
   });
+}
+
+/** Formats entries for standard output: in a terminal, with the shortest identifiers and in its width. */
+export async function formatEntryRows(
+  entries: readonly ProjectEntry[],
+  { paths, scope }: { readonly paths: ProjectPaths; readonly scope: EntryScope },
+  io: ProgramIo,
+): Promise<string[]> {
+  const ids = io.stdoutIsTty ? await listShortIds(entries, paths, scope) : undefined;
+  return formatEntryLines(entries, scope.types.length > 1, getTerminalStyle(io), ids);
+}
+
+/** Explains a result that the filters have left empty. */
+export function describeEmptyFilter({ kind, project, since }: EntryFilter): string {
+  const projectText = project === undefined ? '' : ` from the project "${project}"`;
+  const sinceText = since === undefined ? '' : ` since ${formatLocalDay(since)}`;
+  const advice = project === undefined ? '' : ' Run "ctx projects" to see the project names.';
+  return `There are no ${kind === undefined ? 'entries' : `${kind}s`}${projectText}${sinceText}.${advice}`;
+}
+
+/** Gives an undated local entry, such as a convention, the day on which its ID was created, for `--since`. */
+export function withInferredDate(entry: ProjectEntry): ProjectEntry {
+  const timeMs = entry.date === undefined ? getIdTime(entry.id) : undefined;
+  return timeMs === undefined ? entry : { ...entry, date: formatLocalDay(new Date(timeMs)) };
 }

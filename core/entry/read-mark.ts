@@ -59,7 +59,7 @@ export const isWrittenBy = ({ client }: Pick<ArrivedEntry, 'client'>, reader: Pi
   client !== undefined && toUserAndMachine(client) === toUserAndMachine(reader.client);
 
 /** An entry that is already this old when it is first shared comes from an import or a backlog, so it counts as read. */
-const BACKLOG_AGE_MS = 30 * DAY_MS;
+export const BACKLOG_AGE_MS = 30 * DAY_MS;
 
 export const isBacklog = ({ supersedes, writtenAt, receivedAt }: ArrivedEntry): boolean =>
   supersedes === undefined && Date.parse(receivedAt) - Date.parse(writtenAt) > BACKLOG_AGE_MS;

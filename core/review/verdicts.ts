@@ -2,6 +2,9 @@
 import type { MetadataFields } from '../markdown/metadata-fields';
 import { type EntryReference, formatReference } from './references';
 
+/** The status of the version that tells readers that an entry was deleted. */
+export const REMOVED_STATUS = 'Retired, because its project has removed it';
+
 /** Builds the fields that confirm an entry still applies. @param today `YYYY-MM-DD` */
 export const buildConfirmedFields = (today: string): MetadataFields => ({ confirmed: today, 'not confirmed': '' });
 

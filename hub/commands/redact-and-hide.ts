@@ -1,6 +1,6 @@
 /** `ctx hub redact`, `hide` and `unhide`: moderation commands for operators. */
 import type { Command } from 'commander';
-import { entryKey, isTimestamp } from '../../core/entry/entry';
+import { entryKey, isEntryId, isTimestamp } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { normalizeProjectName } from '../../core/client/project/project-name';
@@ -9,7 +9,7 @@ import { REMAINING_COPIES_NOTICE } from '../../core/client/retract/flag-and-retr
 import { DAY_MS, pluralize } from '../../core/base/units';
 import type { MarkRequest } from '../../core/protocol/requests';
 import type { MarkReport } from '../../core/protocol/responses';
-import { markEntries, OPERATOR } from '../engine/mark-entries';
+import { ANY_PROJECT, markEntries, OPERATOR } from '../engine/mark-entries';
 import { requestHub, type HubFlags, addRemoteFlags } from './hub-request';
 import { addHubCommand, type HubCommandContext, CommandRun } from './command-helpers';
 
@@ -41,6 +41,7 @@ function parseSelection(entryRef: string | undefined, { project, person, since }
   if ((project ?? person ?? since) === undefined) {
     if (ENTRY_NUMBER.test(entryRef)) return { id: entryRef.replace(/^#?/, '#') };
     if (origin !== '' && id !== '' && extraParts.length === 0) return { origin, id };
+    if (isEntryId(entryRef)) return { id: ANY_PROJECT + entryRef };
   }
   throw new HubError(
     'usage',
@@ -68,7 +69,7 @@ const createMarkAction =
           );
     const notices = mark === 'redacted' ? describeQuotingEntries(copies ?? []) + REMAINING_COPIES_NOTICE : '';
     // A mistyped number still selects an entry, so show which one it was.
-    const [firstEntry] = ENTRY_NUMBER.test(entryRef ?? '') ? entries : [];
+    const [firstEntry] = entryRef?.includes('/') === false ? entries : [];
     const entryLabel = firstEntry === undefined ? '' : ` (${escapeLine(entryKey(firstEntry))})`;
     run.printResult(
       'hub_marked',

@@ -7,6 +7,9 @@ import { MAX_MARK_IDS } from '../../core/base/limits';
 import { isRedactedLine } from '../../core/protocol/log-line';
 import { getPersonName } from '../../core/protocol/roles';
 import type { MarkRequest } from '../../core/protocol/requests';
+import { RULE_ID_PREFIX, toRuleEntryId } from '../../core/entry/rule-id';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import { isRuleName } from '../../core/rules/model';
 import { getQuoteKeys } from '../../core/review/references';
 import type { MarkedEntry, MarkReport } from '../../core/protocol/responses';
 import { createUnknownEntryError } from '../state/hub-state';
@@ -114,6 +117,9 @@ async function findCopiesOnHub({ engine, summary, author }: MarkContext, origina
   return copies.sort((a, b) => a.sequence - b.sequence);
 }
 
+/** Precedes an ID without a project. A hub before 0.4.0 finds no such ID, instead of taking the first project's. */
+export const ANY_PROJECT = '*/';
+
 /** Matches an entry's number. No ID can start with `#`. */
 const ENTRY_NUMBER = /^#([1-9]\d{0,14})$/;
 
@@ -126,28 +132,37 @@ async function findEntryBySequence({ engine, author }: MarkContext, origin: stri
   return undefined;
 }
 
-/** Finds an entry by ID, ID prefix or number. @throws HubError `invalid` if the prefix is ambiguous */
-async function findEntryById(context: MarkContext, origin: string | undefined, id: string) {
+/** Finds an entry by ID, ID prefix, number or rule name. @throws HubError `invalid` if the prefix is ambiguous */
+async function findEntryById(context: MarkContext, origin: string | undefined, reference: string) {
   const { engine, summary, author } = context;
+  const id =
+    origin === undefined && reference.startsWith(ANY_PROJECT) ? reference.slice(ANY_PROJECT.length) : reference;
   const exactMatch = origin === undefined ? undefined : await engine.find({ origin, id });
   if (exactMatch !== undefined || author.ownership !== undefined) return exactMatch;
   const [, digits] = ENTRY_NUMBER.exec(id) ?? [];
   if (digits !== undefined) return findEntryBySequence(context, origin, Number(digits));
+  const ruleName = id.toLowerCase().replace(RULE_ID_PREFIX, '');
+  const ruleId = isRuleName(ruleName) ? toRuleEntryId(ruleName, sha256Hex) : id;
+  const rule = origin === undefined ? undefined : await engine.find({ origin, id: ruleId });
+  if (rule !== undefined) return rule;
   const idPrefix = id.toLowerCase();
   const matchesId = (entry: SelectedEntry): boolean =>
-    entry.id === id || (id.length >= MIN_ID_PREFIX_LENGTH && entry.id.toLowerCase().startsWith(idPrefix));
+    [id, ruleId].includes(entry.id) ||
+    (id.length >= MIN_ID_PREFIX_LENGTH && entry.id.toLowerCase().startsWith(idPrefix));
   const matchingEntries = (await scanEntries(engine, { origin }, matchesId)).filter((entry) =>
     isVisible(author, entry),
   );
   const firstMatch = matchingEntries.find((entry) => entry.id === id) ?? matchingEntries[0];
-  if (firstMatch === undefined || firstMatch.id === id) return firstMatch;
+  if (firstMatch === undefined || (firstMatch.id === id && origin !== undefined)) return firstMatch;
   const versions = await summary.findVersions(entryKey(firstMatch));
-  const otherMatches = matchingEntries.filter((entry) => !versions.has(entryKey(entry)));
+  const otherMatches = matchingEntries.filter(
+    (entry) => !versions.has(entryKey(entry)) && (firstMatch.id !== id || entry.id === id),
+  );
   if (otherMatches.length === 0) return firstMatch;
   const entryLabels = [firstMatch, ...otherMatches]
     .slice(0, 5)
     .map((entry) => `${entryKey(entry)} (${entry.type}, ${entry.client})`);
-  const message = `Several entries match ${origin ?? ''}/${id}, so nothing was marked. Use a longer ID: ${entryLabels.join(', ')}`;
+  const message = `Several entries match ${origin === undefined ? '' : `${origin}/`}${id}, so nothing was marked. Use a longer ID: ${entryLabels.join(', ')}`;
   throw new HubError('invalid', message);
 }
 
@@ -260,7 +275,7 @@ export async function markEntries(
 
 function createNoEntriesError({ origin, id, person }: Selection): HubError {
   if (id !== undefined && origin === undefined)
-    return new HubError('invalid', `Entry ${id} was not found on this hub.`);
+    return new HubError('invalid', `Entry ${id.replace(ANY_PROJECT, '')} was not found on this hub.`);
   if (id !== undefined) return createUnknownEntryError(origin ?? '', id);
   const criteria = [origin && `from project ${origin}`, person && `by ${person}`].filter(Boolean).join(' ');
   return new HubError('invalid', `This hub has no entries ${criteria}.`);

@@ -44,7 +44,7 @@ export interface ClientIdentity extends Owner {
 
 export interface MachineIdentity extends Owner {
   readonly kind: 'machine';
-  readonly credential: 'machine' | 'agent';
+  readonly credential: 'machine' | 'agent' | 'page';
   readonly person: string;
   /** The client name for this machine's projects, such as `ada@laptop`. */
   readonly client: string;
@@ -77,7 +77,7 @@ interface InvitationIdentity extends Owner {
 }
 
 export type SessionIdentity = ClientIdentity | MachineIdentity | InvitationIdentity | AdminIdentity;
-export type WebIdentity = ClientIdentity | AdminIdentity;
+export type WebIdentity = ClientIdentity | MachineIdentity | AdminIdentity;
 export type Identity = SessionIdentity | ControlIdentity;
 
 export const LOCAL_OPERATOR: ControlIdentity = {

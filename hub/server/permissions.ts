@@ -20,7 +20,7 @@ const ACCESS_RULES: Readonly<Record<Action, AccessRule>> = {
   status: {
     permissions: { client: 'reader', machine: 'reader', agent: 'reader', admin: 'reader', repository: 'reader' },
   },
-  page_code: { permissions: { client: 'reader' }, cost: 50 },
+  page_code: { permissions: { client: 'reader', machine: 'reader' }, cost: 50 },
   register: { permissions: { machine: 'reader', admin: 'reader' }, cost: 100 },
   page_entries: { permissions: { page: 'reader' } },
   page_hub: { permissions: { page: 'operator' } },

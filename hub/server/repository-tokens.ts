@@ -28,7 +28,7 @@ export function reliesOnAdminToken(identity: Identity, clients: ClientDirectory)
  */
 export function checkRepositoryTokenIssuer(caller: Identity, project: string, readLimits: ReadLimits): void {
   if (caller.kind === 'control') return;
-  if (caller.kind !== 'machine') {
+  if (caller.credential !== 'machine') {
     throw new HubError('forbidden', `Only an operator's machine can create a repository token. ${OPERATOR_ADVICE}`);
   }
   if (isWithin({ origins: [project] }, readLimits)) return;

@@ -244,7 +244,7 @@ export class Session {
         this.respond({
           kind: 'page_code',
           request: request.request,
-          code: context.signIn.createCode(this.requireClient()),
+          code: context.signIn.createCode(this.identity.kind === 'machine' ? this.identity : this.requireClient()),
         });
         break;
       case 'register':

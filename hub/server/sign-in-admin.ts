@@ -20,7 +20,11 @@ async function requireUnlimitedOperator({ engine, auth }: HubContext, caller: Id
   // Another node may just have changed the caller's role or limits, or the target.
   await engine.catchUp();
   if (caller.kind === 'control') return;
-  if (caller.kind === 'machine' && auth.findOwner(caller)?.role === 'operator' && auth.access(caller) === undefined)
+  if (
+    caller.credential === 'machine' &&
+    auth.findOwner(caller)?.role === 'operator' &&
+    auth.access(caller) === undefined
+  )
     return;
   throw new HubError(
     'forbidden',

@@ -153,7 +153,7 @@ export class WebUiRoutes {
     if (identity === 503) return 503;
     // Require the cookie, because a token such as the admin token may have fewer permissions than a browser session.
     if (identity?.credential !== 'page') return 401;
-    if (identity.kind === 'client' && engine.getTokenTrustError() !== undefined) return 503;
+    if (identity.kind !== 'admin' && engine.getTokenTrustError() !== undefined) return 503;
     const renewedCookie = signIn.renewCookie(request.headers);
     if (renewedCookie !== undefined) response.setHeader('set-cookie', renewedCookie);
     if (path === WEB_SIGN_IN_PATH) return this.toSignedIn(identity);
@@ -225,6 +225,7 @@ export class WebUiRoutes {
   }
 
   private toSignedIn(identity: SessionIdentity): SignedIn {
+    if (identity.kind === 'machine') return { name: identity.client, operator: identity.role === 'operator' };
     return identity.kind === 'client'
       ? { name: identity.client, project: identity.project, operator: identity.role === 'operator' }
       : { name: 'operator', operator: true };

@@ -1,6 +1,6 @@
 /**
  * Web UI sign-in. The browser exchanges a one-time code for a cookie. The hub stores neither the code nor the cookie on
- * disk. The cookie identifies a registered client and is signed with an HMAC. The cookie grants the client's current
+ * disk. The cookie identifies a client or joined machine and is signed with an HMAC. The cookie grants the client's current
  * read access, and becomes invalid on every node when the client is revoked or re-registers.
  *
  * A browser that can't keep the cookie gets the same value as a tab session. The web UI stores the value in the tab and
@@ -30,7 +30,7 @@ function normalizeCode(text: string): string {
   return text.slice(0, 64).toUpperCase().replaceAll(/[\s-]/g, '').replaceAll('O', '0').replaceAll(/[IL]/g, '1');
 }
 
-const COOKIE_PATTERN = /^((client|admin)\.([0-9a-f]{16})\.([0-9a-z]{1,11})\.([0-9a-z]{1,11}))\.([\w-]{43})$/;
+const COOKIE_PATTERN = /^((client|machine|admin)\.([0-9a-f]{16})\.([0-9a-z]{1,11})\.([0-9a-z]{1,11}))\.([\w-]{43})$/;
 
 /** Returns the tab session that a request carries, if any. */
 export function readTabSession(headers: IncomingHttpHeaders): string | undefined {
@@ -128,9 +128,9 @@ export class WebUiSignIn {
 
   private findOwner(owner: Owner): WebIdentity | undefined {
     const identity = this.auth.findOwner(owner);
-    // A job never uses the web UI.
-    if (identity === undefined || isJob(identity)) return undefined;
-    return identity.kind === 'client' || identity.kind === 'admin' ? identity : undefined;
+    // A job or an agent never uses the web UI.
+    if (identity === undefined || isJob(identity) || identity.credential === 'agent') return undefined;
+    return identity.kind === 'control' || identity.kind === 'invitation' ? undefined : identity;
   }
 
   /** Builds the value of a cookie or tab session. */

@@ -219,7 +219,7 @@ const DOING: Readonly<Record<'project' | 'machine', Deeds>> = {
     ...FOR_OPERATORS,
   },
   machine: {
-    ...{ publish: 'nobody', mark: 'operator', listen: 'reader', sync: 'reader', status: 'reader', page_code: 'nobody' },
+    ...{ publish: 'nobody', mark: 'operator', listen: 'reader', sync: 'reader', status: 'reader', page_code: 'reader' },
     ...{ join: 'nobody', register: 'reader', address: 'reader', link: 'operator', person_identity: 'operator' },
     ...FOR_OPERATORS,
   },

@@ -1,5 +1,6 @@
 /** Signs in to a hub as a project client, and sends the same requests as the web UI. */
 import { openSession } from '../../core/client/transport/hub-session';
+import type { Trust } from '../../core/protocol/token';
 
 export interface PageVisitor {
   /** The headers that the web UI sends with every request. */
@@ -11,10 +12,10 @@ export interface PageVisitor {
 /**
  * Signs in to the web UI.
  * @param address a local hub's address
- * @param token a client token, including the trust information
+ * @param token a client or machine token, which includes the trust information unless `trust` is given
  */
-export async function visitPage(address: string, token: string): Promise<PageVisitor> {
-  const session = await openSession({ address, token });
+export async function visitPage(address: string, token: string, trust?: Trust): Promise<PageVisitor> {
+  const session = await openSession({ address, token, ...(trust === undefined ? {} : { trust }) });
   const code = await session.requestSignInCode();
   await session.close();
   const home = `http://${address}`;

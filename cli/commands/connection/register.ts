@@ -211,7 +211,7 @@ function printRegistration(
   const fields = { address, project, client, client_id: clientId, hub: hubId, others: otherPublishers, ...extraFields };
   printResult(flags, io, 'registered', fields, `Registered project ${project} as client ${client} at ${address}\n`);
   if (flags.json === true) return;
-  io.stderr('Share entries with "ctx add … --share". See entries from other projects with "ctx list --hub".\n');
+  io.stderr('Share entries with "ctx add … --share". See what is new with "ctx feed".\n');
 }
 
 const HELP = `

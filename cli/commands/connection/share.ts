@@ -308,7 +308,7 @@ Examples:
   $ ctx share
   $ ctx share --changed
   $ ctx share --id 0199f3a2
-  $ ctx share learning "Retries need jitter"`;
+  $ ctx add learning "Retries need jitter" -m "Clients retry in step" --share`;
 
 /** @param name `publish` is the command's original name, which still works */
 export function addShareCommand(parent: Command, name: 'share' | 'publish', context: CommandContext): void {

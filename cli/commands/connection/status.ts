@@ -11,14 +11,12 @@ import { openProjectSession } from '../../../core/client/transport/address-failo
 import { Outbox } from '../../../core/client/outbox/outbox';
 import { findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
 import { addRuleChanges, usesRules } from '../../../core/client/changes/project-changes';
-import { readCursor, readProjectCache } from '../../../core/client/cache/project-cache';
-import { findUnreadEntries } from '../../../core/client/query/unread-entries';
-import { ENTRY_TYPES, getTitle } from '../../../core/entry/entry';
+import { readCursor } from '../../../core/client/cache/project-cache';
+import { requireReadableProject } from '../../../core/client/query/reader-project';
+import { getTitle } from '../../../core/entry/entry';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { Cursor } from '../../../core/protocol/log-line';
-import { selectEntriesSince } from '../../../core/machine/cache-db/queries';
-import { getEntryStatus } from '../../../core/entry/status';
 import { probeHub, type HubProbe } from '../../doctor/hub-checks';
 import {
   addCommand,
@@ -31,8 +29,9 @@ import {
 import { trySync } from '../../common/hub-operations';
 import type { StaleSource } from '../../../core/import/stale-source';
 import { findStaleSources, omitStaleImports } from '../../import/stale-imports';
-import { requireCurrentProject, type CommandContext } from '../command-context';
+import type { CommandContext } from '../command-context';
 import { changesToJson, formatChangeLines, formatHeading, formatSection, formatStaleImports } from './change-report';
+import { collectNews, formatNews, newsToJson } from './status-news';
 import { formatSubscription } from './subscription';
 
 const SYNC_TIMEOUT_MS = 1_000;
@@ -43,7 +42,7 @@ const SYNC_TIMEOUT_MS = 1_000;
  */
 async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImports: readonly StaleSource[]) {
   const { env, signal } = io;
-  const paths = requireCurrentProject({ io });
+  const paths = await requireReadableProject(io.cwd, env);
   const connection = await requireConnection(paths, env);
   const folder = ensureHubFolder(paths, env);
   const outbox = new Outbox(folder);
@@ -78,6 +77,7 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
     rejections: await outbox.listRejected(),
     changes: await findChanges(),
     staleImports,
+    news: await collectNews(paths, !(hub instanceof HubError), io),
     /** The number of outbox lines that weren't signed with this user's key. */
     unverifiedCount: (await outbox.listUnverifiedLines()).length,
   };
@@ -106,6 +106,7 @@ function statusToJson({
   unverifiedCount,
   rejections,
   hub,
+  news,
 }: ProjectStatus): object {
   const { project, client, hub_addr, hub_id, types = 'all', origins = 'all', days = 'all', peers = [] } = connection;
   const isOffline = hub instanceof HubError;
@@ -128,6 +129,7 @@ function statusToJson({
       reason: error.message,
       at: rejectedAt,
     })),
+    ...newsToJson(news),
     known_hub: hub_id,
     hub: hubToJson(hub),
     ...(isOffline ? {} : { lag: getLag(hub, cursor) }),
@@ -161,7 +163,7 @@ function formatDetails(status: ProjectStatus): string[] {
   const unverifiedNote =
     unverifiedCount === 0 ? '' : `, plus ${pluralize(unverifiedCount, 'unverified line')} that ctx won't send`;
   return [
-    `Project:  ${connection.project} as ${connection.client}`,
+    `Project:  ${connection.project || 'none'} as ${connection.client}`,
     `Address:  ${[connection.hub_addr, ...(connection.peers ?? [])].join(', ')}`,
     `Receives: ${formatSubscription(connection)}`,
     ...formatHubLines(status),
@@ -170,29 +172,6 @@ function formatDetails(status: ProjectStatus): string[] {
     ...rejections.map(({ entry, error }) => `Rejected: ${entry.id} (${error.code}): ${error.message}`),
     ...formatStaleImports(status.staleImports),
     ...formatChangeLines(changes),
-  ];
-}
-
-const MAX_UNREAD_ENTRIES = 5_000;
-
-/** Summarizes unread entries, for example `3 decisions, 1 convention from ledger, warehouse`. */
-async function summarizeUnreadEntries({ io }: CommandContext): Promise<string[]> {
-  const paths = requireCurrentProject({ io });
-  const cacheResult = await readProjectCache(paths, io.env, createNoticePrinter(io), (sql, view) =>
-    selectEntriesSince(sql, view, undefined, MAX_UNREAD_ENTRIES),
-  );
-  const unreadEntries = await findUnreadEntries(paths, io.env, cacheResult?.entries ?? []);
-  const currentEntries = unreadEntries.filter((entry) => getEntryStatus(entry) !== 'past');
-  if (currentEntries.length === 0) return [];
-  const counts = ENTRY_TYPES.map(
-    (type) => [currentEntries.filter((entry) => entry.type === type).length, type] as const,
-  );
-  const countsText = counts.flatMap(([count, type]) => (count === 0 ? [] : [pluralize(count, type)])).join(', ');
-  const originsText = [...new Set(currentEntries.map(({ origin }) => origin))].sort().join(', ');
-  return [
-    '',
-    formatHeading('New from other projects since yesterday:', 'ctx list --hub'),
-    `  ${countsText} from ${originsText}`,
   ];
 }
 
@@ -207,6 +186,7 @@ function formatSummary({
   rejections,
   hub,
   isSyncIncomplete,
+  news,
 }: ProjectStatus): string[] {
   const { project, client, hub_addr } = connection;
   const isOffline = hub instanceof HubError;
@@ -220,6 +200,8 @@ function formatSummary({
     behind,
     conflicts,
     staleImports,
+    news.flags,
+    news.outdatedSources,
   ].some((items) => items.length > 0);
   const syncLabel = isSyncIncomplete ? 'connected, but not synced' : needsAttention ? 'connected' : 'up to date';
   const connectionLabel = isOffline ? 'not connected' : isRestored(hub) ? 'connected' : syncLabel;
@@ -230,18 +212,19 @@ function formatSummary({
       : [];
   const pendingRows = pendingEntries.map(({ type, id, content }) => ({ type, id, title: getTitle(content) }));
   return [
-    `${project} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
+    `${project || 'Outside a project, reading the hub'} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
     ...explanationLines,
     ...formatStaleImports(staleImports),
     ...formatChangeLines(changes),
     ...formatSection(formatHeading('Pending:', 'ctx sync'), pendingRows),
     ...rejections.flatMap(({ entry, error }) => ['', `Rejected: ${entry.id}: ${error.message}`]),
+    ...formatNews(news, project),
   ];
 }
 
 async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?: boolean }, context: CommandContext) {
   const printLines = (lines: readonly string[]): void => context.io.stdout(`${lines.join('\n')}\n`);
-  const paths = requireCurrentProject(context);
+  const paths = await requireReadableProject(context.io.cwd, context.io.env);
   const staleImports = await findStaleSources(paths, context.io.signal);
   const status = await collectStatus(context, isBrief === true, staleImports).catch((error: unknown) => {
     // Imports don't need a hub, so report them even if the project isn't connected.
@@ -250,14 +233,15 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
   });
   const displayState = { ...status, changes: await omitStaleImports(paths, status.changes, staleImports) };
   if (json === true) context.io.stdout(formatJsonOutput('connection_status', statusToJson(status)));
-  else if (isBrief === true) printLines([...formatSummary(displayState), ...(await summarizeUnreadEntries(context))]);
+  else if (isBrief === true) printLines(formatSummary(displayState));
   else printLines(formatDetails(displayState));
   context.exit.code = status.hub instanceof HubError ? status.hub.codeInfo.exit : 0;
 }
 
 const STATUS_HELP = `
-Lists entries that are pending, rejected, edited or never shared, with the
-command to run for each. For connection details, run "ctx connection status".
+Lists entries that are pending, rejected, edited, never shared or flagged, and
+followed rules that are behind, with the command to run for each. To read what
+is new, run "ctx feed". For connection details, run "ctx connection status".
 
 Example:
   $ ctx status`;

@@ -11,6 +11,7 @@ import { buildAdoptionReport } from '../../../core/rules/adoption-report';
 import { type JsonFlag, printResult } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { formatAdoption } from './adoption-text';
+import { resolveRuleNumber } from './rule-identifier';
 import { toSafeLines } from './safe-lines';
 
 export interface AdoptionOptions extends JsonFlag {
@@ -35,7 +36,7 @@ function resolveTarget(sources: readonly SourceAdoption[], target: string): Adop
     .slice(slashIndex + 1)
     .normalize('NFC')
     .toLowerCase()
-    .replace(/^rule:/, '');
+    .replace(/^rule:([^:]*).*/, '$1');
   const candidates = slashIndex === -1 ? sources : findSources(sources, target.slice(0, slashIndex));
   const sourcesWithRule = candidates.filter(({ rules }) => rules.some((candidate) => candidate.rule === ruleName));
   if (sourcesWithRule.length > 0) return sourcesWithRule.map(({ source }) => ({ source, rule: ruleName }));
@@ -46,11 +47,12 @@ function resolveTarget(sources: readonly SourceAdoption[], target: string): Adop
 }
 
 export async function showAdoption(
-  target: string | undefined,
+  argument: string | undefined,
   options: AdoptionOptions,
   context: CommandContext,
 ): Promise<void> {
   const { io } = context;
+  const target = argument && (await resolveRuleNumber(argument, context));
   const paths = await requireReadableProject(io.cwd, io.env);
   const adoptionInput = await withReaderSession({ paths, env: io.env, signal: io.signal }, readAdoptionInput);
   const project = options.project && normalizeProjectName(options.project);

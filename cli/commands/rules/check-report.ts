@@ -7,6 +7,7 @@ import { describeCommit, getCommitSubject } from '../../../core/rules/commit-che
 import { type BranchCommit, compareLocations, type FileViolation } from '../../../core/rules/evaluate-change';
 import type { Rule, RuleProblem, RuleSeverity } from '../../../core/rules/model';
 import { defuseLogCommands } from '../../common/log-commands';
+import { measureWidth } from '../../common/terminal-style';
 import { listHiddenCommitNotices, listWeakeningNotices, summarizeWeakenings } from './weakening-report';
 
 /** The result of a check, including problems of every kind. */
@@ -47,7 +48,6 @@ const PRE_COMMIT_ADVICE = `A pre-commit hook can't see the message, so skip the 
 const UNSTAGE_ADVICE = 'To leave a file out of the commit, run "git reset -- <file>".';
 const WHOLE_FILES_NOTE = 'A check of whole files skips any rules about changes and commits.';
 const COLORS = { error: 31, warning: 33, notice: 36, dim: 2 };
-const WIDE_CHARACTER = /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFF00-\uFF60\p{Emoji_Presentation}]/gu;
 
 function describeIgnore({
   state,
@@ -140,9 +140,6 @@ export function listExceptionAdvice(
   // Skipping the hook would also let the other violations through.
   return isStaged && !hasTextViolations ? [...advice, PRE_COMMIT_ADVICE] : advice;
 }
-
-/** Returns the width of escaped text in terminal columns. */
-const measureWidth = (text: string): number => text.replaceAll(/\p{M}/gu, '').replaceAll(WIDE_CHARACTER, '  ').length;
 
 /** Returns the part of the line that surrounds the match, and a row of carets that underlines the match. */
 function formatExcerpt({ lineText, column, endColumn }: RuleViolation): [text: string, carets: string] {

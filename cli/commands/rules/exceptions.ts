@@ -11,6 +11,7 @@ import { RULES_CONFIG_FILE } from '../../../core/rules/model';
 import { type JsonFlag, printResult } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { refreshRuleIndex } from '../../agent-setup/rule-index';
+import { toRuleReference } from './rule-identifier';
 import { printWarnings, toSafeLines } from './safe-lines';
 
 export interface OffOptions extends JsonFlag {
@@ -28,10 +29,11 @@ function validateException(reason: string, { path: globs = [], until }: OffOptio
   if (until < formatLocalDay(new Date())) throw new HubError('usage', `${until} is in the past.`);
 }
 
-export async function turnRuleOff(reference: string, reason: string, options: OffOptions, context: CommandContext) {
+export async function turnRuleOff(argument: string, reason: string, options: OffOptions, context: CommandContext) {
   validateException(reason, options);
   const project = requireCurrentProject(context);
   const { root } = project;
+  const reference = await toRuleReference(argument, context);
   const { until } = options;
   const paths = (options.path ?? []).flatMap(splitGlobList);
   const { rule: ruleId, files } = await withRulesLock(project, async () => {
@@ -53,8 +55,9 @@ export async function turnRuleOff(reference: string, reason: string, options: Of
 export async function turnRuleOn(argument: string, options: JsonFlag, context: CommandContext): Promise<void> {
   const project = requireCurrentProject(context);
   const { root } = project;
+  const reference = await toRuleReference(argument, context);
   const result = await withRulesLock(project, async () => {
-    const { rule, removed } = await removeRuleExceptions(root, argument);
+    const { rule, removed } = await removeRuleExceptions(root, reference);
     const files = removed === 0 ? [] : [RULES_CONFIG_FILE, ...(await refreshRuleIndex(root, context.io))];
     return { rule, removed, files };
   });

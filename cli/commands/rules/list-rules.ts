@@ -22,6 +22,7 @@ import { listGuidelineAdvice } from '../../import/guideline-advice';
 import { createPathRebaser, expandFolders, findOtherProjects, toWorkspacePath } from './project-paths';
 import { loadRulesWithWarnings } from '../../../core/client/follow/load-with-warnings';
 import { formatRuleBody } from './rule-body';
+import { toRuleReference } from './rule-identifier';
 import { toSafeLines } from './safe-lines';
 
 interface ListedRule {
@@ -175,10 +176,13 @@ async function describeOtherProjects(
   ];
 }
 
-export async function listRules(args: readonly string[], options: JsonFlag, context: CommandContext): Promise<void> {
+export async function listRules(texts: readonly string[], options: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
   const home = userHome(io.env);
   const root = await requireRuleRoot(io.cwd, home);
+  const args: string[] = [];
+  for (const text of texts)
+    args.push(fs.existsSync(path.resolve(io.cwd, text)) ? text : await toRuleReference(text, context));
   const paths = args.map((argument) => toWorkspacePath(root, io.cwd, argument, home));
   const projectRules = await loadRulesWithWarnings(root, io.env);
   const { set: ruleSet, skipped: skippedFiles } = projectRules;

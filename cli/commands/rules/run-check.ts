@@ -16,6 +16,8 @@ import type { FileViolation } from '../../../core/rules/evaluate-change';
 import type { Rule } from '../../../core/rules/model';
 import { createNoticePrinter, formatJsonOutput } from '../../common/output';
 import type { CommandContext } from '../command-context';
+import { getTerminalStyle } from '../../common/terminal-style';
+import { toRuleReferences } from './rule-identifier';
 import { appliesFixOf, formatFixSummary, formatFixHint, normalizeRuleNames } from './check-fix';
 import {
   type CheckReport,
@@ -78,7 +80,7 @@ function formatReport(
     const rebasePath = createPathRebaser(root, findRepositoryRoot(root) ?? root);
     return formatFixSummary(fixedViolations ?? []) + formatCheckAnnotations(report, { rebasePath, base });
   }
-  const useColor = io.stdoutIsTty && (io.env['NO_COLOR'] ?? '') === '' && io.env['TERM'] !== 'dumb';
+  const { useColor } = getTerminalStyle(io);
   const text = formatCheckText(report, {
     rebasePath: createPathRebaser(root, io.cwd),
     useColor,
@@ -132,10 +134,11 @@ async function fixViolations(
 
 export async function runCheck(
   args: readonly string[],
-  options: RunCheckOptions,
+  flags: RunCheckOptions,
   context: CommandContext,
 ): Promise<void> {
   const { io } = context;
+  const options = flags.rule === undefined ? flags : { ...flags, rule: await toRuleReferences(flags.rule, context) };
   const root = await requireRuleRoot(io.cwd, userHome(io.env)).catch(
     onHubError(async (error) => (await findCommittedProject(io.cwd, options.base))?.root ?? Promise.reject(error)),
   );

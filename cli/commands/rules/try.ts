@@ -18,6 +18,7 @@ import { createNoticePrinter, type JsonFlag, printResult } from '../../common/ou
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { formatRuleProblem } from './check-report';
 import { createPathRebaser } from './project-paths';
+import { toRuleReferences } from './rule-identifier';
 import { toSafeLines } from './safe-lines';
 import { formatTrials, toTrialsJson } from './trial-report';
 
@@ -132,7 +133,7 @@ export async function tryProjectRules(names: readonly string[], options: TrialOp
   const projectRules = loadProjectRules(root);
   const { set: ruleSet } = projectRules;
   const meansAll = names.join() === 'all' && !ruleSet.rules.some((rule) => refersToRule('all', rule));
-  if (names.length > 0 && !meansAll) return tryNamedRules(names, options, context);
+  if (names.length > 0 && !meansAll) return tryNamedRules(await toRuleReferences(names, context), options, context);
   if (otherRoots.length > 0) {
     const folders = otherRoots.map((otherRoot) => toRelativePath(io.cwd, otherRoot) || '.').join(', ');
     createNoticePrinter(io)(`Didn't try the rules in ${folders}. Name a rule, or run this command in its project.`);

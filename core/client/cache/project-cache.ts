@@ -128,12 +128,14 @@ function listProjectNames({ dir }: HubFolder, { hub_id, project }: Connection): 
  * same project name, and a repository may have been renamed. An entry is local if it is or was in the project's files,
  * or was sent from its folder. All other entries, such as those from a teammate's branch, are shown as received.
  * @param afterSequence only classify entries after this sequence number, such as a batch that just arrived
+ * @param findsUnfiled whether to set `unfiledSequences`, which may need Git
  */
 export async function buildCacheView(
   folder: HubFolder,
   connection: Connection,
   cache: EntryCache,
   afterSequence = 0,
+  findsUnfiled = false,
 ): Promise<CacheView> {
   const { project, types = ENTRY_TYPES, origins } = connection;
   const projectNames = listProjectNames(folder, connection);
@@ -163,17 +165,24 @@ export async function buildCacheView(
     const recognizedEntries = new Set(chains.flatMap(([id, chain]) => (isRecognized(id) ? chain : [])));
     return sameOriginEntries.filter((entry) => !recognizedEntries.has(entry));
   };
-  const needsBranchIds = origins?.includes(project) !== false && listUnrecognizedEntries(isLocalId).length > 0;
+  const isInFiles = (id: string): boolean =>
+    localTexts.has(id) || versions.get(id)?.some((version) => localTexts.has(version.id)) === true;
+  const needsBranchIds =
+    origins?.includes(project) !== false && listUnrecognizedEntries(findsUnfiled ? isInFiles : isLocalId).length > 0;
   const branchIds = needsBranchIds ? await readBranchIds(folder, projectNames) : undefined;
-  const nonLocalEntries = new Set(
-    branchIds === undefined ? [] : listUnrecognizedEntries((id) => isLocalId(id) || branchIds.has(id)),
-  );
+  const listUnlessCommitted = (isRecognized: (id: string) => boolean): typeof sameOriginEntries =>
+    branchIds === undefined ? [] : listUnrecognizedEntries((id) => isRecognized(id) || branchIds.has(id));
+  const nonLocalEntries = new Set(listUnlessCommitted(isLocalId));
+  const unfiledEntries = findsUnfiled
+    ? listUnlessCommitted(isInFiles).filter((entry) => !nonLocalEntries.has(entry))
+    : [];
   // IDs are unique only within a project, so also compare the text of entries from other projects.
   const forkCopies = candidates.sameIdEntries.filter(({ id, content }) => localTexts.get(id) === content);
   return {
     localSequences: [...sameOriginEntries.filter((entry) => !nonLocalEntries.has(entry)), ...forkCopies].map(
       ({ sequence }) => sequence,
     ),
+    unfiledSequences: unfiledEntries.map(({ sequence }) => sequence),
     localRuleSequences: candidates.sameOriginVersions
       .filter(({ id }) => isRuleEntryId(id))
       .map(({ sequence }) => sequence),
@@ -190,11 +199,12 @@ export async function readProjectCache<T>(
   env: Env,
   onWarning: (message: string) => void,
   query: (sql: Sqlite, view: CacheView) => T,
+  findsUnfiled = false,
 ): Promise<T | undefined> {
   const readCache = async (): Promise<T | undefined> => {
     const cache = await findProjectCache(paths, env, onWarning);
     if (cache === undefined) return undefined;
-    const view = await buildCacheView(ensureHubFolder(paths, env), cache.connection, cache.entries);
+    const view = await buildCacheView(ensureHubFolder(paths, env), cache.connection, cache.entries, 0, findsUnfiled);
     return cache.entries.read((sql) => query(sql, view));
   };
   return readCache().catch(

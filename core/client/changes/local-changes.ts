@@ -1,6 +1,7 @@
 /** Compares a project's files with their shared versions. Edits are only detected here, never shared automatically. */
 import { isDerivedId } from '../../markdown/model';
 import { setStatusField } from '../../markdown/metadata-fields';
+import { REMOVED_STATUS } from '../../review/verdicts';
 import type { EntryType, PublishedEntry } from '../../entry/entry';
 import { sha256Hex } from '../../machine/files/sha256';
 import { computeSimilarity } from '../../search/query';
@@ -79,8 +80,6 @@ function compareWithNewest(localEntry: LocalEntry, versions: VersionIndex, now: 
   const isOlderVersion = chain.some((version) => version.sha256 === sha256);
   return [{ localEntry, entry, chain, newestVersion, isOlderVersion }];
 }
-
-export const REMOVED_STATUS = 'Retired, because its project has removed it';
 
 /**
  * The minimum title similarity that counts as a rename. An entry without an ID comment gets a new ID when its title

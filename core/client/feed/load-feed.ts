@@ -3,6 +3,7 @@ import { ENTRY_TYPES, entryKey, type Flag, getTitle, type StoredEntry } from '..
 import { type EntryKind, getEntryKind, toEntryType } from '../../entry/entry-kind';
 import {
   type ArrivedEntry,
+  BACKLOG_AGE_MS,
   createUnreadTest,
   EVERYTHING_READ,
   type FeedReader,
@@ -12,7 +13,7 @@ import {
 } from '../../entry/read-mark';
 import { type EntryStatus, getEntryStatus } from '../../entry/status';
 import { getUtcTimestamp, selectSyncProgress } from '../../machine/cache-db/entry-cache';
-import { scanNewestFirst, selectVersion } from '../../machine/cache-db/feed-queries';
+import { scanNewestFirst, selectEntryAfter, selectEntryUpTo, selectVersion } from '../../machine/cache-db/feed-queries';
 import { selectFlags } from '../../machine/cache-db/flag-queries';
 import type { CachedEntry } from '../../machine/cache-db/queries';
 import type { Sqlite } from '../../machine/database/sqlite';
@@ -42,6 +43,8 @@ export interface FeedQuery {
   readonly project?: string | undefined;
   readonly kind?: EntryKind | undefined;
   readonly limit: number;
+  /** With a `sinceMs` of 0, also selects old entries that were imported, and followed rules that haven't changed. */
+  readonly includesBacklog?: boolean;
 }
 
 export interface FeedPage {
@@ -84,7 +87,7 @@ function selectReplacedSequences(sql: Sqlite, { content, origin: project }: Stor
 export async function loadFeed(
   paths: ProjectPaths,
   env: Env,
-  { sinceMs, project, kind, limit }: FeedQuery,
+  { sinceMs, project, kind, limit, includesBacklog = false }: FeedQuery,
   readerProject = paths,
 ): Promise<FeedPage | undefined> {
   const cache = await findProjectCache(readerProject, env, () => undefined);
@@ -100,7 +103,9 @@ export async function loadFeed(
   };
   // A time range is also used for digests, which must not depend on who prints them.
   const isSelected =
-    sinceMs === undefined ? isUnread : (entry: ArrivedEntry) => isNews(entry, { ...reader, client: '' });
+    sinceMs === undefined
+      ? isUnread
+      : (entry: ArrivedEntry) => includesBacklog || isNews(entry, { ...reader, client: '' });
   return cache?.entries.read((sql) => {
     const flags = selectFlags(sql);
     const toItem = ({ entry, status }: CachedEntry, arrivedEntry: ArrivedEntry): FeedItem => ({
@@ -116,7 +121,10 @@ export async function loadFeed(
       flag: flags[entryKey(entry)],
     });
     const items: FeedItem[] = [];
-    for (const cachedEntry of scanNewestFirst(sql, range)) {
+    // An import can add thousands of old entries, which the query skips much faster than `isSelected` would.
+    const startMs = sinceMs ?? Date.parse(selectEntryAfter(sql, mark.upTo)?.received_at ?? '');
+    const writtenSince = startMs > BACKLOG_AGE_MS ? new Date(startMs - BACKLOG_AGE_MS).toISOString() : undefined;
+    for (const cachedEntry of scanNewestFirst(sql, { ...range, writtenSince })) {
       const entry = toArrivedEntry(cachedEntry.entry);
       if (items.length > limit || Date.parse(entry.receivedAt) < (sinceMs ?? 0)) break;
       if (entry.kind === (kind ?? entry.kind) && isSelected(entry)) items.push(toItem(cachedEntry, entry));
@@ -141,6 +149,13 @@ export async function markAsRead(
   await updateReadMark(readerProject, env, (mark) =>
     mergeReadMarks(mark, { beyond: entries.filter(({ sequence }) => sequence > mark.upTo).map(entryKey) }),
   );
+}
+
+/** Marks the version with a sequence number as read. A local entry's file doesn't have the ID of its newest version. */
+export async function markVersionRead(readerProject: ProjectPaths, env: Env, sequence: number): Promise<void> {
+  const cache = await findProjectCache(readerProject, env, () => undefined);
+  const entry = await cache?.entries.read((sql) => selectEntryUpTo(sql, sequence));
+  if (entry?.sequence === sequence) await markAsRead(readerProject, env, [entry]);
 }
 
 /** Marks everything up to a sequence number as read, which also clears the editor's badge. */

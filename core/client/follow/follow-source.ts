@@ -88,7 +88,16 @@ export function parseSourceArgument(
     throw new HubError('usage', "The source, --ref, --folder and --only can't be empty.");
   }
   const project = isGit ? undefined : normalizeProjectName(sourceArgument);
-  const newItem = { name: options.name ?? toRuleName(name.replace(/\.git$/, '')), git, project, ref, folder, only };
+  // Lists print a rule as `web/no-console` or `rule:no-console`.
+  const ruleNames = only.map((names) => names.replaceAll(/(?<=^|,) *(?:[\w.-]+\/)?(?:rule:)?/g, ''));
+  const newItem = {
+    name: options.name ?? toRuleName(name.replace(/\.git$/, '')),
+    git,
+    project,
+    ref,
+    folder,
+    only: ruleNames,
+  };
   const [source] = parseRulesConfig(editRulesConfig('', { list: 'sources', remove: [], add: newItem })).config.sources;
   if (source === undefined) throw new Error('the edit has added a source');
   return source;

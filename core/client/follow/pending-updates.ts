@@ -1,4 +1,4 @@
-/** Finds followed hub projects whose rules have changed. Uses only the local cache, and therefore works offline. */
+/** Finds followed hub projects whose rules have changed. */
 import { onHubError } from '../../base/errors';
 import { entryKey } from '../../entry/entry';
 import { toRuleEntryId } from '../../entry/rule-id';
@@ -12,7 +12,8 @@ import { readProjectCache } from '../cache/project-cache';
 import type { ProjectPaths } from '../project/project-directory';
 import { readFollowedFile } from '../rules/followed-rules';
 import { loadRulesConfig } from '../rules/rule-files';
-import { resolveHubSource } from './hub-source';
+import { readRuleLog } from '../rules/rule-log';
+import { type FetchContext, resolveHubSource, withReaderSession } from './hub-source';
 
 const readCachedLog = (readerProject: ProjectPaths, env: Env, project: string): Promise<ProjectRuleLog | undefined> =>
   readProjectCache(
@@ -41,20 +42,14 @@ export interface OutdatedSource {
   readonly ruleKeys: readonly string[];
 }
 
-/**
- * Counts the changes that `ctx rules update` would make. A source is skipped if the cache doesn't have its pinned
- * rules, such as when the project isn't subscribed to it.
- * @param readerProject the project whose cache is read
- */
-export async function countPendingUpdates(
+async function listOutdatedSources(
   root: string,
-  readerProject: ProjectPaths,
-  env: Env,
+  readLog: (project: string) => Promise<ProjectRuleLog | undefined>,
 ): Promise<OutdatedSource[]> {
   const countTasks = loadRulesConfig(root, []).sources.map(async (source) => {
     if (source.project === undefined) return [];
     const { pinned: pinnedSource } = readFollowedFile(root, source.name);
-    const log = await readCachedLog(readerProject, env, source.project);
+    const log = await readLog(source.project);
     if (pinnedSource === undefined || log === undefined) return [];
     const { changes } = planSourceUpdate(source, pinnedSource, resolveHubSource(log, source, pinnedSource));
     const ruleKeys = changes.flatMap(({ before, after = before }) =>
@@ -64,3 +59,17 @@ export async function countPendingUpdates(
   });
   return (await Promise.all(countTasks.map((count) => count.catch(onHubError(() => []))))).flat();
 }
+
+/**
+ * Counts the changes that `ctx rules update` would make. Uses only the local cache, and therefore works offline. A
+ * source is skipped if the cache doesn't have its pinned rules, such as when the project isn't subscribed to it.
+ * @param readerProject the project whose cache is read
+ */
+export const countPendingUpdates = (root: string, readerProject: ProjectPaths, env: Env): Promise<OutdatedSource[]> =>
+  listOutdatedSources(root, (project) => readCachedLog(readerProject, env, project));
+
+/** Like {@link countPendingUpdates}, but asks the hub, which also covers sources outside the subscription. */
+export const fetchPendingUpdates = (context: FetchContext): Promise<OutdatedSource[]> =>
+  withReaderSession(context, (session) =>
+    listOutdatedSources(context.paths.root, (project) => readRuleLog(session, project)),
+  );

@@ -12,7 +12,7 @@ import { setStatusField } from '../../markdown/metadata-fields';
 import { deriveRevisionId } from '../../markdown/model';
 import { removeEntry } from '../../markdown/remove-entry';
 import { formatDeletedRuleEntry } from '../../rules/rule-entry';
-import { REMOVED_STATUS } from '../changes/local-changes';
+import { REMOVED_STATUS } from '../../review/verdicts';
 import { resolveRuleEntry } from '../changes/rule-changes';
 import { VersionHistory } from '../changes/version-base';
 import type { EntryVersion } from '../outbox/entry-versions';

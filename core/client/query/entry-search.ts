@@ -54,7 +54,9 @@ export async function searchEntries(
     ...localEntries,
     ...receivedEntries,
   ];
-  const hits = putReplacementsFirst(searchInMemory(query, entries, filter, corpusStats), scope.project);
+  // Local entries have no origin, and the cache has already applied the filter to the others.
+  const entryFilter = filter.project === scope.project ? { ...filter, project: undefined } : filter;
+  const hits = putReplacementsFirst(searchInMemory(query, entries, entryFilter, corpusStats), scope.project);
   const wasCacheSearched = corpusStats !== EMPTY_CORPUS_STATS;
   if (hits.length === 0 && scope.includesReceived && !wasCacheSearched)
     await requireUsableCache(scope.reader ?? paths, scope.env);

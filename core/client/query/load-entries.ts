@@ -23,11 +23,13 @@ import {
   selectNewestId,
   selectReplacingEntries,
   type CacheView,
+  type ListFilter,
 } from '../../machine/cache-db/queries';
 import { selectFlags } from '../../machine/cache-db/flag-queries';
 import { indexReplacements, type Replacement, toProjectReplacements } from '../../review/findings';
 import type { EntryStatus } from '../../entry/status';
 import type { EntryFlags } from '../../sync/entry-flags';
+import { REMOVED_STATUS } from '../../review/verdicts';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 import { getExportPath } from '../cache/markdown-export';
@@ -175,20 +177,26 @@ export interface EntryScope {
   readonly reader?: ProjectPaths | undefined;
   /** Set to false to skip the slow line number lookup for received entries. */
   readonly needsLineNumbers?: boolean | undefined;
+  /** Whether to include the entries that were sent from this folder without a file, as if they had been received. */
+  readonly includesUnfiled?: boolean | undefined;
+  /** Limits the received entries of a list. */
+  readonly filter?: ListFilter | undefined;
   readonly env: Env;
   readonly onWarning: (message: string) => void;
 }
 
 /**
  * Drops duplicate entries that come from a fork. Compares both ID and text, because IDs are unique only within a
- * project.
+ * project. Rules are kept, because their IDs come from their names, and each project's rule has its own followers.
  */
 function dropForkCopies(entries: readonly ProjectEntry[]): readonly ProjectEntry[] {
   const currentEntries = entries.filter(({ superseded_by }) => superseded_by === undefined);
   const entriesById = groupBy(currentEntries, ({ id }) => id);
   const findFirstCopy = ({ id, content }: ProjectEntry) =>
     entriesById.get(id)?.find((candidate) => candidate.content === content);
-  return entries.filter((entry) => entry.superseded_by !== undefined || findFirstCopy(entry) === entry);
+  return entries.filter(
+    (entry) => entry.superseded_by !== undefined || entry.kind === 'rule' || findFirstCopy(entry) === entry,
+  );
 }
 
 /** Identifies a version of an entry. Local entries have no origin. */
@@ -229,14 +237,21 @@ export async function queryEntries(
   const folder = findHubFolder(paths, env);
   // Ignore unreadable files here, because they are reported when the user shares an entry.
   const versions = folder && (await readVersions(folder).catch(() => undefined));
-  const cacheResult = await readProjectCache(reader, env, onWarning, (sql, view) => {
-    const filteredView = { ...view, types: view.types.filter((type) => types.includes(type)) };
+  const readReceived = (sql: Sqlite, view: CacheView) => {
+    const unfiledSequences = new Set(view.unfiledSequences);
+    const filteredView = {
+      localSequences: view.localSequences.filter((sequence) => !unfiledSequences.has(sequence)),
+      types: view.types.filter((type) => types.includes(type)),
+    };
+    // An entry that was deleted before it was ever committed has no file either.
+    const wasDeleted = ({ entry }: CachedEntry): boolean =>
+      unfiledSequences.has(entry.sequence) && entry.content.endsWith(REMOVED_STATUS);
     const flags = selectFlags(sql);
     const getLineNumber = scope.needsLineNumbers === false ? () => 0 : createExportLineLookup(sql, view);
     const exportPaths = mapEntryTypes((type) => getExportPath(reader, type));
-    const entries = selectEntries(sql, filteredView).map((cachedEntry) =>
-      toProjectEntry(cachedEntry, exportPaths, flags, getLineNumber),
-    );
+    const entries = selectEntries(sql, filteredView)
+      .filter((cachedEntry) => !wasDeleted(cachedEntry))
+      .map((cachedEntry) => toProjectEntry(cachedEntry, exportPaths, flags, getLineNumber));
     const replacingEntries = dropForkCopies(
       selectReplacingEntries(sql, view).map((cachedEntry) =>
         toProjectEntry(cachedEntry, exportPaths, flags, getLineNumber),
@@ -254,7 +269,8 @@ export async function queryEntries(
       findReplacements,
       ambiguousIds: selectAmbiguousIds(sql, view, localEntries, entries),
     };
-  });
+  };
+  const cacheResult = await readProjectCache(reader, env, onWarning, readReceived, scope.includesUnfiled);
   const { flags = {}, findReplacements = createReplacementLookup(localEntries, project, versions) } = cacheResult ?? {};
   const annotate = (entry: ProjectEntry): ProjectEntry => {
     const { origin = project, id } = entry;
@@ -310,7 +326,7 @@ export async function loadEntriesWithReplacements(paths: ProjectPaths, scope: En
     scope,
     (sql, view) => {
       isPartial = ids.length === 0 && !scope.includesArchived && hasArchivedEntries(sql, view);
-      if (ids.length === 0) return selectNewestEntries(sql, view, scope.includesArchived);
+      if (ids.length === 0) return selectNewestEntries(sql, view, scope.includesArchived, scope.filter);
       const matches = ids.flatMap((id) => selectEntriesByReference(sql, view, id));
       return [...new Map(matches.map((cachedEntry) => [cachedEntry.entry.sequence, cachedEntry])).values()];
     },

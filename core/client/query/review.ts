@@ -24,6 +24,8 @@ import { queryGit } from '../../git/query';
 import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../git/diff';
 import { readFileHistory, findRemovedFiles, listGitFiles } from '../../git/file-history';
 import type { ProjectPaths } from '../project/project-directory';
+import { formatFlag } from '../../entry/untrusted-text';
+import { loadOpenFlags } from './open-flags';
 import { readReviewDates } from './review-dates';
 
 /** Whether the entry is neither obsolete nor a finished task. */
@@ -64,6 +66,27 @@ export async function reviewProject(
     hasUnsharedEdits: ({ id }) => unsentIds.has(id),
     now,
   });
+}
+
+/** Puts the flags on the project's rules, and on its entries that aren't in its files, before the other findings. */
+export async function addFlagFindings(
+  findings: readonly ReviewFinding<ProjectEntry>[],
+  paths: ProjectPaths,
+  scope: Omit<EntryScope, 'types' | 'includesArchived'>,
+): Promise<readonly ReviewFinding<ProjectEntry>[]> {
+  // Loading the findings has already reported an unusable cache.
+  const openFlags = await loadOpenFlags(paths, scope.env).catch(onHubError(() => []));
+  const listedSequences = new Set(findings.flatMap(({ entry }) => (entry.flag && entry.shared_as) ?? []));
+  const otherFlags = openFlags.filter(({ entry }) => !listedSequences.has(entry.sequence));
+  if (otherFlags.length === 0) return findings;
+  const fullScope = { ...scope, types: ENTRY_TYPES, includesArchived: true, includesLocal: false };
+  const { receivedEntries } = await queryEntries(paths, fullScope, () =>
+    otherFlags.map(({ entry }) => ({ entry, newestId: undefined, status: undefined })),
+  );
+  const flagFindings = receivedEntries.flatMap((entry) =>
+    entry.flag === undefined ? [] : [{ entry, why: [`Flagged: ${formatFlag(entry.flag)}.`] }],
+  );
+  return [...flagFindings, ...findings];
 }
 
 /** Returns the local entries that the change under review neither added nor edited. */

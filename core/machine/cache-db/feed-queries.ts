@@ -10,15 +10,20 @@ export interface FeedRange {
   readonly afterSequence: number;
   readonly types: readonly EntryType[];
   readonly origin?: string | undefined;
+  /** Skips first versions that were written before this time, without parsing them. */
+  readonly writtenSince?: string | undefined;
 }
 
 /** Yields the newest version of each entry, newest first. Reads only as many pages as the caller consumes. */
-export function* scanNewestFirst(sql: Sqlite, { afterSequence, types, origin }: FeedRange): Generator<CachedEntry> {
+export function* scanNewestFirst(
+  sql: Sqlite,
+  { afterSequence, types, origin, writtenSince = '' }: FeedRange,
+): Generator<CachedEntry> {
   // The unary plus makes SQLite walk the table or the index on `origin`, both of which are already in order.
   const query = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence > ? and sequence < ? and newest is null
-    and +type in (select value from json_each(?)) ${origin === undefined ? '' : 'and origin = ?'}
+    and (written >= ? or supersedes is not null) and +type in (select value from json_each(?)) ${origin === undefined ? '' : 'and origin = ?'}
     order by sequence desc limit ${PAGE_SIZE}`;
-  const filterValues = [JSON.stringify(types), ...(origin === undefined ? [] : [origin])];
+  const filterValues = [writtenSince, JSON.stringify(types), ...(origin === undefined ? [] : [origin])];
   for (let beforeSequence = Number.MAX_SAFE_INTEGER; ;) {
     const page = sql.all(query, afterSequence, beforeSequence, ...filterValues).map(toCachedEntry);
     yield* page;
@@ -30,6 +35,12 @@ export function* scanNewestFirst(sql: Sqlite, { afterSequence, types, origin }: 
 /** Selects the last entry up to a sequence number. */
 export function selectEntryUpTo(sql: Sqlite, sequence: number): StoredEntry | undefined {
   const [row] = sql.all('select line from entries where sequence <= ? order by sequence desc limit 1', sequence);
+  return row && parseStoredEntry(row['line']);
+}
+
+/** Selects the first entry after a sequence number. */
+export function selectEntryAfter(sql: Sqlite, sequence: number): StoredEntry | undefined {
+  const [row] = sql.all('select line from entries where sequence > ? order by sequence limit 1', sequence);
   return row && parseStoredEntry(row['line']);
 }
 

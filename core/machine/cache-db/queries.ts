@@ -26,6 +26,8 @@ export interface CacheView {
   readonly localSequences: readonly number[];
   /** The sequence numbers of the project's own shared rules. These rules are searchable, but aren't reported as new. */
   readonly localRuleSequences?: readonly number[];
+  /** The part of `localSequences` that was sent from the project's folder, but is in none of its files or commits. */
+  readonly unfiledSequences?: readonly number[];
   readonly types: readonly EntryType[];
 }
 
@@ -59,14 +61,24 @@ export const toCachedEntry = ({ line, newest, standing: status }: SqlRow): Cache
 /** Selects the newest entries of each type, which are the entries included in the export. */
 const EXPORTED_ENTRIES = 'copied cross join entries using (sequence, type, origin)';
 
+export type ListFilter = Pick<SearchFilter, 'project' | 'since'>;
+
 /**
  * Selects entries in log order.
  * @param includesArchived whether to include older entries that aren't in the export (see
  * {@link selectExportedSequences})
  */
-export function selectNewestEntries(sql: Sqlite, view: CacheView, includesArchived = false): CachedEntry[] {
-  const query = `select ${CACHED_ENTRY_COLUMNS} from ${includesArchived ? 'entries' : EXPORTED_ENTRIES} where ${buildViewCondition(view)} order by sequence`;
-  return sql.all(query, ...getViewValues(view)).map(toCachedEntry);
+export function selectNewestEntries(
+  sql: Sqlite,
+  view: CacheView,
+  includesArchived = false,
+  { project, since }: ListFilter = {},
+): CachedEntry[] {
+  const condition = `${buildViewCondition(view)} and written >= ?${project === undefined ? '' : ' and origin = ?'}`;
+  const query = `select ${CACHED_ENTRY_COLUMNS} from ${includesArchived ? 'entries' : EXPORTED_ENTRIES} where ${condition} order by sequence`;
+  return sql
+    .all(query, ...getViewValues(view), since ?? '', ...(project === undefined ? [] : [project]))
+    .map(toCachedEntry);
 }
 
 /** Whether there are entries that {@link selectNewestEntries} leaves out by default, other than older versions. */

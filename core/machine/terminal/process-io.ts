@@ -67,6 +67,9 @@ export function createProcessIo(): ProgramIo {
     get stdoutIsTty() {
       return process.stdout.isTTY;
     },
+    get stdoutColumns() {
+      return process.stdout.columns;
+    },
     get stderrIsTty() {
       return process.stderr.isTTY;
     },

@@ -7,6 +7,8 @@ import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { updateReadMark } from '../../../core/client/cache/read-marks';
+import { projectPaths } from '../../../core/client/project/project-directory';
 import type { StampedEntry } from '../../../core/entry/entry';
 import type { EntryList } from '../../../core/protocol/web-api';
 import { connectAgent } from '../../support/agent-client';
@@ -26,6 +28,7 @@ const FEW = 3_000;
 const MANY = 300_000;
 const PROJECTS = 10;
 const RUNS = 15;
+const UNREAD = 40;
 /** The number of requests per measurement. The first half of the requests serve as a warm-up. */
 const ANSWERS = 120;
 /**
@@ -213,6 +216,25 @@ async function hubAgentRow({ port, token }: Hub, { askedAt }: Texts): Promise<Ro
   return row('hub /mcp, per response', median(times.slice(ANSWERS / 2)), 'ms', 50);
 }
 
+/**
+ * Compares `ctx feed` with `ctx search` in alternating runs. The other entries arrived since the user last looked, and
+ * are old enough to count as an import, so the feed has to pass over all of them.
+ */
+async function feedRows(place: RunIn, { askedAt }: Texts, count: number, publish: () => Promise<unknown>) {
+  for (let index = 0; index < UNREAD; index++) await publish();
+  await runNode([CTX, 'sync'], place);
+  await updateReadMark(projectPaths(place.cwd), place.env, () => ({ upTo: 1, beyond: [], looked: 1 }));
+  const [feedTimes, searchTimes]: [number[], number[]] = [[], []];
+  for (let run = 0; run < RUNS; run++) {
+    feedTimes.push((await costOf([CTX, 'feed'], place)).ms);
+    searchTimes.push((await costOf([CTX, 'search', askedAt(run).question], place)).ms);
+  }
+  return [
+    row('ctx feed', median(feedTimes), 'ms'),
+    row('… / ctx search', median(feedTimes) / median(searchTimes), '', count > FEW ? 1.5 : 1),
+  ];
+}
+
 async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
   bench.say(`commands with ${count} entries`);
   const [home, dataDir, given] = [bench.place.dir('commands'), bench.place.dir('hub'), texts()];
@@ -226,6 +248,7 @@ async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
     const search = (question: string): string[] => ['search', question];
     rows.push(...(await commandRows('ctx search, with one new entry', place, given, search, publish)));
     rows.push(...(await commandRows('ctx show', place, given, () => ['show', '12'])));
+    rows.push(...(await feedRows(place, given, count, publish)));
     rows.push(...(await agentRows(place, given, count)), ...(await pageRows(hub, given, count)));
     rows.push(await hubAgentRow(hub, given));
     await hub.close();

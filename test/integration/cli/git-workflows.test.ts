@@ -31,10 +31,7 @@ describe('everyday Git workflows', () => {
   let number = 0;
 
   const status = async (project: CliProject): Promise<string> =>
-    succeeded(await project.ctx(['connection', 'status', '--brief'])).stdout.replace(
-      /\n\nNew from other projects[^]*/,
-      '\n',
-    );
+    succeeded(await project.ctx(['connection', 'status', '--brief'])).stdout.replace(/\n\nUnread:[^]*/, '\n');
   const settled = async (project: CliProject): Promise<void> =>
     assert.match(await status(project), /^\S+ at \S+, as \S+: up to date\n$/);
   const publish = async (project: CliProject): Promise<string> => {

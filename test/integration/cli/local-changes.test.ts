@@ -62,7 +62,7 @@ describe('local changes to shared entries', () => {
     assert.ok(now.some(({ title }) => title === 'Ports start at 8000'));
     assert.ok(!now.some(({ title }) => title === 'Ports start at 7000'));
     assert.equal(now.find(({ title }) => title === 'Rotate the key')?.standing, 'past');
-    assert.match(await status(reader), /^New from other projects since yesterday:.*\n {2}.*1 convention from shop-1/m);
+    assert.doesNotMatch(await status(reader), /^Unread/m, 'entries from before connecting count as read');
   });
 
   it('finds a task by any words in its title, and has nothing to share once it matches the shared version again', async () => {
@@ -163,20 +163,14 @@ describe('local changes to shared entries', () => {
 
     const other = await newProject(`other-${number}`);
     await connect(other, hub);
-    for (const title of ['Read by its number', 'Read in the list', 'Retired at once'])
-      succeeded(await other.ctx(['add', 'task', title, '--share']));
-    succeeded(await other.ctx(['task', 'done', 'Retired']));
+    succeeded(await shop.ctx(['sync']));
+    const countUnread = async (): Promise<number> => Number(/(\d+) tasks? /.exec(await status(shop))?.[1] ?? 0);
+    const countBefore = await countUnread();
+    for (const title of ['Stays open', 'Closed at once']) succeeded(await other.ctx(['add', 'task', title, '--share']));
+    succeeded(await other.ctx(['task', 'done', 'Closed']));
     succeeded(await other.ctx(['publish', '--changed']));
-    const news = async (): Promise<number> => Number(/(\d+) tasks? /.exec(await status(shop))?.[1] ?? 0);
-    const before = await news();
-    succeeded(
-      await shop.ctx(['show', String(logOf(hub).find(({ content }) => content.startsWith('Read by'))?.sequence)]),
-    );
-    assert.equal(await news(), before - 1);
-    assert.doesNotMatch(succeeded(await shop.ctx(['list', '--json'])).stdout, /^$/);
-    assert.equal(await news(), before - 1);
     succeeded(await shop.ctx(['list']));
-    assert.doesNotMatch(await status(shop), /New from other projects/);
+    assert.equal(await countUnread(), countBefore + 2, 'each entry counts once, and a script marks nothing as read');
   });
 
   it('sends an edit that may contain a secret only if the user allows it', async () => {

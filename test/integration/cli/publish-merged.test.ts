@@ -102,7 +102,7 @@ story('ctx publish --merged', () => {
     const status = async (): Promise<string> => {
       const { stdout, stderr } = succeeded(await ada.ctx(['status']));
       assert.doesNotMatch(stdout + stderr, /repository@/);
-      return stdout.replace(/\n\nNew from other projects[^]*/, '\n');
+      return stdout.replace(/\n\nUnread:[^]*/, '\n');
     };
     succeeded(await ada.ctx(['add', 'task', 'Deleted later', '--share']));
     succeeded(await ada.ctx(['add', 'task', 'Done later']));

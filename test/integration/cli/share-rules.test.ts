@@ -99,8 +99,8 @@ describe('rules on a hub', () => {
     for (const project of [shop, source]) {
       assert.match(succeeded(await project.ctx(['search', 'timestamptz'])).stdout, /never TIMESTAMP/);
     }
-    assert.match(succeeded(await shop.ctx(['status'])).stdout, /New from other projects/);
-    assert.doesNotMatch(succeeded(await source.ctx(['status'])).stdout, /New from other projects/);
+    assert.doesNotMatch(succeeded(await shop.ctx(['status'])).stdout, /Unread:/, 'the followed rules are pinned');
+    assert.doesNotMatch(succeeded(await source.ctx(['status'])).stdout, /Unread:/);
     succeeded(await shop.ctx(['flag', `${name}/rule:changelog`, 'outdated', 'We use release notes']));
     assert.deepEqual(
       (await updateSource(shop)).flags.map(({ rule, kind }) => [rule, kind]),
@@ -115,7 +115,7 @@ describe('rules on a hub', () => {
     assert.deepEqual(await readTitles(), ['Second', TIMESTAMP]);
     succeeded(await source.ctx(['share', '--id', 'rule:private']));
     assert.deepEqual(await readTitles(), ['Only for us', 'Second', TIMESTAMP]);
-    assert.doesNotMatch(succeeded(await source.ctx(['status'])).stdout, /New from other projects/);
+    assert.doesNotMatch(succeeded(await source.ctx(['status'])).stdout, /Unread:/);
     await assertNoChange(shop, 65, 'rules', 'follow', 'no-such-project');
     await assertNoChange(shop, 64, 'rules', 'follow', name, '--only', '');
   });

@@ -1,0 +1,76 @@
+/** The part of `ctx status` that is about other people: flags, followed rules that are behind, and unread entries. */
+import { onHubError } from '../../../core/base/errors';
+import type { ProgramIo } from '../../../core/base/program-io';
+import { loadFeed } from '../../../core/client/feed/load-feed';
+import type { OutdatedSource } from '../../../core/client/follow/pending-updates';
+import type { ProjectPaths } from '../../../core/client/project/project-directory';
+import { hasRuleFiles } from '../../../core/client/rules/has-rule-files';
+import { ENTRY_KINDS } from '../../../core/entry/entry-kind';
+import { formatOpenFlags, toFlagJson } from '../../common/flag-report';
+import { createNoticePrinter, pluralize } from '../../common/output';
+import { foldReplacedItems } from '../feed-text';
+import { formatHeading } from './change-report';
+
+const MAX_COUNTED_ENTRIES = 1_000;
+
+/** Git sources aren't fetched, because that can be slow or ask for a password. */
+async function checkSources(paths: ProjectPaths, isOnline: boolean, { env, signal }: ProgramIo) {
+  const sources = hasRuleFiles(paths.root)
+    ? (await import('../../../core/client/rules/rule-files')).loadRulesConfig(paths.root, []).sources
+    : [];
+  const gitSources = sources.filter(({ project }) => project === undefined).map(({ name }) => name);
+  if (gitSources.length === sources.length) return { gitSources, outdatedSources: [] };
+  const { countPendingUpdates, fetchPendingUpdates } = await import('../../../core/client/follow/pending-updates');
+  const readCache = (): Promise<OutdatedSource[]> => countPendingUpdates(paths.root, paths, env);
+  const outdatedSources = await (isOnline
+    ? fetchPendingUpdates({ paths, env, signal }).catch(onHubError(readCache))
+    : readCache());
+  return { gitSources, outdatedSources };
+}
+
+export async function collectNews(paths: ProjectPaths, isOnline: boolean, io: ProgramIo) {
+  const page = await loadFeed(paths, io.env, { limit: MAX_COUNTED_ENTRIES }).catch(
+    onHubError(({ message }) => {
+      createNoticePrinter(io)(message);
+      return undefined;
+    }),
+  );
+  const { items = [], hasMore = false, flags = [] } = page ?? {};
+  return { unreadItems: foldReplacedItems(items), hasMore, flags, ...(await checkSources(paths, isOnline, io)) };
+}
+
+type News = Awaited<ReturnType<typeof collectNews>>;
+
+export const newsToJson = ({ unreadItems, flags, outdatedSources }: News): object => ({
+  unread: unreadItems.length,
+  flags: flags.map(toFlagJson),
+  rules_behind: outdatedSources.map(({ source, count }) => ({ source, count })),
+});
+
+/** Summarizes unread entries, for example `3 decisions, 1 rule from ledger, warehouse`. */
+function summarizeUnread({ unreadItems, hasMore }: News): string[] {
+  if (unreadItems.length === 0) return [];
+  const counts = ENTRY_KINDS.flatMap((kind) => {
+    const { length } = unreadItems.filter((item) => item.kind === kind);
+    return length === 0 ? [] : [pluralize(length, kind)];
+  });
+  const origins = [...new Set(unreadItems.map(({ origin }) => origin))].sort();
+  return [`  ${counts.join(', ')} from ${origins.join(', ')}${hasMore ? ', and more' : ''}`];
+}
+
+export function formatNews(news: News, project: string): string[] {
+  const { flags, outdatedSources, gitSources } = news;
+  const sections: readonly (readonly [heading: string, lines: readonly string[]])[] = [
+    ['Flags on your entries:', formatOpenFlags(flags, project)],
+    [
+      formatHeading('Followed rules are behind:', 'ctx rules update'),
+      outdatedSources.map(({ source, count }) => `  ${source}: ${pluralize(count, 'change')}`),
+    ],
+    [
+      formatHeading('Followed from Git, and not checked:', 'ctx rules update --check'),
+      gitSources.map((name) => `  ${name}`),
+    ],
+    [formatHeading('Unread:', 'ctx feed'), summarizeUnread(news)],
+  ];
+  return sections.flatMap(([heading, lines]) => (lines.length === 0 ? [] : ['', heading, ...lines]));
+}

@@ -1,0 +1,91 @@
+/** Formats the feed for a terminal, and as a Markdown digest. No I/O. */
+import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
+import { groupBy } from '../../core/base/group-by';
+import { defuseForHost, quoteForHost } from '../../core/ci/host-markdown';
+import type { FeedItem } from '../../core/client/feed/load-feed';
+import { getKindInfo } from '../../core/entry/entry-kind';
+import { getStatusLabel } from '../../core/entry/entry-warnings';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { formatLocalDay } from '../../core/markdown/draft';
+import { WEEKDAYS } from '../common/parse-since';
+import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
+
+/** Leaves out the retirement of an entry whose replacement is in the list, because one row tells both. */
+export function foldReplacedItems(items: readonly FeedItem[]): readonly FeedItem[] {
+  const replacedSequences = new Set(items.flatMap(({ replaces }) => replaces));
+  return items.filter(({ status, sequence }) => status !== 'past' || !replacedSequences.has(sequence));
+}
+
+export function formatTimeAgo(time: string, now: Date): string {
+  const ageMs = now.getTime() - Date.parse(time);
+  if (ageMs >= DAY_MS) return `${pluralize(Math.round(ageMs / DAY_MS), 'day')} ago`;
+  return ageMs >= HOUR_MS ? `${pluralize(Math.round(ageMs / HOUR_MS), 'hour')} ago` : 'less than an hour ago';
+}
+
+function formatDay(time: string, now: Date): string {
+  const date = new Date(time);
+  const day = formatLocalDay(date);
+  const daysAgo = Math.max(0, (Date.parse(formatLocalDay(now)) - Date.parse(day)) / DAY_MS);
+  return ['Today', 'Yesterday'][daysAgo] ?? (daysAgo < 7 ? (WEEKDAYS[date.getDay()] ?? day) : day);
+}
+
+function listLabels({ status, type, supersedes, flag, needsUpdate }: FeedItem): string[] {
+  const obsoleteLabel = type === 'task' ? 'closed' : getStatusLabel(status);
+  const currentLabels = supersedes === undefined || needsUpdate ? [] : ['updated'];
+  return [
+    ...(status === 'holds' ? currentLabels : [status === 'past' ? obsoleteLabel : status]),
+    ...(flag === undefined ? [] : [flag.kind]),
+  ];
+}
+
+const MAX_REPLACED_NUMBERS = 3;
+
+function formatNote({ needsUpdate, replaces }: FeedItem): string {
+  if (needsUpdate) return ' (run "ctx rules update")';
+  const numbers = replaces.slice(0, MAX_REPLACED_NUMBERS).map((sequence) => `#${sequence}`);
+  return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
+}
+
+const MIN_TITLE_WIDTH = 16;
+
+/** The number, kind and project come before the title, so that a title can't spoof them. */
+export function formatFeedRows(items: readonly FeedItem[], now: Date, style: TerminalStyle): string {
+  const getWidth = (getText: (item: FeedItem) => string): number =>
+    items.reduce((width, item) => Math.max(width, getText(item).length), 0);
+  const numberWidth = getWidth(({ sequence }) => `#${sequence}`);
+  const [kindWidth, originWidth] = [getWidth(({ kind }) => kind), getWidth(({ origin }) => origin)];
+  const formatItem = (item: FeedItem): string => {
+    const number = `  ${`#${item.sequence}`.padEnd(numberWidth)}  `;
+    const [kind, origin] = [`${item.kind.padEnd(kindWidth)}  `, `${item.origin.padEnd(originWidth)}  `];
+    const labels = listLabels(item)
+      .map((label) => `[${label}] `)
+      .join('');
+    const note = formatNote(item);
+    const titleWidth = Math.max(MIN_TITLE_WIDTH, style.width - measureWidth(number + kind + origin + labels + note));
+    const title = fitToWidth(toPlainTitle(item.title), titleWidth);
+    return formatRow(
+      [[number, 'yellow'], [kind, 'dim'], [origin, 'cyan'], [labels, 'yellow'], [title], [note, 'dim']],
+      style,
+    );
+  };
+  const days = [...groupBy(items, ({ receivedAt }) => formatDay(receivedAt, now))];
+  return days.map(([day, dayItems]) => formatRow([[day, 'bold']], style) + dayItems.map(formatItem).join('')).join('');
+}
+
+/** Slack reads `<!channel>` and `<address|text>` even inside a code span. */
+const quoteForChat = (text: string): string => defuseForHost(quoteForHost(text)).replaceAll('<', '<\u200B');
+
+/** Formats a digest, in which other people's text can't become a link, a mention or markup. */
+export function formatDigest(items: readonly FeedItem[], since: Date | undefined, hasMore: boolean): string {
+  const formatItem = (item: FeedItem): string => {
+    const labels = listLabels(item)
+      .map((label) => ` (${label})`)
+      .join('');
+    return `- ${getKindInfo(item.kind).name}${labels}: ${quoteForChat(toPlainTitle(item.title))} · \`ctx show ${item.sequence}\`\n`;
+  };
+  const sections = [...groupBy(items, ({ origin }) => origin)].map(
+    ([origin, projectItems]) => `\n${quoteForChat(origin)}\n\n${projectItems.map(formatItem).join('')}`,
+  );
+  const heading = `**New in ctx${since === undefined ? '' : ` since ${formatLocalDay(since)}`}**\n`;
+  return heading + sections.join('') + (hasMore ? `\nThese are the latest ${items.length}. There are more.\n` : '');
+}

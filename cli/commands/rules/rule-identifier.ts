@@ -1,0 +1,51 @@
+/** Lets the rule commands accept the identifiers that lists of entries print. */
+import { HubError } from '../../../core/base/errors';
+import { findProject } from '../../../core/client/project/project-directory';
+import { readProjectName } from '../../../core/client/state/connection-file';
+import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../../core/entry/rule-id';
+import { loadProjectRules } from '../../../core/client/rules/load-rules';
+import { userHome } from '../../../core/machine/files/platform';
+import { sha256Hex } from '../../../core/machine/files/sha256';
+import { refersToRule } from '../../../core/rules/model';
+import type { CommandContext } from '../command-context';
+
+type IoContext = Pick<CommandContext, 'io'>;
+
+/** Turns `#12` or `12` into a reference such as `web/rule:no-console`. @throws HubError `usage` for another entry */
+export async function resolveRuleNumber(text: string, context: IoContext): Promise<string> {
+  if (!/^#?\d+$/.test(text)) return text;
+  const { id, kind, origin = '' } = await (await import('../entry-lookup')).resolveEntry(text, context);
+  if (kind !== 'rule') throw new HubError('usage', `#${text.replace('#', '')} is a ${kind}, not a rule.`);
+  return `${origin}/${getRuleEntryId(id) ?? id}`;
+}
+
+/**
+ * Turns `#12`, `rule:no-console` or `<project>/no-console` into the ID that `ctx rules` shows. Any other text, such as
+ * a path, is returned as it is.
+ */
+export async function toRuleReference(text: string, context: IoContext): Promise<string> {
+  const { cwd, env } = context.io;
+  const paths = /^#?\d+$|^(?:[^/]+\/)?rule:|^[^/]+\/[^/.]+$/i.test(text) ? findProject(cwd, userHome(env)) : undefined;
+  if (paths === undefined) return text;
+  const { config, set } = loadProjectRules(paths.root);
+  if (set.rules.some((rule) => refersToRule(text, rule))) return text;
+  const [id = '', origin] = (await resolveRuleNumber(text, context)).toLowerCase().split('/').reverse();
+  const ruleId = getRuleEntryId(id) ?? toRuleEntryId(id.replace(RULE_ID_PREFIX, ''), sha256Hex);
+  const project = await readProjectName(paths, env, () => undefined);
+  const getOrigin = (source: string | undefined): string =>
+    source === undefined ? project : (config.sources.find(({ name }) => name === source)?.project ?? source);
+  const matchingRule = set.rules.find(
+    ({ name, source }) =>
+      toRuleEntryId(name, sha256Hex) === ruleId &&
+      (origin === undefined || [source, getOrigin(source)].includes(origin)),
+  );
+  if (matchingRule !== undefined) return origin === undefined ? matchingRule.name : matchingRule.id;
+  // An exception may refer to a rule that no longer exists.
+  return id.startsWith(RULE_ID_PREFIX) ? `${origin === undefined ? '' : `${origin}/`}${getRuleKey(ruleId)}` : text;
+}
+
+export async function toRuleReferences(texts: readonly string[], context: IoContext): Promise<string[]> {
+  const references: string[] = [];
+  for (const text of texts) references.push(await toRuleReference(text, context));
+  return references;
+}

@@ -1,0 +1,35 @@
+/** Shows flags to the owner of the flagged entries, with the commands that answer them. */
+import type { OpenFlag } from '../../core/client/query/open-flags';
+import type { EntryKind } from '../../core/entry/entry-kind';
+import { formatFlag, toSingleLine } from '../../core/entry/untrusted-text';
+
+/** @param id an identifier that is safe to print */
+export function formatFlagAnswers(kind: EntryKind, id: string | number): string {
+  const [problem, command] = kind === 'rule' ? ['To change it:', 'edit'] : ['If not:', 'review retire'];
+  return `If it still applies: ctx review confirm ${id}. ${problem} ctx ${command} ${id}`;
+}
+
+const MAX_LISTED_FLAGS = 10;
+
+/** Formats the lines below a heading. Outside a project, each flag names the project in which to answer it. */
+export function formatOpenFlags(flags: readonly OpenFlag[], project: string): string[] {
+  const lines = flags
+    .slice(0, MAX_LISTED_FLAGS)
+    .flatMap(({ entry: { sequence, origin }, kind, title, flag }) => [
+      `  #${sequence}  ${kind}  ${origin === project ? '' : `${origin}  `}${toSingleLine(title)}`,
+      `    ${formatFlag(flag)}`,
+      `    ${formatFlagAnswers(kind, sequence)}${origin === project ? '' : ` (in ${origin})`}`,
+    ]);
+  const moreCount = flags.length - MAX_LISTED_FLAGS;
+  return moreCount > 0 ? [...lines, `  and ${moreCount} more: ctx review --limit ${flags.length}`] : lines;
+}
+
+export const toFlagJson = ({ entry: { id, type, origin, sequence }, kind, title, flag }: OpenFlag): object => ({
+  id,
+  type,
+  kind,
+  origin,
+  sequence,
+  title,
+  flag,
+});

@@ -1,0 +1,51 @@
+/** Parses the value of `--since`. No I/O. */
+import { HubError } from '../../core/base/errors';
+import { DAY_MS, HOUR_MS } from '../../core/base/units';
+import { isCalendarDay, isTimestamp } from '../../core/entry/entry';
+import { escapeLine } from '../../core/entry/untrusted-text';
+
+/** A bare `m` is left out, because it could mean minutes or months. */
+const UNITS: readonly (readonly [pattern: RegExp, ms: number])[] = [
+  [/^min(?:ute)?s?$/, HOUR_MS / 60],
+  [/^(?:h|hrs?|hours?)$/, HOUR_MS],
+  [/^(?:d|days?)$/, DAY_MS],
+  [/^(?:w|wks?|weeks?)$/, 7 * DAY_MS],
+  [/^(?:mo|months?)$/, 30 * DAY_MS],
+  [/^(?:y|yrs?|years?)$/, 365 * DAY_MS],
+];
+
+export const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'] as const;
+
+function parseDuration(words: string): number | undefined {
+  const [, count = '1', unit = ''] = /^(?:(\d{1,5})[ .]?|(?:last|a) )([a-z]+)(?:[ .]ago)?$/.exec(words) ?? [];
+  const [, unitMs] = UNITS.find(([pattern]) => pattern.test(unit)) ?? [];
+  return unitMs && Number(count) * unitMs;
+}
+
+function parseDayName(words: string, now: Date): number | undefined {
+  const name = words.replace(/^last /, '');
+  const weekday = WEEKDAYS.findIndex((day) => [day, day.slice(0, 3)].some((form) => form.toLowerCase() === name));
+  const daysAgo = weekday === -1 ? ['today', 'yesterday'].indexOf(words) : (now.getDay() - weekday + 7) % 7 || 7;
+  return daysAgo === -1 ? undefined : new Date(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo).getTime();
+}
+
+function parseDate(text: string): number | undefined {
+  if (isTimestamp(text)) return Date.parse(text.toUpperCase());
+  const [, year, month = '', day = '', time = '00:00'] =
+    /^(\d{4})[-/.](\d\d?)[-/.](\d\d?)(?:[ T]((?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d)?))?$/.exec(text) ?? [];
+  const date = `${year ?? ''}-${month.padStart(2, '0')}-${day.padStart(2, '0')}`;
+  return year !== undefined && isCalendarDay(date) ? Date.parse(`${date}T${time}`) : undefined;
+}
+
+/** Days start at local midnight. @throws HubError `usage` */
+export function parseSinceTime(text: string, now: Date): Date {
+  const words = text.trim().toLowerCase().replaceAll(/\s+/g, ' ');
+  const durationMs = parseDuration(words);
+  const timeMs =
+    durationMs === undefined
+      ? (parseDayName(words, now) ?? parseDate(text.trim()))
+      : Math.max(0, now.getTime() - durationMs);
+  if (timeMs !== undefined) return new Date(timeMs);
+  const expectedFormat = 'a date such as 2026-01-31, a weekday, or a period such as 12h, 30d, 2w or 3mo';
+  throw new HubError('usage', `--since must be ${expectedFormat}, not "${escapeLine(text)}".`);
+}

@@ -1,0 +1,53 @@
+/** Fits rows to a terminal and colors them. Piped output is left as it is. */
+import type { ProgramIo } from '../../core/base/program-io';
+
+const WIDE_CHARACTER = /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFF00-\uFF60\p{Emoji_Presentation}]/gu;
+
+/** Returns the width of escaped text in terminal columns. */
+export const measureWidth = (text: string): number =>
+  text.replaceAll(/\p{M}/gu, '').replaceAll(WIDE_CHARACTER, '  ').length;
+
+/** Shortens escaped text to a number of terminal columns. */
+export function fitToWidth(text: string, width: number): string {
+  if (width === Infinity || measureWidth(text) <= width) return text;
+  let fittedText = '';
+  for (const character of text) {
+    if (measureWidth(fittedText + character) >= width) break;
+    fittedText += character;
+  }
+  return `${fittedText.trimEnd()}…`;
+}
+
+const COLOR_CODES = { plain: '', bold: '1', dim: '2', yellow: '33', cyan: '36' } as const;
+type Color = keyof typeof COLOR_CODES;
+const DEFAULT_WIDTH = 80;
+
+/** The number of rows after which a list in a terminal stops: a screenful or two. */
+export const TERMINAL_ROWS = 40;
+
+export type RowPart = readonly [text: string, color?: Color];
+
+export interface TerminalStyle {
+  readonly width: number;
+  readonly useColor: boolean;
+}
+
+export const PIPED_STYLE: TerminalStyle = { width: Infinity, useColor: false };
+
+export function getTerminalStyle(io: Pick<ProgramIo, 'env' | 'stdoutIsTty' | 'stdoutColumns'>): TerminalStyle {
+  if (!io.stdoutIsTty) return PIPED_STYLE;
+  const { NO_COLOR = '', TERM, COLUMNS } = io.env;
+  const width = [Number(COLUMNS), io.stdoutColumns ?? 0].find((columns) => columns > 0) ?? DEFAULT_WIDTH;
+  return { width, useColor: NO_COLOR === '' && TERM !== 'dumb' };
+}
+
+/** Joins escaped parts into a line, and cuts off what doesn't fit. */
+export function formatRow(parts: readonly RowPart[], { width, useColor }: TerminalStyle): string {
+  let rest = fitToWidth(parts.map(([text]) => text).join(''), width);
+  const coloredParts = parts.map(([{ length }, color = 'plain']) => {
+    const text = rest.slice(0, length);
+    rest = rest.slice(length);
+    return useColor && color !== 'plain' && text !== '' ? `\u001B[${COLOR_CODES[color]}m${text}\u001B[0m` : text;
+  });
+  return `${coloredParts.join('')}\n`;
+}

@@ -1,0 +1,53 @@
+/** Users who have joined a hub, each with a home folder and Git repositories in it. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { git } from './git';
+import type { HubProcess } from './hub-process';
+import { invited } from './people';
+import { type Finished, tempDir, userEnv } from './processes';
+import { succeeded } from './projects';
+import { runCommand } from './run-command';
+import { onTerminal } from './terminal';
+
+export interface Folder {
+  readonly cwd: string;
+  readonly env: NodeJS.ProcessEnv;
+  readonly run: (...args: readonly string[]) => Promise<Finished>;
+  /** Runs a command that must succeed, and returns its standard output. */
+  readonly print: (...args: readonly string[]) => Promise<string>;
+  readonly json: <T>(...args: readonly string[]) => Promise<T>;
+  /** Runs a command in a terminal that is 80 columns wide, and returns all its output. */
+  readonly look: (...args: readonly string[]) => Promise<string>;
+}
+
+/** @param program another version of ctx */
+export function openFolder(cwd: string, env: NodeJS.ProcessEnv, program?: string): Folder {
+  fs.mkdirSync(cwd, { recursive: true });
+  const run: Folder['run'] = (...args) => runCommand(args, { cwd, env, ...(program === undefined ? {} : { program }) });
+  const print: Folder['print'] = async (...args) => succeeded(await run(...args)).stdout;
+  const terminalEnv = { NO_COLOR: '1', ...env, COLUMNS: '80' };
+  return {
+    cwd,
+    env,
+    run,
+    print,
+    json: async <T>(...args: readonly string[]) => JSON.parse(await print(...args, '--json')) as T,
+    look: async (...args) => succeeded(await onTerminal(args, { cwd, env: terminalEnv })).stdout.replaceAll('\r', ''),
+  };
+}
+
+/** @returns a folder of the user that isn't a project */
+export async function joinTeam(hub: HubProcess, name: string, program?: string): Promise<Folder> {
+  const home = tempDir('ctx-user');
+  const folder = openFolder(path.join(home, 'elsewhere'), userEnv(home), program);
+  await folder.print('join', await invited(hub, name));
+  return folder;
+}
+
+export async function startProject(user: Folder, name: string, program?: string): Promise<Folder> {
+  const folder = openFolder(path.join(user.cwd, '..', name), user.env, program);
+  git({ dir: folder.cwd, env: folder.env }, 'init', '-q');
+  await folder.print('init');
+  await folder.print('connection', 'register', '--project', name, '--no-input');
+  return folder;
+}
