@@ -79,7 +79,7 @@ examples:
 Console output never reaches the log service.
 ~~~
 
-Every setting below goes under "checks". A bare name such as "*.sql" or "db/" matches at any depth, "/db/" only at the
+Every check below goes under "checks". A bare name such as "*.sql" or "db/" matches at any depth, "/db/" only at the
 top, and "!" excludes. Patterns use RE2 syntax, which has no lookaround or backreferences. Start one with (?i) to ignore
 case. Put every pattern, glob and author in single quotes. For several checks of one kind, write a list.
 
@@ -139,8 +139,7 @@ alsoChange:                         # like requireChange, but only under the con
 
 alsoChange:
   files: ['test/**', '*.test.ts']
-  addedLine: '\.option\('           # "a new option needs a test": an added or edited line matches; a moved one doesn't
-  removedLine: '\.option\('         # or a removed or edited line does
+  addedLine: '\.option\(.(?P<name>[\w-]+)'  # "a new option needs a test"; removedLine works the same way
   skip: [tests, comments]           # where those lines don't count
   exceptAuthors: ['renovate[bot]']  # this author's commits need nothing
 
@@ -153,6 +152,8 @@ message: 'Start the subject with feat, fix or docs'  # shown instead of the patt
 - Plain requireChange fits only if every change needs it, even a typo fix or a refactoring. Otherwise, find what the
   guideline is really about (a new file, a new option, route or export, a version number), and use alsoChange with that
   condition. List in "files" every place that can meet it, and exclude tests and docs from the globs.
+- addedLine fires if an added or edited line matches, but not for a line that only moved. If the guideline is about NEW
+  things, capture the identifier as (?P<name>...): then editing the rest of an existing line doesn't count.
 - For a naming convention, use forbidChange: [add] with globs that match only the wrong names, such as
   ['db/*.sql', '!db/[0-9][0-9][0-9][0-9]_*.sql']. Take bots' names from "git log --format='%an <%ae>'".
 - "Don't edit generated files" usually can't be checked if people regenerate and commit them. They also change with the

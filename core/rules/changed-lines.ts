@@ -2,7 +2,7 @@
 import { hasGeneratedCodeHeader } from '../syntax/generated-code';
 import { normalizeNewlines } from './decode';
 import type { Pattern } from './patterns';
-import { createFileRegions, findUnskippedMatch, type SkipTarget } from './skip';
+import { createFileRegions, type FileRegions, findUnskippedMatch, type SkipTarget } from './skip';
 
 export interface LineCondition {
   /** Whether a line must be added or removed. An edited line is both. */
@@ -18,24 +18,38 @@ export interface ComparedText {
   readonly isMarkedGenerated?: boolean;
 }
 
-/** How many copies of each matching line a file has gained. The number is negative if it has lost some. */
-export type LineBalance = ReadonlyMap<string, number>;
+interface LineCount {
+  readonly line: string;
+  readonly count: number;
+}
 
-/** Lines are trimmed, so that indenting one doesn't change it. */
-function countMatchingLines({ patterns, skip }: LineCondition, version: ComparedText, isGenerated: () => boolean) {
-  const counts = new Map<string, number>();
+/** How many copies of each matching line a file has gained, by the line's key. The count is negative for a loss. */
+export type LineBalance = ReadonlyMap<string, LineCount>;
+
+/** If a pattern has a group with this name, lines with the same text in that group count as the same line. */
+const KEY_GROUP = 'name';
+
+/** Returns what identifies a matching line in every version. Indenting or aligning the line doesn't change it. */
+function findLineKey({ patterns, skip }: LineCondition, regions: FileRegions, text: string, line: number) {
+  for (const pattern of patterns.filter(({ test }) => test(text))) {
+    const spanLists = skip.map(regions.getSpans).filter((spans) => spans.length > 0);
+    const match = findUnskippedMatch(pattern, { text, offset: regions.getLineStart(line) }, spanLists);
+    if (typeof match !== 'object') continue;
+    const name = pattern.describeGroups().names.includes(KEY_GROUP) ? match.getGroup?.(KEY_GROUP) : undefined;
+    return (name === undefined || name === '' ? text : name).trim().replaceAll(/\s+/g, ' ');
+  }
+  return undefined;
+}
+
+function countMatchingLines(condition: LineCondition, version: ComparedText, isGenerated: () => boolean): LineBalance {
+  const counts = new Map<string, LineCount>();
   const text = normalizeNewlines(version.text);
   const lines = text === '' ? [] : text.replace(/\n$/, '').split('\n');
   const regions = createFileRegions(version.path, text, () => lines, isGenerated);
-  if (regions.skipsFile(skip) !== undefined) return counts;
+  if (regions.skipsFile(condition.skip) !== undefined) return counts;
   for (const [index, line] of lines.entries()) {
-    const isMatch = patterns.some((pattern) => {
-      if (!pattern.test(line)) return false;
-      const spanLists = skip.map(regions.getSpans).filter((spans) => spans.length > 0);
-      const excerpt = { text: line, offset: regions.getLineStart(index + 1) };
-      return spanLists.length === 0 || typeof findUnskippedMatch(pattern, excerpt, spanLists) === 'object';
-    });
-    if (isMatch) counts.set(line.trim(), (counts.get(line.trim()) ?? 0) + 1);
+    const key = findLineKey(condition, regions, line, index + 1);
+    if (key !== undefined) counts.set(key, { line: line.trim(), count: (counts.get(key)?.count ?? 0) + 1 });
   }
   return counts;
 }
@@ -56,14 +70,14 @@ export function compareMatchingLines(
     versions.every(({ text }) => hasGeneratedCodeHeader(normalizeNewlines(text)));
   const currentCounts = current && countMatchingLines(condition, current, isGenerated);
   const previousCounts = previousVersions.map((version) => countMatchingLines(condition, version, isGenerated));
-  const balance = new Map<string, number>();
-  for (const line of new Set([currentCounts, ...previousCounts].flatMap((counts) => [...(counts?.keys() ?? [])]))) {
-    const count = currentCounts?.get(line) ?? 0;
+  const balance = new Map<string, LineCount>();
+  for (const [key, { line }] of new Map([...previousCounts, currentCounts ?? []].flatMap((counts) => [...counts]))) {
+    const count = currentCounts?.get(key)?.count ?? 0;
     const gains =
-      previousCounts.length === 0 ? [count] : previousCounts.map((counts) => count - (counts.get(line) ?? 0));
+      previousCounts.length === 0 ? [count] : previousCounts.map((counts) => count - (counts.get(key)?.count ?? 0));
     const gain = Math.max(0, Math.min(...gains)) + Math.min(0, Math.max(...gains));
-    // Copy the line, because a slice would keep the whole file's text in memory.
-    if (gain !== 0) balance.set(structuredClone(line), gain);
+    // Copy the strings, because a slice would keep the whole file's text in memory.
+    if (gain !== 0) balance.set(structuredClone(key), { line: structuredClone(line), count: gain });
   }
   return balance;
 }
@@ -76,11 +90,11 @@ export function findTriggeringLines(
   const sign = type === 'add' ? 1 : -1;
   const totals = new Map<string, number>();
   for (const balance of balancesByPath.values())
-    for (const [line, gain] of balance) totals.set(line, (totals.get(line) ?? 0) + gain);
+    for (const [key, { count }] of balance) totals.set(key, (totals.get(key) ?? 0) + count);
   const linesByPath = new Map<string, string>();
   for (const [path, balance] of balancesByPath) {
-    const [line] = [...balance].find(([text, gain]) => sign * gain > 0 && sign * (totals.get(text) ?? 0) > 0) ?? [];
-    if (line !== undefined) linesByPath.set(path, line);
+    const trigger = [...balance].find(([key, { count }]) => sign * count > 0 && sign * (totals.get(key) ?? 0) > 0);
+    if (trigger !== undefined) linesByPath.set(path, trigger[1].line);
   }
   return linesByPath;
 }

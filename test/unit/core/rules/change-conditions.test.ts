@@ -46,6 +46,12 @@ describe('conditions in rules about changes', () => {
         'src/a.ts\n-option(a)\n+option(a)\n+option(a)',
       ],
     ],
+    [
+      "alsoChange: { files: test/, addedLine: 'option\\((?P<name>\\w+)', removedLine: 'option\\((?P<name>\\w+)' }",
+      ['src/a.ts\n-option(a, old)\n+option(a, new)'],
+      ['src/a.ts\n-option(a, old)\n+option(b, old)', 'src/a.ts\n-option(a)'],
+    ],
+    ['alsoChange: { files: NEWS, addedLine: int }', ['src/a.go\n-id int\n+id    int'], ['src/a.go\n-id int\n+ids int']],
     ['alsoChange: { files: NEWS, removedLine: export }', ['src/a.ts\n+export a'], ['src/a.ts\n-export a']],
     [
       'alsoChange: [{ files: a, on: add }, { files: b, on: edit, addedLine: x }]',
@@ -65,7 +71,8 @@ describe('conditions in rules about changes', () => {
   it('counts a line during a merge only if both branches differ in it', () => {
     const condition = { type: 'add', patterns: [compilePattern('x', 'addedLine')], skip: [] } as const;
     const [merged, ...parents] = ['x1\nx2\nx3', 'x1\nx0', 'x2\r\nx0\nx9'].map((text) => ({ path: 'a', text }));
-    assert.deepEqual(Object.fromEntries(compareMatchingLines(condition, merged, parents)), { x3: 1, x0: -1 });
+    const counts = [...compareMatchingLines(condition, merged, parents)].map(([key, { count }]) => [key, count]);
+    assert.deepEqual(Object.fromEntries(counts), { x3: 1, x0: -1 });
   });
 
   it('matches an author by name or address, with * as the only wildcard', () => {
