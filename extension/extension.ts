@@ -1,6 +1,7 @@
 /** The extension entry point: creates the services and wires them together. */
 import path from 'node:path';
 import * as vscode from 'vscode';
+import { waitUntilSafeToExit } from '../core/machine/terminal/exit-guard';
 import { getErrorMessage } from '../core/base/errors';
 import { AgentServers } from './commands/agent-servers';
 import { showFirstShareOffers } from './commands/agents';
@@ -124,5 +125,5 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
 }
 
 export async function deactivate(): Promise<void> {
-  await shutDown?.();
+  await Promise.all([shutDown?.(), waitUntilSafeToExit()]);
 }

@@ -19,6 +19,7 @@ import {
 } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { getErrorMessage, HubError } from '../core/base/errors';
+import { waitUntilSafeToExit } from '../core/machine/terminal/exit-guard';
 import { diagnose } from '../core/markdown/diagnose';
 import { formatLocalDate, formatLocalDay } from '../core/markdown/draft';
 import type { ContextDocument } from '../core/markdown/model';
@@ -151,9 +152,9 @@ connection.onInitialized(() => {
 });
 
 // Stop waiting for the network, and let a write finish.
-connection.onShutdown(() => {
+connection.onShutdown(async () => {
   shutdown.abort(new HubError('going_away', 'The window was closed.'));
-  return operations.settled();
+  await Promise.all([operations.settled(), waitUntilSafeToExit()]);
 });
 
 connection.onDocumentSymbol(({ textDocument }) => {

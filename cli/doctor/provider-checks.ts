@@ -23,7 +23,15 @@ const SAMPLE_PORT = '49152';
 /** @param hubOffsetMs how far the hub's clock is ahead of this machine's */
 function checkClocks(providerDate: string | null, hubOffsetMs: number): CheckResult {
   const providerOffsetMs = Date.parse(providerDate ?? '') - Date.now();
-  if (Number.isNaN(providerOffsetMs)) return skippedResult("the provider doesn't report its time");
+  if (Number.isNaN(providerOffsetMs)) {
+    const note = "the provider sends no Date header, so its clock wasn't checked";
+    if (Math.abs(hubOffsetMs) <= MAX_CLOCK_OFFSET_MS) return skippedResult(`${note}; the hub's matches this machine's`);
+    const difference = `${Math.round(Math.abs(hubOffsetMs) / 1_000)} s`;
+    return warningResult(
+      `the hub's clock and this machine's differ by ${difference}; ${note}`,
+      'Sync both clocks with NTP.',
+    );
+  }
   const offsetsMs = { "the hub's": hubOffsetMs - providerOffsetMs, "this machine's": -providerOffsetMs };
   const [clockOwner, offsetMs = 0] =
     Object.entries(offsetsMs).find(([, ms]) => Math.abs(ms) > MAX_CLOCK_OFFSET_MS) ?? [];

@@ -2,6 +2,7 @@
 // Import this module before the MCP SDK. Otherwise, the bundled SDK would use zod before zod is configured.
 import '../../core/protocol/schemas';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
+import { exitWhenSafe } from '../../core/machine/terminal/exit-guard';
 import { createProcessIo } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
 import { createMcpServer } from './tools';
@@ -10,8 +11,8 @@ import { warnIfHomeIsRelative } from '../../core/machine/files/home-warning';
 
 export function serve(io: ProgramIo = createProcessIo(), project?: string): void {
   // The server receives no signal when its client is killed, so exit when stdin closes.
-  for (const event of ['end', 'close'] as const) process.stdin.once(event, () => process.exit(0));
-  io.signal.addEventListener('abort', () => process.exit(0));
+  for (const event of ['end', 'close'] as const) process.stdin.once(event, () => exitWhenSafe(0));
+  io.signal.addEventListener('abort', () => exitWhenSafe(0));
   warnIfHomeIsRelative(io);
   // An agent can keep this server running for days, and an update may remove its files in the meantime.
   preloadDatabase();

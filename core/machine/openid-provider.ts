@@ -50,6 +50,14 @@ export function describeProviderError(error: unknown): string {
   return escapeLine(text.slice(0, MAX_MESSAGE_LENGTH)).replace(/\.$/, '');
 }
 
+/** The codes with which OpenSSL rejects a certificate whose issuer it doesn't know. */
+const UNKNOWN_CA_CODE = /^UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED_CERT/;
+
+function hasUnknownCa(error: unknown): boolean {
+  const { cause, code } = Object(error) as Record<string, unknown>;
+  return UNKNOWN_CA_CODE.test(String(code)) || (cause instanceof Error && hasUnknownCa(cause));
+}
+
 /**
  * Reads a provider's configuration.
  * @throws HubError `config` if the issuer is wrong, or `unreachable`
@@ -70,6 +78,17 @@ export async function discoverProvider({ issuer, client_id, client_secret }: Ope
       const reason = describeProviderError(error);
       if (cause instanceof Response && cause.status < 500 && cause.status !== 429)
         throw new HubError('config', `There is no OpenID provider at ${issuer} (${reason}).`, { advice, cause: error });
+      if (hasUnknownCa(error)) {
+        throw new HubError(
+          'unreachable',
+          `The certificate of the OpenID provider at ${issuer} is not trusted (${reason}).`,
+          {
+            advice:
+              "If it is from a private certificate authority, set NODE_EXTRA_CA_CERTS to that authority's PEM file.",
+            cause: error,
+          },
+        );
+      }
       throw new HubError('unreachable', `Cannot reach the OpenID provider at ${issuer}: ${reason}.`, {
         advice: 'Try again later. If the problem persists, check the issuer and the network.',
         cause: error,

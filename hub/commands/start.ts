@@ -63,6 +63,7 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     .option('--sso-issuer <url>', "Issuer of your company's OpenID provider")
     .option('--sso-client-id <id>', 'Client ID of the native app that you registered there')
     .option('--sso-require <claim=value>', 'Claim that every user must have (repeatable)', collect)
+    .option('--sso-require-any <claim=value>', 'Claims of which a user needs at least one (repeatable)', collect)
     .option('--sso-allow-everyone', 'Admit every account at the provider')
     .option('--sso-max-age <time>', 'How long access lasts without a new ID token (default: 7d)')
     .option('--sso-required', 'Disable invitations and remote use of the admin token to register')

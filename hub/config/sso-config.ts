@@ -7,7 +7,7 @@ import { parseDuration } from './cluster-config';
 export type SsoFlags = Readonly<
   Partial<
     Record<'ssoIssuer' | 'ssoClientId' | 'ssoDesktopSecret' | 'ssoRedirectUri' | 'ssoMaxAge', string> &
-      Record<'ssoRequire' | 'ssoScope', readonly string[]> &
+      Record<'ssoRequire' | 'ssoRequireAny' | 'ssoScope', readonly string[]> &
       Record<'ssoAllowEveryone' | 'ssoRequired', boolean>
   >
 >;
@@ -21,30 +21,41 @@ export interface SsoConfig {
   readonly client: OpenIdClient;
   readonly redirectUri: string;
   readonly scopes: readonly string[];
-  /** An ID token must have all of these. Empty only with `--sso-allow-everyone`. */
-  readonly requiredClaims: readonly RequiredClaim[];
+  /** An ID token must have one claim from each list. Empty only with `--sso-allow-everyone`. */
+  readonly requiredClaims: readonly (readonly RequiredClaim[])[];
   /** How long access lasts after an ID token was issued. */
   readonly maxAgeMs: number;
   /** Whether people can't join in any other way. */
   readonly isRequired: boolean;
 }
 
-function parseRequiredClaim(text: string): RequiredClaim {
+function parseRequiredClaim(text: string, flag: string): RequiredClaim {
   const separatorIndex = text.indexOf('=');
   const [claim, value] = [text.slice(0, separatorIndex).trim(), text.slice(separatorIndex + 1).trim()];
   if (separatorIndex > 0 && claim !== '' && value !== '') return { claim, value };
-  throw new HubError('usage', `--sso-require must be a claim and a value, such as groups=engineering, not "${text}".`);
+  throw new HubError('usage', `${flag} must be a claim and a value, such as groups=engineering, not "${text}".`);
 }
 
 /** @returns undefined if sign-in is off */
 export function parseSsoConfig(flags: SsoFlags): SsoConfig | undefined {
-  const { ssoIssuer = '', ssoClientId = '', ssoRequire = [], ssoRedirectUri = DEFAULT_REDIRECT_URI } = flags;
+  const {
+    ssoIssuer = '',
+    ssoClientId = '',
+    ssoRequire = [],
+    ssoRequireAny = [],
+    ssoRedirectUri = DEFAULT_REDIRECT_URI,
+  } = flags;
   // A deployment's template often sets an unused variable to an empty string.
   const isSet = ([name, value]: [string, unknown]): boolean => name.startsWith('sso') && String(value) !== '';
   if (!Object.entries(flags).some(isSet)) return undefined;
   if (ssoIssuer.trim() === '' || ssoClientId.trim() === '')
     throw new HubError('usage', 'The --sso options need both --sso-issuer and --sso-client-id.');
-  if ((ssoRequire.length === 0) !== (flags.ssoAllowEveryone === true)) {
+  // An empty variable becomes a list with one empty item.
+  const alternatives =
+    ssoRequireAny.join('') === '' ? [] : ssoRequireAny.map((text) => parseRequiredClaim(text, '--sso-require-any'));
+  const requiredClaims = ssoRequire.map((text) => [parseRequiredClaim(text, '--sso-require')]);
+  if (alternatives.length > 0) requiredClaims.push(alternatives);
+  if ((requiredClaims.length === 0) !== (flags.ssoAllowEveryone === true)) {
     throw new HubError(
       'usage',
       'Say who may sign in, with either --sso-require <claim>=<value> or --sso-allow-everyone. ' +
@@ -61,7 +72,7 @@ export function parseSsoConfig(flags: SsoFlags): SsoConfig | undefined {
     },
     redirectUri: ssoRedirectUri,
     scopes: (flags.ssoScope ?? []).flatMap((scopes) => scopes.split(/[\s,]+/)).filter((scope) => scope !== ''),
-    requiredClaims: ssoRequire.map(parseRequiredClaim),
+    requiredClaims,
     maxAgeMs: parseDuration(flags.ssoMaxAge ?? '7d', '--sso-max-age'),
     isRequired: flags.ssoRequired === true,
   };

@@ -1,7 +1,6 @@
 /** Declares each admin request once: who may send it, what it costs and what handles it. */
 import { formatPublicAddress, type PublicAddress } from '../../core/protocol/public-address';
 import type { Request, RequestKind } from '../../core/protocol/requests';
-import type { HubResponse } from '../../core/protocol/responses';
 import type { Role } from '../../core/protocol/roles';
 import type { ProviderKeys } from '../sign-in/provider-keys';
 import type { AuditReader } from './audit-reader';
@@ -9,7 +8,7 @@ import type { Credential, Identity } from './authenticator';
 import type { ClientAdmin } from './client-admin';
 import type { EntryMarker } from './entry-marker';
 import type { HubContext } from './hub-context';
-import type { PeopleAdmin } from './people-admin';
+import type { AdminResponse, PeopleAdmin } from './people-admin';
 import { linkAccount, linkRepository } from './sign-in-admin';
 
 export interface AdminContext extends HubContext {
@@ -36,8 +35,6 @@ export interface AccessRule {
 type AdminRequestKind = Exclude<RequestKind, 'publish' | 'listen' | 'sync' | 'status' | 'page_code' | 'register'>;
 type AdminRequests = { readonly [K in AdminRequestKind]: Extract<Request, { kind: K }> };
 export type HubAdminRequest = AdminRequests[AdminRequestKind];
-type WithoutRequestNumber<A> = A extends HubResponse ? Omit<A, 'request'> : never;
-export type AdminResponse = WithoutRequestNumber<HubResponse>;
 
 interface AdminRequestRule<K extends AdminRequestKind> extends AccessRule {
   /** Whether an operator can also send the request from the web UI, over HTTP. */

@@ -1,5 +1,7 @@
 /** Resolves an `Authorization` header to an identity, without ever logging or returning the token. */
 import { timingSafeEqual } from 'node:crypto';
+import { HubError } from '../../core/base/errors';
+import { formatUtcTime } from '../../core/base/units';
 import { type ClientAccess, NO_ACCESS, type ReadFilter, toReadFilter } from '../../core/protocol/read-access';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import { repositoryClientName, type Role } from '../../core/protocol/roles';
@@ -142,8 +144,13 @@ export class Authenticator {
    * Returns a token's current owner without checking its secret. The caller must have already authenticated the request
    * some other way.
    */
-  findOwner({ kind, id }: Pick<SessionIdentity, 'kind' | 'id'>): Identity | undefined {
-    return unlessExpired(this.findIdentity(TOKEN_KINDS[kind], id));
+  findOwner(owner: Pick<SessionIdentity, 'kind' | 'id'>): Identity | undefined {
+    return unlessExpired(this.findOwnerEvenIfExpired(owner));
+  }
+
+  /** Like {@link findOwner}, but only for telling the owner that the token has expired. */
+  findOwnerEvenIfExpired({ kind, id }: Pick<SessionIdentity, 'kind' | 'id'>): Identity | undefined {
+    return this.findIdentity(TOKEN_KINDS[kind], id);
   }
 
   /** Returns the current role of a session's owner. */
@@ -252,3 +259,8 @@ const isSameDigest = (left: string, right: string): boolean =>
 export function hasBearerSecret(authorization: string | undefined, secret: string | undefined): boolean {
   return secret !== undefined && isSameDigest(sha256Hex(authorization ?? ''), sha256Hex(`Bearer ${secret}`));
 }
+
+export const createSignInExpiredError = (expiresAt: string): HubError =>
+  new HubError('sign_in_expired', `Your sign-in expired on ${formatUtcTime(expiresAt)}.`, {
+    advice: `Run "ctx join" with the hub's public address.`,
+  });

@@ -14,7 +14,7 @@ import { isPersonName, getPersonName, parseRepositoryInvitee, repositoryClientNa
 import { DAY_MS } from '../../core/base/units';
 import type { Request } from '../../core/protocol/requests';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
-import type { PersonInfo } from '../../core/protocol/responses';
+import type { HubResponse, PersonInfo } from '../../core/protocol/responses';
 import { findCertifiedAddress, isLoopbackOnly } from '../network/advertised-addresses';
 import { executeCommand } from '../engine/log-engine';
 import { isClientOf } from '../engine/mark-entries';
@@ -22,7 +22,6 @@ import { RESTRICTED_TOKEN_VERSION } from '../state/commands';
 import { findInvitees, type RemovalTarget } from '../state/people';
 import type { ClientRecord, MachineRecord, PersonRecord } from '../state/records';
 import { groupBy } from '../../core/base/group-by';
-import type { AdminResponse } from './admin-requests';
 import { type Identity, getAuditName } from './authenticator';
 import type { ClientAdmin } from './client-admin';
 import type { HubContext } from './hub-context';
@@ -34,6 +33,8 @@ import { isActiveLink } from '../state/links';
 
 type RequestOfKind<K extends Request['kind']> = Extract<Request, { kind: K }>;
 type JoiningMachine = RequestOfKind<'join'>['machine'] & Pick<MachineRecord, 'is_agent'>;
+type WithoutRequestNumber<A> = A extends HubResponse ? Omit<A, 'request'> : never;
+export type AdminResponse = WithoutRequestNumber<HubResponse>;
 
 const DEFAULT_INVITATION_TTL_MS = 7 * DAY_MS;
 const MAX_INVITATION_TTL_MS = 90 * DAY_MS;

@@ -5,15 +5,21 @@
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { HubError, onHubError } from '../../core/base/errors';
+import { onHubError } from '../../core/base/errors';
 import type { AuditLog } from '../monitoring/audit-log';
 import { AUTH_FAILURE_DELAY_MS, FREE_AUTH_FAILURES_PER_MINUTE, MAX_DELAYED_AUTH_FAILURES } from '../config/limits';
 import { RejectionLog } from '../monitoring/logger';
 import { findGuardViolation, getRemoteAddress, type OriginGuard } from '../network/origin-guard';
-import { type Authenticator, getAuditName, hasExpired, type Identity, isJob } from './authenticator';
+import {
+  type Authenticator,
+  createSignInExpiredError,
+  getAuditName,
+  hasExpired,
+  type Identity,
+  isJob,
+} from './authenticator';
 import { readTabSession, type WebUiSignIn } from './web-ui-sign-in';
 import { RateLimiter } from './rate-limiter';
-import { formatUtcTime } from '../../core/base/units';
 
 const GUARD_MESSAGES = {
   origin: 'Requests from this origin are not allowed.',
@@ -95,8 +101,7 @@ export class RequestGate {
     if (owner?.expiresAt !== undefined && hasExpired(owner.expiresAt) && !isJob(owner)) {
       const person = getAuditName(owner);
       this.rejections.record(remoteAddress, `sign-in of ${person} expired`, { person });
-      const problem = `Your sign-in expired on ${formatUtcTime(owner.expiresAt)}.`;
-      throw new HubError('sign_in_expired', problem, { advice: `Run "ctx join" with the hub's public address.` });
+      throw createSignInExpiredError(owner.expiresAt);
     }
     this.failureCount++;
     this.rejections.record(remoteAddress, 'token');

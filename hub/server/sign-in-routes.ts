@@ -53,6 +53,7 @@ export async function handleSignIn(
       const reason = error instanceof SignInError ? error.reason : error.code;
       gate.rejections.record(remoteAddress, `${isJob ? 'job sign-in' : 'sign-in'}: ${reason}`, {
         message: error.problem,
+        ...(error instanceof SignInError && error.auditFields),
       });
     }
     throw error;

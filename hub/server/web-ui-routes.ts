@@ -19,7 +19,7 @@ import { isSharedHostName, getRemoteAddress, needsTabSession } from '../network/
 import { AdoptionIndex } from '../web-data/adoption-index';
 import type { IndexService, WebReader } from '../web-data/index-service';
 import type { AgentQuery } from '../mcp/mcp-route';
-import type { SessionIdentity } from './authenticator';
+import { createSignInExpiredError, type SessionIdentity } from './authenticator';
 import {
   allowOnly,
   readJsonBody,
@@ -151,6 +151,8 @@ export class WebUiRoutes {
     if (request.method !== 'GET' && !isAdminPost) return allowOnly(response, path === '/v1/hub' ? 'GET, POST' : 'GET');
     const identity = await gate.identify(request);
     if (identity === 503) return 503;
+    const expiredAt = identity === undefined ? signIn.findExpiry(request.headers) : undefined;
+    if (expiredAt !== undefined) throw createSignInExpiredError(expiredAt);
     // Require the cookie, because a token such as the admin token may have fewer permissions than a browser session.
     if (identity?.credential !== 'page') return 401;
     if (identity.kind !== 'admin' && engine.getTokenTrustError() !== undefined) return 503;

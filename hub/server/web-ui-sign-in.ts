@@ -9,7 +9,7 @@
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { isSameOrigin } from '../network/origin-guard';
-import { type Authenticator, isJob, type WebIdentity } from './authenticator';
+import { type Authenticator, hasExpired, type Identity, isJob, type WebIdentity } from './authenticator';
 import { DAY_MS } from '../../core/base/units';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
 
@@ -38,6 +38,12 @@ export function readTabSession(headers: IncomingHttpHeaders): string | undefined
   if (typeof header === 'string') return header;
   const protocols = headers['sec-websocket-protocol']?.split(',').map((protocol) => protocol.trim());
   return protocols?.find((protocol) => protocol.startsWith(TAB_SESSION_PROTOCOL))?.slice(TAB_SESSION_PROTOCOL.length);
+}
+
+function toWebIdentity(identity: Identity | undefined): WebIdentity | undefined {
+  // A job or an agent never uses the web UI.
+  if (identity === undefined || isJob(identity) || identity.credential === 'agent') return undefined;
+  return identity.kind === 'control' || identity.kind === 'invitation' ? undefined : identity;
 }
 
 interface Redemption {
@@ -82,7 +88,7 @@ export class WebUiSignIn {
     this.codes.delete(code);
     const now = Date.now();
     if (pendingCode === undefined || pendingCode.expiresAt < now) return undefined;
-    const identity = this.findOwner(pendingCode.owner);
+    const identity = toWebIdentity(this.auth.findOwner(pendingCode.owner));
     if (identity === undefined) return undefined;
     const session = this.createSession(identity, now);
     return { identity, session, cookie: this.formatCookie(session) };
@@ -97,8 +103,8 @@ export class WebUiSignIn {
    * from the web UI's own origin.
    */
   identify(headers: IncomingHttpHeaders): WebIdentity | undefined {
-    const session = this.verify(readTabSession(headers) ?? (this.isFromWebUi(headers) ? this.readCookie(headers) : ''));
-    if (session === undefined) return undefined;
+    const session = this.verify(this.readSession(headers));
+    if (session === undefined || hasExpired(session.identity.expiresAt)) return undefined;
     const { identity, signedInAt } = session;
     const isOperatorExpired = Date.now() > signedInAt + OPERATOR_LIFETIME_MS;
     if (identity.kind === 'admin')
@@ -110,6 +116,12 @@ export class WebUiSignIn {
       credential: 'page',
       role: isOperatorExpired && identity.role === 'operator' ? 'writer' : identity.role,
     };
+  }
+
+  /** Returns when the company sign-in behind a genuine session expired, if it has. */
+  findExpiry(headers: IncomingHttpHeaders): string | undefined {
+    const expiresAt = this.verify(this.readSession(headers))?.identity.expiresAt;
+    return hasExpired(expiresAt) ? expiresAt : undefined;
   }
 
   /** Renews a cookie that is at least a day old, so that it doesn't expire while in use. */
@@ -126,11 +138,8 @@ export class WebUiSignIn {
     return headers.origin === undefined ? site !== undefined : isSameOrigin(headers.origin, headers.host);
   }
 
-  private findOwner(owner: Owner): WebIdentity | undefined {
-    const identity = this.auth.findOwner(owner);
-    // A job or an agent never uses the web UI.
-    if (identity === undefined || isJob(identity) || identity.credential === 'agent') return undefined;
-    return identity.kind === 'control' || identity.kind === 'invitation' ? undefined : identity;
+  private readSession(headers: IncomingHttpHeaders): string {
+    return readTabSession(headers) ?? (this.isFromWebUi(headers) ? this.readCookie(headers) : '');
   }
 
   /** Builds the value of a cookie or tab session. */
@@ -155,12 +164,12 @@ export class WebUiSignIn {
     return cookies.find((cookie) => cookie.startsWith(prefix))?.slice(prefix.length) ?? '';
   }
 
-  /** Parses and verifies a session. */
+  /** Parses and verifies a session. Its owner's sign-in may have expired. */
   private verify(value: string) {
     const [, text, kind, id = '', signedInText = '', renewedText = '', signature = ''] =
       COOKIE_PATTERN.exec(value) ?? [];
     if (text === undefined) return undefined;
-    const identity = this.findOwner({ kind: kind as Owner['kind'], id });
+    const identity = toWebIdentity(this.auth.findOwnerEvenIfExpired({ kind: kind as Owner['kind'], id }));
     const [signedInAt, renewedAt] = [parseInt(signedInText, 36), parseInt(renewedText, 36)];
     if (identity === undefined || Date.now() - renewedAt > IDLE_TIMEOUT_MS) return undefined;
     const isSignatureValid = timingSafeEqual(Buffer.from(this.sign(text, identity)), Buffer.from(signature));

@@ -17,7 +17,8 @@ export interface JobClaims {
   readonly trigger: 'branch' | 'review' | 'other';
   /** The full ref, such as `refs/heads/main`. */
   readonly ref: string;
-  readonly isProtected: boolean;
+  /** Undefined if the token doesn't say. */
+  readonly isProtected: boolean | undefined;
   /** The workflow's repository, path and ref. */
   readonly workflowRef: string;
   /** The part of `workflowRef` that precedes the path, if the workflow is in the job's own repository. */
@@ -29,6 +30,9 @@ const toText = (claim: unknown): string => (typeof claim === 'string' ? claim : 
 
 /** A missing claim counts as public. */
 const isPublic = (visibility: unknown): boolean => visibility !== 'private' && visibility !== 'internal';
+
+const readIsProtected = ({ ref_protected: claim }: Claims): boolean | undefined =>
+  claim === undefined ? undefined : claim === 'true';
 
 function classifyEvent(event: string, branchEvents: readonly string[], reviewEvents: readonly string[]) {
   if (branchEvents.includes(event)) return 'branch';
@@ -46,7 +50,7 @@ function readGitHubClaims(claims: Claims): JobClaims {
     event,
     trigger: classifyEvent(event, ['push', 'schedule', 'workflow_dispatch'], ['pull_request', 'merge_group']),
     ref: toText(claims['ref']),
-    isProtected: claims['ref_protected'] === 'true',
+    isProtected: readIsProtected(claims),
     workflowRef: toText(claims['workflow_ref']),
     workflowPrefix: `${repository}/`,
     isPublic: isPublic(claims['repository_visibility']),
@@ -66,7 +70,7 @@ function readGitLabClaims(claims: Claims): JobClaims {
     event,
     trigger: classifyEvent(event, ['push', 'schedule', 'web', 'api'], ['merge_request_event']),
     ref: `refs/${claims['ref_type'] === 'branch' ? 'heads' : 'tags'}/${toText(claims['ref'])}`,
-    isProtected: claims['ref_protected'] === 'true',
+    isProtected: readIsProtected(claims),
     workflowRef: toText(claims['ci_config_ref_uri']),
     workflowPrefix: `${toText(claims.iss).replace(/^https?:\/\//, '')}/${repository}//`,
     isPublic: isPublic(claims['project_visibility']),
@@ -84,6 +88,14 @@ function checkBranch(job: JobClaims, link: RepositoryLink): void {
   if (job.ref !== `refs/heads/${link.branch}`) {
     const problem = `The job runs on ${quoteClaim(job.ref)}, but the linked branch is ${link.branch}.`;
     throw new SignInError('branch', problem, 'If the default branch has changed, ask an operator to link it again.');
+  }
+  if (job.isProtected === undefined) {
+    const problem = `The ID token has no "ref_protected" claim, so the hub can't tell whether ${link.branch} is protected.`;
+    throw new SignInError(
+      'branch',
+      problem,
+      'Ask an operator to replace the link with a token: ctx hub invite --repository',
+    );
   }
   if (!job.isProtected) {
     const problem = `The branch ${link.branch} is not protected, so anyone who can push could skip the review.`;

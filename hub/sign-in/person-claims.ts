@@ -17,25 +17,44 @@ function checkClientId({ aud, azp }: Claims, clientId: string): void {
   );
 }
 
-function checkRequiredClaim(claims: VerifiedClaims, { claim, value }: RequiredClaim): void {
-  const accountLabel = `The account ${quoteClaim(claims['preferred_username'] ?? claims['email'] ?? claims.sub)}`;
-  if (!Object.hasOwn(claims, claim)) {
-    const advice = `Use your company account. If you did, ask an operator to add "${claim}" to the provider's ID tokens.`;
-    throw new SignInError('claim', `${accountLabel} has no "${claim}" claim, which this hub requires.`, advice);
-  }
-  const hasValue = [claims[claim]]
+const listValues = (claims: Claims, claim: string): readonly string[] =>
+  (Object.hasOwn(claims, claim) ? [claims[claim]] : [])
     .flat()
-    .some((item) => item === value || (typeof item !== 'object' && JSON.stringify(item) === value));
-  // Anyone can enter any email address at some providers.
-  if (hasValue && (claim !== 'email' || claims['email_verified'] === true)) return;
-  const advice = "Ask the provider's administrator for access, then sign in again.";
-  throw new SignInError('claim', `${accountLabel} doesn't have ${claim}=${value}, which this hub requires.`, advice);
+    .filter((item) => typeof item !== 'object')
+    .map((item) => (typeof item === 'string' ? item : JSON.stringify(item)));
+
+/** Anyone can enter any email address at some providers. */
+const isVerified = (claims: Claims, claim: string): boolean => claim !== 'email' || claims['email_verified'] === true;
+
+/** Shows a claim's values. Those that resemble a required one come first, because a long list is cut off. */
+function describeClaim(claims: Claims, claim: string, alternatives: readonly RequiredClaim[]): string {
+  if (!Object.hasOwn(claims, claim)) return `no "${claim}" claim`;
+  const isSimilar = (item: string): boolean =>
+    alternatives.some(({ value }) => item.toLowerCase().includes(value.toLowerCase()));
+  const values = listValues(claims, claim).toSorted((a, b) => Number(isSimilar(b)) - Number(isSimilar(a)));
+  return `${isVerified(claims, claim) ? '' : 'the unverified '}${claim}=${quoteClaim(values)}`;
+}
+
+function checkRequiredClaim(claims: VerifiedClaims, alternatives: readonly RequiredClaim[]): void {
+  if (alternatives.some(({ claim, value }) => listValues(claims, claim).includes(value) && isVerified(claims, claim)))
+    return;
+  const account = quoteClaim(claims['preferred_username'] ?? claims['email'] ?? claims.sub);
+  const names = [...new Set(alternatives.map(({ claim }) => claim))];
+  const required = alternatives.map(({ claim, value }) => `${claim}=${value}`).join(' or ');
+  const actual = names.map((claim) => describeClaim(claims, claim, alternatives)).join(' and ');
+  const problem = `The account ${account} doesn't have ${required}, which this hub requires. It has ${actual}.`;
+  // Many providers leave a claim out if it would be empty, so a missing claim needn't be a mistake in the setup.
+  const otherCause = names.some((claim) => Object.hasOwn(claims, claim))
+    ? "If you should already have it, ask an operator to compare the hub's settings with these values."
+    : `If no one can sign in, ask an operator to add "${names.join('" or "')}" to the provider's ID tokens.`;
+  const advice = `Ask the provider's administrator for access, then sign in again. ${otherCause}`;
+  throw new SignInError('claim', problem, advice, { claims: actual });
 }
 
 /** @returns the account, if it may use the hub @throws SignInError */
 export function admitAccount(claims: VerifiedClaims, { client, requiredClaims }: SsoConfig): Account {
   checkClientId(claims, client.client_id);
-  for (const requiredClaim of requiredClaims) checkRequiredClaim(claims, requiredClaim);
+  for (const alternatives of requiredClaims) checkRequiredClaim(claims, alternatives);
   const account = accountSchema.safeParse({ issuer: claims.iss, subject: claims.sub }).data;
   if (account !== undefined) return account;
   const problem = "The ID token's subject is not 1 to 255 printable ASCII characters.";

@@ -24,7 +24,7 @@ export async function getSignInSettings(context: SignInContext, sso: SsoConfig |
     () => undefined,
     onHubError(({ problem }) => problem),
   );
-  const claimNames = sso.requiredClaims.map(({ claim }) => claim);
+  const claimNames = [...new Set(sso.requiredClaims.flat().map(({ claim }) => claim))];
   const challenge = createChallenge(context.hubKey, context.now());
   const provider = {
     ...sso.client,
@@ -53,6 +53,23 @@ function checkNonce(context: SignInContext, claims: VerifiedClaims, enrollment: 
   return nonce;
 }
 
+/** Microsoft Entra dates its tokens back by this much, to allow for slow clocks. */
+const ENTRA_BACKDATING_MS = 5 * 60_000;
+/** A token that is this old on arrival was probably backdated, allowing for a minute's difference between clocks. */
+const BACKDATED_AGE_MS = ENTRA_BACKDATING_MS - 60_000;
+
+/** Counts the maximum age from the time of issue, so that sending a token again doesn't extend anything. */
+function computeExpiry(claims: VerifiedClaims, { maxAgeMs }: SsoConfig, now: Date): string {
+  const issuedAtMs = claims.iat * 1_000;
+  const ageMs = now.getTime() - issuedAtMs;
+  const isBackdated = ageMs >= BACKDATED_AGE_MS;
+  // Only Entra sends `tid`, its tenant ID.
+  const lifetimeMs = maxAgeMs + (isBackdated && 'tid' in claims ? ENTRA_BACKDATING_MS : 0);
+  if (!isBackdated || ageMs < lifetimeMs) return new Date(issuedAtMs + lifetimeMs).toISOString();
+  const problem = `The ID token is dated ${Math.round(ageMs / 60_000)} minutes ago, so the sign-in would already have expired.`;
+  throw new SignInError('time', problem, "Ask an operator to check the hub's clock, or to increase --sso-max-age.");
+}
+
 interface Caller {
   readonly remoteAddress: string;
   /** Returns the machine whose secret the request contains, even if its sign-in has expired. */
@@ -70,7 +87,7 @@ export async function signInPerson(
   const { issuer } = sso.client;
   const claims = await verifyIdToken(id_token, issuer, keys.createKeyFinder(issuer), context.now());
   const account = admitAccount(claims, sso);
-  const expires_at = new Date(claims.iat * 1_000 + sso.maxAgeMs).toISOString();
+  const expires_at = computeExpiry(claims, sso, context.now());
 
   await engine.catchUp();
   const knownMachineId = findMachineId();

@@ -20,11 +20,15 @@ export type SignInErrorReason =
   | 'public repository';
 
 export class SignInError extends HubError {
-  /** @param advice what to do. It stays out of the audit log, because it may quote an unverified token. */
+  /**
+   * @param advice what to do. It stays out of the audit log, because it may quote an unverified token.
+   * @param auditFields details that must reach the audit log even if the problem is cut off there
+   */
   constructor(
     readonly reason: SignInErrorReason,
     problem: string,
     advice: string,
+    readonly auditFields: Readonly<Record<string, string>> = {},
   ) {
     super('forbidden', problem, { advice });
   }

@@ -22,6 +22,7 @@ export function SignIn(): JSX.Element {
   return (
     <main class="center">
       <h1>Sign in to {location.hostname}</h1>
+      {state.signOutReason.value !== '' && <p role="status">{state.signOutReason.value}</p>}
       <p>In a project connected to this hub, run:</p>
       <pre tabIndex={0}>ctx open</pre>
       <form

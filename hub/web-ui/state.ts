@@ -126,6 +126,16 @@ export function clearState(): void {
   responses.value = new Map([[SIGN_IN_PATH, null]]);
 }
 
+/** Why the hub ended the session, for the sign-in screen. */
+export const signOutReason = signal('');
+
+async function handleUnauthenticated(response: Response): Promise<void> {
+  const { error } = (await response.json().catch(() => ({}))) as { error?: { code: string; message: string } };
+  if (error?.code === 'sign_in_expired') signOutReason.value = error.message;
+  else if (currentUser.peek()) signOutReason.value = 'Your session has expired, or your access was revoked.';
+  clearState();
+}
+
 const UNAUTHENTICATED = 401;
 const FORBIDDEN = 403;
 const NOT_FOUND = 404;
@@ -137,7 +147,7 @@ async function getJson<T>(path: string, signal?: AbortSignal): Promise<T | null 
     const body = response.ok ? ((await response.json()) as T) : undefined;
     offlineSince.value = undefined;
     isForbidden.value = response.status === FORBIDDEN;
-    if (response.status === UNAUTHENTICATED) clearState();
+    if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
     return response.status === NOT_FOUND ? null : body;
   } catch {
     if (signal?.aborted !== true) offlineSince.value ??= new Date();
@@ -250,7 +260,7 @@ export async function sendAdminRequest<K extends AdminRequest['kind']>(
   const response = await post('/v1/hub', { kind, ...body }).catch(() => {
     throw new Error('The hub isn’t responding. Try again in a moment.');
   });
-  if (response.status === UNAUTHENTICATED) clearState();
+  if (response.status === UNAUTHENTICATED) await handleUnauthenticated(response);
   if (response.status === NOT_FOUND) throw new Error('You no longer have operator permissions. Sign in again.');
   const result: unknown = await response.json();
   if (!response.ok) throw new Error((result as { error: { message: string } }).error.message);
@@ -280,6 +290,7 @@ export async function signOut(): Promise<void> {
 
 function onSignedIn(user: page.SignedIn): void {
   storeResponse(SIGN_IN_PATH, user);
+  signOutReason.value = '';
   if (user.operator) void loadResource('/v1/hub');
   connect();
 }

@@ -104,7 +104,7 @@ export async function buildCheckReport(
     onProgress: progress.update,
     // Only a check of a branch contacts a source, so that hooks never wait for the network.
     confirmUpdate: async (update) =>
-      selection.base !== undefined && (await import('./confirm-update')).confirmUpdate(update, io),
+      selection.base === undefined ? 'not confirmed' : (await import('./confirm-update')).confirmUpdate(update, io),
   }).finally(progress.end);
 }
 

@@ -24,6 +24,7 @@ import type { Connection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import type { HubSession, FeedFilter } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
+import { readAuthorizedSequence, saveAuthorizedSequence } from './authorized-position';
 import { freezeCache, releaseCache, unfreezeCache } from './cache-lifecycle';
 import { ExportScheduler } from './export-scheduler';
 import type { Journal } from './journal';
@@ -153,6 +154,7 @@ export class CacheWriter {
     await this.ledger.applyMarks(marks.filter(({ origin }) => origin === connection.project));
     const incomingEntries = [...receivedEntries, ...(await this.filterNotInFiles(localEntries))];
     if (isAhead) this.appliedCursor = cursor;
+    this.saveAuthorizedPosition();
     if (isAhead && skippedCount > 0) log(`Skipped ${skippedCount} entries that this version of ctx can't read.`);
     // Re-export the types of local entries too, because an export that was already running would have mistaken those
     // entries for another project's.
@@ -188,6 +190,7 @@ export class CacheWriter {
     const isFirstSync = this.progress === undefined || (isSeeded(this.progress) && connection.types?.length !== 0);
     if (isFirstSync || (isCurrent && !isSyncTimeFresh(this.progress)))
       this.progress = await this.cache.entries.beginSync(since, isCurrent);
+    this.saveAuthorizedPosition();
     this.exporter.schedule(readExportPosition(folder.project) === this.exportPosition ? [] : ENTRY_TYPES);
   }
 
@@ -197,12 +200,14 @@ export class CacheWriter {
    */
   async freeze(): Promise<void> {
     const { env, folder } = this.options;
+    const epoch = this.progress?.epoch;
+    // Earlier versions of ctx recorded only the export's position.
     const lastSequence = this.isAuthorized
       ? getSequence(this.appliedCursor)
-      : readExportedSequence(folder.project, this.progress?.epoch);
+      : Math.max(readAuthorizedSequence(this.cache, epoch), readExportedSequence(folder.project, epoch) ?? 0);
     this.isAuthorized = false;
     await this.exporter.runExclusively(async () => {
-      await freezeCache(env, this.cache, lastSequence ?? 0);
+      await freezeCache(env, this.cache, lastSequence);
       await this.reopen();
     });
   }
@@ -240,6 +245,11 @@ export class CacheWriter {
 
   close(): Promise<void> {
     return this.exporter.flush();
+  }
+
+  /** The export can't serve as the record, because it is written later, and the process may exit first. */
+  private saveAuthorizedPosition(): void {
+    if (this.isAuthorized) saveAuthorizedSequence(this.cache, this.progress?.epoch, getSequence(this.appliedCursor));
   }
 
   /** Switches databases if this or another process has frozen or unfrozen the project. */

@@ -121,9 +121,11 @@ export class SyncConnector {
     const failures: HubError[] = [];
     const openHubSession = (): Promise<HubSession> =>
       openFirstReachable(addresses, connection, REQUEST_TIMEOUT_MS, signal, (failure) => failures.push(failure));
-    const session = await openWithRenewal({ env: this.options.env, signal }, connection, openHubSession).catch(
-      asHubError,
-    );
+    const session = await openWithRenewal(
+      { env: this.options.env, signal, warn: this.options.log },
+      connection,
+      openHubSession,
+    ).catch(asHubError);
     const result = session instanceof HubError ? session : await this.useSession(session, writer, ledger, signal);
     if (result === 'reconnect now') return result;
     // Another node may still accept this client.

@@ -37,6 +37,7 @@ interface BatchOptions {
 interface SendOptions extends BatchOptions {
   /** The time until `signal` is aborted, if there is a limit. */
   readonly timeoutMs?: number | undefined;
+  readonly onNotice?: ((message: string) => void) | undefined;
 }
 
 /**
@@ -60,7 +61,7 @@ export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<
     const connection = await requireConnection(paths, env);
     const connectTimeoutMs = hasTimeout ? startMs + timeoutMs - performance.now() : REQUEST_TIMEOUT_MS;
     const { error, session } = await withSession(
-      openProjectSession({ paths, env }, connection, connectTimeoutMs, signal, failedAddress),
+      openProjectSession({ paths, env, warn: options.onNotice }, connection, connectTimeoutMs, signal, failedAddress),
       async (openSession) => {
         if (hasTimeout) signal.addEventListener('abort', () => openSession.terminate(), { once: true });
         return { session: openSession, error: await sendBatches(openSession, outbox, { ...options, onBatch }) };

@@ -78,14 +78,17 @@ export async function share(
   const send = (): Promise<HubError | undefined> => {
     if (bulk !== undefined) {
       const onRateLimit = (): void => bulk.onRateLimit(sharedResults.length);
-      return sendOutbox(outbox, { signal: signal ?? new AbortController().signal, onBatch, onRateLimit }).catch(
-        onHubError((error) => error),
-      );
+      return sendOutbox(outbox, {
+        signal: signal ?? new AbortController().signal,
+        onBatch,
+        onRateLimit,
+        onNotice,
+      }).catch(onHubError((error) => error));
     }
     const createTimeoutError = (): HubError =>
       new HubError('timeout', `Sharing timed out after ${formatSeconds(timeoutMs)}.`, { outcome: 'unknown' });
     return withTimeout(timeoutMs, createTimeoutError, signal, (timeoutSignal) =>
-      raceAbort(timeoutSignal, sendOutbox(outbox, { timeoutMs, signal: timeoutSignal, onBatch })),
+      raceAbort(timeoutSignal, sendOutbox(outbox, { timeoutMs, signal: timeoutSignal, onBatch, onNotice })),
     ).catch(asHubError);
   };
   const sendError = totalCount === 0 ? undefined : await send();

@@ -34,13 +34,14 @@ export const countHiddenViolations = ({ hiddenViolations, hiddenCommits }: Weake
 export interface ApparentUpdate {
   readonly root: string;
   readonly source: RuleSource;
-  readonly baseline: string;
   readonly weakenings: readonly Weakening[];
 }
 
+export type UpdateVerdict = 'confirmed' | 'not confirmed' | 'unreachable';
+
 export interface ChangeCheckOptions extends ProjectCheckOptions {
   /** Tells an update from an imitation of one. A confirmed update isn't reported, because the source decided it. */
-  readonly confirmUpdate?: ((update: ApparentUpdate) => Promise<boolean>) | undefined;
+  readonly confirmUpdate?: ((update: ApparentUpdate) => Promise<UpdateVerdict>) | undefined;
 }
 
 export interface ProjectChangeCheck extends ProjectCheck {
@@ -123,30 +124,34 @@ function attachHiddenViolations(
   );
 }
 
-/** Returns the weakenings that a confirmed update explains. */
-async function findConfirmedWeakenings(
-  { root, files, baselines }: ProjectChanges,
+/** Drops the weakenings that a confirmed update explains, and marks those whose source can't be asked. */
+async function withoutConfirmedUpdates(
+  { root, files }: ProjectChanges,
   [previousRules, currentRules]: readonly [CommittedRules, ProjectRules],
   weakenedRules: readonly WeakenedRule[],
   confirmUpdate: NonNullable<ChangeCheckOptions['confirmUpdate']>,
-): Promise<Weakening[]> {
+): Promise<readonly WeakenedRule[]> {
   if (
     !files.every(({ path }) => isUpdateFile(root, path)) ||
     weakenedRules.some((weakenedRule) => countHiddenViolations(weakenedRule) > 0)
   )
-    return [];
+    return weakenedRules;
   const previousSettings = new Set(previousRules.config.sources.map(describeSourceSettings));
-  const confirmedWeakenings: Weakening[] = [];
+  const replacements = new Map<WeakenedRule, readonly WeakenedRule[]>();
   for (const source of currentRules.config.sources.filter((candidate) =>
     previousSettings.has(describeSourceSettings(candidate)),
   )) {
     const weakenings = weakenedRules.filter(
       ({ file, kind }) => file === getFollowedFile(source.name) && kind !== 'invalid',
     );
-    const update = { root, source, baseline: baselines[0] ?? '', weakenings };
-    if (weakenings.length > 0 && (await confirmUpdate(update))) confirmedWeakenings.push(...weakenings);
+    const verdict = weakenings.length === 0 ? undefined : await confirmUpdate({ root, source, weakenings });
+    for (const weakening of weakenings) {
+      const message = `${weakening.message} (unconfirmed: couldn't reach ${source.name} to check whether it made this change)`;
+      if (verdict === 'unreachable') replacements.set(weakening, [{ ...weakening, message }]);
+      if (verdict === 'confirmed') replacements.set(weakening, []);
+    }
   }
-  return confirmedWeakenings;
+  return weakenedRules.flatMap((weakenedRule) => replacements.get(weakenedRule) ?? weakenedRule);
 }
 
 async function findWeakenedRules(
@@ -173,15 +178,13 @@ async function findWeakenedRules(
     otherComparisons.every((comparison) => comparison.some((weakenedRule) => weakenedRule.id === id)),
   );
   const [previousRules] = baselineRules;
-  const confirmedWeakenings =
+  const reportedRules =
     previousRules && confirmUpdate
-      ? await findConfirmedWeakenings(changes, [previousRules, rules], weakenedRules, confirmUpdate)
-      : [];
+      ? await withoutConfirmedUpdates(changes, [previousRules, rules], weakenedRules, confirmUpdate)
+      : weakenedRules;
   const isSelected = createPathFilter(paths ?? []);
-  return weakenedRules.filter(
-    (weakenedRule) =>
-      !confirmedWeakenings.includes(weakenedRule) &&
-      (countHiddenViolations(weakenedRule) > 0 || isSelected(weakenedRule.file)),
+  return reportedRules.filter(
+    (weakenedRule) => countHiddenViolations(weakenedRule) > 0 || isSelected(weakenedRule.file),
   );
 }
 

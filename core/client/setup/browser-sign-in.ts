@@ -22,6 +22,8 @@ import { listenForRedirect, type RedirectListener } from './redirect-listener';
 /** Shorter than the time that the hub allows for a whole sign-in. */
 const BROWSER_TIMEOUT_MS = 10 * 60_000;
 const LOCK_TIMEOUT_MS = 60_000;
+const OFFLINE_ADVICE =
+  "Ask the provider's administrator to allow offline_access for your account. In Keycloak, that is a role.";
 
 export interface BrowserRequest extends Pick<RedirectListener, 'acceptPasted'> {
   /** The provider's sign-in page. */
@@ -105,8 +107,12 @@ async function requestProviderTokens(
   });
   const checks = { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce };
   const tokens = await openid.authorizationCodeGrant(provider, redirectUrl, checks).catch((error: unknown) => {
-    const problem = `The sign-in at ${settings.issuer} failed: ${describeProviderError(error)}.`;
-    throw new HubError('forbidden', problem, { advice, cause: error });
+    const reason = describeProviderError(error);
+    const problem = `The sign-in at ${settings.issuer} failed: ${reason}.`;
+    throw new HubError('forbidden', problem, {
+      advice: /offline/i.test(reason) ? OFFLINE_ADVICE : advice,
+      cause: error,
+    });
   });
   return { ...tokens, scope: getRenewalScope(parameters.scope, tokens.scope) };
 }

@@ -7,7 +7,7 @@ import type { Env } from '../../machine/files/platform';
 import { updateConnection, type Connection } from '../state/connection-file';
 import { type HubSession, openSession } from './hub-session';
 import type { ProjectPaths } from '../project/project-directory';
-import { openWithRenewal } from './sign-in-renewal';
+import { openWithRenewal, type RenewalOptions } from './sign-in-renewal';
 
 export const listAddresses = ({ hub_addr, peers = [] }: Pick<Connection, 'hub_addr' | 'peers'>) => [
   ...new Set([hub_addr, ...peers]),
@@ -85,14 +85,14 @@ export async function openFirstReachable(
  * @param failedAddress an address to try last
  */
 export async function openProjectSession(
-  { paths, env }: { readonly paths: ProjectPaths; readonly env: Env },
+  { paths, env, warn }: { readonly paths: ProjectPaths } & Pick<RenewalOptions, 'env' | 'warn'>,
   connection: Connection,
   timeoutMs: number,
   signal?: AbortSignal,
   failedAddress?: string,
 ): Promise<HubSession> {
   const addresses = listAddresses(connection).sort((a, b) => Number(a === failedAddress) - Number(b === failedAddress));
-  const session = await openWithRenewal({ env, signal }, connection, () =>
+  const session = await openWithRenewal({ env, signal, warn }, connection, () =>
     openFirstReachable(addresses, connection, timeoutMs, signal),
   );
   await saveAdvertisedAddresses(paths, env, connection, session);

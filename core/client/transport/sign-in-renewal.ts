@@ -3,11 +3,14 @@
  * token, together with the machine's own token.
  */
 import { HubError, onHubError } from '../../base/errors';
-import { DAY_MS } from '../../base/units';
+import { DAY_MS, formatUtcTime } from '../../base/units';
+import { escapeLine } from '../../entry/untrusted-text';
 import { raceAbort } from '../../machine/deadline';
+import { guardFromExit } from '../../machine/terminal/exit-guard';
 import { withLock } from '../../machine/files/file-lock';
 import type { Env } from '../../machine/files/platform';
 import { describeProviderError, discoverProvider } from '../../machine/openid-provider';
+import { formatPublicAddress } from '../../protocol/public-address';
 import type { SignedInMachine } from '../../protocol/sign-in';
 import {
   type JoinedHub,
@@ -56,27 +59,30 @@ async function refreshSignIn(
   // Use the provider that issued the refresh token, whatever the hub says now.
   const provider = await discoverProvider(state);
   const parameters = state.scope === undefined ? {} : { scope: state.scope };
-  const tokens = await refreshTokenGrant(provider, state.refresh_token ?? '', parameters).catch(
-    async (error: unknown) => {
-      if ((Object(error) as { readonly error?: unknown }).error === 'invalid_grant')
-        await saveState({ refresh_token: undefined });
-      throw new HubError('forbidden', `The provider did not renew it (${describeProviderError(error)}).`, {
-        cause: error,
-      });
-    },
-  );
-  if (tokens.refresh_token !== undefined) await saveState({ refresh_token: tokens.refresh_token });
-  if (tokens.id_token === undefined) {
-    await saveState({ refresh_token: undefined });
-    throw new HubError('forbidden', "The provider doesn't issue new ID tokens without a browser.");
-  }
-  const request = { path: SIGN_IN_PATH, body: { id_token: tokens.id_token }, token: hub.token };
-  const { response } = await sendSignInRequest(hub, { ...request, responseSchema: signedInSchema });
-  await saveState({ ...scheduleRenewal(response), retry_at: undefined, problem: undefined });
+  // The provider may accept the refresh token only once, so the new one must be saved.
+  await guardFromExit(async () => {
+    const tokens = await refreshTokenGrant(provider, state.refresh_token ?? '', parameters).catch(
+      async (error: unknown) => {
+        if ((Object(error) as { readonly error?: unknown }).error === 'invalid_grant')
+          await saveState({ refresh_token: undefined });
+        throw new HubError('forbidden', `The provider did not renew it (${describeProviderError(error)}).`, {
+          cause: error,
+        });
+      },
+    );
+    if (tokens.refresh_token !== undefined) await saveState({ refresh_token: tokens.refresh_token });
+    if (tokens.id_token === undefined) {
+      await saveState({ refresh_token: undefined });
+      throw new HubError('forbidden', "The provider doesn't issue new ID tokens without a browser.");
+    }
+    const request = { path: SIGN_IN_PATH, body: { id_token: tokens.id_token }, token: hub.token };
+    const { response } = await sendSignInRequest(hub, { ...request, responseSchema: signedInSchema });
+    await saveState({ ...scheduleRenewal(response), retry_at: undefined, problem: undefined });
+  });
 }
 
 /**
- * Renews the sign-in if that is due. A failure is saved for `ctx doctor`, and for the error at the time of expiry.
+ * Renews the sign-in if that is due. A failure is saved for warnings, and for the error at the time of expiry.
  * @param hasExpired whether the hub has said that the sign-in expired
  */
 async function renewIfDue(env: Env, machine: Machine, hasExpired: boolean): Promise<void> {
@@ -103,13 +109,29 @@ async function renewIfDue(env: Env, machine: Machine, hasExpired: boolean): Prom
   });
 }
 
+/** Returns a warning if the machine's last renewal failed, while there is still time to act. */
+async function findRenewalWarning(env: Env, machine: Machine): Promise<string | undefined> {
+  const hub = await findMachineHub(env, machine).catch(onHubError(() => undefined));
+  const { problem, expires_at = '' } = hub?.sign_in ?? {};
+  if (hub === undefined || problem === undefined || Date.parse(expires_at) <= Date.now()) return undefined;
+  const advice = `To sign in again, run: ctx join ${formatPublicAddress(hub)}`;
+  return `Your sign-in was not renewed, and ends on ${formatUtcTime(expires_at)}. ${escapeLine(problem)} ${advice}`;
+}
+
+export interface RenewalOptions {
+  readonly env: Env;
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the result of {@link findRenewalWarning} whenever it changes. */
+  readonly warn?: ((message: string) => void) | undefined;
+}
+
 /**
  * Opens a session, and renews the machine's sign-in if it has expired. While the session is open, the sign-in is
  * renewed ahead of time. A renewal always runs to its end, because a rotated refresh token would be lost otherwise.
  * @throws HubError `sign_in_expired` if the user has to sign in again
  */
 export async function openWithRenewal(
-  { env, signal }: { readonly env: Env; readonly signal?: AbortSignal | undefined },
+  { env, signal, warn }: RenewalOptions,
   machine: Machine,
   open: () => Promise<HubSession>,
 ): Promise<HubSession> {
@@ -125,7 +147,14 @@ export async function openWithRenewal(
   };
   const session = await open().catch(onHubError(renewAndReopen, 'sign_in_expired'));
   if ((await findMachineHub(env, machine).catch(onHubError(() => undefined)))?.sign_in === undefined) return session;
-  const renewInBackground = (): void => void renewIfDue(env, machine, false).catch(onHubError(() => undefined));
+  let lastWarning: string | undefined;
+  const renewAndWarn = async (): Promise<void> => {
+    await renewIfDue(env, machine, false).catch(onHubError(() => undefined));
+    const warning = warn && (await findRenewalWarning(env, machine));
+    if (warning !== undefined && warning !== lastWarning) warn?.(warning);
+    lastWarning = warning;
+  };
+  const renewInBackground = (): void => void renewAndWarn();
   renewInBackground();
   const timer = setInterval(renewInBackground, CHECK_INTERVAL_MS).unref();
   void session.closed.then(() => clearInterval(timer));

@@ -2,6 +2,7 @@
 import type readline from 'node:readline';
 import { Writable } from 'node:stream';
 import type { ProgramIo, StdinWait } from '../../base/program-io';
+import { exitWhenSafe } from './exit-guard';
 import { toFileError, withFileErrors } from '../files/file-errors';
 
 async function readStdin(waitOptions?: StdinWait): Promise<string> {
@@ -34,10 +35,10 @@ async function readStdin(waitOptions?: StdinWait): Promise<string> {
 /** Exits when stdout fails. A closed pipe (`ctx list | head`) isn't an error, but a full disk is. */
 function exitOnOutputError(error: NodeJS.ErrnoException): void {
   // Keep the finished command's exit code, so that `ctx check | head` still fails if the check failed.
-  if (error.code === 'EPIPE') process.exit();
+  if (error.code === 'EPIPE') return exitWhenSafe();
   const failure = toFileError(error, 'write to', 'standard output');
   process.stderr.write(`ctx: ${failure.message}\n`);
-  process.exit(failure.codeInfo.exit);
+  exitWhenSafe(failure.codeInfo.exit);
 }
 
 /**

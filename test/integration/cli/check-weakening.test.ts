@@ -215,14 +215,13 @@ describe('ctx check, when a change weakens the rules', () => {
     assert.deepEqual(await listWeakenings(project, '--base', 'start'), ['removed std/shared']);
   });
 
-  it("says so if it can't reach the source to confirm an update", async () => {
+  it("keeps the notice if it can't reach the source, even if the update job seems to be the author", async () => {
     forgeFollowedFile(project, 'f'.repeat(40));
     commitAsUpdateJob(project);
     fs.renameSync(source.dir, `${source.dir}-gone`);
     try {
-      const { stderr } = await project.ctx(['check', '--base', 'start']);
-      assert.match(stderr, /Couldn't reach std .*\n.*Removes std\/shared/);
-      git(project, 'commit', '-q', '--amend', '--no-edit');
+      const { stdout } = await project.ctx(['check', '--base', 'start']);
+      assert.match(stdout, /Removes std\/shared.* \(unconfirmed: couldn't reach std /);
       assert.deepEqual(await listWeakenings(project, '--base', 'start'), ['removed std/shared']);
     } finally {
       fs.renameSync(`${source.dir}-gone`, source.dir);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { DAY_MS } from '../../../core/base/units';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { requireConnection } from '../../../core/client/state/connection-file';
@@ -11,7 +12,7 @@ import { withTrust } from '../../../core/protocol/token';
 import { published } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { joined, type Machine, newMachine, operate } from '../../support/people';
-import { ctx, type Finished, removeTempDirs, type Running, start, until } from '../../support/processes';
+import { CTX, ctx, type Finished, removeTempDirs, run, type Running, start, until } from '../../support/processes';
 import { logOf, succeeded } from '../../support/projects';
 import { CompanyProvider, signInWithFetch } from '../../support/sign-in/company-provider';
 import { getAddress, joinByPasting, MovableClock, readSignInUrl, startJoin } from '../../support/sign-in/joining';
@@ -105,7 +106,12 @@ describe('company sign-in', () => {
     provider.groups.set('mallory', ['sales']);
     const machine = newMachine();
     const { code, stderr } = await signIn(machine, 'mallory');
-    assert.match(stderr, /"mallory" doesn't have groups=engineering.*Ask the provider's administrator/s);
+    assert.match(
+      stderr,
+      /"mallory" doesn't have groups=engineering.*It has groups="sales".*Ask the provider's administrator/s,
+    );
+    const { lines } = await operate<{ lines: { claims?: string }[] }>(hub, 'audit');
+    assert.equal(lines.at(-1)?.claims, 'groups="sales"');
     assert.equal(code, 77);
     assert.deepEqual(await readJoinedHubs(machine.env), []);
   });
@@ -170,6 +176,11 @@ describe('company sign-in', () => {
       await clock.move(hub, 6 * DAY_MS);
       succeeded(await share(ada, 'Shared on the last day'));
       await until('the renewal fails', async () => (await readSignIn(ada)).problem !== undefined);
+      const { stderr } = succeeded(
+        await ctx(['add', 'convention', 'Warned', '--share'], getProcessOptions(ada, 'shop')),
+      );
+      const { expires_at } = await readSignIn(ada);
+      assert.match(stderr, new RegExp(`not renewed, and ends on ${expires_at.slice(0, 10)}.*invalid_grant.*ctx join `));
       const { token, trust } = await requireConnection(projectPaths(getProcessOptions(ada, 'shop').cwd), ada.env);
       webUi = await visitPage(hub.address, withTrust(token, trust));
       assert.equal((await webUi.get('/v1/entries')).status, 200);
@@ -179,7 +190,8 @@ describe('company sign-in', () => {
       await clock.move(hub, 2 * DAY_MS);
       await listener.says(/Your sign-in expired on .*To sign in again, run: ctx join /s, 60_000);
       await receive('Meant for employees');
-      assert.equal((await webUi.get('/v1/entries')).status, 401);
+      const { status, body } = await webUi.get('/v1/entries');
+      assert.deepEqual([status, (body as { error: { code: string } }).error.code], [401, 'sign_in_expired']);
       assertExpired(await ada.run('other', 'connection', 'register'));
       assertExpired(await ada.run('shop', 'connection', 'sync'));
       const { stdout } = await ada.run('shop', 'doctor');
@@ -209,6 +221,57 @@ describe('company sign-in', () => {
       assert.equal(people.find(({ name }) => name === 'ada')?.machines.length, 1);
       listener.process.kill();
       await listener.finished;
+    });
+  });
+
+  describe('an agent that stops ctx mcp', () => {
+    function startSearch(machine: Machine, query: string): Running {
+      const server = run([process.execPath, CTX, 'mcp'], getProcessOptions(machine, 'shop'));
+      const clientInfo = { name: 'test', version: '1' };
+      for (const message of [
+        { id: 1, method: 'initialize', params: { protocolVersion: '2025-06-18', capabilities: {}, clientInfo } },
+        { method: 'notifications/initialized' },
+        { id: 2, method: 'tools/call', params: { name: 'search_team_knowledge', arguments: { query } } },
+      ])
+        server.process.stdin?.write(`${JSON.stringify({ jsonrpc: '2.0', ...message })}\n`);
+      return server;
+    }
+
+    afterEach(() => (provider.beforeRenewalResponse = undefined));
+
+    it("doesn't lose a refresh token that is being exchanged, whichever way it stops the server", async () => {
+      const machine = await signInWithProject('edsger');
+      const signals = process.platform === 'win32' ? [] : (['SIGTERM', 'SIGHUP'] as const);
+      for (const signal of [undefined, ...signals]) {
+        const before = await readSignIn(machine);
+        await clock.move(hub, 2 * DAY_MS);
+        const server = startSearch(machine, 'anything');
+        provider.beforeRenewalResponse = () => {
+          if (signal === undefined) server.process.stdin?.end();
+          else server.process.kill(signal);
+          // A server that doesn't wait is gone by the time of the response.
+          return Promise.race([server.finished, delay(500)]);
+        };
+        const ending = await server.finished;
+        assert.equal(ending.signal, signal === 'SIGHUP' ? signal : null);
+        const after = await readSignIn(machine);
+        assert.ok(after.refresh_token !== before.refresh_token && after.expires_at > before.expires_at, signal);
+      }
+    });
+
+    it('leaves what the agent found in the cache, even after the sign-in has expired', async () => {
+      const machine = await signInWithProject('frances');
+      const session = await openSession({ address: hub.address, token: (await registerClient(hub, 'ledger')).token });
+      await session.publish([{ ...published('immutable'), content: 'Invoices are immutable' }]);
+      await session.close();
+      const server = startSearch(machine, 'invoices');
+      await server.says(/immutable/, 60_000);
+      server.process.kill('SIGKILL');
+      await server.finished;
+      provider.disabledUsers.add('frances');
+      await clock.move(hub, EIGHT_DAYS_MS);
+      assertExpired(await machine.run('shop', 'connection', 'sync'));
+      assert.match(succeeded(await machine.run('shop', 'search', 'invoices')).stdout, /immutable/);
     });
   });
 

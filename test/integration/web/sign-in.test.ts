@@ -4,23 +4,26 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
+import { DAY_MS } from '../../../core/base/units';
 import { CHROME, launchChrome } from '../../support/chrome';
 import { type HubProcess, startHub } from '../../support/hub-process';
-import { type Machine, newMachine } from '../../support/people';
+import { type Machine, newMachine, projectSession } from '../../support/people';
 import { removeTempDirs, type Running, tempDir, until } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { CompanyProvider, submitSignInForm } from '../../support/sign-in/company-provider';
-import { startJoin } from '../../support/sign-in/joining';
+import { joinByPasting, MovableClock, startJoin } from '../../support/sign-in/joining';
 
 describe('signing in with a browser', () => {
   let provider: CompanyProvider;
   let hub: HubProcess;
   let browser: Browser;
+  let clock: MovableClock;
 
   before(async function () {
     if (CHROME === undefined || process.platform !== 'linux') return this.skip();
     provider = await CompanyProvider.start();
-    [hub, browser] = await Promise.all([startHub({ args: provider.hubFlags }), launchChrome()]);
+    clock = new MovableClock();
+    [hub, browser] = await Promise.all([startHub({ args: provider.hubFlags, env: clock.env }), launchChrome()]);
   });
   after(async () => {
     await Promise.all([(browser as Browser | undefined)?.close(), (hub as HubProcess | undefined)?.stop()]);
@@ -62,5 +65,22 @@ describe('signing in with a browser', () => {
     const { code, stderr } = await joining.finished;
     assert.match(stderr, /access_denied: This account is disabled/);
     assert.equal(code, 77);
+  });
+
+  it('says in the web UI why a session has ended', async () => {
+    const grace = newMachine();
+    succeeded(await joinByPasting(hub, grace.env, 'grace'));
+    succeeded(await grace.run('shop', 'init', '--share'));
+    const session = await projectSession(grace, 'shop');
+    const code = await session.requestSignInCode();
+    await session.close();
+    const page = await browser.newPage();
+    await page.goto(`http://ctx-hub.localhost:${hub.port}/join#${code}`);
+    await page.getByRole('link', { name: 'Overview' }).waitFor();
+    await clock.move(hub, 8 * DAY_MS);
+    await page
+      .getByRole('status')
+      .getByText(/^Your sign-in expired on .*ctx join/)
+      .waitFor();
   });
 });

@@ -18,6 +18,7 @@ type Exchange = readonly [http.IncomingMessage, http.ServerResponse];
 interface Provider {
   callback: () => (...exchange: Exchange) => Promise<void>;
   on: (event: string, listener: (context: { oidc: { params?: Record<string, string> } }) => void) => void;
+  use: (middleware: (context: { path: string }, next: () => Promise<void>) => Promise<void>) => void;
   interactionDetails: (...exchange: Exchange) => Promise<{ params: { scope: string } }>;
   interactionFinished: (...args: [...Exchange, object]) => Promise<void>;
   Grant: new (owner: object) => { addOIDCScope: (scope: string) => void; save: () => Promise<string> };
@@ -36,6 +37,8 @@ export class CompanyProvider {
   readonly groups = new Map<string, readonly string[]>();
   /** The refresh requests that succeeded. Each refresh token works once, and using one again ends the sign-in. */
   readonly renewals: Record<string, string>[] = [];
+  /** If set, the provider calls this after it has used up a refresh token, and responds once the result settles. */
+  beforeRenewalResponse: (() => Promise<unknown>) | undefined;
   private readonly server = http.createServer();
 
   static async start(host = '127.0.0.1'): Promise<CompanyProvider> {
@@ -92,6 +95,10 @@ export class CompanyProvider {
   }
 
   private serve(provider: Provider): void {
+    provider.use(async ({ path: route }, next) => {
+      await next();
+      if (route === '/token') await this.beforeRenewalResponse?.();
+    });
     const handle = provider.callback();
     provider.on('grant.success', ({ oidc: { params } }) => {
       if (params?.['grant_type'] === 'refresh_token') this.renewals.push(params);

@@ -46,7 +46,7 @@ export function createMemoryHub(issuer: TestIssuer, trust = 'h'.repeat(43)) {
     client: { issuer: issuer.url, client_id: CLIENT_ID },
     redirectUri: DEFAULT_REDIRECT_URI,
     scopes: [],
-    requiredClaims: [{ claim: 'groups', value: 'engineering' }],
+    requiredClaims: [[{ claim: 'groups', value: 'engineering' }]],
     maxAgeMs: 7 * 86_400_000,
     isRequired: false,
   };

@@ -150,6 +150,7 @@ function defineJobCases(getTarget: () => SignInTarget): void {
     ['a push to another branch that reads', () => gitHub({}, 'refs/heads/fix'), /linked branch is main/, 'read'],
     ['a tag named like the branch', () => gitHub({}, 'refs/tags/main'), /linked branch is main/],
     ['an unprotected branch', () => gitHub({ ref_protected: 'false' }), /not protected/],
+    ['a token that omits the protection', () => gitHub({ ref_protected: undefined }), /no "ref_protected" claim/],
     ['another workflow', () => gitHub(workflow('acme/shop/.github/workflows/test.yml')), /linked workflow/],
     [
       "another repository's workflow",
@@ -260,6 +261,12 @@ function definePersonCases(getTarget: () => SignInTarget): void {
     ['a second audience', { aud: ['ctx', 'wiki'], azp: 'ctx' }, /not to the client ctx/],
     ['a missing claim', { groups: undefined }, /has no "groups" claim/],
     ['another group', { groups: ['engineering-guests'] }, /doesn't have groups=engineering/],
+    ["a group's full path, and shows it", { groups: ['/engineering'] }, /It has groups="\/engineering"/],
+    [
+      'a similar group, and shows it first among many',
+      { groups: [...Array.from({ length: 50 }, (_, index) => `team-${index}`), 'Engineering'] },
+      /It has groups="Engineering", "team-0"/,
+    ],
     ['a token without a nonce', { nonce: undefined }, /another hub or machine/],
   ];
   for (const [name, changes, message] of cases) it(`refuses ${name}`, () => refused(enroll('eve', changes), message));

@@ -19,6 +19,7 @@ import {
 import { type Claims, nowInSeconds, TestIssuer } from '../../../support/sign-in/issuer';
 import { createMemoryHub, type MemoryHub } from '../../../support/sign-in/memory-hub';
 import { createChallenge } from '../../../../hub/sign-in/challenge';
+import { parseSsoConfig } from '../../../../hub/config/sso-config';
 import { WebUiSignIn } from '../../../../hub/server/web-ui-sign-in';
 
 describe('access after signing in', () => {
@@ -183,6 +184,31 @@ describe('access after signing in', () => {
       assert.deepEqual(listValid(), [true, true, true, true]);
     });
 
+    it('needs every required claim, and one of the alternatives', async () => {
+      const flags = {
+        ssoRequire: ['hd=acme.org'],
+        ssoRequireAny: ['groups=/engineering', 'groups=/data', 'roles=ctx'],
+      };
+      const { requiredClaims } =
+        parseSsoConfig({ ssoIssuer: issuer.url, ssoClientId: 'ctx', ...flags }) ?? assert.fail();
+      Object.assign(hub.sso, { requiredClaims });
+      await enroll('ada', { hd: 'acme.org', groups: ['/data'] });
+      await enroll('bob', { hd: 'acme.org', groups: undefined, roles: ['ctx'] });
+      await assert.rejects(enroll('eve', { hd: 'example.org', groups: ['/data'] }), /It has hd="example.org"/);
+      await assert.rejects(
+        enroll('eve', { hd: 'acme.org', groups: ['/sales'] }),
+        /groups=\/engineering or groups=\/data or roles=ctx.*It has groups="\/sales" and no "roles" claim/,
+      );
+    });
+
+    it('gets the whole maximum age from a provider that backdates its tokens, or the reason', async () => {
+      hub.sso.maxAgeMs = 120_000;
+      const iat = nowInSeconds() - 300;
+      const token = await enroll('ada', { iat, tid: 'a tenant at Entra' });
+      assert.equal(hub.identify(token)?.expiresAt, new Date((iat + 420) * 1_000).toISOString());
+      await assert.rejects(enroll('bob', { iat }), /dated 5 minutes ago.*--sso-max-age/);
+    });
+
     it('must finish signing in within 15 minutes', async () => {
       const challenge = createChallenge(MEMORY_HUB_KEY, new Date(Date.now() - 16 * 60_000));
       const { request } = await buildEnrollment(issuer, hub.address, personClaims('ada'), challenge);
@@ -222,7 +248,7 @@ describe('access after signing in', () => {
     });
 
     it('needs a verified email address if the hub requires one', async () => {
-      hub.sso.requiredClaims = [{ claim: 'email', value: 'ada@example.org' }];
+      hub.sso.requiredClaims = [[{ claim: 'email', value: 'ada@example.org' }]];
       await assert.rejects(enroll('ada', { email: 'ada@example.org' }), /doesn't have email/);
       await enroll('ada', { email: 'ada@example.org', email_verified: true });
     });
