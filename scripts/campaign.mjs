@@ -5,6 +5,7 @@ import { installMissing, TEST_PROGRAMS } from './debian.mjs';
 import { build, checkNode, ensureTools, isStrict, root } from './prepare.mjs';
 import { testRealAgents } from './real-agents.mjs';
 import { testRealForge } from './real-forge.mjs';
+import { testRealServices } from './real-services.mjs';
 import { beginReliability, figuresOf, reliabilityEnv, writeReliability } from './reliability.mjs';
 import { failure, runStages } from './scheduler.mjs';
 import { counted, mocha } from './suites.mjs';
@@ -50,6 +51,7 @@ const STAGES = [
       tests('clusters', 'fault-injection/real-clusters'),
       tests('postgres', 'integration/postgres'),
       { name: 'real-forge', run: () => testRealForge('real-forge', ['*'], env) },
+      { name: 'real-services', run: () => testRealServices('real-services', ['*'], env) },
       tests('packaging', 'packaging'),
       tests('security', 'security'),
       node('mutants', 'test/fault-injection/mutants/run.mjs'),

@@ -42,6 +42,8 @@ const CAMPAIGN_ONLY = [
   'security/tls-cost.test',
   // `.ci/run` runs the same jobs against stand-ins for the code hosts.
   'real-forge/',
+  // These wait for Prometheus's real delays, and for Keycloak to start.
+  'real-services/',
 ];
 
 const isCampaignOnly = (file) => CAMPAIGN_ONLY.some((prefix) => file.startsWith(prefix));

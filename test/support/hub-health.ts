@@ -69,9 +69,10 @@ export async function expectHealthy(...hubs: readonly Hub[]): Promise<void> {
   for (const hub of hubs) await expectHealth(hub, { alerts: [], ready: true });
 }
 
-/** Asserts that the hub is reported as not running, and that no probe gets a response. */
-export async function expectDown({ address, dataDir }: Pick<Hub, 'address' | 'dataDir'>): Promise<void> {
+/** Asserts that the hub is reported as not running, and that no probe gets a response if it ever had an address. */
+export async function expectDown({ address, dataDir }: Pick<Hub, 'dataDir'> & Partial<Hub>): Promise<void> {
   assert.equal((await hubCommand(dataDir, 'status', '--exit-code')).code, 3);
+  if (address === undefined) return;
   for (const route of ['/healthz', '/readyz', '/metrics'])
     await assert.rejects(sendHttpRequest(address, route, { timeoutMs: DEADLINE_MS }));
 }

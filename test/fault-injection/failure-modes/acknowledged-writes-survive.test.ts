@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { Crowd } from '../../support/crowd';
+import { expectDown, expectHealthy } from '../../support/hub-health';
 import { startHub } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
 
@@ -28,8 +29,10 @@ describe('FM-02: acknowledged writes survive a crash', () => {
       const ended = await hub.kill9();
       assert.equal(ended.signal, 'SIGKILL');
       await running;
+      if (kill === 0) await expectDown(hub);
       hub = await startHub({ dataDir, args });
     }
+    await expectHealthy(hub);
     assert.equal((await hub.stop()).code, 0);
     const lines = crowd.check(dataDir);
     console.log(`      ${KILLS} kills, ${crowd.acknowledged} acknowledged, ${lines} in the log`);

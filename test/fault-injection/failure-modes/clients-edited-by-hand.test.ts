@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
+import { expectHealthy } from '../../support/hub-health';
 import { registerClient, startHub, type HubProcess, type RegisteredClient } from '../../support/hub-process';
 import { hubCommand, readJson } from '../../support/hub-log';
 import { removeTempDirs } from '../../support/processes';
@@ -53,6 +54,7 @@ describe('FM-47: clients.json edited by hand', () => {
     edit(dataDir, (file) => (file.clients = file.clients.filter((each) => each.project !== 'beta')));
     const hub = await startHub({ dataDir });
     assert.deepEqual(await Promise.all(clients.map((each) => works(hub, each))), [true, false, true]);
+    await expectHealthy(hub);
     const id = clients[1].clientId;
     assert.match(
       hub.process.stderr(),

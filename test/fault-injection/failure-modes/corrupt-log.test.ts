@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import { expectDown } from '../../support/hub-health';
 import { filledData, hubCommand, logFile, logText, refusedStart, saveLog, snapshot } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
@@ -86,6 +87,7 @@ describe('FM-23: corrupt log', () => {
     const { code, stderr } = await refusedStart(dataDir);
     assert.equal(code, 65);
     assert.match(stderr, /line 5 at byte/);
+    await expectDown({ dataDir });
   });
 
   it("rejects another hub's log", async () => {

@@ -5,17 +5,12 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { HubSession } from '../../../core/client/transport/hub-session';
+import { expectDown, expectHealth, expectHealthy } from '../../support/hub-health';
 import { filledData, hubCommand, logFile, openHub, published } from '../../support/hub-log';
 import { removeTempDirs, until } from '../../support/processes';
 import type { Cursor } from '../../../core/protocol/log-line';
 
 const ENTRIES = 300;
-
-async function health(port: number): Promise<{ status: number; degraded: unknown }> {
-  const answer = await fetch(`http://127.0.0.1:${port}/healthz`);
-  const { degraded } = (await answer.json()) as { degraded: unknown };
-  return { status: answer.status, degraded };
-}
 
 interface Read {
   readonly ids: readonly string[];
@@ -50,7 +45,7 @@ describe('FM-23: corruption while the hub is running', () => {
   it('withholds only the corrupt entry until it is repaired, and reports degraded in healthz and status', async () => {
     const dataDir = await filledData(ENTRIES);
     const { hub, session } = await openHub('beta', dataDir);
-    assert.equal((await health(hub.port)).degraded, false);
+    await expectHealthy(hub);
 
     const put = (letter: string): void => {
       const file = fs.openSync(logFile(dataDir), 'r+');
@@ -66,7 +61,7 @@ describe('FM-23: corruption while the hub is running', () => {
     assert.deepEqual(stored, { id: 'new', sequence: ENTRIES + 1, duplicate: false });
     assert.deepEqual((await readAll(session, cursor)).ids, ['new']);
     assert.deepEqual(await listened(session, 'new'), [...others, 'new']);
-    assert.deepEqual(await health(hub.port), { status: 200, degraded: true });
+    await expectHealth(hub, { alerts: ['log_damaged'], ready: true });
     const status = await hubCommand(dataDir, 'status', '--exit-code');
     assert.equal(status.code, 1);
     assert.match(status.stdout, /Problem: +.*entries\.jsonl is corrupt \(lines \d+ to \d+ at bytes.*ctx hub repair/);
@@ -74,12 +69,14 @@ describe('FM-23: corruption while the hub is running', () => {
     assert.equal((await hub.stop()).code, 0);
     const refused = await hubCommand(dataDir, 'start', '--port', '0');
     assert.deepEqual([refused.code, /line 100 at byte \d+/.test(refused.stderr)], [65, true]);
+    await expectDown(hub);
 
     put('T');
     const repaired = await openHub('beta', dataDir);
     await assert.rejects(readAll(repaired.session, cursor), { code: 'diverged' }, 'then it reads again');
     assert.ok((await readAll(repaired.session)).ids.includes('e-100'));
     await repaired.session.close();
+    await expectHealthy(repaired.hub);
     await repaired.hub.stop();
   });
 });

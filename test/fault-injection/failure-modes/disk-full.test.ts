@@ -9,6 +9,7 @@ import path from 'node:path';
 import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
 import type { PublishResult } from '../../../core/protocol/responses';
 import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
+import { expectHealth, expectHealthy } from '../../support/hub-health';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { filledData, hubCommand, logEntries, logFile, published, readJson } from '../../support/hub-log';
 import { ctx, removeTempDirs, tempDir, userEnv } from '../../support/processes';
@@ -52,6 +53,7 @@ async function fullDiskStory(hub: HubProcess, makeSpace: () => void): Promise<vo
   const size = fs.statSync(logFile(hub.dataDir)).size;
   assert.equal(logEntries(hub.dataDir).length, stored, 'no half line is left behind');
   await readsGoOn(session, stored);
+  await expectHealth(hub, { alerts: ['disk_full'], ready: true });
   const [again] = await session.publish([big('still-full')]).catch(refusalOf);
   assert.ok(again !== undefined && 'error' in again && again.error.code === 'disk_full');
   assert.equal(fs.statSync(logFile(hub.dataDir)).size, size);
@@ -59,6 +61,7 @@ async function fullDiskStory(hub: HubProcess, makeSpace: () => void): Promise<vo
   makeSpace();
   const [after] = await session.publish([big('after')]);
   assert.deepEqual(after, { id: 'after', sequence: stored + 1, duplicate: false });
+  await expectHealthy(hub);
   await session.close();
   assert.equal((await hub.stop()).code, 0);
   const ids = logEntries(hub.dataDir).map((each) => each.id);

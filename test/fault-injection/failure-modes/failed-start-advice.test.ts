@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { expectDown, expectHealthy } from '../../support/hub-health';
 import { hubCommand, logEntries, logFile, openHub, published, refusedStart } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
@@ -28,10 +29,12 @@ describe('FM-62: failed start after a crash', () => {
     const command = /ctx hub (repair --\S+) --data-dir ([^\s\\"]+)/.exec(stderr);
     assert.ok(command !== null, stderr);
     assert.equal(path.resolve(command[2] ?? ''), hub.dataDir);
+    await expectDown(hub);
 
     const repaired = await hubCommand(hub.dataDir, ...(command[1] ?? '').split(' '));
     assert.equal(repaired.code, 0, repaired.stderr);
     const again = await startHub({ dataDir: hub.dataDir });
+    await expectHealthy(again);
     assert.deepEqual(
       logEntries(hub.dataDir).map(({ id }) => id),
       ['e-1', 'e-2', 'e-4', 'e-5'],

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
+import { expectHealth, expectHealthy } from '../../support/hub-health';
 import { registerClient, startHub } from '../../support/hub-process';
 import { hubCommand, logEntries, published } from '../../support/hub-log';
 import { removeTempDirs, tempDir } from '../../support/processes';
@@ -44,6 +45,7 @@ describe('FM-21: fsync error', () => {
     const status = await hubCommand(hub.dataDir, 'status', '--exit-code');
     assert.equal(status.code, 1);
     assert.match(status.stdout, /Problem: +.*entries\.jsonl: fdatasync failed.*restart the hub/);
+    await expectHealth(hub, { alerts: ['write_failed'], ready: false });
 
     await hub.stop();
     const again = await startHub({ dataDir: hub.dataDir });
@@ -51,6 +53,7 @@ describe('FM-21: fsync error', () => {
     const [result] = await retry.publish([published('lost')]);
     assert.ok(result !== undefined && 'sequence' in result);
     await retry.close();
+    await expectHealthy(again);
     await again.stop();
     assert.deepEqual(
       logEntries(hub.dataDir).map((each) => each.id),

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { HubSession } from '../../../core/client/transport/hub-session';
+import { expectHealth } from '../../support/hub-health';
 import { filledData, hubCommand, logEntries, logFile, openHub, published } from '../../support/hub-log';
 import { removeTempDirs, until } from '../../support/processes';
 
@@ -56,6 +57,7 @@ describe('FM-02: the log is removed while the hub is running', () => {
       assert.equal(status.code, 1, status.stdout);
       assert.match(status.stdout, message);
       assert.match(status.stdout, /Writing has stopped.*listen --journal/);
+      await expectHealth(hub, { alerts: ['write_failed'], ready: false });
       await session.close();
       assert.equal((await hub.stop()).code, 0);
     });

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { expectDown, expectHealthy } from '../../support/hub-health';
 import { refusedStart } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
@@ -25,10 +26,12 @@ describe('FM-68: hub.key is lost', () => {
       assert.equal(refused.code, 78, `${attempt}: ${refused.stderr}`);
       assert.match(refused.stderr, /hub\.key is missing.*from a backup.*--new-key/);
     }
+    await expectDown(hub);
     fs.writeFileSync(file, key, { mode: 0o600 });
     const args = ['--port', String(hub.port)];
     const again = await startHub({ dataDir: hub.dataDir, args });
     succeeded(await project.ctx(['connection', 'publish', 'learning', 'It is still the same hub']));
+    await expectHealthy(again);
     assert.equal((await again.stop()).code, 0);
 
     fs.rmSync(file);

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
+import { expectDown, expectHealthy } from '../../support/hub-health';
 import { registerClient, startHub } from '../../support/hub-process';
 import {
   filledData,
@@ -56,6 +57,7 @@ describe('FM-26: mismatched files', () => {
     const { dataDir, backup } = await older();
     copy(backup, dataDir, 'meta.json');
     await refusedWith(dataDir, /meta\.json is behind entries\.jsonl by 2 entries \(\d+ bytes\)/);
+    await expectDown({ dataDir });
   });
 
   it('detects an entries.jsonl truncated between lines or within a line', async () => {
@@ -202,6 +204,7 @@ describe('FM-27: rebuilding meta.json', () => {
       const hub = await startHub({ dataDir });
       const { token } = await registerClient(hub, 'alpha');
       await publishEach(hub, token, [published('e-4')]);
+      await expectHealthy(hub);
       await hub.stop();
       assert.equal((await hubCommand(dataDir, 'verify')).code, 0);
     });

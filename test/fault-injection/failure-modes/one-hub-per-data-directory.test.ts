@@ -9,6 +9,7 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { isProcessAlive } from '../../../core/machine/files/platform';
+import { expectHealthy } from '../../support/hub-health';
 import { endedStart } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
 import { removeTempDirs, start, tempDir, until, userEnv, type Finished, type Running } from '../../support/processes';
@@ -57,7 +58,7 @@ describe('FM-28: one hub per data directory', () => {
     const second = await hub('start', '--port', '0', '--data-dir', dataDir);
     assert.deepEqual([second.code, second.stdout], [73, '']);
     assert.match(second.stderr, new RegExp(`${first.process.process.pid ?? ''}.*ctx hub stop --data-dir`));
-    assert.equal((await hub('status', '--exit-code', '--data-dir', dataDir)).code, 0);
+    await expectHealthy(first);
     assert.equal((await first.stop()).code, 0);
   });
 

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
+import { expectHealthy } from '../../support/hub-health';
 import { startHub } from '../../support/hub-process';
 import {
   filledData,
@@ -45,6 +46,7 @@ describe('FM-25: quarantine', () => {
 
     const { hub, token, session } = await openHub('beta', dataDir);
     await publishEach(hub, token, [published('e-7')]);
+    await expectHealthy(hub);
     const page = await session.syncPage({});
     assert.deepEqual(
       page.entries.map((each) => each.sequence),

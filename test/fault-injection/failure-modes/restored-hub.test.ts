@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import path from 'node:path';
+import { expectHealthy } from '../../support/hub-health';
 import { hubCommand, logEntries } from '../../support/hub-log';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
@@ -53,6 +54,7 @@ describe('FM-29: restored hub, client side', () => {
     const { port } = hub;
     hub = await startHub({ dataDir: backup, args: ['--port', String(port)] });
     assert.deepEqual(ids(), ['a-1', 'b-1'], 'the hub really lost them');
+    await expectHealthy(hub);
   }
 
   it('listeners report the restore, resend their entries, and end up with each log entry cached once', async () => {

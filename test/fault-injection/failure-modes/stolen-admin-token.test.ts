@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { changeAccess, closeCode, errorOf, listedClients, listening, pushedIds, readable } from '../../support/access';
+import { expectHealthy } from '../../support/hub-health';
 import { hubCommand, publishEach } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess, type RegisteredClient } from '../../support/hub-process';
 import { ctx, removeTempDirs, tempDir, userEnv } from '../../support/processes';
@@ -53,6 +54,7 @@ describe('FM-41: a stolen admin token', () => {
     assert.deepEqual((await session.next(({ kind }) => kind === 'hello'))['access'], { pending: true });
     session.ws.terminate();
     assert.deepEqual(await readable(hub.address, honest.token), ['secret-1', 'secret-2', 'of-thief']);
+    await expectHealthy(hub);
     await again([]);
     await refusedToRead(thief.token);
   });

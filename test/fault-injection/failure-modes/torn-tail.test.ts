@@ -3,6 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import { expectHealthy } from '../../support/hub-health';
 import { registerClient, startHub } from '../../support/hub-process';
 import {
   endedStart,
@@ -60,6 +61,7 @@ describe('FM-22: torn tail', () => {
       const told = hub.process.stderr();
       assert.match(told, new RegExp(`entries\\.jsonl: truncated ${torn.length} bytes at byte ${good.length} `));
       assert.ok(told.includes(partial));
+      await expectHealthy(hub);
       const { token } = await registerClient(hub, 'alpha');
       await publishEach(hub, token, [published('e-4')]);
       assert.equal((await hub.stop()).code, 0);

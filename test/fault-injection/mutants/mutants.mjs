@@ -3,6 +3,7 @@
 //   tests  the files or folders that must catch it; `grep` selects tests in them by title
 //   edits  [function or Class.method, text to find, replacement]; the function is looked up by name in all files
 
+import { operationsMutants } from './operations.mjs';
 import { signInMutants } from './sign-in.mjs';
 
 /** The Raft unit tests. Exported so that canaries.mjs can select the Raft mutants. */
@@ -20,6 +21,7 @@ const EXTENSION = ['feed/feed-model', 'project/connection-status'].map((name) =>
 
 export const mutants = [
   ...signInMutants,
+  ...operationsMutants,
   {
     name: 'commits an entry from an older term by counting replicas',
     tests: RAFT,

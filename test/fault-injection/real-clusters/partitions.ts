@@ -1,7 +1,10 @@
 /** Scenarios with network partitions, packet loss and delays. */
 import assert from 'node:assert/strict';
+import { sendHttpRequest } from '../../../core/machine/local-hub/control-client';
+import type { AlertName } from '../../../hub/monitoring/alerts';
 import type { Lab, LabNode } from '../../support/cluster-lab/lab';
 import { CUT, FREE } from '../../support/cluster-lab/network';
+import { until } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { nothingAcknowledged, type Scenario } from './scenario';
 
@@ -16,6 +19,13 @@ async function sides(lab: Lab, withLeader: number): Promise<{ leader: LabNode; h
   return { leader, here: [leader, ...others.slice(0, withLeader - 1)], there: others.slice(withLeader - 1) };
 }
 
+function untilReported(lab: Lab, node: LabNode, alert: AlertName, readyStatus: number): Promise<unknown> {
+  const isReported = async (): Promise<boolean> =>
+    (await lab.status(node)).troubles?.some(({ name }) => name === alert) === true &&
+    (await sendHttpRequest(node.address, '/readyz', { timeoutMs: 10_000 })).status === readyStatus;
+  return until(`node ${node.number} reports ${alert}`, isReported, 60_000);
+}
+
 async function halves(lab: Lab, withLeader: number): Promise<void> {
   const { leader, here, there } = await sides(lab, withLeader);
   await lab.part(here, there);
@@ -26,6 +36,9 @@ async function halves(lab: Lab, withLeader: number): Promise<void> {
   const next = await lab.leader(majority);
   await lab.writers.more(GO_ON);
   if (majority === there) assert.notEqual(next, leader);
+  const [cutOff = leader] = majority === here ? there : here;
+  await untilReported(lab, cutOff, 'no_leader', 503);
+  await untilReported(lab, next, 'node_unreachable', 200);
 }
 
 /** The two sides of a partition can't reach each other, but one node can reach both. */

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { publishAnywhere, sameLogs, statusOf } from '../../support/cluster-clients';
 import { freePorts, logOf, secretFileIn, startNode } from '../../support/cluster-processes';
+import { expectHealth, expectHealthy } from '../../support/hub-health';
 import { hubCommand, published, publishEach } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs, tempDir, until, type Finished } from '../../support/processes';
@@ -141,6 +142,7 @@ story('a hub that grows into a cluster', () => {
         [3, true, true],
       ],
     );
+    await expectHealthy(...nodes.map(({ hub }) => hub));
   });
 
   it('a publish-only project discovers the new nodes, and keeps working without the first', async () => {
@@ -220,6 +222,7 @@ story('a hub that grows into a cluster', () => {
     );
     assert.equal(refused.code, 65);
     assert.match(refused.stderr, /ctx hub peer remove 3/);
+    await expectHealth(node(0).hub, { alerts: ['node_unreachable'], ready: true });
     assert.equal((await hubCommand(node(0).dataDir, 'peer', 'remove', '3')).code, 0);
     const again = await hubCommand(node(0).dataDir, 'peer', 'add', address);
     assert.equal(again.code, 0, again.stderr);
@@ -228,6 +231,7 @@ story('a hub that grows into a cluster', () => {
     await votes(address);
     await publishOne();
     await sameLogs(nodes);
+    await expectHealthy(...nodes.map(({ hub }) => hub));
   });
 
   it('removes the leader after transferring leadership, and the other nodes keep working', async () => {
@@ -272,5 +276,6 @@ story('a hub that grows into a cluster', () => {
     assert.equal(status.code, 1);
     assert.match(status.stdout, /^Problem: +There is no leader\. .* Currently unreachable: 127.*$/m);
     assert.match(status.stdout, /^(?!Problem:).*unreachable: /m);
+    await expectHealth(kept.hub, { alerts: ['no_leader'], ready: false });
   });
 });

@@ -9,6 +9,7 @@ import type { PublishedEntry } from '../../../core/entry/entry';
 import { openSession, type HubSession } from '../../../core/client/transport/hub-session';
 import { logOf, startCluster, startNode, type ClusterNode, type TestCluster } from '../../support/cluster-processes';
 import { publishAnywhere, sameLogs, statusOf, whoLeads } from '../../support/cluster-clients';
+import { expectHealthy } from '../../support/hub-health';
 import { hubCommand, logEntries, published } from '../../support/hub-log';
 import { registerClient } from '../../support/hub-process';
 import { removeTempDirs, until } from '../../support/processes';
@@ -158,6 +159,7 @@ story('a cluster of three', () => {
     let isClosed = false;
     void open.closed.then(() => (isClosed = true));
     await until('the open session ends', () => isClosed, 30_000);
+    await expectHealthy(...cluster.nodes.map(({ hub }) => hub));
     for (const { address } of cluster.nodes) {
       await until('the token works nowhere', async () => {
         const opened = await openSession({ address, token: other.token }).catch(() => undefined);

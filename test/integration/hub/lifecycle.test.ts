@@ -5,6 +5,7 @@ import net from 'node:net';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
 import { isProcessAlive } from '../../../core/machine/files/platform';
+import { expectHealthy } from '../../support/hub-health';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { rawSession } from '../../support/raw-session';
 import { ctx, removeTempDirs, tempDir, until, userEnv, type Finished } from '../../support/processes';
@@ -80,6 +81,7 @@ describe('hub: lifecycle', () => {
     const foreground = await startHub({ dataDir });
     assert.match(foreground.process.stdout(), /Admin token: saved in \S+admin\.token$/m);
     assert.equal(foreground.process.stdout().includes(foreground.adminToken), false);
+    await expectHealthy(foreground);
     await foreground.stop();
     fs.rmSync(file);
     const second = token((await start()).stdout);
@@ -212,6 +214,7 @@ describe('hub: client list and revoke', () => {
     assert.equal((await publisher.publish([entry])).length, 1);
     await publisher.close();
     assert.match((await hub(['client', 'list', '--data-dir', running.dataDir])).stdout, /doomed .*revoked 2/);
+    await expectHealthy(running);
   });
 
   it('registering again keeps the client ID, and revokes the old token in open sessions', async () => {

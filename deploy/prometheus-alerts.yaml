@@ -1,0 +1,130 @@
+# Prometheus alert rules for hubs that are scraped as the job "ctx-hub" (docs/monitoring.md). The delays outlast a
+# leader election and a node's restart, so a rolling upgrade is quiet. Each runbook is a page of the ctx Hub manual.
+groups:
+  - name: ctx-hub
+    rules:
+      - alert: CtxHubDown
+        expr: up{job="ctx-hub"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} is not responding.'
+          remedy: 'Check its log, then start it.'
+          runbook: docs/troubleshooting.md#hubs
+
+      - alert: CtxHubNoLeader
+        expr: ctx_hub_trouble{name="no_leader"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has no leader, and rejects writes.'
+          remedy: 'Start or reconnect the missing nodes.'
+          runbook: docs/cluster.md#handle-node-failures
+
+      - alert: CtxHubNodeUnreachable
+        expr: ctx_hub_nodes_reachable < ctx_hub_nodes
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot reach every node.'
+          remedy: 'Run "ctx hub status" there to see which one. Start it, or check the network.'
+          runbook: docs/cluster.md#handle-node-failures
+
+      - alert: CtxHubNodeLagging
+        expr: ctx_hub_trouble{name="node_lagging"} == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} reports a node that is falling behind.'
+          remedy: 'Run "ctx hub status" there to see the cause.'
+          runbook: docs/cluster.md#handle-node-failures
+
+      - alert: CtxHubSplitCluster
+        expr: ctx_hub_trouble{name="split_cluster"} == 1
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} is in a cluster that was recovered while old nodes still run.'
+          remedy: 'Stop the old nodes, and empty their data directories.'
+          runbook: docs/cluster.md#recover-from-the-loss-of-a-majority
+
+      - alert: CtxHubMembership
+        expr: ctx_hub_trouble{name="membership"} == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot vote.'
+          remedy: 'Stop the node if it was removed. Otherwise, find out why it does not catch up.'
+          runbook: docs/cluster.md#add-or-remove-a-node
+
+      - alert: CtxHubVersions
+        expr: ctx_hub_trouble{name="versions"} == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} reports incompatible versions.'
+          remedy: 'Upgrade every node to the same version.'
+          runbook: docs/cluster.md#upgrade-a-cluster
+
+      - alert: CtxHubDiskFull
+        expr: ctx_hub_trouble{name="disk_full"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has a full disk, and cannot store entries.'
+          remedy: 'Free up space. Writes resume automatically.'
+          runbook: docs/backup.md#repair-a-hub
+
+      - alert: CtxHubDiskLow
+        expr: ctx_hub_trouble{name="disk_low"} == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} is running out of disk space.'
+          remedy: 'Free up space or use a larger disk.'
+          runbook: docs/deployment.md#plan-capacity
+
+      - alert: CtxHubStorageFailed
+        expr: ctx_hub_trouble{name=~"write_failed|disk_silent|log_damaged"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has a storage problem: {{ $labels.name }}.'
+          remedy: 'Run "ctx hub status" there, and follow its advice.'
+          runbook: docs/backup.md#repair-a-hub
+
+      - alert: CtxHubDatabase
+        expr: ctx_hub_trouble{name="database"} == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} cannot use its database.'
+          remedy: 'Check the database and the network.'
+          runbook: docs/postgres.md#database-failures
+
+      - alert: CtxHubCertificate
+        expr: ctx_hub_trouble{name="certificate"} == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has a TLS certificate that is invalid or expires soon.'
+          remedy: 'Replace the certificate.'
+          runbook: docs/running-a-hub.md#use-your-own-certificate
+
+      - alert: CtxHubSessions
+        expr: ctx_hub_trouble{name="sessions"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} is near its session limit.'
+          remedy: 'Restart it with a higher --max-sessions.'
+          runbook: docs/running-a-hub.md#configure-limits
+
+      - alert: CtxHubFileNotWritable
+        expr: ctx_hub_trouble{name=~"hub_log|search_index"} == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot write a log or its search index: {{ $labels.name }}.'
+          remedy: 'Check the free space and the permissions in its data directory.'
+          runbook: docs/monitoring.md#check-hub-health
