@@ -664,7 +664,7 @@ export const mutants = [
       'the admin token creates a token',
       'become an operator',
       'checkRepositoryTokenIssuer',
-      "caller.kind !== 'machine'",
+      "caller.credential !== 'machine'",
       'false',
     ],
     [
