@@ -76,7 +76,7 @@ export function formatFeedRows(items: readonly FeedItem[], now: Date, style: Ter
 const quoteForChat = (text: string): string => defuseForHost(quoteForHost(text)).replaceAll('<', '<\u200B');
 
 /** Formats a digest, in which other people's text can't become a link, a mention or markup. */
-export function formatDigest(items: readonly FeedItem[], since: Date | undefined, hasMore: boolean): string {
+export function formatFeedDigest(items: readonly FeedItem[], since: Date | undefined, hasMore: boolean): string {
   const formatItem = (item: FeedItem): string => {
     const labels = listLabels(item)
       .map((label) => ` (${label})`)

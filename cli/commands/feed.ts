@@ -25,7 +25,7 @@ import { addCommand, createNoticePrinter, formatJsonOutput, type JsonFlag } from
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatRow, getTerminalStyle, TERMINAL_ROWS } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
-import { foldReplacedItems, formatDigest, formatFeedRows, formatTimeAgo } from './feed-text';
+import { foldReplacedItems, formatFeedDigest, formatFeedRows, formatTimeAgo } from './feed-text';
 
 interface FeedOptions extends JsonFlag, FilterOptions {
   readonly markdown?: boolean;
@@ -116,7 +116,7 @@ async function runFeed(filter: EntryFilter, options: FeedOptions, { io }: Comman
     const latestPage =
       items.length === 0 && filter.since === undefined ? await loadFeed(paths, env, latestQuery, reader) : undefined;
     printFeed(page, latestPage?.items ?? [], filter, io);
-  } else if (items.length > 0) io.stdout(formatDigest(foldReplacedItems(items), filter.since, hasMore));
+  } else if (items.length > 0) io.stdout(formatFeedDigest(foldReplacedItems(items), filter.since, hasMore));
   else io.stderr('Nothing new, so the digest is empty.\n');
   if (isForPerson)
     await markShownItems(page, filter, reader, io).catch(

@@ -9,12 +9,10 @@ export interface ReadMark {
   readonly upTo: number;
   /** The {@link entryKey} of each later entry that was read, oldest first. */
   readonly beyond: readonly string[];
-  /** The latest sequence number when the user last viewed the feed. Entries after it count toward the editor's badge. */
-  readonly looked: number;
 }
 
 /** The read mark used before the first connection and while entries are loading. This mark is never stored. */
-export const EVERYTHING_READ: ReadMark = { upTo: Number.MAX_SAFE_INTEGER, beyond: [], looked: Number.MAX_SAFE_INTEGER };
+export const EVERYTHING_READ: ReadMark = { upTo: Number.MAX_SAFE_INTEGER, beyond: [] };
 
 const MAX_READ_KEYS = 10_000;
 
@@ -22,7 +20,6 @@ const MAX_READ_KEYS = 10_000;
 export const mergeReadMarks = (a: ReadMark, b: Partial<ReadMark>): ReadMark => ({
   upTo: Math.max(a.upTo, b.upTo ?? 0),
   beyond: [...new Set([...a.beyond, ...(b.beyond ?? [])])].slice(-MAX_READ_KEYS),
-  looked: Math.max(a.looked, b.looked ?? 0),
 });
 
 /** The user and project that a feed is for. */

@@ -47,8 +47,8 @@ const getViewKey = ({ access, types, origins }: Pick<Connection, 'access' | 'typ
   `${accessKey(access)} ${accessKey({ types, origins })}`;
 
 function isReadMark(value: unknown): value is StoredReadMark {
-  const { upTo, looked, beyond } = (value ?? {}) as Partial<ReadMark>;
-  return Number.isSafeInteger(upTo) && Number.isSafeInteger(looked) && Array.isArray(beyond);
+  const { upTo, beyond } = (value ?? {}) as Partial<ReadMark>;
+  return Number.isSafeInteger(upTo) && Array.isArray(beyond);
 }
 
 /** A corrupt file counts as missing. @returns `undefined` if a newer version wrote the file */
@@ -75,7 +75,7 @@ export async function startReadMarks(
   env: Env,
   { hub, head, time }: Pick<Hello, 'hub' | 'head' | 'time'>,
 ): Promise<void> {
-  const mark = { upTo: head.sequence, beyond: [], looked: head.sequence, upToTime: time };
+  const mark = { upTo: head.sequence, beyond: [], upToTime: time };
   const addFirstMark = (marks: MarksByView): Promise<MarksByView> =>
     Promise.resolve(Object.keys(marks).length > 0 ? marks : { [getViewKey({})]: mark });
   // Without the file, the first feed estimates a mark.
@@ -92,7 +92,7 @@ async function estimateMark(paths: ProjectPaths, env: Env, cache: ProjectCache):
     const listedEntries = sequences
       .filter((sequence) => sequence > upTo)
       .flatMap((sequence) => selectEntryUpTo(sql, sequence) ?? []);
-    return { upTo, beyond: listedEntries.map(entryKey), looked: upTo };
+    return { upTo, beyond: listedEntries.map(entryKey) };
   });
 }
 
@@ -100,8 +100,7 @@ async function estimateMark(paths: ProjectPaths, env: Env, cache: ProjectCache):
 function rewindIfRestored(sql: Sqlite, mark: StoredReadMark): StoredReadMark {
   const { upToTime } = mark;
   if (upToTime === undefined || (selectEntryUpTo(sql, mark.upTo)?.received_at ?? '') <= upToTime) return mark;
-  const upTo = selectSequenceAt(sql, upToTime);
-  return { ...mark, upTo, looked: Math.min(mark.looked, upTo) };
+  return { ...mark, upTo: selectSequenceAt(sql, upToTime) };
 }
 
 /** A new subscription continues from the mark that was used last. */

@@ -168,7 +168,7 @@ export async function markReadUpTo(readerProject: ProjectPaths, env: Env, sequen
     const keptKeys = new Set(laterKeys);
     const beyond = mark.beyond.filter((key) => keptKeys.has(key));
     return {
-      ...mergeReadMarks({ ...mark, beyond }, { upTo: sequence, looked: sequence }),
+      ...mergeReadMarks({ ...mark, beyond }, { upTo: sequence }),
       lookedAt: new Date().toISOString(),
     };
   });

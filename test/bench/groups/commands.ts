@@ -223,7 +223,7 @@ async function hubAgentRow({ port, token }: Hub, { askedAt }: Texts): Promise<Ro
 async function feedRows(place: RunIn, { askedAt }: Texts, count: number, publish: () => Promise<unknown>) {
   for (let index = 0; index < UNREAD; index++) await publish();
   await runNode([CTX, 'sync'], place);
-  await updateReadMark(projectPaths(place.cwd), place.env, () => ({ upTo: 1, beyond: [], looked: 1 }));
+  await updateReadMark(projectPaths(place.cwd), place.env, () => ({ upTo: 1, beyond: [] }));
   const [feedTimes, searchTimes]: [number[], number[]] = [[], []];
   for (let run = 0; run < RUNS; run++) {
     feedTimes.push((await costOf([CTX, 'feed'], place)).ms);

@@ -13,7 +13,7 @@ const READER: FeedReader = {
   followedProjects: new Set(['web']),
   changedRules: new Set(['web/rule:changed']),
 };
-const MARK = { upTo: 10, beyond: ['billing/opened'], looked: 10 };
+const MARK = { upTo: 10, beyond: ['billing/opened'] };
 const IMPORTED = { writtenAt: '2019-01-01T00:00:00.000Z' };
 
 describe('unread entries', () => {
@@ -39,10 +39,9 @@ describe('unread entries', () => {
   }
 
   it('stay read when two marks are merged', () => {
-    assert.deepEqual(mergeReadMarks(MARK, { upTo: 5, beyond: ['web/a', 'billing/opened'], looked: 12 }), {
+    assert.deepEqual(mergeReadMarks(MARK, { upTo: 5, beyond: ['web/a', 'billing/opened'] }), {
       upTo: 10,
       beyond: ['billing/opened', 'web/a'],
-      looked: 12,
     });
   });
 });

@@ -96,7 +96,7 @@ describe('feed groups', () => {
     model.reset('a', entries);
     const reader = { project: 'shop', client: '', followedProjects: [], changedRules: [] };
     model.setReadState('a', {
-      mark: { upTo: 3, beyond: [], looked: 3 },
+      mark: { upTo: 3, beyond: [] },
       reader,
       projectEntries: [],
       flaggedSequences: [],

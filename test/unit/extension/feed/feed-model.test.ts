@@ -10,7 +10,7 @@ import { MAX_FEED_ENTRIES } from '../../../../extension/project/connection-statu
 
 const READER = { project: 'shop', client: 'ida@laptop', followedProjects: [], changedRules: [] };
 const NOTHING_READ: ReadState = {
-  mark: { upTo: 0, beyond: [], looked: 0 },
+  mark: { upTo: 0, beyond: [] },
   reader: READER,
   projectEntries: [],
   flaggedSequences: [],

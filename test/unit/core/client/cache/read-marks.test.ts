@@ -1,0 +1,97 @@
+/** The stored read mark: upgrades, restored hubs, subscriptions and unusable files. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { DAY_MS } from '../../../../../core/base/units';
+import { findProjectCache } from '../../../../../core/client/cache/project-cache';
+import { getReadMarksPath, updateReadMark } from '../../../../../core/client/cache/read-marks';
+import { loadFeed, markAsRead, markReadUpTo } from '../../../../../core/client/feed/load-feed';
+import { type ProjectPaths, projectPaths } from '../../../../../core/client/project/project-directory';
+import { requireConnection, writeConnection } from '../../../../../core/client/state/connection-file';
+import { mirrorEntries } from '../../../../support/mirror';
+import { removeTempDirs } from '../../../../support/processes';
+import { newProject } from '../../../../support/projects';
+
+describe('the stored read mark', () => {
+  let paths: ProjectPaths;
+  let env: NodeJS.ProcessEnv;
+
+  const receive = (sequences: readonly number[], daysAgo: number, prefix = 'entry'): Promise<void> => {
+    const timestamp = new Date(Date.now() - daysAgo * DAY_MS).toISOString();
+    const fields = { type: 'decision', content: 'Title', origin: 'web', client: 'bob@desk', timestamp } as const;
+    return mirrorEntries(
+      paths.root,
+      env,
+      sequences.map((sequence) => ({ ...fields, id: `${prefix}-${sequence}`, sequence })),
+    );
+  };
+  const listUnread = async (): Promise<number[] | undefined> =>
+    (await loadFeed(paths, env, { limit: 1_000 }))?.items.map(({ sequence }) => sequence);
+  const getFile = async (): Promise<string> => getReadMarksPath(env, (await requireConnection(paths, env)).hub_id);
+
+  beforeEach(async () => {
+    const project = await newProject('shop');
+    [paths, env] = [projectPaths(project.dir), project.env];
+    await receive([1, 2], 400);
+  });
+  after(removeTempDirs);
+
+  it('keeps entries unread however long ago they arrived, and however many there are', async () => {
+    assert.deepEqual(await listUnread(), []);
+    const sequences = Array.from({ length: 250 }, (_, index) => index + 3);
+    await receive(sequences, 300);
+    assert.deepEqual(await listUnread(), sequences.toReversed());
+  });
+
+  it("takes over the editor's first mark instead of an estimate, and merges later ones", async () => {
+    await receive([3, 4], 10);
+    assert.deepEqual(await listUnread(), []);
+    await updateReadMark(paths, env, (mark) => mark, { upTo: 1, beyond: ['web/entry-3'] });
+    assert.deepEqual(await listUnread(), [4, 2]);
+    await updateReadMark(paths, env, (mark) => mark, { upTo: 0, beyond: ['web/entry-4'] });
+    assert.deepEqual(await listUnread(), [2]);
+  });
+
+  it('notices that a restored hub has reused sequence numbers', async () => {
+    await receive([3, 4], 5);
+    await markReadUpTo(paths, env, 4);
+    await (await findProjectCache(paths, env, (message) => assert.fail(message)))?.entries.remove();
+    await receive([1, 2], 400);
+    await receive([3, 4, 5], 1, 'after-restore');
+    assert.deepEqual(await listUnread(), [5, 4, 3]);
+    await markReadUpTo(paths, env, 5);
+    assert.deepEqual(await listUnread(), []);
+  });
+
+  it("isn't moved by a project that receives only some entries", async () => {
+    assert.deepEqual(await listUnread(), []);
+    await receive([3], 2);
+    const connection = await requireConnection(paths, env);
+    await writeConnection(paths, env, { ...connection, types: ['task'] });
+    await markReadUpTo(paths, env, 3);
+    await writeConnection(paths, env, connection);
+    assert.deepEqual(await listUnread(), [3]);
+  });
+
+  it('loses no change when several are made at once', async () => {
+    assert.deepEqual(await listUnread(), []);
+    await receive([3, 4, 5, 6], 2);
+    await Promise.all(
+      [3, 4, 6].map((sequence) => markAsRead(paths, env, [{ origin: 'web', id: `entry-${sequence}`, sequence }])),
+    );
+    assert.deepEqual(await listUnread(), [5]);
+  });
+
+  it('replaces a corrupt file, but leaves the file of a newer version alone', async () => {
+    await receive([3], 0);
+    assert.deepEqual(await listUnread(), [3]);
+    for (const [text, expected] of [
+      ['{"format":2}', [3]],
+      ['{"marks":{" ":null}}', []],
+      ['{"for', []],
+    ] as const) {
+      fs.writeFileSync(await getFile(), text);
+      await markReadUpTo(paths, env, 3);
+      assert.deepEqual(await listUnread(), expected, text);
+    }
+  });
+});
