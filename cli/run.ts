@@ -16,7 +16,7 @@ declare const CTX_VERSION: string;
 /** The commands listed in `ctx --help`. Unlisted commands are either aliases or servers that other programs start. */
 const COMMAND_GROUPS: CommandGroups = {
   'Get started': ['init', 'join', 'import', 'agent', 'ci'],
-  'Work with entries': ['add', 'feed', 'search', 'list', 'show', 'task', 'review', 'rules', 'check'],
+  'Work with entries': ['add', 'edit', 'delete', 'feed', 'search', 'list', 'show', 'task', 'review', 'rules', 'check'],
   Share: ['status', 'share', 'sync', 'flag', 'retract', 'open'],
   Administer: ['connection', 'hub', 'projects', 'doctor', 'uninstall', 'completion'],
 };
@@ -41,6 +41,8 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   [['init'], () => import('./commands/init')],
   [['add', ...TYPE_COMMANDS], () => import('./commands/add')],
   [['add'], () => import('./commands/rules/add-rule-command')],
+  [['edit'], () => import('./commands/edit')],
+  [['delete'], () => import('./commands/delete')],
   [['import'], () => import('./commands/import')],
   [['list', 'show', ...TYPE_COMMANDS], () => import('./commands/list-and-show')],
   [['feed'], () => import('./commands/feed')],

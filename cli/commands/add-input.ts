@@ -8,15 +8,17 @@ import { getTypeInfo } from '../../core/entry/entry-types';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import { toFileError } from '../../core/machine/files/file-errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { type JsonFlag, sanitizeLine } from '../common/output';
+import { sanitizeLine } from '../common/output';
+import type { InputFlags } from '../common/prompts';
 
 /**
  * The options as parsed by Commander, which turns `--json-file` into `jsonFile`. Each entry type adds options for its
  * own fields.
  */
-export interface AddFlags extends JsonFlag {
+export interface AddFlags extends InputFlags {
   readonly [field: string]: unknown;
   readonly message?: readonly string[];
+  readonly edit?: boolean;
   readonly section?: string;
   readonly priority?: string;
   readonly question?: readonly string[];
@@ -93,6 +95,19 @@ function parseJsonInput(type: EntryType, text: string, source: string): Partial<
   return { ...properties, fields };
 }
 
+/** Starts the instructions in the template for `--edit`. */
+export const HELP_COMMENT_START = '<!-- ctx:help';
+const HELP_COMMENT = new RegExp(`^${HELP_COMMENT_START}[^<>]*-->`, 'm');
+
+/** Parses a title, which is often a heading, and the text below it. */
+export function parseMarkdownInput(type: EntryType, text: string): ReturnType<typeof parseContent> {
+  const markdown = text.replace(HELP_COMMENT, '').trimStart();
+  // Don't take the first sentence or field for a title that was left empty.
+  const [emptyTitle] = /^#{1,6}[ \t]*(?=[\r\n]|$)|^(?=\*\*(?:Context|Rationale|Lesson)\*\*:)/.exec(markdown) ?? [];
+  if (emptyTitle === undefined) return parseContent(type, markdown.replace(/^#{1,6}[ \t]+/, ''));
+  return { ...parseContent(type, `Untitled\n\n${markdown.slice(emptyTitle.length)}`), title: '' };
+}
+
 async function readInputFile(
   type: EntryType,
   title: string | undefined,
@@ -108,8 +123,7 @@ async function readInputFile(
   const markdownSource = title === '-' ? '-' : file;
   if (markdownSource === undefined) return {};
   const text = await readFileOrStdin(markdownSource, io);
-  // A Markdown file often starts with a heading.
-  if (title === undefined || title === '-') return parseContent(type, text.replace(/^(\uFEFF?\s*)#{1,6}[ \t]+/, '$1'));
+  if (title === undefined || title === '-') return parseMarkdownInput(type, text);
   // The title came from the command line, so the whole file is the body.
   return parseContent(type, `${title}\n\n${text}`);
 }
@@ -122,16 +136,21 @@ export async function readEntryInput(
 ) {
   const fileInput = await readInputFile(type, titleArgument, options, io);
   const title = titleArgument === undefined || titleArgument === '-' ? fileInput.title : titleArgument;
-  if (title === undefined) throw new HubError('usage', `A ${type} needs a title: ctx add ${type} "…" (see --help).`);
+  if (title === undefined && options.edit !== true)
+    throw new HubError(
+      'usage',
+      `A ${type} needs a title: ctx add ${type} "…". To write it in your editor, add --edit.`,
+    );
   const fields: Record<string, string> = { ...fileInput.fields };
   for (const name of getTypeInfo(type).fields) {
     const optionValue = options[name];
     if (typeof optionValue === 'string') fields[name] = optionValue;
   }
   return {
-    title,
+    type,
+    title: title ?? '',
     fields,
-    body: options.message?.join('\n\n') ?? fileInput.body,
+    body: options.message === undefined ? fileInput.body : [...options.message, fileInput.body ?? ''].join('\n\n'),
     section: options.section ?? fileInput.section,
     priority: options.priority ?? fileInput.priority,
     id: options.id ?? fileInput.id,

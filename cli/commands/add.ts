@@ -1,10 +1,15 @@
 /** `ctx add`: writes an entry to its file and optionally shares it. The local write is never rolled back. */
 import path from 'node:path';
 import { Option, type Command } from 'commander';
-import { type CreatedEntry, createEntry } from '../../core/client/publish/create-entry';
+import { type CreatedEntry, createEntry, type NewEntry } from '../../core/client/publish/create-entry';
 import { findSimilarEntries } from '../../core/client/query/entry-search';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { readConnection } from '../../core/client/state/connection-file';
+import type { Prompter } from '../../core/machine/terminal/prompter';
+import { hasExplanation } from '../../core/markdown/completeness';
+import { capitalize, isPlaceholder } from '../../core/markdown/fields';
+import { hasHeadingEntries } from '../../core/markdown/parse';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { ERROR_CODE_INFO, getErrorMessage } from '../../core/base/errors';
@@ -13,8 +18,10 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { getEntryStatus } from '../../core/entry/status';
 import { supersedeLocalEntries } from '../common/edit-local-entry';
 import { addCommand, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
+import { createPrompter } from '../common/prompts';
 import { toShareOptions } from '../common/share-options';
 import { type AddFlags, readEntryInput } from './add-input';
+import type { EntryText } from './add-interactive';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, resolveProjectName } from './entry-lookup';
 import { reportShares, shareOutcomeToJson } from './share-report';
@@ -71,14 +78,45 @@ function formatSimilarEntries(similarEntries: readonly ProjectEntry[]): string {
 }
 
 const formatOption = (field: string): string => (field === 'body' ? '-m' : `--${field}`);
+const formatTemplateField = (field: string): string => (field === 'body' ? 'a paragraph' : `**${capitalize(field)}**`);
+
+/**
+ * Creates the entry from the options. Opens the editor with `--edit`, and prompts if there is only a title.
+ * @returns the entry, and the prompter if the user has been asked for anything
+ */
+async function createFromInput(input: NewEntry & EntryText, paths: ProjectPaths, options: AddFlags, io: ProgramIo) {
+  const formatLabel = options.edit === true ? formatTemplateField : formatOption;
+  const save = (text: EntryText): Promise<CreatedEntry> =>
+    createEntry(paths, { ...input, ...text }, { signal: io.signal, formatLabel });
+  const isTitleOnly = !isPlaceholder(input.title) && !hasExplanation(input);
+  const prompter = options.edit === true || isTitleOnly ? createPrompter(options, io) : undefined;
+  if (options.edit === true) {
+    const { addInEditor } = await import('./add-interactive');
+    return { addedEntry: await addInEditor(input, save, options, io, prompter), prompter };
+  }
+  if (prompter === undefined) return { addedEntry: await save(input), prompter };
+  const { addWithPrompts } = await import('./add-interactive');
+  return { addedEntry: await addWithPrompts(input, save, io, prompter), prompter };
+}
+
+async function askToShare(
+  { id }: CreatedEntry,
+  paths: ProjectPaths,
+  io: ProgramIo,
+  prompter: Prompter,
+): Promise<boolean> {
+  if ((await readConnection(paths, io.env).catch(() => undefined)) === undefined) return false;
+  if (await prompter.confirm('Share it with other projects?')) return true;
+  io.stderr(`Not shared. To share it later: ctx share --id ${id}\n`);
+  return false;
+}
 
 async function runAdd(type: EntryType, titleArgument: string | undefined, options: AddFlags, context: CommandContext) {
   const { io } = context;
   const paths = requireCurrentProject(context);
   const input = await readEntryInput(type, titleArgument, options, io);
   const replacedEntries = await Promise.all(input.replaces.map((reference) => resolveEntry(reference, context)));
-  const createOptions = { signal: io.signal, formatLabel: formatOption };
-  const addedEntry = await createEntry(paths, { ...input, type, replaces: replacedEntries }, createOptions);
+  const { addedEntry, prompter } = await createFromInput({ ...input, replaces: replacedEntries }, paths, options, io);
   const { id, file, line, added: isAdded } = addedEntry;
   const title = sanitizeTitle(addedEntry.entry.title);
   const printText = (text: string): void => (options.json === true ? undefined : io.stdout(text));
@@ -87,7 +125,8 @@ async function runAdd(type: EntryType, titleArgument: string | undefined, option
   await warnIfIgnored(paths, [file], io);
   const similarEntries = isAdded ? await supersedeAndFindSimilar(addedEntry, replacedEntries, paths, context) : [];
   printText(formatSimilarEntries(similarEntries));
-  const shareResult = options.share === true ? await shareNewEntry(addedEntry, paths, options, io) : undefined;
+  const shouldShare = options.share ?? (prompter !== undefined && (await askToShare(addedEntry, paths, io, prompter)));
+  const shareResult = shouldShare ? await shareNewEntry(addedEntry, paths, options, io) : undefined;
   if (shareResult !== undefined) context.exit.code = Math.max(context.exit.code, shareResult.exitCode);
   if (options.json !== true) return;
   const similarJson = similarEntries.map((similarEntry) => ({
@@ -130,10 +169,7 @@ const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
       ['--decision <text>', 'What was decided (default: the title)'],
       ['--status <text>', 'Status, such as Accepted (default) or Superseded'],
     ],
-    example: `"Store timestamps in UTC" \\
-      --context "Two services disagreed by an hour after a clock change" \\
-      --rationale "UTC has no clock changes" \\
-      --consequence "Local time is for display only"`,
+    example: '"Store timestamps in UTC" -m "UTC has no clock changes"',
   },
   learning: {
     description: 'Record a lesson learned',
@@ -143,9 +179,7 @@ const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
       ['--application <text>', 'What to do differently from now on'],
     ],
     example: `"A closed laptop keeps its sockets open" \\
-      --context "Listeners hung for hours after a lid was closed" \\
-      --lesson "Only a missed heartbeat reveals a dead peer" \\
-      --application "Give every long connection a heartbeat"`,
+      -m "Only a missed heartbeat reveals a dead peer" --share`,
   },
   convention: {
     description: 'Record a convention that the project follows',
@@ -159,6 +193,11 @@ const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
   },
 };
 
+const SENTENCE_HELP = `
+A title and one sentence are enough: use -m, or any one field. With only a
+title, asks for the fields in a terminal.
+`;
+
 const COMMON_HELP = `
 Input formats (options override fields from the file):
   --file       A title, a blank line and a body, which can be plain text or
@@ -168,8 +207,8 @@ Input formats (options override fields from the file):
 Exit codes:
   0   Saved
   64  Invalid options
-  65  A field is missing or contains a placeholder, or the entry wasn't shared
-      because it may contain a secret
+  65  The text is missing or a placeholder, the editor was canceled, or the
+      entry wasn't shared because it may contain a secret
   73  The file can't be written
   75  Saved and queued, but not shared yet`;
 
@@ -180,10 +219,12 @@ const collectValues = (value: string, previousValues: readonly string[] = []): r
 
 function addTypeCommand(parent: Command, name: string, type: EntryType, context: CommandContext): void {
   const { description, flags, example } = TYPE_HELP[type];
-  const helpText = `${COMMON_HELP}\n\nExample:\n  $ ctx ${parent.name()} ${name} ${example}`;
+  const intro = hasHeadingEntries(type) ? SENTENCE_HELP : '';
+  const helpText = `${intro}${COMMON_HELP}\n\nExample:\n  $ ctx ${parent.name()} ${name} ${example}`;
   const command = addCommand(parent, name, description, helpText);
   command.argument('[title]', 'One-line title, or - to read the entry from standard input');
   command.option('-m, --message <text>', 'The text below the title. Repeat it for more paragraphs', collectValues);
+  command.option('-e, --edit', 'Write the entry in your editor ($VISUAL or $EDITOR)');
   for (const [flag, help] of flags) command.option(flag, help);
   command
     .option('--file <path>', 'Read the entry from a Markdown file (- for standard input)')
@@ -205,7 +246,7 @@ function addTypeCommand(parent: Command, name: string, type: EntryType, context:
     .option('--share', 'Also share the entry with other projects')
     .option('--allow-secret', 'With --share, share the entry even if a secret is detected (the hub logs the override)')
     .option('--json', 'Print the result as JSON')
-    .option('--no-input', 'Ignored, because this command never prompts')
+    .option('--no-input', 'Never prompt')
     .action((title: string | undefined, options: AddFlags) => runAdd(type, title, options, context));
 }
 

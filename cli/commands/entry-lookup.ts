@@ -1,5 +1,5 @@
 /** Finds the local and cached entries that a command works on. */
-import { requireReadableProject } from '../../core/client/query/reader-project';
+import { requireReadableProject, resolveReaderProject } from '../../core/client/query/reader-project';
 import { readProjectName as registeredName } from '../../core/client/state/connection-file';
 import { lookUpEntry, type FoundEntry, parseIdentifier } from '../../core/client/query/find-entry';
 import { loadEntriesWithReplacements, type ProjectEntry } from '../../core/client/query/load-entries';
@@ -64,11 +64,11 @@ export function stripProjectPrefix(reference: string, project: string): string {
  * @returns the requested version, the newest version, and for a rule that is in effect here, its file
  * @throws HubError `usage` if several entries match, `bad_data` if none does
  */
-export async function resolveEntryVersions(reference: string, { io }: IoContext) {
+export async function resolveEntryVersions(reference: string, { io }: IoContext, { shouldSync = true } = {}) {
   const { env, cwd } = io;
   const paths = await requireReadableProject(cwd, env);
   const readerScope = {
-    reader: await syncBeforeRead(paths, io),
+    reader: shouldSync ? await syncBeforeRead(paths, io) : await resolveReaderProject(paths, env),
     project: await resolveProjectName(paths, { io }),
     env,
   };

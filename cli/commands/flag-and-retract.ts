@@ -102,11 +102,15 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
     copies: quotingEntries,
     restored: restoredEntries,
   } = await retractEntry(paths.root, id, io).catch(
-    onHubError((cause) => {
-      if (firstLocation === undefined || sharedVersions !== undefined) throw cause;
-      const advice = `To delete it from your file, run "ctx delete ${id}".`;
-      throw new HubError(cause.code, `${cause.message}\n${advice}`, { cause });
-    }, 'invalid'),
+    onHubError(
+      (cause) => {
+        if (firstLocation === undefined || sharedVersions !== undefined) throw cause;
+        const advice = `To delete it from your file, run "ctx delete ${id}".`;
+        throw new HubError(cause.code, `${cause.message}\n${advice}`, { cause });
+      },
+      'invalid',
+      'config',
+    ),
   );
   const retractedIds = [id, ...entries.map((entry) => entry.id)];
   const localLocations = listLocations(retractedIds);

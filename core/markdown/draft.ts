@@ -106,6 +106,7 @@ function checkText(textName: string, text: string, type: EntryType): void {
 
 function checkCompleteness(draft: Draft, formatLabel: FieldLabel): void {
   const { type, title, fields, section } = draft;
+  if (title === '') throw createInvalidError(`A ${type} needs a title.`);
   if (isPlaceholder(getParsedTitle(draft)))
     throw createInvalidError(`A ${type} needs a meaningful title, not "${title}".`);
   const [name, value = ''] = Object.entries(fields).find(([, fieldValue]) => isPlaceholder(fieldValue)) ?? [];

@@ -9,7 +9,7 @@ import { formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { HubError } from '../../core/base/errors';
 import { syncRuleIndex } from '../../core/client/agent-files/write-rule-index';
 import { resolveRuleEntry } from '../../core/client/changes/rule-changes';
-import { removeRuleExceptions, removeSource } from '../../core/client/follow/edit-rules';
+import { removeDeletedRuleExceptions, removeRuleExceptions, removeSource } from '../../core/client/follow/edit-rules';
 import {
   listRuleOffers,
   parseSourceArgument,
@@ -300,10 +300,7 @@ export class RuleOperations {
   delete(root: string, project: string, name: string, item: LocalItem): Promise<string[]> {
     return changeRules(this.getContext(root), async () => {
       await deleteLocalItem(this.getHubFolder(root), project, item);
-      const { set, config } = this.getRules(root);
-      // An exception that has only the name also applies to a followed rule with that name.
-      const isNameInUse = set.rules.some((rule) => rule.name === name);
-      if (!isNameInUse && config.exceptions.some(({ rule }) => rule === name)) await removeRuleExceptions(root, name);
+      await removeDeletedRuleExceptions(root, name);
     });
   }
 

@@ -59,7 +59,7 @@ export function formatChangeLines(changes: Partial<LocalChanges>): string[] {
       `Not shared, because a newer version exists. Merge or rebase first, or ${OVERWRITE_HINT}`,
       contestedEntries,
     ),
-    ...formatSection(formatHeading('Deleted locally, but still shared:', 'ctx retract <id>'), removedEntries),
+    ...formatSection(formatHeading('Deleted locally, but still shared:', 'ctx delete <id> --share'), removedEntries),
     ...formatSection(
       formatHeading('Retracted. To share a corrected version:', 'ctx share --id <id>'),
       retractedEntries,

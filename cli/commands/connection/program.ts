@@ -36,6 +36,7 @@ import { addShareCommand } from './share';
 import { addRegisterCommand } from './register';
 import { addConnectionStatusCommand, addStatusCommand } from './status';
 import { addSubscribeCommands } from './subscription';
+import { summarizeUnshared } from './unshared-summary';
 
 /** Outside a project, or in one that was never connected, syncs the entries that a joined machine reads. */
 async function findProjectToSync({ io }: CommandContext): Promise<ProjectPaths> {
@@ -66,14 +67,10 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   const sequence = cursor?.sequence ?? 0;
   // If entries are still pending, the sync has already printed the reason.
   if (pendingCount > 0) context.exit.code = ERROR_CODE_INFO.not_shared.exit;
-  const text = `Up to date at #${sequence}: ${receivedCount} received, ${sharedCount} sent\n`;
-  printResult(
-    flags,
-    io,
-    'synced',
-    { received: receivedCount, shared: sharedCount, sequence, waiting: pendingCount },
-    text,
-  );
+  const { editCount, text: unsharedText } = await summarizeUnshared(paths, io, false);
+  const text = `Up to date at #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${unsharedText}`;
+  const counts = { received: receivedCount, shared: sharedCount, sequence, waiting: pendingCount };
+  printResult(flags, io, 'synced', { ...counts, unshared_edits: editCount }, text);
 }
 
 /** Migrates a project's connection after its directory has been moved or copied. */

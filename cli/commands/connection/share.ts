@@ -7,7 +7,7 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { v7 as uuid } from 'uuid';
 import { ERROR_CODE_INFO, HubError } from '../../../core/base/errors';
-import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
+import { MAX_BATCH_ENTRIES, REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
 import type { LocalChanges } from '../../../core/client/changes/local-changes';
 import { startBackfill } from '../../../core/client/outbox/backfill-marker';
@@ -16,10 +16,10 @@ import {
   type PlanContext,
   planEditShare,
   planMergeShare,
-  planRuleShare,
+  planKindShare,
   planShareById,
 } from '../../../core/client/publish/plan-share';
-import { share, shareEntries } from '../../../core/client/publish/share';
+import { share, type ShareResult } from '../../../core/client/publish/share';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import {
@@ -31,12 +31,13 @@ import {
   type PublishedEntry,
   getTitle,
 } from '../../../core/entry/entry';
-import { RULE_ID_PREFIX } from '../../../core/entry/rule-id';
+import type { EntryKind } from '../../../core/entry/entry-kind';
+import { isRuleEntryId, RULE_ID_PREFIX } from '../../../core/entry/rule-id';
 import { getEntryStatus } from '../../../core/entry/status';
 import { formatStaleSource } from '../../../core/import/stale-source';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { showProgress } from '../../../core/machine/terminal/process-io';
-import { parseType } from '../../common/entry-options';
+import { parseKind, parseType } from '../../common/entry-options';
 import { trySync } from '../../common/hub-operations';
 import {
   addCommand,
@@ -55,12 +56,14 @@ import { stripProjectPrefix } from '../entry-lookup';
 import { resolveLocalId } from '../flag-and-retract';
 import { reportShares, getShareExitCode, shareOutcomeToJson } from '../share-report';
 import { changesToJson, formatChangeLines, formatEntryList, formatEntryState } from './change-report';
+import { summarizeUnshared, type UnsharedSummary } from './unshared-summary';
 
 interface ShareFlags extends JsonFlag {
   readonly pending?: boolean;
   readonly changed?: boolean;
   readonly rules?: boolean;
   readonly merged?: boolean;
+  readonly type?: readonly string[];
   readonly id?: string;
   readonly replace?: boolean;
   readonly from?: string;
@@ -90,10 +93,10 @@ export async function runShare(
   const { id, from: sourceFile, changed, rules, merged, replace, dryRun } = flags;
   const paths = requireCurrentProject({ io });
   const sendContext = { projectDir: paths.root, flags, io };
-  if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged) === undefined) {
+  if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged ?? flags.type) === undefined) {
     // With queued entries, the error also says how many are pending.
     if ((await new Outbox(ensureHubFolder(paths, io.env)).count()) === 0) await requireConnection(paths, io.env);
-    return sendAndPrintTotals([], sendContext);
+    return sendAndPrintTotals([], sendContext, () => summarizeUnshared(paths, io, true));
   }
 
   const { project } = await requireConnection(paths, io.env);
@@ -106,47 +109,64 @@ export async function runShare(
     signal: io.signal,
     previewWarning: dryRun === true ? printWarningPreview : undefined,
   };
-  if (changed === true || rules === true) return shareEdits(context);
+  if (rules === true) return shareEdits(context, ['rule']);
+  if ((changed ?? flags.type) !== undefined) return shareEdits(context, flags.type && parseKinds(flags.type));
   if (merged === true) return shareMergedBranch(context);
   if (sourceFile !== undefined) return shareFile(sourceFile, context);
   // Sync first, so that the replacement supersedes the hub's latest version.
   if (replace === true) await trySync(paths.root, io, REQUEST_TIMEOUT_MS, true);
   const entry = id === undefined ? await createEntry(type ?? '', content, io) : await findEntryToShare(id, context);
+  if (id === undefined && flags.json !== true)
+    io.stderr(`This form writes no file. To also keep an entry in .context, use: ctx add ${entry.type} "…" --share\n`);
   return sendAndPrintOutcomes([entry], context);
 }
 
 /** @throws HubError `usage` if the options conflict */
 function checkFlags(
   type: string | undefined,
-  { id, from, changed, rules, merged, pending, replace, dryRun, allowSecret }: ShareFlags,
+  { id, from, changed, rules, merged, pending, replace, dryRun, allowSecret, type: kinds }: ShareFlags,
 ): void {
-  if ([type, id, from, changed, rules, merged, pending].filter((mode) => mode !== undefined).length > 1)
+  if ([type, id, from, changed, rules, merged, pending, kinds].filter((mode) => mode !== undefined).length > 1)
     throw new HubError(
       'usage',
-      'Use only one of <type> <content>, --id, --from, --changed, --rules, --merged or --pending.',
+      'Use only one of <type> <content>, --id, --type, --from, --changed, --rules, --merged or --pending.',
     );
   if (replace === true && id === undefined)
     throw new HubError('usage', '--replace overwrites one entry, so it requires --id: ctx share --id <id> --replace');
-  if (dryRun === true && (from ?? changed ?? rules ?? merged) === undefined)
-    throw new HubError('usage', '--dry-run requires --from, --changed, --rules or --merged.');
+  if (dryRun === true && (kinds ?? from ?? changed ?? rules ?? merged) === undefined)
+    throw new HubError('usage', '--dry-run requires --type, --from, --changed, --rules or --merged.');
   if (allowSecret === true && (type ?? id ?? from ?? changed) === undefined)
     throw new HubError('usage', '--allow-secret requires <type> <content>, --id, --from or --changed.');
 }
 
+const parseKinds = (lists: readonly string[]): EntryKind[] =>
+  lists.flatMap((list) => list.trim().split(/[\s,]+/)).map(parseKind);
+
+/** A rule that was never committed may be a draft that its author forgot about. */
+async function warnAboutUncommittedRules({ changed }: LocalChanges, { folder, io }: ShareContext): Promise<void> {
+  const ruleIds = changed.map(({ id }) => id).filter(isRuleEntryId);
+  if (ruleIds.length === 0) return;
+  const { listUncommittedRules } = await import('../../../core/client/changes/uncommitted-rules');
+  for (const file of await listUncommittedRules(folder, ruleIds))
+    createNoticePrinter(io)(`${file} has never been committed, so followers get a rule that isn't in your repository.`);
+}
+
 /**
- * Runs `--changed` or `--rules`. Syncs first, because another machine may have shared a newer version. If the hub is
- * unreachable, the edits are queued.
+ * Runs `--changed`, `--type` or `--rules`. Syncs first, because another machine may have shared a newer version. If the
+ * hub is unreachable, the edits are queued.
+ * @param kinds shares only these kinds, including entries that were never shared
  */
-async function shareEdits(context: ShareContext): Promise<number> {
+async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | undefined): Promise<number> {
   const { projectDir, flags, io } = context;
   await trySync(projectDir, io);
-  const changes = await (flags.rules === true ? planRuleShare(context) : planEditShare(context));
+  const changes = await (kinds === undefined ? planEditShare(context) : planKindShare(context, kinds));
+  if (kinds !== undefined) await warnAboutUncommittedRules(changes, context);
   const entries = changes.changed.map(({ nextVersion }) => nextVersion);
   const entryList = `${formatEntryList(changes.changed).join('\n')}\n`;
   const jsonFields = { changes: changesToJson(changes) };
   const shouldSend = flags.dryRun !== true && entries.length > 0;
   if (!shouldSend) {
-    const emptyMessage = flags.rules === true ? 'No rules to share\n' : 'No changes to share\n';
+    const emptyMessage = `No ${kinds?.map((kind) => `${kind}s`).join(' or ') ?? 'changes'} to share\n`;
     const text = entries.length === 0 ? emptyMessage : `Would share:\n${entryList}`;
     printResult(flags, io, 'shared', { entries: [], ...jsonFields }, text);
   }
@@ -215,7 +235,7 @@ async function shareFile(file: string, context: ShareContext): Promise<number> {
 async function createEntry(type: string, content: string | undefined, io: ProgramIo): Promise<PublishedEntry> {
   if (content === undefined) {
     const advice = isEntryType(type)
-      ? `Use: ctx share ${type} <content>`
+      ? `To share this project's ${type}s, run: ctx share --type ${type}. To write one: ctx add ${type} "…" --share`
       : `To share an existing entry, run: ctx share --id ${sanitizeLine(type)}`;
     throw new HubError('usage', `The content is missing. ${advice}`);
   }
@@ -244,21 +264,8 @@ function findEntryToShare(idArgument: string, context: ShareContext): Promise<Pu
   });
 }
 
-async function sendAndPrintOutcomes(
-  entries: readonly PublishedEntry[],
-  { projectDir, flags, io }: SendContext,
-  jsonFields = {},
-): Promise<number> {
-  const outcomes = await shareEntries(projectDir, applyAllowSecret(entries, flags), toShareOptions(io));
-  if (flags.json !== true) return reportShares(outcomes, io);
-  io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...jsonFields }));
-  return getShareExitCode(outcomes);
-}
-
-async function sendAndPrintTotals(
-  entries: readonly PublishedEntry[],
-  { projectDir, flags, io }: SendContext,
-): Promise<number> {
+/** Sends with no overall timeout, and shows the progress. */
+function sendInBulk(entries: readonly PublishedEntry[], { projectDir, flags, io }: SendContext): Promise<ShareResult> {
   const progress = showProgress(io, 'Publishing');
   const onRateLimit = (sharedCount: number): void => {
     progress.end();
@@ -266,11 +273,32 @@ async function sendAndPrintTotals(
   };
   // A file's entries keep the tool that wrote them.
   const options = { ...toShareOptions(io), ...(flags.from !== undefined && { tool: undefined }) };
-  const { sharedCount, pendingCount, rejections, sendError } = await share(
-    projectDir,
-    applyAllowSecret(entries, flags),
-    { ...options, bulk: { onProgress: progress.update, onRateLimit } },
-  ).finally(progress.end);
+  const bulk = { onProgress: progress.update, onRateLimit };
+  return share(projectDir, applyAllowSecret(entries, flags), { ...options, bulk }).finally(progress.end);
+}
+
+async function sendAndPrintOutcomes(
+  entries: readonly PublishedEntry[],
+  context: SendContext,
+  jsonFields = {},
+): Promise<number> {
+  const { projectDir, flags, io } = context;
+  const { outcomes } = await (entries.length > MAX_BATCH_ENTRIES
+    ? sendInBulk(entries, context)
+    : share(projectDir, applyAllowSecret(entries, flags), toShareOptions(io)));
+  if (flags.json !== true) return reportShares(outcomes, io);
+  io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...jsonFields }));
+  return getShareExitCode(outcomes);
+}
+
+/** @param summarize describes what the command leaves unshared */
+async function sendAndPrintTotals(
+  entries: readonly PublishedEntry[],
+  context: SendContext,
+  summarize?: () => Promise<UnsharedSummary>,
+): Promise<number> {
+  const { flags, io } = context;
+  const { sharedCount, pendingCount, rejections, sendError } = await sendInBulk(entries, context);
   if (sendError !== undefined) {
     const subject = pluralize(pendingCount, 'entry is', 'entries are');
     io.stderr(`ctx: ${subject} still pending (${sendError.code}): ${sendError.message}\n`);
@@ -283,7 +311,14 @@ async function sendAndPrintTotals(
   }));
   const isIdle = entries.length + sharedCount + rejections.length === 0;
   const text = isIdle ? 'The outbox is empty\n' : `Shared ${pluralize(sharedCount, 'entry', 'entries')}\n`;
-  printResult(flags, io, 'published', { shared: sharedCount, refused: jsonRejections, waiting: pendingCount }, text);
+  const summary = await summarize?.();
+  const fields = {
+    shared: sharedCount,
+    refused: jsonRejections,
+    waiting: pendingCount,
+    unshared_edits: summary?.editCount,
+  };
+  printResult(flags, io, 'published', fields, text + (summary?.text ?? ''));
   for (const { id, code, reason } of jsonRejections) io.stderr(`ctx: entry ${id} was rejected (${code}): ${reason}\n`);
   return rejections[0]?.error.codeInfo.exit ?? 0;
 }
@@ -300,13 +335,13 @@ const formatPreviewLine = ({ id, type, content }: PublishedEntry): string =>
   `${sanitizeLine(id)}  ${type.padEnd(10)}  ${sanitizeLine(getTitle(content))}`;
 
 const HELP = `
-Without arguments, sends the pending entries in the outbox. Edits to entries
-that you already shared are sent only with --changed or --id. The ID of a rule
-is rule:<name>.
+Without arguments, sends the pending entries in the outbox, and says what else
+isn't shared. To write and share a new entry, use "ctx add … --share". The ID of
+a rule is rule:<name>.
 
 Examples:
-  $ ctx share
   $ ctx share --changed
+  $ ctx share --type decision,learning
   $ ctx share --id 0199f3a2
   $ ctx add learning "Retries need jitter" -m "Clients retry in step" --share`;
 
@@ -314,15 +349,20 @@ Examples:
 export function addShareCommand(parent: Command, name: 'share' | 'publish', context: CommandContext): void {
   addCommand(parent, name, 'Send pending entries (use --changed to send edits)', HELP)
     .argument('[type]', 'decision, learning, convention or task')
-    .argument('[content]', 'A title or Markdown text (- for standard input)')
+    .argument('[content]', 'Text to send without saving it in a file (- for standard input)')
     .option('--pending', 'Send the entries in the outbox (default)')
     .option('--changed', 'Share edited entries as new versions')
+    .option(
+      '--type <types>',
+      'Share all new and edited entries of these types, such as decision,learning',
+      (value: string, values: readonly string[] | undefined) => [...(values ?? []), value],
+    )
     .option('--rules', 'Share all new, edited and deleted rules')
     .option('--merged', 'Share all new, edited and deleted entries (for CI jobs)')
     .option('--id <id>', 'Share the entry with this ID')
     .option('--replace', 'With --id, overwrite a newer version from another branch or machine')
     .option('--from <file>', "Share this project's entries from a JSON Lines file, such as entries.jsonl.rejected")
-    .option('--dry-run', 'With --from, --changed, --rules or --merged, only show what would be sent')
+    .option('--dry-run', 'Only show what --changed, --type, --rules, --merged or --from would send')
     .option('--allow-secret', 'Share even if a secret is detected (the hub logs the override)')
     .option('--json', 'Print the result as JSON')
     .action(async (type: string | undefined, content: string | undefined, flags: ShareFlags) => {

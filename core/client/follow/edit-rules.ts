@@ -60,6 +60,16 @@ export async function removeRuleExceptions(
   return { rule: matchedRule?.id ?? reference, removed: removedIndexes.length };
 }
 
+/** Removes the exceptions of one of the project's own rules, after its file was deleted. @returns whether it had any */
+export async function removeDeletedRuleExceptions(root: string, name: string): Promise<boolean> {
+  const { set, config } = loadProjectRules(root);
+  // An exception that has only the name also applies to a followed rule with that name.
+  if (set.rules.some((rule) => rule.name === name) || !config.exceptions.some(({ rule }) => rule === name))
+    return false;
+  await removeRuleExceptions(root, name);
+  return true;
+}
+
 export function requireSource({ sources }: RulesConfig, name: string): RuleSource {
   const source = sources.find((candidate) => candidate.name === name.toLowerCase());
   if (source !== undefined) return source;

@@ -6,6 +6,7 @@ import type { PublishedEntry } from '../../entry/entry';
 import { getRuleEntryId } from '../../entry/rule-id';
 import { getEntryStatus } from '../../entry/status';
 import { rethrowFileError } from '../../machine/files/file-errors';
+import { withLock } from '../../machine/files/file-lock';
 import { sha256, sha256Hex } from '../../machine/files/sha256';
 import { toLf } from '../../markdown/fields';
 import { setStatusField } from '../../markdown/metadata-fields';
@@ -15,18 +16,22 @@ import { formatDeletedRuleEntry } from '../../rules/rule-entry';
 import { REMOVED_STATUS } from '../../review/verdicts';
 import { resolveRuleEntry } from '../changes/rule-changes';
 import { VersionHistory } from '../changes/version-base';
-import type { EntryVersion } from '../outbox/entry-versions';
+import { type EntryVersion, readVersions } from '../outbox/entry-versions';
+import { Outbox } from '../outbox/outbox';
+import { readLedger } from '../outbox/share-ledger';
 import { queryGit } from '../../git/query';
 import { updateLocalEntry } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
-import { findLocalItem, type LocalItem, selectOnlyEntry } from './local-item';
+import { assertRuleUnchanged, findLocalItem, type LocalItem, selectUnchangedEntry } from './local-item';
 
 export interface Deletion {
   /** Undefined if the text is already gone from the files, so that only retiring it is left. */
   readonly item: LocalItem | undefined;
   /** Whether the last commit or the index has this text, so that it can be restored. */
   readonly isInGit: boolean;
-  /** Whether the hub has the text, or will once the outbox is sent. Only a retraction erases it there. */
+  /** Whether it is in the outbox and was never sent. Deleting it then also drops it from there. */
+  readonly isQueued: boolean;
+  /** Whether the hub has the text. Only a retraction erases it there. */
   readonly isShared: boolean;
   /** Whether readers still see it as current. See {@link planRetirement}. */
   readonly canRetire: boolean;
@@ -39,6 +44,11 @@ async function hasCommittedText({ file, text }: LocalItem): Promise<boolean> {
     if (storedText !== undefined && toLf(storedText).includes(toLf(text).trim())) return true;
   }
   return false;
+}
+
+async function isOnlyQueued(folder: HubFolder, versions: readonly EntryVersion[]): Promise<boolean> {
+  const ledger = await readLedger(folder);
+  return versions.length > 0 && !versions.some(({ id }) => ledger.has(id));
 }
 
 const getRuleId = (versions: readonly EntryVersion[]): string | undefined =>
@@ -62,27 +72,36 @@ export async function planDeletion(folder: HubFolder, project: string, id: strin
   const { item, versions } = await findLocalItem(folder, project, id);
   if (item === undefined && versions.length === 0)
     throw new HubError('bad_data', `This project has no entry or rule with the ID ${id}.`);
+  const isQueued = item !== undefined && (await isOnlyQueued(folder, versions));
   return {
     item,
+    isQueued,
     isInGit: item !== undefined && (await hasCommittedText(item)),
-    isShared: versions.some(({ redacted }) => redacted !== true),
-    canRetire: await isCurrentOnHub(new VersionHistory(folder, project), versions),
+    isShared: !isQueued && versions.some(({ redacted }) => redacted !== true),
+    canRetire: !isQueued && (await isCurrentOnHub(new VersionHistory(folder, project), versions)),
   };
 }
 
-/** Removes an entry from its file, or a rule's file. @throws HubError `bad_data` if it has changed since it was read */
+/**
+ * Removes an entry from its file, or a rule's file. If it is queued and was never sent, also drops it from the outbox.
+ * @throws HubError `locked` if it has changed since it was read
+ */
 export async function deleteLocalItem(folder: HubFolder, project: string, item: LocalItem): Promise<void> {
-  const { id, kind, file, text } = item;
-  const changedError = new HubError('bad_data', `${file} was changed in the meantime, so nothing was deleted.`);
+  const { id, kind, file } = item;
   if (kind === 'rule') {
-    if ((await findLocalItem(folder, project, id)).item?.text !== text) throw changedError;
+    await assertRuleUnchanged(folder, item);
     await fsp.unlink(file).catch(rethrowFileError('delete', file));
-    return;
+  } else {
+    await updateLocalEntry(folder.project, kind, { project }, (entries) => {
+      const match = selectUnchangedEntry(entries, item);
+      return { ...match, newText: removeEntry(match.source, match.entry) };
+    });
   }
-  await updateLocalEntry(folder.project, kind, { project }, (entries) => {
-    const match = selectOnlyEntry(entries.filter((entry) => entry.id === id));
-    if (match?.source.text.slice(match.entry.span.start, match.entry.span.end) !== text) throw changedError;
-    return { ...match, newText: removeEntry(match.source, match.entry) };
+  const isQueued = async (): Promise<boolean> => isOnlyQueued(folder, (await readVersions(folder)).get(id) ?? []);
+  if (!(await isQueued())) return;
+  await withLock(folder.sendLock, { resourceName: 'the outbox' }, async () => {
+    // Another process may have sent it while this one waited for the lock.
+    if (await isQueued()) await new Outbox(folder).removeQueuedVersions(id);
   });
 }
 

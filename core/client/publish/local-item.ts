@@ -6,8 +6,10 @@ import { ENTRY_TYPES } from '../../entry/entry-types';
 import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
 import { getLineNumberAt } from '../../markdown/blocks';
+import { getSharedContent } from '../../markdown/parse';
 import { decodeTextFile } from '../../rules/decode';
 import { getRuleNameFromPath } from '../../rules/rule-file';
+import type { RuleFolderFile } from '../../rules/rule-folder';
 import { type EntryVersion, readVersions } from '../outbox/entry-versions';
 import { readContextFiles } from '../project/context-file';
 import { describeConflict, type EntryInFile, getLocalId } from '../project/local-entries';
@@ -25,6 +27,8 @@ export interface LocalItem {
   readonly line: number;
   /** The entry's Markdown, or the rule's whole file. */
   readonly text: string;
+  /** What sharing it would send. Undefined for an invalid rule. */
+  readonly content: string | undefined;
 }
 
 export interface ItemLookup {
@@ -35,7 +39,7 @@ export interface ItemLookup {
 }
 
 /** @throws HubError `bad_data` if the entry's file has a merge conflict, or if several entries match */
-export function selectOnlyEntry(matches: readonly EntryInFile[]): EntryInFile | undefined {
+function selectOnlyEntry(matches: readonly EntryInFile[]): EntryInFile | undefined {
   for (const { source } of matches) {
     if (describeConflict(source.file, source.text, source.document.conflicts) !== undefined)
       throw new HubError('bad_data', `${source.file} has a merge conflict. Resolve it first.`);
@@ -58,7 +62,8 @@ async function findEntry(folder: HubFolder, project: string, id: string): Promis
   const { type, title, span } = match.entry;
   const { file, text } = match.source;
   const line = getLineNumberAt(text, span.start);
-  return { item: { id: match.id, kind: type, title, file, line, text: text.slice(span.start, span.end) }, versions };
+  const texts = { text: text.slice(span.start, span.end), content: getSharedContent(match.entry) };
+  return { item: { id: match.id, kind: type, title, file, line, ...texts }, versions };
 }
 
 async function findRule(folder: HubFolder, reference: string): Promise<ItemLookup> {
@@ -66,17 +71,35 @@ async function findRule(folder: HubFolder, reference: string): Promise<ItemLooku
   const id = getRuleEntryId(reference) ?? toRuleEntryId(getRuleKey(reference), sha256Hex);
   const { localRules, chains } = await readRuleVersions(folder);
   const versions = chains.get(id) ?? [];
-  const rule = localRules.get(id)?.rule;
-  const hasId = ({ pathInFolder }: { readonly pathInFolder: string }): boolean =>
-    toRuleEntryId(getRuleNameFromPath(pathInFolder) ?? '', sha256Hex) === id;
+  const { rule, content } = localRules.get(id) ?? {};
+  const hasId = ({ pathInFolder }: RuleFolderFile): boolean => {
+    const name = getRuleNameFromPath(pathInFolder) ?? '';
+    return name !== '' && toRuleEntryId(name, sha256Hex) === id;
+  };
   // An invalid rule isn't loaded, but it is the one that most needs editing.
   const file = rule?.file ?? loadLocalRules(root).files.find(hasId)?.file;
   if (file === undefined) return { item: undefined, versions };
   const text = decodeTextFile(readRuleBytes(root, file)) ?? '';
   const title = rule?.title ?? getRuleKey(reference);
-  return { item: { id, kind: 'rule', title, file: path.join(root, file), line: 1, text }, versions };
+  return { item: { id, kind: 'rule', title, file: path.join(root, file), line: 1, text, content }, versions };
 }
 
 /** @param id the ID of any version of an entry or rule, or `rule:` and a rule's name */
 export const findLocalItem = (folder: HubFolder, project: string, id: string): Promise<ItemLookup> =>
   id.startsWith(RULE_ID_PREFIX) ? findRule(folder, id) : findEntry(folder, project, id);
+
+const createChangedError = ({ file }: LocalItem): HubError =>
+  new HubError('locked', `${file} was changed in the meantime, so ctx left it as it is. Try again.`);
+
+/** @throws HubError `locked` if the entry has changed since it was read */
+export function selectUnchangedEntry(entries: readonly EntryInFile[], item: LocalItem): EntryInFile {
+  const match = selectOnlyEntry(entries.filter(({ id }) => id === item.id));
+  if (match?.source.text.slice(match.entry.span.start, match.entry.span.end) !== item.text)
+    throw createChangedError(item);
+  return match;
+}
+
+/** @throws HubError `locked` if the rule has changed since it was read */
+export async function assertRuleUnchanged(folder: HubFolder, item: LocalItem): Promise<void> {
+  if ((await findRule(folder, item.id)).item?.text !== item.text) throw createChangedError(item);
+}

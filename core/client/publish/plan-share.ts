@@ -6,6 +6,7 @@
  */
 import { HubError } from '../../base/errors';
 import { checkPublishedEntry, type PublishedEntry } from '../../entry/entry';
+import { type EntryKind, getEntryKind } from '../../entry/entry-kind';
 import { isRuleEntryId, RULE_ID_PREFIX } from '../../entry/rule-id';
 import { getStaleNote } from '../../entry/status';
 import { isDerivedId } from '../../markdown/model';
@@ -54,7 +55,7 @@ export interface PlanContext {
   readonly previewWarning?: ((title: string, warning: string) => void) | undefined;
 }
 
-interface ShareByIdOptions {
+interface ShareByIdOptions extends Pick<VersionOptions, 'originalText'> {
   readonly shouldReplace: boolean;
   /** Turns a number or an ID prefix into an ID. */
   readonly resolveId: (localIds: readonly string[]) => Promise<string>;
@@ -67,7 +68,7 @@ interface ShareByIdOptions {
 export async function planShareById(
   { folder, project }: PlanContext,
   reference: string,
-  { shouldReplace, resolveId }: ShareByIdOptions,
+  { shouldReplace, originalText, resolveId }: ShareByIdOptions,
 ): Promise<PublishedEntry> {
   const localEntries = await readLocalEntries(folder.project, project);
   const localIds = localEntries.map((entry) => entry.id);
@@ -88,7 +89,7 @@ export async function planShareById(
     const changes = mayBeRenamed ? await findLocalChanges(folder, project, now) : undefined;
     const { supersedes } = changes?.contested.find((entry) => entry.id === id) ?? {};
     const entry = { ...toPublishedEntry(localEntry, now), ...(supersedes && { supersedes }) };
-    return planEntryShare(folder, entry, { shouldReplace });
+    return planEntryShare(folder, entry, { shouldReplace, originalText });
   }
   const storedEntry =
     versions.find((version) => version.id === id)?.entry ??
@@ -101,15 +102,20 @@ export async function planShareById(
 export const planEditShare = async (context: PlanContext): Promise<LocalChanges> =>
   addRuleChanges(context.folder, await findChangesWithWarnings(context));
 
-/** Plans `ctx share --rules`. A rule that has never been shared counts as changed. */
-export async function planRuleShare({ folder }: PlanContext): Promise<LocalChanges> {
-  const { readRuleVersions } = await import('../changes/rule-versions');
-  const { findRuleChanges } = await import('../changes/rule-changes');
-  const changes = await findRuleChanges(await readRuleVersions(folder));
-  const newRules = changes.unshared.flatMap(({ versionOnMerge, ...rule }) =>
-    versionOnMerge ? [{ ...rule, state: undefined, nextVersion: versionOnMerge }] : [],
+/** Plans `ctx share --type` and `--rules`. An entry or rule that has never been shared counts as changed. */
+export async function planKindShare(context: PlanContext, kinds: readonly EntryKind[]): Promise<LocalChanges> {
+  const findOnlyRuleChanges = async (): Promise<LocalChanges> => {
+    const { readRuleVersions } = await import('../changes/rule-versions');
+    return (await import('../changes/rule-changes')).findRuleChanges(await readRuleVersions(context.folder));
+  };
+  const changes = await (kinds.every((kind) => kind === 'rule') ? findOnlyRuleChanges() : planEditShare(context));
+  const newEntries = changes.unshared.flatMap(({ versionOnMerge, ...entry }) =>
+    versionOnMerge && entry.isLocalGuideline !== true
+      ? [{ ...entry, state: undefined, nextVersion: versionOnMerge }]
+      : [],
   );
-  return { ...changes, changed: [...changes.changed, ...newRules], unshared: [] };
+  const changedEntries = [...changes.changed, ...newEntries].filter((entry) => kinds.includes(getEntryKind(entry)));
+  return { ...changes, changed: changedEntries, unshared: [] };
 }
 
 interface ShareCandidate {

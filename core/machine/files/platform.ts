@@ -105,6 +105,12 @@ export function isProcessAlive(pid: number): boolean {
 /** Whether the process is suspended, such as by Ctrl-Z. Detected only on Linux. */
 export const isSuspended = (pid: number): boolean => readProcStat(pid)?.[0] === 'T';
 
+/** Whether this process is a background job of its terminal. Detected only on Linux. */
+export function isInBackground(): boolean {
+  const [, , group, , , foregroundGroup] = readProcStat(process.pid) ?? [];
+  return foregroundGroup !== '-1' && group !== foregroundGroup;
+}
+
 /** Reads a value that is available only on Linux. On other systems, the host name alone identifies the machine. */
 function readLinuxValue(read: () => string): string {
   try {

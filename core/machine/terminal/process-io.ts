@@ -116,10 +116,13 @@ export function showProgress(
   };
 }
 
-/** Asks for confirmation on standard error, so that standard output contains only data. */
+/** Leaves time to read the list that comes before the question. */
+const CONFIRM_TIMEOUT_MS = 90_000;
+
+/** Asks a single question whose default is no, which is also the answer if nobody presses a key. */
 export async function promptConfirm(question: string, signal: AbortSignal): Promise<boolean> {
-  const prompt = (await import('node:readline')).createInterface({ input: process.stdin, output: process.stderr });
-  return /^\s*y/i.test(await readLine(prompt, question, signal));
+  const prompter = new (await import('./prompter')).Prompter(signal, CONFIRM_TIMEOUT_MS);
+  return /^y/i.test((await prompter.ask(question).finally(() => prompter.close())) ?? '');
 }
 
 /** Prompts for a line of input without echoing it. @throws the signal's reason if aborted */

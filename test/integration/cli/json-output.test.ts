@@ -199,6 +199,18 @@ const ROWS: Readonly<Record<string, Row>> = {
     wrong: ['decision'],
   },
   'connection publish': { kind: 'published', run: inProject('connection', 'publish') },
+  edit: {
+    kind: 'edited',
+    run: async ({ project }) => {
+      succeeded(await project.ctx(['add', 'convention', 'A draft', '--id', 'a-draft']));
+      return runJson(['edit', 'a-draft'], {
+        cwd: project.dir,
+        env: { ...project.env, VISUAL: `"${process.execPath}" -e 0` },
+      });
+    },
+    wrong: ['a-draft'],
+  },
+  delete: { kind: 'deleted', run: inProject('delete', 'a-draft', '--yes'), wrong: ['a-draft'] },
   retract: {
     kind: 'retracted',
     run: async (place) => {

@@ -1,0 +1,100 @@
+/** Gets the text of a new entry from the user: with questions, or in their editor. */
+import { HubError, onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { getTypeInfo } from '../../core/entry/entry-types';
+import type { Prompter } from '../../core/machine/terminal/prompter';
+import { capitalize, isPlaceholder } from '../../core/markdown/fields';
+import type { Draft } from '../../core/markdown/model';
+import { editText, writeDraftFile } from '../common/draft-file';
+import { sanitizeLine } from '../common/output';
+import { type AddFlags, HELP_COMMENT_START, parseMarkdownInput } from './add-input';
+
+export type EntryText = Pick<Draft, 'type' | 'title' | 'fields' | 'body'>;
+
+const QUESTIONS: Readonly<Record<string, string>> = {
+  context: 'what led to this?',
+  rationale: 'why this option?',
+  consequence: 'what changes?',
+  lesson: 'what did you learn?',
+  application: 'what will you do differently?',
+};
+
+/** Renders the text in the form that `--file` reads, with an empty field for each missing one. */
+function renderTemplate({ type, title, fields, body }: EntryText): string {
+  const { fields: standardNames, requiredFields } = getTypeInfo(type);
+  const names = new Set([...standardNames, ...Object.keys(fields)]);
+  const paragraphs = [...names]
+    .filter((name) => name in fields || requiredFields.includes(name))
+    .map(
+      (name) => `**${capitalize(name)}**:${fields[name]?.includes('\n') === true ? '\n' : ' '}${fields[name] ?? ''}`,
+    );
+  const advice =
+    requiredFields.length === 0
+      ? 'Any text below is optional.'
+      : 'One sentence below, or in any field, is enough. Empty fields are dropped.';
+  const help = `${HELP_COMMENT_START} The first line is the title.\n${advice}\nAn empty or unchanged file cancels. -->`;
+  return `${[`# ${title}`, help, body ?? '', ...paragraphs].join('\n\n').trimEnd()}${paragraphs.length > 0 ? ' ' : '\n'}\n`;
+}
+
+const describeDraft = ({ type }: EntryText, file: string): string =>
+  `Your text is in ${file}. To continue: ctx add ${type} --edit --file "${file}"`;
+
+/** @throws HubError `invalid` if the user cancels */
+export async function addInEditor<T>(
+  entry: EntryText,
+  save: (entry: EntryText) => Promise<T>,
+  flags: AddFlags,
+  io: ProgramIo,
+  prompter: Prompter | undefined,
+): Promise<T> {
+  const { type } = entry;
+  const result = await editText(
+    {
+      fileName: `${type}.md`,
+      text: renderTemplate(entry),
+      alternative: 'Pass the text with -m or --file instead.',
+      describeDraft: (file) => describeDraft(entry, file),
+      save: (text) => save({ type, ...parseMarkdownInput(type, text) }),
+    },
+    flags,
+    io,
+    prompter,
+  );
+  if (result === undefined)
+    throw new HubError('invalid', 'Nothing was added, because the file was empty or unchanged.');
+  return result;
+}
+
+/** Asks for the fields. Without any answer, saving fails as it does outside a terminal. */
+export async function addWithPrompts<T>(
+  entry: EntryText,
+  save: (entry: EntryText) => Promise<T>,
+  io: ProgramIo,
+  prompter: Prompter,
+): Promise<T> {
+  io.stderr('One answer is enough. Press Enter to skip a question.\n');
+  const answers: Record<string, string> = {};
+  const getEntry = (): EntryText => ({ ...entry, fields: { ...entry.fields, ...answers } });
+  try {
+    for (const name of getTypeInfo(entry.type).requiredFields) {
+      const answer = (await prompter.ask(`${capitalize(name)} (${QUESTIONS[name] ?? ''}): `)) ?? '';
+      // People also skip a question with "-" or "n/a".
+      if (!isPlaceholder(answer)) answers[name] = answer;
+    }
+    prompter.close();
+    return await save(getEntry());
+  } catch (error) {
+    prompter.close();
+    if (Object.keys(answers).length > 0) keepAnswers(getEntry(), io);
+    throw error;
+  }
+}
+
+function keepAnswers(entry: EntryText, io: ProgramIo): void {
+  try {
+    io.stderr(`${sanitizeLine(describeDraft(entry, writeDraftFile(`${entry.type}.md`, renderTemplate(entry))))}\n`);
+  } catch (error) {
+    // The answers are still on the screen, and the first error matters more.
+    onHubError(() => undefined)(error);
+  }
+}

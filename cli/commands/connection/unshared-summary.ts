@@ -1,0 +1,54 @@
+/** Tells the user what `ctx sync` or a plain `ctx share` left unshared. */
+import { onHubError } from '../../../core/base/errors';
+import type { ProgramIo } from '../../../core/base/program-io';
+import { findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
+import { addRuleChanges } from '../../../core/client/changes/project-changes';
+import type { ProjectPaths } from '../../../core/client/project/project-directory';
+import { requireConnection } from '../../../core/client/state/connection-file';
+import { ensureHubFolder } from '../../../core/client/state/hub-folder';
+import { getEntryKind } from '../../../core/entry/entry-kind';
+import { createNoticePrinter, pluralize } from '../../common/output';
+
+export interface UnsharedSummary {
+  /** The number of shared entries and rules that were edited or deleted since. */
+  readonly editCount: number;
+  readonly text: string;
+}
+
+function describeNewEntries({ unshared }: LocalChanges): string[] {
+  const entries = unshared.filter((entry) => entry.versionOnMerge !== undefined && entry.isLocalGuideline !== true);
+  if (entries.length === 0) return [];
+  const kinds = [...new Set(entries.map(getEntryKind))].join(',');
+  return [
+    `${pluralize(entries.length, 'entry was', 'entries were')} never shared. To share: ctx share --type ${kinds}`,
+  ];
+}
+
+/** @param includesNew also mentions entries that were never shared, which many projects have on purpose */
+export async function summarizeUnshared(
+  paths: ProjectPaths,
+  io: ProgramIo,
+  includesNew: boolean,
+): Promise<UnsharedSummary> {
+  const findChanges = async (): Promise<LocalChanges> => {
+    const folder = ensureHubFolder(paths, io.env);
+    const { project } = await requireConnection(paths, io.env);
+    return addRuleChanges(folder, await findLocalChanges(folder, project, new Date()));
+  };
+  const changes = await findChanges().catch(
+    onHubError(({ message }) => createNoticePrinter(io)(`Couldn't check for unshared edits. ${message}`)),
+  );
+  if (changes === undefined) return { editCount: 0, text: '' };
+  const { changed, contested, removed, conflicts } = changes;
+  const otherCount = contested.length + removed.length;
+  const lines = [
+    ...(changed.length === 0
+      ? []
+      : [`${pluralize(changed.length, 'edit is', 'edits are')} not shared. To share: ctx share --changed`]),
+    ...(otherCount + conflicts.length === 0
+      ? []
+      : ['Some changes are not shared, and need your decision. To see them: ctx status']),
+    ...(includesNew ? describeNewEntries(changes) : []),
+  ];
+  return { editCount: changed.length + otherCount, text: lines.map((line) => `${line}\n`).join('') };
+}

@@ -1,0 +1,101 @@
+/** `ctx delete`: removes one entry or rule from the project's files, and offers to retire it for its readers. */
+import path from 'node:path';
+import type { Command } from 'commander';
+import { HubError, onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { removeDeletedRuleExceptions } from '../../core/client/follow/edit-rules';
+import { withRulesLock } from '../../core/client/follow/update-sources';
+import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { deleteLocalItem, planDeletion, planRetirement } from '../../core/client/publish/delete-entry';
+import type { LocalItem } from '../../core/client/publish/local-item';
+import { shareEntry, type ShareOutcome } from '../../core/client/publish/share';
+import { getRuleKey } from '../../core/entry/rule-id';
+import type { Prompter } from '../../core/machine/terminal/prompter';
+import { RULES_CONFIG_FILE } from '../../core/rules/model';
+import { refreshRuleIndex } from '../agent-setup/rule-index';
+import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
+import { createPrompter, type InputFlags } from '../common/prompts';
+import { toShareOptions } from '../common/share-options';
+import type { CommandContext } from './command-context';
+import { type OwnItem, resolveOwnItem } from './own-item';
+import { reportShares, shareOutcomeToJson } from './share-report';
+
+interface DeleteFlags extends InputFlags {
+  readonly share?: boolean;
+  readonly yes?: boolean;
+}
+
+/** @throws HubError `usage` unless the user agrees */
+async function confirmLoss({ kind, title }: LocalItem, prompter: Prompter | undefined): Promise<void> {
+  const warning = `Git doesn't have the text of the ${kind} "${sanitizeTitle(title)}", so it can't be restored.`;
+  if (prompter === undefined) throw new HubError('usage', warning, { advice: 'To delete it anyway, add --yes.' });
+  if (!(await prompter.confirm(`${warning} Delete it?`))) throw new HubError('usage', 'Nothing was deleted.');
+}
+
+/** Removes a deleted rule's exceptions and its line in the index. @returns the changed files */
+async function forgetRule(paths: ProjectPaths, { id }: LocalItem, io: ProgramIo): Promise<readonly string[]> {
+  const hadExceptions = await withRulesLock(paths, () => removeDeletedRuleExceptions(paths.root, getRuleKey(id))).catch(
+    onHubError(({ message }) => createNoticePrinter(io)(message)),
+  );
+  return [...(hadExceptions === true ? [RULES_CONFIG_FILE] : []), ...(await refreshRuleIndex(paths.root, io))];
+}
+
+async function retire({ folder, project, id }: OwnItem, io: ProgramIo): Promise<ShareOutcome | undefined> {
+  const retirement = await planRetirement(folder, project, id);
+  return retirement && shareEntry(folder.project.root, retirement, toShareOptions(io));
+}
+
+async function runDelete(reference: string, flags: DeleteFlags, context: CommandContext): Promise<void> {
+  const { io } = context;
+  const ownItem = await resolveOwnItem(reference, 'delete', context);
+  const { folder, project } = ownItem;
+  const { item, isInGit, isShared, isQueued, canRetire } = await planDeletion(folder, project, ownItem.id);
+  const id = item?.id ?? ownItem.id;
+  const prompter = createPrompter(flags, io);
+  const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
+  if (item === undefined) print("It isn't in this folder's files.");
+  else {
+    if (!isInGit && flags.yes !== true) await confirmLoss(item, prompter);
+    await deleteLocalItem(folder, project, item);
+    print(`Deleted ${item.kind} from ${sanitizeLine(path.relative(io.cwd, item.file))}: ${sanitizeTitle(item.title)}`);
+    if (isQueued) print('It was waiting in the outbox, and will not be sent.');
+    const updatedFiles = item.kind === 'rule' ? await forgetRule(folder.project, item, io) : [];
+    if (updatedFiles.length > 0) print(`Updated ${sanitizeLine(updatedFiles.join(', '))}`);
+  }
+
+  const shouldRetire =
+    canRetire && (flags.share === true || (await prompter?.confirm('Retire it for other projects too?')) === true);
+  const outcome = shouldRetire
+    ? await retire(ownItem, io).catch(onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })))
+    : undefined;
+  if (outcome?.kind === 'shared')
+    print(`Retired as #${outcome.sequence}: other projects see that it no longer applies.`);
+  else if (outcome !== undefined) context.exit.code = reportShares([outcome], io);
+  else if (canRetire) io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
+  else if (item === undefined || (flags.share === true && !isQueued))
+    print("Other projects don't see it as current, so there is nothing to retire.");
+  if (isShared) io.stderr(`Its text stays on the hub. If it contains a secret, erase it: ctx retract ${id}\n`);
+  if (flags.json !== true) return;
+  const fields = { id, file: item?.file ?? null, deleted: item !== undefined };
+  io.stdout(formatJsonOutput('deleted', { ...fields, ...(outcome && { share: shareOutcomeToJson(outcome) }) }));
+}
+
+const HELP = `
+Removes an entry from its file, or deletes a rule's file. Asks first if Git
+doesn't have the text. If it was shared, asks whether to retire it, which tells
+other projects that it no longer applies. To erase a secret from the hub, use
+"ctx retract".
+
+Examples:
+  $ ctx delete 12
+  $ ctx delete no-console --share --yes`;
+
+export function addTo(program: Command, context: CommandContext): void {
+  addCommand(program, 'delete', 'Delete an entry or rule', HELP)
+    .argument('<id>', 'An ID, a number assigned by the hub, or the name of a rule')
+    .option('--share', 'Retire it for other projects without asking')
+    .option('-y, --yes', "Delete text that Git doesn't have without asking")
+    .option('--json', 'Print the result as JSON')
+    .option('--no-input', 'Never prompt')
+    .action((id: string, flags: DeleteFlags) => runDelete(id, flags, context));
+}

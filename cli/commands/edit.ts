@@ -1,0 +1,123 @@
+/** `ctx edit`: opens one entry or rule in the user's editor, saves it if it is valid, and offers to share it. */
+import path from 'node:path';
+import type { Command } from 'commander';
+import { HubError, onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { saveLocalItem } from '../../core/client/publish/edit-item';
+import { findLocalItem, type ItemLookup, type LocalItem } from '../../core/client/publish/local-item';
+import { planShareById } from '../../core/client/publish/plan-share';
+import { shareEntry, type ShareOutcome } from '../../core/client/publish/share';
+import { requireConnection } from '../../core/client/state/connection-file';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import type { Prompter } from '../../core/machine/terminal/prompter';
+import { refreshRuleIndex } from '../agent-setup/rule-index';
+import { editText } from '../common/draft-file';
+import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
+import { createPrompter, type InputFlags } from '../common/prompts';
+import { toShareOptions } from '../common/share-options';
+import type { CommandContext } from './command-context';
+import { type OwnItem, receiveNewVersions, resolveOwnItem } from './own-item';
+import { reportShares, shareOutcomeToJson } from './share-report';
+
+interface EditFlags extends InputFlags {
+  readonly share?: boolean;
+}
+
+const formatRetracted = (id: string): string =>
+  `It was retracted. If your version is safe to share, run: ctx share --id ${id}`;
+
+/** Asks only if readers have an older version. Without a yes, says how to share it later. */
+async function askToShare(
+  { item, versions }: ItemLookup,
+  io: ProgramIo,
+  prompter: Prompter | undefined,
+): Promise<boolean> {
+  const newestVersion = versions.at(-1);
+  if (item === undefined || newestVersion === undefined || newestVersion.sha256 === sha256Hex(item.content ?? ''))
+    return false;
+  if (newestVersion.redacted === true) io.stderr(`${formatRetracted(item.id)}\n`);
+  else if ((await prompter?.confirm('Share the new version?')) === true) return true;
+  else io.stderr(`Other projects still have the previous version. To share yours: ctx share --id ${item.id}\n`);
+  return false;
+}
+
+/** @param originalItem the item before the edit */
+async function shareEdit({ folder, project }: OwnItem, originalItem: LocalItem, io: ProgramIo): Promise<ShareOutcome> {
+  const { id } = originalItem;
+  await requireConnection(folder.project, io.env);
+  const isUpToDate = await receiveNewVersions(folder, io);
+  const newestVersion = (await findLocalItem(folder, project, id)).versions.at(-1);
+  // A teammate may have retracted it for a secret that is still in the text.
+  if (newestVersion?.redacted === true) throw new HubError('invalid', formatRetracted(id));
+  const entry = await planShareById({ folder, project, signal: io.signal }, id, {
+    shouldReplace: false,
+    originalText: originalItem.content,
+    resolveId: () => Promise.resolve(id),
+  });
+  // If a retraction may have been missed, keep the old text's time. The hub rejects text that predates a retraction.
+  const oldTimestamp = isUpToDate ? undefined : (newestVersion?.entry?.timestamp ?? newestVersion?.received_at);
+  return shareEntry(folder.project.root, { ...entry, timestamp: oldTimestamp ?? entry.timestamp }, toShareOptions(io));
+}
+
+async function runEdit(reference: string, flags: EditFlags, context: CommandContext): Promise<void> {
+  const { io } = context;
+  const ownItem = await resolveOwnItem(reference, 'edit', context);
+  const { folder, project } = ownItem;
+  const { item } = await findLocalItem(folder, project, ownItem.id);
+  if (item === undefined) {
+    const advice = `If it is on another branch, merge that first. To retire it: ctx delete ${ownItem.id} --share`;
+    throw new HubError('bad_data', "This project shared it, but it isn't in this folder's files.", { advice });
+  }
+  const { id, kind, file, line } = item;
+  const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
+  const prompter = createPrompter(flags, io);
+  const warnings = await editText(
+    {
+      fileName: kind === 'rule' ? path.basename(file) : `${kind}.md`,
+      text: kind === 'rule' ? item.text : `${item.text.replaceAll(/\r\n?/g, '\n')}\n`,
+      alternative: `Edit ${location} directly, then run "ctx share --changed" if it was shared.`,
+      describeDraft: (draftFile) => `Your text is in ${draftFile}.`,
+      save: (text) => saveLocalItem(folder, project, item, text),
+    },
+    flags,
+    io,
+    prompter,
+  );
+  const isChanged = warnings !== undefined;
+  warnings?.forEach(createNoticePrinter(io));
+  const updatedFiles = isChanged && kind === 'rule' ? await refreshRuleIndex(folder.project.root, io) : [];
+  const saved = await findLocalItem(folder, project, id);
+  const title = sanitizeTitle((saved.item ?? item).title);
+  const lines = [
+    isChanged
+      ? `Saved ${kind} in ${location}: ${title}`
+      : 'Nothing was changed, because the file was empty or unchanged.',
+    ...(updatedFiles.length === 0 ? [] : [`Updated ${sanitizeLine(updatedFiles.join(', '))}`]),
+  ];
+  if (flags.json !== true) io.stdout(`${lines.join('\n')}\n`);
+  const shouldShare = flags.share ?? (isChanged && (await askToShare(saved, io, prompter)));
+  const outcome = shouldShare
+    ? await shareEdit(ownItem, item, io).catch(onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })))
+    : undefined;
+  if (outcome !== undefined) context.exit.code = reportShares([outcome], io, flags.json);
+  const fields = { id, title, file, line, changed: isChanged, ...(outcome && { share: shareOutcomeToJson(outcome) }) };
+  if (flags.json === true) io.stdout(formatJsonOutput('edited', fields));
+}
+
+const HELP = `
+Opens one of this project's entries or rules in $VISUAL or $EDITOR, and saves it
+if it is valid. An empty or unchanged file cancels. If it was shared, asks
+whether to share the new version.
+
+Examples:
+  $ ctx edit 12
+  $ ctx edit no-console --share`;
+
+export function addTo(program: Command, context: CommandContext): void {
+  addCommand(program, 'edit', 'Change an entry or rule in your editor', HELP)
+    .argument('<id>', 'An ID, a number assigned by the hub, or the name of a rule')
+    .option('--share', 'Share the new version without asking')
+    .option('--json', 'Print the result as JSON')
+    .option('--no-input', 'Never prompt')
+    .action((id: string, flags: EditFlags) => runEdit(id, flags, context));
+}

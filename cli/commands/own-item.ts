@@ -1,0 +1,67 @@
+/** Finds the entry or rule that `ctx edit` or `ctx delete` works on. */
+import { HubError, onHubError } from '../../core/base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
+import type { ProgramIo } from '../../core/base/program-io';
+import { findLocalItem } from '../../core/client/publish/local-item';
+import { parseIdentifier } from '../../core/client/query/find-entry';
+import { readConnection } from '../../core/client/state/connection-file';
+import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
+import { getRuleKey, RULE_ID_PREFIX } from '../../core/entry/rule-id';
+import { sanitizeLine } from '../common/output';
+import { type CommandContext, requireCurrentProject } from './command-context';
+import { resolveEntryVersions, resolveProjectName } from './entry-lookup';
+
+export interface OwnItem {
+  readonly folder: HubFolder;
+  readonly project: string;
+  readonly id: string;
+}
+
+/**
+ * Fetches teammates' versions and retractions. Sends nothing, because the entry may be queued and about to be deleted.
+ * @returns whether this machine is now up to date
+ */
+export async function receiveNewVersions({ project: paths }: HubFolder, io: ProgramIo, timeoutMs = REQUEST_TIMEOUT_MS) {
+  if ((await readConnection(paths, io.env).catch(() => undefined)) === undefined) return false;
+  const { trySync } = await import('../common/hub-operations');
+  return (await trySync(paths.root, io, timeoutMs, true)).failure === undefined;
+}
+
+/** Short, because the user is waiting for the editor or the first question. */
+const LOOKUP_SYNC_TIMEOUT_MS = 1_000;
+
+/** @throws HubError `usage` if it belongs to another project, `bad_data` if nothing matches */
+export async function resolveOwnItem(
+  reference: string,
+  verb: 'edit' | 'delete',
+  context: CommandContext,
+): Promise<OwnItem> {
+  const { io } = context;
+  const paths = requireCurrentProject(context);
+  const project = await resolveProjectName(paths, context);
+  const folder = ensureHubFolder(paths, io.env);
+  await receiveNewVersions(folder, io, LOOKUP_SYNC_TIMEOUT_MS);
+  const { project: namedProject = project, id: bareId } = parseIdentifier(reference);
+  const lookUp = (text: string) => resolveEntryVersions(text, context, { shouldSync: false });
+  const match = await lookUp(reference)
+    // If entries in several projects match, only this project's can be meant.
+    .catch(onHubError(() => lookUp(`${namedProject}/${bareId}`), 'usage'))
+    .catch(onHubError((error) => error, 'bad_data'));
+  const entry = match instanceof HubError ? match : match.requestedEntry;
+  if (!(entry instanceof HubError) && (entry.origin ?? project) === project) return { folder, project, id: entry.id };
+
+  // No list has an invalid rule, or a deleted entry that this machine hasn't received back from the hub.
+  const ids = namedProject === project ? [bareId, `${RULE_ID_PREFIX}${bareId.toLowerCase()}`] : [];
+  for (const id of ids) {
+    const { item, versions } = await findLocalItem(folder, project, id);
+    if (item !== undefined || versions.length > 0) return { folder, project, id };
+  }
+  if (entry instanceof HubError) throw entry;
+  const name = sanitizeLine(reference);
+  const advice =
+    entry.kind === 'rule'
+      ? `To stop applying it here: ctx rules off ${getRuleKey(entry.id).replace(/:.*/, '')} "<reason>". To tell its owner: ctx flag ${name} wrong "<reason>"`
+      : `To tell its owner: ctx flag ${name.replace(/^#/, '')} outdated "<reason>"`;
+  const problem = `This ${entry.kind} belongs to ${sanitizeLine(entry.origin ?? '')}, so you can't ${verb} it.`;
+  throw new HubError('usage', problem, { advice });
+}
