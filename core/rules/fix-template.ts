@@ -35,8 +35,13 @@ function describeForeignReference(
   const variable = [...literalText.matchAll(/\$[({]? ?([A-Za-z_]\w*)/g)].find(
     ([, name = '']) => isNameUnused || groupNames.includes(name),
   );
+  const placeholder = isNameUnused
+    ? groupNames.map((name) => `{${name}}`).find((field) => literalText.includes(field))
+    : undefined;
   const reference =
-    variable?.[0] ?? /\$<\w+>|\$\+\{\w+\}|\\[gk][<{]\w+[>}]|\$[({] ?\d|(?<!['`])\$['`]/.exec(literalText)?.[0];
+    variable?.[0] ??
+    placeholder ??
+    /\$<\w+>|\$\+\{\w+\}|\\[gk][<{]\w+[>}]|\$[({] ?\d|(?<!['`])\$['`]/.exec(literalText)?.[0];
   return (
     reference && `ctx doesn't understand ${reference}. For a group, write $1 or \${name}. For a dollar sign, write $$.`
   );

@@ -18,7 +18,7 @@ const WIDE_ENCODINGS: readonly { name: WideEncoding; byteOrderMark: string }[] =
 
 /** Binary formats that start with a line of text, or that can consist mostly of text. */
 const BINARY_SIGNATURE =
-  /^(?:%PDF-|!<arch>\n|P[4-7]\s|SQLite format 3|\x89PNG|GIF8[79]a|\xFF\xD8\xFF|RIFF|PK\x03\x04|\x1F\x8B|\x7FELF|\0asm|[^]{257}ustar)/;
+  /^(?:%PDF-|%!PS-Adobe-|!<arch>\n|P[4-7]\s|SQLite format 3|\x89PNG|GIF8[79]a|\xFF\xD8\xFF|RIFF|PK\x03\x04|\x1F\x8B|\x7FELF|\0asm|[^]{257}ustar)/;
 const TEXT_FIRST_LINE = /^(?:\xEF\xBB\xBF)?[\t -~]{4,}\r?\n/;
 const CONTROL_CHARACTERS = /[\x01-\x08\x0E-\x1A\x1C-\x1F]/g;
 /** One in ten random bytes is a control character. */

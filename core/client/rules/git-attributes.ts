@@ -9,8 +9,9 @@ export interface FileAttributes {
   readonly 'linguist-generated'?: string;
   /** The encoding in which Git's viewers show the file. Git doesn't convert it. */
   readonly encoding?: string;
-  /** Whether the file has `binary`, `-text` or `-diff`. */
-  readonly isBinary?: true;
+  /** Present if the attribute is unset. `binary` unsets both. */
+  readonly text?: false;
+  readonly diff?: false;
 }
 
 /** Files without attributes are left out. */
@@ -27,7 +28,7 @@ function parseAttributes(output: string): AttributesByPath {
   for (let index = 0; index < fields.length; index += 3) {
     const [file = '', name = '', value = ''] = fields.slice(index, index + 3);
     if (!VALUE_ATTRIBUTES.includes(name)) {
-      if (value === 'unset') attributes.set(file, { ...attributes.get(file), isBinary: true });
+      if (value === 'unset') attributes.set(file, { ...attributes.get(file), [name]: false });
       continue;
     }
     const isAbsent = ['unspecified', 'unset', '', name === 'linguist-generated' ? 'false' : 'set'].includes(value);

@@ -7,13 +7,14 @@ import { applyFixes, isFixable, type TextFix } from '../../rules/apply-fixes';
 import { checkText, type RuleViolation } from '../../rules/check';
 import { encodeFix } from '../../rules/encode-fix';
 import { hasBinaryExtension, isLfsPointer } from '../../rules/lfs';
-import { hasChecks, refersToRule, type Rule, RULES_CONFIG_FILE } from '../../rules/model';
+import type { Rule } from '../../rules/model';
 import { checkRuleExamples } from '../../rules/rule-examples';
 import { getRulesForPath } from '../../rules/rule-set';
 import { decodeSourceText, isUnicodeEncoding, mayBeBinary } from '../../rules/source-text';
 import { findDeclaredEncoding } from './declared-encoding';
 import type { FileGitState } from './file-git-state';
 import type { ProjectRules } from './load-rules';
+import { findRuleMistake, forbidsEdits } from './rule-mistakes';
 
 export interface FixProject {
   /** The project's real path. */
@@ -47,10 +48,6 @@ const CONFLICT_MARKER = /^(?:<{7,} |>{7,} |<{7}$)/m;
 
 const isAscii = (text: string): boolean => !/[^\0-\x7F]/.test(text);
 
-/** Whether a rule would report an edit to a file that it applies to. */
-const forbidsEdits = ({ checks }: Rule): boolean =>
-  checks.some((check) => check.subject === 'change' && check.forbidsEdits === true);
-
 const exampleResults = new WeakMap<Rule, boolean>();
 
 function passesExamples(rule: Rule): boolean {
@@ -59,38 +56,17 @@ function passesExamples(rule: Rule): boolean {
   return isPassing;
 }
 
-/** Finds a mistake in a project's rules that may have cost a file its exception or its protection. */
-function findRuleMistake({ root, rules: { config, set, problems } }: FixProject, request: Request): string | undefined {
-  const file = toRelativePath(root, request.file).normalize('NFC');
-  const fixingRuleIds = new Set(request.violations.map(({ rule }) => rule.id));
-  // A misspelled setting is only a warning. It can be a fix's `exclude`, or the `forbidChange` of a rule without checks.
-  const matters = (rule: Rule): boolean =>
-    forbidsEdits(rule) || (rule.matchesPath(file) && (fixingRuleIds.has(rule.id) || !hasChecks(rule)));
-  const problem = problems.find(
-    ({ severity, file: ruleFile }) =>
-      severity === 'error' || set.rules.some((rule) => rule.file === ruleFile && matters(rule)),
-  );
-  if (problem !== undefined) return `First correct the ${problem.severity} in ${problem.file}:${problem.line}.`;
-  const strayException = config.exceptions.find(
-    ({ rule: name, matchesPath }) =>
-      matchesPath(file) &&
-      !set.rules.some((rule) => refersToRule(name, rule)) &&
-      !set.shadowed.some(({ rule }) => refersToRule(name, rule)),
-  );
-  return (
-    strayException &&
-    `The exception in ${RULES_CONFIG_FILE}:${strayException.line} covers it, but names no existing rule.`
-  );
-}
-
 const listRules = ({ root, rules }: FixProject, file: string): Rule[] =>
   getRulesForPath(rules.set, toRelativePath(root, file));
 
 async function findRuleObstacle(request: Request): Promise<string | undefined> {
   const { file, violations, projects, git } = request;
-  const [mistake] = projects.flatMap((project) => findRuleMistake(project, request) ?? []);
+  const fixingRules = [...new Set(violations.map(({ rule }) => rule))];
+  const [mistake] = projects.flatMap(
+    ({ root, rules }) => findRuleMistake(root, rules, toRelativePath(root, file).normalize('NFC'), fixingRules) ?? [],
+  );
   if (mistake !== undefined) return mistake;
-  const failingRule = violations.find(({ rule }) => !passesExamples(rule))?.rule;
+  const failingRule = fixingRules.find((rule) => !passesExamples(rule));
   if (failingRule !== undefined) return `The rule ${failingRule.id} fails its own examples.`;
   const protectingRule = projects.flatMap((project) => listRules(project, file)).find(forbidsEdits);
   if (protectingRule === undefined || (await git.isAddedByBranch())) return undefined;
@@ -101,8 +77,12 @@ function findFileObstacle(
   { file, content, git: { attributes, isUnmerged } }: Request,
   text: string,
 ): string | undefined {
-  if (isUnmerged || CONFLICT_MARKER.test(text)) return 'It has a merge conflict. Resolve and stage it first.';
-  if (attributes.isBinary) return 'Its Git attributes mark it as binary (binary, -text or -diff).';
+  if (isUnmerged) return 'It has a merge conflict. Resolve and stage it first.';
+  const markerIndex = text.search(CONFLICT_MARKER);
+  if (markerIndex !== -1)
+    return `Line ${text.slice(0, markerIndex).split(/\r\n?|\n/).length} looks like a merge conflict marker.`;
+  // Alone, `-text` only keeps Git from converting line endings, and `-diff` only hides a file's diffs.
+  if (attributes.text === false && attributes.diff === false) return 'Its Git attributes mark it as binary.';
   if (attributes.filter !== undefined)
     return `Git stores it through the "${toSingleLine(attributes.filter, 40)}" filter.`;
   if (isLfsPointer(text)) return 'It is a Git LFS pointer.';

@@ -95,6 +95,9 @@ describe('ctx check --fix', () => {
     'an invalid rule': [rule('frozen', 'forbidChange: edti'), /error in .*frozen/],
     'a misspelled forbidChange': [rule('frozen', "globs: '*.go'\nforbidChnage: edit"), /warning in .*frozen/],
     'a misspelled exclude': [rule('env', 'exlude: a.go\nforbid: { pattern: os, fix: t }'), /warning in .*env/],
+    'a misspelled forbidChange beside another check': [rule('frozen', 'forbid: x\nforbidChnage: edit'), /frozen/],
+    'a mistaken negated glob': [rule('env', "globs: ['*', '!.go']\nforbid: { pattern: os, fix: t }"), /warning in/],
+    'a PostScript file': [{ 'a.go': '%!PS-Adobe-3.0\nos.A\n' }, /binary/],
     'a failing example': [rule('env', 'forbid: { pattern: os, fix: t }\nexamples: { pass: cost }'), /examples/],
     'conflict markers': [{ 'a.go': '<<<<<<<<<< ours\r\nos.A\r\n==========\r\n>>>>>>>>>> theirs\r\n' }, /conflict/],
     'a PDF': [{ 'a.go': '%PDF-1.4\nos.A\n' }, /binary/],
@@ -104,6 +107,19 @@ describe('ctx check --fix', () => {
   for (const [name, [files, reason]] of Object.entries(OBSTACLES))
     it(`skips a file because of ${name}`, () =>
       assertSkips(createRuleProject({ ...FIX, 'a.go': 'os.A\n', ...files }), ['a.go'], reason));
+
+  it('fixes a file despite mistakes that have nothing to do with it', async () => {
+    const project = createRuleProject({
+      ...rule('env', "globs: ['*.go', '.ts']\nforbid: { pattern: os, fix: t }\nmessage: Use t\nlevel: high"),
+      ...rule('broken', "forbid: '('"),
+      ...rule('prose', 'exlude: docs'),
+      ...rule('frozen', 'globs: db/\nforbidChange: edit\nlevel: high'),
+      ...exception('rule: broken'),
+      'a.go': 'os.A\n',
+    });
+    const { stderr } = await project.ctx(['check', '--all', '--fix']);
+    assert.equal(readProjectFile(project, 'a.go'), 't.A\n', stderr);
+  });
 
   it('writes other characters than ASCII only if it knows the encoding', async () => {
     const project = createRepository({

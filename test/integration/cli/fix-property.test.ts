@@ -49,7 +49,7 @@ const ENCODINGS = [
   legacy('GBK', { 乗: '\x81\\', 丂: '\x81@' }),
   legacy('BIG5', { 功: '\xA5\\', 一: '\xA4@' }),
 ];
-const BINARY_ATTRIBUTES = ['binary', '-text', '-diff', 'filter=lfs', 'filter=crypt'];
+const BINARY_ATTRIBUTES = ['binary', '-text -diff', 'filter=lfs', 'filter=crypt'];
 const PATTERNS = ['old', '[\\\\]', '@', ' +$', 'f[(]([^()]*)[)]'];
 const FIXES = ['', 'new', '/', 'é', '€', '[$0]'];
 const WORDS = ['old', '\\', '@', ' ', 'f(', ')', 'x', '\n', '\r\n', '\r'];
@@ -59,7 +59,7 @@ const fileArbitrary = fc.constantFrom(...ENCODINGS).chain((encoding) =>
     encoding: fc.constant(encoding),
     isDeclared: fc.boolean(),
     attribute: fc.oneof(
-      { weight: 4, arbitrary: fc.constantFrom('', 'text', 'text=auto', 'eol=crlf', 'eol=lf') },
+      { weight: 4, arbitrary: fc.constantFrom('', 'text', 'text=auto', 'eol=crlf', 'eol=lf', '-text', '-diff') },
       { weight: 1, arbitrary: fc.constantFrom(...BINARY_ATTRIBUTES) },
     ),
     mode: fc.constantFrom(0o644, 0o755, 0o600),

@@ -173,6 +173,7 @@ describe('settings that ctx could misread', () => {
       ...[
         '$args',
         '$agrs',
+        '{args}',
         '$&',
         '$`',
         '$<args>',

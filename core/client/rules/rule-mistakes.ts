@@ -1,0 +1,96 @@
+/** Finds the mistakes in a project's rules that may have cost a file its exception or its protection from a fix. */
+import path from 'node:path';
+import { HubError } from '../../base/errors';
+import { readSmallFileBytes } from '../../machine/files/regular-file';
+import { decodeTextFile, normalizeNewlines } from '../../rules/decode';
+import { findTypoOf, normalizeSettingKey } from '../../rules/misspellings';
+import { refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
+import { getRuleNameFromPath, parseRuleFile } from '../../rules/rule-file';
+import { GLOB_KEYS } from '../../rules/unknown-settings';
+import { resolveExistingPart } from './checked-files';
+import type { ProjectRules } from './load-rules';
+
+interface Mistake {
+  readonly problem: RuleProblem;
+  /** Whether it casts doubt on fixing a file with these rules. */
+  readonly affects: (file: string, fixingRules: readonly Rule[]) => boolean;
+}
+
+/** These change how a violation is reported, but not what is fixed. */
+const REPORTING_KEYS = ['severity', 'level', 'message'];
+
+/** Whether a rule would report an edit to a file that it applies to. */
+export const forbidsEdits = ({ checks }: Rule): boolean =>
+  checks.some((check) => check.subject === 'change' && check.forbidsEdits === true);
+
+const resembles = (word: string, keys: readonly string[]): boolean =>
+  keys.some((key) => key.toLowerCase() === normalizeSettingKey(word)) || findTypoOf(word, keys) !== undefined;
+
+const getRuleName = (file: string): string | undefined => getRuleNameFromPath(path.posix.basename(file));
+
+/** @returns undefined unless the problem is in the text of one rule, as opposed to `rules.yml` or an exceeded limit */
+function readFaultyRuleText(root: string, { file, message }: RuleProblem): string | undefined {
+  const name = getRuleName(file);
+  if (name === undefined) return undefined;
+  try {
+    const text = decodeTextFile(readSmallFileBytes(resolveExistingPart(path.join(root, file)))) ?? '';
+    const isOwnProblem = parseRuleFile(text, { file, name }).problems.some((problem) => problem.message === message);
+    return isOwnProblem ? normalizeNewlines(text) : undefined;
+  } catch (error) {
+    if (error instanceof HubError) return undefined;
+    throw error;
+  }
+}
+
+function judgeProblem(root: string, rules: readonly Rule[], problem: RuleProblem): Mistake['affects'] {
+  const text = readFaultyRuleText(root, problem);
+  const mayProtect = text?.match(/[\w-]+/g)?.some((word) => resembles(word, ['forbidChange'])) === true;
+  // An invalid rule doesn't run, so it neither protects a file nor replaces the followed rule of the same name.
+  if (problem.severity === 'error')
+    return (_file, fixingRules) =>
+      text === undefined || mayProtect || fixingRules.some(({ name }) => name === getRuleName(problem.file));
+  const key = /^[\w-]+/.exec(text?.split('\n')[problem.line - 1] ?? '')?.[0] ?? '';
+  if (resembles(key, REPORTING_KEYS)) return () => false;
+  // A glob that matches nothing makes a fix reach fewer files, unless it was meant to exclude some.
+  const onlyNarrows = GLOB_KEYS.includes(key) && !problem.message.includes('!');
+  const faultyRules = rules.filter(({ file }) => file === problem.file);
+  return (file, fixingRules) =>
+    faultyRules.some(
+      (rule) =>
+        forbidsEdits(rule) ||
+        (rule.matchesPath(file) && (mayProtect || (!onlyNarrows && fixingRules.some(({ id }) => id === rule.id)))),
+    );
+}
+
+const mistakesByRules = new WeakMap<ProjectRules, readonly Mistake[]>();
+
+/**
+ * @param file relative to the project, in NFC
+ * @returns the reason to leave the file as it is
+ */
+export function findRuleMistake(
+  root: string,
+  rules: ProjectRules,
+  file: string,
+  fixingRules: readonly Rule[],
+): string | undefined {
+  const { config, set, problems } = rules;
+  const mistakes =
+    mistakesByRules.get(rules) ??
+    problems.map((problem) => ({ problem, affects: judgeProblem(root, set.rules, problem) }));
+  mistakesByRules.set(rules, mistakes);
+  const problem = mistakes.find(({ affects }) => affects(file, fixingRules))?.problem;
+  if (problem !== undefined)
+    return `First correct the ${problem.severity} in ${problem.file}:${problem.line}, which may affect what is fixed.`;
+  const strayException = config.exceptions.find(
+    ({ rule: name, matchesPath }) =>
+      matchesPath(file) &&
+      !set.rules.some((rule) => refersToRule(name, rule)) &&
+      !set.shadowed.some(({ rule }) => refersToRule(name, rule)) &&
+      !problems.some((other) => getRuleName(other.file) === name),
+  );
+  return (
+    strayException &&
+    `The exception in ${RULES_CONFIG_FILE}:${strayException.line} covers it, but names no existing rule. Correct or remove it.`
+  );
+}
