@@ -42,7 +42,7 @@ const MARKUP_COMMENT = blockComment(/<!--/, /-->/);
 const C_COMMENTS = [SLASH_COMMENT, STAR_COMMENT];
 const NESTED_COMMENTS = [SLASH_COMMENT, NESTED_STAR_COMMENT];
 /** Covers Jinja, Django, Go, Handlebars, Liquid, Twig, ERB, EJS, JSP and PHP. */
-const TEMPLATE_TAG = /\{\{.{0,300}?\}\}|\{%.{0,300}?%\}|<%.{0,300}?%>|<\?.{0,300}?\?>/;
+const TEMPLATE_TAG = /\{\{[^]{0,300}?\}\}|\{%[^]{0,300}?%\}|<%[^]{0,300}?%>|<\?[^]{0,300}?\?>/;
 
 const DOUBLE_QUOTED_STRING = string(/"/, /"/, ESCAPE, LINE_END);
 const SINGLE_QUOTED_STRING = string(/'/, /'/, ESCAPE, LINE_END);
@@ -424,6 +424,6 @@ export const LANGUAGES: readonly Language[] = [
   { name: 'TOML', files: '.toml', tokens: TOML },
   { name: 'TSX', files: '.tsx', tokens: JAVASCRIPT },
   { name: 'TypeScript', files: '.ts .mts .cts', tokens: TYPESCRIPT },
-  { name: 'XML', files: '.xml .svg .csproj', tokens: [MARKUP_COMMENT, CDATA] },
+  { name: 'XML', files: '.xml .svg .csproj', tokens: [MARKUP_COMMENT, CDATA], templateTag: TEMPLATE_TAG },
   { name: 'YAML', files: '.yml .yaml', tokens: YAML },
 ];

@@ -83,11 +83,12 @@ const MISLEADING_SAMPLES: Record<string, string[]> = {
     "<?php `'a`; CODE; `'a`; // NOTE",
   ],
   'a.html': [
+    '<!-- NOTE <?php\nCODE\n?> NOTE --><script>`TEXT {%\nCODE %}`</script>',
     `<!-- NOTE {{ CODE }} <?php CODE ?> --><script>'TEXT {% CODE %} <%= CODE %>' // NOTE </script> CODE`,
     `<a b="<!--">CODE<!-- NOTE --><!-->CODE<!--[if IE]>CODE<![endif]-->`,
     `<script type="text/template">'CODE' http://CODE</script><script type="module">'TEXT'</SCRIPT >'CODE'<script></script>`,
   ],
-  'a.xml': ['<![CDATA[ <!-- ]]> CODE <!-- NOTE -->'],
+  'a.xml': ['<![CDATA[ <!-- ]]> CODE <!-- NOTE -->', '<!-- NOTE <%= CODE %> -->'],
   'a.js': [
     'if (a) /[/*`]/.test(b); CODE; `TEXT` /* NOTE */',
     `a + /'/.source; CODE('TEXT')`,
