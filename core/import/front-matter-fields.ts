@@ -104,16 +104,25 @@ function readSettings(frontMatterText: string, isToml: boolean): readonly Labele
   return readSettingsSeparately(expandIndentTabs(frontMatterText));
 }
 
+/** A license or a linter's directive can stand above the front matter. */
+const LEADING_COMMENTS = /^(?:\s*<!--[^]*?-->){1,9}/;
+/** Chinese and Japanese keyboards type this colon. */
+const FULL_WIDTH_COLON = /^([\p{L}\p{M}\p{N}_]+)：/u;
+
 /**
  * Splits a file into its front matter fields, with lists converted to text, and its body.
  * @throws HubError `bad_data` if a setting can't be read
  */
 export function readFrontMatter(text: string): { readonly settings: readonly LabeledPart[]; readonly text: string } {
-  const { frontMatter = '', isToml = false, body = text } = splitFrontMatter(text) ?? {};
+  const [comments = ''] = LEADING_COMMENTS.exec(text) ?? [];
+  const { frontMatter = '', isToml = false, body = '' } = splitFrontMatter(text.slice(comments.length)) ?? {};
   // Prose between two horizontal rules isn't front matter.
-  const lines = frontMatter.split('\n');
+  const lines = frontMatter.split('\n').map((line) => line.replace(FULL_WIDTH_COLON, '$1: '));
   const hasSettings = lines.some((line) => /^[\p{L}\p{M}\p{N}_"' -]+[:=]/u.test(line));
   const settings = hasSettings ? readSettings(lines.map(protectLine).join('\n'), isToml) : null;
   if (settings === null) return { settings: [], text };
-  return { settings: settings.map(({ name, text: value }) => ({ name, text: restoreHashes(value) })), text: body };
+  return {
+    settings: settings.map(({ name, text: value }) => ({ name, text: restoreHashes(value) })),
+    text: comments === '' ? body : `${comments}\n\n${body}`,
+  };
 }

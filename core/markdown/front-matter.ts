@@ -5,6 +5,7 @@
 
 const YAML_DELIMITER = '---';
 const TOML_DELIMITER = '+++';
+const YAML_END = /^(?:-{3,}|\.{3})$/;
 
 /** The lines between the delimiters, as indexes. */
 export interface FrontMatterRange {
@@ -62,7 +63,7 @@ export function findLooseFrontMatter(lines: readonly string[], startIndex: numbe
   const firstIndex = skipComments(lines, startIndex);
   const hasOpeningLine = /^-{3,}$/.test(lines[firstIndex]?.trim() ?? '');
   const start = hasOpeningLine ? firstIndex + 1 : firstIndex;
-  const end = findLine(lines, start, (line) => /^(?:-{3,}|\.{3})$/.test(line));
+  const end = findLine(lines, start, (line) => YAML_END.test(line));
   return { start, end, hasOpeningLine, isStandard: startIndex === 0 && findFrontMatter(lines)?.start === start };
 }
 
@@ -73,7 +74,8 @@ export function splitFrontMatter(text: string): FrontMatterParts | undefined {
   const lines = text.split('\n');
   const start = findFrontMatter(lines, delimiter)?.start;
   // The first line never closes the front matter, so that a doubled opening line does no harm.
-  const end = start === undefined ? undefined : findLine(lines, start + 1, (line) => line === delimiter);
+  const isClosingLine = (line: string): boolean => (isToml ? line === delimiter : YAML_END.test(line));
+  const end = start === undefined ? undefined : findLine(lines, start + 1, isClosingLine);
   if (end === undefined) return undefined;
   return { frontMatter: lines.slice(start, end).join('\n'), isToml, body: lines.slice(end + 1).join('\n') };
 }

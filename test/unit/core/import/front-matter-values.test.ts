@@ -19,6 +19,19 @@ describe('front matter values', () => {
       assert.ok(readValues(`---\nid:\n  ${value.replace(/^#/, 'no')}: ${value}\n---\n`)[0]?.[1]?.includes(value));
     });
 
+  it('reads the front matter forms that other tools accept', () => {
+    for (const start of [
+      '---\nstatus: rejected\n...',
+      '---\nstatus: rejected\n-----',
+      '<!-- A\nlicense -->\n<!-- lint off -->\n\n---\nstatus: rejected\n---',
+      '---\nstatus：rejected\n---',
+    ]) {
+      const text = `${start}\n# Title\n\n---\n\nText\n`;
+      assert.deepEqual(readValues(text), [['status', 'rejected']], start);
+      assert.match(readFrontMatter(text).text, /^# Title$/m);
+    }
+  });
+
   it('still drops comments and empty values', () => {
     const text = '---\n#1 comes first\nstatus: accepted # or rejected\nowner: ~\nteam: null\ntitle: "A #1" #2\n---\n';
     assert.deepEqual(readValues(text), [
