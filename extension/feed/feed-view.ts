@@ -26,7 +26,7 @@ import { type FeedEntry, FeedModel, type FeedRow, type LocalAddress } from './fe
 import { formatRelativeTime, formatShortAge } from './relative-time';
 import { shortenNames } from './short-names';
 import { TreeChanges } from './tree-changes';
-import { provideUnreadDecorations, UNREAD_URI } from './unread-decorations';
+import { provideUnreadDecorations, UNREAD_COLOR, UNREAD_URI } from './unread-decorations';
 import { createUnsharedGroupItem, createUnsharedItem, type UnsharedRow } from './unshared-items';
 
 /** The minimum interval between redraws. VS Code itself redraws a tree at most every 200 ms. */
@@ -99,6 +99,16 @@ function getRuleContext({ entry, source }: EntryNode, projects: WorkspaceProject
   return canFollow ? '.followable.rule' : '.rule';
 }
 
+/** Shows the most important state, and otherwise the kind of entry. */
+function createEntryIcon({ entry, unread, needsUpdate }: EntryNode, hasWarnings: boolean): vscode.ThemeIcon {
+  const { kind, own, status } = entry;
+  const stateIcon = needsUpdate === true ? 'sync' : (STATE_ICONS[own?.state ?? 'shared'] ?? STATUS_ICONS[status]);
+  const icon = hasWarnings ? 'warning' : stateIcon;
+  if (unread) return new vscode.ThemeIcon(icon ?? 'circle-filled', UNREAD_COLOR);
+  const color = status === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
+  return new vscode.ThemeIcon(icon ?? getKindInfo(kind).icon, color);
+}
+
 /**
  * Builds an entry's row. A narrow sidebar cuts off the end of the row, so the project comes first, unless the group's
  * heading names it, and the icon shows the state.
@@ -126,6 +136,7 @@ function createEntryItem(
   const details = [
     ...warnings,
     ...(own === undefined || own.state === 'shared' ? [] : [STATE_LABELS[own.state]]),
+    ...(unread ? [kind] : []),
     ...(by === 'date' && isFromThisWorkspace(entry) ? ['you'] : []),
     ...(timestamp === '' ? [] : [prefix + formatShortAge(timestamp, Date.now(), language)]),
   ];
@@ -135,17 +146,12 @@ function createEntryItem(
     ...(state === undefined ? [] : [state]),
     ...warnings,
   ];
-  const icon =
-    reportedWarnings.length === 0
-      ? (STATE_ICONS[own?.state ?? 'shared'] ?? (node.needsUpdate === true ? 'sync' : STATUS_ICONS[status]))
-      : 'warning';
-  const color = status === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
   const label = `${by === 'date' ? `${escapeLine(shortName)}: ` : ''}${isolateRtl(title)}`;
   return Object.assign(new vscode.TreeItem(label), {
     id: `${source}#${entryKey(entry)}`,
     resourceUri: unread ? UNREAD_URI : undefined,
     description: details.join(' · '),
-    iconPath: new vscode.ThemeIcon(icon ?? getKindInfo(kind).icon, color),
+    iconPath: createEntryIcon(node, reportedWarnings.length > 0),
     contextValue: `${own !== undefined ? 'own' : unread ? 'entry.unread' : 'entry.read'}${node.local === undefined ? '' : '.editable'}${canClearFlag(project, entry) ? '.clearable' : ''}${getRuleContext(node, projects)}`,
     accessibilityInformation: { label: `${kind} from ${escapeLine(origin)}, ${ariaDetails.join(', ')}: ${title}` },
     command: { command: 'ctxHub.feed.openEntry', title: 'Open', arguments: [node] },

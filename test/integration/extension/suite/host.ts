@@ -7,10 +7,14 @@ import type { ExtensionParts } from '../../../../extension/extension';
 import { projectPaths, type ProjectPaths } from '../../../../core/client/project/project-directory';
 import { until } from '../../../support/processes';
 
-export async function extensionApi() {
+export function activateExtension(): Thenable<ExtensionParts> {
   const extension = vscode.extensions.getExtension<ExtensionParts>('ctx-hub.ctx-hub');
   assert.ok(extension, 'the extension is installed');
-  const { view, projects, statusBar, agentServers } = await extension.activate();
+  return extension.activate();
+}
+
+export async function extensionApi() {
+  const { view, projects, statusBar, agentServers } = await activateExtension();
   return {
     feed: view.model,
     feedTree: view,

@@ -12,6 +12,7 @@ import { until } from '../../../support/processes';
 import { story } from '../../../support/story';
 import { hubDataDir } from '../support/hub';
 import {
+  activateExtension,
   answerUntilDone,
   closeOpened,
   connectBoth,
@@ -156,7 +157,7 @@ story('capturing and sharing entries', () => {
     assert.equal(sharedTitles().at(-1), title);
   });
 
-  it('lists a rule from another folder when it is saved, and offers Follow only if a project could', async () => {
+  it('shares a rule from another folder once it is saved, and offers Follow only if a project could', async () => {
     const [config, file] = ['.context/rules.yml', 'docs/rules/cents.md'].map((name) => path.join(paths.root, name)) as [
       string,
       string,
@@ -171,13 +172,19 @@ story('capturing and sharing entries', () => {
       await editor.edit((edit) => edit.insert(new vscode.Position(0, 0), text));
       await editor.document.save();
     }
-    const rows = await unsharedRows('draft: [What needs to be done?]', 'new: Use cents');
-    await runAndAnswer('acceptSelectedQuickOpenItem', 'feed.shareEntry', rows.at(-1));
+    const { rules, projects } = await activateExtension();
+    const ledger = projects.byId(paths.root);
+    assert.ok(ledger);
+    const { id } = await until('the rule can be shared', async () =>
+      (await rules.findUnshared(ledger)).entries.find(({ title }) => title === 'Use cents'),
+    );
+    await unsharedRows('draft: [What needs to be done?]');
+    await runAndAnswer('acceptSelectedQuickOpenItem', 'feed.shareEntry', { source: paths.root, id });
     const { feed, feedTree } = await extensionApi();
     const row = await until('the rule is in the feed', () =>
       feed.rows.find(({ entry }) => entry.title === 'Use cents'),
     );
-    assert.deepEqual(feedTree.getTreeItem({ kind: 'entry', ...row }).iconPath, new vscode.ThemeIcon('shield'));
+    assert.deepEqual(feedTree.getTreeItem({ kind: 'entry', ...row, unread: false }).iconPath, new vscode.ThemeIcon('shield'));
     const ownRule = { kind: 'entry', ...row, entry: { ...row.entry, isOwnRule: true } } as const;
     assert.match(feedTree.getTreeItem(ownRule).contextValue ?? '', /followable/);
     // No project in the window uses the same hub as this source.
@@ -201,13 +208,15 @@ story('capturing and sharing entries', () => {
     assert.equal(vscode.window.activeTextEditor?.document.uri.fsPath, files.convention);
   });
 
-  it('uses a search shortcut that no default shortcut uses', async () => {
+  it('uses shortcuts that no default shortcut uses', async () => {
     await vscode.commands.executeCommand('workbench.action.openDefaultKeybindingsFile');
     const text = await until('the shortcuts are listed', () => {
       const listed = vscode.window.activeTextEditor?.document.getText();
       return listed?.includes('ctxHub.searchSelection') === true && listed;
     });
-    const [, key] = /"key": ("[^"]+"),\s*"command": "ctxHub\.searchSelection"/.exec(text) ?? [];
-    assert.equal(text.split(`"key": ${key?.slice(0, -1) ?? ''}`).length, 2, key);
+    for (const command of ['searchSelection', 'shareEntry']) {
+      const [, key] = new RegExp(`"key": ("[^"]+"),\\s*"command": "ctxHub\\.${command}"`).exec(text) ?? [];
+      assert.equal(text.split(`"key": ${key?.slice(0, -1) ?? ''}`).length, 2, key);
+    }
   });
 });

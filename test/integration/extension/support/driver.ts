@@ -287,9 +287,9 @@ export class Driver {
     return this.page.locator('.sidebar .monaco-list-row', { hasText: title }).first();
   }
 
-  /** A feed row that has the unread dot. */
+  /** A feed row that has the color of unread rows. */
   unreadRow(title: string): Locator {
-    return this.row(title).filter({ has: this.page.locator('[class*=monaco-decoration-itemBadge]') });
+    return this.row(title).filter({ has: this.page.locator('[class*=monaco-decoration-itemColor]') });
   }
 
   /** Drags the side bar's edge. */

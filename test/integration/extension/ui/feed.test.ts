@@ -84,7 +84,7 @@ story('a feed with many projects', function () {
     const opening = openWorkbench({ ...setup, machineSettings, settings: { 'ctxHub.feed.pageSize': 500 } });
     bench = await opening;
     const dir = makeProject(path.join(bench.dir, 'shop'));
-    // Connect first, so that every entry is unread, and its dot takes room from the title.
+    // Connect first, so that every entry is unread.
     await connect(projectAt(dir, bench.home), hub);
     for (const [at, project] of PROJECTS.entries()) {
       const entries = Array.from({ length: ENTRIES_OF_EACH }, (_, index) => ({

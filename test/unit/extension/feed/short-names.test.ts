@@ -3,16 +3,14 @@ import { shortenNames } from '../../../../extension/feed/short-names';
 
 describe('short project names', () => {
   const CASES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-    'keeps short names': { web: 'web', 'mobile-apps': 'mobile-apps' },
+    'keeps short names': { web: 'web', 'mobile-app': 'mobile-app', notification: 'notification' },
     'keeps the start of a long name': { 'notification-service': 'notificati…' },
-    'keeps both ends of names that start alike': {
-      'acme-payments-api': 'acme-…s-api',
-      'acme-payments-web': 'acme-…s-web',
+    'keeps the last word of names that start alike': {
+      'payments-api': 'paym…api',
+      'payments-gateway': '…gateway',
+      'payments-reconciliation': 'reconcilia…',
     },
-    'keeps the end of names whose ends are nearly alike': {
-      'platform-team-eu-worker': '…-eu-worker',
-      'platform-team-us-worker': '…-us-worker',
-    },
+    'keeps the end of names that also share their last word': { 'platform-eu-api': '…m-eu-api', 'platform-us-api': '…m-us-api' },
     'keeps names whole if only their middle differs': {
       'platform-team-a-billing-worker': 'platform-team-a-billing-worker',
       'platform-team-b-billing-worker': 'platform-team-b-billing-worker',
