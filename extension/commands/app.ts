@@ -23,15 +23,15 @@ export interface App {
 }
 
 /** @returns `undefined` if the user canceled, or if no folder is open (in which case a message is shown) */
-async function chooseProject({ projects }: App): Promise<Project | undefined> {
-  if (projects.all.length === 0) {
+async function chooseProject({ projects }: App, candidates = projects.all): Promise<Project | undefined> {
+  if (candidates.length === 0) {
     const run = (): unknown => vscode.commands.executeCommand('vscode.openFolder');
     await showInfo('Open a project folder first.', { title: 'Open Folder', run });
     return undefined;
   }
-  if (projects.active !== undefined || projects.all.length === 1) return projects.current;
-  const items = projects.all.map((project) => ({ label: project.name, description: project.paths.root, project }));
-  return (await vscode.window.showQuickPick(items, { placeHolder: 'Select a project' }))?.project;
+  if (projects.active !== undefined || candidates.length === 1) return projects.active ?? candidates[0];
+  const items = candidates.map((project) => ({ label: project.name, description: project.paths.root, project }));
+  return (await vscode.window.showQuickPick(items, { placeHolder: 'Select a project', ignoreFocusOut: true }))?.project;
 }
 
 /**
@@ -70,7 +70,9 @@ export async function ensureContextFolder(project: Project): Promise<void> {
 
 /** Returns a trusted, connected project. If the project isn't connected, offers to connect it. */
 export async function requireConnected(app: App): Promise<Project | undefined> {
-  const project = await chooseTrustedProject(app);
+  if (!(await requireTrust())) return undefined;
+  const connectedProjects = app.projects.all.filter(({ connection }) => connection !== undefined);
+  const project = await chooseProject(app, connectedProjects.length > 0 ? connectedProjects : undefined);
   if (project === undefined || project.connection !== undefined) return project;
   void showInfo(`${project.name} is not connected to a hub.`, ...CONNECT_ACTIONS);
   return undefined;

@@ -38,10 +38,12 @@ export async function resolveRow(app: App, argument: unknown): Promise<SelectedR
   return isRow ? (argument as SelectedRow) : undefined;
 }
 
+/** Leaves the focus in the feed, so that the user can go on to the next entry with the keyboard. */
 export async function openEntry(app: App, { source, entry, needsUpdate }: SelectedRow): Promise<void> {
-  if (entry.own !== undefined) return entry.kind === 'rule' ? openRule(app, entry.own) : showLocalEntry(entry.own);
+  if (entry.own !== undefined)
+    return entry.kind === 'rule' ? openRule(app, entry.own) : showLocalEntry(entry.own, true);
   if (needsUpdate === true) void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate');
-  else await showEntry(entryUri(source, entry));
+  else await showEntry(entryUri(source, entry), true);
   await app.feed.markRead(entry);
 }
 

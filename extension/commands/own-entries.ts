@@ -25,11 +25,12 @@ export async function deleteEntry({ projects, sharing }: App, { source, id }: Lo
   if (project === undefined || !(await requireTrust())) return;
   const { folder, origin } = project;
   await saveContextFiles(project);
-  const { item, isInGit, isShared, canRetire } = await planDeletion(folder, origin, id);
+  const { item, isInGit, isQueued, isShared, canRetire } = await planDeletion(folder, origin, id);
   if (item === undefined) return void showInfo(GONE_MESSAGE);
   const detail = [
     `This removes the entry from ${vscode.workspace.asRelativePath(item.file)}.`,
     isInGit ? 'You can restore it from Git.' : "Git doesn't have this text, so it can't be restored.",
+    ...(isQueued ? ["It is still pending, and won't be sent."] : []),
     ...(canRetire ? ['Readers will see it as retired.'] : []),
     ...(isShared ? ['To erase it from the hub, for example because of a secret, use Retract instead.'] : []),
   ];

@@ -388,6 +388,7 @@ export class FeedView implements vscode.Disposable {
     this.tree.title = deferredCount === 0 ? this.viewTitle : `${deferredCount} new · ${this.viewTitle}`;
     this.tree.badge = counts.length === 0 ? undefined : { value: unreadCount + flagCount, tooltip: counts.join(', ') };
     this.showUnreadCount(unreadCount);
+    setContext('ctxHub.hasUnread', unreadCount > 0);
     setContext('ctxHub.feedHeld', deferredCount > 0);
     const changedNodes = this.treeChanges.findChanged();
     if (changedNodes?.length !== 0) this.changeEmitter.fire(changedNodes);

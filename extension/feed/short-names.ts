@@ -9,7 +9,8 @@ const MIN_HEAD_LENGTH = 3;
 const getLetterWidth = (letter: string): number =>
   'fijlrt.-'.includes(letter) ? 0.55 : 'mw…'.includes(letter) ? 1.55 : 1;
 
-const fits = (text: string): boolean => text.split('').reduce((sum, letter) => sum + getLetterWidth(letter), 0) <= MAX_WIDTH;
+const fits = (text: string): boolean =>
+  text.split('').reduce((sum, letter) => sum + getLetterWidth(letter), 0) <= MAX_WIDTH;
 
 /** Builds the longest text that fits, from at most `maxLength` characters of a name. */
 function buildLongest(maxLength: number, build: (length: number) => string): string {
@@ -24,7 +25,10 @@ const keepEnd = (name: string): string => buildLongest(name.length, (length) => 
 
 function keepLastWord(name: string): string {
   const word = name.split(/[._-]/).at(-1) ?? '';
-  const text = buildLongest(name.length - word.length, (length) => `${length < MIN_HEAD_LENGTH ? '' : name.slice(0, length)}…${word}`);
+  const text = buildLongest(
+    name.length - word.length,
+    (length) => `${length < MIN_HEAD_LENGTH ? '' : name.slice(0, length)}…${word}`,
+  );
   return fits(text) ? text : keepStart(word);
 }
 

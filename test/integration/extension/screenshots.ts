@@ -95,9 +95,9 @@ async function shareSamples(hub: HubProcess, samples: readonly Sample[]): Promis
 /** Crops the window to one part. The walkthrough shows an image about 425 px wide, too small for a whole window. */
 const FRAMES = {
   shortWindow: { width: 980, part: '.monaco-workbench', height: 450 },
+  shareWindow: { width: 1040, part: '.monaco-workbench', height: 450 },
   window: { width: 1040, part: '.monaco-workbench', height: WINDOW_HEIGHT },
   sidebar: { width: 940, part: '.part.sidebar', height: 332 },
-  welcome: { width: 940, part: '.part.sidebar', height: 286 },
   editor: { width: 850, part: '.part.editor', height: 320 },
 } as const;
 
@@ -154,25 +154,19 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   const { page } = window;
   await window.ready();
   await window.openFeed();
-  await window.welcome('Start Sharing on This Machine').waitFor();
+  await window.welcome('Share a Decision').waitFor();
   await page.addStyleTag({
     content:
       '[id="status.workbench.keyboardLayout"], .progress-badge, .monaco-progress-container, .notifications-toasts { display: none !important }',
   });
-  await window.capture({ name: 'welcome', frame: 'welcome' });
 
-  await window.clickWelcome('Start Sharing on This Machine');
-  await window.connected();
-  await window.palette('New Decision');
+  await window.clickWelcome('Share a Decision');
+  await window.clickDialog('Start Sharing');
   await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
-  await window.fillIn('Store timestamps in UTC', 'Two services disagreed by an hour', '');
+  await window.fillIn('Store timestamps in UTC', 'Two services disagreed by an hour.');
   await window.lens('Share').waitFor();
   await window.capture({ name: 'write', frame: 'editor' });
 
-  await window.fillIn('UTC has no daylight saving time', 'Local time is for display only');
-  await window.lens('Share').click();
-  await window.status(/Shared as #/);
-  await window.palette('Close All Editors', 'View');
   // Entries that are marked as read move to the day on which they were written.
   await shareSamples(hub, SAMPLES.slice(0, -1));
   await window.row('Webhooks can arrive twice').waitFor();
@@ -182,6 +176,11 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   await publishProjects(hub, [['security', [createRuleEntry('no-card-logs', 'Never log card numbers')]]]);
   await window.row('Never log card numbers').waitFor();
   await window.resizeSideBar(FEED_WIDTH);
+  await window.capture({ name: 'share', frame: 'shareWindow' });
+  await window.lens('Share').click();
+  await window.status(/Shared as #/);
+  await window.palette('Close All Editors', 'View');
+  await window.row('Store timestamps in UTC').waitFor();
   await window.capture({ name: 'feed', frame: 'sidebar' });
   await window.row(FEATURED).click();
   await window.capture({ name: 'entry', frame: 'window', themes: ['light'], isReady: previewShows(window, FEATURED) });

@@ -184,7 +184,10 @@ story('capturing and sharing entries', () => {
     const row = await until('the rule is in the feed', () =>
       feed.rows.find(({ entry }) => entry.title === 'Use cents'),
     );
-    assert.deepEqual(feedTree.getTreeItem({ kind: 'entry', ...row, unread: false }).iconPath, new vscode.ThemeIcon('shield'));
+    assert.deepEqual(
+      feedTree.getTreeItem({ kind: 'entry', ...row, unread: false }).iconPath,
+      new vscode.ThemeIcon('shield'),
+    );
     const ownRule = { kind: 'entry', ...row, entry: { ...row.entry, isOwnRule: true } } as const;
     assert.match(feedTree.getTreeItem(ownRule).contextValue ?? '', /followable/);
     // No project in the window uses the same hub as this source.

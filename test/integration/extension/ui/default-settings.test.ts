@@ -122,6 +122,7 @@ story('a default VS Code profile', function () {
     await page.keyboard.press('Enter');
     await page.locator('.tab.active', { hasText: 'Primary keys are ULIDs' }).waitFor();
     await page.frameLocator('iframe.webview').frameLocator('#active-frame').locator('h1').waitFor();
+    await focused.filter({ hasText: 'Primary keys are ULIDs' }).waitFor();
     await window.screenshot('52-high-contrast');
   });
 

@@ -149,8 +149,7 @@ story('a feed with many projects', function () {
     const { page } = shop;
     const group = (name: string): ReturnType<typeof page.locator> =>
       page.locator('.sidebar .monaco-list-row[aria-level="1"]', { hasText: name });
-    await shop.title(/shared feed/i).hover();
-    await page.locator('.sidebar .action-label[aria-label^="Group Feed by Project"]').first().click();
+    await shop.moreCommand('Group Feed by Project');
     await group('kiosk').filter({ hasText: '1 unread' }).waitFor();
     await shop.unreadRow('Crash reports need consent').waitFor();
     await shop.screenshotThemes('43-feed-projects');

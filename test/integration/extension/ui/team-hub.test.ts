@@ -216,8 +216,7 @@ story('a team hub', function () {
   it('copies a received entry into the project with a new ID', async () => {
     const copied = (): boolean => textOf('alpha/.context/DECISIONS.md').includes('] Decision 1 of gamma\n');
     const yes = 'Copy into DECISIONS.md';
-    const asks = (): Promise<boolean> => alpha.page.locator('.quick-input-widget', { hasText: yes }).isVisible();
-    await alpha.clickRowAction('Decision 1 of gamma', 'Copy into This Project', asks);
+    await alpha.contextMenu(alpha.row('Decision 1 of gamma'), 'Copy into This Project');
     await alpha.choose(yes);
     await until('the copy is there', copied);
     const [theirs] = team.log().filter(({ content }) => content === 'Decision 1 of gamma');
