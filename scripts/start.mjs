@@ -1,5 +1,5 @@
-// `npm start`: a tour of the main features. One project shares a decision and a rule. In another project, an AI agent
-// finds the decision, and `ctx check` catches a violation of the rule. `npm start -- --keep` leaves everything running.
+// `npm start`: a tour of the main features. One project shares a decision, which appears in another project's feed, and
+// then a rule, which `ctx check` applies there. `npm start -- --keep` leaves everything running.
 import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -14,8 +14,9 @@ const printStep = (text) => console.log(`\n${(step += 1)}. ${text}`);
 const printIndented = (text) => console.log(text.trimEnd().replaceAll(/^/gm, '   '));
 
 const tourDir = fs.mkdtempSync(path.join(os.tmpdir(), 'ctx-hub-tour-'));
-const dataDir = path.join(tourDir, 'hub-data');
-const env = { ...process.env, CTX_HOME: path.join(tourDir, 'user'), CTX_ADMIN_TOKEN: '' };
+// Another ctx variable could point the tour at the user's own hub or its data.
+const inheritedVariables = Object.entries(process.env).filter(([name]) => !name.startsWith('CTX_'));
+const env = { ...Object.fromEntries(inheritedVariables), CTX_HOME: path.join(tourDir, 'user') };
 const children = new Set();
 
 /**
@@ -81,11 +82,11 @@ async function runAndPrint(args, cwd, expectedCode = 0) {
   return out;
 }
 
-async function makeProject(name, address, tokenFile) {
+async function makeProject(name) {
   const dir = path.join(tourDir, name);
   fs.mkdirSync(dir);
-  await ctx(['init'], dir);
-  await runAndPrint(['connection', 'register', address, '--token-file', tokenFile], dir);
+  printIndented(`$ cd ${name} && ctx init --share`);
+  await ctx(['init', '--share'], dir);
   return dir;
 }
 
@@ -103,39 +104,29 @@ async function askAsAgent(query, dir) {
   return JSON.parse(line).result.content[0].text;
 }
 
-const DECISION = [
-  'Store timestamps in UTC',
-  ...['--context', 'Two services disagreed by an hour after a clock change'],
-  ...['--rationale', 'UTC has no clock changes'],
-  ...['--consequence', 'Local time is for display only'],
-];
+const DECISION = ['Store timestamps in UTC', '-m', 'Two services disagreed by an hour about the time of an order.'];
 const RULE = [
   ...['timestamptz', 'Use TIMESTAMPTZ, never TIMESTAMP'],
   ...['--globs', '**/*.sql', '--forbid', String.raw`(?i)\bTIMESTAMP\b`, '--severity', 'error'],
 ];
-const QUERY = 'date time format timezone created_at column';
+const QUERY = 'how do we store timestamps';
 
 async function tour() {
   printStep('Start a hub on a free port, with its data in a temporary folder.');
-  printIndented(formatCommand(['hub', 'start', '--port', '0', '--data-dir', dataDir]));
-  const hub = start(['hub', 'start', '--port', '0', '--data-dir', dataDir], tourDir);
+  printIndented(formatCommand(['hub', 'start', '--port', '0']));
+  const hub = start(['hub', 'start', '--port', '0'], tourDir);
   const [, address] = await hub.waitForOutput(/listening on (\S+)/);
   printIndented(`ctx hub listening on ${address}`);
 
   printStep('Connect two projects to it: "shop" and "billing".');
-  const tokenFile = path.join(dataDir, 'admin.token');
-  const shop = await makeProject('shop', address, tokenFile);
-  const billing = await makeProject('billing', address, tokenFile);
-  const listener = start(['connection', 'listen', '--json'], billing);
-  await listener.waitForOutput(/up to date/);
+  const shop = await makeProject('shop');
+  const billing = await makeProject('billing');
 
-  printStep('In "shop", record a decision and share it.');
-  const startedAt = performance.now();
-  const shared = runAndPrint(['add', 'decision', ...DECISION, '--share'], shop);
-  await listener.waitForOutput(/Store timestamps in UTC/);
-  const arrivedMs = performance.now() - startedAt;
-  await shared;
-  printIndented(`It reached "billing" ${Math.round(arrivedMs)} ms after the command started.`);
+  printStep('In "shop", share a decision. In VS Code, you would select Share a Decision.');
+  await runAndPrint(['add', 'decision', ...DECISION, '--share'], shop);
+
+  printStep('In "billing", it is in the feed. VS Code shows the same feed in its sidebar.');
+  await runAndPrint(['feed'], billing);
 
   printStep('In "billing", an AI agent searches team knowledge before it adds a date column.');
   printIndented(`search_team_knowledge(${JSON.stringify(QUERY)})\n\n${await askAsAgent(QUERY, billing)}`);
@@ -150,14 +141,12 @@ async function tour() {
   printStep('A new migration in "billing" breaks the rule, so the check fails.');
   fs.writeFileSync(path.join(billing, 'invoices.sql'), 'ALTER TABLE invoices ADD paid_at TIMESTAMP;\n');
   await runAndPrint(['check'], billing, 1);
-  return { hub, listener, address, shop, billing };
+  return { address, shop, billing };
 }
 
-async function stop({ listener }) {
-  listener.child.kill();
-  await listener.exited;
+async function stop() {
   printStep('Stop the hub and remove the temporary files.');
-  await runAndPrint(['hub', 'stop', '--data-dir', dataDir], tourDir);
+  await runAndPrint(['hub', 'stop'], tourDir);
 }
 
 function printNextSteps(running) {
@@ -173,8 +162,8 @@ Next steps
 The hub is running at ${running.address}
   export CTX_HOME=${env.CTX_HOME}
   alias ctx='node ${ctxFile}'
-  cd ${running.shop} && ctx add learning "…" --context "…" --lesson "…" --application "…" --share
-  cd ${running.billing} && ctx rules
+  cd ${running.shop} && ctx add learning "…" -m "…" --share
+  cd ${running.billing} && ctx feed
 Press Ctrl+C to stop the hub and remove the temporary files.`);
 }
 
@@ -194,7 +183,7 @@ async function main() {
     process.off('SIGINT', onInterrupt);
     await new Promise((resolve) => process.once('SIGINT', resolve));
   }
-  await stop(running);
+  await stop();
   if (!keep) printNextSteps();
 }
 

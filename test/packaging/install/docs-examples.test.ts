@@ -97,7 +97,7 @@ describe('documentation examples', () => {
     });
   }
 
-  it('the quick start examples are detected', () => {
-    assert.ok(PAGES.some((page) => page === 'docs/quick-start.md' && examplesOf(page).length > 5));
+  it('the examples in the README are detected', () => {
+    assert.ok(PAGES.some((page) => page === 'README.md' && examplesOf(page).length > 5));
   });
 });

@@ -10,7 +10,10 @@ describe('short project names', () => {
       'payments-gateway': '…gateway',
       'payments-reconciliation': 'reconcilia…',
     },
-    'keeps the end of names that also share their last word': { 'platform-eu-api': '…m-eu-api', 'platform-us-api': '…m-us-api' },
+    'keeps the end of names that also share their last word': {
+      'platform-eu-api': '…m-eu-api',
+      'platform-us-api': '…m-us-api',
+    },
     'keeps names whole if only their middle differs': {
       'platform-team-a-billing-worker': 'platform-team-a-billing-worker',
       'platform-team-b-billing-worker': 'platform-team-b-billing-worker',
