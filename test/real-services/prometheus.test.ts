@@ -116,6 +116,22 @@ story(`the alert rules in Prometheus${SERVICES_HINT}`, function () {
     assert.deepEqual(await query('count_over_time(ALERTS{alertstate="firing"}[1h])'), []);
   });
 
+  it('fires for a full disk, and clears once there is space', async () => {
+    const { token } = await registerClient(second.hub, 'shop');
+    const ballast = path.join(smallDisk ?? assert.fail(), 'ballast');
+    fill(ballast, path.dirname(ballast), 0);
+    // The node first uses up the space that it has reserved.
+    let count = 0;
+    const isFull = async (): Promise<boolean> => {
+      await publishAnywhere([second, third], token, published(`e-${++count}`, `Big\n\n${'word '.repeat(20_000)}end`));
+      return (await query('ALERTS{alertname="CtxHubDiskFull"}')).length > 0;
+    };
+    await until('the node has run out of space', isFull, 60_000);
+    await untilFiring(['DiskFull', first]);
+    fs.rmSync(ballast);
+    await untilQuiet();
+  });
+
   it('fires for a lost node', async () => {
     await third.hub.kill9();
     await untilFiring(['Down', third], ['NodeUnreachable', first], ['NodeUnreachable', second]);
@@ -128,22 +144,6 @@ story(`the alert rules in Prometheus${SERVICES_HINT}`, function () {
 
   it('clears once the nodes are back', async () => {
     await Promise.all([second.restart(), third.restart()]);
-    await untilQuiet();
-  });
-
-  it('fires for a full disk, and clears once there is space', async () => {
-    const { token } = await registerClient(second.hub, 'shop');
-    const ballast = path.join(smallDisk ?? assert.fail(), 'ballast');
-    fill(ballast, path.dirname(ballast), 0);
-    // The node first uses up the space that it has reserved.
-    let count = 0;
-    const isFull = async (): Promise<boolean> => {
-      await publishAnywhere([second, third], token, published(`e-${++count}`, `Big\n\n${'word '.repeat(20_000)}`));
-      return (await query('ALERTS{alertname="CtxHubDiskFull"}')).length > 0;
-    };
-    await until('the node has run out of space', isFull, 60_000);
-    await untilFiring(['DiskFull', first]);
-    fs.rmSync(ballast);
     await untilQuiet();
   });
 });

@@ -11,7 +11,7 @@ import { toPublicAddress } from './real-hub';
 export const getAddress = (hub: HubProcess): string => formatPublicAddress(toPublicAddress(hub));
 
 export async function readSignInUrl(joining: Running): Promise<string> {
-  return (await joining.says(/^(http:\S+code_challenge\S+)\r?\n/m, 60_000))[1] ?? '';
+  return (await joining.says(/^(https?:\S+code_challenge\S+)\r?\n/m, 60_000))[1] ?? '';
 }
 
 /** Starts `ctx join`, with its standard input left open. */
