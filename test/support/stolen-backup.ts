@@ -70,8 +70,9 @@ export function stolenBackup(layout: () => Layout): void {
     const guessedKeys = [hubKey, `${hubKey}\n`, `${hubKey}\n${readBackupFile('hub.id').trim()}`];
     const { trust = '' } = splitTrust(hubs[0].adminToken);
     const { headers } = await visitPage(hubs[0].address, withTrust(client.text, trust));
+    const session = { 'ctx-session': headers['cookie']?.split('=')[1] };
     const isOpen = async (hub: HubProcess): Promise<boolean> =>
-      (await getStatus(hub, '/v1/page/sign-in', headers)) === 200;
+      (await getStatus(hub, '/v1/page/sign-in', session)) === 200;
     await Promise.all(
       hubs.map(async (hub) => {
         await until('a real session works on every process', () => isOpen(hub));
