@@ -61,7 +61,7 @@ export const BACKLOG_AGE_MS = 30 * DAY_MS;
 export const isBacklog = ({ supersedes, writtenAt, receivedAt }: ArrivedEntry): boolean =>
   supersedes === undefined && Date.parse(receivedAt) - Date.parse(writtenAt) > BACKLOG_AGE_MS;
 
-export const isFollowedRule = ({ kind, origin }: ArrivedEntry, { followedProjects }: FeedReader): boolean =>
+const isFollowedRule = ({ kind, origin }: ArrivedEntry, { followedProjects }: FeedReader): boolean =>
   kind === 'rule' && followedProjects.has(origin);
 
 export const isChangedRule = ({ id, origin }: ArrivedEntry, { changedRules }: FeedReader): boolean =>
