@@ -33,7 +33,7 @@ interface CreateOptions {
 }
 
 /** Cleans the input, and gives it an ID and a date. */
-export function buildDraft(input: NewEntry, now = new Date()): Draft {
+function buildDraft(input: NewEntry, now = new Date()): Draft {
   const { id = uuid(), fields = {}, questions = [], about = [], replaces = [], ...parts } = input;
   const metadata = {
     questions: questions.join(' '),
