@@ -4,7 +4,7 @@ import { FOLLOWED_RULES_DIR } from '../rules/model';
 import { defuseForHost, formatHostList, quoteForHost } from './host-markdown';
 
 /** A source's update, with the field names in the JSON output of `ctx rules update`. */
-export interface SourceUpdate {
+export interface SourceUpdateSummary {
   readonly name: string;
   readonly changed: boolean;
   readonly reviewed: boolean;
@@ -25,7 +25,7 @@ export interface ProposedUpdate {
   /** The project's folder relative to the repository root, or '' for the root. */
   readonly folder: string;
   /** The sources whose pinned file changed. */
-  readonly sources: readonly SourceUpdate[];
+  readonly sources: readonly SourceUpdateSummary[];
   /** The changed files, relative to the project. */
   readonly files: readonly string[];
   /** Identifies the proposed content, regardless of the commit that it's based on. */

@@ -1,6 +1,6 @@
 /** Formats the changes made by a rule update. All text from a rule source is untrusted. */
 import { pluralize } from '../../../core/base/units';
-import type { SourceUpdate } from '../../../core/ci/update-description';
+import type { SourceUpdateSummary } from '../../../core/ci/update-description';
 import type { PreparedUpdate } from '../../../core/client/follow/update-sources';
 import { formatFlag } from '../../../core/entry/untrusted-text';
 import { isUnreviewedUpdate, listUpdateWarnings, REMOVAL_NOTES, UNREVIEWED_NOTE } from '../../../core/rules/describe';
@@ -56,7 +56,7 @@ export function formatUpdate(update: PreparedUpdate): string[] {
   ];
 }
 
-export function toUpdateJson(update: PreparedUpdate): SourceUpdate & Readonly<Record<string, unknown>> {
+export function toUpdateJson(update: PreparedUpdate): SourceUpdateSummary & Readonly<Record<string, unknown>> {
   const { source, previous: previousSource, next: nextSource, changes, flags, text: newFileText } = update;
   return {
     name: source.name,
