@@ -13,18 +13,22 @@ import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
 
 declare const CTX_VERSION: string;
 
-/** The commands listed in `ctx --help`. Unlisted commands are either aliases or servers that other programs start. */
-const COMMAND_GROUPS: CommandGroups = {
-  'Get started': ['init', 'join', 'import', 'agent', 'ci'],
-  'Work with entries': ['add', 'edit', 'delete', 'feed', 'search', 'list', 'show', 'task', 'review', 'rules', 'check'],
-  Share: ['status', 'share', 'sync', 'flag', 'retract', 'open'],
-  Administer: ['connection', 'hub', 'projects', 'doctor', 'uninstall', 'completion'],
+const EVERYDAY_COMMANDS: CommandGroups = {
+  'Everyday commands': ['init', 'add', 'edit', 'feed', 'search', 'show', 'status', 'share', 'review', 'rules', 'check'],
+};
+
+/** The other commands in `ctx --help`. Unlisted commands are either aliases or servers that other programs start. */
+const OTHER_COMMANDS: CommandGroups = {
+  'Set up': ['join', 'import', 'agent', 'ci', 'completion', 'doctor', 'uninstall'],
+  Entries: ['list', 'delete', 'task', 'flag', 'retract'],
+  Hub: ['projects', 'sync', 'open', 'connection', 'hub'],
 };
 
 const FOOTER = `
 Examples:
   $ ctx init --share
-  $ ctx add convention "Store timestamps in UTC" --share
+  $ ctx add decision "Use Stripe" -m "Cheapest for EU cards" --share
+  $ ctx feed
   $ ctx search time zones
 
 Command help: ctx <command> --help
@@ -68,16 +72,16 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   [[], () => import('./completion')],
 ];
 
-async function buildProgram(commandName: string, context: CommandContext): Promise<Command> {
-  const program = createProgram('ctx', 'Share decisions and lessons across your projects and AI agents', context.io)
-    .version(CTX_VERSION, '-V, --version', 'Show the version')
-    .addHelpText('after', FOOTER);
+async function buildProgram(args: readonly string[], context: CommandContext): Promise<Command> {
+  const [commandName = ''] = args;
+  const program = createProgram('ctx', 'Share decisions and lessons across your projects and AI agents', context.io, args)
+    .version(CTX_VERSION, '-V, --version', 'Show the version');
   const neededModules = MODULES.filter(([commandNames]) => commandNames.includes(commandName));
   for (const [, load] of neededModules.length === 0 ? MODULES : neededModules) (await load()).addTo(program, context);
   // A placeholder for the command list. The hub bundle implements this command.
   program.command('hub').description('Run and manage a hub');
-  groupCommands(program, COMMAND_GROUPS);
-  return program;
+  groupCommands(program, EVERYDAY_COMMANDS, OTHER_COMMANDS);
+  return program.addHelpText('after', FOOTER);
 }
 
 export async function run(argv: readonly string[], io: ProgramIo = createProcessIo()): Promise<number> {
@@ -95,9 +99,9 @@ export async function run(argv: readonly string[], io: ProgramIo = createProcess
     if (commandName !== 'mcp') warnIfHomeIsRelative(io);
     if (commandName === 'merge-file')
       return (await import('../core/client/project/git-merge-driver')).runMergeDriver(commandArgs, io.cwd);
-    await (await buildProgram(commandName, context)).parseAsync(args, { from: 'user' });
+    await (await buildProgram(args, context)).parseAsync(args, { from: 'user' });
     return context.exit.code;
   } catch (error) {
-    return printError(error, io);
+    return printError(error, io, args);
   }
 }

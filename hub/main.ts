@@ -66,6 +66,7 @@ function buildProgram(context: HubCommandContext): Command {
     'ctx hub',
     'Run and manage a hub, the server that stores and delivers shared entries',
     context.io,
+    ['hub', ...context.argv],
   );
   for (const addCommand of COMMANDS) addCommand(hub, context);
   groupCommands(hub, GROUPS);
@@ -79,7 +80,7 @@ export async function program(argv: readonly string[], io: ProgramIo = createPro
     await buildProgram(context).parseAsync([...argv], { from: 'user' });
     return context.exit.code;
   } catch (error) {
-    return printError(error, io);
+    return printError(error, io, ['hub', ...argv]);
   }
 }
 

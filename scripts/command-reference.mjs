@@ -44,7 +44,11 @@ async function getHelp(commandPath) {
 function findSubcommands(help) {
   if (!/^Usage: .*\[command\]/.test(help)) return [];
   const withoutArguments = help.replace(/^Arguments:\n(?:.+\n)+/m, '');
-  return [...withoutArguments.matchAll(/^ {2}([a-z][a-z-]*) {2,}[A-Z]/gm)].map(([, name]) => name);
+  const briefList = /^More commands:\n((?:.+\n)+)/m.exec(help)?.[1] ?? '';
+  return [
+    ...[...withoutArguments.matchAll(/^ {2}([a-z][a-z-]*) {2,}[A-Z]/gm)].map(([, name]) => name),
+    ...[...briefList.matchAll(/(?: {2}|, )([a-z]+)/g)].map(([, name]) => name),
+  ];
 }
 
 /** Renders the section for a command, followed by a section for each subcommand. */

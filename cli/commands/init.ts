@@ -98,7 +98,7 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
 export function addTo(program: Command, context: CommandContext): void {
   const help =
     '\nExamples:\n  $ ctx init\n  $ ctx init --share\n  $ ctx init --one-file-per-entry\n  $ ctx init services/api';
-  addCommand(program, 'init', 'Set up .context/ in this project', help)
+  addCommand(program, 'init', 'Set up this project, and connect it with --share', help)
     .argument('[folder]', 'Project directory, for repositories with several projects (default: the repository root)')
     .option('--share', 'Also connect to a hub, starting a local one if needed')
     .option(

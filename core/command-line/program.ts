@@ -3,6 +3,7 @@ import { Command, Help } from 'commander';
 import { HubError } from '../base/errors';
 import { escapeInvisible } from '../entry/untrusted-text';
 import type { ProgramIo } from '../base/program-io';
+import { findGuessAdvice } from './guesses';
 
 const HELP_WIDTH = 80;
 
@@ -49,18 +50,25 @@ class HelpfulCommand extends Command {
   }
 }
 
+/** Adds the advice for a known guess. It replaces Commander's suggestion, which only compares spellings. */
+function addGuessAdvice(message: string, args: readonly string[]): string {
+  const advice = findGuessAdvice(args, message);
+  return advice === undefined ? message : `${message.replace(/\n\(Did you mean .*/, '').trimEnd()}\n${advice}\n`;
+}
+
 /**
  * Creates a root command whose error messages escape invisible characters in user input.
  * @param name `ctx` or `ctx hub`, as shown in the usage line
+ * @param args everything after `ctx`
  */
-export function createProgram(name: string, description: string, io: Pick<ProgramIo, 'stdout' | 'stderr'>): Command {
+export function createProgram(name: string, description: string, io: Pick<ProgramIo, 'stdout' | 'stderr'>, args: readonly string[]): Command {
   return new HelpfulCommand(name)
     .description(description)
     .exitOverride()
     .configureOutput({
       writeOut: io.stdout,
       writeErr: io.stderr,
-      outputError: (text, write) => write(escapeInvisible(text.replace(/^error: /, 'ctx: '))),
+      outputError: (text, write) => write(escapeInvisible(addGuessAdvice(text.replace(/^error: /, 'ctx: '), args))),
     })
     .helpOption('-h, --help', 'Show help')
     .helpCommand(false);
@@ -72,16 +80,25 @@ export type CommandGroups = Readonly<Record<string, readonly string[]>>;
 /**
  * Lists the subcommands of `parent` under headings. A command that isn't in any group still works, but is hidden from
  * help and completion. Call this after adding the subcommands.
+ * @param briefGroups commands that are listed by name only, with one line for each group
  */
-export function groupCommands(parent: Command, groups: CommandGroups): void {
-  const visibleCommands = Object.entries(groups).flatMap(([heading, names]) =>
-    names.flatMap((name) => parent.commands.find((command) => command.name() === name)?.helpGroup(`${heading}:`) ?? []),
+export function groupCommands(parent: Command, groups: CommandGroups, briefGroups: CommandGroups = {}): void {
+  const findCommands = (names: readonly string[]): Command[] =>
+    names.flatMap((name) => parent.commands.find((command) => command.name() === name) ?? []);
+  const describedCommands = Object.entries(groups).flatMap(([heading, names]) =>
+    findCommands(names).map((command) => command.helpGroup(`${heading}:`)),
   );
+  const briefCommands = findCommands(Object.values(briefGroups).flat());
   parent.configureHelp({
-    visibleCommands: () => visibleCommands,
+    visibleCommands: () => [...describedCommands, ...briefCommands],
     // By default, Commander orders the groups by when their first command was added.
-    groupItems: (_allItems, items, getGroup) => new Help().groupItems(items, items, getGroup),
+    groupItems: (_allItems, visibleItems, getGroup) => {
+      const items = visibleItems.filter((item) => !(item instanceof Command && briefCommands.includes(item)));
+      return new Help().groupItems(items, items, getGroup);
+    },
   });
+  const briefLines = Object.entries(briefGroups).map(([label, names]) => `  ${label.padEnd(15)}${names.join(', ')}`);
+  if (briefLines.length > 0) parent.addHelpText('after', `\nMore commands:\n${briefLines.join('\n')}`);
 }
 
 /** Adds a subcommand. @param extraHelp details and examples to show below the options, wrapped at 80 columns */
@@ -119,10 +136,14 @@ const EXIT_INTERNAL = 70;
 /** The exit code that shells report for a program killed by SIGINT. */
 const EXIT_INTERRUPTED = 130;
 
-/** Prints an error to standard error. @returns the exit code */
-export function printError(error: unknown, io: ProgramIo): number {
+/**
+ * Prints an error to standard error.
+ * @param args everything after `ctx`, if the user typed it
+ * @returns the exit code
+ */
+export function printError(error: unknown, io: ProgramIo, args: readonly string[] = []): number {
   if (error instanceof HubError) {
-    io.stderr(`ctx: ${escapeInvisible(error.message)}\n`);
+    io.stderr(escapeInvisible(addGuessAdvice(`ctx: ${error.message}\n`, args)));
     return error.codeInfo.exit;
   }
   const { code, exitCode } = (error ?? {}) as { readonly code?: unknown; readonly exitCode?: unknown };

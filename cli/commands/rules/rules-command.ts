@@ -51,7 +51,8 @@ async function runRules(args: readonly string[], options: RulesOptions, context:
   if (options.draft === true) return (await import('./draft')).printDraftProcedure(options, context.io);
   if (options.try === true) return (await import('./try')).tryProjectRules(args, options, context);
   if (options.changed === true) return (await import('./checklist')).printChecklist(args, options, context);
-  return (await import('./list-rules')).listRules(args, options, context);
+  const paths = (await import('./guessed-verb')).dropGuessedVerb(args, context.io);
+  return (await import('./list-rules')).listRules(paths, options, context);
 }
 
 /** A subcommand would ignore these options, and write files although the user only wanted to look. */

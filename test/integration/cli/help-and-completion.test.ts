@@ -57,14 +57,15 @@ describe('help and completion', () => {
   it('help is grouped, and lists every command except the alternative spellings and servers', async () => {
     const headings = async (...words: string[]): Promise<string> =>
       (succeeded(await run(...words, '--help')).stdout.match(/^[A-Z][\w ]+(?=:$)/gm) ?? []).join(', ');
-    assert.equal(await headings(), 'Options, Get started, Work with entries, Share, Administer, Examples');
+    assert.equal(await headings(), 'Options, Everyday commands, More commands, Examples');
     assert.equal(await headings('hub'), 'Options, Run, Users, Moderation, Data, Cluster');
     assert.equal(await headings('hub', 'start'), 'Options, Network, TLS, Limits, Cluster, PostgreSQL, Examples');
     const hidden: string[] = [];
     for (const place of await places()) {
       const words = place.split(' ');
       const { stdout } = succeeded(await run(...words.slice(0, -1), '--help'));
-      if (!stdout.includes(`\n  ${words.at(-1)}  `)) hidden.push(place);
+      const briefNames = /^More commands:\n((?:.+\n)+)/m.exec(stdout)?.[1]?.split(/,?\s+/) ?? [];
+      if (!stdout.includes(`\n  ${words.at(-1)}  `) && !briefNames.includes(words.at(-1) ?? '')) hidden.push(place);
     }
     assert.equal(
       hidden.sort().join(', '),
