@@ -74,8 +74,12 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
 
 async function buildProgram(args: readonly string[], context: CommandContext): Promise<Command> {
   const [commandName = ''] = args;
-  const program = createProgram('ctx', 'Share decisions and lessons across your projects and AI agents', context.io, args)
-    .version(CTX_VERSION, '-V, --version', 'Show the version');
+  const program = createProgram(
+    'ctx',
+    'Share decisions and lessons across your projects and AI agents',
+    context.io,
+    args,
+  ).version(CTX_VERSION, '-V, --version', 'Show the version');
   const neededModules = MODULES.filter(([commandNames]) => commandNames.includes(commandName));
   for (const [, load] of neededModules.length === 0 ? MODULES : neededModules) (await load()).addTo(program, context);
   // A placeholder for the command list. The hub bundle implements this command.

@@ -57,7 +57,7 @@ const NO_RENAME =
   "ctx can't rename a project on the hub, and a project keeps its name when its repository is renamed. " +
   'To start a second project, without the followers of this one: ctx connection register --project <name>';
 const NO_ARCHIVE =
-  "ctx can't archive or delete a project. To mark an entry as obsolete: ctx review retire <number> \"<reason>\". " +
+  'ctx can\'t archive or delete a project. To mark an entry as obsolete: ctx review retire <number> "<reason>". ' +
   "An operator can hide all of a project's entries from readers: ctx hub hide --project <name>";
 const NO_LEAVING =
   "To remove ctx from this project: ctx uninstall. You can't remove yourself from a hub, but an operator can: ctx hub remove <name>";
@@ -67,7 +67,10 @@ export const GUESSES: readonly Guess[] = [
   ['add rule --files|--file|--glob|--path|--paths|--include', "To choose the files, use --globs 'src/**'."],
   ['add rule --pattern|--regex|--match|--ban|--deny', "To forbid a pattern, use --forbid '<pattern>'."],
   ['add rule --level|--error|--warn|--warning', 'Use --severity error or --severity warning.'],
-  ['add rule --exclude|--ignore', "To leave out files, add a glob that starts with an exclamation mark: --globs '!test/**'"],
+  [
+    'add rule --exclude|--ignore',
+    "To leave out files, add a glob that starts with an exclamation mark: --globs '!test/**'",
+  ],
   ['add rule --why|--reason|--description|--rationale', 'To explain the rule, use --body "Why".'],
   ['add --supersedes|--supersede|--replace|-s', TO_REPLACE],
   ['add --title|-t|--name|--type', TO_ADD],
@@ -75,16 +78,22 @@ export const GUESSES: readonly Guess[] = [
   ['add --why|--reason|--because|--body|-b|--description|-d|--text|--content', 'To add text, use -m "Text".'],
   ['add --editor|--interactive|-i', 'To write it in your editor, use --edit.'],
   ['add --publish|--push|--public', 'To share it, use --share.'],
-  ['add --tag|--tags|--label|-l', "Entries have no labels. To help others find one, use --question or --about."],
+  ['add --tag|--tags|--label|-l', 'Entries have no labels. To help others find one, use --question or --about.'],
   ['add --amend|--update', TO_EDIT],
-  ['edit -m|--message|--title|--body|--status', '"ctx edit" changes an entry only in your editor. Set $EDITOR to choose it.'],
+  [
+    'edit -m|--message|--title|--body|--status',
+    '"ctx edit" changes an entry only in your editor. Set $EDITOR to choose it.',
+  ],
   ['delete|uninstall -f|--force', 'To skip the question, use --yes.'],
   ['import --force|-f|--all', 'To import everything without a question: ctx import --yes'],
   [`${READERS}|status --new|--unread|--recent|--latest`, TO_CATCH_UP],
   [`${READERS} -n|-L|--max|--max-count|--top|--last|--count`, 'To see fewer or more, use --limit <n>.'],
   [`${READERS} --repo|-R|--from|--origin|-p`, 'To choose a project, use --project <name>.'],
   [`${READERS} --after|--days|--date|--week|--today`, 'To choose a period, use --since 7d.'],
-  [`${READERS} --author|--user|--by|--assignee|--mine`, "ctx can't filter by author. For this project: ctx list --local"],
+  [
+    `${READERS} --author|--user|--by|--assignee|--mine`,
+    "ctx can't filter by author. For this project: ctx list --local",
+  ],
   ['list --search|-S|--grep|--query|-q|--label|--tag', 'To search: ctx search <words>'],
   ['list --type|-t|--kind', 'Name the type instead: ctx list decision'],
   ['list --state|--status|-a', "ctx can't filter by status. To include older versions: ctx list --all"],
@@ -109,10 +118,16 @@ export const GUESSES: readonly Guess[] = [
   ['check --since|--diff|--branch|--from', 'To check everything since a branch or commit: ctx check --base <ref>'],
   ['check --changed', '"ctx check" checks your uncommitted changes by default.'],
   ['check --watch|-w', "ctx can't watch files. The VS Code extension checks as you type."],
-  ['check --config|-c|--print-config|--rulesdir', 'Rules are in .context/rules. To see those for a file: ctx rules <path>'],
+  [
+    'check --config|-c|--print-config|--rulesdir',
+    'Rules are in .context/rules. To see those for a file: ctx rules <path>',
+  ],
   ['check --ignore|--ignore-pattern|--exclude|--disable|--skip', TO_TURN_OFF],
   ['check --init', TO_ADD_RULE],
-  ['check -f|--reporter|--output|-o|--output-file', 'Choose a format with --format or --json, and redirect the output.'],
+  [
+    'check -f|--reporter|--output|-o|--output-file',
+    'Choose a format with --format or --json, and redirect the output.',
+  ],
   ['init --remove|--uninstall|--undo|--delete|--reset', TO_UNINSTALL],
   ['init --name', 'To name the project: ctx init --share --project <name>'],
   ['init --hub|--connect|--remote', `${TO_CONNECT}. For a team's hub, first run: ctx join <invitation>`],
@@ -136,7 +151,11 @@ export const GUESSES: readonly Guess[] = [
   [`share|publish ${RULE}`, 'To share all rules: ctx share --rules. For one: ctx share --id rule:<name>', ANY_ERROR],
   ['share|publish', TO_SHARE, /not an entry type/],
   [`show|edit|delete|retract ${ENTRY}|rule`, 'Leave out the type: ctx $1 <id>'],
-  [`show|sync|status ${RULE}`, 'To list rules: ctx rules. To get the latest followed rules: ctx rules update', ANY_ERROR],
+  [
+    `show|sync|status ${RULE}`,
+    'To list rules: ctx rules. To get the latest followed rules: ctx rules update',
+    ANY_ERROR,
+  ],
   [`${DELETE}|archive ${PROJECT}`, NO_ARCHIVE, ANY_ERROR],
   ['uninstall *', 'To remove ctx from an AI agent only: ctx agent uninstall'],
   ['open *', 'To read an entry: ctx show $2. To change it: ctx edit $2'],
@@ -147,10 +166,16 @@ export const GUESSES: readonly Guess[] = [
   [`${RULE} ${ADD}|init`, TO_ADD_RULE],
   [`${ADD} ${RULE}`, TO_ADD_RULE, /unknown command/],
   [`${RULE} ${EDIT}|open`, 'To change a rule: ctx edit <rule>'],
-  [`${RULE} ${DELETE}|uninstall`, 'To delete a rule: ctx delete <rule>. To turn it off: ctx rules off <rule> "<reason>"'],
+  [
+    `${RULE} ${DELETE}|uninstall`,
+    'To delete a rule: ctx delete <rule>. To turn it off: ctx rules off <rule> "<reason>"',
+  ],
   [`${RULE} ${OFF}`, TO_TURN_OFF],
   [`${RULE} enable|unignore|unmute`, 'To turn a rule back on: ctx rules on <rule>'],
-  [`${RULE} ${RENAME}`, 'To rename a rule, rename its file in .context/rules. Then, if it is shared: ctx share --changed'],
+  [
+    `${RULE} ${RENAME}`,
+    'To rename a rule, rename its file in .context/rules. Then, if it is shared: ctx share --changed',
+  ],
   [`${RULE} ${HISTORY}`, NO_RULE_HISTORY],
   [`${RULE} ${REVERT}`, NO_RULE_REVERT],
   [`${RULE} ${STATS}`, NO_STATS],
@@ -163,7 +188,10 @@ export const GUESSES: readonly Guess[] = [
   [`${RULE} outdated|status|diff`, 'To see whether followed rules have changed: ctx rules update --check'],
   [`${RULE} install|subscribe|use|extend`, "To follow another project's rules: ctx rules follow <source>"],
   [`${RULE} unsubscribe`, 'To stop following rules: ctx rules unfollow <source>'],
-  [`${RULE} followers|sources`, 'To see who follows your rules: ctx rules adoption. For what you can follow: ctx rules follow'],
+  [
+    `${RULE} followers|sources`,
+    'To see who follows your rules: ctx rules adoption. For what you can follow: ctx rules follow',
+  ],
   [`${RULE} flag`, 'To report a rule to its owner: ctx flag <rule> wrong "<reason>"'],
   [`${RULE} search|find`, 'To search rules: ctx search --type rule <words>'],
   [`${RULE} help`, 'See: ctx rules --help'],
@@ -195,7 +223,10 @@ export const GUESSES: readonly Guess[] = [
   [`connection disconnect|${DELETE}`, 'To disconnect this project: ctx connection unregister'],
   ['connect', `${TO_CONNECT}. For a team's hub, first run: ctx join <invitation>`],
   ['disconnect|unregister|unlink', TO_UNINSTALL],
-  ['subscribe|unsubscribe|watch', "To choose what you receive: ctx connection subscribe. For a project's rules: ctx rules follow"],
+  [
+    'subscribe|unsubscribe|watch',
+    "To choose what you receive: ctx connection subscribe. For a project's rules: ctx rules follow",
+  ],
   ['deinit|eject|clean|purge|destroy|teardown', TO_UNINSTALL],
 
   // Users and hubs
@@ -203,7 +234,7 @@ export const GUESSES: readonly Guess[] = [
   ['whoami|me', 'To see who you are on the hub, run this in a connected project: ctx status'],
   ['auth|hub logout|leave', NO_LEAVING],
   ['logout|signout|leave|quit', NO_LEAVING],
-  ['hub login|join|connect', "To join a hub: ctx join <invitation>"],
+  ['hub login|join|connect', 'To join a hub: ctx join <invitation>'],
   ['login|signin|sign-in|auth|adduser', "To join a hub or sign in: ctx join <invitation or the hub's public address>"],
   [`${USER} ${ADD}|invite`, 'To invite a user: ctx hub invite <user>'],
   [`${ADD}|invite ${USER}`, 'To invite a user: ctx hub invite <user>'],
@@ -234,9 +265,15 @@ export const GUESSES: readonly Guess[] = [
   ['agent *', TO_SET_UP_AGENTS, /too many arguments for 'agent'/],
   ['agents|hook|hooks', TO_SET_UP_AGENTS],
   ['install|setup|i', `To set up this project: ctx init --share. ${TO_SET_UP_AGENTS}`],
-  ['config|settings|configure', 'ctx has no settings command. See: ctx help environment. Settings for rules are in .context/rules.yml.'],
+  [
+    'config|settings|configure',
+    'ctx has no settings command. See: ctx help environment. Settings for rules are in .context/rules.yml.',
+  ],
   ['version', 'To see the version: ctx --version'],
-  ['upgrade|self-update', "ctx can't update itself: install the new version as you did this one. For followed rules: ctx rules update"],
+  [
+    'upgrade|self-update',
+    "ctx can't update itself: install the new version as you did this one. For followed rules: ctx rules update",
+  ],
   ['ping|health|diagnose|debug', 'To diagnose your setup: ctx doctor'],
   ['browse|web|ui|dashboard', "To open the hub's web UI: ctx open"],
   ['docs|man|manual|commands', 'See: ctx --help'],
@@ -270,7 +307,11 @@ export const GUESSES: readonly Guess[] = [
   ['confirm|accept|approve|resolve|dismiss|unflag', 'To confirm that an entry still applies: ctx review confirm <id>'],
   ['review accept|approve|resolve|dismiss|keep|ok', 'To confirm that an entry still applies: ctx review confirm <id>'],
   ['review reject|close|deprecate|archive', 'To mark an entry as obsolete: ctx review retire <id> "<reason>"'],
-  ['review *', 'To list what needs review: ctx review. Then: ctx review confirm, ctx review retire or ctx edit', /for 'review'/],
+  [
+    'review *',
+    'To list what needs review: ctx review. Then: ctx review confirm, ctx review retire or ctx edit',
+    /for 'review'/,
+  ],
   ['flags|flagged|stale', 'To see what was flagged or may be out of date: ctx review'],
   ['comment|reply', 'ctx has no comments. To report a problem with an entry: ctx flag <id> wrong "<reason>"'],
   ['find|grep|query|ask|why', 'To search: ctx search <words>'],
@@ -280,6 +321,12 @@ export const GUESSES: readonly Guess[] = [
   ['diff|changes|pending|outbox', "To see what hasn't been shared: ctx status"],
   ['push|send|upload', TO_SHARE],
   ['pull|fetch|refresh', `To send and receive entries: ctx sync. ${TO_CATCH_UP}`],
-  ['export|dump|generate', 'Entries are Markdown files in .context. For JSON: ctx list --json. For a digest: ctx feed --markdown'],
-  ['branch|merge|stash|tag|rebase|switch', "ctx has no such command. Entries and rules are files in .context, so use Git."],
+  [
+    'export|dump|generate',
+    'Entries are Markdown files in .context. For JSON: ctx list --json. For a digest: ctx feed --markdown',
+  ],
+  [
+    'branch|merge|stash|tag|rebase|switch',
+    'ctx has no such command. Entries and rules are files in .context, so use Git.',
+  ],
 ];

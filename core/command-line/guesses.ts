@@ -19,11 +19,13 @@ function applyGuess([pattern, advice, error]: Guess, args: readonly string[], me
   if (patternWords.length === 0 && words.length > 0) return undefined;
   // `ctx rules` takes an unknown command for a path, and rejects that command's options first.
   const isUnknownCommand = UNKNOWN_COMMAND.test(message) || (words[0] === 'rules' && rejectedOption !== '');
-  if (!(optionPattern?.split('|').includes(rejectedOption) ?? error?.test(message) ?? isUnknownCommand)) return undefined;
+  if (!(optionPattern?.split('|').includes(rejectedOption) ?? error?.test(message) ?? isUnknownCommand))
+    return undefined;
   const getWord = (index: number, fallback: string): string =>
     PLAIN_WORD.test(words[index] ?? '') ? (words[index] ?? '') : fallback;
   // After a known command, the next word may be a title or a path.
-  const fillsPlaceholders = optionPattern === undefined || !['add', 'check', 'share', 'publish'].includes(words[0] ?? '');
+  const fillsPlaceholders =
+    optionPattern === undefined || !['add', 'check', 'share', 'publish'].includes(words[0] ?? '');
   return advice
     .replaceAll(FILLED_PLACEHOLDER, (name) => (fillsPlaceholders ? getWord(patternWords.length, name) : name))
     .replaceAll(/\$(\d)/g, (_, position: string) => getWord(Number(position) - 1, '<id>'));

@@ -61,7 +61,12 @@ function addGuessAdvice(message: string, args: readonly string[]): string {
  * @param name `ctx` or `ctx hub`, as shown in the usage line
  * @param args everything after `ctx`
  */
-export function createProgram(name: string, description: string, io: Pick<ProgramIo, 'stdout' | 'stderr'>, args: readonly string[]): Command {
+export function createProgram(
+  name: string,
+  description: string,
+  io: Pick<ProgramIo, 'stdout' | 'stderr'>,
+  args: readonly string[],
+): Command {
   return new HelpfulCommand(name)
     .description(description)
     .exitOverride()
