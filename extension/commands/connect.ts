@@ -31,7 +31,7 @@ import { listAddresses } from '../../core/client/transport/address-failover';
 
 const { env } = process;
 
-type Register = (options: Pick<Registration, 'project' | 'onNotice'>) => Promise<RegistrationResult>;
+type Register = (options: Pick<Registration, 'project' | 'onNotice' | 'log'>) => Promise<RegistrationResult>;
 
 /** @returns undefined if the user canceled */
 async function askWhichProject({ problem, recordedName, newName }: ProjectChoiceError): Promise<string | undefined> {
@@ -47,7 +47,8 @@ async function askWhichProject({ problem, recordedName, newName }: ProjectChoice
 async function connect(app: App, project: Project, registerAs: Register, customName?: string): Promise<void> {
   await ensureContextFolder(project);
   const onNotice = (message: string): void => void queueNotification(() => showInfo(toMessageText(message)));
-  const result = await registerAs({ project: customName, onNotice }).catch((error: unknown) => {
+  const log = (message: string): void => app.log.info(`${project.name}: ${message}`);
+  const result = await registerAs({ project: customName, onNotice, log }).catch((error: unknown) => {
     if (error instanceof ProjectChoiceError) return error;
     throw error;
   });

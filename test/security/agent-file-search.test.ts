@@ -32,7 +32,7 @@ describe('T19: agents can find shared entries with file search', () => {
     git('-c', 'user.name=ada', '-c', 'user.email=ada@example.org', 'commit', '-qm', 'Ours');
     await connect(project, hub);
     succeeded(await project.ctx(['connection', 'sync']));
-    assert.equal(git('status', '--porcelain'), '');
+    assert.equal(git('status', '--porcelain'), '?? .context/project.yml\n');
     succeeded(await project.ctx(['add', 'decision', 'Own needlework', ...DECISION_FIELDS, '--share']));
     const { stdout } = spawnSync(rgPath, ['--hidden', '--files-with-matches', 'needlework', '.'], run);
     assert.deepEqual(
@@ -43,6 +43,6 @@ describe('T19: agents can find shared entries with file search', () => {
         .sort(),
       ['.context/DECISIONS.md', '.context/hub/received/decisions.md'],
     );
-    assert.equal(git('status', '--porcelain'), ' M .context/DECISIONS.md\n');
+    assert.equal(git('status', '--porcelain'), ' M .context/DECISIONS.md\n?? .context/project.yml\n');
   });
 });

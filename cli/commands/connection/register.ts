@@ -27,7 +27,7 @@ import { findLocalHub, localAddress, defaultDataDir } from '../../../core/machin
 import { promptSecret } from '../../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { requireToken } from '../../../core/protocol/token';
-import { addCommand, printResult, createNoticePrinter, pluralize, sanitizeLine } from '../../common/output';
+import { addCommand, printResult, createNoticePrinter, pluralize } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { type SubscriptionFlags, parseSubscriptionFlags, addSubscriptionFlags } from './subscription';
 
@@ -142,8 +142,7 @@ async function runRegister(
   const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
   const client = flags.client ?? previousConnection?.client ?? defaultNames.client;
   checkClientName(client);
-  const onNotice = (message: string): void => io.stderr(`ctx: ${sanitizeLine(message)}\n`);
-  const registrationOptions = { project, subscription: parseSubscriptionFlags(flags), signal, onNotice };
+  const registrationOptions = { project, subscription: parseSubscriptionFlags(flags), signal, onNotice: createNoticePrinter(io), log: (message: string) => io.stderr(`${message}\n`) };
   const adminToken = await readAdminToken(flags, stdinArgument, io);
   const joinedHub = adminToken === undefined ? await findJoinedHub(env, address, knownConnection?.hub_addr) : undefined;
   if (joinedHub !== undefined && flags.client !== undefined) {

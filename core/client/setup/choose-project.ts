@@ -155,13 +155,11 @@ export async function chooseProject(request: ChoiceRequest): Promise<ProjectChoi
     : confirmRecordedName(record, request, location, previousFolder?.realRoot);
 }
 
-/** Writes the project file if it should change. @returns a message for the user, also if writing failed */
-export async function recordChoice(paths: ProjectPaths, { record }: ProjectChoice): Promise<string | undefined> {
-  if (record === undefined) return undefined;
+/** Writes the project file if it should change. @returns whether it did */
+export async function recordChoice(paths: ProjectPaths, { record }: ProjectChoice): Promise<boolean> {
+  if (record === undefined) return false;
   const currentRecord = await readProjectFile(paths).catch(onHubError(() => undefined));
-  if (JSON.stringify(currentRecord) === JSON.stringify(record)) return undefined;
-  return writeProjectFile(paths, record).then(
-    () => `Recorded the name ${record.name} in ${PROJECT_FILE}. Commit it, so that every clone uses this name.`,
-    onHubError(({ message }) => `Other clones won't know the name ${record.name}. ${message}`),
-  );
+  if (JSON.stringify(currentRecord) === JSON.stringify(record)) return false;
+  await writeProjectFile(paths, record);
+  return true;
 }

@@ -22,6 +22,7 @@ import type { JoinedHub } from '../state/joined-hubs';
 import type { ProjectPaths } from '../project/project-directory';
 import { readRepositoryId } from '../../git/file-history';
 import { suggestProjectName } from '../project/project-name';
+import { PROJECT_FILE } from '../project/project-file';
 import { archiveLedger, type SharedRecord } from '../outbox/share-ledger';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { pluralize } from '../../base/units';
@@ -36,8 +37,10 @@ import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/to
 interface RegistrationOptions {
   /** The name that the user chose. For the default, see {@link chooseProject}. */
   readonly project?: string | undefined;
-  /** Receives messages for the user about the project's name. */
+  /** Receives warnings about the project's name. */
   readonly onNotice?: ((message: string) => void) | undefined;
+  /** Receives routine messages. */
+  readonly log?: ((message: string) => void) | undefined;
   /** Changes to the subscription. Setting a field to `undefined` removes that filter. */
   readonly subscription?: Subscription;
   readonly signal?: AbortSignal | undefined;
@@ -146,7 +149,7 @@ interface TokenRequest {
 async function saveRegistration(
   paths: ProjectPaths,
   env: Env,
-  { project: requestedName, subscription, signal, onNotice }: RegistrationOptions,
+  { project: requestedName, subscription, signal, onNotice, log }: RegistrationOptions,
   issueToken: (request: TokenRequest) => Promise<IssuedToken>,
 ): Promise<RegistrationResult> {
   const previousConnection = await readPreviousConnection(paths, env);
@@ -212,7 +215,10 @@ async function saveRegistration(
       `${subject} retracted in ${formerName} won't be shared in ${project}. To share a rewritten one: ctx share --id <id> --replace`,
     );
   }
-  notify(await recordChoice(paths, issuedToken.choice));
+  const wasRecorded = await recordChoice(paths, issuedToken.choice).catch(
+    onHubError(({ message }) => notify(`Other clones won't know the name ${project}. ${message}`)),
+  );
+  if (wasRecorded === true) log?.(`Recorded the name ${project} in ${PROJECT_FILE}. Commit it, so that every clone uses this name.`);
   const nameConflict =
     otherRepositoryUsers.length === 0
       ? undefined
