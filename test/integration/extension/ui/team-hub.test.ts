@@ -322,15 +322,18 @@ story('a team hub', function () {
     await both.page.keyboard.press('Escape');
   });
 
-  it('joins a hub from a link after confirming the address, and opens the web UI signed in', async () => {
+  it('joins a hub from a link after confirming the address and the project, and opens the web UI signed in', async () => {
     makeProject(inBench('zeta'));
+    fs.writeFileSync(inBench('zeta', '.context/project.yml'), 'name: template\norigin: git.example/acme/template\n');
     const zeta = await open(inBench('zeta'));
     const invitation = parseInvitation(await invited(team.process, 'emil'));
     const addresses = [...invitation.addresses, `127.0.0.3:${team.process.port}`];
     await zeta.openLink(buildInvitationLink(formatInvitation({ ...invitation, addresses })));
     await zeta.dialog(`Join the hub at ${addresses.join(', ')}?`).waitFor();
     await zeta.clickDialog('Join');
+    await zeta.choose('zeta');
     await zeta.status(/zeta is connected to /);
+    assert.match(textOf('zeta', '.context/project.yml'), /^name: zeta$/m);
     await team.share('decision', 'Browsers can read this too');
     const opened = zeta.page.context().waitForEvent('page');
     await zeta.palette('Open Web UI');
