@@ -142,7 +142,13 @@ async function runRegister(
   const project = flags.project === undefined ? undefined : requireProjectName(flags.project);
   const client = flags.client ?? previousConnection?.client ?? defaultNames.client;
   checkClientName(client);
-  const registrationOptions = { project, subscription: parseSubscriptionFlags(flags), signal, onNotice: createNoticePrinter(io), log: (message: string) => io.stderr(`${message}\n`) };
+  const registrationOptions = {
+    project,
+    subscription: parseSubscriptionFlags(flags),
+    signal,
+    onNotice: createNoticePrinter(io),
+    log: (message: string) => io.stderr(`${message}\n`),
+  };
   const adminToken = await readAdminToken(flags, stdinArgument, io);
   const joinedHub = adminToken === undefined ? await findJoinedHub(env, address, knownConnection?.hub_addr) : undefined;
   if (joinedHub !== undefined && flags.client !== undefined) {

@@ -82,7 +82,7 @@ const describeSecondProject = (name: string, formerName: string): string =>
 
 async function chooseRequestedName(
   name: string,
-  { paths, connectedName }: ChoiceRequest,
+  { paths, connectedName, findUse }: ChoiceRequest,
   location: ProjectLocation,
 ): Promise<ProjectChoice> {
   // An invalid file is replaced.
@@ -94,11 +94,16 @@ async function chooseRequestedName(
   const isRecorded = record?.name === name && record.origin !== undefined;
   const moveHint = `If the project has moved for good, update ${PROJECT_FILE}, so that other clones aren't asked.`;
   const unchangedNotice = isRecorded && !isOwnRecord && connectedName === undefined ? moveHint : undefined;
+  // Leaving an empty project for an existing one corrects a mistake, and nothing stays behind.
+  const leavesProject =
+    ownName !== undefined &&
+    ownName !== name &&
+    ((await findUse(name)) === 'unused' || (await findUse(ownName)) !== 'unused');
   return {
     name,
     formerName,
     record: isRecorded ? undefined : { name, ...location },
-    notice: ownName === undefined || ownName === name ? unchangedNotice : describeSecondProject(name, ownName),
+    notice: leavesProject ? describeSecondProject(name, ownName) : unchangedNotice,
   };
 }
 

@@ -215,16 +215,21 @@ async function saveRegistration(
       `${subject} retracted in ${formerName} won't be shared in ${project}. To share a rewritten one: ctx share --id <id> --replace`,
     );
   }
-  const wasRecorded = await recordChoice(paths, issuedToken.choice).catch(
-    onHubError(({ message }) => notify(`Other clones won't know the name ${project}. ${message}`)),
-  );
-  if (wasRecorded === true) log?.(`Recorded the name ${project} in ${PROJECT_FILE}. Commit it, so that every clone uses this name.`);
+  const otherUsers = filterOtherUsers(sharingUsers ?? [], connection);
+  // A project without readable entries looks new, but its first user may be about to commit the file.
+  const mayRecord = requestedName !== undefined || otherUsers.length === 0;
+  const wasRecorded =
+    mayRecord &&
+    (await recordChoice(paths, issuedToken.choice).catch(
+      onHubError(({ message }) => notify(`Other clones won't know the name ${project}. ${message}`)),
+    ));
+  if (wasRecorded === true)
+    log?.(`Recorded the name ${project} in ${PROJECT_FILE}. Commit it, so that every clone uses this name.`);
   const nameConflict =
     otherRepositoryUsers.length === 0
       ? undefined
       : { by: otherRepositoryUsers, free: await suggestProjectName(paths.root, project) };
   const wasReplaced = wasRegistered && !wasSameClient;
-  const otherUsers = filterOtherUsers(sharingUsers ?? [], connection);
   return {
     connection,
     clientId: issuedToken.client_id,
@@ -292,7 +297,10 @@ export function registerWithJoinedHub(
   const { client, trust, addresses: peers } = hub;
   return saveRegistration(paths, env, options, ({ previousConnection, repository, choose }) =>
     withSession(openJoinedSession(hub, { env, signal }), async (session) => {
-      const choice = await choose((name) => findUseByEntries(session, paths, name, client));
+      const choice = await choose((name) =>
+        // If the hub won't tell, assume that the name is taken: then ctx asks instead of trusting the project file.
+        findUseByEntries(session, paths, name, client).catch(onHubError(() => 'others' as const)),
+      );
       const project = choice.name;
       const isSameProject = previousConnection?.hub_id === hub.hub_id && previousConnection.project === project;
       const previousClient = isSameProject ? { client_id: getClientId(previousConnection) } : {};

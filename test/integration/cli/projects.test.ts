@@ -73,6 +73,13 @@ describe('projects', () => {
     assert.equal(await register(copy), 'billing', 'only the first registration reads the file');
   });
 
+  it("doesn't write the file in a second clone, where it would block a pull", async () => {
+    await register(createRepository('fresh', lena));
+    const second = createRepository('fresh', nora);
+    await register(second);
+    assert.ok(!fs.existsSync(second.file('project.yml')));
+  });
+
   it('asks which project is meant if the file may have been copied, before it registers', async () => {
     const template = await createProject('template');
     const countClients = async (): Promise<number> =>
@@ -119,7 +126,8 @@ describe('projects', () => {
     const copy = cloneAs(legacy, 'legacy-2');
     assert.match((await run(copy, 'init', '--share')).stderr, /ctx init --share --project legacy\n/);
     assert.equal(git(copy, 'status', '--porcelain'), '');
-    assert.equal(await register(copy, '--project', 'legacy'), 'legacy');
+    const corrected = await run(copy, 'init', '--share', '--project', 'legacy');
+    assert.doesNotMatch(corrected.stderr, /stay with/);
     assert.match(copy.read('project.yml'), /^name: legacy$/m);
     for (const { stdout } of [await run(copy, 'list'), await runReleased(copy, 'list')])
       assert.equal(stdout.match(/Written by the release/g)?.length, 1);
