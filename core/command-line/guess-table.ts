@@ -97,13 +97,14 @@ export const GUESSES: readonly Guess[] = [
   ['list --search|-S|--grep|--query|-q|--label|--tag', 'To search: ctx search <words>'],
   ['list --type|-t|--kind', 'Name the type instead: ctx list decision'],
   ['list --state|--status|-a', "ctx can't filter by status. To include older versions: ctx list --all"],
+  ['status -s|--short|-v|--verbose|--all', 'It has one form: ctx status. For the connection: ctx connection status'],
   ['status --since', 'To see what is new: ctx feed --since 7d'],
   ['show --history|--versions|--diff', NO_HISTORY],
   ['show|list|search|feed --web|-w', "To open the hub's web UI: ctx open"],
   ['share|publish|sync --all|-a|--new|--everything', TO_SHARE],
   ['share|publish --force|-f', 'To overwrite a newer shared version: ctx share --id <id> --replace'],
   ['flag --reason|-m|--message|--outdated|--wrong', 'To flag an entry: ctx flag <id> wrong "<reason>" (or outdated)'],
-  ['review retire --all|--project', NO_ARCHIVE],
+  ['review retire --all|--project', `Entries are retired one at a time: ${NO_ARCHIVE}`],
   ['review retire --reason|-m|--message', 'Put the reason after the ID: ctx review retire <id> "<reason>"'],
   ['retract --reason|-m|--yes|-y|--force|-f', 'It needs only the ID, and asks nothing: ctx retract <id>'],
   ['rules off --reason|-m|--message|--because', 'Put the reason after the rule: ctx rules off <rule> "<reason>"'],
@@ -143,13 +144,17 @@ export const GUESSES: readonly Guess[] = [
   // Valid commands with mistaken arguments
   ['hub invite|role', 'An administrator has the role operator.', /"(?:admin|administrator|owner|maintainer)"/],
   ['hub remove', `This command removes users. ${NO_ARCHIVE}`, /is not a user/],
-  ['show|edit|delete|flag|retract', 'Write a number without #, which starts a comment in a shell.', /argument 'id'/],
+  [
+    'show|edit|delete|flag|retract',
+    'To find an ID: ctx list. Write a number without #, which starts a comment in a shell.',
+    /argument 'id'/,
+  ],
   ['rules off', TO_TURN_OFF, /argument 'reason'/],
   [`list ${PROJECT}`, 'To list projects: ctx projects', ANY_ERROR],
   [`list ${USER}`, TO_SEE_USERS, ANY_ERROR],
   ['list flags|flagged', 'To see what was flagged: ctx review', ANY_ERROR],
   [`share|publish ${RULE}`, 'To share all rules: ctx share --rules. For one: ctx share --id rule:<name>', ANY_ERROR],
-  ['share|publish', TO_SHARE, /not an entry type/],
+  ['share|publish all|everything|.', TO_SHARE, ANY_ERROR],
   [`show|edit|delete|retract ${ENTRY}|rule`, 'Leave out the type: ctx $1 <id>'],
   [
     `show|sync|status ${RULE}`,
@@ -160,6 +165,7 @@ export const GUESSES: readonly Guess[] = [
   ['uninstall *', 'To remove ctx from an AI agent only: ctx agent uninstall'],
   ['open *', 'To read an entry: ctx show $2. To change it: ctx edit $2'],
   ['check fix', TO_FIX, ANY_ERROR],
+  [`check ${LIST}`, 'To list all rules: ctx rules', ANY_ERROR],
   [`check ${RULE}|all`, 'To check your changes: ctx check. To check every file: ctx check --all', ANY_ERROR],
 
   // Rules
