@@ -51,7 +51,7 @@ const NO_RULE_REVERT =
   "ctx can't go back to an earlier version of a rule. Git can: git restore --source <commit> .context/followed .context/rules. " +
   'To turn a rule off instead: ctx rules off <name> "<reason>"';
 const NO_STATS =
-  "ctx doesn't count violations over time. For today's code and recent commits: ctx rules --try. " +
+  "ctx can't count violations over time. For today's code and recent commits: ctx rules --try. " +
   'For who follows which rules: ctx rules adoption. For entries per project: ctx projects';
 const NO_RENAME =
   "ctx can't rename a project on the hub, and a project keeps its name when its repository is renamed. " +
@@ -104,7 +104,7 @@ export const GUESSES: readonly Guess[] = [
   ['share|publish|sync --all|-a|--new|--everything', TO_SHARE],
   ['share|publish --force|-f', 'To overwrite a newer shared version: ctx share --id <id> --replace'],
   ['flag --reason|-m|--message|--outdated|--wrong', 'To flag an entry: ctx flag <id> wrong "<reason>" (or outdated)'],
-  ['review retire --all|--project', `Entries are retired one at a time: ${NO_ARCHIVE}`],
+  ['review retire --all|--project', `Entries are retired one at a time. ${NO_ARCHIVE}`],
   ['review retire --reason|-m|--message', 'Put the reason after the ID: ctx review retire <id> "<reason>"'],
   ['retract --reason|-m|--yes|-y|--force|-f', 'It needs only the ID, and asks nothing: ctx retract <id>'],
   ['rules off --reason|-m|--message|--because', 'Put the reason after the rule: ctx rules off <rule> "<reason>"'],
@@ -255,7 +255,7 @@ export const GUESSES: readonly Guess[] = [
   ['hub promote|demote|grant', "To change a user's role: ctx hub role <user> operator (or writer, reader)"],
   ['hub init|create|run|serve|up', 'To start a hub: ctx hub start --daemon'],
   ['hub down|kill', 'To stop the hub: ctx hub stop'],
-  ['hub restart', 'Stop the hub, then start it with the same options: ctx hub stop, then ctx hub start --daemon'],
+  ['hub restart', 'Run "ctx hub stop", then start it with the same options: ctx hub start --daemon'],
   ['hub log|logs', 'To see who did what: ctx hub audit'],
   ['hub info|health|stats|ping', "To see the hub's health: ctx hub status"],
   ['hub export|dump', "To copy the hub's data: ctx hub backup <folder>"],
@@ -329,7 +329,7 @@ export const GUESSES: readonly Guess[] = [
   ['pull|fetch|refresh', `To send and receive entries: ctx sync. ${TO_CATCH_UP}`],
   [
     'export|dump|generate',
-    'Entries are Markdown files in .context. For JSON: ctx list --json. For a digest: ctx feed --markdown',
+    'Entries are Markdown files in .context. For JSON, run "ctx list --json". For a digest: ctx feed --markdown',
   ],
   [
     'branch|merge|stash|tag|rebase|switch',

@@ -34,7 +34,7 @@ const ELSEWHERE: readonly (readonly [why: string, commands: RegExp])[] = [
   ['needs a Git repository', /^check --(?:base|staged)/],
   ['needs a Git host or a CI runner', /^ci\b/],
   ['is prose', /^(?:cannot|can't|won't) /],
-  ['ends the connection', /^connection (?:unregister|move)/],
+  ['ends the connection', /^(?:connection (?:unregister|move)|uninstall)/],
 ];
 
 function filesIn(place: string): readonly string[] {
