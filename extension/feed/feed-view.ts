@@ -64,8 +64,14 @@ const STATE_ICONS = { shared: undefined, waiting: 'clock', refused: 'error' };
 const STATUS_ICONS = { holds: undefined, proposed: 'question', past: 'archive' };
 const STATE_LABELS = { shared: 'shared', waiting: 'pending', refused: 'rejected' };
 
+/** A sidebar cuts a row off on the right, which is where a right-to-left title starts. */
+const MAX_RTL_TITLE_LENGTH = 22;
+
 /** Wraps right-to-left titles in bidi isolates, so the age appears next to the title instead of inside it. */
-const isolateRtl = (title: string): string => (/[\u0590-\u08ff]/.test(title) ? `\u2068${title}\u2069` : title);
+function isolateRtl(title: string): string {
+  if (!/[\u0590-\u08ff]/.test(title)) return title;
+  return `\u2068${/^\P{L}*[\u0590-\u08ff]/u.test(title) ? toSingleLine(title, MAX_RTL_TITLE_LENGTH) : title}\u2069`;
+}
 
 const isFromThisWorkspace = ({ own, isOwnRule }: FeedEntry): boolean => own !== undefined || isOwnRule === true;
 
