@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { deleteLocalItem, planDeletion, planRetirement } from '../../core/client/publish/delete-entry';
 import { findLocalItem } from '../../core/client/publish/local-item';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
-import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
+import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { LocalAddress } from '../feed/feed-model';
 import { saveContextFiles } from '../share/local-entry';
 import { type App, requireTrust } from './app';
@@ -40,6 +40,6 @@ export async function deleteEntry({ projects, sharing }: App, { source, id }: Lo
   const outcome = retirement && (await sharing.share(project, retirement));
   await project.refreshShares();
   if (retirement !== undefined && outcome === undefined)
-    void showInfo(`Deleted here, but readers still see the entry. To retire it, run "ctx delete ${id} --share".`);
+    void showInfo(`Deleted here, but readers still see the entry. To retire it, run "ctx delete ${id} --share".`, DISMISS_ACTION);
   else showSuccess(outcome?.kind === 'shared' ? 'Entry deleted and retired' : 'Entry deleted');
 }

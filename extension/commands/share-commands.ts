@@ -31,7 +31,7 @@ import { addLocally, toPublishable, saveAndFindEntry, saveContextFiles } from '.
 import type { Sharing } from '../share/sharing';
 import { insertTemplate } from '../share/insert-template';
 import { findGap } from '../share/unfinished-entry';
-import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
+import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
 import { toQuickPickText } from '../common/safe-text';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
@@ -192,8 +192,9 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   const gap = findGap(draft);
   if (gap !== undefined) {
     await vscode.window.showTextDocument(document, { selection: toRange(document, gap.span) });
-    return void showInfo(`Not shared yet. ${gap.message}`);
+    return void showInfo(`Not shared yet. ${gap.message}`, DISMISS_ACTION);
   }
+  await vscode.commands.executeCommand('leaveSnippet');
   await applySplices(document, removeUnfilledFields(document.getText(), draft));
   const entry = await saveAndFindEntry(file.type, location.uri, draft.span.start);
   if (entry === undefined) return showInfo('There is no entry at the cursor.');

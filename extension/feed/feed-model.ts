@@ -67,7 +67,7 @@ export interface FeedRow {
 }
 
 /** What decides which of a project's entries need the user's attention. It is plain data, so it can cross processes. */
-export interface ReadState {
+export interface FeedReadState {
   readonly mark: ReadMark;
   readonly reader: Pick<FeedReader, 'project' | 'client'> &
     Record<'followedProjects' | 'changedRules', readonly string[]>;
@@ -90,7 +90,7 @@ class FeedSource {
   projectEntries: readonly FeedEntry[] = [];
   flaggedSequences: ReadonlySet<number> = new Set();
 
-  /** Includes the entries that only {@link ReadState} has. */
+  /** Includes the entries that only {@link FeedReadState} has. */
   get receivedEntries(): readonly FeedEntry[] {
     const extraEntries = this.projectEntries.filter((entry) => !this.entryKeys.has(entryKey(entry)));
     return extraEntries.length === 0 ? this.shownEntries : [...extraEntries, ...this.shownEntries];
@@ -150,7 +150,7 @@ export class FeedModel {
     this.editSource(id).localEntries = entries;
   }
 
-  setReadState(id: SourceId, { mark, reader, projectEntries, flaggedSequences }: ReadState): void {
+  setReadState(id: SourceId, { mark, reader, projectEntries, flaggedSequences }: FeedReadState): void {
     const source = this.editSource(id);
     const { followedProjects, changedRules } = reader;
     source.mark = mark;

@@ -4,9 +4,9 @@ import { type FeedItem, loadFeed } from '../../core/client/feed/load-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import { MAX_FEED_ENTRIES } from '../project/connection-status';
-import { type FeedEntry, type ReadState, toFeedEntry } from './feed-model';
+import { type FeedEntry, type FeedReadState, toFeedEntry } from './feed-model';
 
-export interface LoadedReadState extends ReadState {
+export interface LoadedReadState extends FeedReadState {
   /** The file that changes when the user reads an entry in another window or a terminal. */
   readonly markFile: string;
 }

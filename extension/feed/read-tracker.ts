@@ -7,7 +7,7 @@ import type { ReadMark } from '../../core/entry/read-mark';
 import { watchFiles } from '../../core/machine/files/file-watch';
 import { throttle } from '../common/throttle';
 import type { Project } from '../project/project';
-import type { ReadState } from './feed-model';
+import type { FeedReadState } from './feed-model';
 import type { LoadedReadState } from './read-state';
 
 const RELOAD_THROTTLE_MS = 300;
@@ -29,7 +29,7 @@ export class ReadTracker {
   constructor(
     private readonly project: Project,
     private readonly services: ReadServices,
-    private readonly show: (state: ReadState) => void,
+    private readonly show: (state: FeedReadState) => void,
   ) {}
 
   reload(): void {

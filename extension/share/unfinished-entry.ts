@@ -5,7 +5,7 @@ import { isPlaceholder, isUnfilled, toFieldKey } from '../../core/markdown/field
 import type { ContextEntry, ContextField, Span } from '../../core/markdown/model';
 import { FIELD_STEPS } from '../common/field-prompts';
 
-export interface Gap {
+export interface EntryGap {
   readonly message: string;
   /** The text to replace. */
   readonly span: Span;
@@ -29,7 +29,7 @@ export function isDraft(entry: EntryText): boolean {
 }
 
 /** Returns the first gap. A field that still shows its prompt isn't one, because Share removes it. */
-export function findGap({ type, title, titleSpan, span, fields, content }: ContextEntry): Gap | undefined {
+export function findGap({ type, title, titleSpan, span, fields, content }: ContextEntry): EntryGap | undefined {
   if (isPlaceholder(title)) return { message: `Give this ${type} a title.`, span: titleSpan };
   const placeholderKeys = listPlaceholderFields({ type, content });
   const placeholder = fields.find(

@@ -145,7 +145,7 @@ story('a hub registered with the CLI', () => {
     await until('they are gone', () => !titles.some(found) && found('Kept') !== undefined);
     await until('the project is live', () => isLive('restored'));
     await share('epsilon', 'New');
-    assert.equal((await until('it arrives', () => found('New'))).unread, true);
+    await until('it arrives unread', () => found('New')?.unread);
   });
 
   it('is detected as the local hub', async () => {

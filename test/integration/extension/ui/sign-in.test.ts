@@ -84,7 +84,7 @@ story('company sign-in', function () {
 
   it('signs in through Connect to a Hub', async () => {
     await editor.openFeed();
-    await editor.clickWelcome('Connect to a Hub');
+    await editor.clickWelcomeLink("join your team's hub");
     await editor.answer([['Connect to a Hub', getAddress(hub)]]);
     await editor.dialog('Sign in to the hub').waitFor();
     await editor.screenshot('40-confirm-sign-in');

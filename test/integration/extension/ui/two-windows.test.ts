@@ -9,7 +9,7 @@ import { isProcessAlive } from '../../../../core/machine/files/platform';
 import { ctx, until, userEnv } from '../../../support/processes';
 import { secretSamples } from '../../../support/secret-samples';
 import { story } from '../../../support/story';
-import { Driver, isIn } from '../support/driver';
+import { Driver } from '../support/driver';
 import { makeProject } from '../support/fixture';
 import { freePort, killHub, readHub } from '../support/hub';
 import { uiSetup } from '../support/ui-setup';
@@ -291,13 +291,7 @@ story('two windows', function () {
   });
 
   it("turns another project's entry into a rule after a preview", async () => {
-    const prompt = beta.page.locator('.quick-input-widget:visible', { hasText: 'Which files' });
-    // The update may still be refreshing the feed, and VS Code drops a menu's row while its tree is being refreshed.
-    const choose = async (): Promise<boolean> => {
-      await beta.contextMenu(beta.row('Prefer boring technology'), 'Turn into Rule');
-      return isIn(prompt, 'visible', 15_000);
-    };
-    await until('Turn into Rule asks for the files', choose, 60_000);
+    await beta.contextMenu(beta.row('Prefer boring technology'), 'Turn into Rule');
     await beta.answer([
       ['Which files', 'services/'],
       ['Which text', ''],
