@@ -40,6 +40,9 @@ export async function deleteEntry({ projects, sharing }: App, { source, id }: Lo
   const outcome = retirement && (await sharing.share(project, retirement));
   await project.refreshShares();
   if (retirement !== undefined && outcome === undefined)
-    void showInfo(`Deleted here, but readers still see the entry. To retire it, run "ctx delete ${id} --share".`, DISMISS_ACTION);
+    void showInfo(
+      `Deleted here, but readers still see the entry. To retire it, run "ctx delete ${id} --share".`,
+      DISMISS_ACTION,
+    );
   else showSuccess(outcome?.kind === 'shared' ? 'Entry deleted and retired' : 'Entry deleted');
 }

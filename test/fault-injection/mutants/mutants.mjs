@@ -596,6 +596,11 @@ export const mutants = [
     ],
   },
   {
+    name: 'feed: refreshes rows that did not change, which loses clicks on them',
+    tests: ['test/unit/extension/feed/tree-changes.test.ts'],
+    edits: [['TreeChanges.findChanged', 'appearance === child.appearance', 'false']],
+  },
+  {
     name: 'feed: grows without limit',
     tests: EXTENSION,
     edits: [['FeedSource.show', 'newestFirst.length <= MAX_FEED_ENTRIES', 'true']],

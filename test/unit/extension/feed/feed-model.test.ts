@@ -5,7 +5,12 @@ import fc from 'fast-check';
 import type { StoredEntry } from '../../../../core/entry/entry';
 import { toRuleEntryId } from '../../../../core/entry/rule-id';
 import { arrangeRows, SHOW_ALL } from '../../../../extension/feed/feed-groups';
-import { FeedModel, type FeedEntry, type FeedReadState, toReceivedEntries } from '../../../../extension/feed/feed-model';
+import {
+  FeedModel,
+  type FeedEntry,
+  type FeedReadState,
+  toReceivedEntries,
+} from '../../../../extension/feed/feed-model';
 import { MAX_FEED_ENTRIES } from '../../../../extension/project/connection-status';
 
 const READER = { project: 'shop', client: 'ida@laptop', followedProjects: [], changedRules: [] };
