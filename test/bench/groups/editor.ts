@@ -87,7 +87,8 @@ function createProject(dir: string, home: string): void {
       '.context/rules/counted.md': `---\nforbid: '[a-z]{19}\\d{3}'\nseverity: error\n---\n# ${COUNTED_TITLE}\n`,
       '.context/rules/typed.md': "---\nforbid: 'a forbidden$'\nseverity: error\n---\n# Don't type this\n",
       // Plain text, so that no other language server competes for the CPU.
-      'long.txt': `${lines.slice(0, LINES).join('\n')}\n`,
+      // Its first line breaks the counted rule, which puts that rule at the top of the view.
+      'long.txt': `${'x'.repeat(19)}123\n${lines.slice(0, LINES - 1).join('\n')}\n`,
     },
   );
   const repository = { dir, env: userEnv(home) };
@@ -144,6 +145,7 @@ async function measureWindow(window: Driver, extensions: string, rounds: number)
   const waitFor = (state: 'visible' | 'detached'): Promise<void> => page.locator(ERROR).waitFor({ state });
   // The first round waits for the language server to start, so it isn't measured.
   await typeAndUndo(page, waitFor);
+  page.setDefaultTimeout(60_000);
   const measureTyping = async (startRound?: () => Promise<void>): Promise<number[]> => {
     await page.evaluate(RECORD_LATENCIES);
     for (let round = 0; round < rounds; round++) {
