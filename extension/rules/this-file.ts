@@ -12,6 +12,8 @@ import type { RuleDetails } from './rule-info';
 import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
 
+/** Redrawing hundreds of rows would hold up the underline that changed the count. */
+const COUNT_DELAY_MS = 400;
 const SEVERITY_ORDER = ['error', 'warning', undefined];
 const getSeverityRank = ({ off, severity }: RuleDetails): number =>
   off === undefined ? SEVERITY_ORDER.indexOf(severity) : SEVERITY_ORDER.length;
@@ -40,6 +42,7 @@ export class ThisFile implements vscode.Disposable {
   private readonly subscriptions: vscode.Disposable;
   /** Whether a rule has applied to a file in this window, possibly in a nested project. */
   private hasShownRules = false;
+  private countTimer: NodeJS.Timeout | undefined;
   private violatedRuleIds: readonly string[] = [];
 
   constructor(
@@ -52,14 +55,13 @@ export class ThisFile implements vscode.Disposable {
       this.changeEmitter,
       this.statusItem,
       activeFile.onDidChange(() => this.draw()),
-      // Diagnostics change with every edit, but the counts rarely do.
       vscode.languages.onDidChangeDiagnostics(({ uris }) => {
-        const file = activeFile.current?.file;
-        if (
-          uris.some(({ fsPath }) => fsPath === file) &&
-          listViolatedRules(file).join() !== this.violatedRuleIds.join()
-        )
-          this.draw();
+        if (!uris.some(({ fsPath }) => fsPath === activeFile.current?.file)) return;
+        clearTimeout(this.countTimer);
+        this.countTimer = setTimeout(() => {
+          // Diagnostics change with every edit, but the counts rarely do.
+          if (listViolatedRules(activeFile.current?.file).join() !== this.violatedRuleIds.join()) this.draw();
+        }, COUNT_DELAY_MS);
       }),
     );
   }
@@ -70,6 +72,7 @@ export class ThisFile implements vscode.Disposable {
   }
 
   dispose(): void {
+    clearTimeout(this.countTimer);
     this.subscriptions.dispose();
   }
 
