@@ -23,7 +23,7 @@ const MAX_LINE_LENGTH = 200;
 const CONTEXT_BEFORE_LENGTH = 40;
 
 /** Lines and columns are one-based. */
-export interface RuleMatch {
+interface RuleMatch {
   /** Relative to the project. */
   readonly file: string;
   readonly line: number;
@@ -97,7 +97,7 @@ export async function findRuleMatches(
   };
   const pace = createPacer(options);
   const selection = await listSelection(realRoot, { all: true });
-  await pace();
+  if (!(await pace())) return undefined;
   const changes = toProjectChanges(realRoot, selection);
   const textFiles: MatchedFile[] = [];
   for (const file of changes.files.toSorted((a, b) => (a.path < b.path ? -1 : 1))) {
