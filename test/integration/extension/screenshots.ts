@@ -98,7 +98,7 @@ const FRAMES = {
   shareWindow: { width: 1040, part: '.monaco-workbench', height: 450 },
   window: { width: 1040, part: '.monaco-workbench', height: WINDOW_HEIGHT },
   sidebar: { width: 940, part: '.part.sidebar', height: 332 },
-  editor: { width: 850, part: '.part.editor', height: 320 },
+  editor: { width: 920, part: '.part.editor', height: 320 },
 } as const;
 
 interface Picture {
