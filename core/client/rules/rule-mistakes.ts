@@ -16,6 +16,8 @@ interface Mistake {
   readonly affects: (file: string, fixingRules: readonly Rule[]) => boolean;
 }
 
+/** The checks that can forbid editing a file. */
+const PROTECTING_KEYS = ['forbidChange', 'onlyChangedBy'];
 /** These change how a violation is reported, but not what is fixed. */
 const REPORTING_KEYS = ['severity', 'level', 'message'];
 
@@ -44,7 +46,7 @@ function readFaultyRuleText(root: string, { file, message }: RuleProblem): strin
 
 function judgeProblem(root: string, rules: readonly Rule[], problem: RuleProblem): Mistake['affects'] {
   const text = readFaultyRuleText(root, problem);
-  const mayProtect = text?.match(/[\w-]+/g)?.some((word) => resembles(word, ['forbidChange'])) === true;
+  const mayProtect = text?.match(/[\w-]+/g)?.some((word) => resembles(word, PROTECTING_KEYS)) === true;
   // An invalid rule doesn't run, so it neither protects a file nor replaces the followed rule of the same name.
   if (problem.severity === 'error')
     return (_file, fixingRules) =>

@@ -94,6 +94,8 @@ describe('ctx check --fix', () => {
     'a misspelled exception': [exception('rule: evn\n    paths: [a.go]'), /names no existing rule/],
     'an invalid rule': [rule('frozen', 'forbidChange: edti'), /error in .*frozen/],
     'a misspelled forbidChange': [rule('frozen', "globs: '*.go'\nforbidChnage: edit"), /warning in .*frozen/],
+    'an invalid onlyChangedBy': [rule('frozen', 'onlyChangedBy: { author: bot }'), /error in .*frozen/],
+    'a misspelled onlyChangedBy': [rule('frozen', "globs: '*.go'\nonlyChnagedBy: bot"), /warning in .*frozen/],
     'a misspelled exclude': [rule('env', 'exlude: a.go\nforbid: { pattern: os, fix: t }'), /warning in .*env/],
     'a misspelled forbidChange beside another check': [rule('frozen', 'forbid: x\nforbidChnage: edit'), /frozen/],
     'a mistaken negated glob': [rule('env', "globs: ['*', '!.go']\nforbid: { pattern: os, fix: t }"), /warning in/],
