@@ -17,6 +17,22 @@ const listConditions = ({ rules }: Pick<RuleSet, 'rules'>): LineCondition[] =>
     checks.flatMap((check) => (check.subject === 'change' ? (check.lineConditions ?? []) : [])),
   );
 
+const listFileConditions = (ruleSet: RuleSet, path: string): LineCondition[] =>
+  path.startsWith('../') ? [] : listConditions({ rules: getRulesForPath(ruleSet, path) });
+
+/** To a rule, a file that moves into its files is new, and one that moves out of them is deleted. */
+function splitMove(ruleSet: RuleSet, file: ChangedFile): ChangedFile[] {
+  const [previousVersion] = file.previousVersions;
+  if (file.status !== 'renamed' || previousVersion === undefined) return [file];
+  const { path } = previousVersion;
+  const [before, after] = [listFileConditions(ruleSet, path), listFileConditions(ruleSet, file.path)];
+  if (before.length === after.length && before.every((condition) => after.includes(condition))) return [file];
+  return [
+    { path, status: 'deleted', hasContent: false, previousVersions: [previousVersion] },
+    { ...file, status: 'added', previousVersions: [] },
+  ];
+}
+
 /** A deleted file's last version is read in place of its content. */
 function toReadableFile(file: ChangedFile): ChangedFile[] {
   if (file.hasContent) return [file];
@@ -33,8 +49,9 @@ export async function readTriggeringLines(
   const problems: RuleProblem[] = [];
   if (balances.size === 0 || changes.isWholeFiles) return { triggeringLines: new Map(), problems };
   const files = changes.files
+    .flatMap((file) => splitMove(ruleSet, file))
     .flatMap(toReadableFile)
-    .map((file) => ({ ...file, conditions: listConditions({ rules: getRulesForPath(ruleSet, file.path) }) }))
+    .map((file) => ({ ...file, conditions: listFileConditions(ruleSet, file.path) }))
     .filter(({ conditions }) => conditions.length > 0);
   for await (const [{ path, status, conditions }, content] of readChangedTexts(changes, files)) {
     const reportUnchecked = (reason: string, severity: RuleProblem['severity'] = 'warning'): void =>

@@ -73,6 +73,16 @@ describe('ctx check with conditions on changes', () => {
     );
   });
 
+  it("counts the lines of a file that moves out of the rule's files, or into them", async () => {
+    const project = createBranch("alsoChange: { files: NEWS, addedLine: 'option\\(', removedLine: 'option\\(' }");
+    git(project, 'mv', 'src/a.ts', 'a.ts');
+    assert.deepEqual(await checkBranch(project), [1, 'violations src/a.ts']);
+    commit(project, 'Retire a');
+    git(project, 'mv', 'a.ts', 'src/c.ts');
+    assert.deepEqual(await check(project, '--base', 'HEAD'), [1, 'violations src/c.ts']);
+    assert.deepEqual(await checkBranch(project), [0]);
+  });
+
   it('sees the lines of a deleted file, and reports a file that it cannot read', async () => {
     const project = createBranch("alsoChange: { files: NEWS, removedLine: 'option\\(' }");
     git(project, 'rm', '-q', 'src/a.ts');
