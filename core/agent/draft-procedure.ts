@@ -44,21 +44,24 @@ const DRAFT_STEPS = `## Steps
    or compiler already enforces: look at their configuration.
 2. **Write** one file for each statement, .context/rules/<name>.md, as shown below. Use the author's own reason and the
    narrowest globs. A guideline in a nested file applies only to that folder. Never make a rule stricter than its
-   guideline: keep the stated exceptions, and don't turn "consider" or "where it helps" into a ban.
+   guideline: keep the stated exceptions, and don't turn "consider" or "where it helps" into a ban. "Prefer X to Y"
+   can ban Y if the code nearly always follows it.
 3. **Try** the rules. "ctx rules --try" prints one line for each rule. For each one that has matches, run "ctx rules
    --try <name>" and read them (it prints a sample), opening the file if the line alone doesn't settle it. Existing
    code is mostly right, so suspect a wrong pattern or a missed exception before you conclude that the code is old.
    Refine the rule until at least nine in ten matches are ones that the guideline's author would ask to change. If you
    can't get there, narrow the rule to the part that is certain, and drop it only if no such part exists. A rule with
-   no matches is fine if its failing example is caught.
+   no matches is fine if it catches its "fail" example. Each run also replays the last 100 commits, so add --commits 1
+   while you refine a pattern, and name several rules in one run instead of starting runs in parallel.
 4. **Replay** the rules about changes and commits: "ctx rules --try <name> --commits 300". Those commits passed review,
    so most of the flagged ones are probably innocent. Open them with "git show", and ask whether a reviewer should have
    sent each one back. Add the condition, excluded glob or exempt author that sets the innocent ones apart, and replay
-   until at least four in five deserve it.
-5. **Finish** with "ctx rules update --offline", which lists the rules for agents, and "ctx check". Leave every
-   severity at warning, and don't fix existing violations: only new ones count. Tell the user which guidelines now have
-   a check, which don't and why, and offer to remove the prose that the rules now repeat. Don't share or commit
-   anything unless asked.`;
+   until at least four in five deserve it. Leave out commits that are older than the guideline.
+5. **Finish** with "ctx rules update --offline", which writes an index of the rules into AGENTS.md, and "ctx check".
+   Leave every severity at warning, and don't fix existing violations: only new ones count. Tell the user which
+   guidelines now have a check, which don't and why, and offer to remove the prose that the rules now repeat. Mention
+   that "ctx-ignore <rule>: <reason>" makes an exception, in a comment or, for a check of a change, in the commit
+   message. Don't share or commit anything unless asked.`;
 
 const RULE_FORMAT = String.raw`## A rule file
 
@@ -80,8 +83,12 @@ Console output never reaches the log service.
 ~~~
 
 Every check below goes under "checks". A bare name such as "*.sql" or "db/" matches at any depth, "/db/" only at the
-top, and "!" excludes. Patterns use RE2 syntax, which has no lookaround or backreferences. Start one with (?i) to ignore
-case. Put every pattern, glob and author in single quotes. For several checks of one kind, write a list.
+top, and "!" excludes. A name with a wildcard matches only files, unless it ends with a slash: for the files in such
+folders, write "*legacy*/". Patterns use RE2 syntax, which has no lookaround or backreferences. Start one with (?i) to
+ignore case. Put every pattern, glob and author in single quotes. For several checks of one kind, write a list.
+
+Give multilineForbid, alsoChange and onlyChangedBy a rule of their own. Teammates who still run ctx 0.3.0 skip those
+checks, and would get an error for the examples if the rule also had an older kind of check.
 
 ## Checks of a file's text
 
@@ -113,7 +120,7 @@ maxLines: 500                       # a file must not cross this limit, or grow 
 
 - Most false matches are in tests, generated files, comments and strings, so start with all four in "skip". Leave out
   the ones that the guideline is about. A match is skipped if it starts inside a comment or a string. Quoted import
-  paths count as strings, and so do Markdown's code fences and code spans.
+  paths count as strings, and so do Python's docstrings and Markdown's code fences and code spans.
 - To ban everything except a few forms, match broadly and list those in "unless".
 - Use multilineForbid if a formatter may wrap the call, or if the next lines decide: "X must be followed by Y" is the
   pattern X, unless Y. It can't have a fix.
@@ -149,6 +156,8 @@ requireCommit: '\A(feat|fix|docs): '  # each message must match, except a bot's;
 message: 'Start the subject with feat, fix or docs'  # shown instead of the pattern
 ~~~
 
+- A later commit can still meet requireChange and alsoChange, so plain "ctx check" gives only a notice for them. They
+  count with "ctx check --base <default branch>", and in a pull request's job.
 - Plain requireChange fits only if every change needs it, even a typo fix or a refactoring. Otherwise, find what the
   guideline is really about (a new file, a new option, route or export, a version number), and use alsoChange with that
   condition. List in "files" every place that can meet it, and exclude tests and docs from the globs.
@@ -162,7 +171,7 @@ message: 'Start the subject with feat, fix or docs'  # shown instead of the patt
 
 ## Examples
 
-Give every rule a passing and a failing example, from the guideline or from real code. Don't mix checks of text, of
+Give every rule a "pass" and a "fail" example, from the guideline or from real code. Don't mix checks of text, of
 changes and of commits in one rule, because the examples differ:
 
 ~~~yaml
