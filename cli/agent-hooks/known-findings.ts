@@ -6,6 +6,7 @@ import type { ProjectCheck } from '../../core/client/rules/check-project';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { PathChange } from '../../core/rules/change-check';
+import { listMatchedLines } from '../../core/rules/check';
 import type { FileViolation } from '../../core/rules/evaluate-change';
 import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/limits';
 import type { KnownFinding } from './hook-state';
@@ -31,11 +32,16 @@ function identifyChange(root: string, { path: file, type }: PathChange): string 
 
 const toFileFindings = (root: string, violations: readonly FileViolation[]): FileFinding[] =>
   violations.flatMap((violation) => {
-    const { file, rule, kind, pattern, detail, lineText, amount, changes } = violation;
+    const { file, rule, kind, pattern, detail, amount, changes } = violation;
     const toKey = (text: string): string => sha256Hex([rule.id, kind, text].join('\n')).slice(0, 12);
     if (changes !== undefined)
       return changes.map((change) => ({ violation, file: change.path, key: toKey(identifyChange(root, change)) }));
-    return { violation, file, amount, key: toKey(detail === undefined ? lineText.trim() : pattern) };
+    return {
+      violation,
+      file,
+      amount,
+      key: toKey(detail === undefined ? listMatchedLines(violation).join('\n') : pattern),
+    };
   });
 
 export const listFindings = (root: string, { violations, ignores }: ProjectCheck): Finding[] => [

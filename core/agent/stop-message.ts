@@ -22,14 +22,17 @@ const MAX_REASON_LENGTH = 300;
 const MAX_EXCERPT_LENGTH = 120;
 
 function formatViolation(violation: Violation): string {
+  // A check that has a message doesn't quote its pattern, so only the message says what is required.
+  const { message } = violation.check;
+  const prefix = message === undefined ? '' : `${toSingleLine(message, MAX_REASON_LENGTH)}: `;
   if ('commit' in violation)
-    return `  commit ${describeCommit(violation.commit)}: ${toSingleLine(violation.detail, MAX_REASON_LENGTH)}`;
-  const { file, line, column, detail, lineText } = violation;
+    return `  commit ${describeCommit(violation.commit)}: ${prefix}${toSingleLine(violation.detail, MAX_REASON_LENGTH)}`;
+  const { file, line, column, detail, lineText, followingLines = [] } = violation;
   const path = toSingleLine(file, 200);
-  if (detail !== undefined) return `  ${path}: ${toSingleLine(detail, MAX_REASON_LENGTH)}`;
+  if (detail !== undefined) return `  ${path}: ${prefix}${toSingleLine(detail, MAX_REASON_LENGTH)}`;
   const excerptStart = lineText.length > MAX_EXCERPT_LENGTH ? Math.max(0, column - MAX_EXCERPT_LENGTH / 3) : 0;
   const excerpt = lineText.slice(excerptStart, excerptStart + 2 * MAX_EXCERPT_LENGTH).toWellFormed();
-  return `  ${path}:${line}: ${toSingleLine(excerpt.trim(), MAX_EXCERPT_LENGTH)}`;
+  return `  ${path}:${line}: ${prefix}${toSingleLine([excerpt, ...followingLines].join(' '), MAX_EXCERPT_LENGTH)}`;
 }
 
 /** Lists violations by rule, errors first. */

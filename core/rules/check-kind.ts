@@ -19,6 +19,8 @@ export interface LineMatch {
   readonly line: number;
   readonly start: number;
   readonly end: number;
+  /** The rest of a match that spans lines, as whole lines. */
+  readonly followingLines?: readonly string[] | undefined;
   /** Set if the match doesn't count. */
   readonly skipped?: SkipReason | undefined;
   /** The edits that fix the line. */

@@ -34,6 +34,8 @@ interface FindingBase {
   readonly column: number;
   readonly endColumn: number;
   readonly lineText: string;
+  /** See {@link LineMatch.followingLines}. */
+  readonly followingLines?: readonly string[] | undefined;
   readonly isNew: boolean;
   /** What is wrong, if the finding concerns the whole file. Such a finding is reported at the start of the file. */
   readonly detail?: string | undefined;
@@ -103,9 +105,14 @@ function toFinding(
   file: ScannedFile,
 ): Finding & RuleViolation {
   if ('detail' in match) return { ...createFileViolation(rule, check, match.detail), amount: match.amount };
-  const { line, start, end, edits } = match;
+  const { line, start, end, followingLines, edits } = match;
   const position = { line, column: start + 1, endColumn: end + 1, lineText: file.getLines()[line - 1] ?? '' };
-  return { ...createFileViolation(rule, check, undefined), ...position, edits };
+  return {
+    ...createFileViolation(rule, check, undefined),
+    ...position,
+    ...(followingLines && { followingLines }),
+    edits,
+  };
 }
 
 /** Runs a rule's checks. Each line is reported at most once, for the first check that it violates. */
@@ -193,6 +200,10 @@ function scanText(
   };
 }
 
+/** Returns the lines that a match covers, without their indentation. */
+export const listMatchedLines = ({ lineText, followingLines = [] }: RuleViolation): string[] =>
+  [lineText, ...followingLines].map((line) => line.trim());
+
 /**
  * Returns a function that identifies a finding across versions of a file. Indentation is ignored, so that moving
  * existing code into a new block doesn't make its violations count as new.
@@ -204,9 +215,9 @@ function createFindingKeys(): (finding: Finding) => string {
   const getId = (text: string): number => idsByText.get(text) ?? idsByText.set(text, idsByText.size).size - 1;
   return (finding) => {
     if (isIgnore(finding)) return `${finding.state} ${finding.reference} ${getId(finding.reason)}`;
-    const text = finding.detail === undefined ? finding.lineText.trim() : finding.pattern;
+    const texts = finding.detail === undefined ? listMatchedLines(finding) : [finding.pattern];
     // Removing an ignore comment changes the key, so the previously suppressed violation counts as new.
-    return `${finding.kind} ${finding.rule.id} ${finding.isIgnored === true} ${getId(text)}`;
+    return `${finding.kind} ${finding.rule.id} ${finding.isIgnored === true} ${texts.map(getId).join()}`;
   };
 }
 

@@ -48,12 +48,18 @@ function getWindow({ getLines, regions }: ScannedFile, line: number, lineCount: 
 }
 
 /** A match is reported at its first visible character, and is underlined up to the end of that line. */
-function toLineMatch(text: string, firstLine: number, { start, end }: Omit<LineMatch, 'line'>): LineMatch {
+function toLineMatch(text: string, firstLine: number, { start, end }: Pick<LineMatch, 'start' | 'end'>): LineMatch {
   const visibleStart = start + Math.max(0, text.slice(start, end).search(/\S/));
   const linesBefore = text.slice(0, visibleStart).split('\n');
   const column = linesBefore.at(-1)?.length ?? 0;
   const [matchedText = ''] = text.slice(visibleStart, end).split('\n', 1);
-  return { line: firstLine + linesBefore.length - 1, start: column, end: column + matchedText.length };
+  const matchedLineCount = text.slice(visibleStart, end).trimEnd().split('\n').length;
+  return {
+    line: firstLine + linesBefore.length - 1,
+    start: column,
+    end: column + matchedText.length,
+    followingLines: text.slice(visibleStart).split('\n').slice(1, matchedLineCount),
+  };
 }
 
 /** Searches one window for each line, so no search can scan the rest of the file and the time stays linear. */

@@ -103,7 +103,8 @@ function createExampleTest(rule: Rule): (example: string, expectsViolation: bool
     });
 }
 
-function findFailedExamples(rule: Rule): RuleProblem[] {
+/** Reports each example for which the rule's checks give the wrong result. */
+export function findWrongExamples(rule: Rule): RuleProblem[] {
   const { pass, fail, line } = rule.examples;
   if (pass.length + fail.length === 0) return [];
   const matchesExpectation = createExampleTest(rule);
@@ -117,14 +118,18 @@ function findFailedExamples(rule: Rule): RuleProblem[] {
   ].map((message) => ({ file: rule.file, line, severity: 'error', message }));
 }
 
-/** Reports each example for which the rule's checks give the wrong result. */
-export function checkRuleExamples(rule: Rule): RuleProblem[] {
-  const problems = findFailedExamples(rule);
+/** Warns about a rule whose examples need a check that ctx 0.3.0 skips, beside one that it runs. */
+export function findExampleWarnings(rule: Rule): RuleProblem[] {
   const extendedCheck = rule.checks.find(({ kind }) => isExtendedKind(kind));
   const checks = rule.checks.filter(({ kind }) => !isExtendedKind(kind));
-  if (problems.length > 0 || extendedCheck === undefined || checks.length === 0) return problems;
-  const message = `ctx 0.3.0 skips ${extendedCheck.kind}, so it would fail on these examples. Move that check to a rule of its own.`;
-  return findFailedExamples({ ...rule, checks })
+  if (extendedCheck === undefined || checks.length === 0 || findWrongExamples(rule).length > 0) return [];
+  const message = `ctx 0.3.0 skips ${extendedCheck.kind}, so teammates who still run it would get an error for these examples. Move that check to a rule of its own.`;
+  return findWrongExamples({ ...rule, checks })
     .slice(0, 1)
     .map((problem) => ({ ...problem, severity: 'warning', message }));
 }
+
+export const checkRuleExamples = (rule: Rule): RuleProblem[] => [
+  ...findWrongExamples(rule),
+  ...findExampleWarnings(rule),
+];

@@ -164,6 +164,16 @@ function formatExcerpt({ lineText, column, endColumn }: RuleViolation): [text: s
   ];
 }
 
+/** Returns the rest of a match that spans lines, indented relative to its first line. */
+export function formatFollowingLines({ lineText, followingLines = [] }: RuleViolation): string[] {
+  const measureIndent = (text: string): number => text.length - text.trimStart().length;
+  return followingLines.map((line) => {
+    const text = line.slice(Math.min(measureIndent(lineText), measureIndent(line)));
+    const excerpt = text.slice(0, MAX_EXCERPT_LENGTH).toWellFormed().replaceAll('\t', '  ');
+    return text.length > MAX_EXCERPT_LENGTH ? `${excerpt}…` : excerpt;
+  });
+}
+
 const quoteArgument = (text: string): string =>
   /^[\p{L}\p{N}./@_-]+$/u.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
@@ -228,6 +238,7 @@ function formatDiagnostic(
   else if ('lineText' in violation) {
     const [text, carets] = formatExcerpt(violation);
     lines.push(`    ${text}`, `    ${colorize(level, carets)}`);
+    lines.push(...formatFollowingLines(violation).map((line) => `    ${sanitize(line)}`));
   }
   return `${lines.join('\n')}\n`;
 }
@@ -302,6 +313,7 @@ const toCommitViolationJson = ({ commit, rule, check, detail }: CheckReport['com
   subject: getCommitSubject(commit),
   rule: rule.id,
   title: rule.title,
+  message: check.message ?? rule.title,
   severity: rule.severity,
   check: check.kind,
   pattern: check.pattern,

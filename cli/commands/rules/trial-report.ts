@@ -8,6 +8,7 @@ import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { describeCommit, getCommitSubject } from '../../../core/rules/commit-check';
 import type { FileViolation } from '../../../core/rules/evaluate-change';
 import { hasChecks, hasPatterns, type Rule } from '../../../core/rules/model';
+import { formatFollowingLines } from './check-report';
 
 type PathRebaser = (file: string) => string;
 
@@ -57,6 +58,8 @@ function formatMatch(match: FileViolation, rebasePath: PathRebaser): string {
     : `${rebasePath(file)}    ${message}${toSingleLine(detail, MAX_DETAIL_LENGTH)}`;
 }
 
+const formatMatchTail = (match: FileViolation): string[] => formatFollowingLines(match).map((line) => `      ${line}`);
+
 function describeSkippedMatches({ skipped: skipCounts = {} }: RuleTrial): string {
   const parts = Object.entries(skipCounts).map(([reason, count]) => {
     const location = reason === 'unless' ? 'by "unless"' : `in ${reason === 'generated' ? 'generated files' : reason}`;
@@ -104,6 +107,7 @@ function formatFlaggedCommit(
   return [
     `  ${describeCommit(commit)}`,
     `    ${details[0] ?? ''}${omittedCount > 0 ? ` (and ${omittedCount} more)` : ''}`,
+    ...violations.slice(0, 1).flatMap(formatMatchTail),
   ];
 }
 
@@ -134,7 +138,7 @@ function formatDetails(trial: RuleTrial, commitCount: number, rebasePath: PathRe
     ...failedExamples.map(({ message }) => `  ${message}`),
     `Today: ${describeCurrentMatches(trial)}${describeSkippedMatches(trial)}`,
     ...describeUnknownTypes(trial),
-    ...sample.map((match) => `  ${formatMatch(match, rebasePath)}`),
+    ...sample.flatMap((match) => [`  ${formatMatch(match, rebasePath)}`, ...formatMatchTail(match)]),
     ...(omittedMatchCount > 0
       ? [
           `  … and ${omittedMatchCount.toLocaleString('en-US')} more. To see them all: ctx check --all --rule ${rule.id}`,
@@ -154,7 +158,7 @@ function formatOverview({ trials, replayedCommitCount }: TrialResult): string[] 
       describeCurrentMatches(trial),
       describeHistory(trial, replayedCommitCount),
       ...(failedCount > 0
-        ? [pluralize(failedCount, 'failing example')]
+        ? [`${formatCount(failedCount, 'example gives', 'examples give')} the wrong result`]
         : countExamples(trial) > 0
           ? ['examples pass']
           : []),
@@ -175,7 +179,8 @@ export function formatTrials(result: TrialResult, style: 'details' | 'overview',
 
 function toMatchJson(match: FileViolation): object {
   const { file, line, column, kind, message, detail } = match;
-  return { file, line, column, check: kind, message, source: getExcerpt(match, MAX_JSON_EXCERPT_LENGTH), detail };
+  const source = [getExcerpt(match, MAX_JSON_EXCERPT_LENGTH), ...formatFollowingLines(match)].join('\n');
+  return { file, line, column, check: kind, message, source, detail };
 }
 
 export const toTrialsJson = ({ trials, replayedCommitCount, historyGaps, problems }: TrialResult): object => ({

@@ -17,10 +17,7 @@ function checkRuleText(file: string, text: string): string[] {
   const { rules, problems } = parseRuleFolders([
     { file, pathInFolder: path.basename(file), read: () => Buffer.from(text) },
   ]);
-  const allProblems = [
-    ...problems,
-    ...rules.flatMap(checkRuleExamples).map((problem) => ({ ...problem, severity: 'error' })),
-  ];
+  const allProblems = [...problems, ...rules.flatMap(checkRuleExamples)];
   const listMessages = (severity: string): string[] =>
     allProblems
       .filter((problem) => problem.severity === severity)

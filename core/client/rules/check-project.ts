@@ -75,12 +75,16 @@ export interface ProjectCheck extends ChangeFindings {
  */
 function selectNewFindings<T extends RuleViolation | RuleIgnore>(findings: readonly T[], file: string) {
   const copiedLines: string[] = [];
+  const copyLine = (text: string, line: number): string => text && (copiedLines[line] ??= Buffer.from(text).toString());
   return findings
     .filter(({ isNew }) => isNew)
     .map((finding) => ({
       ...finding,
       file,
-      lineText: finding.lineText && (copiedLines[finding.line] ??= Buffer.from(finding.lineText).toString()),
+      lineText: copyLine(finding.lineText, finding.line),
+      ...(finding.followingLines && {
+        followingLines: finding.followingLines.map((text, index) => copyLine(text, finding.line + 1 + index)),
+      }),
     }));
 }
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
-import { checkRuleExamples } from '../../rules/rule-examples';
+import { findExampleWarnings, findWrongExamples } from '../../rules/rule-examples';
 import { formatRuleFile, type RuleDefinition } from '../../rules/format-rule';
 import { type Rule, RULES_DIR } from '../../rules/model';
 import { parseRuleFolders } from '../../rules/rule-folder';
@@ -23,10 +23,10 @@ export function buildRuleFile(
     problems,
   } = parseRuleFolders([ruleFile]);
   const [problem] =
-    rule === undefined ? problems.filter(({ severity }) => severity === 'error') : checkRuleExamples(rule);
+    rule === undefined ? problems.filter(({ severity }) => severity === 'error') : findWrongExamples(rule);
   if (problem !== undefined) throw new HubError('bad_data', problem.message);
   if (rule?.name !== name) throw new HubError('usage', `"${name}" is reserved. Choose another rule name.`);
-  return { rule, text, warnings: problems.map(({ message }) => message) };
+  return { rule, text, warnings: [...problems, ...findExampleWarnings(rule)].map(({ message }) => message) };
 }
 
 /** Writes the rule file. @returns false if the file already has this text */

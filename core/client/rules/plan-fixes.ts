@@ -8,7 +8,7 @@ import { checkText, type RuleViolation } from '../../rules/check';
 import { encodeFix } from '../../rules/encode-fix';
 import { hasBinaryExtension, isLfsPointer } from '../../rules/lfs';
 import type { Rule } from '../../rules/model';
-import { checkRuleExamples } from '../../rules/rule-examples';
+import { findWrongExamples } from '../../rules/rule-examples';
 import { getRulesForPath } from '../../rules/rule-set';
 import { decodeSourceText, isUnicodeEncoding, mayBeBinary } from '../../rules/source-text';
 import { findDeclaredEncoding } from './declared-encoding';
@@ -51,7 +51,7 @@ const isAscii = (text: string): boolean => !/[^\0-\x7F]/.test(text);
 const exampleResults = new WeakMap<Rule, boolean>();
 
 function passesExamples(rule: Rule): boolean {
-  const isPassing = exampleResults.get(rule) ?? checkRuleExamples(rule).length === 0;
+  const isPassing = exampleResults.get(rule) ?? findWrongExamples(rule).length === 0;
   exampleResults.set(rule, isPassing);
   return isPassing;
 }

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../base/group-by';
 import type { SkipCounts } from '../../rules/skip';
-import { checkRuleExamples } from '../../rules/rule-examples';
+import { findExampleWarnings, findWrongExamples } from '../../rules/rule-examples';
 import type { FileViolation } from '../../rules/evaluate-change';
 import { getFileChecks, hasChecks, hasPatterns, type Rule, type RuleProblem } from '../../rules/model';
 import { getLanguageName } from '../../syntax/lexer';
@@ -76,7 +76,7 @@ export async function tryRules(
     const files = filesByRule.get(rule) ?? [];
     return {
       rule,
-      failedExamples: checkRuleExamples(rule),
+      failedExamples: findWrongExamples(rule),
       fileCount: files.length,
       matches: hasPatterns(rule) ? (matchesByRule.get(rule.id) ?? []) : undefined,
       skipped: rules.set.rules.length === 1 ? currentCheck.skipped : undefined,
@@ -88,6 +88,6 @@ export async function tryRules(
     trials,
     replayedCommitCount: history.commits.length,
     historyGaps: history.gaps,
-    problems: currentCheck.problems,
+    problems: [...rules.set.rules.flatMap(findExampleWarnings), ...currentCheck.problems],
   };
 }

@@ -136,6 +136,26 @@ describe('trying rules', () => {
     }
   });
 
+  it('shows every line of a match', async () => {
+    const imports = createRuleProject({
+      '.context/rules/a.md': rule(String.raw`multilineForbid: 'import \{[^}]*old\s*'`),
+      'a.ts': '  import {\n    fine,\n    old\n  }\n',
+    });
+    assert.match(await run(imports, 'rules', '--try', 'a'), /a\.ts:1 {4}import \{\n +fine,\n +old\nHistory/);
+    assert.match(await run(imports, 'check'), /\n {4}import \{\n {4}\^{8}\n {6}fine,\n {6}old\n1 warning/);
+  });
+
+  it("doesn't count the warning about ctx 0.3.0 as a wrong example", async () => {
+    const mixed = createRuleProject({
+      '.context/rules/a.md': rule('forbid: { pattern: x, fix: y }\nmultilineForbid: zz\nexamples: { fail: [zz] }'),
+      'a.ts': 'x\n',
+    });
+    const { stdout, stderr } = await mixed.ctx(['rules', '--try']);
+    assert.match(stdout, /examples pass/);
+    assert.match(stderr, /warning .*0\.3\.0/);
+    assert.match(await run(mixed, 'check', '--fix'), /^Fixed 1 violation/);
+  });
+
   it('tells a correct ban on a path from a mistyped glob', async () => {
     const bans = createRuleProject({
       '.context/rules/right.md': rule('globs: .env\nforbidChange: add\nexamples: { fail: [add api/.env] }'),
@@ -145,7 +165,7 @@ describe('trying rules', () => {
     const { stdout } = await bans.ctx(['rules', '--try']);
     assert.match(
       stdout,
-      /^right +no file has such a path;.*examples pass\ntypo .*1 failing example\nuntested .*add a path/,
+      /^right +no file has such a path;.*examples pass\ntypo .*1 example gives the wrong result\nuntested .*add a path/,
     );
   });
 

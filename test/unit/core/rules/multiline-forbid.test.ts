@@ -71,10 +71,20 @@ describe('multilineForbid', () => {
     assert.deepEqual(find(THROWABLE, `a\n${swallowed}`, [swallowed]), []);
   });
 
-  it('searches no more than a few lines for each line, even if every search could run to the end', () => {
-    const ruleSet = createSet(String.raw`'(?s)abc(?:.*xyz)?'`);
-    const { violations } = checkText(ruleSet, { path: 'A.java', text: 'abc\n'.repeat(5000) });
-    assert.equal(violations.length, 5000);
+  it('tells two matches apart by all of their lines, but not by their indentation', () => {
+    const value = String.raw`'import \{[^}]*\bold\w+'`;
+    const [before, after] = ['import {\n  oldA,\n}\n', 'import {\n  newA,\n}\nimport {\n  oldB,\n}\n'];
+    assert.deepEqual(find(value, after, [before]), ['4:1-9']);
+    assert.deepEqual(find(value, '  import {\n    oldA,\n    newA,\n  }\n', [before]), []);
+  });
+
+  it('ends a match with its window, even if the pattern could run to the end of the file', () => {
+    const text = `${'abc\n'.repeat(20)}xyz`;
+    const { violations } = checkText(createSet(`'(?s)abc(?:.*xyz)?'`), { path: 'A.java', text });
+    assert.deepEqual(
+      violations.map(({ followingLines = [] }) => followingLines.length),
+      [...Array.from({ length: 16 }, () => 0), 4, 3, 2, 1],
+    );
   });
 
   for (const [value, message] of [
