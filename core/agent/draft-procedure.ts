@@ -106,7 +106,7 @@ multilineForbid: 'catch \(\w+\) \{\s*\}'  # like forbid, but sees 5 lines at a t
 
 multilineForbid:
   pattern: 'catch \(Throwable\b'
-  unless: '\brethrow'               # may also match in the lines below
+  unless: '\brethrow'               # may also match in the lines below, up to the next match
   lines: 2                          # the matching line and the next one; up to 20
 
 require: 'SPDX-License-Identifier'  # each file must contain this; it can span lines
@@ -123,7 +123,7 @@ maxLines: 500                       # a file must not cross this limit, or grow 
   paths count as strings, and so do Python's docstrings and Markdown's code fences and code spans.
 - To ban everything except a few forms, match broadly and list those in "unless".
 - Use multilineForbid if a formatter may wrap the call, or if the next lines decide: "X must be followed by Y" is the
-  pattern X, unless Y. It can't have a fix.
+  pattern X, unless Y. Keep "lines" small, so that unrelated code below can't meet "unless". It can't have a fix.
 
 ## Checks of a change
 

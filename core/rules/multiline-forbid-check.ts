@@ -62,6 +62,25 @@ function toLineMatch(text: string, firstLine: number, { start, end }: Pick<LineM
   };
 }
 
+/** `unless` looks no further than the next match, because the lines from there on may be what allows that one. */
+function applyUnless(
+  file: ScannedFile,
+  matches: readonly LineMatch[],
+  unlessPatterns: readonly Pattern[],
+  lineCount: number,
+): LineMatch[] {
+  const isAllowedAbove = createUnlessTest(file, unlessPatterns);
+  const isAllowed = ({ line, followingLines = [] }: LineMatch, index: number): boolean => {
+    const nextMatch = matches.slice(index + 1, index + lineCount).find(({ skipped }) => skipped === undefined);
+    const ownLineCount = Math.max(followingLines.length + 1, (nextMatch?.line ?? Infinity) - line);
+    const { text } = getWindow(file, line, Math.min(lineCount, ownLineCount));
+    return isAllowedAbove(line) || unlessPatterns.some(({ test }) => test(text));
+  };
+  return matches.map((match, index) =>
+    match.skipped === undefined && isAllowed(match, index) ? { ...match, skipped: 'unless' } : match,
+  );
+}
+
 /** Searches one window for each line, so no search can scan the rest of the file and the time stays linear. */
 function findMatches(file: ScannedFile, settings: PatternSettings, lineCount: number): LineMatch[] {
   const { pattern, unless: unlessPatterns, skip } = settings;
@@ -85,12 +104,8 @@ function findMatches(file: ScannedFile, settings: PatternSettings, lineCount: nu
     if (match.skipped === undefined || !matchesByLine.has(match.line)) matchesByLine.set(match.line, match);
     assertMatchCount(matchesByLine.size);
   }
-  const isAllowedAbove = createUnlessTest(file, unlessPatterns);
-  const isAllowed = (line: number): boolean =>
-    isAllowedAbove(line) || unlessPatterns.some(({ test }) => test(getWindow(file, line, lineCount).text));
-  return [...matchesByLine.values()]
-    .sort((a, b) => a.line - b.line)
-    .map((match) => (match.skipped === undefined && isAllowed(match.line) ? { ...match, skipped: 'unless' } : match));
+  const matches = [...matchesByLine.values()].sort((a, b) => a.line - b.line);
+  return applyUnless(file, matches, unlessPatterns, lineCount);
 }
 
 function createCheck(settings: PatternSettings): FileCheck {

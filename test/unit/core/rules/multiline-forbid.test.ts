@@ -43,6 +43,16 @@ describe('multilineForbid', () => {
     'unless in the next line': [THROWABLE, 'catch (Throwable t) {\n  rethrow(t);\n'],
     'unless in the comment above': [THROWABLE, '// No rethrow here\ncatch (Throwable t) {\n'],
     'unless that is too far down': [THROWABLE, 'catch (Throwable t) {\n  log(t);\n  rethrow(t);\n', '1:1-17'],
+    'unless that belongs to the next match': [
+      String.raw`{ pattern: 'catch \(Throwable', unless: rethrow }`,
+      'catch (Throwable t) {}\ncatch (Throwable t) {\n  rethrow(t);\n',
+      '1:1-17',
+    ],
+    'unless below a skipped match': [
+      String.raw`{ pattern: 'catch \(Throwable', unless: rethrow, skip: comments }`,
+      'catch (Throwable t) {\n  // or catch (Throwable e)\n  rethrow(t);\n',
+    ],
+    'unless within a match that overlaps the next': [String.raw`{ pattern: 'a\n.*', unless: fine }`, 'a\nfine a\nb\n'],
     'unless in the code above': [THROWABLE, 'rethrow(s);\ncatch (Throwable t) {\n', '2:1-17'],
     'an unless that spans lines': [
       String.raw`{ pattern: 'lock\(', unless: ';\s*try' }`,
