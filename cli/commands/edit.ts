@@ -91,11 +91,11 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   const lines = [
     isChanged
       ? `Saved ${kind} in ${location}: ${title}`
-      : 'Nothing was changed, because the file was empty or unchanged.',
+      : `Nothing was ${flags.share === true ? 'changed or shared' : 'changed'}, because the file was empty or unchanged.`,
     ...(updatedFiles.length === 0 ? [] : [`Updated ${sanitizeLine(updatedFiles.join(', '))}`]),
   ];
   if (flags.json !== true) io.stdout(`${lines.join('\n')}\n`);
-  const shouldShare = flags.share ?? (isChanged && (await askToShare(saved, io, prompter)));
+  const shouldShare = isChanged && (flags.share ?? (await askToShare(saved, io, prompter)));
   const outcome = shouldShare
     ? await shareEdit(ownItem, item, io).catch(onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })))
     : undefined;

@@ -4,10 +4,12 @@ import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findLocalItem } from '../../core/client/publish/local-item';
 import { parseIdentifier } from '../../core/client/query/find-entry';
+import type { ProjectEntry } from '../../core/client/query/load-entries';
+import { MIN_PREFIX_LENGTH } from '../../core/client/query/short-ids';
 import { readConnection } from '../../core/client/state/connection-file';
 import { ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
-import { getRuleKey, RULE_ID_PREFIX } from '../../core/entry/rule-id';
-import { sanitizeLine } from '../common/output';
+import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX } from '../../core/entry/rule-id';
+import { sanitizeLine, sanitizeTitle } from '../common/output';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntryVersions, resolveProjectName } from './entry-lookup';
 
@@ -25,6 +27,14 @@ export async function receiveNewVersions({ project: paths }: HubFolder, io: Prog
   if ((await readConnection(paths, io.env).catch(() => undefined)) === undefined) return false;
   const { trySync } = await import('../common/hub-operations');
   return (await trySync(paths.root, io, timeoutMs, true)).failure === undefined;
+}
+
+/** Whether the text matches only as a prefix that no list prints, as a mistyped number or the word "rule" can. */
+function isLooseMatch({ id, sequence, shared_as: sequences = [] }: ProjectEntry, text: string): boolean {
+  const ruleId = getRuleEntryId(id);
+  const names = [id, sequence, ...sequences, ...(ruleId === undefined ? [] : [ruleId, getRuleKey(ruleId)])];
+  if (!id.startsWith(text) || names.some((name) => String(name) === text)) return false;
+  return ruleId !== undefined || text.length < MIN_PREFIX_LENGTH;
 }
 
 /** Short, because the user is waiting for the editor or the first question. */
@@ -48,7 +58,12 @@ export async function resolveOwnItem(
     .catch(onHubError(() => lookUp(`${namedProject}/${bareId}`), 'usage'))
     .catch(onHubError((error) => error, 'bad_data'));
   const entry = match instanceof HubError ? match : match.requestedEntry;
-  if (!(entry instanceof HubError) && (entry.origin ?? project) === project) return { folder, project, id: entry.id };
+  if (!(entry instanceof HubError) && (entry.origin ?? project) === project) {
+    // An editor shows which entry was found, but a deletion may not ask.
+    if (verb === 'edit' || !isLooseMatch(entry, bareId)) return { folder, project, id: entry.id };
+    const problem = `"${sanitizeLine(bareId)}" is only the start of the ID of "${sanitizeTitle(entry.title)}".`;
+    throw new HubError('usage', problem, { advice: `To delete that ${entry.kind}: ctx delete ${entry.id}` });
+  }
 
   // No list has an invalid rule, or a deleted entry that this machine hasn't received back from the hub.
   const ids = namedProject === project ? [bareId, `${RULE_ID_PREFIX}${bareId.toLowerCase()}`] : [];

@@ -5,7 +5,7 @@ import type { ProjectPaths } from '../project/project-directory';
 import { type EntryScope, loadEntriesWithReplacements, type ProjectEntry } from './load-entries';
 
 /** Shorter prefixes would soon stop being unique, because IDs start with the time. */
-const MIN_PREFIX_LENGTH = 8;
+export const MIN_PREFIX_LENGTH = 8;
 
 const getNumber = ({ sequence, shared_as }: ProjectEntry): number | undefined => sequence ?? shared_as?.at(-1);
 

@@ -95,6 +95,15 @@ describe('editing and deleting (needs a POSIX shell)', () => {
     assert.doesNotMatch((await print('sync')) + (await print('share')), /not shared/);
   });
 
+  it('shares nothing if the edit is canceled', async () => {
+    await addDecision('private');
+    for (const script of [': > "$1"', 'true']) {
+      const { stdout } = succeeded(await runWith(scriptEditor(script), 'edit', 'private', '--share'));
+      assert.match(stdout, /Nothing was changed or shared/);
+    }
+    assert.deepEqual(listShared(), []);
+  });
+
   it('keeps the ID of a hand-written entry that gets a new title', async () => {
     fs.appendFileSync(project.file('CONVENTIONS.md'), '\n## Style\n\n- Indent with tabs\n');
     await print('share', '--type', 'convention');
@@ -127,6 +136,18 @@ describe('editing and deleting (needs a POSIX shell)', () => {
     await print('delete', 'adyen', '--yes');
     assert.equal(project.read('DECISIONS.md'), before);
     assertFails(await project.ctx(['delete', 'adyen']), 65, /No entry has the ID/);
+  });
+
+  it("doesn't take a mistyped number or a word for the start of an ID", async () => {
+    await addDecision('999-nines');
+    await addDecision('paypal-for-cards');
+    await addRule('--share');
+    commit(project);
+    for (const word of ['999', '#999', 'paypal', 'rule', 'rule:no-ev'])
+      assertFails(await project.ctx(['delete', word, '--yes']), 64, /only the start of the ID/);
+    assert.equal(git(project, 'status', '--porcelain'), '');
+    await print('delete', 'paypal-f');
+    await print('delete', 'rule:no-eval');
   });
 
   it("deletes an entry's own file", async () => {
