@@ -88,7 +88,7 @@ async function runRetract(idArgument: string, flags: JsonFlag, io: ProgramIo): P
   const [firstLocation] = listLocations(versionIds);
   if (firstLocation !== undefined && io.stdinIsTty && io.stderrIsTty && flags.json !== true) {
     const question = `The entry is still in your file: ${sanitizeLine(firstLocation)}. Retract it from all readers? [y/N] `;
-    if (!(await promptConfirm(question, io.signal))) {
+    if (!(await promptConfirm(question, io.signal, '--json'))) {
       io.stdout('Nothing was retracted.\n');
       return;
     }

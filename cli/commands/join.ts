@@ -19,7 +19,8 @@ async function readInvitationText(words: readonly string[], flags: JoinFlags, io
   if (words.length > 0) return words.join('');
   const envValue = io.env['CTX_JOIN'] ?? '';
   if (envValue !== '') return envValue;
-  if (io.stdinIsTty && flags.input) return promptSecret('Invitation: ', io.signal);
+  const answer = io.stdinIsTty && flags.input ? await promptSecret('Invitation: ', io.signal) : undefined;
+  if (answer !== undefined) return answer;
   const inputAdvice = 'Pass it as an argument, pass "-" to read standard input, or set CTX_JOIN';
   const operatorAdvice = 'A hub operator can create one with: ctx hub invite <your name>';
   throw new HubError('usage', `An invitation is required. ${inputAdvice}. ${operatorAdvice}`);

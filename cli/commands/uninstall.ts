@@ -13,6 +13,7 @@ import { findHubFolder } from '../../core/client/state/hub-folder';
 import { userHome } from '../../core/machine/files/platform';
 import { promptConfirm } from '../../core/machine/terminal/process-io';
 import { addCommand, createNoticePrinter, type JsonFlag, pluralize, printResult, sanitizeLine } from '../common/output';
+import { isAttended } from '../common/prompts';
 import type { CommandContext } from './command-context';
 import { planRemoval, type Removal } from './uninstall-plan';
 
@@ -28,7 +29,7 @@ async function countPendingEntries(paths: ProjectPaths, { env }: ProgramIo): Pro
 
 async function confirmRemoval({ yes, json }: UninstallFlags, io: ProgramIo): Promise<boolean> {
   if (yes === true) return true;
-  if (io.stdinIsTty && io.stderrIsTty && json !== true) return promptConfirm('Remove these? [y/N] ', io.signal);
+  if (json !== true && isAttended({}, io)) return promptConfirm('Remove these? [y/N] ', io.signal);
   throw new HubError('usage', 'Nothing was removed.', { advice: 'To confirm, run: ctx uninstall --yes' });
 }
 

@@ -112,10 +112,8 @@ function requireAddress(address: string | undefined): string {
 }
 
 async function promptForToken({ input: isInteractive }: RegisterFlags, io: ProgramIo) {
-  if (io.stdinIsTty && isInteractive) {
-    const text = await promptSecret('Hub admin token: ', io.signal);
-    return { text, sourceLabel: 'The text that you entered', file: undefined };
-  }
+  const text = io.stdinIsTty && isInteractive ? await promptSecret('Hub admin token: ', io.signal) : undefined;
+  if (text !== undefined) return { text, sourceLabel: 'The text that you entered', file: undefined };
   const advice = 'Use --token-file <file>, pass "-" to read standard input, or set CTX_ADMIN_TOKEN';
   const locationHint = "The token is in admin.token in the hub's data directory.";
   throw new HubError('usage', `The hub's admin token is required. ${advice}. ${locationHint}`);

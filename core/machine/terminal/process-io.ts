@@ -1,6 +1,7 @@
 /** Implements {@link ProgramIo} for the current process, along with progress output and prompts. */
 import type readline from 'node:readline';
 import { Writable } from 'node:stream';
+import { HubError } from '../../base/errors';
 import type { ProgramIo, StdinWait } from '../../base/program-io';
 import { exitWhenSafe } from './exit-guard';
 import { toFileError, withFileErrors } from '../files/file-errors';
@@ -116,17 +117,29 @@ export function showProgress(
   };
 }
 
-/** Leaves time to read the list that comes before the question. */
-const CONFIRM_TIMEOUT_MS = 90_000;
+/** Leaves time to read the list that comes before a question, or to look up a token. */
+const FIRST_KEY_TIMEOUT_MS = 90_000;
 
-/** Asks a single question whose default is no, which is also the answer if nobody presses a key. */
-export async function promptConfirm(question: string, signal: AbortSignal): Promise<boolean> {
-  const prompter = new (await import('./prompter')).Prompter(signal, CONFIRM_TIMEOUT_MS);
-  return /^y/i.test((await prompter.ask(question).finally(() => prompter.close())) ?? '');
+/**
+ * Asks a single question whose default is no.
+ * @param skipFlag the option with which the command doesn't ask
+ * @throws HubError `usage` if nobody presses a key, so that a script or an agent doesn't take that for success
+ */
+export async function promptConfirm(question: string, signal: AbortSignal, skipFlag = '--yes'): Promise<boolean> {
+  const prompter = new (await import('./prompter')).Prompter(signal, FIRST_KEY_TIMEOUT_MS);
+  const answer = await prompter.ask(question).finally(() => prompter.close());
+  if (prompter.hasTimedOut)
+    throw new HubError('usage', 'Nothing was changed.', { advice: `To skip the question, add ${skipFlag}.` });
+  return /^y/i.test(answer ?? '');
 }
 
-/** Prompts for a line of input without echoing it. @throws the signal's reason if aborted */
-export async function promptSecret(question: string, signal: AbortSignal): Promise<string> {
+/**
+ * Prompts for a line of input without echoing it.
+ * @returns undefined if nobody presses a key
+ * @throws the signal's reason if aborted
+ */
+export async function promptSecret(question: string, signal: AbortSignal): Promise<string | undefined> {
+  const { formatNoAnswer } = await import('./prompter');
   const mutedOutput = new Writable({ write: (_chunk, _encoding, callback) => callback() });
   const prompt = (await import('node:readline')).createInterface({
     input: process.stdin,
@@ -135,10 +148,19 @@ export async function promptSecret(question: string, signal: AbortSignal): Promi
   });
   // In raw mode, the terminal doesn't send SIGINT for Ctrl-C, so send the signal ourselves.
   prompt.once('SIGINT', () => process.kill(process.pid, 'SIGINT'));
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise<undefined>(
+    (resolve) => (timer = setTimeout(() => resolve(undefined), FIRST_KEY_TIMEOUT_MS)),
+  );
+  process.stdin.once('keypress', () => clearTimeout(timer));
   process.stderr.write(question);
   try {
-    return await readLine(prompt, '', signal);
+    const text = await Promise.race([readLine(prompt, '', signal), timeout]);
+    if (text === undefined) process.stderr.write(formatNoAnswer(FIRST_KEY_TIMEOUT_MS));
+    return text;
   } finally {
+    clearTimeout(timer);
+    prompt.close();
     process.stderr.write('\n');
   }
 }

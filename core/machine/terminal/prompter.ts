@@ -8,6 +8,8 @@ const FIRST_KEY_TIMEOUT_MS = 30_000;
 /** Makes the terminal mark pasted text, so that its line breaks don't answer the following questions. */
 const [MARK_PASTES, STOP_MARKING_PASTES] = ['\u001b[?2004h', '\u001b[?2004l'];
 
+export const formatNoAnswer = (timeoutMs: number): string => `(no answer after ${timeoutMs / 1_000} seconds)`;
+
 export class Prompter {
   private input: readline.Interface | undefined;
   /** Includes lines that were typed ahead of their question. */
@@ -15,6 +17,8 @@ export class Prompter {
   private readonly events = new EventEmitter();
   private hasSeenKey = false;
   private hasEnded = false;
+  /** Whether a question ended because no key was pressed in time. */
+  hasTimedOut = false;
 
   constructor(
     private readonly signal: AbortSignal,
@@ -59,7 +63,8 @@ export class Prompter {
 
   private giveUpIfUnattended(): void {
     if (this.hasSeenKey) return;
-    process.stderr.write(`(no answer after ${this.firstKeyTimeoutMs / 1_000} seconds)`);
+    this.hasTimedOut = true;
+    process.stderr.write(formatNoAnswer(this.firstKeyTimeoutMs));
     this.input?.close();
   }
 

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { makeLog } from '../../bench/log-maker';
+import { RemoteClock } from '../../support/clocks';
 import { FakeHub } from '../../support/fake-hub';
 import { startHub, type HubProcess } from '../../support/hub-process';
 import { connect, newProject, succeeded, type CliProject } from '../../support/projects';
@@ -23,6 +24,18 @@ describe('on a terminal', () => {
     if (!hasTerminal) this.skip();
   });
   after(removeTempDirs);
+
+  /** Runs a command as an agent would: in a terminal in which no key is ever pressed. */
+  async function assertGivesUp({ dir, env }: CliProject, args: readonly string[], prompt: RegExp, advice: RegExp) {
+    const clock = new RemoteClock();
+    const running = startOnTerminal(args, { cwd: dir, env: { ...env, ...clock.env } });
+    await running.says(prompt, DEADLINE_MS);
+    await clock.advance(90_000);
+    const { code, stdout } = await running.finished;
+    assert.equal(code, 64, stdout);
+    assert.match(stdout, /no answer after 90 seconds/);
+    assert.match(stdout, advice);
+  }
 
   describe('the admin token prompt', () => {
     let hub: HubProcess;
@@ -66,6 +79,11 @@ describe('on a terminal', () => {
       assert.ok(!connected());
     });
 
+    it('gives up if no key is pressed, as does the prompt for an invitation', async () => {
+      await assertGivesUp(project, ['connection', 'register', hub.address], PROMPT, /--token-file/);
+      await assertGivesUp(project, ['join'], /Invitation: /, /CTX_JOIN/);
+    });
+
     it('is not shown with --no-input', async () => {
       const { code, stdout } = await register('--no-input').finished;
       assert.equal(code, 64);
@@ -87,6 +105,7 @@ describe('on a terminal', () => {
       assert.equal(code, 0, stdout);
       return stdout;
     };
+    await assertGivesUp(project, ['retract', 'ports'], /\[y\/N\] /, /Nothing was changed.*--json/);
     assert.match(await retract('n'), /Nothing was retracted/);
     assert.match(await retract('y'), /Retracted entry/);
     await hub.stop();

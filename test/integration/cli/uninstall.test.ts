@@ -79,8 +79,11 @@ describe('ctx uninstall', () => {
     if (!hasTerminal) this.skip();
     const project = await createRepository('gitea');
     fs.rmSync(path.join(project.dir, '.context'), { recursive: true });
+    const start = (CI?: string) => startOnTerminal(['uninstall'], { cwd: project.dir, env: { ...project.env, CI } });
+    const { code, stdout } = await start('true').finished;
+    assert.deepEqual([code, stdout.includes('[y/N]')], [64, false]);
     for (const answer of ['', 'y']) {
-      const terminal = startOnTerminal(['uninstall'], { cwd: project.dir, env: project.env });
+      const terminal = start();
       await until('the question', () => terminal.stdout().includes('[y/N]'));
       terminal.type(`${answer}\r`);
       succeeded(await terminal.finished);
