@@ -3,7 +3,8 @@
  * token takes the place of an invitation, and the machine still generates its own secret.
  */
 import * as openid from 'openid-client';
-import { HubError } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -12,9 +13,11 @@ import { describeProviderError, discoverProvider, isSecureUrl } from '../../mach
 import { deriveNonce, formatPublicAddress, type PublicAddress } from '../../protocol/public-address';
 import { type ProviderSettings, SIGN_IN_PATH, signedInSchema, type SignInSettings } from '../../protocol/sign-in';
 import { CERTIFICATE_AUTHORITY, parseToken } from '../../protocol/token';
+import { startReadMarks } from '../cache/read-marks';
 import { getMachineName } from '../project/client-name';
 import { type JoinedHub, type KnownHub, readJoinedHubs, updateKnownHubs } from '../state/joined-hubs';
-import { filterUsableAddresses } from '../transport/address-failover';
+import { filterUsableAddresses, openFirstReachable } from '../transport/address-failover';
+import { withSession } from '../transport/hub-session';
 import { scheduleRenewal, withRenewalLock } from '../transport/sign-in-renewal';
 import { sendSignInRequest, SIGN_IN_RETRY_MS } from '../transport/sign-in-request';
 import { listenForRedirect, type RedirectListener } from './redirect-listener';
@@ -161,5 +164,10 @@ export async function signInWithBrowser(
   await withRenewalLock(env, LOCK_TIMEOUT_MS, () =>
     updateKnownHubs(env, (hubs) => [...hubs.filter((knownHub) => !isSameHub(knownHub, hub)), joinedHub]),
   );
+  if (previousToken === undefined) {
+    // The sign-in has succeeded either way. Without a mark, the first feed estimates one.
+    const sessionPromise = openFirstReachable(joinedHub.addresses, joinedHub, REQUEST_TIMEOUT_MS, signal);
+    await withSession(sessionPromise, ({ hello }) => startReadMarks(env, hello)).catch(onHubError(() => undefined));
+  }
   return joinedHub;
 }

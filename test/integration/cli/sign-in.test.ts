@@ -102,6 +102,17 @@ describe('company sign-in', () => {
     });
   });
 
+  it('counts entries as unread from the moment of the first sign-in', async () => {
+    const author = await signInWithProject('edsger');
+    succeeded(await share(author, 'Shared before the sign-in'));
+    const machine = newMachine();
+    succeeded(await signIn(machine, 'barbara'));
+    succeeded(await share(author, 'Shared after the sign-in'));
+    const { stdout } = succeeded(await machine.run('.', 'feed'));
+    assert.match(stdout, /Shared after/);
+    assert.doesNotMatch(stdout, /Shared before/);
+  });
+
   it('refuses a user without the required claim, and saves nothing', async () => {
     provider.groups.set('mallory', ['sales']);
     const machine = newMachine();
