@@ -1,5 +1,4 @@
 /** `ctx connection` and its subcommands, along with their top-level forms such as `ctx share` and `ctx sync`. */
-import fs from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
 import { disconnect } from '../../../core/client/cache/cache-lifecycle';
@@ -9,9 +8,7 @@ import {
   readConnection,
   requireConnection,
 } from '../../../core/client/state/connection-file';
-import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { requireReadableProject, resolveReaderProject } from '../../../core/client/query/reader-project';
-import { findHubFolder, listOtherFolders } from '../../../core/client/state/hub-folder';
 import { migrateMovedProject } from '../../../core/client/setup/moved-project';
 import { Journal } from '../../../core/client/cache/journal';
 import { recordJournal } from '../../../core/client/cache/journal-list';
@@ -30,7 +27,7 @@ import {
   type JsonFlag,
   sanitizeLine,
 } from '../../common/output';
-import { syncOnce } from '../../common/hub-operations';
+import { syncOnce, trySync } from '../../common/hub-operations';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { addShareCommand } from './share';
 import { addRegisterCommand } from './register';
@@ -38,24 +35,14 @@ import { addConnectionStatusCommand, addStatusCommand } from './status';
 import { addSubscribeCommands } from './subscription';
 import { summarizeUnshared } from './unshared-summary';
 
-/** Outside a project, or in one that was never connected, syncs the entries that a joined machine reads. */
-async function findProjectToSync({ io }: CommandContext): Promise<ProjectPaths> {
-  const paths = await requireReadableProject(io.cwd, io.env);
-  const folder = findHubFolder(paths, io.env);
-  const wasConnected =
-    listOtherFolders(paths, folder).length > 0 || (folder !== undefined && fs.existsSync(folder.outbox.file));
-  const readerPaths = wasConnected ? paths : await resolveReaderProject(paths, io.env);
-  if (readerPaths !== paths)
-    io.stderr(
-      'ctx: warning: This project is not connected, so nothing is sent. To connect it, run "ctx init --share".\n',
-    );
-  return readerPaths;
-}
-
 /** Syncs once: sends pending entries and receives new ones. */
 async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
-  const paths = await findProjectToSync(context);
+  const paths = await requireReadableProject(io.cwd, io.env);
+  const readerPaths = await resolveReaderProject(paths, io.env);
+  // Reading works in a project that isn't connected, and may advise this command. It still fails, because it can't send.
+  if (readerPaths !== paths && (await trySync(readerPaths.root, io)).failure === undefined)
+    io.stderr("Received the hub's entries, but nothing can be sent from here.\n");
   await requireConnection(paths, io.env);
   const { received: receivedCount, shared: sharedCount, snapshot } = await syncOnce(paths.root, io);
   // The sync has already sent the pending entries and explained why this client can't receive entries yet.

@@ -191,7 +191,11 @@ export async function createNotConnectedError(paths: ProjectPaths, env: Env): Pr
         'config',
         `${problem}. CTX_HOME is a relative path, so the key may be in another folder. ${ABSOLUTE_HOME_ADVICE}`,
       );
-    return new HubError('config', `${problem}. ${advice}: ctx connection register.`);
+    const canInit = wasNeverConnected && !isKeyLost && (await readJoinedHubs(env).catch(() => [])).length > 0;
+    return new HubError(
+      'config',
+      `${problem}. ${advice}: ${canInit ? 'ctx init --share' : 'ctx connection register'}.`,
+    );
   }
   const problem = `The project in ${paths.root} was connected to a hub at its previous location, ${previousFolder.realRoot}`;
   return new HubError('config', `${problem}. If you moved or copied it, migrate the connection: ctx connection move.`);

@@ -3,7 +3,10 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { measureWidth } from '../../../cli/common/terminal-style';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { getClientId, requireConnection } from '../../../core/client/state/connection-file';
 import { readJoinedHubs } from '../../../core/client/state/joined-hubs';
+import type { EntryList } from '../../../core/protocol/web-api';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { operate } from '../../support/people';
 import { removeTempDirs } from '../../support/processes';
@@ -146,9 +149,32 @@ describe("a team's day (needs a terminal)", () => {
       const page = await visitPage(hub.address, machine?.token ?? '', machine?.trust);
       assert.match(JSON.stringify(await page.get('/v1/entries')), /Use Adyen/);
       assert.equal((await page.get('/v1/hub')).status, 404, 'only operators see the dashboard');
+    });
+
+    it("doesn't let a script believe that it has synced a project that was never connected", async () => {
       const clone = openFolder(path.join(nora.cwd, '..', 'clone'), nora.env);
       await clone.print('init');
-      await assertOutcome(clone, ['sync'], 0, /not connected, so nothing is sent.*ctx init --share/);
+      await assertOutcome(clone, ['sync'], 78, /Received the hub's entries[^]*not connected.*ctx init --share/);
+      for (const command of ['status', 'share'])
+        await assertOutcome(clone, [command], 78, /not connected.*ctx init --share/);
+      assert.match(await clone.print('feed', '--since', '1d'), /Use Adyen/);
+    });
+
+    it("gives a machine's web UI session only its user's access, until the machine or user is removed", async () => {
+      for (const name of ['omar', 'pia']) {
+        const { cwd, env } = await startProject(await joinTeam(hub, name), name);
+        const [machine = assert.fail()] = await readJoinedHubs(env);
+        const page = await visitPage(hub.address, machine.token, machine.trust);
+        const listProjects = async (): Promise<string[]> =>
+          ((await page.get('/v1/entries')).body as EntryList).projects.map(([project]) => project).sort();
+        assert.deepEqual(await listProjects(), ['billing', 'web']);
+        const clientId = getClientId(await requireConnection(projectPaths(cwd), env));
+        await operate(hub, 'client', 'grant', clientId, '--origins', 'billing');
+        assert.deepEqual(await listProjects(), ['billing']);
+        assert.equal(await page.order({ kind: 'person_remove', name: 'nora' }), 404);
+        await operate(hub, 'remove', name === 'omar' ? name : machine.client);
+        assert.equal((await page.get('/v1/entries')).status, 401);
+      }
     });
 
     it('fits a long list to the terminal, with identifiers that work', async () => {
@@ -207,7 +233,7 @@ describe("a team's day (needs a terminal)", () => {
     it('accepts every identifier of an entry', async () => {
       const number = await share(web, 'Use UTC');
       const { id } = (await billing.json<{ entry: { id: string } }>('show', number)).entry;
-      for (const identifier of [`#${number}`, `web #${number}`, `(web/${id})`, `WEB/${id.slice(0, 20)}`, id.slice(-8)])
+      for (const identifier of [`#${number}`, `web #${number}`, `(web/${id})`, `WEB/${id.slice(0, -4)}`, id.slice(-8)])
         for (const folder of [web, nora]) assert.match(await folder.print('show', identifier), /Use UTC/, identifier);
       await assertOutcome(billing, ['rules', 'off', number, 'Later'], 64, /is a decision, not a rule/);
       await assertOutcome(
