@@ -1,7 +1,7 @@
 /** `ctx delete`: removes one entry or rule from the project's files, and offers to retire it for its readers. */
 import path from 'node:path';
 import type { Command } from 'commander';
-import { HubError, onHubError } from '../../core/base/errors';
+import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { removeDeletedRuleExceptions } from '../../core/client/follow/edit-rules';
 import { withRulesLock } from '../../core/client/follow/update-sources';
@@ -27,7 +27,7 @@ interface DeleteFlags extends InputFlags {
 
 /** @throws HubError `usage` unless the user agrees */
 async function confirmLoss({ kind, title }: LocalItem, prompter: Prompter | undefined): Promise<void> {
-  const warning = `Git doesn't have the text of the ${kind} "${sanitizeTitle(title)}", so it can't be restored.`;
+  const warning = `Git doesn't have the latest text of the ${kind} "${sanitizeTitle(title)}", so it can't be restored.`;
   if (prompter === undefined) throw new HubError('usage', warning, { advice: 'To delete it anyway, add --yes.' });
   if (!(await prompter.confirm(`${warning} Delete it?`))) throw new HubError('usage', 'Nothing was deleted.');
 }
@@ -74,6 +74,7 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   else if (canRetire) io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
   else if (item === undefined || (flags.share === true && !isQueued))
     print("Other projects don't see it as current, so there is nothing to retire.");
+  if (item === undefined && canRetire && !shouldRetire) context.exit.code = ERROR_CODE_INFO.bad_data.exit;
   if (isShared) io.stderr(`Its text stays on the hub. If it contains a secret, erase it: ctx retract ${id}\n`);
   if (flags.json !== true) return;
   const fields = { id, file: item?.file ?? null, deleted: item !== undefined };

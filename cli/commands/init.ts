@@ -1,5 +1,6 @@
 /** `ctx init`: creates `.context/` and its four entry files. Existing files are never changed. */
 import type { Command } from 'commander';
+import fs from 'node:fs';
 import path from 'node:path';
 import { userHome } from '../../core/machine/files/platform';
 import { createContextFiles } from '../../core/client/project/context-file';
@@ -66,6 +67,7 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   const requestedPaths =
     folder === undefined ? findProject(io.cwd, userHome(io.env)) : projectPaths(path.resolve(io.cwd, folder));
   const paths = requestedPaths ?? projectPaths(chooseProjectRoot(io.cwd));
+  const isNewSubproject = !fs.existsSync(paths.root) && findProject(io.cwd, userHome(io.env)) !== undefined;
   const createdFiles = [
     ...(await createContextFiles(paths)),
     ...(flags.oneFilePerEntry === true ? await enableOneFilePerEntry(paths) : []),
@@ -74,6 +76,10 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   printResult(flags, io, 'initialized', { project: paths.root, created: createdFiles }, text);
   if (flags.json !== true && flags.share !== true && createdFiles.length === 0)
     io.stderr(`${sanitizeLine(paths.contextDir)} already exists. No files were changed.\n`);
+  if (flags.json !== true && isNewSubproject) {
+    const name = sanitizeLine(path.basename(paths.root));
+    io.stderr(`${name} is a new folder with its own project. To name this project instead: ctx init --share --project ${name}\n`);
+  }
   const advice = flags.oneFilePerEntry === true ? ONE_FILE_NOTE : await suggestOneFilePerEntry(paths);
   if (flags.json !== true && advice !== undefined) io.stderr(`${advice}\n`);
   await warnIfIgnored(paths, Object.values(paths.files), io);

@@ -2,6 +2,7 @@
 import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
+import { type EntryVersion, readVersions } from '../../core/client/outbox/entry-versions';
 import { findLocalItem } from '../../core/client/publish/local-item';
 import { parseIdentifier } from '../../core/client/query/find-entry';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
@@ -37,6 +38,15 @@ function isLooseMatch({ id, sequence, shared_as: sequences = [] }: ProjectEntry,
   return ruleId !== undefined || text.length < MIN_PREFIX_LENGTH;
 }
 
+/** Resolves the number or short ID of an entry that was shared from this folder, even if it has been deleted since. */
+async function findSharedId(folder: HubFolder, text: string): Promise<string> {
+  const isMatch = ({ id, sequence }: EntryVersion): boolean =>
+    String(sequence) === text || (text.length >= MIN_PREFIX_LENGTH && (id.startsWith(text) || id.endsWith(text)));
+  const histories = new Set((await readVersions(folder)).values());
+  const [match, otherMatch] = [...histories].flatMap((versions) => versions.find(isMatch) ?? []);
+  return match === undefined || otherMatch !== undefined ? text : match.id;
+}
+
 /** Short, because the user is waiting for the editor or the first question. */
 const LOOKUP_SYNC_TIMEOUT_MS = 1_000;
 
@@ -65,8 +75,8 @@ export async function resolveOwnItem(
     throw new HubError('usage', problem, { advice: `To delete that ${entry.kind}: ctx delete ${entry.id}` });
   }
 
-  // No list has an invalid rule, or a deleted entry that this machine hasn't received back from the hub.
-  const ids = namedProject === project ? [bareId, `${RULE_ID_PREFIX}${bareId.toLowerCase()}`] : [];
+  // No list has an invalid rule, or an entry that was deleted from the files.
+  const ids = namedProject === project ? [await findSharedId(folder, bareId), `${RULE_ID_PREFIX}${bareId.toLowerCase()}`] : [];
   for (const id of ids) {
     const { item, versions } = await findLocalItem(folder, project, id);
     if (item !== undefined || versions.length > 0) return { folder, project, id };

@@ -61,7 +61,7 @@ async function runUninstall(flags: UninstallFlags, { io, exit }: CommandContext)
     await removal.remove().then(() => completedRemovals.push(removal), onHubError(reportProblem));
   const removed = (isDryRun ? removals : completedRemovals).map(({ description }) => description);
   const outcome = isConfirmed
-    ? `Removed ${pluralize(completedRemovals.length, 'item')}. Your entries and rules stay in .context/.`
+    ? `Removed ${pluralize(completedRemovals.length, 'item')}. Your entries and rules stay in .context/, unless you delete that folder.`
     : 'Nothing was removed.';
   const text = removals.length === 0 ? `There is nothing to remove from ${sanitizeLine(paths.root)}.` : outcome;
   printResult(flags, io, 'uninstalled', { removed, kept, waiting: pendingCount, dry_run: isDryRun }, `${text}\n`);

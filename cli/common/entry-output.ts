@@ -5,7 +5,7 @@ import type { EntryScope, ProjectEntry } from '../../core/client/query/load-entr
 import { listShortIds } from '../../core/client/query/short-ids';
 import { getIdTime } from '../../core/entry/entry-time';
 import { formatLocalDay } from '../../core/markdown/draft';
-import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
+import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { getStaleNote, type EntryStatus, getEntryStatus } from '../../core/entry/status';
 import type { EntryFilter } from './entry-options';
@@ -43,7 +43,9 @@ export function formatEntryLines(
     const status = getEntryStatus(entry);
     const staleLabel = getStaleNote(content) === undefined ? undefined : 'not confirmed';
     const warnings = getWarnings(entry);
-    const optionalLabels = [status === 'holds' ? undefined : status, staleLabel, ...warnings.map(({ label }) => label)];
+    // Scripts may look for the released label.
+    const statusLabel = style === PIPED_STYLE ? status : getStatusLabel(status);
+    const optionalLabels = [status === 'holds' ? undefined : statusLabel, staleLabel, ...warnings.map(({ label }) => label)];
     const labels = optionalLabels.filter((label) => label !== undefined);
     const columns: RowPart[] = [
       [`${(ids[index] ?? '').padEnd(idWidth)}  `, 'yellow'],

@@ -7,7 +7,9 @@ import { findProject } from '../../../core/client/project/project-directory';
 import { loadProjectRules } from '../../../core/client/rules/load-rules';
 import { findGuessAdvice } from '../../../core/command-line/guesses';
 import { userHome } from '../../../core/machine/files/platform';
+import { findTypoOf } from '../../../core/rules/misspellings';
 
+const SUBCOMMANDS = ['follow', 'unfollow', 'update', 'adoption', 'off'];
 /** These say what `ctx rules` does anyway. */
 const READING_VERBS = new Set(['list', 'ls', 'show', 'view', 'get', 'cat', 'describe', 'explain', 'info']);
 
@@ -22,6 +24,8 @@ export function dropGuessedVerb(args: readonly string[], io: ProgramIo): readonl
   if (READING_VERBS.has(word)) return otherArgs;
   const problem = `unknown command '${word}'. For a path with that name, write ./${word}`;
   if (findGuessAdvice(['rules', ...args], problem) !== undefined) throw new HubError('usage', problem);
+  const subcommand = findTypoOf(word, SUBCOMMANDS);
+  if (subcommand !== undefined) throw new HubError('usage', `${problem}\nDid you mean "ctx rules ${subcommand}"?`);
   if (otherArgs.some(isRule)) throw new HubError('usage', `${problem}\nFor usage, run ctx rules --help.`);
   io.stderr(`No file or rule is named ${word}, so it is read as a new path. For commands, see "ctx rules --help".\n`);
   return args;

@@ -92,7 +92,7 @@ async function chooseRequestedName(
   const formerName = [ownName ?? record?.name].find((candidate) => candidate !== name);
   // A contributor's fork must not change the file for the original repository.
   const isRecorded = record?.name === name && record.origin !== undefined;
-  const moveHint = `If the project has moved for good, update ${PROJECT_FILE}, so that other clones aren't asked.`;
+  const moveHint = `If the project has moved for good, set "origin" in ${PROJECT_FILE} to its new address, so that other clones aren't asked.`;
   const unchangedNotice = isRecorded && !isOwnRecord && connectedName === undefined ? moveHint : undefined;
   // Leaving an empty project for an existing one corrects a mistake, and nothing stays behind.
   const leavesProject =

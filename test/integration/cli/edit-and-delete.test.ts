@@ -232,4 +232,19 @@ describe('editing and deleting (needs a POSIX shell)', () => {
     assert.match(stderr, /^ctx: warning: \S+idea\.md has never been committed[^\n]*\n$/);
     assert.match(succeeded(await project.ctx(['share', 'learning', 'No file'])).stderr, /ctx add learning/);
   });
+
+  it('still knows a deleted entry by its number and short ID, and fails if it does nothing', async () => {
+    for (const [id, name] of [
+      ['0198a2b4-stripe', (sequence: number) => `#${sequence}`],
+      ['0198a2b5-adyen', () => '0198a2b5'],
+    ] as const) {
+      await addDecision(id, '--share');
+      commit(project);
+      const reference = name(logOf(hub).length);
+      await print('delete', reference);
+      assertFails(await project.ctx(['delete', reference]), 65, /--share/);
+      assert.match(await print('delete', reference, '--share'), /Retired as/);
+      await print('retract', reference);
+    }
+  });
 });

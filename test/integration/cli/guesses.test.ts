@@ -28,6 +28,11 @@ describe('guessed commands', () => {
       ['rules new x --globs y', 'ctx add rule '],
       ['rules off utc --reason=x', 'ctx rules off utc '],
       ['rules frobnicate utc', 'ctx rules --help'],
+      ['rules updat', 'ctx rules update'],
+      ['rules unfolow web', 'ctx rules unfollow'],
+      ['flag 2 --resolve', 'ctx review confirm 2'],
+      ['feed --all', 'ctx feed --since'],
+      ['edit utc --severity error', 'only in your editor'],
       ['unfollow rules web', 'ctx rules unfollow web'],
       ['check --max-warnings 0', 'ctx check --strict'],
       ['hub kick ada', 'ctx hub remove ada'],
@@ -72,5 +77,9 @@ describe('guessed commands', () => {
       if (code !== 64 || !stderr.includes(advice.split(/[<$]/, 1)[0] ?? '')) problems.push(`${pattern}: ${stderr}`);
     }
     assert.deepEqual(problems, []);
+  });
+
+  it('say that the argument of init is a folder, if it creates one inside a project', async () => {
+    assert.match(succeeded(await run('init storefront')).stderr, /ctx init --share --project storefront/);
   });
 });
