@@ -38,10 +38,11 @@ export interface GuidelineSources {
 const DRAFT_STEPS = `## Steps
 
 1. **Read** those files and the guides that they link to. Run "ctx rules" to see the rules that already exist, and
-   "ctx init" if there is no .context folder. List every statement that a setting below can verify, in whole or in
-   part: banned or preferred calls and imports, required headers, file names and locations, frozen files, files that
-   only a bot edits, files that change together, file size, commit messages. Skip what the project's formatter, linter
-   or compiler already enforces: look at their configuration.
+   "ctx init" if there is no .context folder. Go through them line by line, and list every statement that has a clear
+   right and wrong, even if it seems to need a parser: banned or preferred calls and imports, naming, code structure,
+   doc comments, required headers, file names and locations, frozen files, files that only a bot edits, files that
+   change together, file size, commit messages and squashed pull request titles. Skip what the project's formatter,
+   linter or compiler already enforces: look at their configuration.
 2. **Write** one file for each statement, .context/rules/<name>.md, as shown below. Use the author's own reason and the
    narrowest globs. A guideline in a nested file applies only to that folder. Never make a rule stricter than its
    guideline: keep the stated exceptions, and don't turn "consider" or "where it helps" into a ban. "Prefer X to Y"
@@ -57,7 +58,9 @@ const DRAFT_STEPS = `## Steps
    so most of the flagged ones are probably innocent. Open them with "git show", and ask whether a reviewer should have
    sent each one back. Add the condition, excluded glob or exempt author that sets the innocent ones apart, and replay
    until at least four in five deserve it. Leave out commits that are older than the guideline.
-5. **Finish** with "ctx rules update --offline", which writes an index of the rules into AGENTS.md, and "ctx check".
+5. **Go through your list again.** For each statement without a rule, try a check of its most common violation. Give up
+   only if it needs types, data flow or another file's content, or if a trial shows too many false matches.
+6. **Finish** with "ctx rules update --offline", which writes an index of the rules into AGENTS.md, and "ctx check".
    Leave every severity at warning, and don't fix existing violations: only new ones count. Tell the user which
    guidelines now have a check, which don't and why, and offer to remove the prose that the rules now repeat. Mention
    that "ctx-ignore <rule>: <reason>" makes an exception, in a comment or, for a check of a change, in the commit
@@ -124,6 +127,21 @@ maxLines: 500                       # a file must not cross this limit, or grow 
 - To ban everything except a few forms, match broadly and list those in "unless".
 - Use multilineForbid if a formatter may wrap the call, or if the next lines decide: "X must be followed by Y" is the
   pattern X, unless Y. Keep "lines" small, so that unrelated code below can't meet "unless". It can't have a fix.
+
+## Guidelines that seem to need a parser
+
+Formatted code is regular, so a pattern usually catches the way that people really break a guideline. A check of that
+one form is worth having, and so is a check of one folder. Before you call a guideline uncheckable, write down a typical
+violation, and look for it here:
+
+- **"Only at the top level"** (imports, constants, compiled patterns): forbid the indented form, '^\s+import '.
+- **Naming**: forbid the declaration, unless it has the right name. Or forbid the wrong shape, such as '--\w+_\w'.
+- **"Needs a comment, a reason or a link"**: forbid the construct, unless the comment. For a doc comment above it,
+  use multilineForbid on a blank line or closing brace that is followed directly by the declaration.
+- **"X belongs only in one place"**: forbid X everywhere, and exclude that place in the globs.
+- **"Use X, not Y"**: forbid Y in its usual spellings, with multilineForbid if Y takes a few lines.
+- **"Code that does X must also do Y"** in the same file: require Y, when X.
+- **"A new X needs a test, docs or another file"**: alsoChange. Write a rule for each step of a checklist.
 
 ## Checks of a change
 
