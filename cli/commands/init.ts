@@ -78,7 +78,9 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
     io.stderr(`${sanitizeLine(paths.contextDir)} already exists. No files were changed.\n`);
   if (flags.json !== true && isNewSubproject) {
     const name = sanitizeLine(path.basename(paths.root));
-    io.stderr(`${name} is a new folder with its own project. To name this project instead: ctx init --share --project ${name}\n`);
+    io.stderr(
+      `${name} is a new folder with its own project. To name this project instead: ctx init --share --project ${name}\n`,
+    );
   }
   const advice = flags.oneFilePerEntry === true ? ONE_FILE_NOTE : await suggestOneFilePerEntry(paths);
   if (flags.json !== true && advice !== undefined) io.stderr(`${advice}\n`);

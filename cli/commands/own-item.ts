@@ -76,7 +76,8 @@ export async function resolveOwnItem(
   }
 
   // No list has an invalid rule, or an entry that was deleted from the files.
-  const ids = namedProject === project ? [await findSharedId(folder, bareId), `${RULE_ID_PREFIX}${bareId.toLowerCase()}`] : [];
+  const ids =
+    namedProject === project ? [await findSharedId(folder, bareId), `${RULE_ID_PREFIX}${bareId.toLowerCase()}`] : [];
   for (const id of ids) {
     const { item, versions } = await findLocalItem(folder, project, id);
     if (item !== undefined || versions.length > 0) return { folder, project, id };

@@ -45,7 +45,11 @@ export function formatEntryLines(
     const warnings = getWarnings(entry);
     // Scripts may look for the released label.
     const statusLabel = style === PIPED_STYLE ? status : getStatusLabel(status);
-    const optionalLabels = [status === 'holds' ? undefined : statusLabel, staleLabel, ...warnings.map(({ label }) => label)];
+    const optionalLabels = [
+      status === 'holds' ? undefined : statusLabel,
+      staleLabel,
+      ...warnings.map(({ label }) => label),
+    ];
     const labels = optionalLabels.filter((label) => label !== undefined);
     const columns: RowPart[] = [
       [`${(ids[index] ?? '').padEnd(idWidth)}  `, 'yellow'],

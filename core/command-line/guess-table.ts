@@ -106,7 +106,10 @@ export const GUESSES: readonly Guess[] = [
   ['share|publish|sync --all|-a|--new|--everything', TO_SHARE],
   ['share|publish --force|-f', 'To overwrite a newer shared version: ctx share --id <id> --replace'],
   ['flag --reason|-m|--message|--outdated|--wrong', 'To flag an entry: ctx flag <id> wrong "<reason>" (or outdated)'],
-  ['flag --resolve|--clear|--dismiss|--remove', 'To answer a flag: ctx review confirm <id>. To clear your own: ctx flag <id> none'],
+  [
+    'flag --resolve|--clear|--dismiss|--remove',
+    'To answer a flag: ctx review confirm <id>. To clear your own: ctx flag <id> none',
+  ],
   ['review confirm -m|--message|--reason', 'Confirming takes no text. To explain, add it to the entry: ctx edit <id>'],
   ['review retire --all|--project', `Entries are retired one at a time. ${NO_ARCHIVE}`],
   ['review retire --reason|-m|--message', 'Put the reason after the ID: ctx review retire <id> "<reason>"'],
@@ -323,7 +326,10 @@ export const GUESSES: readonly Guess[] = [
     /for 'review'/,
   ],
   ['flags|flagged|stale', 'To see what was flagged or may be out of date: ctx review'],
-  ['comment|reply', 'ctx has no comments. To report a problem: ctx flag <id> wrong "<reason>". To answer a flag: ctx review confirm <id>'],
+  [
+    'comment|reply',
+    'ctx has no comments. To report a problem: ctx flag <id> wrong "<reason>". To answer a flag: ctx review confirm <id>',
+  ],
   ['find|grep|query|ask|why', 'To search: ctx search <words>'],
   ['news|whatsnew|whats-new|inbox|unread|recent|latest|activity|updates|notifications|digest|catchup|log', TO_CATCH_UP],
   [HISTORY, NO_HISTORY],

@@ -25,7 +25,7 @@ export function dropGuessedVerb(args: readonly string[], io: ProgramIo): readonl
   const problem = `unknown command '${word}'. For a path with that name, write ./${word}`;
   if (findGuessAdvice(['rules', ...args], problem) !== undefined) throw new HubError('usage', problem);
   const subcommand = findTypoOf(word, SUBCOMMANDS);
-  if (subcommand !== undefined) throw new HubError('usage', `${problem}\nDid you mean "ctx rules ${subcommand}"?`);
+  if (subcommand !== undefined) throw new HubError('usage', `${problem}\nUse: ctx rules ${subcommand}`);
   if (otherArgs.some(isRule)) throw new HubError('usage', `${problem}\nFor usage, run ctx rules --help.`);
   io.stderr(`No file or rule is named ${word}, so it is read as a new path. For commands, see "ctx rules --help".\n`);
   return args;

@@ -87,7 +87,10 @@ export function findIndexProblems(root: string, config: RulesConfig, ruleSet: Ru
     if (block === undefined && config.sources.length === 0) return [];
     if (hasRuleIndex(block, buildRuleIndex(ruleSet, config.indexLines, block?.instructions ?? []))) return [];
     const line = text.slice(0, block?.start ?? 0).split('\n').length;
-    const problem = block === undefined ? "Agents don't see the followed rules, because there is no rule index." : 'The rule index is out of date.';
+    const problem =
+      block === undefined
+        ? "Agents don't see the followed rules, because there is no rule index."
+        : 'The rule index is out of date.';
     return createWarning(line, `${problem} Run "ctx rules update --offline".`);
   } catch (error) {
     if (!(error instanceof HubError)) throw error;
