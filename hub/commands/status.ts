@@ -29,6 +29,8 @@ import { type HubFlags, readToken, addRemoteFlags } from './hub-request';
 import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';
 import { requestPeers, formatPeerTable } from './peer';
 
+declare const CTX_VERSION: string;
+
 type StatusRun = CommandRun<HubFlags<never, 'exitCode' | 'watch'>>;
 
 /** Exit codes for `--exit-code`. `waiting` means that the node hasn't joined a cluster yet. */
@@ -86,7 +88,10 @@ async function getLocalReport({ io, flags, dataDir }: StatusRun): Promise<Report
       const peers = firstStatus.engine === 'raft' ? await requestPeers(dataDir) : undefined;
       // Listing the peers has updated the alerts about them.
       const status = peers === undefined ? firstStatus : await requestStatus();
-      return { state: toHealthState(status.problems.length > 0), location: status.address, status, peers };
+      // A node that still runs a version before 0.4.0 raises no alerts about its peers.
+      const hasPeerProblem = status.version !== CTX_VERSION && peers?.some(({ why }) => why !== undefined) === true;
+      const state = toHealthState(status.problems.length > 0 || hasPeerProblem);
+      return { state, location: status.address, status, peers };
     }
   }
 }

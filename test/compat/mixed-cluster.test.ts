@@ -103,6 +103,15 @@ story('a cluster with nodes of release 21d5981', () => {
     succeeded(await operator('client', 'approve', 'eve'));
   });
 
+  it('reports an old node as degraded while another node is down, although it raises no alert', async () => {
+    await first.hub.stop();
+    await whoLeads([second, third]);
+    const { code, stdout } = await hubCommand(second.dataDir, 'status', '--exit-code');
+    await restart(first);
+    assert.equal(code, 1, stdout);
+    assert.match(stdout, /degraded/);
+  });
+
   it('does not assume that a node that is down has been upgraded', async () => {
     await restart(second);
     await third.hub.stop();
