@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';
 import { parseToken, splitTrust } from '../../core/protocol/token';
+import { expectDown, expectHealth, expectHealthy } from '../support/hub-health';
 import { registerClient, startHub } from '../support/hub-process';
 import { ctx, removeTempDirs, tempDir, until, userEnv, type Finished } from '../support/processes';
 import { shared } from '../support/shared-entry';
@@ -68,9 +69,12 @@ describe('files on disk', () => {
       const refused = await start();
       assert.deepEqual([refused.code, refused.stdout], [78, ''], name);
       assert.match(refused.stderr, /accessible to other users.*chmod [67]00/);
+      if (name === 'admin.token') await expectDown({ dataDir });
       fs.chmodSync(file, right);
     }
-    await (await startHub({ dataDir })).stop();
+    const hub = await startHub({ dataDir });
+    await expectHealthy(hub);
+    await hub.stop();
   });
 
   it('rejects a planted symbolic link instead of following it', async function () {
@@ -121,6 +125,7 @@ describe('files on disk', () => {
     await session.close();
     const wrong = token.replace(/.(?=\.)/, (last) => (last === '0' ? '1' : '0'));
     await assert.rejects(openSession({ address: hub.address, token: wrong }));
+    await expectHealth(hub, { alerts: [], ready: true, metrics: { auth_failures_total: 1 } });
     await hub.stop();
     const secret = parseToken(splitTrust(token).token)?.secret ?? '';
     const admin = parseToken(splitTrust(hub.adminToken).token)?.secret ?? '';

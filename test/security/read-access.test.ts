@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { changeAccess, closeCode, idsIn, listedClients, listening, pushedIds, readable } from '../support/access';
+import { expectHealthy } from '../support/hub-health';
 import { hubCommand, publishEach } from '../support/hub-log';
 import { registerClient, startHub, type HubProcess, type RegisteredClient } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
@@ -88,6 +89,7 @@ describe('read limits', () => {
     assert.deepEqual(JSON.parse(said), { schemaVersion: 1, kind: 'client_access', client_id: reader.clientId, access });
     const fits = (project: string, type: string): boolean => type === 'convention' && project !== 'alpha';
     await readsOnly(fits);
+    await expectHealthy(hub);
     await hub.stop();
     hub = await startHub({ dataDir: hub.dataDir });
     await readsOnly(fits);

@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { expectHealth } from '../support/hub-health';
 import { registerClient, startHub, type HubProcess } from '../support/hub-process';
 import { removeTempDirs } from '../support/processes';
 import { rawSession, type Message } from '../support/raw-session';
@@ -66,6 +67,11 @@ describe('roles and attribution', () => {
         ['named', undefined],
       ],
     );
+    await expectHealth(hub, {
+      alerts: [],
+      ready: true,
+      metrics: { 'refused_entries_total{code="origin_mismatch"}': 1 },
+    });
     const log = fs.readFileSync(path.join(hub.dataDir, 'entries.jsonl'), 'utf8');
     assert.ok(!log.includes('"forged"'));
     for (const line of log.trim().split('\n')) {

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { openSession } from '../../../core/client/transport/hub-session';
+import { expectHealthy } from '../../support/hub-health';
 import { logEntries } from '../../support/hub-log';
 import { registerClient, startHub, type HubProcess } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
@@ -48,6 +49,7 @@ describe('FM-50: clock skew', () => {
       assert.match(received_at, /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/);
       assert.ok(Date.parse(received_at) >= from && Date.parse(received_at) <= to);
     }
+    await expectHealthy(hub);
     succeeded(await reader.ctx(['connection', 'sync']));
     assert.deepEqual(mirroredIds(reader), ['t-0', 't-1', 't-2', 't-3']);
     for (const time of TIMES) assert.ok(reader.read('hub/decisions.jsonl').includes(`"timestamp":"${time}"`));

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { expectHealth } from '../../support/hub-health';
 import { startHub } from '../../support/hub-process';
 import { filledData, hubCommand, logEntries, logFile, readJson } from '../../support/hub-log';
 import { removeTempDirs, tempDir } from '../../support/processes';
@@ -29,7 +30,9 @@ describe('FM-37: import', () => {
     const first = await hubCommand(hub.dataDir, 'import', half, '--json');
     assert.equal(first.code, 0, first.stderr);
     assert.deepEqual(counts(first.stdout), [90, 0, 0]);
+    await expectHealth(hub, { alerts: [], ready: true, metrics: { log_sequence: 90 } });
     assert.deepEqual(counts((await hubCommand(hub.dataDir, 'import', journal, '--json')).stdout), [110, 90, 0]);
+    await expectHealth(hub, { alerts: [], ready: true, metrics: { log_sequence: 200 } });
     await hub.stop();
     assert.deepEqual(counts((await hubCommand(hub.dataDir, 'import', journal, '--json')).stdout), [0, 200, 0]);
     assert.deepEqual(facts(hub.dataDir), facts(source));

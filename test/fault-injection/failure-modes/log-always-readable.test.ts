@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { openSession } from '../../../core/client/transport/hub-session';
+import { expectHealth } from '../../support/hub-health';
 import { registerClient, startHub } from '../../support/hub-process';
 import { logEntries, logFile, publishEach, published } from '../../support/hub-log';
 import { removeTempDirs } from '../../support/processes';
@@ -54,6 +55,7 @@ describe('FM-24: other tools can read the log at any time', () => {
     }
     done = true;
     await Promise.all(publishers);
+    await expectHealth(hub, { alerts: [], ready: true, metrics: { log_sequence: counter } });
     await hub.stop();
     assert.ok(lines > 0);
     assert.equal(readBy(fs.readFileSync(logFile(hub.dataDir))), counter);
