@@ -130,7 +130,10 @@ export function clearState(): void {
 export const signOutReason = signal('');
 
 async function handleUnauthenticated(response: Response): Promise<void> {
-  const { error } = (await response.json().catch(() => ({}))) as { error?: { code: string; message: string } };
+  const { error } = (await response
+    .clone()
+    .json()
+    .catch(() => ({}))) as { error?: { code: string; message: string } };
   if (error?.code === 'sign_in_expired') signOutReason.value = error.message;
   else if (currentUser.peek()) signOutReason.value = 'Your session has expired, or your access was revoked.';
   clearState();
