@@ -31,7 +31,7 @@ export interface AccessRule {
   readonly cost?: number;
 }
 
-/** Every other request is an admin request, and needs a row in {@link ADMIN_REQUESTS}. */
+/** A request that a session doesn't handle itself is an admin request, and needs a row in {@link ADMIN_REQUESTS}. */
 type AdminRequestKind = Exclude<RequestKind, 'publish' | 'listen' | 'sync' | 'status' | 'page_code' | 'register'>;
 type AdminRequests = { readonly [K in AdminRequestKind]: Extract<Request, { kind: K }> };
 export type HubAdminRequest = AdminRequests[AdminRequestKind];

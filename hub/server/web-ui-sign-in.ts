@@ -1,7 +1,7 @@
 /**
  * Web UI sign-in. The browser exchanges a one-time code for a cookie. The hub stores neither the code nor the cookie on
- * disk. The cookie identifies a client or joined machine and is signed with an HMAC. The cookie grants the client's current
- * read access, and becomes invalid on every node when the client is revoked or re-registers.
+ * disk. The cookie identifies a client or joined machine and is signed with an HMAC. It grants its owner's current
+ * read access, and becomes invalid on every node when the owner's token is revoked or replaced.
  *
  * A browser that can't keep the cookie gets the same value as a tab session. The web UI stores the value in the tab and
  * sends it explicitly, so it never reaches a server on another port.
