@@ -3,6 +3,7 @@ import path from 'node:path';
 import * as vscode from 'vscode';
 import { waitUntilSafeToExit } from '../core/machine/terminal/exit-guard';
 import { getErrorMessage } from '../core/base/errors';
+import { watchFiles } from '../core/machine/files/file-watch';
 import { AgentServers } from './commands/agent-servers';
 import { showFirstShareOffers } from './commands/agents';
 import type { App } from './commands/app';
@@ -21,7 +22,7 @@ import { watchSignInExpiry } from './project/sign-in-expiry';
 import { StatusBar } from './project/status-bar';
 import { createRulesFeature } from './rules/rules-feature';
 import { Sharing } from './share/sharing';
-import { registerCommands, setContext, watchFolder } from './common/vscode-helpers';
+import { registerCommands, setContext } from './common/vscode-helpers';
 
 declare const CTX_VERSION: string;
 
@@ -48,7 +49,9 @@ function watchLocalHub({ context, hub, projects }: App): void {
   const reconnect = async (): Promise<void> => {
     if ((await hub.find()) !== undefined) await projects.refreshAll();
   };
-  context.subscriptions.push(watchFolder(hub.dataDir, 'hub.json', reconnect));
+  // VS Code's watcher can miss a folder that doesn't exist yet, as on the first run.
+  const stopWatching = watchFiles([path.join(hub.dataDir, 'hub.json')], () => void reconnect());
+  context.subscriptions.push({ dispose: stopWatching });
   projects.onDidChange((project) => {
     const { status } = project ?? {};
     const isLocal = status?.kind === 'connected' && status.connection.isLocal;

@@ -97,10 +97,14 @@ export class FeedController {
   }
 
   private getReadTracker(project: Project): ReadTracker {
+    let flagCount = 0;
     const tracker =
       this.readTrackers.get(project) ??
       new ReadTracker(project, this.services, (state) => {
         this.model.setReadState(project.id, state);
+        // An answered flag no longer needs review.
+        if (state.flaggedSequences.length < flagCount) this.reviewThrottle.changed();
+        flagCount = state.flaggedSequences.length;
         this.redraw();
       });
     this.readTrackers.set(project, tracker);

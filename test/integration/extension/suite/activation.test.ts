@@ -23,9 +23,8 @@ describe('activation', () => {
     const declared = contributes.parse(extension?.packageJSON).contributes.commands.map((each) => each.command);
     const registered = (await vscode.commands.getCommands(true)).filter((name) => name.startsWith('ctxHub.'));
     // VS Code adds its own commands for views (focus, open, …).
-    const ours = registered.filter(
-      (name) => !/^ctxHub(\.\w+)?\.(focus|open|removeView|resetViewLocation|toggleVisibility)$/.test(name),
-    );
+    const viewCommand = /^ctxHub(\.\w+)?\.(focus|open|removeView|resetViewLocation|toggleVisibility)$/;
+    const ours = registered.filter((name) => declared.includes(name) || !viewCommand.test(name));
     assert.deepEqual(ours.sort(), [...declared].sort());
   });
 });
