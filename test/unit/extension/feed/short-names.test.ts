@@ -8,11 +8,11 @@ describe('short project names', () => {
     'keeps the last word of names that start alike': {
       'payments-api': 'paym…api',
       'payments-gateway': '…gateway',
-      'payments-reconciliation': 'reconcilia…',
+      'payments-reconciliation': 'reconcili…',
     },
     'keeps the end of names that also share their last word': {
-      'platform-eu-api': '…m-eu-api',
-      'platform-us-api': '…m-us-api',
+      'platform-eu-api': '…rm-eu-api',
+      'platform-us-api': '…rm-us-api',
     },
     'keeps names whole if only their middle differs': {
       'platform-team-a-billing-worker': 'platform-team-a-billing-worker',
