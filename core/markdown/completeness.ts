@@ -1,7 +1,7 @@
 /** Decides whether an entry says enough to be saved or shared: a title and one sentence. No I/O. */
 import { removeHtmlComments } from './comments';
-import { isPlaceholder, isUnfilled, toFieldKey } from './fields';
-import type { ContextEntry, Draft, Splice } from './model';
+import { isPlaceholder, toFieldKey } from './fields';
+import type { Draft } from './model';
 import { hasHeadingEntries } from './parse';
 
 /** Fields that describe an entry instead of explaining it. */
@@ -31,9 +31,3 @@ export function hasExplanation({
     return !METADATA_KEYS.has(key) && !(key === 'decision' && value === title) && isSentence(value);
   });
 }
-
-/** Returns the edits that remove the fields that are empty or still show their template's prompt. */
-export const removeUnfilledFields = (text: string, { fields }: ContextEntry): Splice[] =>
-  fields
-    .filter(({ value }) => isUnfilled(value))
-    .map(({ span }) => ({ span: { start: text.slice(0, span.start).trimEnd().length, end: span.end }, text: '' }));

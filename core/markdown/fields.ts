@@ -63,9 +63,6 @@ const PLACEHOLDERS: ReadonlySet<string> = new Set(
  */
 const TEMPLATE_TEXT = /^(?:\[[^[\]]+\]|<[^<>]+>|\{+[^{}]+\}+)$/;
 
-/** Whether a field of a template was left as it was: empty, or still showing its prompt. */
-export const isUnfilled = (value: string): boolean => /^(?:\[[^[\]]+\])?$/.test(value.trim());
-
 /** Whether a value is a placeholder: `tbd`, `n/a`, `…`, punctuation alone, or unfilled template text. */
 export function isPlaceholder(value: string): boolean {
   const normalizedValue = value.trim().toLowerCase();

@@ -11,7 +11,6 @@ import {
   setLocalMetadata,
 } from '../../core/client/project/local-entries';
 import { checkDraftStructure, cleanDraft, formatLocalDate, formatLocalDay } from '../../core/markdown/draft';
-import { removeUnfilledFields } from '../../core/markdown/completeness';
 import { isPlaceholder } from '../../core/markdown/fields';
 import type { ContextEntry, Span, Splice } from '../../core/markdown/model';
 import { hasHeadingEntries, getSharedContent, parseContext } from '../../core/markdown/parse';
@@ -30,7 +29,7 @@ import { addCodeSelection, type CodeSelection } from '../share/code-selection';
 import { addLocally, toPublishable, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
 import { insertTemplate } from '../share/insert-template';
-import { findGap } from '../share/unfinished-entry';
+import { findGap, removeUnfilledFields } from '../share/unfinished-entry';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
 import { toQuickPickText } from '../common/safe-text';

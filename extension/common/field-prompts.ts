@@ -25,6 +25,9 @@ export const FIELD_STEPS: Readonly<Record<EntryType, readonly FieldStep[]>> = {
   task: [['title', 'What needs to be done?', 'Write the upgrade guide']],
 };
 
+/** Stands in the Questions field, which a quick fix adds. */
+export const QUESTIONS_PROMPT = 'What question does this entry answer?';
+
 /** Reads the field values that a keybinding or another extension passes to the command. Ignores any other data. */
 export function parseFieldArguments(type: EntryType, argument: unknown): Readonly<Record<string, string>> {
   const names = [...FIELD_STEPS[type].map(([name]) => name), 'section', 'priority'];

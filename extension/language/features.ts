@@ -29,6 +29,7 @@ import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verd
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { getEntryStatus } from '../../core/entry/status';
 import type { ContextDocument, ContextEntry, Problem, ProblemCode, Span } from '../../core/markdown/model';
+import { QUESTIONS_PROMPT } from '../common/field-prompts';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';
 import { lensTitle, type ProjectShares } from './share-states';
 import {
@@ -176,7 +177,7 @@ export function getReviewActions(
       splices.map(({ span, text: newText }) => ({ range: toRange(text, span), newText })),
     );
   };
-  const questions = { questions: '[What question does this entry answer?]' };
+  const questions = { questions: `[${QUESTIONS_PROMPT}]` };
   return [
     ...(getMetadataField(entry.content, 'questions') === undefined
       ? [createAction('Add Search Questions', questions)]

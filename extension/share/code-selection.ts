@@ -51,7 +51,7 @@ function renderPart({ text, line }: SelectedText, fileSpan: string | undefined, 
   return `${fileSpan === undefined ? rangeLabel : `${fileSpan}, ${rangeLabel}`}\n\n${block}`;
 }
 
-/** Adds `**About**` and `**Code**`. The code gets a field of its own so that every prompt still has to be answered. */
+/** Adds `**About**` and `**Code**`. The code gets a field of its own so that it isn't taken for the answer to a prompt. */
 export function addCodeSelection(draft: Draft, { language, file, parts }: CodeSelection): Draft {
   // A code span keeps a name such as `__init__.py` from being formatted.
   const fileSpan = file === undefined ? undefined : `\`${file.replaceAll(/[`\p{Cc}]/gu, '?')}\``;

@@ -1,9 +1,9 @@
 /** Finds what an entry still needs before it can be shared. This module has no side effects. */
 import { hasExplanation } from '../../core/markdown/completeness';
 import { parseContent } from '../../core/markdown/draft';
-import { isPlaceholder, isUnfilled, toFieldKey } from '../../core/markdown/fields';
-import type { ContextEntry, ContextField, Span } from '../../core/markdown/model';
-import { FIELD_STEPS } from '../common/field-prompts';
+import { isPlaceholder, toFieldKey } from '../../core/markdown/fields';
+import type { ContextEntry, ContextField, Span, Splice } from '../../core/markdown/model';
+import { FIELD_STEPS, QUESTIONS_PROMPT } from '../common/field-prompts';
 
 export interface EntryGap {
   readonly message: string;
@@ -12,6 +12,31 @@ export interface EntryGap {
 }
 
 const getValueSpan = ({ value, span }: ContextField): Span => ({ start: span.end - value.length, end: span.end });
+
+/** @returns the text that a template puts in the field, or undefined if no template has the field */
+function getPrompt(type: ContextEntry['type'], { name }: ContextField): string | undefined {
+  const key = toFieldKey(name);
+  const prompt = key === 'questions' ? QUESTIONS_PROMPT : FIELD_STEPS[type].find(([field]) => field === key)?.[1];
+  return prompt && `[${prompt}]`;
+}
+
+/** Whether a template's field is empty or still shows its prompt. Anything else, even in brackets, is the user's text. */
+function isUnfilled(type: ContextEntry['type'], field: ContextField): boolean {
+  const prompt = getPrompt(type, field);
+  return prompt !== undefined && (field.value === '' || field.value === prompt);
+}
+
+/** Returns the edits that remove the fields that the user left untouched, and a prompt that the user wrote below. */
+export const removeUnfilledFields = (text: string, { type, fields }: ContextEntry): Splice[] =>
+  fields.flatMap((field) => {
+    const { start, end } = field.span;
+    if (isUnfilled(type, field)) return { span: { start: text.slice(0, start).trimEnd().length, end }, text: '' };
+    const prompt = getPrompt(type, field);
+    if (prompt === undefined || !field.value.startsWith(`${prompt}\n`)) return [];
+    const promptStart = text.indexOf(prompt, start);
+    // Without the label, the text below would become part of the field above, which may be the status.
+    return { span: { start: text.slice(0, promptStart).trimEnd().length, end: promptStart + prompt.length }, text: '' };
+  });
 
 type EntryText = Pick<ContextEntry, 'type' | 'content'>;
 
@@ -33,14 +58,15 @@ export function findGap({ type, title, titleSpan, span, fields, content }: Conte
   if (isPlaceholder(title)) return { message: `Give this ${type} a title.`, span: titleSpan };
   const placeholderKeys = listPlaceholderFields({ type, content });
   const placeholder = fields.find(
-    ({ name, value }) => placeholderKeys.includes(toFieldKey(name)) && isPlaceholder(value) && !isUnfilled(value),
+    (field) =>
+      placeholderKeys.includes(toFieldKey(field.name)) && isPlaceholder(field.value) && !isUnfilled(type, field),
   );
   if (placeholder !== undefined) {
     const message = `${placeholder.name} is a placeholder ("${placeholder.value}"). Write a sentence, or delete it.`;
     return { message, span: getValueSpan(placeholder) };
   }
   if (hasExplanation({ type, ...parseContent(type, content) })) return undefined;
-  const prompt = fields.find(({ value }) => isUnfilled(value));
+  const prompt = fields.find((field) => isUnfilled(type, field));
   const gapSpan = prompt === undefined ? { start: span.end, end: span.end } : getValueSpan(prompt);
   return { message: 'Add one sentence that explains it.', span: gapSpan };
 }

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import type { EntryType } from '../../../../core/entry/entry';
 import { parseText } from '../../../../core/markdown/add-drafts';
-import { removeUnfilledFields } from '../../../../core/markdown/completeness';
-import { applySplices } from '../../../../core/markdown/insert';
 import { removeEntry } from '../../../../core/markdown/remove-entry';
 import { fixtures, longLivedFixtures } from '../../../support/samples';
 
@@ -46,13 +44,5 @@ describe('removeEntry', () => {
         assert.deepEqual(listLines(removeEntry(source, entry)), listLines(otherText));
       }
     }
-  });
-});
-
-describe('removeUnfilledFields', () => {
-  it('removes empty fields and prompts, and keeps what the user typed', () => {
-    const text = '## [2026-01-01] T\n\n**Context**: [Why?]\n\n**Lesson**: None\n\n**Application**:\n';
-    const splices = parseText('learning', text).document.entries.flatMap((entry) => removeUnfilledFields(text, entry));
-    assert.equal(applySplices(text, splices), '## [2026-01-01] T\n\n**Lesson**: None\n');
   });
 });

@@ -1,13 +1,22 @@
 import assert from 'node:assert/strict';
+import { applySplices } from '../../../../core/markdown/insert';
 import { parseContext } from '../../../../core/markdown/parse';
-import { findGap, isDraft } from '../../../../extension/share/unfinished-entry';
+import { findGap, isDraft, removeUnfilledFields } from '../../../../extension/share/unfinished-entry';
+
+const [CONTEXT, RATIONALE] = ['[Why? One sentence is enough]', '[Why this option? Optional]'];
 
 describe('an unfinished entry', () => {
   const CASES: readonly (readonly [title: string, text: string, selected: string | undefined, isDraft: boolean])[] = [
     ['a title and a sentence', 'Use UTC\n\nClocks disagreed.', undefined, false],
-    ['a sentence and a prompt', 'Use UTC\n\n**Context**: Clocks\n\n**Rationale**: [Why?]', undefined, true],
+    ['a sentence and a prompt', `Use UTC\n\n**Context**: Clocks\n\n**Rationale**: ${RATIONALE}`, undefined, true],
+    ['typed brackets', 'Use UTC\n\n**Context**: Clocks\n\n**Rationale**: [RFC 3339]', '[RFC 3339]', true],
     ['no title', '[What was decided?]\n\n**Context**: Clocks', '[What was decided?]', true],
-    ['only prompts', 'Use UTC\n\n**Status**: Accepted\n\n**Context**: [Why?]\n\n**Rationale**: [How?]', '[Why?]', true],
+    [
+      'only prompts',
+      `Use UTC\n\n**Status**: Accepted\n\n**Context**: ${CONTEXT}\n\n**Rationale**: ${RATIONALE}`,
+      CONTEXT,
+      true,
+    ],
     ['only a title', 'Use UTC', '', true],
     ['a typed placeholder', 'Use UTC\r\n\r\n**Context**: Clocks\r\n\r\n**Consequences**: tbd', 'tbd', true],
     [
@@ -33,4 +42,33 @@ describe('an unfinished entry', () => {
       assert.equal(isDraft(entry), expectedDraft);
     });
   }
+});
+
+describe('removeUnfilledFields', () => {
+  const HEAD = '## [2026-01-01] Use UTC\n\nClocks disagreed.';
+  function remove(fields: string): string {
+    const text = `${HEAD}\n\n${fields}\n`;
+    const splices = parseContext('decision', text).entries.flatMap((entry) => removeUnfilledFields(text, entry));
+    return applySplices(text, splices).slice(HEAD.length).trim();
+  }
+
+  it("removes the template's empty fields and prompts", () => {
+    const questions = '**Questions**: [What question does this entry answer?]';
+    const fields = `**Context**: ${CONTEXT}\n\n**Decision**: None\n\n**Consequences**:\n\n${questions}`;
+    assert.equal(remove(fields), '**Decision**: None');
+  });
+
+  it('removes a prompt, but not the text below it', () => {
+    assert.equal(remove(`**Rationale**: ${RATIONALE}\r\n\r\n- RFC 3339`), '**Rationale**:\r\n\r\n- RFC 3339');
+  });
+
+  it('keeps everything that the user typed', () => {
+    for (const fields of [
+      '**Ports**: [80, 443]',
+      '**Rationale**: [RFC 3339]',
+      '**Context**: [Why not local time? Ask Ada]',
+      '**Options**:\n\n**Local time**: Changes twice a year',
+    ])
+      assert.equal(remove(fields), fields);
+  });
 });
