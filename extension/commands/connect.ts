@@ -177,10 +177,14 @@ export async function ensureConnected(app: App, project: Project): Promise<boole
       run: () => connectToLocalHub(app, project),
     },
   ];
-  const localHub = (await app.hub.find()) === undefined ? 'starts a local hub' : 'connects to your local hub';
+  // The user may have invited teammates to an existing hub.
+  const localDetail =
+    (await app.hub.localId()) === undefined
+      ? 'This starts a local hub. Nothing leaves your machine.'
+      : 'This connects to your local hub. Only you and anyone you have invited to it can read the entries that you share.';
   const [question, detail] =
     joinedHubs.length === 0
-      ? ['your other projects', `This ${localHub}. Nothing leaves your machine.`]
+      ? ['your other projects', localDetail]
       : ['your team', 'Everyone on the hub can read the entries that you share.'];
   const choice = await vscode.window.showInformationMessage(
     toMessageText(`Connect ${project.name} to ${question}?`),
