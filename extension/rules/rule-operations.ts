@@ -288,7 +288,10 @@ export class RuleOperations {
   }
 
   /** Removes all of a rule's exceptions. @returns warnings for the user */
-  turnOn(root: string, id: string): Promise<string[]> {
+  async turnOn(root: string, id: string): Promise<string[]> {
+    // A file outside the workspace has rule pages too, even in a trusted window.
+    if (!this.context.trusts(root))
+      throw new HubError('forbidden', "To turn on a rule, open its project's folder and trust it.");
     return changeRules(this.getContext(root), () => removeRuleExceptions(root, id));
   }
 

@@ -305,7 +305,7 @@ describe('rules in the editor', function () {
     });
     after(() => editor.stop());
 
-    it('creates a rule without replacing another, says why a rule is off for a file, and turns it on', async () => {
+    it('creates a rule without replacing another, says why a rule is off for a file, and turns it on if trusted', async () => {
       const shop = await newProject('shop');
       writeRule(shop, 'use-utc', TIMESTAMP_RULE);
       succeeded(await shop.ctx(['rules', 'off', 'use-utc', 'Frozen schema', '--path', 'legacy/']));
@@ -324,7 +324,9 @@ describe('rules in the editor', function () {
           ['use-utc', 'error', 'Off for legacy/: Frozen schema'],
         ],
       );
-      assert.deepEqual(await service.call('turnOn', shop.dir, 'use-utc'), []);
+      await assert.rejects(service.call('turnOn', shop.dir, 'use-utc'), { code: 'forbidden' });
+      assert.equal((await service.call('getRule', shop.dir, 'use-utc'))?.hasException, true);
+      assert.deepEqual(await operationsFor(shop).turnOn(shop.dir, 'use-utc'), []);
       assert.equal((await service.call('getRule', shop.dir, 'use-utc'))?.hasException, false);
       assert.equal(await service.call('getRule', shop.dir, 'other'), undefined);
     });
