@@ -65,8 +65,8 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     };
   const withLocalEntry =
     (run: (app: App, address: LocalAddress) => unknown): CommandHandler =>
-    (row) => {
-      const { local } = (row ?? {}) as Pick<FeedRow, 'local'>;
+    (...args) => {
+      const { local } = ((args.length === 0 ? app.view.selected : args[0]) ?? {}) as Pick<FeedRow, 'local'>;
       return local === undefined ? void showInfo(NO_ROW_MESSAGE) : run(app, local);
     };
   const { promptPage } = app.rules;
@@ -119,8 +119,8 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
         : shareUnsharedRow(app, row),
     'ctxHub.feed.loadMore': (group) => app.view.loadMore(String(group)),
     'ctxHub.feed.hideProject': (group) => feed.hideProject(app, group),
-    'ctxHub.feed.turnIntoRule': (row) =>
-      isUnsharedRow(row) ? turnLocalRowIntoRule(app, row) : withSelectedRow(turnRowIntoRule)(row),
+    'ctxHub.feed.turnIntoRule': (...args) =>
+      isUnsharedRow(args[0]) ? turnLocalRowIntoRule(app, args[0]) : withSelectedRow(turnRowIntoRule)(...args),
     'ctxHub.feed.followRules': withSelectedRow(follow.followFromFeed),
     'ctxHub.newRule': () => newRule(app),
     'ctxHub.turnIntoRule': () => turnIntoRule(app),

@@ -20,6 +20,7 @@ import {
 import { type Arrangement, SHOW_ALL } from '../feed/feed-groups';
 import { toFeedEntry } from '../feed/feed-model';
 import type { EntryNode } from '../feed/feed-view';
+import type { RuleTarget } from '../rules/rule-rows';
 import { copyLocally } from '../share/local-entry';
 import { showConfirmation, showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
@@ -38,12 +39,22 @@ export async function resolveRow(app: App, argument: unknown): Promise<SelectedR
   return isRow ? (argument as SelectedRow) : undefined;
 }
 
+/** Finds the update that a project has fetched from a hub project. There is none offline or in Restricted Mode. */
+function findFetchedUpdate({ rules }: App, root: string, origin: string): RuleTarget | undefined {
+  const state = rules.workspace.byRoot(root);
+  const source = state?.snapshot.sources.find(
+    ({ name, project }) => project === origin && state.sources.getStatus(name).update !== undefined,
+  );
+  return source && { root, source: source.name };
+}
+
 /** Leaves the focus in the feed, so that the user can go on to the next entry with the keyboard. */
 export async function openEntry(app: App, { source, entry, needsUpdate }: SelectedRow): Promise<void> {
   if (entry.own !== undefined)
     return entry.kind === 'rule' ? openRule(app, entry.own) : showLocalEntry(entry.own, true);
-  if (needsUpdate === true) void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate');
-  else await showEntry(entryUri(source, entry), true);
+  const target = needsUpdate === true ? findFetchedUpdate(app, source, entry.origin) : undefined;
+  if (target === undefined) await showEntry(entryUri(source, entry), true);
+  else void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate', { target });
   await app.feed.markRead(entry);
 }
 

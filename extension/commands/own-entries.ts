@@ -35,11 +35,12 @@ export async function deleteEntry({ projects, sharing }: App, { source, id }: Lo
     ...(isShared ? ['To erase it from the hub, for example because of a secret, use Retract instead.'] : []),
   ];
   if (!(await showConfirmation(`Delete "${toPlainTitle(item.title)}"?`, detail.join(' '), 'Delete'))) return;
-  await deleteLocalItem(folder, origin, item);
+  // If this fails, the entry has to keep its row, so that the user can try again.
   const retirement = canRetire ? await planRetirement(folder, origin, id) : undefined;
+  await deleteLocalItem(folder, origin, item);
   const outcome = retirement && (await sharing.share(project, retirement));
   await project.refreshShares();
-  if (retirement !== undefined && outcome === undefined)
+  if (retirement !== undefined && (outcome === undefined || outcome.kind === 'refused'))
     void showInfo(
       `Deleted here, but readers still see the entry. To retire it, run "ctx delete ${id} --share".`,
       DISMISS_ACTION,
