@@ -3,6 +3,7 @@ import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
 import { findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
 import { addRuleChanges } from '../../../core/client/changes/project-changes';
+import { readVersions } from '../../../core/client/outbox/entry-versions';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
@@ -30,8 +31,10 @@ export async function summarizeUnshared(
   io: ProgramIo,
   includesNew: boolean,
 ): Promise<UnsharedSummary> {
-  const findChanges = async (): Promise<LocalChanges> => {
+  const findChanges = async (): Promise<LocalChanges | undefined> => {
     const folder = ensureHubFolder(paths, io.env);
+    // Parsing the entry files is most of the cost, and only a shared entry can have an unshared edit.
+    if (!includesNew && (await readVersions(folder)).size === 0) return undefined;
     const { project } = await requireConnection(paths, io.env);
     return addRuleChanges(folder, await findLocalChanges(folder, project, new Date()));
   };
