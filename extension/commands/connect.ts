@@ -28,6 +28,7 @@ import { parsePublicAddress } from '../../core/protocol/public-address';
 import { isSignInExpired } from '../project/connection-status';
 import { signInToHub } from './sign-in';
 import { listAddresses } from '../../core/client/transport/address-failover';
+import { findRenewalFailure } from '../../core/client/transport/sign-in-renewal';
 
 const { env } = process;
 
@@ -228,13 +229,19 @@ async function promptForAdminToken(connectWithToken: (token: string) => Promise<
   }
 }
 
-/** @param projectId a project whose sign-in has expired. The default is the current project, or else any such project. */
+/** Whether the project's sign-in has expired, or will because it could not be renewed. */
+async function needsSignIn({ status, paths }: Project): Promise<boolean> {
+  if (status.kind !== 'connected') return false;
+  if (isSignInExpired(status)) return true;
+  return (await findRenewalFailure(env, await requireConnection(paths, env))) !== undefined;
+}
+
+/** @param projectId a project that needs a new sign-in. The default is the current project, or else any such project. */
 export async function signInAgain(app: App, projectId: unknown): Promise<void> {
   const { projects } = app;
   const preferredProject = typeof projectId === 'string' ? projects.byId(projectId) : projects.current;
-  const project = [preferredProject, ...projects.all].find(
-    (candidate) => candidate !== undefined && isSignInExpired(candidate.status),
-  );
+  const candidates = [preferredProject ?? [], projects.all].flat();
+  const project = candidates[(await Promise.all(candidates.map(needsSignIn))).indexOf(true)];
   if (project === undefined) {
     showSuccess('You are already signed in');
     return;

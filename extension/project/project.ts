@@ -31,6 +31,7 @@ import type { SequencedMark } from '../../core/sync/validate-incoming';
 import type { HubService } from '../hub/hub-service';
 import { showInfo, showWarning, watchFolder } from '../common/vscode-helpers';
 import { readShares, type Shares } from './read-share-states';
+import { showRenewalWarning } from './renewal-warning';
 import { type ConnectionInfo, MAX_FEED_ENTRIES, type ProjectStatus } from './connection-status';
 
 /** An event about entries received from other projects. */
@@ -293,6 +294,10 @@ export class OpenProject {
         this.emit({ kind: 'loaded', entries: [] });
       },
       log: this.logInfo,
+      onRenewalFailed: ({ problem }) => {
+        this.logInfo(problem);
+        showRenewalWarning(this.id, problem);
+      },
       onSharing: (message) => void showInfo(`${this.name}: ${message}`),
     });
     this.activeSync = { client, key };

@@ -29,6 +29,8 @@ export interface SyncOptions extends CacheListener {
   readonly onChange: (snapshot: SyncSnapshot) => void;
   /** Receives a message when another user starts sharing under this project's name. Defaults to `log`. */
   readonly onSharing?: ((message: string) => void) | undefined;
+  /** Called if the sign-in could not be renewed, but still works. Defaults to `log`. */
+  readonly onRenewalFailed?: ((failure: HubError) => void) | undefined;
   readonly onShared?: ((outcome: BatchOutcome) => void) | undefined;
   /** If true, the client only receives entries and never sends queued ones. */
   readonly isReader?: boolean | undefined;
@@ -121,11 +123,10 @@ export class SyncConnector {
     const failures: HubError[] = [];
     const openHubSession = (): Promise<HubSession> =>
       openFirstReachable(addresses, connection, REQUEST_TIMEOUT_MS, signal, (failure) => failures.push(failure));
-    const session = await openWithRenewal(
-      { env: this.options.env, signal, warn: this.options.log },
-      connection,
-      openHubSession,
-    ).catch(asHubError);
+    const { env, log, onRenewalFailed = ({ message }) => log(message) } = this.options;
+    const session = await openWithRenewal({ env, signal, onRenewalFailed }, connection, openHubSession).catch(
+      asHubError,
+    );
     const result = session instanceof HubError ? session : await this.useSession(session, writer, ledger, signal);
     if (result === 'reconnect now') return result;
     // Another node may still accept this client.

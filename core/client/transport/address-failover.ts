@@ -7,7 +7,7 @@ import type { Env } from '../../machine/files/platform';
 import { updateConnection, type Connection } from '../state/connection-file';
 import { type HubSession, openSession } from './hub-session';
 import type { ProjectPaths } from '../project/project-directory';
-import { openWithRenewal, type RenewalOptions } from './sign-in-renewal';
+import { openWithRenewal } from './sign-in-renewal';
 
 export const listAddresses = ({ hub_addr, peers = [] }: Pick<Connection, 'hub_addr' | 'peers'>) => [
   ...new Set([hub_addr, ...peers]),
@@ -80,19 +80,27 @@ export async function openFirstReachable(
   });
 }
 
+interface ProjectSessionOptions {
+  readonly paths: ProjectPaths;
+  readonly env: Env;
+  /** Receives a warning if the sign-in could not be renewed. */
+  readonly warn?: ((message: string) => void) | undefined;
+}
+
 /**
  * Like {@link openFirstReachable}, but for a project. Also renews the sign-in, and saves the hub's addresses.
  * @param failedAddress an address to try last
  */
 export async function openProjectSession(
-  { paths, env, warn }: { readonly paths: ProjectPaths } & Pick<RenewalOptions, 'env' | 'warn'>,
+  { paths, env, warn }: ProjectSessionOptions,
   connection: Connection,
   timeoutMs: number,
   signal?: AbortSignal,
   failedAddress?: string,
 ): Promise<HubSession> {
   const addresses = listAddresses(connection).sort((a, b) => Number(a === failedAddress) - Number(b === failedAddress));
-  const session = await openWithRenewal({ env, signal, warn }, connection, () =>
+  const onRenewalFailed = ({ message }: HubError): void => warn?.(message);
+  const session = await openWithRenewal({ env, signal, onRenewalFailed }, connection, () =>
     openFirstReachable(addresses, connection, timeoutMs, signal),
   );
   await saveAdvertisedAddresses(paths, env, connection, session);

@@ -109,20 +109,21 @@ async function renewIfDue(env: Env, machine: Machine, hasExpired: boolean): Prom
   });
 }
 
-/** Returns a warning if the machine's last renewal failed, while there is still time to act. */
-async function findRenewalWarning(env: Env, machine: Machine): Promise<string | undefined> {
+/** Describes the machine's last renewal if it failed, while there is still time to act. */
+export async function findRenewalFailure(env: Env, machine: Machine): Promise<HubError | undefined> {
   const hub = await findMachineHub(env, machine).catch(onHubError(() => undefined));
   const { problem, expires_at = '' } = hub?.sign_in ?? {};
   if (hub === undefined || problem === undefined || Date.parse(expires_at) <= Date.now()) return undefined;
   const advice = `To sign in again, run: ctx join ${formatPublicAddress(hub)}`;
-  return `Your sign-in was not renewed, and ends on ${formatUtcTime(expires_at)}. ${escapeLine(problem)} ${advice}`;
+  const summary = `Your sign-in was not renewed, and ends on ${formatUtcTime(expires_at)}.`;
+  return new HubError('forbidden', `${summary} ${escapeLine(problem)}`, { advice });
 }
 
-export interface RenewalOptions {
+interface RenewalOptions {
   readonly env: Env;
   readonly signal?: AbortSignal | undefined;
-  /** Receives the result of {@link findRenewalWarning} whenever it changes. */
-  readonly warn?: ((message: string) => void) | undefined;
+  /** Called once per session for each result of {@link findRenewalFailure}. */
+  readonly onRenewalFailed?: ((failure: HubError) => void) | undefined;
 }
 
 /**
@@ -131,7 +132,7 @@ export interface RenewalOptions {
  * @throws HubError `sign_in_expired` if the user has to sign in again
  */
 export async function openWithRenewal(
-  { env, signal, warn }: RenewalOptions,
+  { env, signal, onRenewalFailed }: RenewalOptions,
   machine: Machine,
   open: () => Promise<HubSession>,
 ): Promise<HubSession> {
@@ -147,12 +148,12 @@ export async function openWithRenewal(
   };
   const session = await open().catch(onHubError(renewAndReopen, 'sign_in_expired'));
   if ((await findMachineHub(env, machine).catch(onHubError(() => undefined)))?.sign_in === undefined) return session;
-  let lastWarning: string | undefined;
+  let lastMessage: string | undefined;
   const renewAndWarn = async (): Promise<void> => {
     await renewIfDue(env, machine, false).catch(onHubError(() => undefined));
-    const warning = warn && (await findRenewalWarning(env, machine));
-    if (warning !== undefined && warning !== lastWarning) warn?.(warning);
-    lastWarning = warning;
+    const failure = onRenewalFailed && (await findRenewalFailure(env, machine));
+    if (failure !== undefined && failure.message !== lastMessage) onRenewalFailed?.(failure);
+    lastMessage = failure?.message;
   };
   const renewInBackground = (): void => void renewAndWarn();
   renewInBackground();

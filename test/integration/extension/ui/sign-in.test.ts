@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { DAY_MS } from '../../../../core/base/units';
+import { updateKnownHubs } from '../../../../core/client/state/joined-hubs';
 import { buildInvitationLink } from '../../../../core/protocol/invitation-link';
 import { type HubProcess, startHub } from '../../../support/hub-process';
 import { removeTempDirs, until } from '../../../support/processes';
@@ -91,6 +92,19 @@ story('company sign-in', function () {
     const page = await openProvider();
     await editor.screenshot('41-waiting-for-browser');
     await finishInBrowser(page);
+  });
+
+  it('warns about a refused renewal while the sign-in still works, and signs in again from there', async () => {
+    provider.disabledUsers.add('ada');
+    await updateKnownHubs({ CTX_HOME: path.join(bench.home, '.ctx') }, (hubs) =>
+      hubs.map((known) => (known.sign_in ? { ...known, sign_in: { ...known.sign_in, renew_at: 0 } } : known)),
+    );
+    await editor.page.reload({ waitUntil: 'commit' });
+    await editor.ready();
+    await editor.toasts('Your sign-in was not renewed, and ends on').filter({ hasText: 'invalid_grant' }).waitFor();
+    provider.disabledUsers.delete('ada');
+    await editor.clickToast('was not renewed', 'Sign In');
+    await finishInBrowser(await openProvider());
   });
 
   it('shows an expired sign-in in the status bar, the feed and one notification', async () => {
