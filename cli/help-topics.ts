@@ -33,7 +33,7 @@ const ENVIRONMENT = `Environment variables
   CTX_CODE_CACHE       Directory for the compiled code cache. An empty value
                        disables the cache (default: ~/.ctx/compiled)
   CTX_HUB_ENGINE_URL   PostgreSQL connection URL, instead of --engine-url-file
-  VISUAL, EDITOR       The editor that "ctx edit" and "ctx add --edit" open
+  VISUAL, EDITOR       The editor for "ctx edit" and the option --edit
   HTTPS_PROXY          Proxy to use when the hub isn't directly reachable
   NO_PROXY             Hosts that must not be reached through the proxy
   NODE_EXTRA_CA_CERTS  Additional certificate authorities to trust

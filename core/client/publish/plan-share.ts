@@ -102,7 +102,7 @@ export async function planShareById(
 export const planEditShare = async (context: PlanContext): Promise<LocalChanges> =>
   addRuleChanges(context.folder, await findChangesWithWarnings(context));
 
-/** Plans `ctx share --type` and `--rules`. An entry or rule that has never been shared counts as changed. */
+/** Plans a share with `--type` or `--rules`. An entry or rule that has never been shared counts as changed. */
 export async function planKindShare(context: PlanContext, kinds: readonly EntryKind[]): Promise<LocalChanges> {
   const findOnlyRuleChanges = async (): Promise<LocalChanges> => {
     const { readRuleVersions } = await import('../changes/rule-versions');

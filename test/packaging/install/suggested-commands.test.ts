@@ -76,9 +76,9 @@ describe('suggested commands', () => {
         if (at === 0) return [];
         seen++;
         const command = words.slice(0, at).join(' ');
-        // A mention such as `ctx add …` matches any subcommand of `ctx add`.
+        // A mention such as `ctx add …`, or one with a variable, matches any subcommand of `ctx add`.
         const forms = [...known].filter(
-          ([name]) => name === command || (words[at] === '…' && name.startsWith(command)),
+          ([name]) => name === command || (/^(?:…|\$\{)/.test(words[at] ?? '') && name.startsWith(command)),
         );
         const missing = flags.filter((flag) => !forms.some(([, options]) => options.includes(flag)));
         return missing.map((flag) => `${file}: "${whole.trim()}": ctx ${command} has no ${flag}`);
