@@ -69,6 +69,7 @@ story('rules in each kind of window', function () {
     await window.viewRow('Rules', 'Use TIMESTAMPTZ').click();
     await window.webview.getByText('To list the matches').waitFor();
     await window.webview.getByText('Rule standards/timestamptz in shop').waitFor();
+    await window.welcome('Trust This Folder').waitFor();
     await screenshotPage('untrusted');
     assert.equal(await window.toasts('').count(), 0);
   });
@@ -118,6 +119,7 @@ story('rules in each kind of window', function () {
     await window.viewRow('Rules', '2 violations in posts.sql').waitFor();
     await window.viewRow('Rules', 'Use TIMESTAMPTZ').click();
     await window.webview.getByText('To list the matches').waitFor();
+    await window.welcome('Open a project folder').waitFor();
     await screenshotPage('folderless');
     await window.webview.getByText('Turn Off…').click();
     await window.toasts("open its project's folder").waitFor();
