@@ -144,6 +144,7 @@ export const GUESSES: readonly Guess[] = [
   ['hub invite --admin|--operator', 'To invite an administrator, use --role operator.'],
   ['hub start -d|--detach|--background', 'To run the hub in the background, use --daemon.'],
   ['* --format|--output|--porcelain|--jq', 'For output that a program can read, use --json.'],
+  ['-C|--cwd|--dir|--prefix', 'ctx works on the current folder, so change to that folder first.'],
   ['-v', 'To see the version: ctx --version'],
   ['--init', 'To set up this project: ctx init'],
   ['--fix', TO_FIX],

@@ -291,7 +291,10 @@ export function findTask<T extends IdentifiedTask>(tasks: readonly T[], query: s
     const message = `${candidates.length} tasks match "${query}". Specify one by ID:`;
     throw new HubError('usage', message + lines.join(''));
   }
-  throw new HubError('bad_data', `No task matches "${query}". Run "ctx list task --local" to see all tasks.`);
+  throw new HubError(
+    'bad_data',
+    `No task matches "${query}" in this checkout. Run "ctx list task --local" to see its tasks, or pull the newest commits.`,
+  );
 }
 
 const CHECKBOX_MARKS: Readonly<Record<TaskState, string>> = { open: ' ', done: 'x', skipped: '-' };

@@ -31,6 +31,7 @@ describe('guessed commands', () => {
       ['rules updat', 'ctx rules update'],
       ['rules unfolow web', 'ctx rules unfollow'],
       ['flag 2 --resolve', 'ctx review confirm 2'],
+      ['-C ../web status', 'current folder'],
       ['feed --all', 'ctx feed --since'],
       ['edit utc --severity error', 'only in your editor'],
       ['unfollow rules web', 'ctx rules unfollow web'],
