@@ -236,6 +236,7 @@ export class FeedView implements vscode.Disposable {
         if (visible) this.changed();
         else this.setDeferring(false);
       }),
+      vscode.window.onDidChangeWindowState(({ focused }) => focused || this.setDeferring(false)),
       new vscode.Disposable(() => {
         clearInterval(ageTimer);
         clearTimeout(this.deferTimer);

@@ -185,4 +185,18 @@ story('the first share', function () {
     await billing.openFeed();
     await billing.row('Weeks start on Monday').locator('.codicon-archive').waitFor();
   });
+
+  it('shows new entries as soon as the reader has left for another window', async () => {
+    await shop.palette('Share Task');
+    await billing.row('Weeks start on Monday').click();
+    await billing.webview.locator('h1', { hasText: 'Weeks start on Monday' }).waitFor();
+    await shop.answer([['What needs to be done?', 'Upgrade httpx']]);
+    await billing.title(/1 new/i).waitFor();
+    // Playwright lets every page believe that it has the focus.
+    await billing.page.evaluate(
+      'document.hasFocus = () => false; document.dispatchEvent(new Event("visibilitychange"))',
+    );
+    // After a minute, the entry would appear anyway.
+    await billing.row('Upgrade httpx').waitFor({ timeout: 30_000 });
+  });
 });
