@@ -85,7 +85,7 @@ async function createRule(app: App, project: Project, suggestion: RuleDraft, ori
     () => service.call('previewDraft', project.id, definition, source),
   );
   // Agents treat rules as instructions, so say where other people's text comes from.
-  const question = `${origin === undefined ? '' : `This text comes from ${origin}. `}The rule will be saved in ${project.name}, and listed in AGENTS.md for your AI agents.`;
+  const question = `${origin === undefined ? '' : `This text comes from ${origin}. `}The rule will be saved in the ${project.name} project, and listed in AGENTS.md for your AI agents.`;
   const choice = await confirmNewRule(promptPage, project.id, question, preview);
   if (choice === 'back') return createRule(app, project, draft, origin);
   if (choice === undefined) return;
