@@ -1,6 +1,6 @@
 /** Loads a project's entries: local entries from its files, and received entries from the cache. */
 import { createLineCounter, getLineNumberAt } from '../../markdown/blocks';
-import { isDerivedId, isRevisionId, type TaskState } from '../../markdown/model';
+import type { TaskState } from '../../markdown/model';
 import { entryKey, type EntryType, type Flag, type StoredEntry, getTitle } from '../../entry/entry';
 import { type EntryKind, getEntryKind } from '../../entry/entry-kind';
 import type { EntryReports, ProjectReplacement } from '../../entry/entry-warnings';
@@ -185,13 +185,6 @@ export interface EntryScope {
   readonly onWarning: (message: string) => void;
 }
 
-/** Whether two projects' entries with the same text may be one entry, which got another ID in the second project. */
-function mayHaveChangedId(a: ProjectEntry, b: ProjectEntry): boolean {
-  if (a.origin === b.origin || a.type !== b.type || a.type === 'task') return false;
-  // An edit has its own ID in the project that shared it, and a derived ID depends on the project's name.
-  return isRevisionId(a.id) || isRevisionId(b.id) || (isDerivedId(a.id) && isDerivedId(b.id));
-}
-
 /**
  * Drops duplicate entries that come from a fork. Compares both ID and text, because IDs are unique only within a
  * project. Rules are kept, because their IDs come from their names, and each project's rule has its own followers.
@@ -199,11 +192,11 @@ function mayHaveChangedId(a: ProjectEntry, b: ProjectEntry): boolean {
 function dropForkCopies(entries: readonly ProjectEntry[]): readonly ProjectEntry[] {
   const currentEntries = entries.filter(({ superseded_by }) => superseded_by === undefined);
   const entriesById = groupBy(currentEntries, ({ id }) => id);
-  const entriesByText = groupBy(currentEntries, ({ content }) => content);
-  const isCopy = (entry: ProjectEntry): boolean =>
-    entriesById.get(entry.id)?.find(({ content }) => content === entry.content) !== entry ||
-    mayHaveChangedId(entriesByText.get(entry.content)?.[0] ?? entry, entry);
-  return entries.filter((entry) => entry.superseded_by !== undefined || entry.kind === 'rule' || !isCopy(entry));
+  const findFirstCopy = ({ id, content }: ProjectEntry) =>
+    entriesById.get(id)?.find((candidate) => candidate.content === content);
+  return entries.filter(
+    (entry) => entry.superseded_by !== undefined || entry.kind === 'rule' || findFirstCopy(entry) === entry,
+  );
 }
 
 /** Identifies a version of an entry. Local entries have no origin. */

@@ -185,21 +185,6 @@ describe('projects', () => {
     assert.doesNotMatch(readSharedText('web'), /SECRET/);
   });
 
-  it('shows an edited or handwritten entry once after a second project has shared it again', async () => {
-    const blog = await createProject('blog');
-    fs.appendFileSync(blog.file('CONVENTIONS.md'), '\n- Written by hand\n');
-    edit(blog, 'CONVENTIONS.md', 'simple', 'short');
-    commit(blog);
-    await run(blog, 'share', '--merged');
-    await register(blog, '--project', 'journal');
-    await run(blog, 'share', '--merged');
-    assert.match(readSharedText('journal'), /Keep blog short/);
-    for (const project of [blog, projectAt(tempDir(), nora)]) {
-      const { stdout } = await run(project, 'list');
-      for (const title of ['Keep blog short', 'Written by hand']) assert.equal(stdout.split(title).length, 2, stdout);
-    }
-  });
-
   it('carries retractions over when a fresh clone starts the second project', async () => {
     const api = await createProject('api');
     const id = await share(api, 'A SECRET convention');
