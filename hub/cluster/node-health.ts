@@ -78,13 +78,11 @@ export class NodeHealth {
 
   private listVersionAlerts(): readonly AlertCause[] {
     const { directory, replica, incomingCheck } = this.deps;
-    const alerts = directory
-      .listVersionProblems()
-      .map((problem): AlertCause => ({
-        name: 'versions',
-        what: `The node at ${problem}.`,
-        next: 'Upgrade or remove it.',
-      }));
+    const alerts = directory.listVersionProblems().map((problem): AlertCause => ({
+      name: 'versions',
+      what: `The node at ${problem}.`,
+      next: 'Upgrade or remove it.',
+    }));
     const what = incomingCheck.findError(replica.leader);
     return what === undefined
       ? alerts
