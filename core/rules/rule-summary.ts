@@ -2,7 +2,7 @@
 import { escapeInvisible } from '../entry/untrusted-text';
 import type { CheckBase } from './check-base';
 import type { Rule } from './model';
-import { joinTexts, type SummaryItem, type SummaryText, toSummaryItem } from './pattern-summary';
+import { joinTexts, type SummaryItem, type SummaryText } from './pattern-summary';
 
 interface SummarizedCheck extends Pick<CheckBase, 'description' | 'pattern' | 'message'> {
   readonly summary: SummaryItem;
@@ -12,11 +12,6 @@ interface SummarizedCheck extends Pick<CheckBase, 'description' | 'pattern' | 'm
 export interface SummarizedRule extends Pick<Rule, 'scope' | 'globs' | 'severity'> {
   readonly checks: readonly SummarizedCheck[];
   readonly examples: { readonly pass: readonly string[]; readonly fail: readonly string[] };
-}
-
-export interface SummaryField {
-  readonly name: string;
-  readonly items: readonly SummaryItem[];
 }
 
 function summarizeCheck({ summarize, message }: CheckBase): SummaryItem {
@@ -53,33 +48,3 @@ export const toSummarizedRule = ({ scope, globs, checks, severity, examples }: R
   severity,
   examples: { pass: escapeAll(examples.pass), fail: escapeAll(examples.fail) },
 });
-
-function describeFiles({ scope, globs }: SummarizedRule): SummaryText {
-  if (scope !== 'globs')
-    return [scope === 'always' ? 'All files' : 'None. Agents read the rule when it seems relevant.'];
-  const includedGlobs = globs.filter((glob) => !glob.startsWith('!')).map((code) => [{ code }]);
-  const excludedGlobs = globs.filter((glob) => glob.startsWith('!')).map((glob) => [{ code: glob.slice(1) }]);
-  return [
-    ...(includedGlobs.length === 0 ? ['All files'] : joinTexts(includedGlobs, ', ')),
-    ...(excludedGlobs.length === 0 ? [] : [', except ', ...joinTexts(excludedGlobs, ', ')]),
-  ];
-}
-
-const SEVERITY_DESCRIPTIONS = {
-  warning: 'Warning: doesn’t fail the check',
-  error: 'Error: a new violation fails the check',
-};
-
-/** Lists the fields that have something to show, in order. */
-export function summarizeRule(rule: SummarizedRule): SummaryField[] {
-  const { checks, severity, examples } = rule;
-  const toExample = (example: string): SummaryItem => toSummaryItem({ code: example.trimEnd() });
-  const noChecksItem = toSummaryItem('None. This rule is guidance for people and agents.');
-  return [
-    { name: 'Checks', items: checks.length === 0 ? [noChecksItem] : checks.map(({ summary }) => summary) },
-    { name: 'Files', items: [toSummaryItem(...describeFiles(rule))] },
-    { name: 'Severity', items: checks.length === 0 ? [] : [toSummaryItem(SEVERITY_DESCRIPTIONS[severity])] },
-    { name: 'Not allowed', items: examples.fail.map(toExample) },
-    { name: 'Allowed', items: examples.pass.map(toExample) },
-  ].filter(({ items }) => items.length > 0);
-}

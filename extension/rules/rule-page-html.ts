@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
 import type { SummaryText } from '../../core/rules/pattern-summary';
-import { type SummaryField, summarizeRule } from '../../core/rules/rule-summary';
+import { type SummaryField, summarizeRule } from '../../core/rules/summary-fields';
 import type { MatchList } from '../language/rules/rule-matches';
 import { formatMatchTotal } from './match-lists';
 import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from './page-html';

@@ -5,7 +5,7 @@ import type { SourceAdoption } from '../../core/protocol/adoption-api';
 import type { EntryDetail, SharedRule } from '../../core/protocol/web-api';
 import { describeExceptionScope } from '../../core/rules/adoption-wording';
 import type { SummaryText } from '../../core/rules/pattern-summary';
-import { type SummaryField, summarizeRule } from '../../core/rules/rule-summary';
+import { type SummaryField, summarizeRule } from '../../core/rules/summary-fields';
 import { formatCount, Link } from './components';
 import { entryList, fetchRuleAdoption, rulesHref } from './state';
 

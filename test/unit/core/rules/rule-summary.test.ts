@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import type { Rule } from '../../../../core/rules/model';
 import type { SummaryText } from '../../../../core/rules/pattern-summary';
 import { parseRuleFile } from '../../../../core/rules/rule-file';
-import { formatCheckSummary, summarizeRule, toSummarizedRule } from '../../../../core/rules/rule-summary';
+import { formatCheckSummary, toSummarizedRule } from '../../../../core/rules/rule-summary';
+import { summarizeRule } from '../../../../core/rules/summary-fields';
 
 const toMarkdown = (text: SummaryText): string =>
   text.map((part) => (typeof part === 'string' ? part : `\`${part.code}\``)).join('');
