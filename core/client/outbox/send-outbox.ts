@@ -52,8 +52,9 @@ export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<
   const startMs = performance.now();
   let failedAddress: string | undefined;
   let failureCount = 0;
+  let hasShared = false as boolean;
   const onBatch = (outcome: BatchOutcome): void => {
-    if (outcome.sharedResults.length > 0) failureCount = 0;
+    if (outcome.sharedResults.length > 0) [failureCount, hasShared] = [0, true];
     options.onBatch(outcome);
   };
   for (;;) {
@@ -70,6 +71,8 @@ export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<
     failedAddress = session.address;
     const hasOtherNode = listAddresses(connection).length > 1 || session.hello.cluster.length > 1;
     if (error === undefined || !isNodeFailure(error) || !hasOtherNode || signal.aborted) return error;
+    // The node has already waited for an election. Trying others would delay this error, or replace it with a timeout.
+    if (error.code === 'no_leader' && !hasShared) return error;
     if (++failureCount === MAX_CONNECTION_ATTEMPTS) return error;
   }
 }
