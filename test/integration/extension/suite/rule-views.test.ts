@@ -99,7 +99,8 @@ story('the rule views', () => {
 
   it('use one process, and follow changes again after it crashes (not on Windows)', async function () {
     if (process.platform === 'win32') this.skip();
-    const [server, ...others] = listChildProcesses(process.pid, extensionPath);
+    // VS Code's own language servers run from the checkout too, where the tests install it.
+    const [server, ...others] = listChildProcesses(process.pid, path.join(extensionPath, 'dist', path.sep));
     assert.ok(server !== undefined);
     assert.deepEqual(others, []);
     process.kill(server, 'SIGKILL');
