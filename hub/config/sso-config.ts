@@ -50,9 +50,7 @@ export function parseSsoConfig(flags: SsoFlags): SsoConfig | undefined {
   if (!Object.entries(flags).some(isSet)) return undefined;
   if (ssoIssuer.trim() === '' || ssoClientId.trim() === '')
     throw new HubError('usage', 'The --sso options need both --sso-issuer and --sso-client-id.');
-  // An empty variable becomes a list with one empty item.
-  const alternatives =
-    ssoRequireAny.join('') === '' ? [] : ssoRequireAny.map((text) => parseRequiredClaim(text, '--sso-require-any'));
+  const alternatives = ssoRequireAny.map((text) => parseRequiredClaim(text, '--sso-require-any'));
   const requiredClaims = ssoRequire.map((text) => [parseRequiredClaim(text, '--sso-require')]);
   if (alternatives.length > 0) requiredClaims.push(alternatives);
   if ((requiredClaims.length === 0) !== (flags.ssoAllowEveryone === true)) {

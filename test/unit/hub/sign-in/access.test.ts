@@ -201,6 +201,12 @@ describe('access after signing in', () => {
       );
     });
 
+    it("isn't admitted more easily because a required claim was left empty", () => {
+      const flags = { ssoIssuer: issuer.url, ssoClientId: 'ctx', ssoRequire: ['hd=acme.org'], ssoRequireAny: ['a=b'] };
+      for (const name of ['ssoRequire', 'ssoRequireAny'])
+        assert.throws(() => parseSsoConfig({ ...flags, [name]: [''] }), { code: 'usage' }, name);
+    });
+
     it('gets the whole maximum age from a provider that backdates its tokens, or the reason', async () => {
       hub.sso.maxAgeMs = 120_000;
       const iat = nowInSeconds() - 300;
