@@ -41,8 +41,9 @@ const DRAFT_STEPS = `## Steps
    "ctx init" if there is no .context folder. Go through them line by line, and list every statement that has a clear
    right and wrong, even if it seems to need a parser: banned or preferred calls and imports, naming, code structure,
    doc comments, required headers, file names and locations, frozen files, files that only a bot edits, files that
-   change together, file size, commit messages and squashed pull request titles. Skip what the project's formatter,
-   linter or compiler already enforces: look at their configuration.
+   change together, file size, commit messages and squashed pull request titles. Keep the list in a scratch file
+   outside the project, with one line for each statement, and split a sentence that asks for several things. Skip a
+   statement only if you find the setting with which the project's formatter, linter or compiler already enforces it.
 2. **Write** one file for each statement, .context/rules/<name>.md, as shown below. Use the author's own reason and the
    narrowest globs. A guideline in a nested file applies only to that folder. Never make a rule stricter than its
    guideline: keep the stated exceptions, and don't turn "consider" or "where it helps" into a ban. "Prefer X to Y"
@@ -58,8 +59,10 @@ const DRAFT_STEPS = `## Steps
    so most of the flagged ones are probably innocent. Open them with "git show", and ask whether a reviewer should have
    sent each one back. Add the condition, excluded glob or exempt author that sets the innocent ones apart, and replay
    until at least four in five deserve it. Leave out commits that are older than the guideline.
-5. **Go through your list again.** For each statement without a rule, try a check of its most common violation. Give up
-   only if it needs types, data flow or another file's content, or if a trial shows too many false matches.
+5. **Reread the guidelines beside your list**, and add what you missed. Checklists, good and bad examples, and the
+   sections on tests, docs and releases are easy to overlook. For each statement without a rule, write down its most
+   common violation, and try a check of that. Give up only if it needs types, data flow or another file's content, or
+   if a trial shows too many false matches. Many real violations in old code are no reason to drop a rule.
 6. **Finish** with "ctx rules update --offline", which writes an index of the rules into AGENTS.md, and "ctx check".
    Leave every severity at warning, and don't fix existing violations: only new ones count. Tell the user which
    guidelines now have a check, which don't and why, and offer to remove the prose that the rules now repeat. Mention
