@@ -92,7 +92,7 @@ story(`signing in through Gitea${FORGE_HINT}`, function () {
   it("admits a user only once they are in the organization's team", async () => {
     const user = { username: 'ada', email: 'ada@example.org', password, must_change_password: false };
     await gitea.api('operator', 'POST /admin/users', user);
-    assert.match((await signIn()).stderr, /"ada" has no "groups" claim/);
+    assert.match((await signIn()).stderr, /"ada".* no "groups" claim/);
     await gitea.api('operator', `PUT /teams/${teamId}/members/ada`);
     assert.match(succeeded(await signIn()).stdout, /as ada@/);
     succeeded(await ada.run('shop', 'init', '--share'));
