@@ -16,17 +16,44 @@ import { DAY_MS } from '../core/base/units';
  */
 const MAX_AGE_MS = 7 * DAY_MS;
 const DIGEST_BYTES = 32;
+/** Success, and a check that found errors. After any other exit, the command's usual functions may not have run. */
+const COMPLETED_EXIT_CODES = [0, 1];
+/** A command with one of these arguments is expected to leave nothing behind, so it creates no folder for the cache. */
+const NO_TRACE_ARGUMENTS = ['doctor', 'completion', 'uninstall', '--uninstall', '--dry-run'];
 
 const computeDigest = (buildId: string, code: Buffer | string): Buffer =>
   createHash('sha256').update(buildId).update(code).digest();
 
+/** Returns the cache folder. Anything but an absolute path disables the cache. */
 function getCacheFolder(): string {
+  const { CTX_CODE_CACHE: configuredFolder, CTX_HOME: configuredHome = '' } = process.env;
+  if (configuredFolder !== undefined) return configuredFolder;
+  // A relative path would leave a cache in every working directory.
+  if (configuredHome !== '' && !path.isAbsolute(configuredHome)) return '';
   try {
-    return process.env['CTX_CODE_CACHE'] ?? ctxHome(process.env, 'compiled');
+    return ctxHome(process.env, 'compiled');
   } catch {
     // A container's user may have no home directory.
     return '';
   }
+}
+
+/** Each command has its own cache, because it runs different functions. Its help runs almost none of them. */
+const getCacheName = (argv: readonly string[]): string =>
+  argv.includes('--help') || argv.includes('-h') ? 'help' : (argv[0] ?? '');
+
+const isCurrentUser = (uid: number): boolean => uid === (process.getuid?.() ?? uid);
+
+/** Creates the cache folder, and the user folder around it. Never creates a home directory. */
+function createCacheFolder(folder: string): void {
+  if (process.env['CTX_CODE_CACHE'] !== undefined) return fs.mkdirSync(folder, PRIVATE_DIR_MODE);
+  for (const missingFolder of [path.dirname(folder), folder].filter((candidate) => !fs.existsSync(candidate))) {
+    // sudo can keep $HOME, and a `~/.ctx` that belongs to root would lock its user out.
+    if (!isCurrentUser(fs.statSync(path.dirname(missingFolder)).uid)) return;
+    fs.mkdirSync(missingFolder, PRIVATE_DIR_MODE);
+  }
+  // Some CI jobs have their home directory in the checkout.
+  fs.writeFileSync(path.join(folder, '.gitignore'), '*\n', { mode: PRIVATE_FILE_MODE });
 }
 
 /**
@@ -36,7 +63,7 @@ function getCacheFolder(): string {
 function readCache(file: string, buildId: string): Buffer | undefined {
   try {
     const { uid, mode } = fs.statSync(file);
-    if (uid !== (process.getuid?.() ?? uid) || isOpenToOthers(mode)) return undefined;
+    if (!isCurrentUser(uid) || isOpenToOthers(mode)) return undefined;
     const bytes = fs.readFileSync(file);
     const code = bytes.subarray(DIGEST_BYTES);
     return computeDigest(buildId, code).equals(bytes.subarray(0, DIGEST_BYTES)) ? code : undefined;
@@ -45,11 +72,12 @@ function readCache(file: string, buildId: string): Buffer | undefined {
   }
 }
 
-function writeCache(file: string, buildId: string, script: vm.Script): void {
+function writeCache(file: string, buildId: string, script: vm.Script, mayCreateFolder: boolean): void {
   const folder = path.dirname(file);
   try {
-    // Don't create parent directories: if `~/.ctx` doesn't exist, nothing should be cached.
-    if (!fs.existsSync(folder)) fs.mkdirSync(folder, PRIVATE_DIR_MODE);
+    if (mayCreateFolder && !fs.existsSync(folder)) createCacheFolder(folder);
+    // With a read-only home, every run gets here, so stop before the work of serializing the code.
+    fs.accessSync(folder, fs.constants.W_OK);
     for (const cacheName of fs.readdirSync(folder).filter((name) => /^[a-z]+-[\da-f]{16}\.v8$/.test(name))) {
       if (fs.statSync(path.join(folder, cacheName)).mtimeMs < Date.now() - MAX_AGE_MS)
         fs.rmSync(path.join(folder, cacheName));
@@ -61,36 +89,43 @@ function writeCache(file: string, buildId: string, script: vm.Script): void {
       flag: 'wx',
     });
   } catch {
-    // The cache is only an optimization, and the command has already succeeded.
+    // The cache is only an optimization, and the command has already finished.
   }
 }
 
+/** Wraps a CommonJS file in its module function, starting on the first line so that line numbers match the file. */
+function readModuleSource(filename: string): string {
+  const header = Buffer.from('(function (module, exports, require, __filename, __dirname) {');
+  // Joining bytes is faster than joining strings, which take two bytes per character for this file.
+  return Buffer.concat([header, fs.readFileSync(filename), Buffer.from('\n})')]).toString();
+}
+
 /** Compiles a CommonJS file into a script that evaluates to its module function. */
-function compile(filename: string, command: string): vm.Script {
+function compile(filename: string, argv: readonly string[]): vm.Script {
   const { ino, size, ctimeMs } = fs.statSync(filename);
   const buildId = [filename, ino, size, ctimeMs, process.execPath, process.version].join();
   const folder = getCacheFolder();
-  const useCache = path.isAbsolute(folder) && /^[a-z]{1,20}$/.test(command);
-  const file = path.join(folder, `${command}-${computeDigest(buildId, '').toString('hex', 0, 8)}.v8`);
+  const cacheName = getCacheName(argv);
+  const useCache = path.isAbsolute(folder) && /^[a-z]{1,20}$/.test(cacheName);
+  const file = path.join(folder, `${cacheName}-${computeDigest(buildId, '').toString('hex', 0, 8)}.v8`);
   const cachedData = useCache ? readCache(file, buildId) : undefined;
-  // The wrapper stays on the first line, so that line numbers match the file.
-  const source = `(function (module, exports, require, __filename, __dirname) {${fs.readFileSync(filename, 'utf8')}\n})`;
-  const script = new vm.Script(source, { filename, cachedData });
+  const script = new vm.Script(readModuleSource(filename), { filename, cachedData });
   if (useCache && (cachedData === undefined || script.cachedDataRejected === true)) {
-    // A failed command may have exited before calling the functions that it normally uses, so don't cache its code.
-    process.once('exit', (exitCode) => exitCode === 0 && writeCache(file, buildId, script));
+    const mayCreateFolder = !argv.some((argument) => NO_TRACE_ARGUMENTS.includes(argument));
+    process.once('exit', (exitCode) => {
+      if (COMPLETED_EXIT_CODES.includes(exitCode)) writeCache(file, buildId, script, mayCreateFolder);
+    });
   }
   return script;
 }
 
 /**
  * Returns the exports of `cli/run.ts`.
- * @param command the command name, which selects the cache file, since each command runs different functions. If it is
- * omitted, nothing is cached.
+ * @param argv the command line, which selects the cache file. If it is omitted, nothing is cached.
  */
-export function loadCommands(command = ''): unknown {
+export function loadCommands(argv: readonly string[] = []): unknown {
   const filename = path.join(__dirname, 'commands.js');
-  const moduleFunction = compile(filename, command).runInThisContext() as (...args: unknown[]) => void;
+  const moduleFunction = compile(filename, argv).runInThisContext() as (...args: unknown[]) => void;
   const bundle = { exports: {} };
   moduleFunction(bundle, bundle.exports, createRequire(filename), filename, __dirname);
   return bundle.exports;

@@ -7,7 +7,7 @@ import { loadHubBundle, runMcpServer } from './common/bundles';
 
 declare const CTX_VERSION: string;
 
-const loadCommandModule = (commandName?: string) => loadCommands(commandName) as typeof Commands;
+const loadCommandModule = (argv?: readonly string[]) => loadCommands(argv) as typeof Commands;
 
 let commandModule: typeof Commands | undefined;
 /** Runs a command in the current process, for tests that import this file. */
@@ -17,7 +17,7 @@ export const run: Program = (argv, io) => (commandModule ??= loadCommandModule()
 function start(argv: readonly string[]): Promise<number> {
   if (argv[0] === 'hub') return loadHubBundle().program(argv.slice(1));
   if (argv.join(' ') === 'mcp' && !process.stdin.isTTY) return runMcpServer();
-  return loadCommandModule(argv[0]).run(argv);
+  return loadCommandModule(argv).run(argv);
 }
 
 if (require.main === module) {

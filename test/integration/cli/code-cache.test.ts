@@ -1,10 +1,13 @@
 /** Commands cache their compiled code, but the state of the cache never affects their output. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { startHub } from '../../support/hub-process';
 import { CTX, ctx, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
+
+const listCacheFiles = (folder: string): string[] => fs.readdirSync(folder).filter((name) => name.endsWith('.v8'));
 
 describe('the code cache', () => {
   let shop: CliProject;
@@ -21,7 +24,7 @@ describe('the code cache', () => {
     const { stdout } = succeeded(await ctx(['search', 'timestamps'], { cwd: shop.dir, env, program }));
     assert.match(stdout, /Store timestamps in UTC/);
   }
-  const files = (): string[] => fs.readdirSync(folder).map((name) => path.join(folder, name));
+  const files = (): string[] => listCacheFiles(folder).map((name) => path.join(folder, name));
   const changedAt = (): bigint[] => files().map((file) => fs.statSync(file, { bigint: true }).ctimeNs);
 
   before(async () => {
@@ -76,14 +79,93 @@ describe('the code cache', () => {
     assert.equal(files().length, 1);
   });
 
-  it('is not written for invalid commands, without a user folder, or when disabled', async () => {
+  it('is not written for invalid commands, or when disabled', async () => {
     fs.rmSync(folder, { recursive: true });
     assert.equal((await ctx(['serach', 'timestamps'], { cwd: shop.dir, env: asUser() })).code, 64);
     for (const off of ['', '0']) await searches(asUser({ CTX_CODE_CACHE: off }));
     assert.deepEqual(fs.readdirSync(shop.dir), ['.context']);
     assert.equal(fs.existsSync(folder), false);
-    const home = tempDir();
-    await searches(asUser({ HOME: home, USERPROFILE: home }));
+  });
+});
+
+describe('the code cache of a new user', () => {
+  let home: string;
+  let project: string;
+
+  const run = (args: readonly string[], env: NodeJS.ProcessEnv = {}) =>
+    ctx(args, {
+      cwd: project,
+      env: {
+        ...process.env,
+        HOME: home,
+        USERPROFILE: home,
+        CTX_HOME: undefined,
+        NODE_OPTIONS: '',
+        CTX_CODE_CACHE: undefined,
+        ...env,
+      },
+    });
+  const listCachedCommands = (): string[] =>
+    listCacheFiles(path.join(home, '.ctx', 'compiled')).map((name) => name.replace(/-.*/, ''));
+
+  beforeEach(() => {
+    [home, project] = [tempDir(), tempDir()];
+  });
+  after(removeTempDirs);
+
+  it('is written for --help, in a private user folder', async () => {
+    succeeded(await run(['--help']));
+    assert.deepEqual(listCachedCommands(), ['help']);
+    if (process.platform !== 'win32') assert.equal(fs.statSync(path.join(home, '.ctx')).mode & 0o777, 0o700);
+  });
+
+  it("doesn't store a command's help in place of the command", async () => {
+    fs.mkdirSync(path.join(home, '.ctx'));
+    succeeded(await run(['check', '-h']));
+    assert.deepEqual(listCachedCommands(), ['help']);
+  });
+
+  it('is written by a check that finds an error', async () => {
+    fs.mkdirSync(path.join(home, '.ctx'));
+    fs.mkdirSync(path.join(project, '.context/rules'), { recursive: true });
+    fs.writeFileSync(
+      path.join(project, '.context/rules/no-panic.md'),
+      '---\nforbid: panic\nseverity: error\n---\n# Return errors\n',
+    );
+    fs.writeFileSync(path.join(project, 'main.go'), 'panic(1)\n');
+    const { code, stdout } = await run(['check']);
+    assert.equal(code, 1);
+    assert.match(stdout, /main\.go:1/);
+    assert.deepEqual(listCachedCommands(), ['check']);
+  });
+
+  it('is ignored by Git if the home folder is a repository', async () => {
+    execFileSync('git', ['init', '-q'], { cwd: home });
+    succeeded(await run(['--help']));
+    assert.deepEqual(listCachedCommands(), ['help']);
+    assert.equal(execFileSync('git', ['status', '--porcelain'], { cwd: home, encoding: 'utf8' }), '');
+  });
+
+  it('is not written by commands that should leave nothing behind', async () => {
+    for (const command of ['doctor', 'completion bash', 'uninstall'])
+      succeeded(await run(command.split(' ')));
     assert.deepEqual(fs.readdirSync(home), []);
+  });
+
+  it('creates neither a missing home folder nor a relative CTX_HOME', async () => {
+    const missingHome = path.join(home, 'missing');
+    assert.equal(succeeded(await run(['--help'], { HOME: missingHome, USERPROFILE: missingHome })).stderr, '');
+    succeeded(await run(['--help'], { CTX_HOME: 'relative' }));
+    assert.deepEqual([...fs.readdirSync(home), ...fs.readdirSync(project)], []);
+  });
+
+  it("creates nothing in another user's folders, as under sudo (needs root)", async function () {
+    if (process.getuid?.() !== 0) this.skip();
+    for (const folder of [home, path.join(home, '.ctx')]) {
+      fs.mkdirSync(folder, { recursive: true });
+      fs.chownSync(folder, 1234, 1234);
+      succeeded(await run(['help']));
+      assert.deepEqual(fs.readdirSync(folder), []);
+    }
   });
 });
