@@ -7,15 +7,14 @@ import { type CommandGroups, printError, createProgram, groupCommands } from '..
 import { createProcessIo } from '../core/machine/terminal/process-io';
 import type { ProgramIo } from '../core/base/program-io';
 import type { CommandContext } from './commands/command-context';
+import { SUMMARIES } from './commands/summaries';
 import { loadHubBundle } from './common/bundles';
 import { HELP_TOPICS } from './help-topics';
 import { warnIfHomeIsRelative } from '../core/machine/files/home-warning';
 
 declare const CTX_VERSION: string;
 
-const EVERYDAY_COMMANDS: CommandGroups = {
-  'Everyday commands': ['init', 'add', 'edit', 'feed', 'search', 'show', 'status', 'share', 'review', 'rules', 'check'],
-};
+const EVERYDAY_COMMANDS: CommandGroups = { 'Everyday commands': Object.keys(SUMMARIES) };
 
 /** The other commands in `ctx --help`. Unlisted commands are either aliases or servers that other programs start. */
 const OTHER_COMMANDS: CommandGroups = {
@@ -72,6 +71,13 @@ const MODULES: readonly (readonly [words: readonly string[], load: () => Promise
   [[], () => import('./completion')],
 ];
 
+async function addCommands(program: Command, commandName: string, context: CommandContext): Promise<void> {
+  const neededModules = MODULES.filter(([commandNames]) => commandNames.includes(commandName));
+  for (const [, load] of neededModules.length === 0 ? MODULES : neededModules) (await load()).addTo(program, context);
+  // A placeholder for the command list. The hub bundle implements this command.
+  program.command('hub').description('Run and manage a hub');
+}
+
 async function buildProgram(args: readonly string[], context: CommandContext): Promise<Command> {
   const [commandName = ''] = args;
   const program = createProgram(
@@ -80,10 +86,11 @@ async function buildProgram(args: readonly string[], context: CommandContext): P
     context.io,
     args,
   ).version(CTX_VERSION, '-V, --version', 'Show the version');
-  const neededModules = MODULES.filter(([commandNames]) => commandNames.includes(commandName));
-  for (const [, load] of neededModules.length === 0 ? MODULES : neededModules) (await load()).addTo(program, context);
-  // A placeholder for the command list. The hub bundle implements this command.
-  program.command('hub').description('Run and manage a hub');
+  if (args.every((argument) => argument === '--help' || argument === '-h')) {
+    for (const [name, summary] of Object.entries(SUMMARIES)) program.command(name).description(summary);
+  } else {
+    await addCommands(program, commandName, context);
+  }
   groupCommands(program, EVERYDAY_COMMANDS, OTHER_COMMANDS);
   return program.addHelpText('after', FOOTER);
 }

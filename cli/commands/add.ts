@@ -26,6 +26,7 @@ import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, resolveProjectName } from './entry-lookup';
 import { reportShares, shareOutcomeToJson } from './share-report';
 import { warnIfIgnored } from '../common/warn-if-ignored';
+import { SUMMARIES } from './summaries';
 
 /**
  * Shares the new entry. A failure is only a warning, because the entry is already saved.
@@ -253,7 +254,7 @@ function addTypeCommand(parent: Command, name: string, type: EntryType, context:
 export function addTo(program: Command, context: CommandContext): void {
   const parentCommand = program
     .command('add')
-    .description('Add a decision, learning, convention, task or rule')
+    .description(SUMMARIES.add)
     .showHelpAfterError(`The types are: ${[...ENTRY_TYPES, 'rule'].join(', ')}. See ctx add --help.`);
   for (const type of ENTRY_TYPES) {
     addTypeCommand(parentCommand, type, type, context);

@@ -18,6 +18,7 @@ import { toShareOptions } from '../common/share-options';
 import type { CommandContext } from './command-context';
 import { type OwnItem, receiveNewVersions, resolveOwnItem } from './own-item';
 import { reportShares, shareOutcomeToJson } from './share-report';
+import { SUMMARIES } from './summaries';
 
 interface EditFlags extends InputFlags {
   readonly share?: boolean;
@@ -114,7 +115,7 @@ Examples:
   $ ctx edit no-console --share`;
 
 export function addTo(program: Command, context: CommandContext): void {
-  addCommand(program, 'edit', 'Change an entry or rule in your editor', HELP)
+  addCommand(program, 'edit', SUMMARIES.edit, HELP)
     .argument('<id>', 'An ID, a number assigned by the hub, or the name of a rule')
     .option('--share', 'Share the new version without asking')
     .option('--json', 'Print the result as JSON')

@@ -26,6 +26,7 @@ import { syncBeforeRead } from '../common/sync-before-read';
 import { formatRow, getTerminalStyle, TERMINAL_ROWS } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
 import { foldReplacedItems, formatFeedDigest, formatFeedRows, formatTimeAgo } from './feed-text';
+import { SUMMARIES } from './summaries';
 
 interface FeedOptions extends JsonFlag, FilterOptions {
   readonly markdown?: boolean;
@@ -138,7 +139,7 @@ Examples:
   $ ctx feed --markdown --since 7d`;
 
 export function addTo(program: Command, context: CommandContext): void {
-  addFilterOptions(addCommand(program, 'feed', 'Show what is new since you last looked', HELP))
+  addFilterOptions(addCommand(program, 'feed', SUMMARIES.feed, HELP))
     .argument('[type]', ENTRY_KINDS.join(', '))
     .addOption(new Option('--markdown', 'Print a digest to post to a chat').conflicts('json'))
     .option('--json', 'Print the result as JSON')

@@ -21,6 +21,7 @@ import type { CommandContext } from './command-context';
 import { collectEntries } from './entry-lookup';
 import { warnAboutThemes } from '../import/unimported-themes';
 import { warnIfIgnored } from '../common/warn-if-ignored';
+import { SUMMARIES } from './summaries';
 
 interface InitFlags extends JsonFlag {
   readonly share?: boolean;
@@ -106,7 +107,7 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
 export function addTo(program: Command, context: CommandContext): void {
   const help =
     '\nExamples:\n  $ ctx init\n  $ ctx init --share\n  $ ctx init --one-file-per-entry\n  $ ctx init services/api';
-  addCommand(program, 'init', 'Set up this project, and connect it with --share', help)
+  addCommand(program, 'init', SUMMARIES.init, help)
     .argument('[folder]', 'Project directory, for repositories with several projects (default: the repository root)')
     .option('--share', 'Also connect to a hub, starting a local one if needed')
     .option(

@@ -40,6 +40,7 @@ import type { CommandContext } from './command-context';
 import { collectListing, resolveEntryVersions } from './entry-lookup';
 import { warnIfNeverConnected } from '../common/sync-before-read';
 import { warnAboutThemes } from '../import/unimported-themes';
+import { SUMMARIES } from './summaries';
 
 type IoContext = Pick<CommandContext, 'io'>;
 
@@ -214,7 +215,7 @@ export function addTo(program: Command, context: CommandContext): void {
     addFilterOptions(addSourceOptions(listCommand)).action((options: ListOptions) => runList(type, options, context));
   }
   const examples = '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/0198a2c4\n  $ ctx show web/no-console';
-  addCommand(program, 'show', 'Show an entry', examples)
+  addCommand(program, 'show', SUMMARIES.show, examples)
     .argument('<id>', IDENTIFIER_HELP)
     .option('--json', 'Print the result as JSON')
     .action((id: string, options: JsonFlag) => runShow(id, options, context));

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { addCommand, type JsonFlag } from '../common/output';
 import type { CommandContext } from './command-context';
 import type { ReviewOptions } from './review-entries';
+import { SUMMARIES } from './summaries';
 
 const HELP = `
 Lists this project's flagged rules and the entries that need review. An entry is
@@ -30,7 +31,7 @@ Examples:
   $ ctx review --questions --answers questions.tsv`;
 
 export function addReviewCommand(program: Command, context: CommandContext): void {
-  const reviewCommand = addCommand(program, 'review', 'Find entries that may be out of date', HELP)
+  const reviewCommand = addCommand(program, 'review', SUMMARIES.review, HELP)
     .option('--diff [ref]', 'List entries related to the changes since a commit or branch (default: HEAD)')
     .option('--markdown', 'With --diff, print a pull request comment of up to ten lines')
     .option('--questions', 'List entries that have no search questions')

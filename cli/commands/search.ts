@@ -25,6 +25,7 @@ import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read
 import { addCommand, formatJsonOutput, createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { resolveProjectName } from './entry-lookup';
+import { SUMMARIES } from './summaries';
 
 interface SearchOptions extends BrowseOptions, FilterOptions {
   readonly type?: string;
@@ -123,7 +124,7 @@ Examples:
   $ ctx search 'retry "rate limit" backoff' --type learning --since 90d`;
 
 export function addTo(program: Command, context: CommandContext): void {
-  const command = addSourceOptions(addCommand(program, 'search', 'Search entries from all projects', HELP));
+  const command = addSourceOptions(addCommand(program, 'search', SUMMARIES.search, HELP));
   addFilterOptions(command, 'Maximum number of results (default: 20; unlimited with --all-words)')
     .argument('<words...>', 'Words or a question to search for')
     .option('--type <type>', `Only this type: ${ENTRY_KINDS.join(', ')}`)

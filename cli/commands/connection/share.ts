@@ -57,6 +57,7 @@ import { resolveLocalId } from '../flag-and-retract';
 import { reportShares, getShareExitCode, shareOutcomeToJson } from '../share-report';
 import { changesToJson, formatChangeLines, formatEntryList, formatEntryState } from './change-report';
 import { summarizeUnshared, type UnsharedSummary } from './unshared-summary';
+import { SUMMARIES } from '../summaries';
 
 interface ShareFlags extends JsonFlag {
   readonly pending?: boolean;
@@ -347,7 +348,7 @@ Examples:
 
 /** @param name `publish` is the command's original name, which still works */
 export function addShareCommand(parent: Command, name: 'share' | 'publish', context: CommandContext): void {
-  addCommand(parent, name, 'Send pending entries (use --changed to send edits)', HELP)
+  addCommand(parent, name, SUMMARIES.share, HELP)
     .argument('[type]', 'decision, learning, convention or task')
     .argument('[content]', 'Text to send without saving it in a file (- for standard input)')
     .option('--pending', 'Send the entries in the outbox (default)')

@@ -33,6 +33,7 @@ import type { CommandContext } from '../command-context';
 import { changesToJson, formatChangeLines, formatHeading, formatSection, formatStaleImports } from './change-report';
 import { collectNews, formatNews, newsToJson } from './status-news';
 import { formatSubscription } from './subscription';
+import { SUMMARIES } from '../summaries';
 
 const SYNC_TIMEOUT_MS = 1_000;
 
@@ -247,7 +248,7 @@ Example:
   $ ctx status`;
 
 export function addStatusCommand(program: Command, context: CommandContext): void {
-  addCommand(program, 'status', 'Show pending entries and unshared changes', STATUS_HELP)
+  addCommand(program, 'status', SUMMARIES.status, STATUS_HELP)
     .option('--json', 'Print the result as JSON')
     .addOption(new Option('--brief').hideHelp())
     .action((flags: JsonFlag) => showStatus({ ...flags, brief: true }, context));

@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import { addCommand } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import type { RunCheckOptions } from './run-check';
+import { SUMMARIES } from '../summaries';
 
 const HELP = `
 By default, checks uncommitted changes, including untracked files, and reports
@@ -29,7 +30,7 @@ Examples:
   $ ctx check --all --fix --rule timestamptz`;
 
 export function addTo(program: Command, context: CommandContext): void {
-  addCommand(program, 'check', "Check your changes against the project's rules", HELP)
+  addCommand(program, 'check', SUMMARIES.check, HELP)
     .argument('[path...]', 'Limit the check to these files and folders')
     .option('--base <ref>', 'Check all changes since this branch diverged from <ref>')
     .option('--staged', 'Check staged changes, as in a pre-commit hook')

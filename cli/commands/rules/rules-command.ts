@@ -5,6 +5,7 @@ import { addCommand, type JsonFlag } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { addAdoptionCommand } from './adoption-command';
 import { addFollowCommands } from './follow-commands';
+import { SUMMARIES } from '../summaries';
 
 interface RulesOptions extends JsonFlag {
   readonly draft?: boolean;
@@ -63,7 +64,7 @@ function rejectModeOptions(rulesCommand: Command, subcommand: Command): void {
 }
 
 export function addTo(program: Command, context: CommandContext): void {
-  const rulesCommand = addCommand(program, 'rules', 'Show the rules for this project or a file', HELP)
+  const rulesCommand = addCommand(program, 'rules', SUMMARIES.rules, HELP)
     .argument('[path...]', 'Show the rules for these files or folders')
     .option('--json', 'Print the result as JSON')
     .addOption(createModeOption('draft', 'Print the steps with which an AI agent turns your guidelines into rules'))

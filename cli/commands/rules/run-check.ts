@@ -17,7 +17,6 @@ import type { Rule } from '../../../core/rules/model';
 import { createNoticePrinter, formatJsonOutput } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { getTerminalStyle } from '../../common/terminal-style';
-import { toRuleReferences } from './rule-identifier';
 import { appliesFixOf, formatFixSummary, formatFixHint, normalizeRuleNames } from './check-fix';
 import {
   type CheckReport,
@@ -138,7 +137,9 @@ export async function runCheck(
   context: CommandContext,
 ): Promise<void> {
   const { io } = context;
-  const options = flags.rule === undefined ? flags : { ...flags, rule: await toRuleReferences(flags.rule, context) };
+  // Loaded on demand, because it needs the hub connection and its schemas, which add a tenth to a short check.
+  const rule = flags.rule && (await (await import('./rule-identifier')).toRuleReferences(flags.rule, context));
+  const options = rule === undefined ? flags : { ...flags, rule };
   const root = await requireRuleRoot(io.cwd, userHome(io.env)).catch(
     onHubError(async (error) => (await findCommittedProject(io.cwd, options.base))?.root ?? Promise.reject(error)),
   );

@@ -1,0 +1,14 @@
+/** The everyday commands, in display order. Their summaries are here so that `ctx --help` loads no command. */
+export const SUMMARIES = {
+  init: 'Set up this project, and connect it with --share',
+  add: 'Add a decision, learning, convention, task or rule',
+  edit: 'Change an entry or rule in your editor',
+  feed: 'Show what is new since you last looked',
+  search: 'Search entries from all projects',
+  show: 'Show an entry',
+  status: 'Show pending entries and unshared changes',
+  share: 'Send pending entries (use --changed to send edits)',
+  review: 'Find entries that may be out of date',
+  rules: 'Show the rules for this project or a file',
+  check: "Check your changes against the project's rules",
+} as const;
