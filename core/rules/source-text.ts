@@ -2,6 +2,7 @@
  * Decodes the files being checked. Git calls every file with a NUL byte binary. That isn't good enough for a check,
  * because most compilers and interpreters accept such a file.
  */
+import { isUtf8 } from 'node:buffer';
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
 import { BINARY_PROBE_BYTES } from './decode';
@@ -45,11 +46,6 @@ const toBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.
 /** Returns the start of a file with one character for each byte. */
 const readSample = (bytes: Uint8Array): string => toBuffer(bytes).toString('latin1', 0, BINARY_PROBE_BYTES);
 const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
-
-function isUtf8(bytes: Uint8Array): boolean {
-  const text = toBuffer(bytes).toString();
-  return !text.includes('\uFFFD') || Buffer.from(text).equals(bytes);
-}
 
 function decodeWideText(bytes: Uint8Array, encoding: WideEncoding): string {
   if (encoding.startsWith('utf-16')) return new TextDecoder(encoding).decode(bytes);

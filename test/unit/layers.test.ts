@@ -29,7 +29,7 @@ const RULES: readonly Rule[] = [
   { folder: 'core/command-line', packages: /^(commander|csv-parse\/sync)$/, forbidden: IMPURE },
   { folder: 'core/search', packages: /^(stemmer$|@orama\/stemmers\/)/, forbidden: IMPURE },
   { folder: 'core/import', packages: /^yaml$/, forbidden: IMPURE },
-  { folder: 'core/rules', packages: /^(yaml|re2js|picomatch)$/, forbidden: IMPURE },
+  { folder: 'core/rules', packages: /^(yaml|re2js|picomatch|node:buffer)$/, forbidden: IMPURE },
   { folder: 'core/ci', packages: /^(yaml|zod)$/, forbidden: IMPURE },
   { folder: 'core', packages: /^(zod|node:zlib)$/, forbidden: IMPURE },
   { folder: 'hub/web-ui', packages: /^(preact|preact\/hooks|@preact\/signals|marked)$/ },
