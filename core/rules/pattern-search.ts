@@ -47,7 +47,7 @@ export function listMatchingLineIndexes(literalsRegex: RegExp, text: string): nu
   return lineIndexes;
 }
 
-/** Selects the patterns to search for. A few scans for literals are faster than the filter's single pass. */
+/** Selects the patterns to search for. With few patterns, a scan for their literals is faster than the filter. */
 function selectCandidates(text: string, patterns: readonly Pattern[], filterPatterns: PatternFilter): Pattern[] {
   const hasFewPatterns = patterns.length <= MAX_LITERAL_SCANS;
   const usesLiteralScan = (pattern: Pattern): boolean =>
@@ -56,13 +56,32 @@ function selectCandidates(text: string, patterns: readonly Pattern[], filterPatt
   return [...patterns.filter(usesLiteralScan), ...filterPatterns(text, remainingPatterns)];
 }
 
-function searchLines(text: string, getLines: () => readonly string[], candidates: readonly Pattern[]): LineMatches {
+/**
+ * Returns a function that lists the lines that have one pattern's literals. Scanning the text once for the literals of
+ * all patterns takes about half as long as scanning it for each.
+ */
+function createLiteralSearch(
+  text: string,
+  getLines: () => readonly string[],
+  patterns: readonly Pattern[],
+): (literalsRegex: RegExp) => number[] {
+  if (patterns.length > MAX_LITERAL_SCANS) return (literalsRegex) => listMatchingLineIndexes(literalsRegex, text);
+  const sources = patterns.flatMap(({ requiredLiterals }) => requiredLiterals?.source ?? []);
+  const getLineIndexes = lazy(() => listMatchingLineIndexes(new RegExp(sources.join('|'), 'gi'), text));
+  return (literalsRegex) => getLineIndexes().filter((index) => (getLines()[index] ?? '').search(literalsRegex) !== -1);
+}
+
+function searchLines(
+  text: string,
+  getLines: () => readonly string[],
+  patterns: readonly Pattern[],
+  filterPatterns: PatternFilter,
+): LineMatches {
   const { matches, add: addMatch } = createMatchCollector();
-  for (const pattern of candidates) {
+  const listLinesWith = createLiteralSearch(text, getLines, patterns);
+  for (const pattern of selectCandidates(text, patterns, filterPatterns)) {
     const literalsRegex = pattern.requiredLiterals;
-    for (const index of literalsRegex === undefined
-      ? getLines().keys()
-      : listMatchingLineIndexes(literalsRegex, text)) {
+    for (const index of literalsRegex === undefined ? getLines().keys() : listLinesWith(literalsRegex)) {
       const match = pattern.find(getLines()[index] ?? '');
       if (match !== undefined) addMatch(pattern, { line: index + 1, start: match.start, end: match.end });
     }
@@ -76,7 +95,7 @@ export const listLinePatterns = (checks: readonly FileCheck[]): Pattern[] =>
 export function createPatternSearch(checks: readonly FileCheck[], filterPatterns: PatternFilter): PatternSearch {
   const patterns = listLinePatterns(checks);
   return (text, getLines) => {
-    const matches = searchLines(text, getLines, selectCandidates(text, patterns, filterPatterns));
+    const matches = searchLines(text, getLines, patterns, filterPatterns);
     return { findLineMatches: (pattern) => matches.get(pattern) ?? [], contains: (pattern) => pattern.test(text) };
   };
 }
@@ -90,11 +109,7 @@ export function createIncrementalSearch(checks: readonly FileCheck[], filterPatt
   return (text, getLines) => {
     const unseenLines = [...new Set(getLines().filter((line) => !matchesByLine.has(line)))];
     const unseenText = unseenLines.join('\n');
-    const newMatches = searchLines(
-      unseenText,
-      () => unseenLines,
-      selectCandidates(unseenText, linePatterns, filterPatterns),
-    );
+    const newMatches = searchLines(unseenText, () => unseenLines, linePatterns, filterPatterns);
     for (const line of unseenLines) matchesByLine.set(line, []);
     for (const [pattern, matches] of newMatches) {
       for (const match of matches) matchesByLine.get(unseenLines[match.line - 1] ?? '')?.push([pattern, match]);
