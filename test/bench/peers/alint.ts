@@ -26,7 +26,7 @@ const NAME = 'Go repository, 10 rules';
 const MAX_TIMES_ALINT = 4;
 const MAX_TIMES_WITHOUT_SKIP = 2;
 
-function writeRules(tree: string, skip?: string): void {
+export function writeRules(tree: string, skip?: string): void {
   fs.mkdirSync(path.join(tree, '.context/rules'), { recursive: true });
   for (const [id, pattern] of PATTERNS) {
     const forbid = skip === undefined ? ` '${pattern}'` : `\n  pattern: '${pattern}'\n  skip: [${skip}]`;
@@ -51,8 +51,6 @@ export function compareWithAlint(bench: Bench, runs: number): Row[] {
   const home = bench.place.dir('alint');
   const tree = path.join(home, 'tree');
   runIn(home, ['git', 'clone', '-q', '--shared', path.resolve(repository), tree]);
-  // ctx keeps its code cache here, as it does for any user who has run "ctx init".
-  fs.mkdirSync(path.join(home, '.ctx'), { mode: 0o700 });
   const command = [process.execPath, CTX, 'check', '--all'];
   writeRules(tree);
   writeAlintRules(tree);

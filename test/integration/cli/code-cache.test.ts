@@ -147,8 +147,7 @@ describe('the code cache of a new user', () => {
   });
 
   it('is not written by commands that should leave nothing behind', async () => {
-    for (const command of ['doctor', 'completion bash', 'uninstall'])
-      succeeded(await run(command.split(' ')));
+    for (const command of ['doctor', 'completion bash', 'uninstall']) succeeded(await run(command.split(' ')));
     assert.deepEqual(fs.readdirSync(home), []);
   });
 
