@@ -8,12 +8,9 @@ import { CORES, runStage } from './scheduler.mjs';
 import { mocha } from './suites.mjs';
 import { close } from './summary.mjs';
 
-/** This check of the repository starts esbuild's native binary, which is installed only for the real platform. */
-const NEEDS_ESBUILD = 'unit/mutant-anchors.test.js';
-
 function listFiles(suite) {
   if (suite === 'stories') return STORIES;
-  return filesOf(suite === 'unit' ? suite : `integration/${suite}`).filter((file) => file !== NEEDS_ESBUILD);
+  return filesOf(suite === 'unit' ? suite : `integration/${suite}`);
 }
 
 /** @param node the command that starts Node.js */

@@ -148,6 +148,7 @@ export const CI = stages(
     extension('extension', ['--only', 'host']),
     web,
     ...folder('fault-injection/simulation', 2),
+    ...inBatches('mutant-anchors', filesOf('fault-injection/mutants'), 1),
     ...synchronousUnitTests,
   ],
 );

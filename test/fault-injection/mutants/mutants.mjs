@@ -200,7 +200,7 @@ export const mutants = [
   {
     name: 'T16 the Raft log keeps redacted text',
     tests: ['test/security/redaction-crash-recovery.test.ts'],
-    grep: 'follower is killed when all is done',
+    grep: 'leader is killed when all is done',
     edits: [['ApplyQueue.purge', 'this.compact(machine.durableIndex)', 'Promise.resolve(0)']],
   },
   {
@@ -905,9 +905,9 @@ export const mutants = [
     edits: [['sendBatches', 'rejections.length > 0', 'false']],
   },
   {
-    name: 'leaves a back-filled old version as the newest one',
+    name: 'leaves a backfilled old version as the newest one',
     tests: ['test/integration/cli/outdated-versions.test.ts'],
-    grep: 'back-fill',
+    grep: 'backfill',
     edits: [['OutdatedVersions.check', 'of gaps)', 'of gaps.slice(0, 0))']],
   },
   {
