@@ -10,6 +10,7 @@ import { findProject, projectPaths } from '../../core/client/project/project-dir
 import { findGitCommonDir, findRepositoryRoot } from '../../core/git/repository';
 import { requireRuleRoot } from '../../core/client/rules/rule-projects';
 import { type Env, userHome } from '../../core/machine/files/platform';
+import { findCommittedProject } from '../../core/client/rules/committed-project';
 import { sanitizeLine } from '../common/output';
 import { claimHookEvent } from './duplicate-hooks';
 import type { HookContext } from './hook-context';
@@ -36,7 +37,6 @@ async function requireFolderToCheck(folder: string, { kind, sessionId }: HookInp
   if (kind !== 'stop') return requireRuleRoot(folder, userHome(env));
   // The agent may have left its project, or deleted the `.context` folder.
   if (sessionId !== '' && (await hasConversation(sessionId, env))) return folder;
-  const { findCommittedProject } = await import('../../core/client/rules/committed-project');
   return (await findCommittedProject(folder))?.root ?? requireRuleRoot(folder, userHome(env));
 }
 

@@ -21,7 +21,7 @@ import { addCommand, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../co
 import { createPrompter } from '../common/prompts';
 import { toShareOptions } from '../common/share-options';
 import { type AddFlags, readEntryInput } from './add-input';
-import type { EntryText } from './add-interactive';
+import { addInEditor, addWithPrompts, type EntryText } from './add-interactive';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, resolveProjectName } from './entry-lookup';
 import { reportShares, shareOutcomeToJson } from './share-report';
@@ -91,12 +91,8 @@ async function createFromInput(input: NewEntry & EntryText, paths: ProjectPaths,
     createEntry(paths, { ...input, ...text }, { signal: io.signal, formatLabel });
   const isTitleOnly = !isPlaceholder(input.title) && !hasExplanation(input);
   const prompter = options.edit === true || isTitleOnly ? createPrompter(options, io) : undefined;
-  if (options.edit === true) {
-    const { addInEditor } = await import('./add-interactive');
-    return { addedEntry: await addInEditor(input, save, options, io, prompter), prompter };
-  }
+  if (options.edit === true) return { addedEntry: await addInEditor(input, save, options, io, prompter), prompter };
   if (prompter === undefined) return { addedEntry: await save(input), prompter };
-  const { addWithPrompts } = await import('./add-interactive');
   return { addedEntry: await addWithPrompts(input, save, io, prompter), prompter };
 }
 

@@ -6,6 +6,8 @@ import type { OutdatedSource } from '../../../core/client/follow/pending-updates
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../../core/client/rules/has-rule-files';
 import { ENTRY_KINDS } from '../../../core/entry/entry-kind';
+import { loadRulesConfig } from '../../../core/client/rules/rule-files';
+import { countPendingUpdates, fetchPendingUpdates } from '../../../core/client/follow/pending-updates';
 import { formatOpenFlags, toFlagJson } from '../../common/flag-report';
 import { createNoticePrinter, pluralize } from '../../common/output';
 import { foldReplacedItems } from '../feed-text';
@@ -15,12 +17,9 @@ const MAX_COUNTED_ENTRIES = 1_000;
 
 /** Git sources aren't fetched, because that can be slow or ask for a password. */
 async function checkSources(paths: ProjectPaths, isOnline: boolean, { env, signal }: ProgramIo) {
-  const sources = hasRuleFiles(paths.root)
-    ? (await import('../../../core/client/rules/rule-files')).loadRulesConfig(paths.root, []).sources
-    : [];
+  const sources = hasRuleFiles(paths.root) ? loadRulesConfig(paths.root, []).sources : [];
   const gitSources = sources.filter(({ project }) => project === undefined).map(({ name }) => name);
   if (gitSources.length === sources.length) return { gitSources, outdatedSources: [] };
-  const { countPendingUpdates, fetchPendingUpdates } = await import('../../../core/client/follow/pending-updates');
   const readCache = (): Promise<OutdatedSource[]> => countPendingUpdates(paths.root, paths, env);
   const outdatedSources = await (isOnline
     ? fetchPendingUpdates({ paths, env, signal }).catch(onHubError(readCache))

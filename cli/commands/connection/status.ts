@@ -28,6 +28,7 @@ import {
 } from '../../common/output';
 import { trySync } from '../../common/hub-operations';
 import type { StaleSource } from '../../../core/import/stale-source';
+import { fetchWithdrawnRules } from '../../../core/client/follow/withdrawn-rules';
 import { findStaleSources, omitStaleImports } from '../../import/stale-imports';
 import type { CommandContext } from '../command-context';
 import { changesToJson, formatChangeLines, formatHeading, formatSection, formatStaleImports } from './change-report';
@@ -65,7 +66,6 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   // A timeout doesn't matter if there was nothing to receive.
   const isHarmlessTimeout = syncResult?.isTimeout === true && !(hub instanceof HubError) && getLag(hub, cursor) === 0;
   if (isBrief && !(hub instanceof HubError) && (await usesRules(folder))) {
-    const { fetchWithdrawnRules } = await import('../../../core/client/follow/withdrawn-rules');
     for (const { message } of await fetchWithdrawnRules({ paths, env, signal })) createNoticePrinter(io)(message);
   }
   return {

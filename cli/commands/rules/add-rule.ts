@@ -23,6 +23,7 @@ import { refreshRuleIndex } from '../../agent-setup/rule-index';
 import { reportShares, shareOutcomeToJson } from '../share-report';
 import { warnIfIgnored } from '../../common/warn-if-ignored';
 import { toSafeLines } from './safe-lines';
+import { printDryRun } from './try';
 
 export interface AddRuleOptions extends JsonFlag, CheckOptions {
   readonly body?: string;
@@ -121,7 +122,7 @@ export async function addRule(
   validateArguments(name, title, options);
   const { rule, text, warnings } = buildRuleFile(name, toDefinition(title, options));
   for (const warning of warnings) createNoticePrinter(io)(warning);
-  if (options.dryRun === true) return (await import('./try')).printDryRun([rule], options, context);
+  if (options.dryRun === true) return printDryRun([rule], options, context);
   const projectRules = loadProjectRules(root);
   const wasAdded = await writeRuleFile(root, rule, text, projectRules, options.force);
   const updatedFiles = await refreshRuleIndex(root, io);

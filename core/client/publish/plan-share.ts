@@ -19,6 +19,7 @@ import { describeUnreadEntryFiles } from '../project/entry-files';
 import { readLocalEntries, requireShareable, setLocalMetadata, toPublishedEntry } from '../project/local-entries';
 import { readProjectName } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
+import { reviewProject } from '../query/review';
 
 export interface VersionOptions {
   /** Whether the user has asked to overwrite the newest version unconditionally. */
@@ -205,8 +206,6 @@ async function findChangesWithWarnings({
 }: PlanContext): Promise<LocalChanges> {
   const { project: paths, env } = folder;
   const changes = await findLocalChanges(folder, project, new Date());
-  // Loaded on demand, because sharing a single entry doesn't need it.
-  const { reviewProject } = await import('../query/review');
   const findings = await reviewProject(paths, { project, env, onWarning: () => undefined }, new Date(), changes);
   let hasEditedFiles = false;
   for (const { entry, doubt: warning } of findings) {
