@@ -159,7 +159,7 @@ async function runBackup(run: BackupRun, destination: string): Promise<void> {
   if (flags.json === true) return;
   io.stderr(
     url === undefined
-      ? `To restore it, stop the hub and run: ctx hub restore ${target}\nDon't copy it back by hand: that would undo any later user removals and redactions.\n`
+      ? `To restore it, stop the hub and run: ctx hub restore ${target} --data-dir ${dataDir}\nDon't copy it back by hand: that would undo any later user removals and redactions.\n`
       : `To run a hub from this backup, without a database: ctx hub start --data-dir ${target}\n`,
   );
 }

@@ -111,7 +111,8 @@ describe('routine operator commands', () => {
       assert.equal((await (await startHub({ dataDir })).stop()).code, 0);
       execFileSync('mount', ['-o', 'remount,ro', disk]);
       const copy = path.join(tempDir('ctx-copy'), 'backup');
-      succeeded(await hubCommand(dataDir, 'backup', copy));
+      const { stderr } = succeeded(await hubCommand(dataDir, 'backup', copy));
+      assert.ok(stderr.includes(`ctx hub restore ${copy} --data-dir ${dataDir}`), stderr);
       succeeded(await hubCommand(copy, 'verify'));
     } finally {
       execFileSync('umount', ['-l', disk]);
