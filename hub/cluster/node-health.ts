@@ -95,7 +95,13 @@ export class NodeHealth {
     const unreachableNote = directory.describeUnreachable('. Currently ');
     const what = `There is no leader. Writes are rejected until a majority of the nodes is connected${unreachableNote}.`;
     const trustError = this.getTokenTrustError();
-    return [{ name: 'no_leader', what }, ...(trustError === undefined ? [] : [toAlertCause('no_leader', trustError)])];
+    // The usual advice is to remove a lost node, which needs a leader.
+    const next = 'If a majority of the nodes is lost for good, see: ctx hub recover --help';
+    return [
+      { name: 'no_leader', what },
+      ...(trustError === undefined ? [] : [toAlertCause('no_leader', trustError)]),
+      ...peerMonitor.alerts.filter(({ name }) => name === 'node_unreachable').map((alert) => ({ ...alert, next })),
+    ];
   }
 
   private listMembershipAlerts(): readonly AlertCause[] {

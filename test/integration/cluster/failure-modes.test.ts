@@ -228,7 +228,11 @@ describe('cluster failure modes', () => {
       const published = await project.ctx(['connection', 'publish']);
       assert.deepEqual([shared.code, published.code], [75, 69]);
       for (const { stderr } of [shared, published]) assert.match(stderr, /\(no_leader\): There is no leader/);
-      await expectHealth(leader.hub, { alerts: ['no_leader'], ready: false, metrics: { nodes_reachable: 1 } });
+      await expectHealth(leader.hub, {
+        alerts: ['no_leader', 'node_unreachable'],
+        ready: false,
+        metrics: { nodes_reachable: 1 },
+      });
     } finally {
       for (const { hub } of silent) hub.process.process.kill('SIGCONT');
     }
@@ -378,7 +382,11 @@ describe('cluster failure modes', () => {
     const { problems } = await statusOf(kept);
     assert.ok(problems.some((problem) => problem.startsWith('There is no leader')));
     assert.ok(problems.some((problem) => problem.includes('--max-auth-age')));
-    await expectHealth(kept.hub, { alerts: ['no_leader'], ready: false, metrics: { nodes: 3, nodes_reachable: 1 } });
+    await expectHealth(kept.hub, {
+      alerts: ['no_leader', 'node_unreachable'],
+      ready: false,
+      metrics: { nodes: 3, nodes_reachable: 1 },
+    });
     await Promise.all(lost.map((node) => node.restart()));
     await expectAllHealthy();
     await publishOne([kept]);

@@ -276,6 +276,6 @@ story('a hub that grows into a cluster', () => {
     assert.equal(status.code, 1);
     assert.match(status.stdout, /^Problem: +There is no leader\. .* Currently unreachable: 127.*$/m);
     assert.match(status.stdout, /^(?!Problem:).*unreachable: /m);
-    await expectHealth(kept.hub, { alerts: ['no_leader'], ready: false });
+    await expectHealth(kept.hub, { alerts: ['no_leader', 'node_unreachable'], ready: false });
   });
 });
