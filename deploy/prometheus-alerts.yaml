@@ -1,5 +1,5 @@
-# Prometheus alert rules for hubs that are scraped as the job "ctx-hub" (docs/monitoring.md). The delays outlast a
-# leader election and a node's restart, so a rolling upgrade is quiet. Each runbook is a page of the ctx Hub manual.
+# Prometheus alert rules for hubs that are scraped as the job "ctx-hub" (docs/running-a-hub.md). The delays outlast
+# a leader election and a node's restart, so a rolling upgrade is quiet. Each runbook is a page of the ctx Hub manual.
 groups:
   - name: ctx-hub
     rules:
@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is not responding.'
           remedy: 'Check its log, then start it.'
-          runbook: docs/troubleshooting.md#hubs
+          runbook: docs/troubleshooting.md#a-hub-is-down
 
       - alert: CtxHubNoLeader
         expr: ctx_hub_trouble{name="no_leader"} == 1
@@ -64,7 +64,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} reports incompatible versions.'
           remedy: 'Upgrade every node to the same version.'
-          runbook: docs/cluster.md#upgrade-a-cluster
+          runbook: docs/upgrading.md#upgrade-a-hub
 
       - alert: CtxHubDiskFull
         expr: ctx_hub_trouble{name="disk_full"} == 1
@@ -82,7 +82,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is running out of disk space.'
           remedy: 'Free up space or use a larger disk.'
-          runbook: docs/deployment.md#plan-capacity
+          runbook: docs/running-a-hub.md#plan-capacity
 
       - alert: CtxHubStorageFailed
         expr: ctx_hub_trouble{name=~"write_failed|disk_silent|log_damaged"} == 1
@@ -100,7 +100,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot use its database.'
           remedy: 'Check the database and the network.'
-          runbook: docs/postgres.md#database-failures
+          runbook: docs/cluster.md#database-failures
 
       - alert: CtxHubCertificate
         expr: ctx_hub_trouble{name="certificate"} == 1
@@ -127,4 +127,4 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot write a log or its search index: {{ $labels.name }}.'
           remedy: 'Check the free space and the permissions in its data directory.'
-          runbook: docs/monitoring.md#check-hub-health
+          runbook: docs/running-a-hub.md#check-hub-health

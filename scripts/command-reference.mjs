@@ -13,8 +13,7 @@ const INTRODUCTION = `# Commands
 
 <!-- Generated from the CLI's help. Don't edit this file: change the help text and run "npm run docs". -->
 
-This page contains the \`--help\` output of every command. See also [Exit codes](exit-codes.md) and
-[Settings and environment variables](settings.md).`;
+This page contains the \`--help\` output of every command. See also [Settings and exit codes](settings.md).`;
 
 const ALTERNATIVE_SPELLINGS = `## Alternative spellings
 

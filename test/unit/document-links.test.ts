@@ -8,6 +8,13 @@ const PAGES = [
   ...fs.readdirSync('docs', { encoding: 'utf8' }).map((name) => path.join('docs', name)),
 ];
 
+/** The pages that released versions send users to, each with a heading that those users come for. */
+const RELEASED_LINKS = [
+  { source: '"ctx retract" and the Retract command', page: 'secret-shared.md', anchor: 'removing-a-leaked-secret' },
+  { source: '"ctx lsp --help"', page: 'rules-in-the-editor.md', anchor: 'other-editors' },
+  { source: 'the GitLab template', page: 'pull-requests.md', anchor: 'gitlab-cicd' },
+];
+
 /** Generates heading anchors the way GitHub does. */
 function anchorsOf(page: string): ReadonlySet<string> {
   const headings = [...fs.readFileSync(page, 'utf8').matchAll(/^#+ (.*)$/gm)].map(([, heading]) => heading ?? '');
@@ -42,6 +49,12 @@ describe('documentation links', () => {
     }
     assert.ok(count > 20, `only ${count} links`);
   });
+
+  for (const { source, page, anchor } of RELEASED_LINKS) {
+    it(`keep working for released versions of ${source}`, () => {
+      assert.ok(anchorsOf(path.join('docs', page)).has(anchor), `docs/${page}#${anchor}`);
+    });
+  }
 
   it('ARCHITECTURE.md mentions only existing files and identifiers', () => {
     const named = fs

@@ -1,13 +1,13 @@
 /**
- * Checks that every guarantee and scenario in docs/failure-modes.md has a test, and that every tested failure mode is
- * documented. docs/testing.md maps the guarantees and scenarios to test IDs.
+ * Checks that every guarantee and failure mode in docs/troubleshooting.md has a test, and that every tested failure
+ * mode is documented. docs/testing.md maps the guarantees to tests.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
 
-const DOCUMENT = fs.readFileSync('docs/failure-modes.md', 'utf8');
+const DOCUMENT = fs.readFileSync('docs/troubleshooting.md', 'utf8');
 const TESTING = fs.readFileSync('docs/testing.md', 'utf8');
 
 /** The cells of all table rows in a Markdown text, without header rows. */
@@ -60,19 +60,14 @@ function coveredBy(sources: readonly string[]): ReadonlySet<string> {
 
 const shownBy = (): ReadonlySet<string> => coveredBy(testFiles().map((file) => fs.readFileSync(file, 'utf8')));
 
-describe('docs/failure-modes.md', () => {
-  const coverage = coverageTable('Failure mode coverage');
-  const rows = coverage.map(([id = '']) => id);
+describe('docs/troubleshooting.md', () => {
+  const scenarios = tableRows(DOCUMENT);
+  const rows = scenarios.flatMap(([ids = '']) => ids.split(', '));
 
-  it('has one ID for each scenario, and no empty cells', () => {
-    assert.ok(rows.length > 40, `only ${rows.length} rows`);
-    assert.deepEqual(rows, [...new Set(rows)].toSorted());
-    const scenarios = tableRows(DOCUMENT);
+  it('lists each ID once, and has no empty cells', () => {
+    assert.ok(rows.length > 40, `only ${rows.length} IDs`);
+    assert.deepEqual(rows, [...new Set(rows)]);
     for (const cells of scenarios) assert.ok(cells.length === 3 && !cells.includes(''), cells.join(' | '));
-    assert.deepEqual(
-      coverage.map(([, scenario]) => scenario).toSorted(),
-      scenarios.map(([scenario]) => scenario).toSorted(),
-    );
   });
 
   it('every row is covered by a test', () => {

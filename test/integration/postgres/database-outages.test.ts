@@ -1,4 +1,4 @@
-/** Tests how a hub behaves when its database fails. There is one test for each row of the table in docs/postgres.md. */
+/** Tests how a hub behaves when its database fails. Each database failure in docs/cluster.md has a test. */
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { Client } from 'pg';
