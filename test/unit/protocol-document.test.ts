@@ -106,18 +106,18 @@ describe('PROTOCOL.md', () => {
     }
   });
 
-  it("lists the user folder's contents and the local cache tables", () => {
-    const inFolder = named(section("## The user's folder"));
-    for (const code of sourcesOf('core', 'cli', 'hub', 'extension')) {
-      for (const [, name = ''] of code.matchAll(/ctxHome\([\w.]*\), '([^']+)'/g))
-        assert.ok(
-          inFolder.some((each) => each.split('/')[0] === name),
-          name,
-        );
-    }
-    const tables = named(section('### Local cache'));
-    for (const [, name = ''] of CACHE_SCHEMA.join('').matchAll(/create (?:virtual )?table (\w+)/g))
-      assert.ok(tables.includes(name), name);
+  it("lists exactly the contents of the user's folder", () => {
+    const documented = named(section("## The user's folder")).map((name) => name.split('/')[0]);
+    const used = sourcesOf('core', 'cli', 'hub', 'extension').flatMap(
+      (code) => code.match(/(?<=(?:ctxHome\([\w.]+, |getHookStateFile\(|CONVERSATIONS_DIR = )')[^']+/g) ?? [],
+    );
+    assert.deepEqual(new Set(documented), new Set(used));
+  });
+
+  it('lists every local cache table', () => {
+    const documented = named(section('### Local cache'));
+    const tables = CACHE_SCHEMA.join('').match(/(?<=create (?:virtual )?table )\w+/g) ?? assert.fail('no tables');
+    for (const table of tables) assert.ok(documented.includes(table), table);
   });
 
   it('lists every file in a data directory', () => {
