@@ -7,8 +7,8 @@ import path from 'node:path';
 import { openSession } from '../../core/client/transport/hub-session';
 import type { PublishedEntry } from '../../core/entry/entry';
 import type { StatusInfo } from '../../core/protocol/responses';
-import { logOf, type ClusterNode } from './cluster-processes';
-import { published } from './hub-log';
+import type { ClusterNode } from './cluster-processes';
+import { logFile, published } from './hub-log';
 import { until } from './processes';
 
 export async function statusOf(node: Pick<ClusterNode, 'address' | 'hub'>): Promise<StatusInfo> {
@@ -81,8 +81,10 @@ export async function sameLogs(nodes: readonly Pick<ClusterNode, 'dataDir'>[], d
   return until(
     'all logs are the same bytes',
     () => {
-      const bytes = logOf(first);
-      return bytes.length > 0 && rest.every((node) => logOf(node).equals(bytes)) ? bytes : undefined;
+      const bytes = fs.readFileSync(logFile(first.dataDir));
+      return bytes.length > 0 && rest.every(({ dataDir }) => fs.readFileSync(logFile(dataDir)).equals(bytes))
+        ? bytes
+        : undefined;
     },
     deadlineMs,
   );

@@ -1,6 +1,7 @@
 /** Starts real clusters of the built `ctx` for black-box tests, with one process per node on free local ports. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { whoLeads } from './cluster-clients';
 import { startHub, type HubProcess } from './hub-process';
 import { freePort } from './ports';
 import { removeTempDirs, tempDir } from './processes';
@@ -66,7 +67,7 @@ export function startNode({
   });
 }
 
-/** Starts a cluster. @param env returns a node's environment, given its folder */
+/** Starts a cluster, and waits for its first leader. @param env returns a node's environment, given its folder */
 export async function startCluster(
   count: number,
   args: readonly string[] = [],
@@ -91,6 +92,8 @@ export async function startCluster(
       return node;
     }),
   );
+  // Nodes listen before the first election, which can take longer than a write waits for a leader.
+  await whoLeads(nodes);
   return { nodes, secretFile, folder };
 }
 

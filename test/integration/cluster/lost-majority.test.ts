@@ -33,7 +33,6 @@ describe('a cluster that loses nodes', () => {
 
   before(async () => {
     cluster = await startCluster(3);
-    await whoLeads(cluster.nodes);
     const [first] = cluster.nodes;
     assert.ok(first !== undefined);
     ({ token } = await registerClient(first.hub, 'alpha', 'ada@laptop'));

@@ -38,7 +38,6 @@ story('a cluster of three', () => {
 
   before(async () => {
     cluster = await startCluster(3);
-    await whoLeads(cluster.nodes);
     ({ token } = await registerClient(node(0).hub, 'alpha', 'ada@laptop'));
     for (const each of cluster.nodes) {
       await until('the token is known there', () => session(each).catch(() => undefined));
