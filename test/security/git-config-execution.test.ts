@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { isWindows } from '../../core/machine/files/platform';
 import { ctx, hasGit, removeTempDirs, tempDir, userEnv } from '../support/processes';
+import { listSourceFiles } from '../support/source-files';
 
 describe('T25: programs configured by a repository do not run', () => {
   const root = tempDir('ctx-repository');
@@ -101,5 +102,13 @@ describe('T25: programs configured by a repository do not run', () => {
       }
     }
     for (const name of ['clean', 'process', 'textconv', 'monitor']) assert.ok(programs().includes(name), name);
+  });
+});
+
+describe('T25: the module that disables those programs', () => {
+  it('is the only one that starts Git', () => {
+    const startsGit = /(?:exec|spawn)\w*\(\s*['`]git\b|node:child_process[^]*\b(?:find|require)Git\(/;
+    const files = listSourceFiles().filter((file) => startsGit.test(fs.readFileSync(file, 'utf8')));
+    assert.deepEqual(files, ['core/git/process.ts']);
   });
 });
