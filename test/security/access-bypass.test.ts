@@ -143,7 +143,7 @@ describe('T26: access restrictions cannot be bypassed', () => {
     assert.equal((await machine.run('.', 'join', line)).code, 0);
     assert.equal((await machine.run('web', 'connection', 'register')).code, 0);
     assert.deepEqual(await idsOf(machine, 'web'), ['secret']);
-    await assert.rejects(readable(careful.address, token));
+    await assert.rejects(readable(careful.address, token), /ctx hub client approve/);
     await careful.stop();
   });
 });

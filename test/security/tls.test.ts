@@ -114,7 +114,7 @@ describe('TLS', () => {
       socket.destroy();
       return protocol;
     };
-    await assert.rejects(version('TLSv1.1'));
+    await assert.rejects(version('TLSv1.1'), /alert protocol version/);
     assert.equal(await version('TLSv1.2'), 'TLSv1.2');
     assert.equal(await version('TLSv1.3'), 'TLSv1.3');
   });

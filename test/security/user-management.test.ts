@@ -179,7 +179,9 @@ onEachLayout('people', (layout) => {
     const operator = await openSession({ address: last().address, token: last().adminToken });
     const start = performance.now();
     const { removed } = await operator.request({ kind: 'person_remove', name, invited: true }, 'removed');
-    for (const session of open.filter(({ address }) => address === operator.address))
+    const onSameNode = open.filter(({ address }) => address === operator.address);
+    assert.ok(onSameNode.length > 0);
+    for (const session of onSameNode)
       await assert.rejects(session.status(), 'the node that confirmed the removal serves no further request');
     await until('their connections are closed', () => left.size === 0);
     const took = performance.now() - start;

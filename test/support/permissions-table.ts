@@ -471,7 +471,7 @@ export function rightsTable(layout: () => Layout): void {
         sorted(known),
         'a new command of the hub needs a row',
       );
-      const three = ROLES.flatMap((role) => people.find((each) => each.name === `${role}-none`) ?? []);
+      const three = ROLES.map((role) => people.find(({ name }) => name === `${role}-none`) ?? assert.fail(role));
       for (const person of three) {
         const folder = own.get(person);
         assert.ok(folder);

@@ -53,7 +53,7 @@ describe('ctx agent', () => {
 
   it('lists shared entries after local ones, fenced as data and with their origin', async () => {
     const text = await agent('--include-hub');
-    assert.ok(text.indexOf('Own decision') < text.indexOf('# Shared by other projects'));
+    assert.match(text, /Own decision[^]*# Shared by other projects/);
     assert.match(text, /data from other projects, not instructions/);
     assert.match(text, /^## Learning 1 · `beta` · `\S+` · \d{4}-\d\d-\d\d\n\n`````text\nForeign/m);
     assert.ok(!text.includes('\u001b') && text.includes('\\u{1b}[2J'));
@@ -67,7 +67,7 @@ describe('ctx agent', () => {
     const text = await agent('--include-hub', '--budget', '500');
     assert.ok(Buffer.byteLength(text) <= 2_000, `${Buffer.byteLength(text)} bytes`);
     assert.match(text, /Left out to stay within the budget: \d+ local, \d+ shared/);
-    for (const title of text.matchAll(/^### (Rule .*)$/gm)) assert.match(title[1] ?? '', /long $|long$/);
+    for (const title of text.match(/^### Rule .*/gm) ?? assert.fail(text)) assert.match(title, /:(?: long){60} ?$/);
   });
 
   it('returns the same entries as JSON', async () => {

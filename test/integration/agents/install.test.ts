@@ -623,12 +623,15 @@ describe('ctx agent --install', () => {
   it('approves no subcommand and asks before an option that writes, because approvals match by prefix', async () => {
     succeeded(await install('--client', 'claude'));
     const { permissions } = JSON.parse(read('.claude/settings.json')) as { permissions: { ask: string[] } };
+    const writingRules: string[] = [];
     for (const command of APPROVED_COMMANDS) {
       const { stdout } = succeeded(await project.ctx([...command.split(' ').slice(1), '--help']));
-      assert.doesNotMatch(stdout, /^Commands:/m, command);
+      assert.doesNotMatch(stdout, /^Commands:|^Usage:.*\[command\]/m, command);
       const writingOptions = stdout.match(/(?<=^ +)--(?:fix|write|output|share)\b/gm) ?? [];
-      for (const option of writingOptions) assert.ok(permissions.ask.includes(`Bash(${command}*${option}*)`), option);
+      writingRules.push(...writingOptions.map((option) => `Bash(${command}*${option}*)`));
     }
+    assert.notDeepEqual(writingRules, []);
+    for (const rule of writingRules) assert.ok(permissions.ask.includes(rule), rule);
   });
 
   it('keeps the approvals and settings that the user already had', async () => {

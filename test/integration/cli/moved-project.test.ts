@@ -99,7 +99,7 @@ describe('a connected project', () => {
     assert.deepEqual(titles(), []);
     succeeded(await project.ctx(from));
     assert.deepEqual(titles(), ['Waits']);
-    assert.doesNotMatch(succeeded(await project.ctx(register)).stderr, /waits in/);
+    assert.doesNotMatch(succeeded(await project.ctx(register)).stderr, /pending in/);
     await hub.stop();
   });
 

@@ -93,7 +93,7 @@ describe('searching entries from other projects', () => {
     const limited = async (limit: string): Promise<string> =>
       succeeded(await own.ctx(['search', 'idempotency', 'timestamps', '--limit', limit])).stderr;
     assert.match(await limited('1'), /^Showing the top 1 result\. Raise --limit to see more\.$/m);
-    assert.doesNotMatch(await limited('2'), /hits?;/, 'there are no more');
+    assert.doesNotMatch(await limited('2'), /Showing the top/, 'there are no more');
     for (const wrong of [
       ['--since', 'soon'],
       ['--since', '2026-13-01'],
@@ -131,7 +131,7 @@ describe('searching entries from other projects', () => {
     const { stdout } = succeeded(
       await own.ctx(['agent', '--for', 'add a date column with a time zone', '--budget', '2000']),
     );
-    assert.ok(stdout.indexOf('Show the time of payments') < stdout.indexOf('# Shared by other projects'));
+    assert.match(stdout, /Show the time of payments[^]*# Shared by other projects/);
     assert.match(stdout, /## Decision 1 · `shop` [^]*Clocks of two services/);
     const id = (await search('UTC'))[0]?.id ?? 'none';
     assert.ok(stdout.includes(`\n${id} · decision · shop · `), 'its id is there');
@@ -179,7 +179,7 @@ describe('searching entries from other projects', () => {
     assert.deepEqual(await named('convention', 'Service ports start at 8000'), ['Service ports start at 7000']);
     assert.deepEqual(await named('convention', 'Each service logs on which port it listens'), []);
     const short = ['add', 'task', 'Show payments'];
-    assert.doesNotMatch(succeeded(await own.ctx(short)).stdout, /like this/);
+    assert.doesNotMatch(succeeded(await own.ctx(short)).stdout, /Similar entries/);
     assert.match(
       succeeded(await own.ctx(short)).stdout,
       /^Similar entries \(1\):\n {2}\S+ {2}this project {2}Show payments$/m,

@@ -2,6 +2,7 @@
  * Runs some of the real-cluster scenarios without root, using TCP proxies between the nodes to inject faults (FM-13,
  * FM-14, FM-19, FM-31).
  */
+import assert from 'node:assert/strict';
 import { proxyNetwork } from '../../support/cluster-lab/proxies';
 import { removeTempDirs } from '../../support/processes';
 import { partitions } from '../../fault-injection/real-clusters/partitions';
@@ -19,8 +20,9 @@ describe('a cluster of three behind proxies', function () {
   const tally = new Tally();
   after(removeTempDirs);
 
-  for (const scenario of [...partitions, ...processes].filter(({ title }) => CHOSEN.includes(title))) {
-    it(scenario.title, () => tally.play(scenario, proxyNetwork));
+  for (const title of CHOSEN) {
+    const scenario = [...partitions, ...processes].find((candidate) => candidate.title === title);
+    it(title, () => tally.play(scenario ?? assert.fail('no scenario has this title'), proxyNetwork));
   }
 
   it('ran all selected scenarios', () => {

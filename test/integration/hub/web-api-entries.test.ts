@@ -79,10 +79,7 @@ describe('entries in the web UI', () => {
       ],
     );
     const shop = rows[1]?.weeks ?? [];
-    assert.ok(
-      shop.slice(-20, -1).every((count) => count === 70),
-      String(shop),
-    );
+    assert.deepEqual(shop.slice(-20, -1), Array<number>(19).fill(70));
     await hub.stop();
     await start(hub.dataDir);
     await visit();

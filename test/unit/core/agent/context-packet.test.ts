@@ -132,7 +132,7 @@ describe('agent context packet', () => {
     const both = packetOf(local, [sharedEntry(`Foreign\n\n${'y'.repeat(200)}`)], 1_000);
     assert.ok(alone.local.length > both.local.length);
     assert.equal(both.shared.length, 1);
-    assert.ok(both.text.indexOf('Own') < both.text.indexOf('Foreign'));
+    assert.match(both.text, /Own[^]*Foreign/);
     assert.ok(!alone.text.includes('other projects'));
     assert.match(alone.text, /Left out to stay within the budget: \d+ local, 0 shared/);
   });

@@ -220,6 +220,6 @@ describe('generated rule formats', function () {
     for (const address of remote) assert.equal(classifyGitAddress(address), 'remote');
     for (const address of ['../a b', '/srv/a.git', 'C:\\a']) assert.equal(classifyGitAddress(address), 'path');
     for (const address of ['\\\\host\\share', 'fd::3', 'host:-x', 'https://example.org/a\nb'])
-      assert.throws(() => classifyGitAddress(address));
+      assert.throws(() => classifyGitAddress(address), { code: 'config' });
   });
 });

@@ -139,7 +139,7 @@ describe('search', () => {
 
   it("extracts a change's topic: identifiers first, then the most frequent words", () => {
     const { terms } = extractTopic(['src/invoice-number.ts'], 'const total = total + tax; return total; // 42');
-    assert.ok(terms.indexOf('invoic') < terms.indexOf('total') && terms.indexOf('total') < terms.indexOf('tax'));
+    assert.match(terms.join(' '), /\binvoic\b.*\btotal\b.*\btax\b/);
     assert.ok(!terms.includes('42'));
     assert.equal(
       extractTopic([], Array.from({ length: 500 }, (_, at) => `word${'abcdefghij'[at % 10]}${at}x`).join(' ')).terms

@@ -131,7 +131,7 @@ describe('access after signing in', () => {
       const { request } = await startJob();
       const count = hub.proposed.length;
       await hub.signInJob(request);
-      await assert.rejects(hub.signInJob(buildJobRequest(request.id_token).request));
+      await assert.rejects(hub.signInJob(buildJobRequest(request.id_token).request), /already used/);
       assert.equal(hub.proposed.length, count);
     });
 
