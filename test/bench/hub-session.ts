@@ -96,7 +96,7 @@ export class HubSession {
 
 function sequencesOf(answer: ServerMessage): readonly number[] {
   const results: readonly PublishResult[] = answer.kind === 'published' ? answer.results : [];
-  const sequences = results.flatMap((each) => ('sequence' in each && !each.duplicate ? [each.sequence] : []));
+  const sequences = results.flatMap((result) => ('sequence' in result && !result.duplicate ? [result.sequence] : []));
   if (sequences.length === 0 || sequences.length !== results.length)
     throw new Error(`not stored: ${JSON.stringify(answer)}`);
   return sequences;

@@ -58,7 +58,7 @@ function timesOf(pid: string): ProcessTimes | undefined {
     .map(Number);
   const [parent, flags = 0] = [fields[1], fields[6]];
   // Sum the user and system time of the process and its exited children.
-  const ticks = fields.slice(11, 15).reduce((sum, each) => sum + each, 0);
+  const ticks = fields.slice(11, 15).reduce((sum, field) => sum + field, 0);
   return { kernel: (flags & PF_KTHREAD) !== 0, parent: String(parent), ms: ticks * TICK_MS };
 }
 

@@ -43,7 +43,7 @@ async function messagesOf(hub: HubProcess, recorded: string): Promise<readonly s
   const admin = await rawSession(hub.address, hub.adminToken);
   let client: RawSession | undefined;
   let id = '';
-  for (const line of recorded.split('\n').filter((each) => each.includes('"from":"client"'))) {
+  for (const line of recorded.split('\n').filter((candidate) => candidate.includes('"from":"client"'))) {
     const { who, frame } = JSON.parse(line) as { who: 'admin' | 'client'; frame: string };
     // The released hub data already contains the recording's entries and user, so use new names.
     const text = frame.replaceAll(/"w(?=-|endy")/g, '"another-w').replace(/"client_id":"\w+"/, `"client_id":"${id}"`);
@@ -116,7 +116,7 @@ story('data of release 21d5981', () => {
       const { stdout } = succeeded(await released.hub('hub', 'people', '--json'));
       const known = roles(answer(released.read('json/hub_people.json')));
       assert.deepEqual(
-        known.filter((each) => !roles(answer(stdout)).includes(each)),
+        known.filter((role) => !roles(answer(stdout)).includes(role)),
         [],
       );
       const listed = succeeded(await released.hub('hub', 'client', 'list', '--json'));

@@ -39,7 +39,7 @@ describe('T14: entry IDs are scoped to a project', () => {
     await connect(shop, hub);
     fs.writeFileSync(path.join(shop.dir, '.context/CONVENTIONS.md'), FILE);
     succeeded(await shop.ctx(['connection', 'publish', '--id', id]));
-    const log = logOf(hub).map(({ id: each, origin, content }) => [each, origin, content]);
+    const log = logOf(hub).map(({ id: entryId, origin, content }) => [entryId, origin, content]);
     assert.deepEqual(log, [
       [id, 'mallory', 'Taken'],
       [id, 'shop', HEADING],

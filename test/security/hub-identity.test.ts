@@ -66,7 +66,7 @@ function recorded(port: number): Promise<Buffer> {
       const hub = net.connect(port, '127.0.0.1');
       hub.on('data', (data) => heard.push(data));
       client.pipe(hub).pipe(client);
-      for (const each of [client, hub]) each.on('error', () => undefined);
+      for (const socket of [client, hub]) socket.on('error', () => undefined);
     });
     between.listen(0, '127.0.0.1', () => {
       const at = (between.address() as net.AddressInfo).port;
@@ -110,8 +110,8 @@ onEachLayout('T01: nothing is sent before the hub proves its identity', (layout)
     it(`impostors ${name} get no token, and commands exit with 77 and report the address`, async () => {
       const { token } = await connectionOf(project);
       const impostors = await Promise.all(ports.map(kind(answer)));
-      const received = (): string => impostors.map((each) => each.received()).join('');
-      const asked = (): number => impostors.reduce((sum, each) => sum + each.connections(), 0);
+      const received = (): string => impostors.map((impostor) => impostor.received()).join('');
+      const asked = (): number => impostors.reduce((sum, impostor) => sum + impostor.connections(), 0);
       try {
         for (const args of [['connection', 'status'], ['connection', 'sync'], ['doctor']]) {
           const before = asked();
@@ -123,7 +123,7 @@ onEachLayout('T01: nothing is sent before the hub proves its identity', (layout)
         assert.doesNotMatch(received(), /authorization|bearer|GET /i);
         assert.ok(!received().includes(token));
       } finally {
-        await Promise.all(impostors.map((each) => each.close()));
+        await Promise.all(impostors.map((impostor) => impostor.close()));
       }
     });
   }

@@ -124,7 +124,7 @@ describe('malformed messages', () => {
     ({ token } = await registerClient(hub, 'alpha'));
   });
   afterEach(() => {
-    for (const each of open) each.ws.terminate();
+    for (const connection of open) connection.ws.terminate();
     open = [];
   });
   after(async () => {

@@ -185,9 +185,9 @@ describe('cluster peer authentication', () => {
       (socket) => {
         tries++;
         const onward = tls.connect({ port: node.hub.port, host: '127.0.0.1', rejectUnauthorized: false });
-        for (const each of [socket, onward]) {
-          open.add(each);
-          each.on('error', () => undefined);
+        for (const side of [socket, onward]) {
+          open.add(side);
+          side.on('error', () => undefined);
         }
         socket.pipe(onward).pipe(socket);
       },

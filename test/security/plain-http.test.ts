@@ -14,8 +14,8 @@ import { removeTempDirs } from '../support/processes';
 
 /** One of this machine's non-loopback addresses. Requests to this address look remote to the hub. */
 const own = Object.values(os.networkInterfaces())
-  .flatMap((each) => each ?? [])
-  .find((each) => each.family === 'IPv4' && !each.internal)?.address;
+  .flatMap((addresses) => addresses ?? [])
+  .find((network) => network.family === 'IPv4' && !network.internal)?.address;
 
 describe('one port for TLS and plain HTTP', () => {
   let hub: HubProcess;

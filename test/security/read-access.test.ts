@@ -33,9 +33,9 @@ describe('read limits', () => {
     }
   };
   const wanted = (fits: (project: string, type: string) => boolean): readonly string[] =>
-    Array.from({ length: round }, (_, before) => before + 1).flatMap((each) =>
+    Array.from({ length: round }, (_, before) => before + 1).flatMap((earlierRound) =>
       PROJECTS.flatMap((project) =>
-        ENTRY_TYPES.filter((type) => fits(project, type)).map((type) => `${project}.${type}.${each}`),
+        ENTRY_TYPES.filter((type) => fits(project, type)).map((type) => `${project}.${type}.${earlierRound}`),
       ),
     );
   /** Checks that replay, live streaming and paged sync all return exactly the matching entries. */

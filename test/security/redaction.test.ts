@@ -56,11 +56,13 @@ describe('T16: retracted text', function () {
     const file = shop.file('DECISIONS.md');
     fs.writeFileSync(file, shop.read('DECISIONS.md').replace('Two services', 'Three services'));
     succeeded(await shop.ctx(['connection', 'publish', '--id', 'leaked']));
-    await Promise.all([...projects.values()].map(async (each) => succeeded(await each.ctx(['connection', 'sync']))));
+    await Promise.all(
+      [...projects.values()].map(async (reader) => succeeded(await reader.ctx(['connection', 'sync']))),
+    );
     const before = all();
     for (const name of ['billing', 'away'] as const) {
       assert.ok(
-        before.some((each) => each.startsWith(project(name).dir)),
+        before.some((candidate) => candidate.startsWith(project(name).dir)),
         `${name} has it`,
       );
     }
@@ -83,7 +85,7 @@ describe('T16: retracted text', function () {
       project('billing').dir,
       path.dirname(shop.file('hub/shared.jsonl')),
     ];
-    await until('it is gone where we reach', () => reached.every((each) => held(each).length === 0), 60_000);
+    await until('it is gone where we reach', () => reached.every((folder) => held(folder).length === 0), 60_000);
     console.log(`      gone after ${Math.round(performance.now() - began)} ms`);
     listener.process.kill('SIGTERM');
     await listener.finished;

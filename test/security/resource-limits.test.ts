@@ -148,7 +148,10 @@ describe('limits', () => {
       // Half of the connections send nothing at all, and half send an incomplete request.
       if (i % 2 === 0) socket.write('GET / HTTP/1.1\r\nHost: localhost\r\nX-');
     }
-    const drip = setInterval(() => sockets.filter((each) => each.writable).forEach((each) => each.write('a')), 1_000);
+    const drip = setInterval(
+      () => sockets.filter((socket) => socket.writable).forEach((socket) => socket.write('a')),
+      1_000,
+    );
     const session = await raw(token);
     await session.next((message) => message['kind'] === 'hello');
     assert.ok(!sockets.every(isClosed), 'the client had to wait for the half-open connections');

@@ -102,9 +102,9 @@ describe('T20: untrusted text is fenced', () => {
 
   it('in editor documents', () => {
     const documents = logEntries(hub.dataDir).map((entry) => renderEntryDocument(entry));
-    for (const each of documents) assert.deepEqual(invisibleIn(each), []);
+    for (const document of documents) assert.deepEqual(invisibleIn(document), []);
     // untrusted-markdown.test.ts checks that these documents are inert.
-    checkWhole(documents.flatMap((each) => blocksOf(each).map(textOf)).join('\n'));
+    checkWhole(documents.flatMap((document) => blocksOf(document).map(textOf)).join('\n'));
   });
 
   it('in a terminal: lists show one line per entry with the title last, and full entries use the same fenced form', async () => {

@@ -64,8 +64,11 @@ describe('user management on one node', () => {
     const { port } = server.address() as net.AddressInfo;
     const body = `127.0.0.1:${port}/${'aB3-_'.repeat(5).slice(0, 22)}.${'x'.repeat(43)}`;
     const line = `${body}.${crc32Hex(body)}`;
-    const changed = Array.from(line, (each, at) => line.slice(0, at) + (each === '1' ? '2' : '1') + line.slice(at + 1));
-    const prefixes = Array.from(line, (_, at) => line.slice(0, at)).filter((each) => each.length > 0);
+    const changed = Array.from(
+      line,
+      (character, at) => line.slice(0, at) + (character === '1' ? '2' : '1') + line.slice(at + 1),
+    );
+    const prefixes = Array.from(line, (_, at) => line.slice(0, at)).filter((prefix) => prefix.length > 0);
     // Run the cases in this process, because there are hundreds of them.
     const io = { ...QUIET_IO, env: userEnv(tempDir()) };
     for (const text of [...changed, ...prefixes]) {

@@ -119,7 +119,7 @@ onEachLayout('people', (layout) => {
         await mark('hidden', other, outside),
         await mark('redacted', other),
       ];
-      for (const each of [session, outside]) await each.close();
+      for (const connection of [session, outside]) await connection.close();
     }
     await theirs.close();
     const no = 'forbidden';

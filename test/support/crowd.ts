@@ -74,9 +74,9 @@ export class Crowd {
     const { told, answers } = await this.ask(session, ids);
     const completed = this.clock++;
     ids.forEach((id, i) => {
-      const each = told[i] ?? { kind: 'unknown' };
-      this.counts[each.kind]++;
-      this.operations.push({ client, id, invoked, completed, told: each });
+      const outcome = told[i] ?? { kind: 'unknown' };
+      this.counts[outcome.kind]++;
+      this.operations.push({ client, id, invoked, completed, told: outcome });
     });
     return answers;
   }
@@ -86,8 +86,8 @@ export class Crowd {
       const results = await session.publish(
         ids.map((id) => published(id, `Title of ${id}\n\n${'text '.repeat(40)}end`)),
       );
-      const told = results.map((each): Told =>
-        'error' in each ? { kind: 'refused', code: each.error.code } : { kind: 'ok', sequence: each.sequence },
+      const told = results.map((result): Told =>
+        'error' in result ? { kind: 'refused', code: result.error.code } : { kind: 'ok', sequence: result.sequence },
       );
       return { told, answers: true };
     } catch (error) {

@@ -14,7 +14,10 @@ export const entry = (id: string, more: Partial<StampedEntry> = {}): StampedEntr
   ...more,
 });
 
-export const accepted = (each: StampedEntry): AcceptedEntry => ({ ...each, content: encodeJsonString(each.content) });
+export const accepted = (stamped: StampedEntry): AcceptedEntry => ({
+  ...stamped,
+  content: encodeJsonString(stamped.content),
+});
 
 export const publish = (...entries: readonly StampedEntry[]): Command => ({
   kind: 'publish',

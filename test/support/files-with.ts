@@ -6,8 +6,8 @@ import path from 'node:path';
 export function filesWith(dir: string, text: string): string[] {
   const files = fs
     .readdirSync(dir, { recursive: true, withFileTypes: true })
-    .filter((each) => each.isFile())
-    .map((each) => path.join(each.parentPath, each.name));
+    .filter((file) => file.isFile())
+    .map((file) => path.join(file.parentPath, file.name));
   return files.filter((file) => holds(file, text)).map((file) => path.relative(dir, file));
 }
 

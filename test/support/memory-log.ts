@@ -139,8 +139,8 @@ export class FakeSocket implements FeedSocket {
 
   private wake(): void {
     const unsent = this.open ? this.unsentBytes() : 0;
-    const ready = this.waiters.filter((each) => unsent <= each.bytes);
-    this.waiters = this.waiters.filter((each) => unsent > each.bytes);
-    for (const each of ready) each.done();
+    const ready = this.waiters.filter((waiter) => unsent <= waiter.bytes);
+    this.waiters = this.waiters.filter((waiter) => unsent > waiter.bytes);
+    for (const waiter of ready) waiter.done();
   }
 }

@@ -105,7 +105,7 @@ export class PostgresServer {
       `unix_socket_directories=${this.folder}`,
       ...settings,
     ];
-    this.running = this.program('postgres', ...flags.flatMap((each) => ['-c', each]));
+    this.running = this.program('postgres', ...flags.flatMap((flag) => ['-c', flag]));
     await this.running.says(/database system is ready to accept (?:read-only )?connections/, 60_000);
   }
 

@@ -12,7 +12,7 @@ const whatOf = (line: string): string => line.replace(/(?:: [^:]*| <value>)$/, '
 
 function explain(name: string, gone: readonly string[], now: readonly string[]): string {
   const forms = (line: string): string[] =>
-    now.filter((each) => whatOf(each) === whatOf(line)).map((each) => `      now ${each}`);
+    now.filter((candidate) => whatOf(candidate) === whatOf(line)).map((candidate) => `      now ${candidate}`);
   return [
     'Users of a released version have this, and it is gone or changed:',
     ...gone.flatMap((line) => [`  - ${line}`, ...forms(line)]),
@@ -55,7 +55,7 @@ const WORDS = /\.(?:state|status|standing|role|source|engine|flag|flag\.kind|mar
 
 /** Lists the fields of a JSON value, one per line: `added.share.state: string`. */
 export function membersOf(value: unknown, at: string): string[] {
-  if (Array.isArray(value)) return [`${at}: list`, ...value.flatMap((each) => membersOf(each, `${at}[]`))];
+  if (Array.isArray(value)) return [`${at}: list`, ...value.flatMap((item) => membersOf(item, `${at}[]`))];
   if (value === null) return [`${at}: null`];
   if (typeof value === 'object')
     return [`${at}: object`, ...Object.entries(value).flatMap(([name, member]) => membersOf(member, `${at}.${name}`))];
@@ -70,7 +70,7 @@ export function assertAnswersKept(name: string, answers: readonly { readonly kin
   const before = listed(name, members);
   const changed = [...members].filter((line) => {
     if (line.endsWith('"') || before.includes(line)) return false;
-    return before.some((each) => whatOf(each) === whatOf(line) && !each.endsWith(': null'));
+    return before.some((candidate) => whatOf(candidate) === whatOf(line) && !candidate.endsWith(': null'));
   });
   if (changed.length > 0) throw new Error(`These members have a type that they never had:\n  ${changed.join('\n  ')}`);
 }

@@ -100,7 +100,7 @@ async function applySteps(signIn: SignInScenario, hubs: Layout['hubs'], steps: r
   for (const { change, node, user, project, role, token: index } of steps) {
     scenario.hub = hubs[node % hubs.length] ?? hubs[0];
     const token = (kind: Token['kind']): Token => {
-      const tokens = scenario.tokens.filter((each) => each.kind === kind);
+      const tokens = scenario.tokens.filter((candidate) => candidate.kind === kind);
       return tokens[index % tokens.length] ?? assert.fail(`no ${kind} token`);
     };
     const entry = { origin: project, id: `entry-${runs}` };

@@ -129,7 +129,7 @@ export function probeToken(hub: HubProcess, { kind, text }: Pick<Token, 'kind' |
     const role = ('role' in identity ? identity.role : undefined) ?? 'reader';
     const { entries } = await session.syncPage({});
     return [
-      ...ROLES.filter((each) => includesRole(role, each)).map((each) => `role ${each}`),
+      ...ROLES.filter((includedRole) => includesRole(role, includedRole)).map((includedRole) => `role ${includedRole}`),
       ...entries.filter((line) => !('mark' in line)).map(({ origin, id }) => `read ${origin}/${id}`),
     ];
   };

@@ -385,10 +385,10 @@ export class SimulatedDisk implements Disk {
     if (node === undefined) throw errno('ENOENT');
     this.change(path.dirname(to), (names) => {
       // When a folder is moved, its contents move too.
-      for (const [name, each] of [...names]) {
+      for (const [name, inode] of [...names]) {
         if (name !== from && !name.startsWith(`${from}/`)) continue;
         names.delete(name);
-        names.set(to + name.slice(from.length), each);
+        names.set(to + name.slice(from.length), inode);
       }
       names.set(to, node);
     });

@@ -55,19 +55,21 @@ export class SimulatedHub {
     const entries = ids.map((id) => entry(id, { content: contentOf(id), client }));
     const told = await this.propose(publish(...entries));
     const completed = this.clock++;
-    const each: Told[] = ids.map((_, i) => told[i] ?? { kind: 'unknown' });
+    const outcomes: Told[] = ids.map((_, i) => told[i] ?? { kind: 'unknown' });
     ids.forEach((id, i) =>
-      this.operations.push({ client, id, invoked, completed, told: each[i] ?? { kind: 'unknown' } }),
+      this.operations.push({ client, id, invoked, completed, told: outcomes[i] ?? { kind: 'unknown' } }),
     );
-    return each;
+    return outcomes;
   }
 
   private async propose(command: Command): Promise<readonly Told[]> {
     try {
       const result = await this.opened.propose(command);
       if (result.kind !== 'published') throw new Error(`a publish was answered with ${result.kind}`);
-      return result.entries.map((each) =>
-        each.kind === 'refused' ? { kind: 'refused', code: each.error.code } : { kind: 'ok', sequence: each.sequence },
+      return result.entries.map((outcome) =>
+        outcome.kind === 'refused'
+          ? { kind: 'refused', code: outcome.error.code }
+          : { kind: 'ok', sequence: outcome.sequence },
       );
     } catch (error) {
       if (error instanceof Dead) return [];

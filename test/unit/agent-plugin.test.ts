@@ -20,7 +20,8 @@ const handler = z.strictObject({
   command: z.string().min(1),
   timeout: z.int().positive().optional(),
 });
-const groups = (each: z.ZodType): z.ZodType => z.array(z.strictObject({ hooks: z.array(each).min(1) })).min(1);
+const groups = (hookSchema: z.ZodType): z.ZodType =>
+  z.array(z.strictObject({ hooks: z.array(hookSchema).min(1) })).min(1);
 const EVENTS = z.enum(['SessionStart', 'UserPromptSubmit', 'SubagentStart', 'PreCompact', 'Stop']);
 const author = z.strictObject({ name: z.string() });
 

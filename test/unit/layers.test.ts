@@ -77,7 +77,7 @@ function crossesRuntime(file: string, target: string): boolean {
 }
 
 function violations(file: string, code: string): string[] {
-  const rule = RULES.find((each) => inside(file, each.folder));
+  const rule = RULES.find((layer) => inside(file, layer.folder));
   const folder = path.posix.dirname(file);
   assert.ok(rule !== undefined && LAYERS.includes(folder), `${folder} is not in the map of ARCHITECTURE.md`);
   const wrong = importsOf(code).flatMap((specifier) => {

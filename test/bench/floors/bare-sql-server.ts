@@ -41,7 +41,7 @@ async function commit(socket: net.Socket): Promise<void> {
     const column = (valueOf: (sequence: number) => string): string => sequences.map(valueOf).join();
     await client.query(APPEND, [
       ...[sequence, digestOf(sequence), before, before === 0 ? '0' : digestOf(before), sequences.join()],
-      ...[column(() => 'bench'), column((each) => `0193f0a0-0000-7000-8000-${each.toString(16).padStart(12, '0')}`)],
+      ...[column(() => 'bench'), column((index) => `0193f0a0-0000-7000-8000-${index.toString(16).padStart(12, '0')}`)],
       ...[column(() => 'decision'), column(digestOf), column(() => line)],
     ]);
     socket.write(Buffer.alloc(sequences.length, '.'));

@@ -254,7 +254,7 @@ async function rowsFor(count: number, bench: Bench): Promise<readonly Row[]> {
     await hub.close();
     const hook = ['agent', '--hook', '--prompt'];
     rows.push(...(await commandRows('ctx agent --hook --prompt, hub offline', place, given, () => hook)));
-    return rows.map((each) => ({ ...each, name: `${count}: ${each.name}` }));
+    return rows.map((result) => ({ ...result, name: `${count}: ${result.name}` }));
   } finally {
     await hub.close();
   }

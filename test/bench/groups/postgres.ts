@@ -77,7 +77,7 @@ async function publishRow(bench: Bench, closer: Closer, server: PostgresServer, 
   );
   const { publish } = await hub.openSession();
   bench.say(`postgres, ${IN_FLIGHT} in flight`);
-  for (const each of [publish, bare.publish]) await warmUp(each);
+  for (const publisher of [publish, bare.publish]) await warmUp(publisher);
   const finished = await race(bench, [
     { name: HUB, slice: (ms) => publishLoop(publish, IN_FLIGHT, ms) },
     { name: BARE, slice: (ms) => publishLoop(bare.publish, IN_FLIGHT, ms) },
@@ -134,7 +134,7 @@ async function listenerRows(bench: Bench, ...hubs: readonly Hub[]): Promise<read
   await pause(SETTLED_MS);
   const before = memory();
   const fanOuts = await Promise.all(hubs.map((hub) => hub.fanOut(listeners / hubs.length)));
-  const each = (memory() - before) / listeners / 1024;
+  const kibPerListener = (memory() - before) / listeners / 1024;
   const cpuBefore = cpu();
   const began = performance.now();
   for (let sent = 1; sent <= entries; sent++) {
@@ -144,7 +144,7 @@ async function listenerRows(bench: Bench, ...hubs: readonly Hub[]): Promise<read
   const facts = { group: GROUP, durability: DURABILITY };
   const name = `${listeners} listeners on ${hubs.length} hubs`;
   return [
-    figureRow({ ...facts, unit: 'KiB', name: `${name}: memory per listener`, ours: each }),
+    figureRow({ ...facts, unit: 'KiB', name: `${name}: memory per listener`, ours: kibPerListener }),
     figureRow({
       ...facts,
       unit: 'µs',

@@ -113,7 +113,7 @@ async function open(
   if (peers.nats?.syncsAlways === true) {
     publishers.set(JETSTREAM, closer.add(await startNats(peers.nats.command, place.dir('nats'), true)).publish);
   }
-  return { publishers, opponents: new Map(opponents.map((each) => [each.name, each])) };
+  return { publishers, opponents: new Map(opponents.map((opponent) => [opponent.name, opponent])) };
 }
 
 async function hubPublisher(dataDir: string, closer: Closer, program?: string): Promise<PublishOne> {

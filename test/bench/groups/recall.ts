@@ -137,7 +137,7 @@ async function conversations(dir: string, bench: Bench): Promise<readonly Row[]>
     for (const [number, { question, evidence = [] }] of qa.entries()) {
       const turns = corrected[`locomo_${at}_qa${number}`] ?? evidence;
       const sessions = turns.flatMap((turn) =>
-        Array.from(turn.matchAll(/D(\d+)(?=:)/g), ([, each]) => `${at}:${each}`),
+        Array.from(turn.matchAll(/D(\d+)(?=:)/g), ([, session]) => `${at}:${session}`),
       );
       if (sessions.length > 0) questions.push({ text: question, answers: new Set(sessions) });
     }

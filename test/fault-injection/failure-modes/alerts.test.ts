@@ -350,7 +350,7 @@ async function isToldEverywhere(name: AlertName, made: Made, project: CliProject
   const { trouble, code } = await until(`${name} is in the status`, async () => {
     const finished = await hubCommand(dataDir, 'status', '--exit-code', '--json');
     const { status } = JSON.parse(finished.stdout) as Told;
-    const found = status.troubles.find((each) => each.name === name);
+    const found = status.troubles.find((alert) => alert.name === name);
     return found === undefined ? undefined : { trouble: found, code: finished.code };
   });
   assert.equal(code, 1);
@@ -362,10 +362,10 @@ async function isToldEverywhere(name: AlertName, made: Made, project: CliProject
   if (!['disk_silent', 'hub_log', 'membership'].includes(name))
     await untilReadyIs(hub, made.staysReady ?? !UNREADY_ALERTS.includes(name));
   const lines = hub.process.stderr().split('\n');
-  const said = lines.filter((each) => each.includes(`"trouble":"${name}"`));
+  const said = lines.filter((line) => line.includes(`"trouble":"${name}"`));
   const next = JSON.stringify(trouble.next).slice(1, -1);
   assert.ok(
-    said.some((each) => each.includes(next)),
+    said.some((line) => line.includes(next)),
     `the log does not say what to do: ${said.join('\n')}`,
   );
   const client = await project.ctx(['connection', 'status']);

@@ -65,7 +65,7 @@ describe('FM-18: backfill', function () {
     assert.deepEqual(titles(), ['Mine']);
     const status = succeeded(await other.ctx(['connection', 'status', '--json'])).stdout;
     const { outbox, rejected } = JSON.parse(status) as { outbox: number; rejected: { id: string; code: string }[] };
-    assert.deepEqual([outbox, rejected.map((each) => [each.id, each.code])], [0, [[id, 'id_conflict']]]);
+    assert.deepEqual([outbox, rejected.map((rejection) => [rejection.id, rejection.code])], [0, [[id, 'id_conflict']]]);
     assert.match(other.read('DECISIONS.md'), /Theirs/, 'the local entry stays');
   });
 
@@ -74,7 +74,7 @@ describe('FM-18: backfill', function () {
     for (let i = 0; i < 6; i++) assert.equal((await share(`Waiting ${i}`)).code, 75);
     await again();
     const both = await Promise.all([project.ctx(['connection', 'publish']), project.ctx(['connection', 'publish'])]);
-    for (const each of both) succeeded(each);
+    for (const result of both) succeeded(result);
     assert.deepEqual(
       titles(),
       Array.from({ length: 6 }, (_, i) => `Waiting ${i}`),

@@ -83,7 +83,7 @@ describe('FM-29: backup', () => {
     await assert.rejects(session.syncPage({ cursor }), diverged, 'the same sequence, another history');
     const page = await session.syncPage({ cursor: { sequence: 2, digest: early?.digest ?? '' } });
     assert.deepEqual(
-      page.entries.map((each) => each.id),
+      page.entries.map((entry) => entry.id),
       ['x-3', 'x-4', 'x-5'],
     );
     await session.close();

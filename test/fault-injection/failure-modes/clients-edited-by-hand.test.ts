@@ -51,9 +51,9 @@ describe('FM-47: clients.json edited by hand', () => {
 
   it('locks out only the removed client, and logs it once', async () => {
     const { dataDir, clients } = await three();
-    edit(dataDir, (file) => (file.clients = file.clients.filter((each) => each.project !== 'beta')));
+    edit(dataDir, (file) => (file.clients = file.clients.filter((client) => client.project !== 'beta')));
     const hub = await startHub({ dataDir });
-    assert.deepEqual(await Promise.all(clients.map((each) => works(hub, each))), [true, false, true]);
+    assert.deepEqual(await Promise.all(clients.map((client) => works(hub, client))), [true, false, true]);
     await expectHealthy(hub);
     const id = clients[1].clientId;
     assert.match(
@@ -63,7 +63,7 @@ describe('FM-47: clients.json edited by hand', () => {
     await hub.stop();
     const again = await startHub({ dataDir });
     assert.doesNotMatch(again.process.stderr(), /edited manually/);
-    assert.deepEqual(await Promise.all(clients.map((each) => works(again, each))), [true, false, true]);
+    assert.deepEqual(await Promise.all(clients.map((client) => works(again, client))), [true, false, true]);
     await again.stop();
   });
 
@@ -93,7 +93,12 @@ describe('FM-47: clients.json edited by hand', () => {
     fs.writeFileSync(known, before);
     const again = await startHub({ dataDir });
     assert.doesNotMatch(again.process.stderr(), /clients\.json/);
-    assert.deepEqual(await Promise.all([...clients, late].map((each) => works(again, each))), [true, true, true, true]);
+    assert.deepEqual(await Promise.all([...clients, late].map((client) => works(again, client))), [
+      true,
+      true,
+      true,
+      true,
+    ]);
     await again.stop();
   });
 
@@ -116,30 +121,30 @@ describe('FM-47: clients.json edited by hand', () => {
       const { code, stderr } = await hubCommand(dataDir, 'backup', `${dataDir}-copy`);
       assert.equal(code, 65, 'also of a running hub');
       assert.match(stderr, /clients\.json is missing/);
-      assert.deepEqual(await Promise.all(clients.map((each) => works(again, each))), [true, true, true]);
+      assert.deepEqual(await Promise.all(clients.map((client) => works(again, client))), [true, true, true]);
       await again.stop();
     });
   }
 
   it('accepts a byte order mark added by an editor', async () => {
     const { dataDir, clients } = await three();
-    edit(dataDir, (file) => (file.clients = file.clients.filter((each) => each.project !== 'beta')));
+    edit(dataDir, (file) => (file.clients = file.clients.filter((client) => client.project !== 'beta')));
     fs.writeFileSync(clientsFile(dataDir), `\ufeff${fs.readFileSync(clientsFile(dataDir), 'utf8')}`);
     const hub = await startHub({ dataDir });
-    assert.deepEqual(await Promise.all(clients.map((each) => works(hub, each))), [true, false, true]);
+    assert.deepEqual(await Promise.all(clients.map((client) => works(hub, client))), [true, false, true]);
     await hub.stop();
   });
 
   it('rejects requests that would overwrite an edit until the hub is restarted', async () => {
     const { dataDir, clients } = await three();
     const hub = await startHub({ dataDir });
-    edit(dataDir, (file) => (file.clients = file.clients.filter((each) => each.project !== 'beta')));
+    edit(dataDir, (file) => (file.clients = file.clients.filter((client) => client.project !== 'beta')));
     const { code, stderr } = await hubCommand(dataDir, 'client', 'revoke', clients[2].clientId);
     assert.notEqual(code, 0);
     assert.match(stderr, /clients\.json was edited manually while the hub was running.*Restart the hub/);
     await hub.stop();
     const again = await startHub({ dataDir });
-    assert.deepEqual(await Promise.all(clients.map((each) => works(again, each))), [true, false, true]);
+    assert.deepEqual(await Promise.all(clients.map((client) => works(again, client))), [true, false, true]);
     assert.equal((await hubCommand(dataDir, 'client', 'revoke', clients[2].clientId)).code, 0);
     await again.stop();
   });

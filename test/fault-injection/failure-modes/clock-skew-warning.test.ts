@@ -28,7 +28,7 @@ describe('FM-51: clock skew warnings', () => {
   it('flags an incoming entry that is over five minutes off, in text and JSON, but not one that is four minutes off', async () => {
     const { token } = await registerClient(hub, 'skewed');
     const listeners = [reader.start(['connection', 'listen']), reader.start(['connection', 'listen', '--json'])];
-    for (const each of listeners) await each.says(/Connected to/);
+    for (const listener of listeners) await listener.says(/Connected to/);
     const session = await openSession({ address: hub.address, token });
     const minutes = { 's-late': 60, 's-early': -60, 's-near': 4, 's-exact': 0 };
     for (const [id, offset] of Object.entries(minutes)) {
@@ -37,7 +37,7 @@ describe('FM-51: clock skew warnings', () => {
     await session.close();
     const [text, json] = listeners;
     assert.ok(text !== undefined && json !== undefined);
-    await until('all are told', () => listeners.every((each) => each.stdout().includes('s-exact')));
+    await until('all are told', () => listeners.every((listener) => listener.stdout().includes('s-exact')));
     const lineOf = (id: string): string =>
       text
         .stdout()
@@ -52,11 +52,11 @@ describe('FM-51: clock skew warnings', () => {
       .filter((line) => line.includes('"id":"s-'))
       .map((line) => JSON.parse(line) as { id: string; clock_skew_ms?: number });
     assert.deepEqual(
-      skews.filter((each) => each.clock_skew_ms !== undefined).map(({ id }) => id),
+      skews.filter((client) => client.clock_skew_ms !== undefined).map(({ id }) => id),
       ['s-late', 's-early'],
     );
-    for (const each of listeners) each.process.kill('SIGTERM');
-    for (const each of listeners) assert.equal((await each.finished).code, 0);
+    for (const listener of listeners) listener.process.kill('SIGTERM');
+    for (const listener of listeners) assert.equal((await listener.finished).code, 0);
   });
 
   it("doctor measures this machine's clock against the hub's", async () => {

@@ -51,7 +51,7 @@ describe('FM-60: connection diagnostics identify the failing step', () => {
     assert.match(found.next ?? '', next);
     const at = found.checks.findIndex(({ name }) => name === step);
     assert.equal(found.checks[at]?.status, 'failed');
-    for (const each of found.checks.slice(0, at)) assert.notEqual(each.status, 'failed', each.name);
+    for (const check of found.checks.slice(0, at)) assert.notEqual(check.status, 'failed', check.name);
     const status = await project.ctx(['connection', 'status', '--json']);
     assert.equal(status.code, exit, status.stderr);
     const { hub: side } = JSON.parse(status.stdout) as Status;
@@ -68,7 +68,7 @@ describe('FM-60: connection diagnostics identify the failing step', () => {
     const { ok, first, checks } = JSON.parse(stdout) as Doctor;
     assert.deepEqual([ok, first], [true, null]);
     for (const name of ['dns', 'tcp', 'http', 'auth', 'protocol', 'role', 'history', 'clock']) {
-      assert.equal(checks.find((each) => each.name === name)?.status, 'ok', name);
+      assert.equal(checks.find((check) => check.name === name)?.status, 'ok', name);
     }
   });
 
@@ -151,7 +151,7 @@ describe('FM-60: connection diagnostics identify the failing step', () => {
       clients: { client_id: string; project: string; revoked_at?: string | null }[];
     };
     assert.ok(client !== '' && name === 'alpha');
-    for (const { client_id, revoked_at } of clients.filter((each) => each.project === 'alpha')) {
+    for (const { client_id, revoked_at } of clients.filter((candidate) => candidate.project === 'alpha')) {
       if ((revoked_at ?? null) === null)
         succeeded(await project.ctx(['hub', 'client', 'revoke', client_id, '--data-dir', hub.dataDir]));
     }

@@ -37,7 +37,7 @@ async function readsGoOn(session: HubSession, entries: number): Promise<void> {
   let cursor;
   for (let more = true; more;) {
     const page = await session.syncPage({ cursor });
-    for (const each of page.entries) seen.add(each.sequence);
+    for (const entry of page.entries) seen.add(entry.sequence);
     ({ cursor, more } = page);
   }
   assert.equal(seen.size, entries);
@@ -64,7 +64,7 @@ async function fullDiskStory(hub: HubProcess, makeSpace: () => void): Promise<vo
   await expectHealthy(hub);
   await session.close();
   assert.equal((await hub.stop()).code, 0);
-  const ids = logEntries(hub.dataDir).map((each) => each.id);
+  const ids = logEntries(hub.dataDir).map((entry) => entry.id);
   assert.deepEqual(ids.slice(-1), ['after']);
   assert.equal(ids.includes('still-full'), false, 'what was refused never appears');
   assert.equal((await hubCommand(hub.dataDir, 'verify')).code, 0);
@@ -225,7 +225,7 @@ describe('FM-20: disk full', () => {
     const again = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
     succeeded(await project.ctx(['connection', 'publish', '--id', id]));
     assert.deepEqual(
-      logEntries(hub.dataDir).map((each) => each.id),
+      logEntries(hub.dataDir).map((entry) => entry.id),
       [id],
     );
     assert.equal((await again.stop()).code, 0);

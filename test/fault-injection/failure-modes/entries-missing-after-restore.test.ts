@@ -20,7 +20,7 @@ describe('FM-63: entries missing after a restore', () => {
     hub = await startHub();
     const ada = await newProject('alpha');
     const bob = await newProject('beta');
-    for (const each of [ada, bob]) await connect(each, hub);
+    for (const project of [ada, bob]) await connect(project, hub);
     const share = async (project: CliProject, id: string): Promise<void> => {
       succeeded(await project.ctx(['add', 'convention', `Title of ${id}`, '--id', id, '--share']));
     };

@@ -38,7 +38,7 @@ describe('FM-21: fsync error', () => {
     await assert.rejects(session.publish([published('another')]), failed);
     const page = await session.syncPage({});
     assert.deepEqual(
-      page.entries.map((each) => each.id),
+      page.entries.map((entry) => entry.id),
       ['before'],
     );
     await session.close();
@@ -56,7 +56,7 @@ describe('FM-21: fsync error', () => {
     await expectHealthy(again);
     await again.stop();
     assert.deepEqual(
-      logEntries(hub.dataDir).map((each) => each.id),
+      logEntries(hub.dataDir).map((entry) => entry.id),
       ['before', 'lost'],
     );
   });
@@ -79,7 +79,7 @@ describe('FM-21: fsync error', () => {
     await session.close();
     await hub.stop();
     assert.deepEqual(
-      logEntries(hub.dataDir).map((each) => each.id),
+      logEntries(hub.dataDir).map((entry) => entry.id),
       ['before', 'after'],
     );
   });
@@ -98,7 +98,7 @@ describe('FM-21: fsync error', () => {
     const again = await startHub({ dataDir: hub.dataDir });
     const listed = await hubCommand(hub.dataDir, 'client', 'list', '--json');
     assert.deepEqual(
-      (JSON.parse(listed.stdout) as { clients: { client: string }[] }).clients.map((each) => each.client),
+      (JSON.parse(listed.stdout) as { clients: { client: string }[] }).clients.map((record) => record.client),
       ['one@here'],
     );
     await again.stop();

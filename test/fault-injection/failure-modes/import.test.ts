@@ -47,7 +47,7 @@ describe('FM-37: import', () => {
       { id: 'a', content: `a${'\u0001'.repeat(500_000)}b`, ...common, meta: { display_name: 'Bob' } },
       { id: 'b', content: 'B', ...common, supersedes: 'a' },
     ];
-    fs.writeFileSync(journal, entries.map((each) => `${JSON.stringify(each)}\n`).join(''));
+    fs.writeFileSync(journal, entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
     const { code, stderr } = await hubCommand(hub.dataDir, 'import', journal);
     assert.equal(code, 0, stderr);
     await hub.stop();
@@ -100,7 +100,7 @@ describe('FM-37: import', () => {
     for (const lineNumber of [1, 2, 4, 5, 6])
       assert.match(stderr, new RegExp(`line ${lineNumber} was not imported: \\S`));
     assert.deepEqual(
-      logEntries(dataDir).map((each) => each.id),
+      logEntries(dataDir).map((entry) => entry.id),
       ['e-1', 'ok-1', 'ok-2'],
     );
   });
@@ -127,7 +127,7 @@ describe('FM-37: import', () => {
     assert.match(stderr, /line 4 was not imported: \S/);
     assert.ok(!stderr.includes('\u001b'), 'what would steer a terminal is shown instead');
     assert.deepEqual(
-      logEntries(dataDir).map((each) => [each.id, each.content]),
+      logEntries(dataDir).map((entry) => [entry.id, entry.content]),
       [
         ['e-1', logEntries(dataDir)[0]?.content],
         ['after-bom', 'T'],

@@ -73,7 +73,7 @@ describe('FM-24: other tools can read the log at any time', () => {
     await again.stop();
     const entries = logEntries(hub.dataDir);
     assert.deepEqual(
-      entries.map((each) => each.content),
+      entries.map((entry) => entry.content),
       [plain.content, escaped.content],
     );
     assert.equal(readBy(fs.readFileSync(logFile(hub.dataDir))), 2);

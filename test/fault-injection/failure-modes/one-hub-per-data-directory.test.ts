@@ -25,7 +25,7 @@ const RACES = scaled(3, 20);
 function containerWrap(): readonly string[] | undefined {
   const options = ['--pid', '--fork', '--mount-proc', '--kill-child'];
   return [options, ['--user', '--map-root-user', ...options]]
-    .map((each) => ['unshare', ...each])
+    .map((args) => ['unshare', ...args])
     .find(([program = '', ...args]) => spawnSync(program, [...args, 'true']).status === 0);
 }
 

@@ -20,7 +20,7 @@ import {
 } from '../../support/hub-log';
 import { ctx, removeTempDirs, tempDir, userEnv } from '../../support/processes';
 
-const sequences = (dataDir: string): number[] => logEntries(dataDir).map((each) => each.sequence);
+const sequences = (dataDir: string): number[] => logEntries(dataDir).map((entry) => entry.sequence);
 
 describe('FM-25: quarantine', () => {
   after(removeTempDirs);
@@ -49,7 +49,7 @@ describe('FM-25: quarantine', () => {
     await expectHealthy(hub);
     const page = await session.syncPage({});
     assert.deepEqual(
-      page.entries.map((each) => each.sequence),
+      page.entries.map((entry) => entry.sequence),
       [1, 2, 4, 5, 6, 7],
     );
     await session.close();
@@ -177,7 +177,11 @@ describe('FM-25: quarantine', () => {
     assert.equal((await hubCommand(dataDir, 'repair', '--quarantine')).code, 0);
     const { hub, session } = await openHub('beta', dataDir);
     const seen: number[] = [];
-    await session.listen(undefined, undefined, (push) => void seen.push(...push.entries.map((each) => each.sequence)));
+    await session.listen(
+      undefined,
+      undefined,
+      (push) => void seen.push(...push.entries.map((entry) => entry.sequence)),
+    );
     const [result] = await session.publish([published('new')]);
     assert.deepEqual(result, { id: 'new', sequence: 6, duplicate: false });
     await session.close();

@@ -34,7 +34,7 @@ describe('FM-29: restored hub, client side', () => {
   const inStep = (): boolean => {
     const of = (origin: string): string =>
       logEntries(hub.dataDir)
-        .flatMap((each) => (each.origin === origin ? [each.id] : []))
+        .flatMap((entry) => (entry.origin === origin ? [entry.id] : []))
         .join();
     return mirroredIds(ada).join() === of('beta') && mirroredIds(bob).join() === of('alpha');
   };

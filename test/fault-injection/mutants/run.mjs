@@ -127,7 +127,7 @@ function chosen() {
   const minutes = word === undefined ? Infinity : Number(word === '--minutes' ? more[0] : undefined);
   if (option === '--changed' && minutes > 0) {
     const changed = changedFiles();
-    return { picked: shuffled(mutants.filter((each) => filesOf(each).some((file) => changed.has(file)))), minutes };
+    return { picked: shuffled(mutants.filter((mutant) => filesOf(mutant).some((file) => changed.has(file)))), minutes };
   }
   const picked =
     option === '--only' && more.length === 0

@@ -91,7 +91,7 @@ function lastSegment(dataDir: string): string {
   const folder = path.join(dataDir, 'raft', 'log');
   const name = fs
     .readdirSync(folder)
-    .filter((each) => each.endsWith('.log'))
+    .filter((candidate) => candidate.endsWith('.log'))
     .toSorted()
     .at(-1);
   assert.ok(name !== undefined);

@@ -59,10 +59,10 @@ async function majorityKilled(lab: Lab): Promise<void> {
   await lab.writers.more(GO_ON);
 }
 
-async function rolling(lab: Lab, each: (node: LabNode) => Promise<void>): Promise<void> {
+async function rolling(lab: Lab, restartNode: (node: LabNode) => Promise<void>): Promise<void> {
   for (const node of lab.nodes) {
     await lab.stop(node);
-    await each(node);
+    await restartNode(node);
     await until('it is in contact', async () => (await lab.status(node)).problems.length === 0, 60_000);
     await lab.writers.more(120);
   }

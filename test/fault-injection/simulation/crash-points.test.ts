@@ -45,13 +45,13 @@ async function attend(hub: SimulatedHub): Promise<void> {
 
 async function publish(hub: SimulatedHub, client: string, ...ids: string[]): Promise<void> {
   const told = await hub.publish(client, ...ids);
-  const full = told.some((each) => each.kind === 'refused' && each.code === 'disk_full');
+  const full = told.some((outcome) => outcome.kind === 'refused' && outcome.code === 'disk_full');
   await attend(hub);
   if (!full) return;
   // Once space has been freed, the next append succeeds without a restart.
   const again = await hub.publish(client, ...ids);
   assert.ok(
-    again.every((each) => each.kind === 'ok'),
+    again.every((outcome) => outcome.kind === 'ok'),
     'the publish after space was freed',
   );
 }
@@ -182,7 +182,7 @@ describe('store crash points', () => {
       // Half of the write succeeds, so the first lines of the batch are complete.
       disk.failNext('enospc');
       const told = await hub.publish('ada@laptop', 'r-1', 'r-2', 'r-3', 'r-4');
-      assert.deepEqual(new Set(told.map((each) => each.kind)), new Set(['refused']));
+      assert.deepEqual(new Set(told.map((outcome) => outcome.kind)), new Set(['refused']));
       disk.crash('torn');
       if ((disk.peek(LOG)?.length ?? 0) !== size) halfWritten++;
       disk.restart();

@@ -84,13 +84,13 @@ describe('mutations of cleanly stopped stores', () => {
       assert.notDeepEqual((await inspectDataDirectory({ disk, folder: FOLDER })).problems, []);
   }
 
-  const each = scaled(150, 11_000);
+  const runs = scaled(150, 11_000);
   for (const kind of MUTATION_KINDS) {
-    it(`${each} × ${kind} in entries.jsonl: refuses to start, reports the location, and changes nothing`, async function () {
+    it(`${runs} × ${kind} in entries.jsonl: refuses to start, reports the location, and changes nothing`, async function () {
       this.timeout(MAX_MS);
       // The `rechained` mutation needs stores in which every line has a predecessor.
       const stores = kind === 'rechained' ? [small, large] : [single, small, large, repaired];
-      for (let number = 0; number < each; number++) {
+      for (let number = 0; number < runs; number++) {
         try {
           await checkFound(stores[number % stores.length] ?? small, kind, number);
         } catch (error) {

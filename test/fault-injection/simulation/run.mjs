@@ -47,8 +47,11 @@ async function share(workers, args) {
   };
   const from = take('from', 1);
   const seeds = take('seeds', 1_000);
-  const each = Math.ceil(seeds / workers);
-  const ranges = Array.from({ length: workers }, (_, at) => [from + at * each, Math.min(each, seeds - at * each)]);
+  const seedsPerWorker = Math.ceil(seeds / workers);
+  const ranges = Array.from({ length: workers }, (_, at) => [
+    from + at * seedsPerWorker,
+    Math.min(seedsPerWorker, seeds - at * seedsPerWorker),
+  ]);
   const counts = await Promise.all(
     ranges.filter(([, some]) => some > 0).map(([first, some]) => work(first, some, args)),
   );

@@ -343,7 +343,7 @@ export class SimulatedServer {
 
   private wait(waiter: Waiter, timeoutMs: number): void {
     this.waiters.push(waiter);
-    this.later(timeoutMs, () => this.settle((each) => each === waiter, 'unknown'));
+    this.later(timeoutMs, () => this.settle((candidate) => candidate === waiter, 'unknown'));
   }
 
   read(key: string): void {

@@ -143,8 +143,10 @@ class World {
       if (result.kind === 'marked') return [{ kind: 'ok', sequence: result.sequence }];
       if (result.kind === 'refused') return [{ kind: 'refused', code: result.error.code }];
       if (result.kind !== 'published') return [{ kind: 'ok', sequence: 0 }];
-      return result.entries.map((each) =>
-        each.kind === 'refused' ? { kind: 'refused', code: each.error.code } : { kind: 'ok', sequence: each.sequence },
+      return result.entries.map((outcome) =>
+        outcome.kind === 'refused'
+          ? { kind: 'refused', code: outcome.error.code }
+          : { kind: 'ok', sequence: outcome.sequence },
       );
     } catch (error) {
       if (!(error instanceof HubError)) throw error;

@@ -544,7 +544,7 @@ describe('ctx agent --install', () => {
         [whole],
       );
       assert.deepEqual(
-        told.filter((each) => !isWhole(each)).map(([name]) => name),
+        told.filter((text) => !isWhole(text)).map(([name]) => name),
         refers === undefined ? [] : [refers],
       );
       succeeded(await uninstall());
@@ -652,7 +652,7 @@ describe('ctx agent --install', () => {
   it("removes Gemini CLI's policy with the last project, unless the user has edited it", async () => {
     const policy = path.join(home, '.gemini/policies/ctx.toml');
     const second = projectAt((await newProject('web')).dir, home);
-    for (const each of [project, second]) succeeded(await each.ctx(['agent', 'install', '--client', 'gemini']));
+    for (const target of [project, second]) succeeded(await target.ctx(['agent', 'install', '--client', 'gemini']));
     succeeded(await uninstall());
     assert.ok(fs.existsSync(policy));
     succeeded(await second.ctx(['agent', 'uninstall']));

@@ -211,7 +211,7 @@ describe('the configuration written by ctx agent --install', () => {
       return stdout.startsWith('{') ? (JSON.parse(stdout) as unknown) : stdout;
     };
     const hooks = hooksIn(project.dir);
-    const hook = (format: string): string => hooks.find((each) => each.includes(format)) ?? '';
+    const hook = (format: string): string => hooks.find((candidate) => candidate.includes(format)) ?? '';
     const { dir } = project;
     const { hookSpecificOutput } = answer(hook('--hook 2'), { hook_event_name: 'SessionStart', cwd: dir }) as {
       hookSpecificOutput: { additionalContext: string };

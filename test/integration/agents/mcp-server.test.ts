@@ -186,8 +186,8 @@ describe('ctx mcp', () => {
     const agent = await agentOf({ ...billing, dir: hub.dataDir });
     const where = { query: 'timestamps', folder: billing.dir };
     assert.match(await agent.call('search_team_knowledge', where), /Store timestamps in UTC/);
-    const asksForFolder = async (each: AgentClient): Promise<boolean> =>
-      JSON.stringify(await each.tools()).includes('"folder"');
+    const asksForFolder = async (client: AgentClient): Promise<boolean> =>
+      JSON.stringify(await client.tools()).includes('"folder"');
     assert.deepEqual([await asksForFolder(agent), await asksForFolder(await agentOf(billing))], [true, false]);
   });
 

@@ -153,7 +153,7 @@ describe('changed entries', () => {
     assert.match(id, /^h1-/);
     succeeded(await publish(ada, id));
     assert.match(succeeded(await publish(bob, id)).stdout, /#1/);
-    for (const each of [ada, bob]) edit(each, '**Context**: a', '**Context**: changed');
+    for (const project of [ada, bob]) edit(project, '**Context**: a', '**Context**: changed');
     succeeded(await publish(ada, id));
     assert.match(succeeded(await publish(bob, id)).stdout, /#2/);
     assert.equal(logEntries(hub.dataDir).length, 2);

@@ -9,7 +9,7 @@ import { newProject, succeeded, type CliProject } from '../../support/projects';
 
 /** One of this machine's non-loopback addresses. A loopback address would bypass the proxy. */
 const OWN = Object.values(os.networkInterfaces())
-  .flatMap((each) => each ?? [])
+  .flatMap((addresses) => addresses ?? [])
   .find(({ internal, family }) => !internal && family === 'IPv4')?.address;
 const LOGIN = `Basic ${Buffer.from('ada:se cret').toString('base64')}`;
 

@@ -91,7 +91,7 @@ describe('listen, while the connection changes', () => {
     const { clients } = JSON.parse(listed.stdout) as {
       clients: { client_id: string; client: string; project: string }[];
     };
-    const own = clients.find((each) => each.client === client && each.project === 'beta');
+    const own = clients.find((record) => record.client === client && record.project === 'beta');
     succeeded(await beta.ctx(['hub', 'client', 'revoke', own?.client_id ?? '', ...flags]));
     const { code, stderr } = await listener.finished;
     assert.equal(code, 77);

@@ -112,7 +112,7 @@ describe('ctx on local files', () => {
         [[type, 'add'], `Noun first ${type}`],
       ] as const) {
         const said = ok(await run([...words, title, ...flags]));
-        const entry = parseContext(type, read(file)).entries.find((each) => each.title === title);
+        const entry = parseContext(type, read(file)).entries.find((candidate) => candidate.title === title);
         assert.ok(entry?.id !== undefined);
         assert.ok(said.includes(entry.id) && said.includes(`.context/${file}:`.replaceAll('/', path.sep)), said);
         assert.match(entry.id, /^[0-9a-f]{8}-[0-9a-f]{4}-7/);

@@ -20,7 +20,7 @@ async function listEntries(project: CliProject, ...words: string[]) {
 }
 
 async function findEntry(project: CliProject, title: string) {
-  const entry = (await listEntries(project, '--local')).find((each) => each.title === title);
+  const entry = (await listEntries(project, '--local')).find((candidate) => candidate.title === title);
   assert.ok(entry, `no entry "${title}"`);
   return entry;
 }

@@ -41,7 +41,7 @@ describe('a hub that rate-limits or rejects entries', () => {
   async function counted(metric: string): Promise<number> {
     const url = `http://${hub.address}/metrics`;
     const answer = await fetch(url, { headers: { authorization: `Bearer ${hub.adminToken}` } });
-    const line = (await answer.text()).split('\n').find((each) => each.startsWith(`ctx_hub_${metric} `));
+    const line = (await answer.text()).split('\n').find((candidate) => candidate.startsWith(`ctx_hub_${metric} `));
     return Number(line?.split(' ')[1] ?? 0);
   }
   const refusedAsTooFast = (): Promise<number> => counted('errors_total{code="rate_limited"}');

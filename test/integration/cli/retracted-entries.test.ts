@@ -56,8 +56,8 @@ describe('a retracted entry', () => {
     for (const number of [door, alarm]) succeeded(await shop.ctx(['retract', String(number)]));
     commit(shop);
     const home = tempDir('ctx-runner');
-    for (const each of [home, home, undefined]) {
-      const { stdout, stderr } = await job(each);
+    for (const jobHome of [home, home, undefined]) {
+      const { stdout, stderr } = await job(jobHome);
       assert.match(stdout, /^The outbox is empty$/m);
       assert.match(stderr, /^Retracted[^]* The door code is 1234$[^]* The alarm code is 99$/m);
     }
@@ -71,8 +71,8 @@ describe('a retracted entry', () => {
     assert.doesNotMatch((await job()).stderr, /door/);
     edit(shop, 'CONVENTIONS.md', 'on paper', 'with Ada');
     commit(shop);
-    for (const each of [home, undefined]) {
-      assert.match((await job(each)).stdout, each === home ? /^Shared 1 entry$/m : /^The outbox is empty$/m);
+    for (const jobHome of [home, undefined]) {
+      assert.match((await job(jobHome)).stdout, jobHome === home ? /^Shared 1 entry$/m : /^The outbox is empty$/m);
     }
     assert.deepEqual(await read('code'), ['The door code is with Ada']);
   });

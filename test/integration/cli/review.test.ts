@@ -145,7 +145,7 @@ story('ctx review', () => {
       write('src/pool.ts', 'export const pool = [];\n');
       fs.appendFileSync(file, `- ${title}\n`);
     });
-    const own = (await answer(shop, 'list', 'convention', '--local')).find((each) => each.title === title);
+    const own = (await answer(shop, 'list', 'convention', '--local')).find((entry) => entry.title === title);
     assert.ok(own);
     succeeded(await shop.ctx(['connection', 'publish', '--id', own.id]));
     commit('2026-06-01', () => fs.rmSync(path.join(shop.dir, 'src/pool.ts')));
@@ -155,7 +155,7 @@ story('ctx review', () => {
     assert.match(succeeded(await shop.ctx(publish)).stdout, /pool\.ts` \(not confirmed\)$/m);
     const read = async (): Promise<Listed | undefined> => {
       succeeded(await web.ctx(['connection', 'sync']));
-      return (await answer(web, 'list', 'convention', '--hub')).find((each) => each.title === title);
+      return (await answer(web, 'list', 'convention', '--hub')).find((entry) => entry.title === title);
     };
     const doubted = await read();
     assert.equal(doubted?.standing, 'holds');

@@ -152,7 +152,7 @@ story('sharing and receiving', () => {
       await until('the first of the round is there', () => mirroredIds(beta).length > expected.size, 20_000);
       listener.process.kill('SIGKILL');
       assert.equal((await listener.finished).signal, 'SIGKILL');
-      for (const each of await Promise.all(added)) succeeded(each);
+      for (const result of await Promise.all(added)) succeeded(result);
       for (const id of mirroredIds(beta)) expected.add(id);
     }
     succeeded(await beta.ctx(['connection', 'sync']));

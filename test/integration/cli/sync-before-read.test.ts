@@ -128,7 +128,7 @@ describe('syncing before a read', () => {
       const { entries } = JSON.parse(succeeded(await ctx(['search', 'backups', '--json'])).stdout) as {
         readonly entries: readonly { readonly id: string; readonly title: string }[];
       };
-      const found = entries.find((each) => each.title === title);
+      const found = entries.find((entry) => entry.title === title);
       assert.ok(found !== undefined);
       assert.match(succeeded(await ctx(['show', found.id])).stdout, /second place/);
     }

@@ -53,8 +53,8 @@ describe('discarded entries on a failing disk', () => {
     await until(
       'it says what is wrong',
       async () =>
-        (await statusOf(node)).problems.some((each) =>
-          /Could not save rejected entries yet: .*rejected: no space/.test(each),
+        (await statusOf(node)).problems.some((problem) =>
+          /Could not save rejected entries yet: .*rejected: no space/.test(problem),
         ),
       60_000,
     );

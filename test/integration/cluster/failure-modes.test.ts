@@ -56,7 +56,7 @@ describe('cluster failure modes', () => {
   });
 
   const othersThan = (node: ClusterNode): readonly [ClusterNode, ClusterNode] => {
-    const [first, second] = cluster.nodes.filter((each) => each !== node);
+    const [first, second] = cluster.nodes.filter((candidate) => candidate !== node);
     assert.ok(first !== undefined && second !== undefined);
     return [first, second];
   };
@@ -134,7 +134,7 @@ describe('cluster failure modes', () => {
       assert.equal(error.code, 'going_away');
       assert.deepEqual(addresses, [
         next.address,
-        ...others.filter((each) => each !== next).map((each) => each.address),
+        ...others.filter((candidate) => candidate !== next).map((peer) => peer.address),
       ]);
       assert.equal((await leader.hub.process.finished).code, 0);
       await expectOnlyLost(leader);

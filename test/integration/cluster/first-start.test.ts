@@ -36,7 +36,7 @@ story('the first start of a cluster', () => {
     ports = await freePorts(dirs.length);
   });
   after(async () => {
-    for (const each of started) each.process.kill('SIGINT');
+    for (const child of started) child.process.kill('SIGINT');
     await Promise.all(started.map(({ finished }) => finished));
     await stop();
     removeTempDirs();

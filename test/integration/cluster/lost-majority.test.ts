@@ -120,7 +120,7 @@ describe('a cluster that loses nodes', () => {
     const rows = await hubCommand(kept.dataDir, 'peer', 'list', '--json');
     const { peers } = JSON.parse(rows.stdout) as { peers: { node: number }[] };
     assert.deepEqual(
-      peers.map((each) => each.node),
+      peers.map((peer) => peer.node),
       [node, 4],
     );
     await fresh.hub.stop();

@@ -58,7 +58,7 @@ story('the maximum cluster size', () => {
   it('accepts two nodes and rejects one when three operators add nodes concurrently', async () => {
     const newcomers = nodes.slice(FOUNDERS);
     const answers = await Promise.allSettled(newcomers.map(({ address }, at) => add(at, address)));
-    const refused = answers.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []));
+    const refused = answers.flatMap((answer) => (answer.status === 'rejected' ? [answer.reason as Error] : []));
     assert.equal(refused.length, 1);
     assert.match(refused[0]?.message ?? '', /maximum of 7 nodes.*ctx hub peer remove/);
     const now = await until('they are members', async () => {
@@ -74,7 +74,7 @@ story('the maximum cluster size', () => {
 
   it('rejects an eighth node whether or not it responds, but not an existing member', async () => {
     const known = await members();
-    const eighth = nodes.find(({ address }) => !known.some((each) => each.address === address));
+    const eighth = nodes.find(({ address }) => !known.some((peer) => peer.address === address));
     for (const address of [eighth?.address ?? '', '127.0.0.1:1']) {
       await assert.rejects(add(1, address), { code: 'invalid', message: /maximum of 7 nodes/ });
     }

@@ -65,7 +65,7 @@ story('a hub that grows into a cluster', () => {
     const port = ports[at] ?? 0;
     const address = `127.0.0.1:${port}`;
     const dataDir = dir(name);
-    const peers = [address, ...nodes.map((each) => each.address)];
+    const peers = [address, ...nodes.map((member) => member.address)];
     return { address, dataDir, serving: startNode({ dataDir, port, peers, secretFile }) };
   };
   const addNewcomer = async (at: number, name?: string): Promise<Node> => {

@@ -20,7 +20,7 @@ story('access in a cluster of three', () => {
   before(async () => {
     cluster = await startCluster(3, ['--approve-registrations']);
     leader = await whoLeads(cluster.nodes);
-    const [one, two] = cluster.nodes.filter((each) => each !== leader);
+    const [one, two] = cluster.nodes.filter((candidate) => candidate !== leader);
     assert.ok(one !== undefined && two !== undefined);
     followers = [one, two];
   });

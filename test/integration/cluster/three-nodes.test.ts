@@ -39,27 +39,27 @@ story('a cluster of three', () => {
   before(async () => {
     cluster = await startCluster(3);
     ({ token } = await registerClient(node(0).hub, 'alpha', 'ada@laptop'));
-    for (const each of cluster.nodes) {
-      await until('the token is known there', () => session(each).catch(() => undefined));
+    for (const member of cluster.nodes) {
+      await until('the token is known there', () => session(member).catch(() => undefined));
     }
   });
   after(async () => {
-    for (const each of sessions) each.terminate();
+    for (const connection of sessions) connection.terminate();
     await Promise.all(cluster.nodes.map(({ hub }) => hub.stop()));
     removeTempDirs();
   });
 
   it('accepts entries on any node, and streams them from every node', async () => {
     const heard = cluster.nodes.map((): string[] => []);
-    for (const [at, each] of cluster.nodes.entries()) {
+    for (const [at, member] of cluster.nodes.entries()) {
       await (
-        await session(each)
+        await session(member)
       ).listen(undefined, undefined, ({ entries }) => {
         heard[at]?.push(...entries.map(({ id }) => id));
       });
     }
-    for (const [at, each] of cluster.nodes.entries()) {
-      const [result] = await (await session(each)).publish([published(`any-${at}`)]);
+    for (const [at, member] of cluster.nodes.entries()) {
+      const [result] = await (await session(member)).publish([published(`any-${at}`)]);
       assert.deepEqual(result, { id: `any-${at}`, sequence: at + 1, duplicate: false });
     }
     for (const ids of heard) await until('every entry arrives', () => ids.length === 3);
@@ -90,9 +90,9 @@ story('a cluster of three', () => {
 
   it('rejects an invalid entry on the receiving node, before it reaches any Raft log', async () => {
     const open = await Promise.all(cluster.nodes.map(session));
-    for (const [at, each] of open.entries()) {
+    for (const [at, connection] of open.entries()) {
       const bad = { ...published(`bad-${at}`), content: `Refused at node ${at}\n` };
-      const results = await each.publish([bad, published(`good-${at}`)]);
+      const results = await connection.publish([bad, published(`good-${at}`)]);
       assert.deepEqual(
         results.map((result) => ('error' in result ? result.error.code : result.id)),
         ['invalid', `good-${at}`],
@@ -108,7 +108,7 @@ story('a cluster of three', () => {
   it('reports the leader and peer addresses in hello and status', async () => {
     const { hello } = await session(node(1));
     assert.deepEqual([...hello.cluster].sort(), cluster.nodes.map(({ address }) => address).sort());
-    const roles = await Promise.all(cluster.nodes.map(async (each) => (await statusOf(each)).role));
+    const roles = await Promise.all(cluster.nodes.map(async (member) => (await statusOf(member)).role));
     assert.equal(roles.filter((role) => role === 'leader').length, 1);
   });
 
@@ -174,14 +174,14 @@ story('a cluster of three', () => {
       [one, two],
       [two, one],
     ] as const;
-    for (const each of [one, two]) await each.hub.stop();
-    for (const [each, other] of swapped) {
+    for (const member of [one, two]) await member.hub.stop();
+    for (const [member, other] of swapped) {
       const port = Number(other.address.slice(other.address.lastIndexOf(':') + 1));
-      each.hub = await startNode({ ...each, port, secretFile: cluster.secretFile });
+      member.hub = await startNode({ ...member, port, secretFile: cluster.secretFile });
     }
-    for (const [each, other] of swapped) {
+    for (const [member, other] of swapped) {
       const told = new RegExp(
-        `${each.address} .*unreachable: node \\d is running at that address.*swapped data directories`,
+        `${member.address} .*unreachable: node \\d is running at that address.*swapped data directories`,
       );
       await until(
         `${other.address} is told apart`,
@@ -189,8 +189,8 @@ story('a cluster of three', () => {
         30_000,
       );
     }
-    for (const each of [one, two]) await each.hub.stop();
-    for (const each of [one, two]) await each.restart();
+    for (const member of [one, two]) await member.hub.stop();
+    for (const member of [one, two]) await member.restart();
     await whoLeads(cluster.nodes);
   });
 });

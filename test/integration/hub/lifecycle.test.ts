@@ -142,11 +142,11 @@ describe('hub: lifecycle', () => {
     assert.equal(listener.messages.at(-1)?.['kind'], 'going_away');
     assert.equal((await stopped).code, 0);
     const stored = fs.readFileSync(path.join(dataDir, 'entries.jsonl'), 'utf8').trim().split('\n').length;
-    const acknowledged = settled.filter((each) => each.status === 'fulfilled').length;
+    const acknowledged = settled.filter((outcome) => outcome.status === 'fulfilled').length;
     // Only the acknowledged entries are stored, not the rejected ones.
     assert.equal(stored, acknowledged);
-    for (const each of settled) {
-      if (each.status === 'rejected') assert.equal((each.reason as { code: string }).code, 'going_away');
+    for (const outcome of settled) {
+      if (outcome.status === 'rejected') assert.equal((outcome.reason as { code: string }).code, 'going_away');
     }
   });
 
@@ -193,7 +193,7 @@ describe('hub: client list and revoke', () => {
     });
     const { clients } = JSON.parse(remote.stdout) as { clients: { client_id: string }[] };
     assert.deepEqual(
-      clients.map((each) => each.client_id),
+      clients.map((record) => record.client_id),
       [client.clientId],
     );
   });
@@ -230,7 +230,7 @@ describe('hub: client list and revoke', () => {
     await until('last seen is noted', async () => {
       const { stdout } = await hub(['client', 'list', '--data-dir', running.dataDir, '--json']);
       const { clients } = JSON.parse(stdout) as { clients: { client_id: string; last_seen?: string }[] };
-      return clients.find((each) => each.client_id === first.clientId)?.last_seen !== undefined;
+      return clients.find((client) => client.client_id === first.clientId)?.last_seen !== undefined;
     });
   });
 

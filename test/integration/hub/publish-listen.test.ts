@@ -37,7 +37,7 @@ describe('hub: publish and listen', () => {
     hub = await startHub();
   });
   afterEach(async () => {
-    await Promise.all(sessions.map((each) => each.close()));
+    await Promise.all(sessions.map((connection) => connection.close()));
     sessions = [];
   });
   after(async () => {

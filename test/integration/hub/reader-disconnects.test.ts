@@ -83,7 +83,7 @@ describe('a reader that disconnects or sends invalid requests', () => {
         else socket.destroy();
       }
     }
-    assert.deepEqual(await Promise.all(requests.map(async (each) => statusOf(await answerTo(each)))), [
+    assert.deepEqual(await Promise.all(requests.map(async (request) => statusOf(await answerTo(request)))), [
       ...[200, 200, 200, 401, 404, 200, 200],
     ]);
   });

@@ -74,7 +74,7 @@ story('file → PostgreSQL → file (not run where there is none: install the pa
     const own = await openSession({ address: back.hub.address, token });
     assert.deepEqual((await own.status()).head, head);
     assert.deepEqual(heard, ['e-4']);
-    for (const each of [own, back.session]) each.terminate();
+    for (const connection of [own, back.session]) connection.terminate();
     await back.hub.stop();
   });
 

@@ -148,7 +148,7 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     assert.ok(!(await linesIn(server, 'two_hubs')).some((line) => line.text.includes(text)));
     const { entries } = await reader.syncPage({});
     assert.ok(!entries.some(({ content }) => content.includes(text)));
-    for (const each of [writer, reader]) await each.close();
+    for (const session of [writer, reader]) await session.close();
     await server.ask('vacuum (full, analyze)');
     assert.deepEqual(await held(), []);
   });

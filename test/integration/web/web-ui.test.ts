@@ -257,7 +257,7 @@ describe('the web UI', () => {
   });
 
   it('ctx open relays the web UI of a remote hub, whose key a browser cannot verify', async function () {
-    const interfaces = Object.values(os.networkInterfaces()).flatMap((each) => each ?? []);
+    const interfaces = Object.values(os.networkInterfaces()).flatMap((addresses) => addresses ?? []);
     const outside = interfaces.find(({ internal, family }) => !internal && family === 'IPv4')?.address;
     if (outside === undefined) return this.skip();
     const far = await startHub({ args: ['--host', outside], deadlineMs: 50_000 });
@@ -514,7 +514,7 @@ describe('the web UI', () => {
         .toLowerCase()
         .match(/seen-[a-z-]+/g) ?? [];
     assert.deepEqual(
-      wanted.filter((each) => !text.includes(each)),
+      wanted.filter((phrase) => !text.includes(phrase)),
       [],
     );
   });
@@ -576,12 +576,12 @@ describe('the web UI', () => {
     await page.getByRole('link', { name: 'Overview' }).click();
     const bar = page.locator('.year .swatch.decision').last();
     await bar.waitFor();
-    const colors = await bar.evaluate((each) =>
-      [each, document.documentElement].map((part) => getComputedStyle(part).backgroundColor),
+    const colors = await bar.evaluate((element) =>
+      [element, document.documentElement].map((part) => getComputedStyle(part).backgroundColor),
     );
     assert.notEqual(colors[0], colors[1]);
     const outlineOf = (name: string): Promise<string> =>
-      page.getByRole('link', { name }).evaluate((each) => getComputedStyle(each).outlineStyle);
+      page.getByRole('link', { name }).evaluate((element) => getComputedStyle(element).outlineStyle);
     await page.locator('body').click();
     assert.deepEqual([await outlineOf('Overview'), await outlineOf('Projects')], ['solid', 'none']);
   });
@@ -730,11 +730,11 @@ describe('the web UI', () => {
         for (const colorScheme of colorSchemes) {
           await page.emulateMedia({ colorScheme });
           const where = `${url} ${button ?? ''} ${width} ${colorScheme}`;
-          problems.push(...(await violations(page)).map((each) => `${where}: ${each}`));
+          problems.push(...(await violations(page)).map((violation) => `${where}: ${violation}`));
         }
         const tooWide = await page.evaluate(() =>
           [document.documentElement, ...document.querySelectorAll('main, dialog')].some(
-            (each) => each.scrollWidth > each.clientWidth,
+            (element) => element.scrollWidth > element.clientWidth,
           ),
         );
         if (tooWide) problems.push(`${url} ${width}: scrolls sideways`);

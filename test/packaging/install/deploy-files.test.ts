@@ -87,7 +87,7 @@ describe('deploy/ (no container is started)', () => {
     for (const name of ['compose.yaml', 'compose.postgres.yaml']) {
       const { services, volumes } = parse(read(name), { merge: true }) as Compose;
       const used = Object.values(services).flatMap((service) =>
-        (service.volumes ?? []).map((each) => each.split(':')[0]),
+        (service.volumes ?? []).map((mount) => mount.split(':')[0]),
       );
       assert.deepEqual([...new Set(used)].sort(), Object.keys(volumes).sort());
     }

@@ -106,7 +106,7 @@ export class Lab {
   }
 
   node(number: number): LabNode {
-    const node = this.nodes.find((each) => each.number === number);
+    const node = this.nodes.find((candidate) => candidate.number === number);
     assert.ok(node !== undefined, `there is no node ${number}`);
     return node;
   }
@@ -214,12 +214,12 @@ export class Lab {
 
   private async between(
     groups: readonly (readonly LabNode[])[],
-    each: (from: LabNode, to: LabNode) => Promise<void>,
+    applyToLink: (from: LabNode, to: LabNode) => Promise<void>,
   ): Promise<void> {
     for (const group of groups) {
       for (const other of groups) {
         if (group === other) continue;
-        for (const from of group) for (const to of other) await each(from, to);
+        for (const from of group) for (const to of other) await applyToLink(from, to);
       }
     }
   }
@@ -247,7 +247,7 @@ export class Lab {
   /** Starts a node in the next free slot and asks one of the given nodes to add it. */
   async join(number: number, asked: () => readonly LabNode[] = () => this.members): Promise<LabNode> {
     const { advertise } = this.place(number);
-    const peers = [advertise, ...this.members.map((each) => this.place(each.number).advertise)];
+    const peers = [advertise, ...this.members.map((member) => this.place(member.number).advertise)];
     const starting = this.start(number, { peers });
     starting.catch(() => undefined); // Reported below, where it is awaited.
     let at = 0;
@@ -321,7 +321,7 @@ export class Lab {
     const logs = this.members.map(({ number }) => ({ node: `node-${number}`, lines }));
     const rejected = this.members.map((node) => ({ node: `node-${node.number}`, ids: rejectedIds(node) }));
     assert.deepEqual(checkHistory({ operations, logs, listeners, rejected }), []);
-    const told = (kind: string): number => operations.filter((each) => each.told.kind === kind).length;
+    const told = (kind: string): number => operations.filter((operation) => operation.told.kind === kind).length;
     return { acknowledged: told('ok'), refused: told('refused'), unknown: told('unknown'), lines: lines.length };
   }
 

@@ -123,13 +123,13 @@ class ProxyNetwork {
       () => node,
       () => from,
     );
-    for (const each of [socket, hub]) {
-      this.sockets.add(each);
-      each.setNoDelay(true);
-      each.on('error', () => undefined);
-      each.once('close', () => {
-        this.sockets.delete(each);
-        (each === hub ? socket : hub).destroySoon();
+    for (const side of [socket, hub]) {
+      this.sockets.add(side);
+      side.setNoDelay(true);
+      side.on('error', () => undefined);
+      side.once('close', () => {
+        this.sockets.delete(side);
+        (side === hub ? socket : hub).destroySoon();
       });
     }
     socket.on('data', (bytes: Buffer) => {

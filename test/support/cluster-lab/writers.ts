@@ -109,9 +109,9 @@ export class Writers {
     const told = await ask(session, ids);
     const completed = performance.now();
     ids.forEach((id, i) => {
-      const each = told[i] ?? { kind: 'unknown' };
-      if (each.kind === 'ok') this.acknowledged++;
-      this.operations.push({ client, id, invoked, completed, told: each, node: session.address });
+      const outcome = told[i] ?? { kind: 'unknown' };
+      if (outcome.kind === 'ok') this.acknowledged++;
+      this.operations.push({ client, id, invoked, completed, told: outcome, node: session.address });
     });
     return told;
   }
@@ -124,12 +124,12 @@ function isSettled(told: Told | undefined, next: number): boolean {
 async function ask(session: HubSession, ids: readonly string[]): Promise<readonly Told[]> {
   try {
     const results = await session.publish(ids.map((id) => published(id, `Title of ${id}\n\n${'text '.repeat(40)}end`)));
-    return results.map((each): Told =>
-      'error' in each
-        ? each.error.outcome === 'refused'
-          ? { kind: 'refused', code: each.error.code }
+    return results.map((result): Told =>
+      'error' in result
+        ? result.error.outcome === 'refused'
+          ? { kind: 'refused', code: result.error.code }
           : { kind: 'unknown' }
-        : { kind: 'ok', sequence: each.sequence },
+        : { kind: 'ok', sequence: result.sequence },
     );
   } catch (error) {
     if (!(error instanceof HubError)) throw error;

@@ -253,7 +253,7 @@ export class Cluster {
   }
 
   propose(id: number, ...texts: string[]): void {
-    for (const each of texts) this.server(id).core.propose(bytes(each));
+    for (const proposal of texts) this.server(id).core.propose(bytes(proposal));
     this.settle();
   }
 

@@ -58,7 +58,7 @@ describe('bench rounds', () => {
     const work = { count: 1, seconds: 1 };
     const some = await runRounds([contender('a', [], work)], { ...options, watchMachine: () => () => noise[at++] });
     assert.deepEqual(
-      some.rounds.map((each) => each.foreignCores),
+      some.rounds.map((kept) => kept.foreignCores),
       [1, 0, 1, 0],
     );
     const never = await runRounds([contender('a', [], work)], { ...options, watchMachine: () => () => 1 });
@@ -71,7 +71,7 @@ describe('bench rounds', () => {
     assert.deepEqual([quiet.rounds, quiet.discarded, quiet.noisy], [[rounds[1], rounds[3]], 2, false]);
     const noisy = keepQuiet(rounds, 3);
     assert.deepEqual([noisy.rounds.length, noisy.discarded, noisy.noisy], [3, 1, true]);
-    assert.ok(!noisy.rounds.some((each) => each === rounds[0]));
+    assert.ok(!noisy.rounds.some((candidate) => candidate === rounds[0]));
   });
 
   it('counts every round when noise cannot be measured', () => {

@@ -69,7 +69,7 @@ const RESTRICTED = /^ctxHub\.(?:localHub|connection)\./;
 
 describe('manifest and code', () => {
   it('contribute and implement the same commands', () => {
-    assert.deepEqual(sorted(contributes.commands.map((each) => each.command)), known);
+    assert.deepEqual(sorted(contributes.commands.map((contribution) => contribution.command)), known);
   });
 
   it('the code uses no undeclared identifiers', () => {
@@ -95,14 +95,14 @@ describe('manifest and code', () => {
   });
 
   it('submenus that are shown are declared', () => {
-    const declared = contributes.submenus.map((each) => each.id);
+    const declared = contributes.submenus.map((submenu) => submenu.id);
     const shown = Object.values(contributes.menus).flatMap((items) => items.flatMap((item) => item.submenu ?? []));
     assert.deepEqual(sorted([...new Set(shown)]), sorted(declared));
   });
 
   it('feed row commands are hidden from the Command Palette', () => {
-    const hidden = (contributes.menus['commandPalette'] ?? []).filter((each) => each.when === 'false');
-    const names = hidden.map((each) => each.command);
+    const hidden = (contributes.menus['commandPalette'] ?? []).filter((item) => item.when === 'false');
+    const names = hidden.map((item) => item.command);
     const ofRows = known.filter((name) => name.startsWith('ctxHub.feed.'));
     assert.deepEqual(
       ofRows.filter((name) => !names.includes(name)),
@@ -142,7 +142,7 @@ describe('manifest and code', () => {
   it('contribute and implement the same views', () => {
     assert.deepEqual(
       Object.keys(contributes.views),
-      contributes.viewsContainers.activitybar.map((each) => each.id),
+      contributes.viewsContainers.activitybar.map((container) => container.id),
     );
     assert.deepEqual(
       Object.values(contributes.views).flatMap((views) => views.map((view) => view.id)),
@@ -161,7 +161,7 @@ describe('manifest and code', () => {
     const states = contributes.viewsWelcome.map(({ view, when }) => {
       assert.equal(view, FEED_VIEW);
       const [first = '', ...more] = when.split(' && ');
-      for (const each of more) assert.ok(conditionsInCode.includes(each.replace(/^!/, '')), each);
+      for (const condition of more) assert.ok(conditionsInCode.includes(condition.replace(/^!/, '')), condition);
       return /^ctxHub\.feedState == '(\w+)'$/.exec(first)?.[1] ?? when;
     });
     assert.deepEqual(sorted([...new Set(states)]), sorted(FEED_STATES));
@@ -215,7 +215,7 @@ describe('manifest and code', () => {
     const steps = contributes.walkthroughs.flatMap((walkthrough) => walkthrough.steps);
     const pictures = [
       manifest.icon,
-      ...contributes.viewsContainers.activitybar.map((each) => each.icon),
+      ...contributes.viewsContainers.activitybar.map((container) => container.icon),
       ...steps.flatMap(({ media }) => Object.values(media.image)),
     ];
     assert.deepEqual(
@@ -234,7 +234,7 @@ describe('manifest and code', () => {
     // An invite link opens the extension only if the link contains the extension's publisher and name.
     assert.ok(buildInvitationLink('').startsWith(`vscode://${publisher}.${manifest.name}/join?`));
     assert.deepEqual(
-      categories.filter((each) => !CATEGORIES.includes(each)),
+      categories.filter((category) => !CATEGORIES.includes(category)),
       [],
     );
     assert.ok(categories.includes('Linters'));

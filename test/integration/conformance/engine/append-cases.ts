@@ -18,8 +18,8 @@ const EACH = 12;
 type Told = readonly (readonly [kind: string, sequenceOrCode: number | string])[];
 
 async function told(engine: LogEngine, ...entries: readonly StampedEntry[]): Promise<Told> {
-  return (await proposeEntries(engine, entries, accepted)).map((each) =>
-    each.kind === 'refused' ? [each.kind, each.error.code] : [each.kind, each.sequence],
+  return (await proposeEntries(engine, entries, accepted)).map((outcome) =>
+    outcome.kind === 'refused' ? [outcome.kind, outcome.error.code] : [outcome.kind, outcome.sequence],
   );
 }
 

@@ -112,12 +112,12 @@ describe('three nodes in one process', () => {
     await Promise.all(nodes.filter((node) => node !== first).map((node) => node.close()));
     const many = Array.from({ length: ENTRIES }, (_, i) => outcomeOf(first, `much-${i}`, 'x'.repeat(MIB)));
     const outcomes = await Promise.all(many);
-    const busy = outcomes.filter((each) => each.startsWith('rate_limited refused: The cluster cannot keep up'));
-    const lost = outcomes.filter((each) => /^no_leader (refused|unknown): There is no leader/.test(each));
+    const busy = outcomes.filter((outcome) => outcome.startsWith('rate_limited refused: The cluster cannot keep up'));
+    const lost = outcomes.filter((outcome) => /^no_leader (refused|unknown): There is no leader/.test(outcome));
     assert.equal(
       busy.length + lost.length,
       outcomes.length,
-      outcomes.find((each) => !/^(rate|no_l)/.test(each)),
+      outcomes.find((outcome) => !/^(rate|no_l)/.test(outcome)),
     );
     assert.ok(busy.length > 10, `${busy.length} were refused at once`);
     const folder = path.join(first.folder, 'raft', 'log');

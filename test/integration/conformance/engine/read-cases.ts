@@ -83,7 +83,7 @@ export function readCases(inLab: InLab): void {
       const lines = await opened.readAfter(0, Infinity);
       const times = textOf(lines).map((line) => (JSON.parse(line) as { received_at: string }).received_at);
       for (const time of [...times, '2000-01-01T00:00:00Z', '2999-01-01T00:00:00Z']) {
-        const last = times.findLastIndex((each) => Date.parse(each) < Date.parse(time));
+        const last = times.findLastIndex((receivedAt) => Date.parse(receivedAt) < Date.parse(time));
         assert.equal((await findLastBefore(opened, time))?.digest, lines[last]?.digest, time);
       }
       await opened.close();

@@ -43,8 +43,10 @@ export class Recorder {
     try {
       const result = await engine.propose(publish(...entries));
       assert.equal(result.kind, 'published');
-      return result.entries.map((each) =>
-        each.kind === 'refused' ? { kind: 'refused', code: each.error.code } : { kind: 'ok', sequence: each.sequence },
+      return result.entries.map((outcome) =>
+        outcome.kind === 'refused'
+          ? { kind: 'refused', code: outcome.error.code }
+          : { kind: 'ok', sequence: outcome.sequence },
       );
     } catch (error) {
       if (!(error instanceof HubError)) throw error;

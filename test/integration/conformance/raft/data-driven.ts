@@ -34,7 +34,7 @@ function parseArgument(word: string): Argument {
   if (at === -1) return { key: word, values: [] };
   const value = word.slice(at + 1);
   const list = /^\((.*)\)$/s.exec(value)?.[1];
-  const values = list === undefined ? [value] : list.split(/[\s,]+/).filter((each) => each !== '');
+  const values = list === undefined ? [value] : list.split(/[\s,]+/).filter((candidate) => candidate !== '');
   return { key: word.slice(0, at), values };
 }
 

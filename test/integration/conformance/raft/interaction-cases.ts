@@ -44,7 +44,7 @@ export class InteractionCluster {
     const lines: string[] = [];
     try {
       if (command.name === 'propose-conf-change') lines.push(...this.proposeChange(command, input));
-      else for (const each of [command, ...input.map(parseCommand)]) lines.push(...this.runOne(each));
+      else for (const step of [command, ...input.map(parseCommand)]) lines.push(...this.runOne(step));
     } catch (error) {
       // An invariant violation fails only this case, and its message appears in the diff.
       return [...lines, error instanceof Error ? `${error.name}: ${error.message}` : String(error)];

@@ -20,7 +20,9 @@ describe('activation', () => {
 
   it('registers every command of the manifest, and no other', async () => {
     const extension = vscode.extensions.getExtension('ctx-hub.ctx-hub');
-    const declared = contributes.parse(extension?.packageJSON).contributes.commands.map((each) => each.command);
+    const declared = contributes
+      .parse(extension?.packageJSON)
+      .contributes.commands.map((contribution) => contribution.command);
     const registered = (await vscode.commands.getCommands(true)).filter((name) => name.startsWith('ctxHub.'));
     // VS Code adds its own commands for views (focus, open, …).
     const viewCommand = /^ctxHub(\.\w+)?\.(focus|open|removeView|resetViewLocation|toggleVisibility)$/;

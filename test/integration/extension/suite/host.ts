@@ -27,7 +27,7 @@ export async function extensionApi() {
 }
 
 export function project(name: string): ProjectPaths {
-  const folder = vscode.workspace.workspaceFolders?.find((each) => each.name === name);
+  const folder = vscode.workspace.workspaceFolders?.find((candidate) => candidate.name === name);
   assert.ok(folder, `the workspace has a folder ${name}`);
   return projectPaths(folder.uri.fsPath);
 }
@@ -36,7 +36,7 @@ type Known = ReturnType<Awaited<ReturnType<typeof extensionApi>>['projects']>[nu
 
 async function find(name: string): Promise<Known | undefined> {
   const { root } = project(name);
-  return (await extensionApi()).projects().find((each) => each.root === root);
+  return (await extensionApi()).projects().find((candidate) => candidate.root === root);
 }
 
 export async function statusOf(name: string): Promise<Known> {

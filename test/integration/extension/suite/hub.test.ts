@@ -12,8 +12,8 @@ import { connectBoth, extensionApi, homeDir, project, statusOf } from './host';
 function filesBelow(dir: string): string[] {
   return fs
     .readdirSync(dir, { recursive: true, withFileTypes: true })
-    .filter((each) => each.isFile())
-    .map((each) => path.join(each.parentPath, each.name));
+    .filter((file) => file.isFile())
+    .map((file) => path.join(file.parentPath, file.name));
 }
 
 describe('local hub', () => {

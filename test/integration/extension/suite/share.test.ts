@@ -195,7 +195,7 @@ story('sharing', () => {
     fs.mkdirSync(folder, { recursive: true });
     await openProject(folder);
     await until('the project is known', async () =>
-      (await extensionApi()).projects().some((each) => each.root === root),
+      (await extensionApi()).projects().some((candidate) => candidate.root === root),
     );
     const { document } = await show(path.join(root, '.context', 'DECISIONS.md'));
     await run('startSharing');
@@ -217,7 +217,7 @@ story('sharing', () => {
     const { feed } = await extensionApi();
     const titles = feed.rows.map(({ entry }) => entry.title);
     assert.deepEqual(
-      titles.filter((each) => each === title || each.startsWith('[')),
+      titles.filter((heading) => heading === title || heading.startsWith('[')),
       [],
     );
   });
@@ -274,7 +274,7 @@ story('sharing', () => {
     await until('the open document says so', () => document.getText().includes('It opens at nine'));
     await retractEntry(project('alpha').root, id, { env });
     const { feed } = await extensionApi();
-    await until('it is gone from the feed', () => !feed.rows.some((each) => each.entry.title === title));
+    await until('it is gone from the feed', () => !feed.rows.some((candidate) => candidate.entry.title === title));
     await until('it is gone from the open document', () => !document.getText().includes(title));
   });
 

@@ -20,7 +20,7 @@ export const OLD_VERSION = '0.0.1';
 export function startOldHub(home: string, dir: string, port: number): void {
   fs.mkdirSync(dir, { recursive: true });
   const dist = path.dirname(CTX);
-  for (const name of fs.readdirSync(dist).filter((each) => each.endsWith('.js'))) {
+  for (const name of fs.readdirSync(dist).filter((candidate) => candidate.endsWith('.js'))) {
     const text = fs.readFileSync(path.join(dist, name), 'utf8');
     fs.writeFileSync(path.join(dir, name), text.replaceAll(`"${CURRENT_VERSION}"`, `"${OLD_VERSION}"`));
   }

@@ -62,8 +62,8 @@ export async function startTeamHub(): Promise<TeamHub> {
       fs
         .readFileSync(path.join(dataDir, 'entries.jsonl'), 'utf8')
         .split('\n')
-        .filter((each) => each !== '')
-        .map((each) => line.parse(JSON.parse(each))),
+        .filter((text) => text !== '')
+        .map((text) => line.parse(JSON.parse(text))),
     stop: async () => {
       await hub.stop();
     },

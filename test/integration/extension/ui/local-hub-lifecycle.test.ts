@@ -66,7 +66,7 @@ story('the local hub lifecycle', function () {
     await window.clickToast(offer, 'Restart Hub');
     const hub = await until(
       'the new one runs',
-      () => [readHub(bench.home)].find((each) => each?.version === CURRENT_VERSION),
+      () => [readHub(bench.home)].find((candidate) => candidate?.version === CURRENT_VERSION),
       START_DEADLINE_MS,
     );
     assert.equal(hub.port, old.port, 'projects have its address');
@@ -81,7 +81,7 @@ story('the local hub lifecycle', function () {
     const window = await open();
     const hub = await until(
       'it runs again',
-      () => [readHub(bench.home)].find((each) => each !== undefined && each.pid !== gone.pid),
+      () => [readHub(bench.home)].find((candidate) => candidate !== undefined && candidate.pid !== gone.pid),
       START_DEADLINE_MS,
     );
     assert.equal(hub.port, gone.port);

@@ -78,9 +78,10 @@ describe('agent context packet', () => {
         (local, shared, budget) => {
           const packet = packetOf(local, shared, budget);
           assert.ok(utf8Length(packet.text) <= budget * BYTES_PER_TOKEN, `${utf8Length(packet.text)} bytes`);
-          for (const { entry: each } of packet.shared) assert.ok(packet.text.includes(escapeInvisible(each.content)));
-          for (const each of packet.local)
-            assert.ok(packet.text.includes(escapeInvisible(each.content.slice(5)).trim()));
+          for (const { entry: included } of packet.shared)
+            assert.ok(packet.text.includes(escapeInvisible(included.content)));
+          for (const included of packet.local)
+            assert.ok(packet.text.includes(escapeInvisible(included.content.slice(5)).trim()));
           assert.equal(packet.local.length + packet.leftOut.local, local.length);
           assert.equal(packet.shared.length + packet.leftOut.shared, shared.length);
         },
@@ -174,8 +175,8 @@ describe('context packet for a task', () => {
     const { shared, titles, text: out } = forTask([entry('Own')], 4_000);
     assert.deepEqual(shared, found.slice(0, 5));
     assert.deepEqual(titles, found.slice(0, 45));
-    for (const { entry: each } of titles)
-      assert.ok(out.includes(`\n${each.id} · decision · beta · 2026-01-31 · ${each.title}\n`));
+    for (const { entry: included } of titles)
+      assert.ok(out.includes(`\n${included.id} · decision · beta · 2026-01-31 · ${included.title}\n`));
     assert.ok(!out.includes('Found 45'));
   });
 

@@ -30,7 +30,7 @@ describe('fair share', () => {
 
   const items = fc
     .array(fc.record({ origin: fc.constantFrom('a', 'b', 'c', 'd'), size: fc.integer({ min: 1, max: 3 }) }))
-    .map((all) => all.map((each, age) => ({ ...each, age })));
+    .map((all) => all.map((entry, age) => ({ ...entry, age })));
 
   it('never brings back an evicted item, so trimming in steps equals trimming once', () => {
     fc.assert(

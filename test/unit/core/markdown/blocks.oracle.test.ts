@@ -38,13 +38,13 @@ interface Found {
 /** Labels the blocks, merging code blocks that the oracle splits at each line after a container ends. */
 function labels(text: string, found: readonly Found[]): string[] {
   const merged: Found[] = [];
-  const indented = (each: Found): boolean => each.kind === 'code' && !each.fenced;
-  for (const each of found) {
+  const indented = (block: Found): boolean => block.kind === 'code' && !block.fenced;
+  for (const block of found) {
     const last = merged.at(-1);
     const joined =
-      last !== undefined && indented(last) && indented(each) && text.slice(last.end, each.start).trim() === '';
-    if (joined) last.end = each.end;
-    else merged.push({ ...each });
+      last !== undefined && indented(last) && indented(block) && text.slice(last.end, block.start).trim() === '';
+    if (joined) last.end = block.end;
+    else merged.push({ ...block });
   }
   return merged.map(({ kind, start, end }) => label(text, kind, start, end));
 }
@@ -172,7 +172,7 @@ describe('blocks against a CommonMark parser', () => {
   it('finds the same blocks in generated documents', () => {
     fc.assert(
       fc.property(document, (text) => {
-        fc.pre(!ORACLE_IS_WRONG.some((each) => each.test(text)));
+        fc.pre(!ORACLE_IS_WRONG.some((pattern) => pattern.test(text)));
         assert.deepEqual(actual(text), expected(text));
       }),
       { numRuns: Number(process.env['CTX_ORACLE_RUNS'] ?? 2_000) },

@@ -17,7 +17,7 @@ describe('derivedId', () => {
   it('depends on the project, the type and the heading', () => {
     const all = [id('a', 'task', 'x'), id('b', 'task', 'x'), id('a', 'decision', 'x'), id('a', 'task', 'y')];
     assert.equal(new Set(all).size, 4);
-    for (const each of all) assert.ok(isEntryId(each) && isDerivedId(each));
+    for (const derivedId of all) assert.ok(isEntryId(derivedId) && isDerivedId(derivedId));
   });
 
   it('is independent of Unicode normalization', () => {

@@ -39,12 +39,12 @@ function checkSplice(text: string, entry: Draft, name: string): void {
   const added = after.filter(({ id }) => id === entry.id);
   assert.equal(added.length, 1, `${name}: not exactly once`);
   assert.equal(added[0]?.title, entry.title);
-  const plain = (each: (typeof after)[number]): unknown[] => [
-    each.title,
-    each.content,
-    each.section,
-    each.date,
-    each.id,
+  const plain = (parsed: (typeof after)[number]): unknown[] => [
+    parsed.title,
+    parsed.content,
+    parsed.section,
+    parsed.date,
+    parsed.id,
   ];
   assert.deepEqual(
     after.filter(({ id }) => id !== entry.id).map(plain),

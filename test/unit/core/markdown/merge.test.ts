@@ -34,7 +34,7 @@ const idsIn = (type: EntryType, text: string): string[] => parseContext(type, te
 
 /** Removes an entry, along with the separator or line ending that follows it. */
 function without(type: EntryType, text: string, id: string): string {
-  const entry = parseContext(type, text).entries.find((each) => each.id === id);
+  const entry = parseContext(type, text).entries.find((candidate) => candidate.id === id);
   if (entry === undefined) return text;
   return text.slice(0, entry.span.start) + text.slice(entry.span.end).replace(/^\s*(?:---\s*)?/, '');
 }
@@ -64,10 +64,11 @@ describe('merging .context files', () => {
         assert.equal(merged.isClean, !isContested, merged.text);
         if (!merged.isClean) return;
         const gone = new Set(
-          [one, two].flatMap((each, index) => {
+          [one, two].flatMap((branch, index) => {
             const other = index === 0 ? two : one;
-            const isKept = each.deleted === null || each.deleted === each.edited || each.deleted === other.edited;
-            return isKept ? [] : [`old-${each.deleted}`];
+            const isKept =
+              branch.deleted === null || branch.deleted === branch.edited || branch.deleted === other.edited;
+            return isKept ? [] : [`old-${branch.deleted}`];
           }),
         );
         const wanted = new Set([...idsIn(type, ours), ...idsIn(type, theirs)].filter((id) => !gone.has(id)));
@@ -75,7 +76,7 @@ describe('merging .context files', () => {
         for (const text of [ours, theirs]) {
           for (const { id = '', content } of parseContext(type, text).entries) {
             const now: string | undefined = parseContext(type, merged.text).entries.find(
-              (each) => each.id === id,
+              (entry) => entry.id === id,
             )?.content;
             const isChangedByOther = now?.includes(' by ') === true && !content.includes(' by ');
             if (!gone.has(id) && !isChangedByOther) assert.equal(now, content, merged.text);

@@ -6,7 +6,7 @@ import type { EntryType } from '../../../../core/entry/entry';
 import { fixtures, longLivedFixtures, type SampleFile } from '../../../support/samples';
 
 function fixture(name: string): { text: string; document: ContextDocument } {
-  const file = fixtures().find((each) => each.name === name);
+  const file = fixtures().find((candidate) => candidate.name === name);
   assert.ok(file);
   return { text: file.text, document: parseContext(file.type, file.text) };
 }

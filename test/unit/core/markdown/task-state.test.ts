@@ -22,7 +22,7 @@ const idOf = (wanted: string, state: 'open' | 'done' | 'skipped' = 'done'): stri
 describe('task state', () => {
   it('is set on the task that matches an ID, an ID prefix or title words', () => {
     assert.deepEqual(
-      ['a-1', 'b', 'rotate', 'WRITE THE GUIDE', 'agents'].map((each) => idOf(each)),
+      ['a-1', 'b', 'rotate', 'WRITE THE GUIDE', 'agents'].map((query) => idOf(query)),
       ['a-1', 'b-1', 'b-1', 'a-1', 'a-2'],
     );
     // If two tasks match, the unfinished one is chosen.
@@ -56,7 +56,7 @@ describe('task state', () => {
       const next = applySplice(TEXT, setTaskState(TEXT, entry, state));
       const at = TEXT.indexOf('[', entry.span.start);
       assert.equal(next, TEXT.slice(0, at) + mark + TEXT.slice(at + 3));
-      assert.equal(parseContext('task', next).entries.find((each) => each.id === id)?.state, state);
+      assert.equal(parseContext('task', next).entries.find((candidate) => candidate.id === id)?.state, state);
     }
   });
 });

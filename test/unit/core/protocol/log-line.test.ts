@@ -86,8 +86,8 @@ describe('log line', () => {
       [{ ...entry({ id: 'm-1', sequence: 5, content: 'It held a password.' }), type: 'mark', mark: MARK }, 5],
     ];
     let previous = computeEmptyLogDigest(HUB_ID, sha256);
-    const lines = inputs.map(([each, batchFirst]) => {
-      const line = lineText(sha256, each, previous, batchFirst);
+    const lines = inputs.map(([input, batchFirst]) => {
+      const line = lineText(sha256, input, previous, batchFirst);
       previous = line.digest;
       return line.text;
     });
@@ -104,15 +104,15 @@ describe('log line', () => {
 
   it('splits into the bytes its digest is computed from', () => {
     fc.assert(
-      fc.property(anyEntry, (each) => {
+      fc.property(anyEntry, (input) => {
         const previous = computeEmptyLogDigest(HUB_ID, sha256);
-        const line = lineText(sha256, each, previous, each.sequence);
+        const line = lineText(sha256, input, previous, input.sequence);
         const parts = splitLine(bytes(line.text));
         assert.ok(typeof parts !== 'string');
         const value = text(bytes(line.text).subarray(parts.contentStart, parts.contentEnd));
-        assert.equal(JSON.parse(`"${value}"`), each.content);
+        assert.equal(JSON.parse(`"${value}"`), input.content);
         assert.equal(digestOf(bytes(line.text)), line.digest);
-        assert.deepEqual([parts.sequence, parts.batchFirst], [each.sequence, each.sequence]);
+        assert.deepEqual([parts.sequence, parts.batchFirst], [input.sequence, input.sequence]);
         assert.equal(recompute(bytes(line.text), previous), line.digest);
       }),
     );
@@ -162,8 +162,8 @@ describe('log line', () => {
   });
 
   it('accepts only the canonical encoding of content', () => {
-    for (const each of ['', 'Use UTC', '"quoted" \\ Grüße\n\u0001 \ufeff', '\ufeff'])
-      assert.equal(decodeJsonString(encodeJsonString(each)), each);
+    for (const sample of ['', 'Use UTC', '"quoted" \\ Grüße\n\u0001 \ufeff', '\ufeff'])
+      assert.equal(decodeJsonString(encodeJsonString(sample)), sample);
     for (const other of ['"', '\n', '\\u0041', '\\/', '\\u000A', '\\ud800', '\\x'])
       assert.equal(decodeJsonString(bytes(other)), undefined);
   });

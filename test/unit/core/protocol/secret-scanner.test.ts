@@ -12,11 +12,11 @@ describe('secrets', () => {
     const missed = new Map<string, number>();
     const samples = SEEDS.flatMap(secretSamples);
     for (const { form, text } of samples) {
-      for (const each of [text, inEntry(text), `Title\n\n\`\`\`sh\n${text}\n\`\`\``]) {
-        if (findSecret(each) === undefined) missed.set(form, (missed.get(form) ?? 0) + 1);
+      for (const variant of [text, inEntry(text), `Title\n\n\`\`\`sh\n${text}\n\`\`\``]) {
+        if (findSecret(variant) === undefined) missed.set(form, (missed.get(form) ?? 0) + 1);
       }
     }
-    const count = [...missed.values()].reduce((sum, each) => sum + each, 0);
+    const count = [...missed.values()].reduce((sum, misses) => sum + misses, 0);
     assert.ok(secretSamples(0).length >= 60);
     assert.ok(count / (3 * samples.length) < 0.01, JSON.stringify([...missed]));
     // The scanner detects every secret format, missing only the rare values that happen to look like words.

@@ -30,13 +30,13 @@ describe('token', () => {
   });
 
   it('round-trips', () => {
-    fc.assert(fc.property(token, (each) => assert.deepEqual(parseToken(formatToken(each)), each)));
+    fc.assert(fc.property(token, (parts) => assert.deepEqual(parseToken(formatToken(parts)), parts)));
   });
 
   it('is rejected if any one character is changed, removed or added', () => {
     fc.assert(
-      fc.property(token, fc.nat(), fc.constantFrom('0', 'f', 'g', '_', ' ', 'A', ''), (each, at, put) => {
-        const text = formatToken(each);
+      fc.property(token, fc.nat(), fc.constantFrom('0', 'f', 'g', '_', ' ', 'A', ''), (parts, at, put) => {
+        const text = formatToken(parts);
         const where = at % text.length;
         const changed = text.slice(0, where) + put + text.slice(where + 1);
         if (changed !== text) assert.equal(parseToken(changed), undefined);

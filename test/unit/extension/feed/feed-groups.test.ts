@@ -53,7 +53,7 @@ describe('feed groups', () => {
 
   it('sorts flagged entries last in their group', () => {
     const flag = { kind: 'outdated', client: 'ada@laptop', reason: '' } as const;
-    const rows = ROWS.map((each) => (each.entry.sequence === 5 ? { ...each, flag } : each));
+    const rows = ROWS.map((feedRow) => (feedRow.entry.sequence === 5 ? { ...feedRow, flag } : feedRow));
     const [web] = arrangeRows(rows, { ...SHOW_ALL, by: 'project' }, NOW);
     assert.deepEqual(
       web?.rows.map(({ entry }) => entry.sequence),

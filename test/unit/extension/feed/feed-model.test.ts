@@ -42,7 +42,7 @@ function model(sequences: readonly number[]): FeedModel {
   const made = new FeedModel();
   made.reset(
     'a',
-    sequences.map((each) => entry(each)),
+    sequences.map((sequence) => entry(sequence)),
   );
   made.setReadState('a', NOTHING_READ);
   return made;

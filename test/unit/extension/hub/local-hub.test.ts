@@ -42,7 +42,7 @@ describe('the local hub', function () {
   }
 
   afterEach(async () => {
-    for (const each of started.splice(0)) await stopLocalHub(each);
+    for (const hubOptions of started.splice(0)) await stopLocalHub(hubOptions);
   });
   after(removeTempDirs);
 

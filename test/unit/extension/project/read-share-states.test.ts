@@ -32,8 +32,8 @@ describe('local entry share states', () => {
       const { states, times } = await readShares(folder);
       return [states['a']?.kind, times['a']?.slice(0, 10)];
     };
-    const share = (each: PublishedEntry, sequence: number): Promise<void> =>
-      outbox.settle({ sharedResults: [{ entry: each, sequence, duplicate: false }], rejectedResults: [] });
+    const share = (published: PublishedEntry, sequence: number): Promise<void> =>
+      outbox.settle({ sharedResults: [{ entry: published, sequence, duplicate: false }], rejectedResults: [] });
     await share(first, 1);
     await share(second, 2);
     assert.deepEqual(await now(), ['shared', '2026-01-02']);

@@ -122,7 +122,10 @@ describe('a truncated Raft log', () => {
     assert.equal(answer.kind, 'registered');
     const node = await until(
       'a follower knows the client',
-      () => nodes.find((each) => !isLeader(each) && each.opened?.engine.clients.find(client.id) !== undefined),
+      () =>
+        nodes.find(
+          (candidate) => !isLeader(candidate) && candidate.opened?.engine.clients.find(client.id) !== undefined,
+        ),
       60_000,
     );
     await kill(node);

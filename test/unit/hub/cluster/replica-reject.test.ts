@@ -25,7 +25,7 @@ describe('entries that a node must discard', () => {
   let done: string[];
   let discarding: { readonly entries: readonly RaftEntry[]; readonly kept: () => void } | undefined;
   let replica: Replica;
-  const wrote = (): string[] => done.filter((each) => /^(write|restore) /.test(each));
+  const wrote = (): string[] => done.filter((action) => /^(write|restore) /.test(action));
 
   beforeEach(() => {
     done = [];

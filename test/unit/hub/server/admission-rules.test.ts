@@ -101,7 +101,7 @@ function received(headers: Record<string, string>, from = '127.0.0.1', to = '127
 
 function guardOf(...proxies: readonly string[]): OriginGuard {
   const list = new BlockList();
-  for (const each of proxies) list.addAddress(each);
+  for (const proxy of proxies) list.addAddress(proxy);
   return { proxies: list, origins: new Set(['https://ok.example.org']) };
 }
 

@@ -91,21 +91,21 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.constant({ kind: 'beat' as const }),
 );
 
-async function act(each: Step, feed: Feed, log: MemoryLog, readers: Reader[]): Promise<void> {
-  switch (each.kind) {
+async function act(action: Step, feed: Feed, log: MemoryLog, readers: Reader[]): Promise<void> {
+  switch (action.kind) {
     case 'commit': {
-      log.commit(each.sizes);
+      log.commit(action.sizes);
       return;
     }
     case 'join': {
-      const reader = new Reader(each.filter, Math.min(each.from, log.lines.length));
+      const reader = new Reader(action.filter, Math.min(action.from, log.lines.length));
       readers.push(reader);
       return void reader.join(feed, log);
     }
     case 'read':
-      return readers[each.who % Math.max(1, readers.length)]?.socket.read(each.frames);
+      return readers[action.who % Math.max(1, readers.length)]?.socket.read(action.frames);
     case 'leave': {
-      const reader = readers[each.who % Math.max(1, readers.length)];
+      const reader = readers[action.who % Math.max(1, readers.length)];
       reader?.socket.terminate();
       if (reader?.listener !== undefined) feed.removeListener(reader.listener);
       return;
@@ -130,7 +130,7 @@ describe('feed', () => {
           if (old.length > 0) log.commit(old);
           const feed = new Feed(log, new Set());
           const readers: Reader[] = [];
-          for (const each of steps) await act(each, feed, log, readers);
+          for (const action of steps) await act(action, feed, log, readers);
           const open = readers.filter((reader) => reader.socket.isOpen());
           // Finally, all listeners resume reading and catch up.
           await until('all have caught up', async () => {

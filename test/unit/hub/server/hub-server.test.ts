@@ -24,7 +24,7 @@ async function statusesWith(limits: Partial<ServerLimits>): Promise<readonly num
   const waiting: ((identity: SessionIdentity) => void)[] = [];
   const identify = (): Promise<SessionIdentity> =>
     new Promise((resolve) => {
-      if (waiting.push(resolve) === CONNECTIONS) for (const each of waiting) each(IDENTITY);
+      if (waiting.push(resolve) === CONNECTIONS) for (const authenticate of waiting) authenticate(IDENTITY);
     });
   const nothing = (): undefined => undefined;
   const log = pino({ enabled: false });

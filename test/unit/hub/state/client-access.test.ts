@@ -30,7 +30,7 @@ function granted(table: ClientTable, id: string, change: AccessChange): ClientTa
 }
 
 const accessOf = (table: ClientTable, id: string): ClientAccess | undefined =>
-  table.records.find((each) => each.id === id)?.access;
+  table.records.find((candidate) => candidate.id === id)?.access;
 
 describe('client access', () => {
   const limited = granted(withRegistered(NO_CLIENTS, record(ONE)), ONE, {

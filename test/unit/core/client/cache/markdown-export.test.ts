@@ -13,7 +13,7 @@ import { scaled } from '../../../../support/scale';
 const content: fc.Arbitrary<string> = fc
   .array(
     fc.oneof(
-      fc.constantFrom(...HOSTILE_ENTRIES.map((each) => each.content)),
+      fc.constantFrom(...HOSTILE_ENTRIES.map((hostile) => hostile.content)),
       fc.string({ unit: 'grapheme', maxLength: 30 }),
       fc.constantFrom('', ' ', '`'.repeat(9)),
     ),
@@ -78,7 +78,7 @@ describe('Markdown export', () => {
   });
 
   it('truncates a long entry', () => {
-    const [long] = fc.sample(entry, 1).map((each) => ({ ...each, content: `Title\n\n${'x'.repeat(100_000)}` }));
+    const [long] = fc.sample(entry, 1).map((sample) => ({ ...sample, content: `Title\n\n${'x'.repeat(100_000)}` }));
     assert.ok(long);
     assert.match(renderMarkdownExport(long.type, [long]).toString(), /\n82 KiB more: `ctx show \d+`\n\n$/);
   });

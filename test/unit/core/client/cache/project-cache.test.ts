@@ -65,7 +65,9 @@ describe('local cache', () => {
       // The first entries are short, so they don't represent the average length.
       const length = at < 200 ? 3 : 10 + ((at * 37) % 190);
       const others = Array.from({ length }, (__, word) => `w${(at * 31 + word * 17) % 997}`);
-      const said = Object.entries(asked).flatMap(([word, each]) => (at % each === 0 ? [word, ...others, word] : []));
+      const said = Object.entries(asked).flatMap(([word, period]) =>
+        at % period === 0 ? [word, ...others, word] : [],
+      );
       return entry(at + 1, `p-${at % 40}`, `Entry ${at}\n\n${[...others, ...said].join(' ')}`);
     });
     await mirrorEntries(alpha.root, env, texts);
@@ -115,7 +117,8 @@ describe('local cache', () => {
     const write = async (name: string, entries: readonly StoredEntry[], isChanged = false): Promise<ProjectPaths> => {
       const paths = await project(name);
       const { dir, mirrorState } = ensureHubFolder(paths, env);
-      const text = (some: readonly StoredEntry[]): string => some.map((each) => `${JSON.stringify(each)}\n`).join('');
+      const text = (some: readonly StoredEntry[]): string =>
+        some.map((stored) => `${JSON.stringify(stored)}\n`).join('');
       const [first, ...rest] = entries;
       const files = { 'archive/decisions-0000000001.jsonl': first ? [first] : [], 'decisions.jsonl': rest };
       fs.mkdirSync(path.join(dir, 'archive'), { recursive: true });

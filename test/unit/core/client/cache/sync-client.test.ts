@@ -74,19 +74,19 @@ function watch({ dir, env }: TestProject, more: More = {}): Watched {
 async function received({ paths, env }: TestProject): Promise<StoredEntry[]> {
   const fail = (message: string): never => assert.fail(message);
   const found = await readProjectCache(paths, env, fail, (sql, view) => selectNewestEntries(sql, view, true));
-  return (found ?? []).map(({ entry: each }) => each);
+  return (found ?? []).map(({ entry: stored }) => stored);
 }
 
 /** Picks the log line fields that the local cache stores. */
 const mirrored = (entries: readonly StoredEntry[]): readonly object[] =>
-  entries.map((each) => Object.fromEntries(Object.entries(each).filter(([name]) => name !== 'content_sha256')));
+  entries.map((stored) => Object.fromEntries(Object.entries(stored).filter(([name]) => name !== 'content_sha256')));
 
 /** Waits until the Markdown export contains exactly the received entries. */
 async function assertShown(of: TestProject): Promise<void> {
   const entries = await received(of);
   for (const type of ENTRY_TYPES) {
     const file = getExportPath(of.paths, type).replace(/jsonl$/, 'md');
-    const ofType = entries.filter((each) => each.type === type);
+    const ofType = entries.filter((candidate) => candidate.type === type);
     const text = ofType.length === 0 ? undefined : renderMarkdownExport(type, ofType).toString();
     const shown = (): string | undefined => (fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : undefined);
     await until(`${file} is up to date`, () => shown() === text);
@@ -213,13 +213,13 @@ describe('sync client', () => {
     assert.ok(hidden !== undefined);
     hub.mark('hidden', hidden);
     await settled(hub);
-    assert.ok(!(await archived()).some((each) => (each as StoredEntry).id === hidden.id));
+    assert.ok(!(await archived()).some((candidate) => (candidate as StoredEntry).id === hidden.id));
     // A retracted entry's content is blank on the next read.
-    const blank = (each: StoredEntry): StoredEntry => ({ ...each, content: ' '.repeat(each.content.length) });
-    hub.log = hub.log.map((each) => ([old.id, last.id].includes(each.id) ? blank(each) : each));
+    const blank = (stored: StoredEntry): StoredEntry => ({ ...stored, content: ' '.repeat(stored.content.length) });
+    hub.log = hub.log.map((stored) => ([old.id, last.id].includes(stored.id) ? blank(stored) : stored));
     hub.mark('shown', hidden);
     await until('it is there again', async () =>
-      (await archived()).some((each) => (each as StoredEntry).id === hidden.id),
+      (await archived()).some((candidate) => (candidate as StoredEntry).id === hidden.id),
     );
     await settled(hub);
     assert.deepEqual(await archived(), mirrored(others));
@@ -298,9 +298,9 @@ describe('sync client', () => {
     for (let i = 0; i < 5; i++) hub.append('beta', entry());
     for (let bytes = 0, step = scaled(97, 7); bytes < 3_000; bytes += step) {
       hub.cutAfterBytes = bytes;
-      const each = watch(project);
-      await each.settled(hub);
-      await each.client.close();
+      const watcher = watch(project);
+      await watcher.settled(hub);
+      await watcher.client.close();
     }
     assert.deepEqual(await received(project), mirrored(hub.log));
   });
@@ -365,7 +365,7 @@ describe('sync client', () => {
     await settled(hub);
     const rejected = await new Outbox(project.folder).listRejected();
     assert.deepEqual(
-      rejected.map((each) => [each.entry.id, each.error.code]),
+      rejected.map((rejection) => [rejection.entry.id, rejection.error.code]),
       [[conflicting.id, 'id_conflict']],
     );
     assert.ok(said.some((message) => message.includes(conflicting.id)));
@@ -380,7 +380,7 @@ describe('sync client', () => {
     await settled(hub);
     assert.deepEqual(ids(hub.log), ids(waiting.slice(1)));
     assert.deepEqual(
-      (await new Outbox(project.folder).listRejected()).map((each) => each.entry.id),
+      (await new Outbox(project.folder).listRejected()).map((rejection) => rejection.entry.id),
       [waiting[0]?.id],
     );
   });
@@ -472,7 +472,7 @@ describe('sync client', () => {
     const now = Date.now();
     const days = (count: number): string => new Date(now - count * 24 * 3_600_000).toISOString();
     for (const origin of ['beta', 'gamma']) hub.append(origin, entry(), entry('task'));
-    hub.log = hub.log.map((each, at) => ({ ...each, received_at: days([40, 20, 40, 20][at] ?? 0) }));
+    hub.log = hub.log.map((stored, at) => ({ ...stored, received_at: days([40, 20, 40, 20][at] ?? 0) }));
     const { hub_addr } = { hub_addr: hub.address };
     const expect = async (fits: (entry: StoredEntry) => boolean, more: object): Promise<void> => {
       await project.connect({ hub_addr, ...more });
@@ -643,24 +643,24 @@ describe('sync client', () => {
           let now = watch(its);
           const shared = new Map<string, PublishedEntry>();
           try {
-            for (const each of acts as readonly ({ kind: string } & Record<string, unknown>)[]) {
-              if (each.kind === 'others') theHub.append('beta', entry(each['type'] as EntryType));
-              if (each.kind === 'share') {
-                const mine = entry(each['type'] as EntryType);
+            for (const step of acts as readonly ({ kind: string } & Record<string, unknown>)[]) {
+              if (step.kind === 'others') theHub.append('beta', entry(step['type'] as EntryType));
+              if (step.kind === 'share') {
+                const mine = entry(step['type'] as EntryType);
                 shared.set(mine.id, mine);
                 await new Outbox(its.folder).add([mine]);
               }
-              if (each.kind === 'cut') theHub.cutAll();
-              if (each.kind === 'cutAfter') theHub.cutAfterBytes = each['bytes'] as number;
-              if (each.kind === 'restore') theHub.restore(Math.max(0, theHub.log.length - (each['lost'] as number)));
-              if (each.kind === 'repeat') theHub.repeats = !theHub.repeats;
-              if (each.kind === 'life') {
+              if (step.kind === 'cut') theHub.cutAll();
+              if (step.kind === 'cutAfter') theHub.cutAfterBytes = step['bytes'] as number;
+              if (step.kind === 'restore') theHub.restore(Math.max(0, theHub.log.length - (step['lost'] as number)));
+              if (step.kind === 'repeat') theHub.repeats = !theHub.repeats;
+              if (step.kind === 'life') {
                 await now.client.close();
                 now = watch(its);
               }
-              if (each.kind === 'settle') await now.settled(theHub);
-              if (each.kind === 'types') {
-                types = each['types'] as EntryType[];
+              if (step.kind === 'settle') await now.settled(theHub);
+              if (step.kind === 'types') {
+                types = step['types'] as EntryType[];
                 await its.connect({ hub_addr, types: [...types] });
               }
             }

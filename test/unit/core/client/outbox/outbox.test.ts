@@ -17,10 +17,10 @@ const entry = (id: string, content = `Title ${id}`): PublishedEntry => ({
   timestamp: '2026-01-01T00:00:00Z',
 });
 const shared = (
-  each: PublishedEntry,
+  published: PublishedEntry,
   sequence = 1,
 ): { entry: PublishedEntry; sequence: number; duplicate: boolean } => ({
-  entry: each,
+  entry: published,
   sequence,
   duplicate: false,
 });
@@ -160,7 +160,7 @@ describe('outbox', () => {
       assert.deepEqual(await outbox.listPending(), [entry('c')]);
       assert.deepEqual([...(await readLedger(project.folder)).keys()], ['a']);
       assert.deepEqual(
-        (await outbox.listRejected()).map((each) => each.entry.id),
+        (await outbox.listRejected()).map((rejection) => rejection.entry.id),
         ['b'],
       );
     }
@@ -219,13 +219,13 @@ describe('outbox', () => {
         const box = new Outbox(its.folder);
         const model = new Map<string, PublishedEntry>();
         for (const { add, id, text } of list) {
-          const each = entry(id, text);
+          const published = entry(id, text);
           if (add) {
-            model.set(id, each);
-            await box.add([each]);
+            model.set(id, published);
+            await box.add([published]);
           } else {
             if (model.get(id)?.content === text) model.delete(id);
-            await box.settle({ sharedResults: [shared(each)], rejectedResults: [] });
+            await box.settle({ sharedResults: [shared(published)], rejectedResults: [] });
           }
         }
         assert.deepEqual(await new Outbox(its.folder).listPending(), [...model.values()]);

@@ -30,8 +30,9 @@ describe('connection file', () => {
     const { file } = folder.connection;
     assert.ok(!fs.readFileSync(file, 'utf8').includes('secret-token'));
     if (isWindows) return;
-    for (const each of [file, userKeyPath(env)]) assert.equal(fs.statSync(each).mode & 0o777, 0o600);
-    for (const each of [file, userKeyPath(env)]) assert.equal(fs.statSync(path.dirname(each)).mode & 0o777, 0o700);
+    for (const privateFile of [file, userKeyPath(env)]) assert.equal(fs.statSync(privateFile).mode & 0o777, 0o600);
+    for (const privateFile of [file, userKeyPath(env)])
+      assert.equal(fs.statSync(path.dirname(privateFile)).mode & 0o777, 0o700);
   });
 
   it('requires registering again if it is corrupt or comes from another user or path', async () => {

@@ -55,7 +55,7 @@ async function statesDuring(folder: string, change: () => Promise<void>): Promis
         isCopying = true;
         const state = tempDir();
         // Skip the lock, because it belongs to this process, which is still alive.
-        fs.cpSync(folder, state, { recursive: true, filter: (each) => !each.includes('.db-lock') });
+        fs.cpSync(folder, state, { recursive: true, filter: (fileName) => !fileName.includes('.db-lock') });
         states.push(state);
         isCopying = false;
       }
@@ -103,8 +103,8 @@ if (asked === 'add') {
       // Windows doesn't allow a question mark in a name.
       const at = path.join(tempDir(), process.platform === 'win32' ? 'ä folder #1' : 'ä folder #1?', 'notes 100%.db');
       assert.equal(await notesIn(at).read(() => 'something'), undefined);
-      for (const [index, each] of BUILDS.entries()) {
-        await notesIn(at, each).write(add);
+      for (const [index, sqliteBuild] of BUILDS.entries()) {
+        await notesIn(at, sqliteBuild).write(add);
         for (const reader of BUILDS) assert.deepEqual(await totals(notesIn(at, reader)), [index + 1, index + 1]);
       }
       assert.deepEqual(fs.readdirSync(path.dirname(at)), ['notes 100%.db']);
@@ -117,9 +117,9 @@ if (asked === 'add') {
     });
 
     it('rolls back and rethrows when the callback fails', async () => {
-      for (const each of BUILDS) {
+      for (const sqliteBuild of BUILDS) {
         const folder = tempDir();
-        const notes = notesIn(path.join(folder, 'notes.db'), each);
+        const notes = notesIn(path.join(folder, 'notes.db'), sqliteBuild);
         await notes.write(add);
         const failing = notes.write((sql) => {
           add(sql);
@@ -166,10 +166,10 @@ if (asked === 'add') {
     });
 
     it('replaces a corrupt file with an empty one', async () => {
-      for (const each of BUILDS) {
+      for (const sqliteBuild of BUILDS) {
         const at = path.join(tempDir(), 'notes.db');
         let told = 0;
-        const notes = notesIn(at, each, () => told++);
+        const notes = notesIn(at, sqliteBuild, () => told++);
         for (let count = 0; count < 20; count++) await notes.write(add);
         const whole = fs.readFileSync(at);
         const damages = [
@@ -274,9 +274,9 @@ if (asked === 'add') {
       if (!isRoot || spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', disk]).status !== 0)
         return this.skip();
       try {
-        for (const each of BUILDS) {
-          const at = path.join(disk, each, 'notes.db');
-          const notes = notesIn(at, each);
+        for (const sqliteBuild of BUILDS) {
+          const at = path.join(disk, sqliteBuild, 'notes.db');
+          const notes = notesIn(at, sqliteBuild);
           await notes.write(add);
           const ballast = path.join(disk, 'ballast');
           fs.writeFileSync(ballast, '');

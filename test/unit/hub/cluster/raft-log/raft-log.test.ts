@@ -63,16 +63,16 @@ class Model {
     if (hardState.term === this.term) assert.equal(hardState.vote, this.vote, `${at}: vote`);
     if (base.index === write?.restore?.index) return;
     const replacedFrom = write?.entries[0]?.index ?? Infinity;
-    const found = new Map(entries.map((each) => [each.index, each]));
+    const found = new Map(entries.map((logEntry) => [logEntry.index, logEntry]));
     for (const kept of this.entries) {
       if (kept.index <= base.index || kept.index >= replacedFrom) continue;
       assert.deepEqual(found.get(kept.index), kept, `${at}: entry ${kept.index}`);
     }
-    for (const each of entries) {
+    for (const logEntry of entries) {
       const known = [...this.entries, ...(write?.entries ?? [])].some(
-        ({ index, term }) => index === each.index && term === each.term,
+        ({ index, term }) => index === logEntry.index && term === logEntry.term,
       );
-      assert.ok(known, `${at}: entry ${each.index} of term ${each.term} was never written`);
+      assert.ok(known, `${at}: entry ${logEntry.index} of term ${logEntry.term} was never written`);
     }
   }
 }
@@ -273,7 +273,7 @@ describe('the Raft log on disk', () => {
       const { log } = await open(disk, 100_000);
       const entries = [entry(1, 1), entry(1, 2), entry(1, 3)];
       await log.write({ hardState: { term: 1, vote: 1, commit: 1 }, entries, sync: true });
-      const file = disk.files.find((each) => each.endsWith('.log')) ?? '';
+      const file = disk.files.find((candidate) => candidate.endsWith('.log')) ?? '';
       const before = disk.peek(file)?.length ?? 0;
       await log.write(write);
       await log.close();

@@ -54,7 +54,7 @@ describe('raft flow control', () => {
     const leader = cluster.elect(1);
     leader.core.reportUnreachable(2);
     assert.equal(leader.core.status().followers.get(2)?.mode, 'probe');
-    for (const each of ['a', 'b', 'c']) leader.core.propose(bytes(each));
+    for (const text of ['a', 'b', 'c']) leader.core.propose(bytes(text));
     assert.deepEqual(appendsTo(leader, 2), [1]);
     leader.receive(2, 1, { kind: 'heartbeat-response' });
     leader.core.propose(bytes('d'));
@@ -66,7 +66,7 @@ describe('raft flow control', () => {
   it('pipelined appends pause when the window is full, and resume as responses arrive', () => {
     const cluster = Cluster.of(3, { limits: { maxInflightMessages: 2 } });
     const leader = cluster.elect(1);
-    for (const each of ['a', 'b', 'c', 'd']) leader.core.propose(bytes(each));
+    for (const text of ['a', 'b', 'c', 'd']) leader.core.propose(bytes(text));
     assert.deepEqual(appendsTo(leader, 2), [1, 1]);
     assert.equal(leader.core.status().followers.get(2)?.isPaused, true);
     const sent = leader.receive(2, 1, { kind: 'append-accepted', index: 2 });

@@ -33,7 +33,7 @@ describe('raft membership (chapter 4)', () => {
         fc.property(sample, (indexes) => {
           const ids = indexes.map((_, at) => at + 1);
           const index = quorumIndex(voters(...ids), (id) => indexes[id - 1] ?? 0);
-          const holders = (at: number) => new Map(indexes.map((each, place) => [place + 1, each >= at]));
+          const holders = (at: number) => new Map(indexes.map((matchIndex, place) => [place + 1, matchIndex >= at]));
           assert.equal(quorumVote(voters(...ids), holders(index)), 'won');
           assert.notEqual(quorumVote(voters(...ids), holders(index + 1)), 'won');
         }),
@@ -59,9 +59,9 @@ describe('raft membership (chapter 4)', () => {
       fc.assert(
         fc.property(fc.array(step, { minLength: 1, maxLength: 8 }), (steps) => {
           let configuration: Configuration = voters(1, 2, 3);
-          for (const each of steps) {
-            if (each.kind !== 'add-voter' && configuration.voters.join() === String(each.node)) continue;
-            const next = applyConfigurationChange(configuration, each);
+          for (const nextStep of steps) {
+            if (nextStep.kind !== 'add-voter' && configuration.voters.join() === String(nextStep.node)) continue;
+            const next = applyConfigurationChange(configuration, nextStep);
             assert.ok(overlap(configuration, next));
             const lists = allMembers(next);
             assert.equal(new Set(lists).size, lists.length, 'nobody is two things at once');

@@ -347,7 +347,7 @@ describe('raft replication', () => {
     cluster.elect(1);
     let count = 0;
     cluster.passes = () => (count += 1) % 2 === 0;
-    for (const each of ['a', 'b', 'c', 'd']) cluster.propose(1, each);
+    for (const text of ['a', 'b', 'c', 'd']) cluster.propose(1, text);
     cluster.heal();
     cluster.tick(3 * ELECTION_TICKS);
     const [leader = 0] = cluster.leaders();
