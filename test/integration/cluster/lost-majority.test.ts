@@ -6,14 +6,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { openSession } from '../../../core/client/transport/hub-session';
-import {
-  publishAnywhere,
-  rejectedFile,
-  rejectedIds,
-  sameLogs,
-  takenInVain,
-  whoLeads,
-} from '../../support/cluster-clients';
+import { publishAnywhere, rejectedFile, rejectedIds, sameLogs, takenInVain } from '../../support/cluster-clients';
 import {
   freePorts,
   logOf,
