@@ -30,12 +30,25 @@ import {
   sendText,
 } from './http-responses';
 import { PerUserQueue } from '../base/per-user-queue';
-import { renderNotFoundPage } from './not-found-page';
 import { ADMIN_REQUESTS, handleAdminRequest, isAdminRequest } from './admin-requests';
 import { getRequestCost, hasPermission, requirePermission } from './permissions';
 import type { SessionContext } from './session';
 import { HubError } from '../../core/base/errors';
 import { formatPendingApproval } from '../../core/protocol/read-access';
+
+/** The page that a browser gets for an unknown URL. It has no script, so it works without signing in. */
+const NOT_FOUND_CONTENT = `<main class="center">
+<h1>Page not found</h1>
+<p>This hub has no page at this address. Check the link for typos.</p>
+<p><a href="/">Go to the entries</a></p>
+</main>`;
+
+/** @param shell the web UI's HTML, whose styles and icon are reused */
+const renderNotFoundPage = (shell: string): string =>
+  shell
+    .replace(/<script[^>]*><\/script>/, '')
+    .replace('<title>', '<title>Page not found · ')
+    .replace(/<body>[^]*<\/body>/, `<body>${NOT_FOUND_CONTENT}</body>`);
 
 /**
  * The static files, keyed by path. esbuild.mjs builds them from `hub/web-ui`. File names include a hash, and the app

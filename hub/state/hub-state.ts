@@ -226,7 +226,7 @@ export class HubState {
        */
       lines,
       /** The sequence numbers of the entries to redact once the lines are durable. */
-      redactedSequences: redactedSequences,
+      redactedSequences,
       /** The client table after the batch, or undefined if it is unchanged. */
       clients,
       /** One result per command, in order. */
