@@ -15,7 +15,7 @@ import { toSingleLine } from '../../core/entry/untrusted-text';
 import { selectFlags } from '../../core/machine/cache-db/flag-queries';
 import { selectSearchCandidates } from '../../core/machine/cache-db/queries';
 import { isDerivedId } from '../../core/markdown/model';
-import { decodeTextFile } from '../../core/rules/decode';
+import { decodeTextFile } from '../../core/rules/base/decode';
 import { type CorpusStats, EMPTY_CORPUS_STATS, type Query } from '../../core/search/search';
 import { type HookContext, loadCurrentEntries } from './hook-context';
 

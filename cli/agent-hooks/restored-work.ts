@@ -4,7 +4,7 @@ import { splitNul, tryGit } from '../../core/git/stream';
 import { findRepositoryRoot } from '../../core/git/repository';
 import { listPickedCommits, listStashes } from '../../core/git/recent-commits';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
-import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/limits';
+import { MAX_CHECKED_FILE_BYTES } from '../../core/rules/base/limits';
 
 export interface RestoredWork {
   /** The check of the stash or commit alone. */

@@ -12,7 +12,7 @@ import { findBaselinesSince, findCommitAt, listStashes, readHeadCommit } from '.
 import { toRelativePath } from '../../core/machine/files/relative-path';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { CommitViolation, FileViolation } from '../../core/rules/evaluate-change';
-import type { RuleProblem } from '../../core/rules/model';
+import type { RuleProblem } from '../../core/rules/formats/model';
 import type { AgentTurn, CheckoutBaseline } from './hook-state';
 import { type FileFinding, listFindings, selectNewFindings, toKnownFindings } from './known-findings';
 import { findRestoredWork } from './restored-work';

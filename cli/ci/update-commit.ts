@@ -3,9 +3,9 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { UPDATE_AUTHOR } from '../../core/rules/commit-check';
-import { formatPinnedRule, parseFollowedFile } from '../../core/rules/followed-file';
-import { FOLLOWED_RULES_DIR } from '../../core/rules/model';
+import { UPDATE_AUTHOR } from '../../core/rules/checks/commit-check';
+import { formatPinnedRule, parseFollowedFile } from '../../core/rules/formats/followed-file';
+import { FOLLOWED_RULES_DIR } from '../../core/rules/formats/model';
 import type { Checkout } from './checkout';
 
 const TRAILER = 'Ctx-Update';

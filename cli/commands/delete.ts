@@ -11,7 +11,7 @@ import type { LocalItem } from '../../core/client/publish/local-item';
 import { shareEntry, type ShareOutcome } from '../../core/client/publish/share';
 import { getRuleKey } from '../../core/entry/rule-id';
 import type { Prompter } from '../../core/machine/terminal/prompter';
-import { RULES_CONFIG_FILE } from '../../core/rules/model';
+import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { refreshRuleIndex } from '../agent-setup/rule-index';
 import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { createPrompter, type InputFlags } from '../common/prompts';

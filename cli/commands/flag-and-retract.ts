@@ -10,7 +10,7 @@ import { ENTRY_TYPES, isFlagKind } from '../../core/entry/entry';
 import { getRuleEntryId, toRuleEntryId } from '../../core/entry/rule-id';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { sha256Hex } from '../../core/machine/files/sha256';
-import { isRuleName } from '../../core/rules/model';
+import { isRuleName } from '../../core/rules/formats/model';
 import { shellQuote } from '../../core/base/shell-quote';
 import { HubError, onHubError } from '../../core/base/errors';
 import { promptConfirm } from '../../core/machine/terminal/process-io';

@@ -7,7 +7,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { findEditor, runEditor } from '../../core/machine/terminal/text-editor';
-import { detectBomEncoding, normalizeNewlines } from '../../core/rules/decode';
+import { detectBomEncoding, normalizeNewlines } from '../../core/rules/base/decode';
 import { sanitizeBlock, sanitizeLine } from './output';
 import { type InputFlags, isAttended } from './prompts';
 

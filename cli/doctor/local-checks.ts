@@ -26,7 +26,7 @@ import { pluralize, sanitizeLine } from '../common/output';
 import { failedResult, type CheckResult, okResult, skippedResult, warningResult } from './check-result';
 import { findIgnoredFiles } from '../../core/client/project/ignored-files';
 import { loadProjectRules } from '../../core/client/rules/load-rules';
-import { RULES_CONFIG_FILE } from '../../core/rules/model';
+import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { ABSOLUTE_HOME_ADVICE, describeRelativeHome } from '../../core/machine/files/home-warning';
 
 /** The threshold for the low disk space warning. Below it, a hub or outbox could soon run out of space. */

@@ -2,7 +2,7 @@
 import type { ProgramIo } from '../../core/base/program-io';
 import { pluralize } from '../../core/base/units';
 import { loadProjectRules } from '../../core/client/rules/load-rules';
-import { hasChecks, RULES_CONFIG_FILE } from '../../core/rules/model';
+import { hasChecks, RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { sanitizeLine } from '../common/output';
 import { findGuidelineSources } from '../../core/client/project/guideline-sources';
 

@@ -19,7 +19,7 @@ import { MAX_CONTENT_BYTES } from '../../core/base/limits';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { readRegularFile } from '../../core/machine/files/regular-file';
 import { sha256 } from '../../core/machine/files/sha256';
-import { detectBomEncoding } from '../../core/rules/decode';
+import { detectBomEncoding } from '../../core/rules/base/decode';
 import { instructionEdit } from '../../core/client/agent-files/instruction-block';
 import { getCommittedPath, type SourceFile } from './source-files';
 

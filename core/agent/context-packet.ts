@@ -8,7 +8,7 @@ import { type EntryType, utf8Length } from '../entry/entry';
 import { wrapInFence, renderUntrustedEntry, toSingleLine, escapeInvisible } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
 import type { Searchable } from '../search/search';
-import { toCodeSpan } from '../rules/inline-markdown';
+import { toCodeSpan } from '../rules/base/inline-markdown';
 import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE, type RuleProvenance } from './precedence';
 import { compareNewestFirst } from '../entry/entry-time';
 

@@ -1,6 +1,6 @@
 /** Splits a project's instruction files into passages that can be compared with entries. No I/O. */
 import { BACKTICK_FENCE } from '../base/code-fence';
-import { findAgentBlock } from '../rules/agent-block';
+import { findAgentBlock } from '../rules/base/agent-block';
 
 /** The files in which a project tells agents and contributors how to work. */
 export const GUIDELINE_FILES = [

@@ -1,8 +1,8 @@
 /** Builds the parts of the stop hook's message about an agent's changes that escape the checks. No I/O. */
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
-import { describeCommit } from '../rules/commit-check';
+import { describeCommit } from '../rules/checks/commit-check';
 import type { BranchCommit } from '../rules/evaluate-change';
-import type { RuleProblem } from '../rules/model';
+import type { RuleProblem } from '../rules/formats/model';
 
 /** A `ctx-ignore` in a file or in a commit message. */
 export type AddedIgnore = { readonly reference: string; readonly reason: string } & (

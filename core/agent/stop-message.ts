@@ -2,7 +2,7 @@
 import { groupBy } from '../base/group-by';
 import { utf8Length } from '../entry/entry';
 import { toSingleLine, wrapInFence } from '../entry/untrusted-text';
-import { describeCommit } from '../rules/commit-check';
+import { describeCommit } from '../rules/checks/commit-check';
 import type { CommitViolation, FileViolation } from '../rules/evaluate-change';
 import { BINARY_OPENING, IGNORE_OPENING } from './notice-message';
 import { WEAKENING_OPENING } from './weakening-message';

@@ -14,7 +14,7 @@ import {
   formatReplacedBy,
 } from '../entry/untrusted-text';
 import { getStaleNote, getEntryStatus } from '../entry/status';
-import { toCodeSpan } from '../rules/inline-markdown';
+import { toCodeSpan } from '../rules/base/inline-markdown';
 import type { PacketEntry } from './context-packet';
 import { formatPractice, isOtherProjectConvention, PRACTICE_NOTE, type RuleProvenance } from './precedence';
 

@@ -1,6 +1,6 @@
 /** Keeps untrusted text from acting on GitHub or GitLab when it appears in a comment or a description. */
 import { toSingleLine } from '../entry/untrusted-text';
-import { measureBacktickRun } from '../rules/inline-markdown';
+import { measureBacktickRun } from '../rules/base/inline-markdown';
 
 const MAX_QUOTE_LENGTH = 200;
 const MAX_LIST_ITEMS = 25;

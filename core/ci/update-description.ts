@@ -1,6 +1,6 @@
 /** Describes a rule update for its pull request, and decides whether the update may merge without a review. */
-import { isInstructionFile } from '../rules/agent-block';
-import { FOLLOWED_RULES_DIR } from '../rules/model';
+import { isInstructionFile } from '../rules/base/agent-block';
+import { FOLLOWED_RULES_DIR } from '../rules/formats/model';
 import { defuseForHost, formatHostList, quoteForHost } from './host-markdown';
 
 /** A source's update, with the field names in the JSON output of `ctx rules update`. */

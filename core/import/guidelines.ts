@@ -11,7 +11,7 @@ import { isTableDelimiterRow, type LabeledPart } from './labels';
 import { getRulesScope, isGuide, isRuleFile } from './source-locations';
 import { splitTextLines, type Section, buildSectionTree } from './section-tree';
 import { extractLeadingPhrase } from './titles';
-import { splitGlobList, splitSpacedGlobs } from '../rules/globs';
+import { splitGlobList, splitSpacedGlobs } from '../rules/patterns/globs';
 
 const MAX_RULE_LENGTH = 300;
 

@@ -5,7 +5,7 @@ import { parseContent } from '../markdown/draft';
 import { capitalize, toLf } from '../markdown/fields';
 import { parseContext } from '../markdown/parse';
 import type { EntryType } from '../entry/entry';
-import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../rules/agent-block';
+import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../rules/base/agent-block';
 import { readDecisionChapter, readDecisionLog } from './decision-log';
 import { isStandardFieldName } from './field-names';
 import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';

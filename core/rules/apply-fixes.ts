@@ -2,7 +2,7 @@
 import { groupBy } from '../base/group-by';
 import type { TextSpan } from '../syntax/lexer';
 import type { RuleViolation } from './check';
-import type { LineEdit } from './check-kind';
+import type { LineEdit } from './checks/check-kind';
 
 type FixableViolation = Pick<RuleViolation, 'line' | 'lineText' | 'edits'>;
 

@@ -1,17 +1,17 @@
 /** Finds rule violations in a file's text. The CLI, agent hooks and the language server all use this module. */
-import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './agent-block';
+import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END, isInstructionFile } from './base/agent-block';
 import { groupBy } from '../base/group-by';
 import { lazy } from '../base/lazy';
 import { toSingleLine } from '../entry/untrusted-text';
 import { hasGeneratedCodeHeader } from '../syntax/generated-code';
-import type { Check, FileCheck, LineEdit, LineMatch, ScannedFile, WholeFileFinding } from './check-kind';
-import { normalizeNewlines } from './decode';
+import type { Check, FileCheck, LineEdit, LineMatch, ScannedFile, WholeFileFinding } from './checks/check-kind';
+import { normalizeNewlines } from './base/decode';
 import { findIgnoreComments, IGNORE_MARKER, type IgnoreComment } from './ignore-comments';
-import { getFileChecks, hasPatterns, refersToRule, type Rule } from './model';
+import { getFileChecks, hasPatterns, refersToRule, type Rule } from './formats/model';
 import { type FileFindings, findAddedFindings } from './new-lines';
-import { createIncrementalSearch, createPatternSearch, type PatternSearch } from './pattern-search';
+import { createIncrementalSearch, createPatternSearch, type PatternSearch } from './checks/pattern-search';
 import { getRulesForPath, type RuleSet } from './rule-set';
-import { createFileRegions, type SkipCounts, type SkipReason } from './skip';
+import { createFileRegions, type SkipCounts, type SkipReason } from './patterns/skip';
 
 export interface CheckedText {
   /** Relative to the project, with forward slashes. */

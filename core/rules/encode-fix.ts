@@ -2,7 +2,7 @@
 import { HubError } from '../base/errors';
 import { toSingleLine } from '../entry/untrusted-text';
 import type { TextFix } from './apply-fixes';
-import { createLegacyDecoder, decodeSourceText, detectSourceEncoding, UNKNOWN_ENCODING } from './source-text';
+import { createLegacyDecoder, decodeSourceText, detectSourceEncoding, UNKNOWN_ENCODING } from './base/source-text';
 
 type Encoder = (text: string) => Buffer;
 

@@ -6,14 +6,20 @@ import {
   describeChangedFiles,
   type PathChange,
   type TriggeringLines,
-} from './change-check';
+} from './checks/change-check';
 import { createFileViolation, type RuleIgnore, type RuleViolation } from './check';
-import type { Check } from './check-kind';
-import { type CheckedCommit, type CommitAuthor, type CommitCheck, describeAuthor, UPDATE_AUTHOR } from './commit-check';
-import { type AuthoredFiles, findExemptFiles } from './exempt-authors';
+import type { Check } from './checks/check-kind';
+import {
+  type CheckedCommit,
+  type CommitAuthor,
+  type CommitCheck,
+  describeAuthor,
+  UPDATE_AUTHOR,
+} from './checks/commit-check';
+import { type AuthoredFiles, findExemptFiles } from './checks/exempt-authors';
 import { findIgnoreComments } from './ignore-comments';
-import { MAX_LINES_KIND } from './max-lines-check';
-import { refersToRule, type Rule } from './model';
+import { MAX_LINES_KIND } from './checks/max-lines-check';
+import { refersToRule, type Rule } from './formats/model';
 import { findRuleException, type RuleSet } from './rule-set';
 
 export interface BranchCommit extends CheckedCommit {

@@ -2,7 +2,7 @@
  * Finds `ctx-ignore <rule>: <reason>` comments. Any comment syntax works, because ctx doesn't parse the source
  * language.
  */
-import { toRuleName } from './model';
+import { toRuleName } from './formats/model';
 
 export interface IgnoreComment {
   /** A rule ID, or a rule name without its source. A comment that lists several rules produces one object per rule. */

@@ -4,9 +4,9 @@
  */
 import { groupBy } from '../base/group-by';
 import { pluralize } from '../base/units';
-import { type AgentBlock, formatAgentBlock, RULE_INDEX_MARKER } from './agent-block';
-import { formatGlobs, toCodeSpan, toInlineText } from './inline-markdown';
-import { type Rule, RULES_CONFIG_FILE } from './model';
+import { type AgentBlock, formatAgentBlock, RULE_INDEX_MARKER } from './base/agent-block';
+import { formatGlobs, toCodeSpan, toInlineText } from './base/inline-markdown';
+import { type Rule, RULES_CONFIG_FILE } from './formats/model';
 import { findRuleException, type RuleSet } from './rule-set';
 
 /** The maximum number of items listed on one line. The `index.lines` setting limits the number of lines. */

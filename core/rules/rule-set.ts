@@ -1,10 +1,10 @@
 /** Determines which rules are in effect in a project and which of them apply to a given path. */
-import type { RuleException } from './config';
-import { measureGlobs } from './globs';
-import { MAX_RULES } from './limits';
-import { getFileChecks, refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './model';
-import { listLinePatterns } from './pattern-search';
-import { createPatternFilter, type PatternFilter } from './patterns';
+import type { RuleException } from './formats/config';
+import { measureGlobs } from './patterns/globs';
+import { MAX_RULES } from './base/limits';
+import { getFileChecks, refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './formats/model';
+import { listLinePatterns } from './checks/pattern-search';
+import { createPatternFilter, type PatternFilter } from './patterns/patterns';
 
 export interface RuleSet {
   /**

@@ -1,11 +1,11 @@
 /** Compares a project's rules before and after a change, to find the ways in which the change weakens its own check. */
 import { toSingleLine } from '../entry/untrusted-text';
-import type { CheckDefinition } from './check-base';
-import { CHECK_KINDS, getBaseKind } from './check-kinds';
-import type { RuleException, RulesConfig } from './config';
-import { getFollowedFile } from './followed-file';
-import { expandBraces } from './globs';
-import { hasChecks, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './model';
+import type { CheckDefinition } from './checks/check-base';
+import { CHECK_KINDS, getBaseKind } from './checks/check-kinds';
+import type { RuleException, RulesConfig } from './formats/config';
+import { getFollowedFile } from './formats/followed-file';
+import { expandBraces } from './patterns/globs';
+import { hasChecks, type Rule, type RuleProblem, RULES_CONFIG_FILE } from './formats/model';
 import type { RuleSet } from './rule-set';
 
 /** A project's rules at one point in time. */

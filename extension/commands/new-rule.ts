@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { getSharedContent } from '../../core/markdown/parse';
-import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/limits';
+import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { toMessageText } from '../common/safe-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
 import { findEntry } from '../feed/entry-document-provider';
@@ -44,8 +44,8 @@ function askSetting(
 /** Asks for the globs and the pattern. @returns undefined if the user canceled */
 async function askGlobsAndPattern(draft: RuleDraft): Promise<RuleDraft | undefined> {
   // Load the regular expression engine on demand, to keep it out of activation.
-  const { compileGlobs, splitGlobList } = await import('../../core/rules/globs');
-  const { compilePattern } = await import('../../core/rules/patterns');
+  const { compileGlobs, splitGlobList } = await import('../../core/rules/patterns/globs');
+  const { compilePattern } = await import('../../core/rules/patterns/patterns');
   const globList = await askSetting(
     {
       title: 'New Rule: Files',

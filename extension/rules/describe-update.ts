@@ -1,9 +1,14 @@
 /** Describes an update for review, in plain text. */
 import { pluralize } from '../../core/base/units';
 import { formatFlag, toSingleLine } from '../../core/entry/untrusted-text';
-import { isUnreviewedUpdate, listUpdateWarnings, REMOVAL_NOTES, UNREVIEWED_NOTE } from '../../core/rules/describe';
-import { formatPinnedRule } from '../../core/rules/followed-file';
-import { isWithdrawn, type RuleChange, type SourceUpdate } from '../../core/rules/source-update';
+import {
+  isUnreviewedUpdate,
+  listUpdateWarnings,
+  REMOVAL_NOTES,
+  UNREVIEWED_NOTE,
+} from '../../core/rules/following/describe';
+import { formatPinnedRule } from '../../core/rules/formats/followed-file';
+import { isWithdrawn, type RuleChange, type SourceUpdate } from '../../core/rules/following/source-update';
 import type { PendingUpdate, RuleTextChange } from './rule-info';
 
 const MAX_NOTE_LENGTH = 1_000;

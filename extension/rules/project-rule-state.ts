@@ -7,7 +7,7 @@ import { loadLocalEntries, type ProjectEntry } from '../../core/client/query/loa
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { getEntryStatus } from '../../core/entry/status';
-import { RULES_CONFIG_FILE } from '../../core/rules/model';
+import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { getSetting, watchFolder } from '../common/vscode-helpers';
 import { isNamedByAbout, listAboutPaths } from './about-paths';
 import type { RuleDetails, RulesSnapshot } from './rule-info';

@@ -1,11 +1,11 @@
 /** Collects what a rule's page shows. Does not import `vscode`. */
 import { readFollowedFile } from '../../core/client/rules/followed-rules';
 import type { ProjectRules } from '../../core/client/rules/load-rules';
-import { describeRuleException } from '../../core/rules/describe';
-import type { Rule } from '../../core/rules/model';
-import { parseRuleEntry } from '../../core/rules/rule-entry';
-import { parseRuleFolders } from '../../core/rules/rule-folder';
-import { toSummarizedRule } from '../../core/rules/rule-summary';
+import { describeRuleException } from '../../core/rules/following/describe';
+import type { Rule } from '../../core/rules/formats/model';
+import { parseRuleEntry } from '../../core/rules/formats/rule-entry';
+import { parseRuleFolders } from '../../core/rules/formats/rule-folder';
+import { toSummarizedRule } from '../../core/rules/formats/rule-summary';
 import type { RulePageData } from './rule-info';
 
 const SHORT_COMMIT_LENGTH = 7;

@@ -1,8 +1,8 @@
 /** Renders a rule's page. All of the rule's text is untrusted. Does not import `vscode`. */
 import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
-import type { SummaryText } from '../../core/rules/pattern-summary';
-import { type SummaryField, summarizeRule } from '../../core/rules/summary-fields';
+import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
+import { type SummaryField, summarizeRule } from '../../core/rules/formats/summary-fields';
 import type { MatchList } from '../language/rules/rule-matches';
 import { formatMatchTotal } from './match-lists';
 import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from './page-html';

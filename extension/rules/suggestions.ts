@@ -4,9 +4,9 @@ import { getTitle } from '../../core/entry/entry';
 import { toSingleLine, removeInvisible } from '../../core/entry/untrusted-text';
 import { removeHeadingContext } from '../../core/import/guideline-headings';
 import { removeMetadataField } from '../../core/markdown/metadata-fields';
-import type { RuleDefinition } from '../../core/rules/format-rule';
-import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/limits';
-import { toRuleName } from '../../core/rules/model';
+import type { RuleDefinition } from '../../core/rules/formats/format-rule';
+import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
+import { toRuleName } from '../../core/rules/formats/model';
 import { listAboutPaths } from './about-paths';
 
 const MAX_NAME_WORDS = 5;

@@ -9,13 +9,13 @@ import { SerialQueue } from '../../core/base/serial-queue';
 import type { AdoptionQuery, AdoptionReport } from '../../core/protocol/adoption-api';
 import type { Cursor } from '../../core/protocol/log-line';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import { type Adoption, parseAdoptionEntry } from '../../core/rules/adoption-entry';
+import { type Adoption, parseAdoptionEntry } from '../../core/rules/adoption/adoption-entry';
 import {
   type AdoptionInput,
   type AdoptionVersion,
   buildAdoptionReport,
   selectAdoptionVersions,
-} from '../../core/rules/adoption-report';
+} from '../../core/rules/adoption/adoption-report';
 import { isValidEntry } from '../../core/sync/validate-incoming';
 import { type LogLine, type LogReader, parseLineTail, parseMark } from '../store/log-reader';
 

@@ -1,9 +1,9 @@
 /** Reads a shared rule's settings, so that the web UI can describe the rule in plain words. */
 import { escapeInvisible } from '../../core/entry/untrusted-text';
 import type { SharedRule } from '../../core/protocol/web-api';
-import { parseRuleEntry } from '../../core/rules/rule-entry';
-import { parseRuleFile } from '../../core/rules/rule-file';
-import { toSummarizedRule } from '../../core/rules/rule-summary';
+import { parseRuleEntry } from '../../core/rules/formats/rule-entry';
+import { parseRuleFile } from '../../core/rules/formats/rule-file';
+import { toSummarizedRule } from '../../core/rules/formats/rule-summary';
 
 /** @returns undefined if the rule was deleted, or if this version of ctx can't read all of its settings */
 export function readSharedRule(content: string): SharedRule | undefined {

@@ -3,9 +3,9 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { SourceAdoption } from '../../core/protocol/adoption-api';
 import type { EntryDetail, SharedRule } from '../../core/protocol/web-api';
-import { describeExceptionScope } from '../../core/rules/adoption-wording';
-import type { SummaryText } from '../../core/rules/pattern-summary';
-import { type SummaryField, summarizeRule } from '../../core/rules/summary-fields';
+import { describeExceptionScope } from '../../core/rules/adoption/adoption-wording';
+import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
+import { type SummaryField, summarizeRule } from '../../core/rules/formats/summary-fields';
 import { formatCount, Link } from './components';
 import { entryList, fetchRuleAdoption, rulesHref } from './state';
 

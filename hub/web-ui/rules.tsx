@@ -2,7 +2,11 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { AdoptionState, Follower, RuleAdoption, SourceAdoption } from '../../core/protocol/adoption-api';
-import { describeFollowerReport, describeFollowerState, GIT_SOURCE_NOTE } from '../../core/rules/adoption-wording';
+import {
+  describeFollowerReport,
+  describeFollowerState,
+  GIT_SOURCE_NOTE,
+} from '../../core/rules/adoption/adoption-wording';
 import { formatCount, formatFullDay, formatNumber, Icon, Link } from './components';
 import { Exceptions, FilteredList, type ListRow, StateBar, StateCounts, StateLabel } from './rule-lists';
 import { adoptionReport, rulesHref, rulesView } from './state';

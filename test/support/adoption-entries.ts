@@ -7,7 +7,7 @@ import type { PublishedEntry } from '../../core/entry/entry';
 import { toRuleVersionId } from '../../core/entry/rule-id';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { ReportedException } from '../../core/protocol/adoption-api';
-import { type Adoption, formatAdoptionEntry } from '../../core/rules/adoption-entry';
+import { type Adoption, formatAdoptionEntry } from '../../core/rules/adoption/adoption-entry';
 import { type HubProcess, registerClient } from './hub-process';
 
 const toConvention = (id: string, content: string, previous: PublishedEntry | undefined): PublishedEntry => ({

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { RuleProblem } from '../../core/rules/model';
+import type { RuleProblem } from '../../core/rules/formats/model';
 import { tempDir } from './processes';
 import { type CliProject, projectAt } from './projects';
 

@@ -1,8 +1,8 @@
 /** Builds rules and rule sets from text, for unit tests. */
 import assert from 'node:assert/strict';
-import { parseRulesConfig } from '../../core/rules/config';
-import type { Rule } from '../../core/rules/model';
-import { parseRuleFile } from '../../core/rules/rule-file';
+import { parseRulesConfig } from '../../core/rules/formats/config';
+import type { Rule } from '../../core/rules/formats/model';
+import { parseRuleFile } from '../../core/rules/formats/rule-file';
 import { createRuleSet, type RuleSet } from '../../core/rules/rule-set';
 
 /** Builds a rule. @param id `name` or `source/name` */

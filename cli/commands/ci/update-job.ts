@@ -5,7 +5,7 @@ import { formatRuleChanges, formatUpdateTitle, type ProposedUpdate } from '../..
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
 import { CONTEXT_DIR } from '../../../core/client/project/project-directory';
 import type { Env } from '../../../core/machine/files/platform';
-import { isInstructionFile } from '../../../core/rules/agent-block';
+import { isInstructionFile } from '../../../core/rules/base/agent-block';
 import { addGitSettings, getGitAuthSettings } from '../../ci/checkout';
 import { readCiVariable } from '../../ci/ci-variables';
 import { commitUpdate, fetchUpdateBranch, fingerprintUpdate } from '../../ci/update-commit';

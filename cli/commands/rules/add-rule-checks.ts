@@ -1,9 +1,9 @@
 /** Converts the options of `ctx add rule` to checks. Each option is named after its setting. */
 import { HubError } from '../../../core/base/errors';
-import { ALSO_CHANGE_FIELDS } from '../../../core/rules/also-change-check';
-import type { CheckDefinition, SettingValue } from '../../../core/rules/check-base';
-import { CHECK_KINDS } from '../../../core/rules/check-kinds';
-import { ONLY_CHANGED_BY_FIELDS } from '../../../core/rules/only-changed-by-check';
+import { ALSO_CHANGE_FIELDS } from '../../../core/rules/checks/also-change-check';
+import type { CheckDefinition, SettingValue } from '../../../core/rules/checks/check-base';
+import { CHECK_KINDS } from '../../../core/rules/checks/check-kinds';
+import { ONLY_CHANGED_BY_FIELDS } from '../../../core/rules/checks/only-changed-by-check';
 
 type OptionValues = readonly string[];
 

@@ -10,10 +10,10 @@ import { buildRuleFile, writeRuleFile } from '../../../core/client/rules/create-
 import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/load-rules';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { showProgress } from '../../../core/machine/terminal/process-io';
-import type { RuleDefinition } from '../../../core/rules/format-rule';
-import { splitGlobList } from '../../../core/rules/globs';
-import { MAX_RULE_NAME_LENGTH, MAX_RULE_TITLE_LENGTH } from '../../../core/rules/limits';
-import { hasPatterns, isRuleName, type Rule, type RuleSeverity, toRuleName } from '../../../core/rules/model';
+import type { RuleDefinition } from '../../../core/rules/formats/format-rule';
+import { splitGlobList } from '../../../core/rules/patterns/globs';
+import { MAX_RULE_NAME_LENGTH, MAX_RULE_TITLE_LENGTH } from '../../../core/rules/base/limits';
+import { hasPatterns, isRuleName, type Rule, type RuleSeverity, toRuleName } from '../../../core/rules/formats/model';
 import { createRuleSet } from '../../../core/rules/rule-set';
 import { createNoticePrinter, type JsonFlag, printResult } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';

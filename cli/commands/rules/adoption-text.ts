@@ -16,7 +16,7 @@ import {
   describeFollowerReport,
   describeFollowerState,
   GIT_SOURCE_NOTE,
-} from '../../../core/rules/adoption-wording';
+} from '../../../core/rules/adoption/adoption-wording';
 
 const NO_SOURCES = 'No project on the hub shares or follows rules yet. To share yours, run "ctx share --rules".';
 

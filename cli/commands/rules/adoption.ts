@@ -6,8 +6,8 @@ import { requireReadableProject } from '../../../core/client/query/reader-projec
 import { readAdoptionInput } from '../../../core/client/rules/read-adoption';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import type { AdoptionQuery, SourceAdoption } from '../../../core/protocol/adoption-api';
-import { normalizeGitAddress } from '../../../core/rules/adoption-facts';
-import { buildAdoptionReport } from '../../../core/rules/adoption-report';
+import { normalizeGitAddress } from '../../../core/rules/adoption/adoption-facts';
+import { buildAdoptionReport } from '../../../core/rules/adoption/adoption-report';
 import { type JsonFlag, printResult } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { formatAdoption } from './adoption-text';

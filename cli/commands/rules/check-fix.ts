@@ -3,7 +3,7 @@ import { pluralize } from '../../../core/base/units';
 import { isNamedRule } from '../../../core/client/rules/named-rules';
 import { isFixable } from '../../../core/rules/apply-fixes';
 import type { FileViolation } from '../../../core/rules/evaluate-change';
-import type { Rule } from '../../../core/rules/model';
+import type { Rule } from '../../../core/rules/formats/model';
 
 const MAX_LISTED_RULES = 3;
 

@@ -3,7 +3,7 @@ import { pluralize } from '../../../core/base/units';
 import { buildReviewChecklist } from '../../../core/client/rules/review-checklist';
 import { requireRuleRoot } from '../../../core/client/rules/rule-projects';
 import { userHome } from '../../../core/machine/files/platform';
-import type { Rule } from '../../../core/rules/model';
+import type { Rule } from '../../../core/rules/formats/model';
 import { type JsonFlag, printResult } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { formatRuleProblem } from './check-report';

@@ -3,9 +3,9 @@ import type { ProgramIo } from '../../../core/base/program-io';
 import { prepareUpdate, type PreparedUpdate } from '../../../core/client/follow/update-sources';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import type { ApparentUpdate, UpdateVerdict } from '../../../core/client/rules/check-rule-changes';
-import { formatFollowedFile, getFollowedFile } from '../../../core/rules/followed-file';
-import { decodeTextFile, normalizeNewlines } from '../../../core/rules/decode';
-import { MAX_FOLLOWED_FILE_BYTES } from '../../../core/rules/limits';
+import { formatFollowedFile, getFollowedFile } from '../../../core/rules/formats/followed-file';
+import { decodeTextFile, normalizeNewlines } from '../../../core/rules/base/decode';
+import { MAX_FOLLOWED_FILE_BYTES } from '../../../core/rules/base/limits';
 import { readRuleBytes } from '../../../core/client/rules/rule-files';
 import { sha256Hex } from '../../../core/machine/files/sha256';
 

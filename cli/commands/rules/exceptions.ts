@@ -5,9 +5,9 @@ import { addRuleException, removeRuleExceptions } from '../../../core/client/fol
 import { reportAdoption } from '../../../core/client/follow/report-adoption';
 import { withRulesLock } from '../../../core/client/follow/update-sources';
 import { formatLocalDay } from '../../../core/markdown/draft';
-import { isExceptionDate } from '../../../core/rules/config';
-import { splitGlobList } from '../../../core/rules/globs';
-import { RULES_CONFIG_FILE } from '../../../core/rules/model';
+import { isExceptionDate } from '../../../core/rules/formats/config';
+import { splitGlobList } from '../../../core/rules/patterns/globs';
+import { RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import { type JsonFlag, printResult } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { refreshRuleIndex } from '../../agent-setup/rule-index';

@@ -23,11 +23,11 @@ import {
 import { listUnfollowedFiles } from '../../../core/client/rules/followed-rules';
 import { listStaleGeneratedFiles } from '../../../core/client/rules/instruction-source';
 import { loadProjectRules } from '../../../core/client/rules/load-rules';
-import type { RuleSource } from '../../../core/rules/config';
-import { listUpdateWarnings } from '../../../core/rules/describe';
-import { getFollowedFile } from '../../../core/rules/followed-file';
-import { RULES_CONFIG_FILE } from '../../../core/rules/model';
-import type { SourceSettings } from '../../../core/rules/source-update';
+import type { RuleSource } from '../../../core/rules/formats/config';
+import { listUpdateWarnings } from '../../../core/rules/following/describe';
+import { getFollowedFile } from '../../../core/rules/formats/followed-file';
+import { RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
+import type { SourceSettings } from '../../../core/rules/following/source-update';
 import { updateRuleIndex } from '../../../core/client/agent-files/write-rule-index';
 import { refreshRuleIndex } from '../../agent-setup/rule-index';
 import { type JsonFlag, printResult } from '../../common/output';

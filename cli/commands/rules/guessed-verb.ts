@@ -7,7 +7,7 @@ import { findProject } from '../../../core/client/project/project-directory';
 import { loadProjectRules } from '../../../core/client/rules/load-rules';
 import { findGuessAdvice } from '../../../core/command-line/guesses';
 import { userHome } from '../../../core/machine/files/platform';
-import { findTypoOf } from '../../../core/rules/misspellings';
+import { findTypoOf } from '../../../core/rules/base/misspellings';
 
 const SUBCOMMANDS = ['follow', 'unfollow', 'update', 'adoption', 'off'];
 /** These say what `ctx rules` does anyway. */

@@ -9,10 +9,10 @@ import { isInsideFolder, listNestedProjects, requireRuleRoot } from '../../../co
 import { userHome } from '../../../core/machine/files/platform';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
-import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
-import type { RuleException } from '../../../core/rules/config';
-import { describeRuleException, describeRuleScope, toRuleDetailsJson } from '../../../core/rules/describe';
-import { hasChecks, refersToRule, type Rule } from '../../../core/rules/model';
+import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
+import type { RuleException } from '../../../core/rules/formats/config';
+import { describeRuleException, describeRuleScope, toRuleDetailsJson } from '../../../core/rules/following/describe';
+import { hasChecks, refersToRule, type Rule } from '../../../core/rules/formats/model';
 import { findRuleException, type RuleSet } from '../../../core/rules/rule-set';
 import { containsRuleIndex } from '../../../core/client/agent-files/instruction-targets';
 import { formatJsonOutput, type JsonFlag } from '../../common/output';

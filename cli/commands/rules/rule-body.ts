@@ -1,4 +1,4 @@
-import type { Rule } from '../../../core/rules/model';
+import type { Rule } from '../../../core/rules/formats/model';
 import { sanitizeBlock } from '../../common/output';
 
 /** Returns the lines of a rule's text, made safe for a terminal. */

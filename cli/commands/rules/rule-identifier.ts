@@ -6,7 +6,7 @@ import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../..
 import { loadProjectRules } from '../../../core/client/rules/load-rules';
 import { userHome } from '../../../core/machine/files/platform';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { refersToRule } from '../../../core/rules/model';
+import { refersToRule } from '../../../core/rules/formats/model';
 import type { CommandContext } from '../command-context';
 
 type IoContext = Pick<CommandContext, 'io'>;

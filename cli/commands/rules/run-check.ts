@@ -13,7 +13,7 @@ import { showProgress } from '../../../core/machine/terminal/process-io';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
 import { isFixable } from '../../../core/rules/apply-fixes';
 import type { FileViolation } from '../../../core/rules/evaluate-change';
-import type { Rule } from '../../../core/rules/model';
+import type { Rule } from '../../../core/rules/formats/model';
 import { createNoticePrinter, formatJsonOutput } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { getTerminalStyle } from '../../common/terminal-style';

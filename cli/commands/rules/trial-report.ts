@@ -5,9 +5,9 @@ import { pluralize } from '../../../core/base/units';
 import type { ReplayedCommit } from '../../../core/client/rules/replay-history';
 import type { RuleTrial, TrialResult } from '../../../core/client/rules/try-rules';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
-import { describeCommit, getCommitSubject } from '../../../core/rules/commit-check';
+import { describeCommit, getCommitSubject } from '../../../core/rules/checks/commit-check';
 import type { FileViolation } from '../../../core/rules/evaluate-change';
-import { hasChecks, hasPatterns, type Rule } from '../../../core/rules/model';
+import { hasChecks, hasPatterns, type Rule } from '../../../core/rules/formats/model';
 import { formatFollowingLines } from './check-report';
 
 type PathRebaser = (file: string) => string;

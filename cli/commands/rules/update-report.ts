@@ -3,9 +3,14 @@ import { pluralize } from '../../../core/base/units';
 import type { SourceUpdateSummary } from '../../../core/ci/update-description';
 import type { PreparedUpdate } from '../../../core/client/follow/update-sources';
 import { formatFlag } from '../../../core/entry/untrusted-text';
-import { isUnreviewedUpdate, listUpdateWarnings, REMOVAL_NOTES, UNREVIEWED_NOTE } from '../../../core/rules/describe';
-import { formatPinnedRule, getFollowedFile, type PinnedSource } from '../../../core/rules/followed-file';
-import { changesFix, isWithdrawn, type RuleChange } from '../../../core/rules/source-update';
+import {
+  isUnreviewedUpdate,
+  listUpdateWarnings,
+  REMOVAL_NOTES,
+  UNREVIEWED_NOTE,
+} from '../../../core/rules/following/describe';
+import { formatPinnedRule, getFollowedFile, type PinnedSource } from '../../../core/rules/formats/followed-file';
+import { changesFix, isWithdrawn, type RuleChange } from '../../../core/rules/following/source-update';
 import { formatLineDiff } from '../../common/output';
 
 /** The maximum number of diff lines to print. A longer change is easier to review with `git diff`. */

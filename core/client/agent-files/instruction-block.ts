@@ -4,7 +4,7 @@ import {
   findAgentBlock,
   formatAgentBlock,
   MAIN_INSTRUCTION_FILE as MAIN,
-} from '../../rules/agent-block';
+} from '../../rules/base/agent-block';
 import { appendBlock, type ConfigEdit, detectEol, removeBlock } from './config-edit';
 
 export const mentionsAgentBlock = (text: string): boolean => text.includes('ctx:agent');

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { findInstructionSource } from '../rules/instruction-source';
 import { type Env, userHome } from '../../machine/files/platform';
-import { isInstructionFile, MAIN_INSTRUCTION_FILE as MAIN, RULE_INDEX_MARKER } from '../../rules/agent-block';
+import { isInstructionFile, MAIN_INSTRUCTION_FILE as MAIN, RULE_INDEX_MARKER } from '../../rules/base/agent-block';
 import { type Agent, type AgentName, AGENTS } from './agent-configs';
 import type { ConfigEdit } from './config-edit';
 import {

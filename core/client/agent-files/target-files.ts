@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { type Env, isWindows, userHome } from '../../machine/files/platform';
-import { MAIN_INSTRUCTION_FILE } from '../../rules/agent-block';
+import { MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
 import { type Agent, type AgentName, AGENTS, CLIENT_NAMES, type AgentConfigFile, HOOK_PATTERN } from './agent-configs';
 import { type ConfigEdit, createWholeFileEdit } from './config-edit';
 import { createJsonEdit } from './json-edit';

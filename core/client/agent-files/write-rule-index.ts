@@ -9,7 +9,12 @@ import { listStaleGeneratedFiles } from '../rules/instruction-source';
 import { loadProjectRules } from '../rules/load-rules';
 import type { Env } from '../../machine/files/platform';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { type AgentBlock, findAgentBlock, MAIN_INSTRUCTION_FILE, RULE_INDEX_MARKER } from '../../rules/agent-block';
+import {
+  type AgentBlock,
+  findAgentBlock,
+  MAIN_INSTRUCTION_FILE,
+  RULE_INDEX_MARKER,
+} from '../../rules/base/agent-block';
 import { buildRuleIndex, hasRuleIndex } from '../../rules/rule-index';
 import { applyAgentEdits } from './apply-edits';
 import { replaceAgentBlock } from './instruction-block';

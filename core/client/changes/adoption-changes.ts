@@ -9,11 +9,11 @@ import { getAdoptionKey, isAdoptionIdOf, toAdoptionId, toAdoptionKey } from '../
 import type { PublishedEntry, StoredEntry } from '../../entry/entry';
 import { getUtcTimestamp } from '../../machine/cache-db/entry-cache';
 import { sha256Hex } from '../../machine/files/sha256';
-import { formatAdoptionEntry, formatEndedAdoptionEntry } from '../../rules/adoption-entry';
-import { describeAdoption } from '../../rules/adoption-facts';
-import { describeSourceSettings, getFollowedFile } from '../../rules/followed-file';
-import { isReviewedVersion } from '../../rules/hub-rules';
-import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
+import { formatAdoptionEntry, formatEndedAdoptionEntry } from '../../rules/adoption/adoption-entry';
+import { describeAdoption } from '../../rules/adoption/adoption-facts';
+import { describeSourceSettings, getFollowedFile } from '../../rules/formats/followed-file';
+import { isReviewedVersion } from '../../rules/following/hub-rules';
+import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
 import { findRepositoryRoot } from '../../git/repository';
 import { isOnDefaultBranch } from '../../git/default-branch';
 import {

@@ -1,7 +1,7 @@
 /** Compares a rule with its withdrawn versions, whose text the hub no longer sends. */
 import { toRuleVersionId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { ProjectRuleLog } from '../../rules/hub-rules';
+import type { ProjectRuleLog } from '../../rules/following/hub-rules';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { createPlaceholder } from '../outbox/retraction-placeholder';
 import type { HubSession } from '../transport/hub-session';

@@ -1,9 +1,9 @@
 /** Adds and removes the exceptions and sources in `rules.yml`. The caller holds the rules lock. */
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
-import type { RulesConfig, RuleSource } from '../../rules/config';
-import { getFollowedFile } from '../../rules/followed-file';
-import { refersToRule, type Rule } from '../../rules/model';
+import type { RulesConfig, RuleSource } from '../../rules/formats/config';
+import { getFollowedFile } from '../../rules/formats/followed-file';
+import { refersToRule, type Rule } from '../../rules/formats/model';
 import { loadProjectRules } from '../rules/load-rules';
 import { prepareConfigEdit, removeFollowedFiles, requireValidConfig } from './update-sources';
 

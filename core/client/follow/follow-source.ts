@@ -1,13 +1,13 @@
 /** Finds sources to follow, and adds a source to a project. */
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { parseRulesConfig, type RulesConfig } from '../../rules/config';
-import { editRulesConfig } from '../../rules/edit-config';
-import { describeSourceSettings } from '../../rules/followed-file';
-import { classifyGitAddress } from '../../rules/git-address';
-import { resolveHubRules } from '../../rules/hub-rules';
-import { RULES_CONFIG_FILE, toRuleName } from '../../rules/model';
-import type { SourceSettings } from '../../rules/source-update';
+import { parseRulesConfig, type RulesConfig } from '../../rules/formats/config';
+import { editRulesConfig } from '../../rules/formats/edit-config';
+import { describeSourceSettings } from '../../rules/formats/followed-file';
+import { classifyGitAddress } from '../../rules/following/git-address';
+import { resolveHubRules } from '../../rules/following/hub-rules';
+import { RULES_CONFIG_FILE, toRuleName } from '../../rules/formats/model';
+import type { SourceSettings } from '../../rules/following/source-update';
 import { normalizeProjectName } from '../project/project-name';
 import { readRuleLogs } from '../rules/rule-log';
 import { type FetchContext, withReaderSession } from './hub-source';

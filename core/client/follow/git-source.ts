@@ -4,19 +4,19 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { pluralize } from '../../base/units';
 import { toSingleLine } from '../../entry/untrusted-text';
-import { parseRulesConfig } from '../../rules/config';
-import { decodeTextFile } from '../../rules/decode';
-import { getFollowedFile } from '../../rules/followed-file';
-import { MAX_RULE_FOLDER_ENTRIES, MAX_RULES } from '../../rules/limits';
-import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
-import { getRuleNameFromPath } from '../../rules/rule-file';
-import { parseRuleFolders } from '../../rules/rule-folder';
+import { parseRulesConfig } from '../../rules/formats/config';
+import { decodeTextFile } from '../../rules/base/decode';
+import { getFollowedFile } from '../../rules/formats/followed-file';
+import { MAX_RULE_FOLDER_ENTRIES, MAX_RULES } from '../../rules/base/limits';
+import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
+import { getRuleNameFromPath } from '../../rules/formats/rule-file';
+import { parseRuleFolders } from '../../rules/formats/rule-folder';
 import {
   createSourceSizeError,
   type FetchedSource,
   type RuleRemoval,
   type SourceSettings,
-} from '../../rules/source-update';
+} from '../../rules/following/source-update';
 import { PLAIN_LOG } from '../../git/query';
 import { isShallowClone } from '../../git/process';
 import type { FetchContext } from './hub-source';

@@ -6,18 +6,18 @@ import { getRuleKey, toRuleEntryId } from '../../entry/rule-id';
 import { toSingleLine } from '../../entry/untrusted-text';
 import type { Env } from '../../machine/files/platform';
 import { sha256Hex } from '../../machine/files/sha256';
-import { getFollowedFile, type PinnedSource } from '../../rules/followed-file';
-import { type HubRule, isReviewedVersion, type ProjectRuleLog, resolveHubRules } from '../../rules/hub-rules';
-import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/limits';
-import { parseRuleEntry } from '../../rules/rule-entry';
-import { parseRuleFile } from '../../rules/rule-file';
+import { getFollowedFile, type PinnedSource } from '../../rules/formats/followed-file';
+import { type HubRule, isReviewedVersion, type ProjectRuleLog, resolveHubRules } from '../../rules/following/hub-rules';
+import { MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
+import { parseRuleEntry } from '../../rules/formats/rule-entry';
+import { parseRuleFile } from '../../rules/formats/rule-file';
 import {
   createSourceSizeError,
   type FetchedSource,
   type OfferedRule,
   type RuleRemoval,
   type SourceSettings,
-} from '../../rules/source-update';
+} from '../../rules/following/source-update';
 import type { ProjectPaths } from '../project/project-directory';
 import { resolveReaderProject } from '../query/reader-project';
 import { readRuleLog } from '../rules/rule-log';

@@ -6,7 +6,7 @@ import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { repositoryClientName } from '../../protocol/roles';
 import { checkForSecrets } from '../../protocol/secret-scanner';
-import { RULES_CONFIG_FILE } from '../../rules/model';
+import { RULES_CONFIG_FILE } from '../../rules/formats/model';
 import { classifyResults } from '../../sync/outbox-batches';
 import { planAdoption } from '../changes/adoption-changes';
 import { Outbox } from '../outbox/outbox';

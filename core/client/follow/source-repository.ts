@@ -9,7 +9,7 @@ import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { rethrowFileError } from '../../machine/files/file-errors';
-import { classifyGitAddress, isShortCommitId, validateGitRef } from '../../rules/git-address';
+import { classifyGitAddress, isShortCommitId, validateGitRef } from '../../rules/following/git-address';
 import type { FetchContext } from './hub-source';
 import { formatGitConfig, readConnectionSettings } from './source-config';
 import { runSourceGit } from './source-git';

@@ -10,19 +10,30 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { rethrowFileError } from '../../machine/files/file-errors';
 import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { RulesConfig } from '../../rules/config';
-import { decodeTextFile } from '../../rules/decode';
-import { type ConfigListEdit, editRulesConfig } from '../../rules/edit-config';
-import { formatFollowedFile, getFollowedFile, isPinnedFrom, parseFollowedFile } from '../../rules/followed-file';
-import { MAX_FOLLOWED_FILE_BYTES, MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/limits';
-import { FOLLOWED_RULES_DIR, refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
+import type { RulesConfig } from '../../rules/formats/config';
+import { decodeTextFile } from '../../rules/base/decode';
+import { type ConfigListEdit, editRulesConfig } from '../../rules/formats/edit-config';
+import {
+  formatFollowedFile,
+  getFollowedFile,
+  isPinnedFrom,
+  parseFollowedFile,
+} from '../../rules/formats/followed-file';
+import { MAX_FOLLOWED_FILE_BYTES, MAX_RULES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
+import {
+  FOLLOWED_RULES_DIR,
+  refersToRule,
+  type Rule,
+  type RuleProblem,
+  RULES_CONFIG_FILE,
+} from '../../rules/formats/model';
 import { measureRules } from '../../rules/rule-set';
 import {
   createSourceSizeError,
   planSourceUpdate,
   type SourceSettings,
   type SourceUpdate,
-} from '../../rules/source-update';
+} from '../../rules/following/source-update';
 import { createHubDir } from '../project/hub-directory';
 import type { ProjectPaths } from '../project/project-directory';
 import { readFollowedFile } from '../rules/followed-rules';

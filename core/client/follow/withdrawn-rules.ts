@@ -5,7 +5,7 @@
 import { onHubError } from '../../base/errors';
 import { selectRetractions } from '../../machine/cache-db/entry-cache';
 import type { Env } from '../../machine/files/platform';
-import type { RuleProblem } from '../../rules/model';
+import type { RuleProblem } from '../../rules/formats/model';
 import { findProjectCache } from '../cache/project-cache';
 import type { ProjectPaths } from '../project/project-directory';
 import { readFollowedFile } from '../rules/followed-rules';

@@ -9,7 +9,7 @@ import {
   isProjectSkill,
 } from '../../import/source-locations';
 import { compareStrings } from '../../markdown/fields';
-import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../../rules/agent-block';
+import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../../rules/base/agent-block';
 import { listSearchedFiles } from './searched-files';
 
 /** The skills that `ctx agent install` writes. */

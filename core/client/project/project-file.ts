@@ -11,7 +11,7 @@ import { readMainRemoteUrl } from '../../git/default-branch';
 import { requireCheckedOut } from '../../git/sparse-checkout';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { readRegularFile } from '../../machine/files/regular-file';
-import { detectBomEncoding } from '../../rules/decode';
+import { detectBomEncoding } from '../../rules/base/decode';
 import { CONTEXT_DIR, type ProjectPaths } from './project-directory';
 import { normalizeProjectName } from './project-name';
 

@@ -12,7 +12,7 @@ import { toLf } from '../../markdown/fields';
 import { setStatusField } from '../../markdown/metadata-fields';
 import { deriveRevisionId } from '../../markdown/model';
 import { removeEntry } from '../../markdown/remove-entry';
-import { formatDeletedRuleEntry } from '../../rules/rule-entry';
+import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { REMOVED_STATUS } from '../../review/verdicts';
 import { resolveRuleEntry } from '../changes/rule-changes';
 import { VersionHistory } from '../changes/version-base';

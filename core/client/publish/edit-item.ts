@@ -7,7 +7,7 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { detectLineEnding } from '../../markdown/insert';
 import { replaceEntry } from '../../markdown/replace-entry';
 import { checkRuleExamples } from '../../rules/rule-examples';
-import { parseRuleFolders } from '../../rules/rule-folder';
+import { parseRuleFolders } from '../../rules/formats/rule-folder';
 import { updateLocalEntry } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
 import { assertRuleUnchanged, type LocalItem, selectUnchangedEntry } from './local-item';

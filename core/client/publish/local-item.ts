@@ -7,9 +7,9 @@ import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../..
 import { sha256Hex } from '../../machine/files/sha256';
 import { getLineNumberAt } from '../../markdown/blocks';
 import { getSharedContent } from '../../markdown/parse';
-import { decodeTextFile } from '../../rules/decode';
-import { getRuleNameFromPath } from '../../rules/rule-file';
-import type { RuleFolderFile } from '../../rules/rule-folder';
+import { decodeTextFile } from '../../rules/base/decode';
+import { getRuleNameFromPath } from '../../rules/formats/rule-file';
+import type { RuleFolderFile } from '../../rules/formats/rule-folder';
 import { type EntryVersion, readVersions } from '../outbox/entry-versions';
 import { readContextFiles } from '../project/context-file';
 import { describeConflict, type EntryInFile, getLocalId } from '../project/local-entries';

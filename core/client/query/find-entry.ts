@@ -3,7 +3,7 @@ import { HubError } from '../../base/errors';
 import { getRuleEntryId, getRuleKey, RULE_ID_PREFIX, toRuleEntryId } from '../../entry/rule-id';
 import { escapeLine } from '../../entry/untrusted-text';
 import { sha256Hex } from '../../machine/files/sha256';
-import { isRuleName } from '../../rules/model';
+import { isRuleName } from '../../rules/formats/model';
 import type { ProjectPaths } from '../project/project-directory';
 import { type EntryScope, loadEntriesWithReplacements, matchEntry, type ProjectEntry } from './load-entries';
 import { loadRuleEntries, type RuleEntries } from './rule-entries';

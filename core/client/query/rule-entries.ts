@@ -5,7 +5,7 @@ import { getTitle } from '../../entry/entry';
 import { getEntryKind } from '../../entry/entry-kind';
 import { getRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
-import type { Rule } from '../../rules/model';
+import type { Rule } from '../../rules/formats/model';
 import { hasRuleFiles } from '../rules/has-rule-files';
 import type { ProjectEntry } from './load-entries';
 

@@ -1,7 +1,7 @@
 /** Reads what the rules about changes and commits need from Git. Paths are relative to the repository. */
 import { HubError, onHubError } from '../../base/errors';
 import { lazy } from '../../base/lazy';
-import { normalizeNewlines } from '../../rules/decode';
+import { normalizeNewlines } from '../../rules/base/decode';
 import type { BranchCommit } from '../../rules/evaluate-change';
 import { PLAIN_LOG } from '../../git/query';
 import { readGit, readGitLines, splitNul, tryGit } from '../../git/stream';

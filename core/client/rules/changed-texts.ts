@@ -2,10 +2,10 @@
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
-import { hasBinaryExtension, isLfsPointer, readLfsHash } from '../../rules/lfs';
-import { MAX_CHECKED_FILE_BYTES } from '../../rules/limits';
-import type { RuleSeverity } from '../../rules/model';
-import { looksBinary } from '../../rules/source-text';
+import { hasBinaryExtension, isLfsPointer, readLfsHash } from '../../rules/base/lfs';
+import { MAX_CHECKED_FILE_BYTES } from '../../rules/base/limits';
+import type { RuleSeverity } from '../../rules/formats/model';
+import { looksBinary } from '../../rules/base/source-text';
 import { getLanguageName } from '../../syntax/lexer';
 import { decodeCheckedContent, isGeneratedFile } from './checked-files';
 import { type AttributesByPath, type FileAttributes, readAttributes, readCommittedAttributes } from './git-attributes';

@@ -1,6 +1,6 @@
 /** Applies the rules about changes and commits to a project. `evaluateChange` decides, and this file feeds it. */
 import { groupBy } from '../../base/group-by';
-import type { PathChange } from '../../rules/change-check';
+import type { PathChange } from '../../rules/checks/change-check';
 import {
   acceptsCommitIgnore,
   type BranchCommit,

@@ -1,13 +1,13 @@
 /** Checks a project's files against its rules. */
 import fs from 'node:fs';
 import { HubError } from '../../base/errors';
-import { MAIN_INSTRUCTION_FILE } from '../../rules/agent-block';
+import { MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
 import type { ChangeFindings, FileViolation } from '../../rules/evaluate-change';
-import { MAX_VIOLATIONS } from '../../rules/limits';
-import { hasPatterns, type Rule, type RuleProblem, type RuleSeverity } from '../../rules/model';
+import { MAX_VIOLATIONS } from '../../rules/base/limits';
+import { hasPatterns, type Rule, type RuleProblem, type RuleSeverity } from '../../rules/formats/model';
 import { getRulesForPath } from '../../rules/rule-set';
-import { addSkipCounts, type SkipCounts } from '../../rules/skip';
+import { addSkipCounts, type SkipCounts } from '../../rules/patterns/skip';
 import { type BranchEvidence, createBranchHistory } from './branch-evidence';
 import { readChangedTexts } from './changed-texts';
 import { checkBranch } from './check-branch';

@@ -4,10 +4,10 @@
  */
 import fs from 'node:fs';
 import { groupBy } from '../../base/group-by';
-import { getBaseKind } from '../../rules/check-kinds';
-import type { RuleSource } from '../../rules/config';
-import { describeSourceSettings, getFollowedFile } from '../../rules/followed-file';
-import type { Rule } from '../../rules/model';
+import { getBaseKind } from '../../rules/checks/check-kinds';
+import type { RuleSource } from '../../rules/formats/config';
+import { describeSourceSettings, getFollowedFile } from '../../rules/formats/followed-file';
+import type { Rule } from '../../rules/formats/model';
 import { createSuccessorLookup, findWeakenings, type Weakening } from '../../rules/weakening';
 import { checkProject, type ProjectCheck, type ProjectCheckOptions } from './check-project';
 import { isUpdateFile } from './checked-files';

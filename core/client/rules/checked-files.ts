@@ -2,9 +2,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
-import { isInstructionFile, MAIN_INSTRUCTION_FILE, ROOT_INSTRUCTION_FILES } from '../../rules/agent-block';
-import { MAX_CHECKED_FILE_BYTES } from '../../rules/limits';
-import { decodeSourceText, looksBinary } from '../../rules/source-text';
+import { isInstructionFile, MAIN_INSTRUCTION_FILE, ROOT_INSTRUCTION_FILES } from '../../rules/base/agent-block';
+import { MAX_CHECKED_FILE_BYTES } from '../../rules/base/limits';
+import { decodeSourceText, looksBinary } from '../../rules/base/source-text';
 import type { FileContent } from '../../git/changes';
 import { toRelativePath } from '../../machine/files/relative-path';
 

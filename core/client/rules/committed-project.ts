@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
+import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
 import { splitNul, tryGit } from '../../git/stream';
 import { type ProjectPaths, projectPaths } from '../project/project-directory';
 import { findRepositoryRoot } from '../../git/repository';

@@ -5,9 +5,9 @@ import { HubError } from '../../base/errors';
 import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { findExampleWarnings, findWrongExamples } from '../../rules/rule-examples';
-import { formatRuleFile, type RuleDefinition } from '../../rules/format-rule';
-import { type Rule, RULES_DIR } from '../../rules/model';
-import { parseRuleFolders } from '../../rules/rule-folder';
+import { formatRuleFile, type RuleDefinition } from '../../rules/formats/format-rule';
+import { type Rule, RULES_DIR } from '../../rules/formats/model';
+import { parseRuleFolders } from '../../rules/formats/rule-folder';
 import type { ProjectRules } from './load-rules';
 import { requireCheckedOut } from '../../git/sparse-checkout';
 

@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { readSmallFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { compileGlobs } from '../../rules/globs';
+import { compileGlobs } from '../../rules/patterns/globs';
 import { resolveExistingPart } from './checked-files';
 
 const MAX_HEADER_LENGTH = 2048;

@@ -8,7 +8,7 @@ import { writeFileAtomic } from '../../machine/files/atomic-file';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
 import type { FileViolation } from '../../rules/evaluate-change';
-import type { Rule } from '../../rules/model';
+import type { Rule } from '../../rules/formats/model';
 import { readGitStates } from './file-git-state';
 import { type FixProject, type FixRequest, planFixes } from './plan-fixes';
 import { loadScopedProjects, resolveRepositoryScope, type ScopeOptions } from './repository-scope';

@@ -1,7 +1,7 @@
 /** Finds followed files that were edited by hand. Their checksum can't: it covers only the rules, and isn't secret. */
-import { decodeTextFile } from '../../rules/decode';
-import { getFollowedFile } from '../../rules/followed-file';
-import { MAX_FOLLOWED_FILE_BYTES } from '../../rules/limits';
+import { decodeTextFile } from '../../rules/base/decode';
+import { getFollowedFile } from '../../rules/formats/followed-file';
+import { MAX_FOLLOWED_FILE_BYTES } from '../../rules/base/limits';
 import type { Weakening } from '../../rules/weakening';
 import type { CommittedRules } from './committed-rules';
 import { readWorkingTreeFile } from './working-tree';

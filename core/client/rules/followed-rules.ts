@@ -4,17 +4,23 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { listDirectory } from '../../machine/files/regular-file';
 import { sha256Hex } from '../../machine/files/sha256';
-import { findAgentBlock, MAIN_INSTRUCTION_FILE } from '../../rules/agent-block';
-import type { RulesConfig } from '../../rules/config';
-import { decodeTextFile } from '../../rules/decode';
+import { findAgentBlock, MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
+import type { RulesConfig } from '../../rules/formats/config';
+import { decodeTextFile } from '../../rules/base/decode';
 import {
   describeSourceSettings,
   getFollowedFile,
   type ParsedFollowedFile,
   parseFollowedFile,
-} from '../../rules/followed-file';
-import { MAX_FOLLOWED_FILE_BYTES, MAX_TOTAL_RULE_SIZE } from '../../rules/limits';
-import { FOLLOWED_RULES_DIR, isRuleName, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
+} from '../../rules/formats/followed-file';
+import { MAX_FOLLOWED_FILE_BYTES, MAX_TOTAL_RULE_SIZE } from '../../rules/base/limits';
+import {
+  FOLLOWED_RULES_DIR,
+  isRuleName,
+  type Rule,
+  type RuleProblem,
+  RULES_CONFIG_FILE,
+} from '../../rules/formats/model';
 import { buildRuleIndex, hasRuleIndex } from '../../rules/rule-index';
 import { measureRules, type RuleSet } from '../../rules/rule-set';
 import { findInstructionSource } from './instruction-source';

@@ -12,9 +12,9 @@ import {
   AGENT_BLOCK_END,
   MAIN_INSTRUCTION_FILE,
   ROOT_INSTRUCTION_FILES,
-} from '../../rules/agent-block';
-import { normalizeNewlines } from '../../rules/decode';
-import { hasGeneratedHeader, readHeader } from '../../rules/generated-header';
+} from '../../rules/base/agent-block';
+import { normalizeNewlines } from '../../rules/base/decode';
+import { hasGeneratedHeader, readHeader } from '../../rules/base/generated-header';
 
 export interface InstructionSource {
   /** The path relative to the project. */

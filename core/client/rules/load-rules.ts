@@ -1,10 +1,10 @@
 /** Loads the rules that are in effect in a project. This reads only the working tree, so it works offline. */
 import { formatLocalDay } from '../../markdown/draft';
-import type { RulesConfig } from '../../rules/config';
-import { getFollowedFile } from '../../rules/followed-file';
-import { type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
-import { getRuleNameFromPath } from '../../rules/rule-file';
-import type { SkippedRuleFile } from '../../rules/rule-folder';
+import type { RulesConfig } from '../../rules/formats/config';
+import { getFollowedFile } from '../../rules/formats/followed-file';
+import { type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/formats/model';
+import { getRuleNameFromPath } from '../../rules/formats/rule-file';
+import type { SkippedRuleFile } from '../../rules/formats/rule-folder';
 import { createRuleSet, type RuleSet } from '../../rules/rule-set';
 import { findIndexProblems, loadFollowedRules } from './followed-rules';
 import { loadLocalRules } from './rule-files';

@@ -2,7 +2,7 @@
 import { groupBy } from '../../base/group-by';
 import type { RuleIgnore } from '../../rules/check';
 import { compareLocations, type FileViolation } from '../../rules/evaluate-change';
-import type { Rule } from '../../rules/model';
+import type { Rule } from '../../rules/formats/model';
 import type { ProjectCheck } from './check-project';
 import type { WeakenedRule } from './check-rule-changes';
 

@@ -1,8 +1,8 @@
 /** Limits a check to the rules that the user named. */
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
-import { refersToRule, type Rule } from '../../rules/model';
-import { getRuleNameFromPath } from '../../rules/rule-file';
+import { refersToRule, type Rule } from '../../rules/formats/model';
+import { getRuleNameFromPath } from '../../rules/formats/rule-file';
 import type { ProjectRules } from './load-rules';
 
 const MAX_REASON_LENGTH = 500;

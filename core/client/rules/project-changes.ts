@@ -4,7 +4,7 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { withFileErrors } from '../../machine/files/file-errors';
 import { toRelativePath } from '../../machine/files/relative-path';
-import type { RuleProblem } from '../../rules/model';
+import type { RuleProblem } from '../../rules/formats/model';
 import { CONTEXT_DIR } from '../project/project-directory';
 import { findRepositoryRoot } from '../../git/repository';
 import type { ChangeSelection } from '../../git/baselines';

@@ -2,9 +2,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
-import type { RuleProblem } from '../../rules/model';
+import type { RuleProblem } from '../../rules/formats/model';
 import { checkRuleExamples } from '../../rules/rule-examples';
-import { listSkippedFileProblems } from '../../rules/rule-folder';
+import { listSkippedFileProblems } from '../../rules/formats/rule-folder';
 import { findRepositoryRoot } from '../../git/repository';
 import { isFolderIgnored } from '../../git/changes';
 import { hasRuleFiles } from './has-rule-files';

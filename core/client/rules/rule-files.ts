@@ -4,11 +4,11 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { readChecked } from '../../machine/files/regular-file';
-import { EMPTY_RULES_CONFIG, parseRulesConfig, type RulesConfig } from '../../rules/config';
-import { decodeTextFile } from '../../rules/decode';
-import { MAX_RULE_FILE_BYTES, MAX_RULE_FOLDER_ENTRIES } from '../../rules/limits';
-import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
-import { parseRuleFolders, type RuleFolderFile } from '../../rules/rule-folder';
+import { EMPTY_RULES_CONFIG, parseRulesConfig, type RulesConfig } from '../../rules/formats/config';
+import { decodeTextFile } from '../../rules/base/decode';
+import { MAX_RULE_FILE_BYTES, MAX_RULE_FOLDER_ENTRIES } from '../../rules/base/limits';
+import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
+import { parseRuleFolders, type RuleFolderFile } from '../../rules/formats/rule-folder';
 import { findRepositoryRoot } from '../../git/repository';
 
 /**

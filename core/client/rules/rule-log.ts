@@ -4,7 +4,7 @@ import { groupBy } from '../../base/group-by';
 import { ENTRY_TYPES, type StoredEntry } from '../../entry/entry';
 import { isRuleVersion } from '../../entry/rule-id';
 import { canRead, toReadFilter } from '../../protocol/read-access';
-import { isReviewedVersion, type ProjectRuleLog } from '../../rules/hub-rules';
+import { isReviewedVersion, type ProjectRuleLog } from '../../rules/following/hub-rules';
 import { applyMarks } from '../../sync/entry-flags';
 import { classifyIncoming, type SequencedMark } from '../../sync/validate-incoming';
 import type { HubSession } from '../transport/hub-session';

@@ -2,11 +2,11 @@
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { readSmallFileBytes } from '../../machine/files/regular-file';
-import { decodeTextFile, normalizeNewlines } from '../../rules/decode';
-import { findTypoOf, normalizeSettingKey } from '../../rules/misspellings';
-import { refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/model';
-import { getRuleNameFromPath, parseRuleFile } from '../../rules/rule-file';
-import { GLOB_KEYS } from '../../rules/unknown-settings';
+import { decodeTextFile, normalizeNewlines } from '../../rules/base/decode';
+import { findTypoOf, normalizeSettingKey } from '../../rules/base/misspellings';
+import { refersToRule, type Rule, type RuleProblem, RULES_CONFIG_FILE } from '../../rules/formats/model';
+import { getRuleNameFromPath, parseRuleFile } from '../../rules/formats/rule-file';
+import { GLOB_KEYS } from '../../rules/formats/unknown-settings';
 import { resolveExistingPart } from './checked-files';
 import type { ProjectRules } from './load-rules';
 

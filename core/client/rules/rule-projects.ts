@@ -1,7 +1,7 @@
 /** Finds the projects whose rules apply in a monorepo. A file follows the rules of every project around it. */
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
+import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
 import { tryGit } from '../../git/stream';
 import { findProject, requireProject } from '../project/project-directory';
 import { findRepositoryRoot } from '../../git/repository';

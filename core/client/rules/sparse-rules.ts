@@ -1,7 +1,7 @@
 /** Keeps a sparse checkout from hiding a project's rules from a check. */
 import path from 'node:path';
 import { toRelativePath } from '../../machine/files/relative-path';
-import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/model';
+import { RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
 import { createSparseError, listOmittedFiles } from '../../git/sparse-checkout';
 import { findRepositoryRoot } from '../../git/repository';
 import { listRulePaths, loadCommittedRules } from './committed-rules';

@@ -1,13 +1,13 @@
 /** Reads the changed files for the rules about changes that depend on a changed line. */
 import type { ChangedFile } from '../../git/changes';
-import type { TriggeringLines } from '../../rules/change-check';
+import type { TriggeringLines } from '../../rules/checks/change-check';
 import {
   compareMatchingLines,
   findTriggeringLines,
   type LineBalance,
   type LineCondition,
-} from '../../rules/changed-lines';
-import type { RuleProblem } from '../../rules/model';
+} from '../../rules/checks/changed-lines';
+import type { RuleProblem } from '../../rules/formats/model';
 import { getRulesForPath, type RuleSet } from '../../rules/rule-set';
 import { readChangedTexts } from './changed-texts';
 import type { ProjectChanges } from './project-changes';

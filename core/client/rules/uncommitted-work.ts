@@ -2,7 +2,7 @@
 import type { ChangeSelection } from '../../git/baselines';
 import type { ChangedFile } from '../../git/changes';
 import { tryGit } from '../../git/stream';
-import type { AuthoredFiles } from '../../rules/exempt-authors';
+import type { AuthoredFiles } from '../../rules/checks/exempt-authors';
 import { getRulesForPath, type RuleSet } from '../../rules/rule-set';
 import { listSelection, type ProjectChanges, toProjectChanges } from './project-changes';
 

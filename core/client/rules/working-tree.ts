@@ -4,8 +4,8 @@ import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
 import { NO_FOLLOW, NO_WAIT } from '../../machine/files/platform';
-import { BINARY_PROBE_BYTES } from '../../rules/decode';
-import { looksBinary } from '../../rules/source-text';
+import { BINARY_PROBE_BYTES } from '../../rules/base/decode';
+import { looksBinary } from '../../rules/base/source-text';
 import type { FileContent } from '../../git/changes';
 
 /** Enough for nearly any source file, and for telling that a larger file is binary. */

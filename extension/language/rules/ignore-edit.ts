@@ -3,7 +3,7 @@ import { Position, Range, TextEdit } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { opensFrontMatter } from '../../../core/markdown/front-matter';
 import { findIgnoreComments } from '../../../core/rules/ignore-comments';
-import { refersToRule, type Rule } from '../../../core/rules/model';
+import { refersToRule, type Rule } from '../../../core/rules/formats/model';
 import { type CommentSyntax, findCommentSyntax } from './comment-syntax';
 import { getLineText } from './positions';
 

@@ -13,7 +13,7 @@ import { readGitStates } from '../../../core/client/rules/file-git-state';
 import { planFixes } from '../../../core/client/rules/plan-fixes';
 import { isInSkippedFolder, readWorkingTreeFile } from '../../../core/client/rules/working-tree';
 import { findRepositoryRoot } from '../../../core/git/repository';
-import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
+import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
 import type { TextFix } from '../../../core/rules/apply-fixes';
 import {
   createIncrementalCheck,
@@ -21,12 +21,12 @@ import {
   type RuleViolation,
   type TextCheck,
 } from '../../../core/rules/check';
-import { BINARY_PROBE_BYTES } from '../../../core/rules/decode';
-import { MAX_CHECKED_FILE_BYTES } from '../../../core/rules/limits';
-import { isLfsPointer } from '../../../core/rules/lfs';
-import { hasPatterns } from '../../../core/rules/model';
+import { BINARY_PROBE_BYTES } from '../../../core/rules/base/decode';
+import { MAX_CHECKED_FILE_BYTES } from '../../../core/rules/base/limits';
+import { isLfsPointer } from '../../../core/rules/base/lfs';
+import { hasPatterns } from '../../../core/rules/formats/model';
 import { getRulesForPath } from '../../../core/rules/rule-set';
-import { looksBinary } from '../../../core/rules/source-text';
+import { looksBinary } from '../../../core/rules/base/source-text';
 import { findEnclosingProjects } from './document-projects';
 import { locateRuleFile } from './rule-document';
 import type { WatchedProject, WatchedProjects } from './watched-projects';

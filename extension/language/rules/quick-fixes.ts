@@ -8,7 +8,7 @@ import { onHubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { isFixable, type TextFix } from '../../../core/rules/apply-fixes';
 import type { RuleViolation } from '../../../core/rules/check';
-import { type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
+import { type Rule, RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import type { ConnectedEditor } from './editor';
 import { OPEN_RULE_COMMAND, SHOW_MATCHES_COMMAND, TURN_OFF_COMMAND } from './editor-protocol';
 import { createIgnoreEdit } from './ignore-edit';

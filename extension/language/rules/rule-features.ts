@@ -23,7 +23,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { getErrorMessage, HubError, onHubError } from '../../../core/base/errors';
 import { SerialQueue } from '../../../core/base/serial-queue';
 import { projectPaths } from '../../../core/client/project/project-directory';
-import { hasPatterns, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/model';
+import { hasPatterns, type Rule, RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import { getDocumentPath, isWithinFolder } from './document-projects';
 import type { ConnectedEditor } from './editor';
 import { DIAGNOSTIC_SOURCE, RULES_CHANGED_NOTIFICATION } from './editor-protocol';

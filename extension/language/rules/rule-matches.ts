@@ -7,9 +7,9 @@ import { readChangedTexts } from '../../../core/client/rules/changed-texts';
 import { resolveInstructionFile } from '../../../core/client/rules/checked-files';
 import type { MatchedFile } from '../../../core/client/rules/match-rules';
 import { listSelection, type ProjectChanges, toProjectChanges } from '../../../core/client/rules/project-changes';
-import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
+import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
 import { checkText, type RuleViolation } from '../../../core/rules/check';
-import { hasPatterns, type Rule } from '../../../core/rules/model';
+import { hasPatterns, type Rule } from '../../../core/rules/formats/model';
 import { createRuleSet, getRulesForPath } from '../../../core/rules/rule-set';
 import type { WatchedProject } from './watched-projects';
 

@@ -1,9 +1,9 @@
 /** Drafts an exception in `rules.yml`, for editors that can't ask for its reason. */
 import { CreateFile, Range, TextDocumentEdit, TextEdit, type WorkspaceEdit } from 'vscode-languageserver';
 import { TextDocument } from 'vscode-languageserver-textdocument';
-import { parseRulesConfig } from '../../../core/rules/config';
-import { editRulesConfig } from '../../../core/rules/edit-config';
-import { RULES_CONFIG_FILE } from '../../../core/rules/model';
+import { parseRulesConfig } from '../../../core/rules/formats/config';
+import { editRulesConfig } from '../../../core/rules/formats/edit-config';
+import { RULES_CONFIG_FILE } from '../../../core/rules/formats/model';
 import { toFileLocation } from './positions';
 import type { WatchedProject } from './watched-projects';
 

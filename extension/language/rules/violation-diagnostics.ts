@@ -6,7 +6,7 @@ import { groupBy } from '../../../core/base/group-by';
 import { pluralize } from '../../../core/base/units';
 import { stripInlineMarkdown, toPlainTitle, toSingleLine } from '../../../core/entry/untrusted-text';
 import { describeIgnoreProblem, type RuleIgnore, type RuleViolation } from '../../../core/rules/check';
-import type { Rule, RuleSeverity } from '../../../core/rules/model';
+import type { Rule, RuleSeverity } from '../../../core/rules/formats/model';
 import { DIAGNOSTIC_SOURCE } from './editor-protocol';
 import type { ProjectFindings } from './open-file';
 import { createFindingLocator, getLineRange, toFileLocation } from './positions';

@@ -11,11 +11,11 @@ import { loadProjectRules, type ProjectRules } from '../../../core/client/rules/
 import { loadRulesConfig, readRuleBytes } from '../../../core/client/rules/rule-files';
 import { getFileStamp, watchFiles } from '../../../core/machine/files/file-watch';
 import { formatLocalDay } from '../../../core/markdown/draft';
-import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/agent-block';
-import type { RulesConfig } from '../../../core/rules/config';
-import { decodeTextFile } from '../../../core/rules/decode';
-import { MAX_RULE_FOLDER_ENTRIES } from '../../../core/rules/limits';
-import { FOLLOWED_RULES_DIR, RULES_CONFIG_FILE, RULES_DIR } from '../../../core/rules/model';
+import { MAIN_INSTRUCTION_FILE } from '../../../core/rules/base/agent-block';
+import type { RulesConfig } from '../../../core/rules/formats/config';
+import { decodeTextFile } from '../../../core/rules/base/decode';
+import { MAX_RULE_FOLDER_ENTRIES } from '../../../core/rules/base/limits';
+import { FOLLOWED_RULES_DIR, RULES_CONFIG_FILE, RULES_DIR } from '../../../core/rules/formats/model';
 
 /** A snapshot, which is replaced whenever the rules change. */
 export interface WatchedProject {

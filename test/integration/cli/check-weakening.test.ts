@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { sha256Hex } from '../../../core/machine/files/sha256';
-import { formatFollowedFile, parseFollowedFile } from '../../../core/rules/followed-file';
+import { formatFollowedFile, parseFollowedFile } from '../../../core/rules/formats/followed-file';
 import { clone, commit, edit, git } from '../../support/git';
 import { removeTempDirs } from '../../support/processes';
 import { type CliProject, succeeded } from '../../support/projects';

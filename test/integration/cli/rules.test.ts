@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
-import type { RuleProblem } from '../../../core/rules/model';
+import type { RuleProblem } from '../../../core/rules/formats/model';
 import { removeTempDirs, tempDir } from '../../support/processes';
 import type { CliProject } from '../../support/projects';
 import { createRuleProject, writeFiles } from '../../support/rule-project';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { splitGuidelines } from '../../../../core/agent/guideline-passages';
-import { formatAgentBlock } from '../../../../core/rules/agent-block';
+import { formatAgentBlock } from '../../../../core/rules/base/agent-block';
 import { scaled } from '../../../support/scale';
 
 describe('splitGuidelines', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFrontMatter } from '../../../../core/import/front-matter-fields';
 import { parseImportFile } from '../../../../core/import/parse-file';
-import { formatRuleFile, toRuleDefinition } from '../../../../core/rules/format-rule';
-import { parseRuleFile } from '../../../../core/rules/rule-file';
+import { formatRuleFile, toRuleDefinition } from '../../../../core/rules/formats/format-rule';
+import { parseRuleFile } from '../../../../core/rules/formats/rule-file';
 
 const readValues = (text: string) => readFrontMatter(text).settings.map(({ name, text: value }) => [name, value]);
 const parseRule = (settings: string) =>

@@ -3,7 +3,7 @@ import { HubError } from '../../../../core/base/errors';
 import type { ParsedEntry } from '../../../../core/import/parsed-entries';
 import { parseImportFile } from '../../../../core/import/parse-file';
 import { isDefaultLocation } from '../../../../core/import/source-locations';
-import { AGENT_BLOCK_BEGIN, formatAgentBlock, RULE_INDEX_MARKER } from '../../../../core/rules/agent-block';
+import { AGENT_BLOCK_BEGIN, formatAgentBlock, RULE_INDEX_MARKER } from '../../../../core/rules/base/agent-block';
 
 function only(file: string, lines: readonly string[]): ParsedEntry {
   const { entries } = parseImportFile(file, lines.join('\n'));

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import v8 from 'node:v8';
 import vm from 'node:vm';
-import { parseRulesConfig } from '../../../../core/rules/config';
-import { compilePattern } from '../../../../core/rules/patterns';
-import { parseRuleFolders } from '../../../../core/rules/rule-folder';
+import { parseRulesConfig } from '../../../../core/rules/formats/config';
+import { compilePattern } from '../../../../core/rules/patterns/patterns';
+import { parseRuleFolders } from '../../../../core/rules/formats/rule-folder';
 import { assertFast } from '../../../support/rules';
 
 /** Expands to 128 globs with 4,864 characters. */

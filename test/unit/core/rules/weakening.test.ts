@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { parseRulesConfig } from '../../../../core/rules/config';
-import { parseRuleFolders } from '../../../../core/rules/rule-folder';
+import { parseRulesConfig } from '../../../../core/rules/formats/config';
+import { parseRuleFolders } from '../../../../core/rules/formats/rule-folder';
 import { createRuleSet } from '../../../../core/rules/rule-set';
 import { findWeakenings, type RuleSnapshot } from '../../../../core/rules/weakening';
 

@@ -1,6 +1,6 @@
 /** A rule's page is readable, and other people's text stays text on it. */
 import assert from 'node:assert/strict';
-import { describePattern } from '../../../../core/rules/pattern-summary';
+import { describePattern } from '../../../../core/rules/patterns/pattern-summary';
 import type { RulePageData } from '../../../../extension/rules/rule-info';
 import { renderRulePage } from '../../../../extension/rules/rule-page-html';
 

@@ -1,0 +1,150 @@
+/**
+ * Decodes the files being checked. Git calls every file with a NUL byte binary. That isn't good enough for a check,
+ * because most compilers and interpreters accept such a file.
+ */
+import { isUtf8 } from 'node:buffer';
+import { HubError } from '../../base/errors';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { BINARY_PROBE_BYTES } from './decode';
+
+type WideEncoding = 'utf-16le' | 'utf-16be' | 'utf-32le' | 'utf-32be';
+
+/** UTF-32 comes first, because its little-endian mark starts with that of UTF-16. */
+const WIDE_ENCODINGS: readonly { name: WideEncoding; byteOrderMark: string }[] = [
+  { name: 'utf-32le', byteOrderMark: '\xFF\xFE\0\0' },
+  { name: 'utf-32be', byteOrderMark: '\0\0\xFE\xFF' },
+  { name: 'utf-16le', byteOrderMark: '\xFF\xFE' },
+  { name: 'utf-16be', byteOrderMark: '\xFE\xFF' },
+];
+
+/** Binary formats that start with a line of text, or that can consist mostly of text. */
+const BINARY_SIGNATURE =
+  /^(?:%PDF-|%!PS-Adobe-|!<arch>\n|P[4-7]\s|SQLite format 3|\x89PNG|GIF8[79]a|\xFF\xD8\xFF|RIFF|PK\x03\x04|\x1F\x8B|\x7FELF|\0asm|[^]{257}ustar)/;
+const TEXT_FIRST_LINE = /^(?:\xEF\xBB\xBF)?[\t -~]{4,}\r?\n/;
+const CONTROL_CHARACTERS = /[\x01-\x08\x0E-\x1A\x1C-\x1F]/g;
+/** One in ten random bytes is a control character. */
+const MAX_CONTROL_FRACTION = 0.02;
+const MAX_STRAY_NUL_RUNS = 3;
+
+/** The names that iconv knows, and so Git, but `TextDecoder` doesn't. */
+const ENCODING_ALIASES: Readonly<Record<string, string>> = {
+  cp932: 'shift_jis',
+  cp936: 'gbk',
+  cp949: 'euc-kr',
+  cp950: 'big5',
+  cp874: 'windows-874',
+  eucjp: 'euc-jp',
+  euckr: 'euc-kr',
+};
+/** `TextDecoder` takes these names for Windows-1252, but Git doesn't. */
+const LATIN_1_NAME = /^(?:latin-?1|l1|iso[-_]?8859[-_]?1|cp819)$/;
+
+/** Stands for bytes that aren't Unicode, in a file that declares no encoding. */
+export const UNKNOWN_ENCODING = 'unknown';
+
+const toBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+/** Returns the start of a file with one character for each byte. */
+const readSample = (bytes: Uint8Array): string => toBuffer(bytes).toString('latin1', 0, BINARY_PROBE_BYTES);
+const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
+
+function decodeWideText(bytes: Uint8Array, encoding: WideEncoding): string {
+  if (encoding.startsWith('utf-16')) return new TextDecoder(encoding).decode(bytes);
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  let text = '';
+  for (let offset = 0; offset + 4 <= bytes.length; offset += 4) {
+    const codePoint = view.getUint32(offset, encoding === 'utf-32le');
+    text += codePoint > 0x10ffff ? '\uFFFD' : String.fromCodePoint(codePoint);
+  }
+  return text.replace(/^\uFEFF/, '');
+}
+
+/** Recognizes UTF-16 and UTF-32. Without a byte order mark, at least a quarter of the text must be ASCII. */
+function detectWideEncoding(bytes: Uint8Array): WideEncoding | undefined {
+  const sample = readSample(bytes);
+  const bomEncoding = WIDE_ENCODINGS.find(({ byteOrderMark }) => sample.startsWith(byteOrderMark));
+  // Wide text has a NUL byte in every space and line break. Without one, the mark was put in front of ordinary text.
+  if (!sample.includes('\0')) return /[ \n]|^..[!-~]+$/.test(sample) ? undefined : bomEncoding?.name;
+  if (bomEncoding !== undefined) return bomEncoding.name;
+  const candidates = WIDE_ENCODINGS.map(({ name }) => {
+    const text = decodeWideText(bytes.subarray(0, BINARY_PROBE_BYTES), name);
+    const unusualCount = countMatches(text, /[^\P{C}\t\n\r]|\uFFFD/gu);
+    const asciiCount = countMatches(text, /[\t\n\r -~]/g);
+    // Each stray NUL byte in ordinary text can account for one ASCII character.
+    const isText =
+      asciiCount >= Math.min(text.length, MAX_STRAY_NUL_RUNS + 1) &&
+      unusualCount <= 1 + text.length * MAX_CONTROL_FRACTION;
+    return { name, asciiFraction: isText ? asciiCount / text.length : 0 };
+  });
+  return candidates
+    .filter(({ asciiFraction }) => asciiFraction >= 0.25)
+    .sort((a, b) => b.asciiFraction - a.asciiFraction)[0]?.name;
+}
+
+/** Whether a file is binary, as opposed to text with stray NUL bytes or in a wide encoding. Reads only its start. */
+export function looksBinary(bytes: Uint8Array): boolean {
+  if (!toBuffer(bytes).subarray(0, BINARY_PROBE_BYTES).includes(0)) return false;
+  const sample = readSample(bytes);
+  if (BINARY_SIGNATURE.test(sample)) return true;
+  if (TEXT_FIRST_LINE.test(sample) || detectWideEncoding(bytes) !== undefined) return false;
+  const textLength = sample.replaceAll('\0', '').length;
+  const unusualCount =
+    countMatches(sample, CONTROL_CHARACTERS) + Math.max(0, countMatches(sample, /\0+/g) - MAX_STRAY_NUL_RUNS);
+  return unusualCount >= textLength * MAX_CONTROL_FRACTION;
+}
+
+/** Whether content that passes for text may be binary after all. It is still checked, but never fixed. */
+export const mayBeBinary = (text: string): boolean =>
+  // DOS programs end a text file with Ctrl+Z.
+  BINARY_SIGNATURE.test(text) || text.includes('\0') || text.replace(/\x1A$/, '').search(CONTROL_CHARACTERS) !== -1;
+
+/** @param encoding a result of {@link detectSourceEncoding} that isn't Unicode @throws RangeError if it isn't supported */
+export function createLegacyDecoder(encoding: string): (bytes: Uint8Array) => string {
+  if (LATIN_1_NAME.test(encoding)) return (bytes) => toBuffer(bytes).toString('latin1');
+  const decoder = new TextDecoder(ENCODING_ALIASES[encoding] ?? encoding);
+  // Some versions of Node.js read Windows-1252 as Latin-1, except in a stream.
+  return (bytes) => decoder.decode(bytes, { stream: true }) + decoder.decode();
+}
+
+/** Reads what isn't valid UTF-8 as Windows-1252, so that converting an old file to UTF-8 leaves its text the same. */
+function decodeUnknownEncoding(bytes: Uint8Array): string {
+  const decodeLegacy = createLegacyDecoder('windows-1252');
+  return toBuffer(bytes)
+    .toString('latin1')
+    .replace(/^(?:\xFF\xFE|\xFE\xFF)/, '')
+    .replaceAll(/[\x80-\xFF]+/g, (characters) => {
+      const runBytes = Buffer.from(characters, 'latin1');
+      return isUtf8(runBytes) ? runBytes.toString() : decodeLegacy(runBytes);
+    });
+}
+
+export const isUnicodeEncoding = (name: string): boolean => /^(?:utf|ucs)-?(?:8|16|32|2|4)/i.test(name);
+
+/** Returns the lowercase name of the encoding in which {@link decodeSourceText} reads the content. */
+export function detectSourceEncoding(bytes: Uint8Array, declaredEncoding = 'utf-8'): string {
+  const name = declaredEncoding.toLowerCase();
+  if (!isUnicodeEncoding(name)) return name;
+  // An attribute can be wrong, so it counts only if the file has the NUL bytes that wide text has.
+  const statedEncoding = WIDE_ENCODINGS.find((encoding) => name.startsWith(encoding.name) && bytes.includes(0))?.name;
+  return statedEncoding ?? detectWideEncoding(bytes) ?? (isUtf8(bytes) ? 'utf-8' : UNKNOWN_ENCODING);
+}
+
+/**
+ * Decodes content for which {@link looksBinary} is false.
+ * @param declaredEncoding the encoding that `working-tree-encoding` declares.
+ * @throws HubError `config` if the declared encoding isn't supported
+ */
+export function decodeSourceText(bytes: Uint8Array, declaredEncoding?: string): string {
+  const name = detectSourceEncoding(bytes, declaredEncoding);
+  const wideEncoding = WIDE_ENCODINGS.find((encoding) => encoding.name === name);
+  if (wideEncoding !== undefined) return decodeWideText(bytes, wideEncoding.name);
+  if (name === 'utf-8') return new TextDecoder().decode(bytes);
+  if (name === UNKNOWN_ENCODING) return decodeUnknownEncoding(bytes);
+  try {
+    return createLegacyDecoder(name)(bytes);
+  } catch {
+    throw new HubError(
+      'config',
+      `ctx can't read the encoding "${toSingleLine(declaredEncoding ?? name, 40)}". Check it with --staged.`,
+    );
+  }
+}

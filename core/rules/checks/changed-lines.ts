@@ -1,0 +1,100 @@
+/** Finds the added and removed lines that trigger a rule about changes. Takes linear time, unlike a full diff. */
+import { hasGeneratedCodeHeader } from '../../syntax/generated-code';
+import { normalizeNewlines } from '../base/decode';
+import type { Pattern } from '../patterns/patterns';
+import { createFileRegions, type FileRegions, findUnskippedMatch, type SkipTarget } from '../patterns/skip';
+
+export interface LineCondition {
+  /** Whether a line must be added or removed. An edited line is both. */
+  readonly type: 'add' | 'remove';
+  readonly patterns: readonly Pattern[];
+  readonly skip: readonly SkipTarget[];
+}
+
+export interface ComparedText {
+  readonly path: string;
+  readonly text: string;
+  /** Whether the file has Git's `linguist-generated` attribute. */
+  readonly isMarkedGenerated?: boolean;
+}
+
+interface LineCount {
+  readonly line: string;
+  readonly count: number;
+}
+
+/** How many copies of each matching line a file has gained, by the line's key. The count is negative for a loss. */
+export type LineBalance = ReadonlyMap<string, LineCount>;
+
+/** If a pattern has a group with this name, lines with the same text in that group count as the same line. */
+const KEY_GROUP = 'name';
+
+/** Returns what identifies a matching line in every version. Indenting or aligning the line doesn't change it. */
+function findLineKey({ patterns, skip }: LineCondition, regions: FileRegions, text: string, line: number) {
+  for (const pattern of patterns.filter(({ test }) => test(text))) {
+    const spanLists = skip.map(regions.getSpans).filter((spans) => spans.length > 0);
+    const match = findUnskippedMatch(pattern, { text, offset: regions.getLineStart(line) }, spanLists);
+    if (typeof match !== 'object') continue;
+    const name = pattern.describeGroups().names.includes(KEY_GROUP) ? match.getGroup?.(KEY_GROUP) : undefined;
+    return (name === undefined || name === '' ? text : name).trim().replaceAll(/\s+/g, ' ');
+  }
+  return undefined;
+}
+
+function countMatchingLines(condition: LineCondition, version: ComparedText, isGenerated: () => boolean): LineBalance {
+  const counts = new Map<string, LineCount>();
+  const text = normalizeNewlines(version.text);
+  const lines = text === '' ? [] : text.replace(/\n$/, '').split('\n');
+  const regions = createFileRegions(version.path, text, () => lines, isGenerated);
+  if (regions.skipsFile(condition.skip) !== undefined) return counts;
+  for (const [index, line] of lines.entries()) {
+    const key = findLineKey(condition, regions, line, index + 1);
+    if (key !== undefined) counts.set(key, { line: line.trim(), count: (counts.get(key)?.count ?? 0) + 1 });
+  }
+  return counts;
+}
+
+/**
+ * @param current undefined for a deleted file
+ * @param previousVersions none for a new file, and two during a merge, where a line must differ from both to count
+ */
+export function compareMatchingLines(
+  condition: LineCondition,
+  current: ComparedText | undefined,
+  previousVersions: readonly ComparedText[],
+): LineBalance {
+  const versions = [...(current === undefined ? [] : [current]), ...previousVersions];
+  // As with patterns, a file can't exempt itself by gaining a generator's notice.
+  const isGenerated = (): boolean =>
+    versions.every(({ isMarkedGenerated }) => isMarkedGenerated) ||
+    versions.every(({ text }) => hasGeneratedCodeHeader(normalizeNewlines(text)));
+  const currentCounts = current && countMatchingLines(condition, current, isGenerated);
+  const previousCounts = previousVersions.map((version) => countMatchingLines(condition, version, isGenerated));
+  const balance = new Map<string, LineCount>();
+  for (const [key, { line }] of new Map([...previousCounts, currentCounts ?? []].flatMap((counts) => [...counts]))) {
+    const count = currentCounts?.get(key)?.count ?? 0;
+    const gains =
+      previousCounts.length === 0 ? [count] : previousCounts.map((counts) => count - (counts.get(key)?.count ?? 0));
+    const gain = Math.max(0, Math.min(...gains)) + Math.min(0, Math.max(...gains));
+    // Copy the strings, because a slice would keep the whole file's text in memory.
+    if (gain !== 0) balance.set(structuredClone(key), { line: structuredClone(line), count: gain });
+  }
+  return balance;
+}
+
+/** Returns the first line that meets the condition in each file. A line that only moved to another file doesn't. */
+export function findTriggeringLines(
+  { type }: LineCondition,
+  balancesByPath: ReadonlyMap<string, LineBalance>,
+): Map<string, string> {
+  const sign = type === 'add' ? 1 : -1;
+  const totals = new Map<string, number>();
+  for (const balance of balancesByPath.values())
+    for (const [key, { count }] of balance) totals.set(key, (totals.get(key) ?? 0) + count);
+  const linesByPath = new Map<string, string>();
+  for (const [path, balance] of balancesByPath) {
+    const trigger = [...balance].find(([key, { count }]) => sign * count > 0 && sign * (totals.get(key) ?? 0) > 0);
+    if (trigger !== undefined) linesByPath.set(path, trigger[1].line);
+  }
+  return linesByPath;
+}

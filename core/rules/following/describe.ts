@@ -1,0 +1,56 @@
+/** The wording that the CLI and the editor share for rules, exceptions and updates. */
+import { toSingleLine } from '../../entry/untrusted-text';
+import type { RuleException } from '../formats/config';
+import type { Rule } from '../formats/model';
+import { isWithdrawn, type SourceUpdate } from './source-update';
+
+export function describeRuleScope({ scope, globs }: Rule): string {
+  if (scope === 'globs') return globs.join(', ');
+  return scope === 'always' ? 'Every change' : 'On demand (no globs)';
+}
+
+/** Returns a rule's text and settings for JSON output. `forbid` and `require` are older than `checks`. */
+export function toRuleDetailsJson({ title, body, scope, globs, checks, severity, examples }: Rule): object {
+  const listPatterns = (name: string): string[] =>
+    checks.flatMap(({ kind, pattern }) => (kind === name ? [pattern] : []));
+  return {
+    title,
+    body,
+    scope,
+    globs,
+    forbid: listPatterns('forbid'),
+    require: listPatterns('require'),
+    checks: checks.map(({ kind, value, description }) => ({ kind, value, description })),
+    severity,
+    examples: { pass: examples.pass, fail: examples.fail },
+  };
+}
+
+export function describeRuleException({ paths, until, reason }: RuleException): string {
+  const pathScope = paths.length === 0 ? '' : ` for ${paths.join(', ')}`;
+  return `Off${pathScope}${until === undefined ? '' : ` until ${until}`}: ${toSingleLine(reason)}`;
+}
+
+export const REMOVAL_NOTES = {
+  deleted: '',
+  deselected: ' (no longer selected)',
+  unreviewed: " (not on the source's main branch)",
+  retracted: ' (retracted)',
+  hidden: ' (hidden by a hub operator)',
+} as const;
+
+export const UNREVIEWED_NOTE = 'These rules were shared from a working copy, and may not have been reviewed.';
+
+export const isUnreviewedUpdate = ({ next: nextSource, changes }: SourceUpdate): boolean =>
+  !nextSource.reviewed && changes.some(({ after: newRule }) => newRule !== undefined);
+
+export function listUpdateWarnings({ source, changes, notices }: SourceUpdate): string[] {
+  const withdrawalWarnings = changes.flatMap(({ before: oldRule, reason }) =>
+    isWithdrawn(reason)
+      ? [
+          `The pinned text of ${oldRule?.id ?? ''} was ${reason ?? ''}. If you committed it, it stays in your Git history.`,
+        ]
+      : [],
+  );
+  return [...notices.map((notice) => `${source.name}: ${notice}`), ...withdrawalWarnings];
+}

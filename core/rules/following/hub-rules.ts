@@ -1,0 +1,58 @@
+/** Determines a project's current rules from its entries in the hub's log. */
+import { entryKey, type Flag, type StoredEntry } from '../../entry/entry';
+import { groupRuleVersions } from '../../entry/rule-id';
+import { repositoryClientName } from '../../protocol/roles';
+import { formatDeletedRuleEntry } from '../formats/rule-entry';
+
+/** The rule-related data that a project has shared. */
+export interface ProjectRuleLog {
+  readonly project: string;
+  /** The readable versions of the project's rules, oldest first. */
+  readonly versions: readonly StoredEntry[];
+  /** The IDs of versions that the hub no longer sends. */
+  readonly withdrawn: ReadonlyMap<string, 'retracted' | 'hidden'>;
+  /** The current flags, keyed by `entryKey`. */
+  readonly flags: Readonly<Record<string, Flag>>;
+  /** Whether any entry, of any type, has been published with the project's repository token. */
+  readonly hasRepositoryToken: boolean;
+}
+
+export interface HubRule {
+  /** The version that followers receive. Undefined if the rule was deleted or exists only as a draft. */
+  readonly current: StoredEntry | undefined;
+  /** The version that records the rule's deletion. */
+  readonly deletion: StoredEntry | undefined;
+  /** The author of a newer version that hasn't reached the main branch. */
+  readonly draftAuthor: string | undefined;
+  readonly flag: Flag | undefined;
+}
+
+export const isReviewedVersion = ({ client, origin }: Pick<StoredEntry, 'client' | 'origin'>): boolean =>
+  client === repositoryClientName(origin);
+
+/**
+ * @param isReviewRequired whether to count only the versions that were published with the repository token
+ * @returns the rules, keyed by entry ID
+ */
+export function resolveHubRules(
+  log: Pick<ProjectRuleLog, 'versions' | 'flags'>,
+  isReviewRequired: boolean,
+): Map<string, HubRule> {
+  const rules = new Map<string, HubRule>();
+  for (const [ruleId, versions] of groupRuleVersions(log.versions)) {
+    const newestVersion = versions.at(-1);
+    const effectiveVersion = isReviewRequired ? versions.findLast(isReviewedVersion) : newestVersion;
+    const isDeleted = effectiveVersion?.content === formatDeletedRuleEntry(ruleId);
+    // A flag still applies if the flagged text is published again.
+    const flags = versions.flatMap((version) =>
+      version.content === effectiveVersion?.content ? (log.flags[entryKey(version)] ?? []) : [],
+    );
+    rules.set(ruleId, {
+      current: isDeleted ? undefined : effectiveVersion,
+      deletion: isDeleted ? effectiveVersion : undefined,
+      draftAuthor: newestVersion?.content === effectiveVersion?.content ? undefined : newestVersion?.client,
+      flag: flags.at(-1),
+    });
+  }
+  return rules;
+}

@@ -1,0 +1,162 @@
+/** Finds the settings that ctx would otherwise ignore although their author expects them to work. */
+import { startsWithFence } from '../../base/code-fence';
+import { CHECK_KINDS, findCheckKind, isExtendedKind } from '../checks/check-kinds';
+import { CHECKS_KEY } from './format-rule';
+import type { RuleSetting } from '../checks/rule-settings';
+import { findTypoOf, normalizeSettingKey } from '../base/misspellings';
+import type { RuleProblem } from './model';
+import { splitSettingFields } from '../checks/nested-settings';
+import { PATTERN_FIELDS } from '../checks/pattern-settings';
+
+export const GLOB_KEYS = ['globs', 'glob', 'applyTo', 'paths'];
+export const EXCLUDE_KEYS = ['exclude', 'excludes'];
+export const CHECK_KEYS = CHECK_KINDS.map(({ name }) => name);
+/** The settings that no other kind of Markdown file is likely to have. */
+export const RULE_KEYS = [...GLOB_KEYS, 'alwaysApply', ...CHECK_KEYS];
+const KNOWN_KEYS = [...RULE_KEYS, ...EXCLUDE_KEYS, 'severity', 'examples'];
+
+/** Other names for the scope settings, which people guess or know from other tools. Their meaning is clear. */
+const ALIASES: Readonly<Record<string, RegExp>> = {
+  globs: /^(?:appliesto|includes?|files|filepatterns?|filematch(?:pattern)?|(?:file|include)(?:globs?|paths?))$/,
+  exclude: /^(?:ignores?|except|excluded|(?:exclude|excluded|ignore|skip)(?:globs?|paths?|files))$/,
+};
+/** Guessed names that get a suggestion instead, because a check should never be turned on by a guess. */
+const SYNONYMS: Readonly<Record<string, RegExp>> = {
+  forbid: /^(?:forbidden|forbid(?:den)?patterns?|patterns?|regexp?|deny|ban|banned|disallow)$/,
+  require: /^(?:required?patterns?|mustcontain|mustmatch)$/,
+  severity: /^level$/,
+};
+/** Ignoring one of these would make a check stricter than it was written. */
+const NARROWING_FIELDS = ['when', 'unless', 'skip'];
+
+/** The fields of each extended kind, and the names that people guess for them. */
+const EXTENDED_FIELDS: Readonly<Record<string, readonly string[]>> = {
+  multilineForbid: ['lines', 'multiline'],
+  alsoChange: ['on', 'addedLine', 'removedLine', 'exceptAuthors', ...NARROWING_FIELDS],
+  onlyChangedBy: ['on', 'exceptAuthors'],
+};
+
+type SettingProblem = Omit<RuleProblem, 'file'>;
+
+const hasKey = (keys: readonly string[], key: string): boolean =>
+  keys.some((knownKey) => knownKey.toLowerCase() === normalizeSettingKey(key));
+
+export const isKnownSetting = ({ key }: RuleSetting): boolean => hasKey([...KNOWN_KEYS, 'description', 'title'], key);
+
+export const hasPatternSetting = (settings: readonly RuleSetting[]): boolean =>
+  settings.some(({ key }) => hasKey(['forbid', 'multilineForbid', 'require'], key));
+
+/** Replaces `checks` with its fields. @throws HubError `bad_data` */
+export function unwrapChecks(setting: RuleSetting): readonly RuleSetting[] {
+  const fields = hasKey([CHECKS_KEY], setting.key) ? (splitSettingFields(setting) ?? []) : [];
+  const isCheck = ({ key }: RuleSetting): boolean =>
+    hasKey(CHECK_KEYS, key) || findTypoOf(key, CHECK_KEYS) !== undefined;
+  return fields.some(isCheck) ? fields : [setting];
+}
+
+const findCanonicalKey = (table: Readonly<Record<string, RegExp>>, key: string): string | undefined =>
+  Object.keys(table).find((name) => table[name]?.test(normalizeSettingKey(key)));
+
+/** Gives the scope settings their usual names. Another tool's rule is left alone, unless it has a check. */
+export function resolveAliases(settings: readonly RuleSetting[], isCtxRule: boolean): readonly RuleSetting[] {
+  if (!isCtxRule && !settings.some(({ key }) => hasKey(CHECK_KEYS, key))) return settings;
+  return settings.map((setting) => ({ ...setting, key: findCanonicalKey(ALIASES, setting.key) ?? setting.key }));
+}
+
+/** Lists the settings that ctx 0.3.0 passes on unread. It unwraps `checks` only if it knows one of the checks inside. */
+export function listSettingsUnknownTo030(settings: readonly RuleSetting[], isCtxRule: boolean): RuleSetting[] {
+  const unwrappedSettings = settings.flatMap((setting) => {
+    const fields = unwrapChecks(setting);
+    return fields.some(({ key }) => findCheckKind(key) !== undefined && !isExtendedKind(key)) ? fields : [setting];
+  });
+  return resolveAliases(unwrappedSettings, isCtxRule).filter(
+    (setting) => !isKnownSetting(setting) || isExtendedKind(setting.key),
+  );
+}
+
+/** Finds a field that stands beside its check instead of inside it, which leaves the check broader than it was written. */
+function findStrayField({ key, line }: RuleSetting, settings: readonly RuleSetting[]): SettingProblem | undefined {
+  for (const [kind, fields] of Object.entries(EXTENDED_FIELDS)) {
+    if (!hasKey(fields, key)) continue;
+    const hasKind = (name = ''): boolean => settings.some((setting) => hasKey([name], setting.key));
+    if (hasKind(kind)) return { line, severity: 'error', message: `"${key}" belongs inside ${kind}. Indent it.` };
+    const baseKind = findCheckKind(kind)?.extends;
+    if (hasKind(baseKind))
+      return { line, severity: 'warning', message: `"${key}" has no effect on ${baseKind}. Use ${kind} instead.` };
+  }
+  return undefined;
+}
+
+/** Finds a check that is indented under another setting, where it would never run. */
+function findNestedCheck({ key, line, lines }: RuleSetting): SettingProblem | undefined {
+  const isFreeText = /^[|>"']/.test(lines[0] ?? '');
+  if (isFreeText || hasKey([...CHECK_KEYS, CHECKS_KEY, 'examples'], key)) return undefined;
+  const names = lines.map((text, index) => (index === 0 ? '' : (/^[ -]+(\w[\w-]*):/.exec(text)?.[1] ?? '')));
+  const index = names.findIndex((name) => hasKey(CHECK_KEYS, name));
+  if (index === -1) return undefined;
+  const message = `"${names[index]}" has no effect inside "${key}". Move it to the start of its line.`;
+  return { line: line + index, severity: 'warning', message };
+}
+
+const turnsRuleOff = ({ key, lines }: RuleSetting): boolean =>
+  /^(?:(?:enabled?|active):(?:false|no|off)|disabled?:(?:true|yes|on))\b/i.test(`${key}:${lines[0]}`);
+
+/** @param isCtxRule false for another tool's rule, whose settings may mean something to that tool */
+export function findUnknownSettings(settings: readonly RuleSetting[], isCtxRule: boolean): SettingProblem[] {
+  const hasPattern = hasPatternSetting(settings);
+  const hasCheck = settings.some(({ key }) => hasKey(CHECK_KEYS, key));
+  const nestedProblems = isCtxRule || hasCheck ? settings.flatMap((setting) => findNestedCheck(setting) ?? []) : [];
+  const unknownProblems = settings.flatMap((setting): SettingProblem[] => {
+    const { key, line } = setting;
+    if (isKnownSetting(setting)) return [];
+    if (isCtxRule && turnsRuleOff(setting))
+      return [
+        { line, severity: 'warning', message: `"${key}" has no effect. To turn a rule off, run "ctx rules off".` },
+      ];
+    if (hasPattern && hasKey(PATTERN_FIELDS, key)) {
+      const message = `"${key}" belongs inside forbid or require. Indent it, next to "pattern: '…'".`;
+      return [{ line, severity: hasKey(NARROWING_FIELDS, key) ? 'error' : 'warning', message }];
+    }
+    const strayField = findStrayField(setting, settings);
+    if (strayField !== undefined) return [strayField];
+    if (hasCheck && hasKey(['pass', 'fail'], key))
+      return [{ line, severity: 'warning', message: `"${key}" belongs inside examples. Indent it.` }];
+    if (
+      hasKey([CHECKS_KEY], key) &&
+      /\b(?:(?:multiline)?forbid|require|alsoChange|onlyChangedBy)\w*["']? *:/i.test(setting.lines.join('\n'))
+    )
+      return [
+        { line, severity: 'warning', message: `"${key}" has no effect. Indent each check below it, without a dash.` },
+      ];
+    const synonym = findCanonicalKey(SYNONYMS, key);
+    const suggestion = findTypoOf(key, KNOWN_KEYS) ?? (isCtxRule || hasCheck ? synonym : undefined);
+    return suggestion === undefined
+      ? []
+      : [{ line, severity: 'warning', message: `Unknown setting "${key}". Did you mean "${suggestion}"?` }];
+  });
+  return [...nestedProblems, ...unknownProblems];
+}
+
+/**
+ * Finds a setting in a rule's text, such as in front matter that follows the title. Code blocks don't count, unless the
+ * text starts with one.
+ * @param bodyStart the index of the first line after the front matter
+ */
+export function findMisplacedSetting(lines: readonly string[], bodyStart: number): SettingProblem | undefined {
+  const keys = bodyStart === 0 ? RULE_KEYS : CHECK_KEYS;
+  const firstTextIndex = lines.findIndex((text, index) => index >= bodyStart && text.trim() !== '');
+  let isInCode = false;
+  let fenceCount = 0;
+  for (let index = bodyStart; index < lines.length; index++) {
+    const text = lines[index] ?? '';
+    if (startsWithFence(text.trimStart())) {
+      fenceCount++;
+      isInCode = fenceCount % 2 === 1 && (index !== firstTextIndex || bodyStart > 0);
+    }
+    const key = /^(\w+)(?::(?: *$| +(?:["'[{*]|\S+ *$))| ?= ?["'[])/.exec(text)?.[1] ?? '';
+    if (isInCode || !keys.includes(key)) continue;
+    const message = `"${key}" has no effect here. Put settings between two "---" lines at the top of the file.`;
+    return { line: index + 1, severity: 'warning', message };
+  }
+  return undefined;
+}

@@ -1,0 +1,142 @@
+/** The settings of `alsoChange` and `onlyChangedBy`. Examples stand in for real changes. */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { compareMatchingLines } from '../../../../../core/rules/checks/changed-lines';
+import { createAuthorTest } from '../../../../../core/rules/checks/exempt-authors';
+import { formatFollowedFile, parseFollowedFile } from '../../../../../core/rules/formats/followed-file';
+import { formatRuleFile, toRuleDefinition } from '../../../../../core/rules/formats/format-rule';
+import type { Rule } from '../../../../../core/rules/formats/model';
+import { compilePattern } from '../../../../../core/rules/patterns/patterns';
+import { checkRuleExamples } from '../../../../../core/rules/rule-examples';
+import { parseRuleFile } from '../../../../../core/rules/formats/rule-file';
+import { formatCheckSummary } from '../../../../../core/rules/formats/rule-summary';
+
+const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
+const LOCATION = { file: '.context/rules/a.md', name: 'a' };
+const parse = (settings: string) => parseRuleFile(`---\nglobs: 'src/'\n${settings}\n---\n# A rule\n`, LOCATION);
+
+function parseRule(settings: string): Rule {
+  const { rule, problems } = parse(settings);
+  assert.deepEqual(problems, []);
+  assert.ok(rule);
+  return rule;
+}
+
+describe('conditions in rules about changes', () => {
+  const cases: readonly (readonly [setting: string, pass: string[], fail: string[]])[] = [
+    [
+      'alsoChange: { files: list.json, on: add }',
+      ['edit src/a.ts', 'delete src/a.ts', 'add src/a.ts, list.json', 'add lib/a.ts'],
+      ['add src/a.ts', 'src/a.ts', 'add src/a.ts, delete list.json'],
+    ],
+    [
+      "alsoChange: { files: test/, addedLine: 'option\\(', skip: [comments] }",
+      [
+        'src/a.ts\n+other()',
+        'src/a.ts\n-option(a)',
+        'src/a.ts\n+// option(a)',
+        'src/a.ts\n-option(a)\n+  option(a)',
+        'src/a.ts\n-option(a)\nsrc/b.ts\n+option(a)',
+        'src/a.ts\n+option(a, b)\ntest/a.ts',
+      ],
+      [
+        'src/a.ts',
+        'src/a.ts\n+option(a, b)',
+        'src/a.ts\n-option(a)\n+option(b)',
+        'src/a.ts\n-option(a)\n+option(a)\n+option(a)',
+      ],
+    ],
+    [
+      "alsoChange: { files: test/, addedLine: 'option\\((?P<name>\\w+)', removedLine: 'option\\((?P<name>\\w+)' }",
+      ['src/a.ts\n-option(a, old)\n+option(a, new)'],
+      ['src/a.ts\n-option(a, old)\n+option(b, old)', 'src/a.ts\n-option(a)'],
+    ],
+    ['alsoChange: { files: NEWS, addedLine: int }', ['src/a.go\n-id int\n+id    int'], ['src/a.go\n-id int\n+ids int']],
+    ['alsoChange: { files: NEWS, removedLine: export }', ['src/a.ts\n+export a'], ['src/a.ts\n-export a']],
+    [
+      'alsoChange: [{ files: a, on: add }, { files: b, on: edit, addedLine: x }]',
+      ['add src/a.ts\n+x\na', 'edit src/a.ts\n+y'],
+      ['add src/a.ts, b', 'edit src/a.ts\n+x'],
+    ],
+    ['onlyChangedBy: bot', ['lib/a.ts'], ['add src/a.ts', 'edit src/a.ts', 'delete src/a.ts']],
+    ['onlyChangedBy: { authors: [bot], on: [edit] }', ['add src/a.ts'], ['edit src/a.ts']],
+  ];
+  for (const [setting, pass, fail] of cases) {
+    it(setting, () => {
+      const rule = parseRule(`checks:\n  ${setting}\nexamples: ${JSON.stringify({ pass, fail })}`);
+      assert.deepEqual(checkRuleExamples(rule), []);
+    });
+  }
+
+  it('counts a line during a merge only if both branches differ in it', () => {
+    const condition = { type: 'add', patterns: [compilePattern('x', 'addedLine')], skip: [] } as const;
+    const [merged, ...parents] = ['x1\nx2\nx3', 'x1\nx0', 'x2\r\nx0\nx9'].map((text) => ({ path: 'a', text }));
+    const counts = [...compareMatchingLines(condition, merged, parents)].map(([key, { count }]) => [key, count]);
+    assert.deepEqual(Object.fromEntries(counts), { x3: 1, x0: -1 });
+  });
+
+  it('matches an author by name or address, with * as the only wildcard', () => {
+    const author = { authorName: 'Renovate[bot]', authorEmail: '1+renovate@example.org' };
+    const matches = (text: string): boolean => createAuthorTest([text])(author);
+    const exempt = [
+      'renovate[bot]',
+      '*[bot]',
+      '1+RENOVATE@example.org',
+      '*+renovate@*',
+      'Renovate[bot] <*@example.org>',
+    ];
+    const others = ['renovate', 'renovateb', 'example.org', '[bot]*', 'renovate[bot]*[bot]'];
+    assert.deepEqual([...exempt, ...others].filter(matches), exempt);
+  });
+
+  for (const [settings, summary] of [
+    [
+      'checks:\n  also-change:\n    files: *.md\n    On: added, edited\n    addedLine: [A-Z]\n    except_authors: Release Bot',
+      'Requires a change to "*.md". If a file is added or edited. If an added line has the pattern "[A-Z]". Except for changes by "Release Bot"',
+    ],
+    ['alsoChange:\n  files: NEWS', 'Requires a change to "NEWS"'],
+    ['onlyChangedBy:\n  - renovate[bot]\n  - Bot, Inc.', 'Only "renovate[bot]" or "Bot, Inc." may change these files'],
+    ['checks:\n  maxLines: 9\n  onlyChangedBy: { authors: a, on: edit }', 'Only "a" may edit these files'],
+    ['multilineForbid:\n  pattern: a\n  unless: b\n  lines: 3', 'Forbids "a" within 3 lines. Unless "b" matches'],
+    ['requireCommit: a\nmessage: Say a', 'Requires "a" in commit messages. Message: Say a'],
+  ] as const) {
+    it(`reads ${JSON.stringify(settings)}, and keeps it in a pinned file`, () => {
+      const rule = parseRule(settings);
+      const source = { settings: '{}', version: '1', reviewed: true, rules: [{ rule, entryId: undefined }] };
+      const { pinned } = parseFollowedFile('s', formatFollowedFile('s', source, hash), hash);
+      const copy = parseRuleFile(formatRuleFile(toRuleDefinition(rule), { ...rule, hideMappings: true }), LOCATION);
+      for (const version of [rule, pinned?.rules[0]?.rule, copy.rule])
+        assert.equal(version?.checks.map(formatCheckSummary).at(-1), summary);
+    });
+  }
+
+  for (const [settings, message] of [
+    ['alsoChange: NEWS', /^error .*use requireChange/],
+    ['alsoChange: { on: add }', /^error .*"files" setting is missing/],
+    ['alsoChange: { files: a, when: b }', /^error .*Expected files, on, addedLine/],
+    ['alsoChange: { files: a, addedLines: b }', /^error .*Did you mean "addedLine"/],
+    ['alsoChange: { files: a, addedLine: [] }', /^error .*needs a pattern/],
+    ['alsoChange: { files: a, on: rename }', /^error .*add, edit and delete/],
+    ['alsoChange: { files: a, skip: tests }', /^error .*needs addedLine/],
+    ['alsoChange: { files: a }\non: add', /^error .*belongs inside alsoChange/],
+    ["onlyChangedBy: '*'", /^error .*name or email/],
+    ['onlyChangedBy: []', /^error .*name or email/],
+    ['requireChange:\n  files: a\n  on: add', /^error .*use alsoChange/],
+    ['requireChange: a\nwhen: b', /^warning .*Use alsoChange/],
+    ['forbidChange: { exceptAuthors: bot }', /^error .*use onlyChangedBy/],
+    ['forbidChange: edit\nexceptAuthors: bot', /^warning .*Use onlyChangedBy/],
+    ['forbid: { pattern: a, multiline: true }', /^error .*use multilineForbid/],
+    [String.raw`forbid: 'a\nb'`, /^error .*Use multilineForbid/],
+  ] as const) {
+    it(`explains what is wrong with ${JSON.stringify(settings)}`, () => {
+      const { problems } = parse(settings);
+      assert.match(problems.map((problem) => `${problem.severity} ${problem.message}`).join('\n'), message);
+    });
+  }
+
+  it('warns about an example that ctx 0.3.0 would fail on', () => {
+    const [problem] = checkRuleExamples(parseRule('forbid: a\nmultilineForbid: b\nexamples: { fail: [b] }'));
+    assert.match(`${problem?.severity} ${problem?.message}`, /^warning ctx 0\.3\.0 skips multilineForbid/);
+    assert.deepEqual(checkRuleExamples(parseRule('forbid: a\nmultilineForbid: b\nexamples: { fail: [a] }')), []);
+  });
+});
