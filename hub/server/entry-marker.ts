@@ -3,7 +3,7 @@ import { HubError } from '../../core/base/errors';
 import { checkReason } from '../../core/protocol/secret-scanner';
 import type { MarkRequest } from '../../core/protocol/requests';
 import type { MarkReport } from '../../core/protocol/responses';
-import { PerUserQueue } from '../base/per-user-queue';
+import { PerUserQueue } from './per-user-queue';
 import { isClientOf, markEntries, type MarkAuthor, OPERATOR } from '../engine/mark-entries';
 import { type Identity, getAuditName } from './authenticator';
 import type { HubContext } from './hub-context';

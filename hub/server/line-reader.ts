@@ -1,7 +1,7 @@
 /** Reads the log in bounded ranges for listeners and `sync`, skipping corrupt parts. */
 import { HubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
-import { PerUserQueue } from '../base/per-user-queue';
+import { PerUserQueue } from './per-user-queue';
 import type { LogLine, LogReader } from '../store/log-reader';
 import {
   filterLines,

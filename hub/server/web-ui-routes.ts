@@ -29,7 +29,7 @@ import {
   sendReply,
   sendText,
 } from './http-responses';
-import { PerUserQueue } from '../base/per-user-queue';
+import { PerUserQueue } from './per-user-queue';
 import { ADMIN_REQUESTS, handleAdminRequest, isAdminRequest } from './admin-requests';
 import { getRequestCost, hasPermission, requirePermission } from './permissions';
 import type { SessionContext } from './session';
