@@ -28,7 +28,8 @@ export function normalizeNewlines(text: string): string {
 
 /** Replaces tabs in indentation with spaces. YAML forbids tabs there, but editors insert them. */
 export const expandIndentTabs = (text: string): string =>
-  text.replaceAll(/^[ \t]+/gm, (indent) => indent.replaceAll('\t', '    '));
+  // With the `m` flag, `^` would also match after U+2028, which YAML reads as text.
+  text.replaceAll(/(?:^|[\r\n])[ \t]+/g, (indent) => indent.replaceAll('\t', '    '));
 
 /** Returns the line number of the first Git conflict marker. */
 export function findConflictMarkerLine(text: string): number | undefined {

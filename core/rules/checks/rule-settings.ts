@@ -246,5 +246,6 @@ export function readSettingGlobs(setting: RuleSetting): string[] {
   return globs
     .map(removeQuotes)
     .flatMap(splitSpacedGlobs)
+    .map(removeQuotes)
     .filter((glob) => glob !== '');
 }

@@ -207,7 +207,7 @@ describe('generated rule formats', function () {
       for (const comment of before.match(/# \w+/g) ?? [])
         assert.ok(after.includes(comment) && restored.includes(comment), restored);
     });
-    fc.assert(property, runs(150));
+    fc.assert(property, { ...runs(150), examples: [['', '\u2028\t']] });
   });
 
   it('accepts the usual forms of Git addresses', () => {

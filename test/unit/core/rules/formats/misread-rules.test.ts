@@ -252,6 +252,8 @@ describe('settings that ctx could misread', () => {
       assert.ok(again);
       assert.deepEqual(summarize(again), summarize());
     });
+    const quotedLines = ['globs: |', "  '*.a'", "  '*.b'"];
+    assert.deepEqual(parse(withSettings(quotedLines.join('\n'))).rule?.globs, ['*.a', '*.b']);
     fc.assert(property, { seed: 1, numRuns: scaled(1000, 50_000) });
   });
 
