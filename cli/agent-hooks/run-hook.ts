@@ -15,8 +15,7 @@ import { sanitizeLine } from '../common/output';
 import { claimHookEvent } from './duplicate-hooks';
 import type { HookContext } from './hook-context';
 import { type HookInput, parseHookInput, readHookInput } from './hook-input';
-import type { HookKind, HookOptions } from './hook-options';
-import { formatContextResponse, formatStopResponse } from './hook-output';
+import type { HookFormat, HookKind, HookOptions } from './hook-options';
 import { conversationSchema, hasConversation, updateConversation } from './hook-state';
 import { runPromptHook } from './prompt-hook';
 import { forgetMentions, runSessionHook, runSubagentHook } from './session-hook';
@@ -73,6 +72,37 @@ async function getHookText(options: HookOptions, input: HookInput, io: ProgramIo
   });
   // Without a record that it was sent back, the agent could be sent back forever.
   return input.kind === 'stop' && !isSaved ? '' : text;
+}
+
+const toJsonLine = (response: object): string => `${JSON.stringify(response)}\n`;
+
+/** Formats a response that adds text to the model's context. Formats can't be mixed: Codex rejects unknown fields. */
+function formatContextResponse(text: string, format: HookFormat, event: string): string {
+  switch (format) {
+    case 'claude':
+    case 'codex':
+    case 'gemini':
+      return toJsonLine({ hookSpecificOutput: { hookEventName: event, additionalContext: text } });
+    case 'copilot':
+      return toJsonLine({ additionalContext: text });
+    case 'cursor':
+      return toJsonLine({ additional_context: text });
+    case 'antigravity':
+      return toJsonLine({ injectSteps: [{ systemMessage: { systemMessage: text } }] });
+    case 'cline':
+      return toJsonLine({ cancel: false, contextModification: text });
+    case 'text':
+      return text;
+  }
+}
+
+/** Formats a response that sends the agent back to work. */
+function formatStopResponse(reason: string, { format, event, acceptsStopContext }: HookInput): string {
+  // When it's blocked, Claude Code shows the model the reason twice, and labels it as an error.
+  if (format === 'claude' && acceptsStopContext) return formatContextResponse(reason, format, event);
+  if (format === 'text') return reason;
+  if (format === 'cursor') return toJsonLine({ followup_message: reason });
+  return toJsonLine({ decision: format === 'gemini' ? 'deny' : 'block', reason });
 }
 
 export async function runHook(options: HookOptions, io: ProgramIo): Promise<void> {

@@ -3,13 +3,53 @@
  * covers files that were written through the shell.
  */
 import fs from 'node:fs';
+import path from 'node:path';
 import { formatBinaryMessage, formatIgnoreMessage } from '../../core/agent/notice-message';
 import { formatStopMessage } from '../../core/agent/stop-message';
 import { formatWeakeningMessage } from '../../core/agent/weakening-message';
+import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
+import { findWorkspaceRoot, listEnclosingProjects, listNestedProjects } from '../../core/client/rules/rule-projects';
+import { isFolderIgnored } from '../../core/git/changes';
+import { findGitCommonDir, findGitDir, findRepositoryRoot } from '../../core/git/repository';
+import { tryGit } from '../../core/git/stream';
 import { userHome } from '../../core/machine/files/platform';
-import { findCheckout, findCheckoutWithRules, listOtherWorktrees } from './checkouts';
+import { toRelativePath } from '../../core/machine/files/relative-path';
 import type { HookContext } from './hook-context';
 import type { AgentTurn } from './hook-state';
+
+/** Each worktree's baseline delays the prompt. In the others, the stop hook goes by the files' modification times. */
+const MAX_OTHER_WORKTREES = 4;
+
+/** Returns the real path of the checkout (the whole working tree) around a project, if there is one. */
+async function findCheckout(projectRoot: string, home: string): Promise<string | undefined> {
+  const workspaceRoot = findWorkspaceRoot(projectRoot, home);
+  if (workspaceRoot === undefined) return undefined;
+  const isIgnored =
+    workspaceRoot === findRepositoryRoot(projectRoot) &&
+    (await isFolderIgnored(workspaceRoot, toRelativePath(workspaceRoot, projectRoot)));
+  return fs.realpathSync.native(isIgnored ? projectRoot : workspaceRoot);
+}
+
+/** Like {@link findCheckout}, but only if a project in it has rules. This avoids loading the rule engine. */
+async function findCheckoutWithRules(projectRoot: string, home: string): Promise<string | undefined> {
+  const root = await findCheckout(projectRoot, home);
+  if (root === undefined || listEnclosingProjects(projectRoot, home).some(hasRuleFiles) || hasRuleFiles(root))
+    return root;
+  return (await listNestedProjects(root)).length > 0 ? root : undefined;
+}
+
+/** Lists the repository's other worktrees, which the agent could enter. Prefers the most recently used ones. */
+async function listOtherWorktrees(root: string): Promise<string[]> {
+  if (findRepositoryRoot(root) !== root || !fs.existsSync(path.join(findGitCommonDir(root), 'worktrees'))) return [];
+  const worktreeList = (await tryGit(root, ['worktree', 'list', '--porcelain'])) ?? '';
+  const readLastUseMs = (folder: string): number =>
+    fs.statSync(path.join(findGitDir(folder), 'index'), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return [...worktreeList.matchAll(/^worktree (.*)$/gm)]
+    .flatMap(([, folder = '']) => (fs.existsSync(path.join(folder, '.git')) ? [fs.realpathSync.native(folder)] : []))
+    .filter((folder) => folder !== root)
+    .sort((a, b) => readLastUseMs(b) - readLastUseMs(a))
+    .slice(0, MAX_OTHER_WORKTREES);
+}
 
 /** Records the state of the working trees, so that the agent isn't blamed for the user's uncommitted work. */
 export async function startTurn(

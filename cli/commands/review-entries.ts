@@ -2,19 +2,34 @@
  * Implements `ctx review`: lists local entries that may be out of date, and records confirmations, retirements and
  * search questions.
  */
+import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { getMetadataField, type MetadataFields } from '../../core/markdown/metadata-fields';
-import { ENTRY_TYPES } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
-import { isActiveEntry, reviewDiff, reviewProject, addFlagFindings } from '../../core/client/query/review';
+import type { ProgramIo } from '../../core/base/program-io';
 import { matchEntry, type ProjectEntry } from '../../core/client/query/load-entries';
+import { requireConnection } from '../../core/client/state/connection-file';
+import { ensureHubFolder } from '../../core/client/state/hub-folder';
+import {
+  decodeSpreadsheet,
+  parseSpreadsheet,
+  type SheetLayout,
+  type SheetRecord,
+} from '../../core/command-line/spreadsheet';
+import { ENTRY_TYPES, isEntryId } from '../../core/entry/entry';
+import { isWrittenBy } from '../../core/entry/read-mark';
+import { getRuleEntryId } from '../../core/entry/rule-id';
+import { getEntryStatus } from '../../core/entry/status';
+import { rethrowFileError } from '../../core/machine/files/file-errors';
+import { getMetadataField, type MetadataFields } from '../../core/markdown/metadata-fields';
+import { isActiveEntry, reviewDiff, reviewProject, addFlagFindings } from '../../core/client/query/review';
 import { formatDiffReview } from '../../core/review/diff-relevance';
 import type { ReviewFinding } from '../../core/review/findings';
 import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
-import { editLocalEntry, type LocalEditResult, getToday } from '../common/edit-local-entry';
+import { editLocalEntry, getToday, type LocalEditResult, type TargetProject } from '../common/edit-local-entry';
 import { parseLimit } from '../common/entry-options';
 import { toEntryJson } from '../common/entry-output';
 import { formatFlagAnswers } from '../common/flag-report';
+import { toShareOptions } from '../common/share-options';
 import { syncBeforeRead } from '../common/sync-before-read';
 import {
   printResult,
@@ -25,10 +40,9 @@ import {
   sanitizeLine,
   sanitizeBlock,
 } from '../common/output';
-import { readAnswersFile } from './answers-file';
+import { readFileOrStdin } from './add-input';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { resolveEntry, collectEntries, resolveProjectName } from './entry-lookup';
-import { answerWithoutFile } from './review-without-file';
 import { reportShares } from './share-report';
 
 export interface ReviewOptions extends JsonFlag {
@@ -141,6 +155,34 @@ async function listEntriesWithoutQuestions(
   else io.stderr(`Showing ${shownEntries.length} of ${matchingEntries.length} entries without questions.\n`);
 }
 
+const ANSWERS_LAYOUT: SheetLayout = {
+  keyHeaders: ['entryid', 'id', 'entry'],
+  valueHeader: /^(?:(?:search|first|second|third)?questions?|q|answers?|fragen?)\d*$/,
+  expectedColumns: '"id" and "question"',
+  isKey: isEntryId,
+};
+
+/**
+ * Reads the file for `--answers`, and returns each row's entry ID and questions.
+ * @param source a path, or `-` for standard input
+ * @throws HubError `bad_data` if any row is incomplete
+ */
+async function readAnswersFile(source: string, io: ProgramIo): Promise<readonly SheetRecord[]> {
+  const file = path.resolve(io.cwd, source);
+  const [sourceLabel, text] =
+    source === '-'
+      ? ['Standard input', await readFileOrStdin(source, io)]
+      : [source, decodeSpreadsheet(await fsp.readFile(file).catch(rethrowFileError('read', file)))];
+  const records = parseSpreadsheet(text, sourceLabel, ANSWERS_LAYOUT);
+  const incompleteRecord = records.find(({ key, values }) => key === '' || values.length === 0);
+  if (incompleteRecord === undefined) return records;
+  throw new HubError(
+    'bad_data',
+    `${sourceLabel}, line ${incompleteRecord.line}, has no ${incompleteRecord.key === '' ? 'ID' : 'question'}. ` +
+      'Each line needs an ID and its questions, separated by tabs, commas or semicolons.',
+  );
+}
+
 /** Adds search questions from a file. Checks every row before changing any entry. */
 async function addQuestionsFromFile(source: string, flags: JsonFlag, context: CommandContext): Promise<void> {
   const { io } = context;
@@ -156,6 +198,52 @@ async function addQuestionsFromFile(source: string, flags: JsonFlag, context: Co
   for (const [entry, questions] of questionsByEntry)
     ids.push((await editMetadata(entry, { questions: [...questions].join(' ') }, context)).id);
   printResult(flags, io, 'answered', { ids }, `Added questions to ${pluralize(ids.length, 'entry', 'entries')}.\n`);
+}
+
+async function shareStatus({ paths, project }: TargetProject, entry: ProjectEntry, status: string, io: ProgramIo) {
+  if (!isWrittenBy(entry, await requireConnection(paths, io.env))) {
+    const problem = `${entry.client ?? 'Another user'} shared this entry, and it isn't in your files.`;
+    const advice = 'Pull or check out the branch that has it, or use "ctx flag" to report it as outdated.';
+    throw new HubError('usage', problem, { advice });
+  }
+  const { planRetirement } = await import('../../core/client/publish/delete-entry');
+  const version = await planRetirement(ensureHubFolder(paths, io.env), project, entry.id, status);
+  const { shareEntry } = await import('../../core/client/publish/share');
+  return version && shareEntry(paths.root, version, toShareOptions(io));
+}
+
+/**
+ * Confirms or retires a project's rule, or one of its entries that exists only on the hub.
+ * @returns `undefined` for an entry that is in a file or belongs to another project, and for other edits
+ */
+async function answerWithoutFile(
+  target: TargetProject,
+  entry: ProjectEntry,
+  { confirmed, status }: MetadataFields,
+  io: ProgramIo,
+): Promise<LocalEditResult | undefined> {
+  const { id, type, kind, title, source, flag, origin = target.project } = entry;
+  if (origin !== target.project && kind === 'rule') {
+    const name = `${origin}/${getRuleEntryId(id) ?? id}`;
+    const advice = `Use "ctx flag ${name} wrong" to report it, or "ctx rules off ${name} <reason>" to turn it off here.`;
+    throw new HubError('usage', `This rule belongs to ${origin}, so you can't edit it.`, { advice });
+  }
+  if (origin !== target.project || (source === 'local' && kind !== 'rule')) return undefined;
+  const result = { id, type, title, file: entry.file, line: 0, changed: false, outcome: undefined };
+  const isObsolete = getEntryStatus(entry) === 'past';
+  if (confirmed !== undefined) {
+    if (isObsolete) throw new HubError('bad_data', `This ${kind} is obsolete. If it still applies, add it again.`);
+    if (flag === undefined) return result;
+    const { flagSharedEntry } = await import('../common/hub-operations');
+    await flagSharedEntry(target.paths.root, { origin, type, id }, 'unflagged', '', io);
+    return { ...result, changed: true };
+  }
+  if (kind === 'rule') {
+    const advice = `Run "ctx edit ${getRuleEntryId(id) ?? id}" to change it, or "ctx delete ${getRuleEntryId(id) ?? id}" to retire it.`;
+    throw new HubError('usage', 'A rule applies for as long as its file exists.', { advice });
+  }
+  if (status === undefined) return undefined;
+  return isObsolete ? result : { ...result, changed: true, outcome: await shareStatus(target, entry, status, io) };
 }
 
 /** Edits an entry's metadata. If the hub rejects the new version, reports the error and continues. */

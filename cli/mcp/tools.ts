@@ -4,9 +4,13 @@
 import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
+import { DRAFT_SUMMARY, formatDraftProcedure } from '../../core/agent/draft-procedure';
+import { HubError, onHubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { findGuidelineSources } from '../../core/client/project/guideline-sources';
+import { findProject } from '../../core/client/project/project-directory';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
-import { HubError } from '../../core/base/errors';
 import { formatFullEntries, formatHitList, NOTHING_FOUND, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
 import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
 import { createEntry } from '../../core/client/publish/create-entry';
@@ -14,8 +18,9 @@ import { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { loadRuleEntries, type RuleEntries, withoutRuleCopies } from '../../core/client/query/rule-entries';
 import { orderByPrecedence } from '../../core/agent/precedence';
+import { findRepositoryRoot } from '../../core/git/repository';
 import { asHubError } from '../../core/machine/files/file-errors';
-import type { ProgramIo } from '../../core/base/program-io';
+import { userHome } from '../../core/machine/files/platform';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
 import { findSimilarEntries } from '../../core/client/query/entry-search';
 import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
@@ -24,7 +29,6 @@ import { parseQuery } from '../../core/search/search';
 import { editLocalEntry, type TargetProject, supersedeLocalEntries, getToday } from '../common/edit-local-entry';
 import { toShareOptions } from '../common/share-options';
 import { createBackgroundSync, describeCacheAge } from '../common/sync-before-read';
-import { registerDraftPrompt } from './draft-prompt';
 import { createProjectResolver } from './project-folder';
 import { DAY_MS } from '../../core/base/units';
 import {
@@ -246,6 +250,19 @@ async function runFlagTool(
   await flagSharedEntry(targetProject.paths.root, { origin, type, id }, kind, reason, io);
   if (args.flag === 'none') return 'Flag cleared for all readers.';
   return `Marked as ${kind} for all readers.`;
+}
+
+/** A plugin may start the server in the home directory, which must not be searched. */
+const NO_PROJECT_PROMPT = 'In the root folder of the repository, run "ctx rules --draft" and follow what it prints.';
+
+/** Registers the `draft_rules` prompt, which most agents offer as a slash command. */
+function registerDraftPrompt(server: McpServer, resolveProject: () => Promise<string>, io: ProgramIo): void {
+  server.registerPrompt('draft_rules', { title: 'Draft rules', description: DRAFT_SUMMARY }, async () => {
+    const folder = await resolveProject().catch(onHubError(() => io.cwd));
+    const root = findProject(folder, userHome(io.env))?.root ?? findRepositoryRoot(folder);
+    const text = root === undefined ? NO_PROJECT_PROMPT : formatDraftProcedure(await findGuidelineSources(root));
+    return { messages: [{ role: 'user', content: { type: 'text', text } }] };
+  });
 }
 
 /** Creates the MCP server with all tools. @param project the value of `--project` */

@@ -2,7 +2,7 @@
  * Turns tokens into search terms. A token is one or more words with the punctuation that belongs to technical names, as
  * in `C++`, `.NET`, `2.4.1` and `max_retries`. After changing these terms, increase `INDEX_VERSION` in index-writer.ts.
  */
-import { stemRussian } from './russian';
+import { runRussianStemmer } from './snowball';
 import {
   createSplitter,
   ASCII_ONLY,
@@ -18,6 +18,24 @@ import {
 export const splitTokens = createSplitter(
   (letter) => String.raw`\.?${letter}+(?:[-_.#+]{1,3}${letter}+){0,15}(?:#|\+\+)?`,
 );
+
+const RUSSIAN_WORD = /^[а-яёєії]{2,40}$/;
+
+/**
+ * Stems a lowercase Russian term. Most Ukrainian nouns have similar endings, so it works for them too. Terms in other
+ * alphabets are returned unchanged.
+ */
+function stemRussian(term: string): string {
+  if (!RUSSIAN_WORD.test(term)) return term;
+  let stem = term
+    .replace(/(?<=...)[ії]в$/, 'и')
+    .replaceAll(/[ёє]/g, 'е')
+    .replaceAll(/[ії]/g, 'и');
+  // Snowball can take the end of a bare stem for an ending: `система` gives `систем`, but `систем` gives `сист`.
+  for (let previousStem = ''; stem !== previousStem;) [previousStem, stem] = [stem, runRussianStemmer(stem)];
+  // Snowball doesn't handle the vowel that only some forms have: `копеек` and `копейка`, `список` and `списка`.
+  return stem.replace(/(?<=..[аео])ек$/, 'йк').replace(/(?<=...)[оеь]к$/, 'к');
+}
 
 /** Returns the terms for a single word. */
 export const toSearchTerms = memoizeByWord((word): readonly string[] => toBasicTerms(word).map(stemRussian));

@@ -3,6 +3,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError, onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
+import { pluralize } from '../../../core/base/units';
+import { isNamedRule } from '../../../core/client/rules/named-rules';
 import { findRepositoryRoot } from '../../../core/git/repository';
 import { checkRepository } from '../../../core/client/rules/check-repository';
 import { findCommittedProject } from '../../../core/client/rules/committed-project';
@@ -17,7 +19,6 @@ import type { Rule } from '../../../core/rules/formats/model';
 import { createNoticePrinter, formatJsonOutput } from '../../common/output';
 import type { CommandContext } from '../command-context';
 import { getTerminalStyle } from '../../common/terminal-style';
-import { appliesFixOf, formatFixSummary, formatFixHint, normalizeRuleNames } from './check-fix';
 import {
   type CheckReport,
   countCheckFindings,
@@ -60,6 +61,53 @@ export async function resolveCheckedPaths(
     else throw new HubError('usage', `No such file or folder: ${argument}`);
   }
   return paths;
+}
+
+const MAX_LISTED_RULES = 3;
+
+/**
+ * A followed rule's fix writes another project's text into this project's code, so the user has to name that rule.
+ * @param ruleNames the values of `--rule`
+ */
+const appliesFixOf = (rule: Rule, ruleNames: readonly string[] | undefined): boolean =>
+  ruleNames === undefined ? rule.source === undefined : isNamedRule(rule, normalizeRuleNames(ruleNames));
+
+const normalizeRuleNames = (names: readonly string[]): string[] =>
+  names.map((name) => name.normalize('NFC').toLowerCase());
+
+function formatFixSummary(fixedViolations: readonly FileViolation[]): string {
+  if (fixedViolations.length === 0) return '';
+  const fileCount = new Set(fixedViolations.map(({ file }) => file)).size;
+  return `Fixed ${pluralize(fixedViolations.length, 'violation')} in ${pluralize(fileCount, 'file')}.\n`;
+}
+
+/** Says how to fix the violations that are left. */
+function formatFixHint(
+  violations: readonly FileViolation[],
+  {
+    fix: isFixing,
+    staged: isStaged,
+    rule: ruleNames,
+  }: { readonly fix?: boolean; readonly staged?: boolean; readonly rule?: readonly string[] },
+): string {
+  const fixableViolations = violations.filter(isFixable);
+  const autoFixableViolations = fixableViolations.filter(({ rule }) => appliesFixOf(rule, ruleNames));
+  const followedRuleViolations =
+    ruleNames === undefined ? fixableViolations.filter((violation) => violation.rule.source !== undefined) : [];
+  const followedRuleIds = [...new Set(followedRuleViolations.map((violation) => violation.rule.id))].slice(
+    0,
+    MAX_LISTED_RULES,
+  );
+  const describeCommand = (options: string): string =>
+    isStaged === true ? `run "ctx check ${options}"` : `add ${options}`;
+  return [
+    ...(autoFixableViolations.length === 0 || isFixing === true
+      ? []
+      : [`To fix ${pluralize(autoFixableViolations.length, 'violation')}, ${describeCommand('--fix')}.\n`]),
+    ...followedRuleIds.map(
+      (id) => `To apply the fix of the followed rule ${id}, ${describeCommand(`--fix --rule ${id}`)}.\n`,
+    ),
+  ].join('');
 }
 
 function formatReport(

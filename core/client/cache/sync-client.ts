@@ -8,18 +8,20 @@
  *   asked to send entries.
  * - `stopped`: the client was permanently rejected at every address, or its local files are unusable.
  */
+import fs from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HubError } from '../../base/errors';
 import { SerialQueue } from '../../base/serial-queue';
 import { asHubError } from '../../machine/files/file-errors';
 import { watchFiles } from '../../machine/files/file-watch';
+import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { pickBackoffMs, HEALTHY_AFTER_MS } from '../../sync/reconnect-backoff';
 import type { SyncSnapshot } from '../../sync/sync-state';
 import { MAX_TIMER_MS } from '../outbox/background-sender';
 import { assertNotTracked } from '../project/hub-directory';
+import type { Connection } from '../state/connection-file';
 import { joinedHubsPath } from '../state/joined-hubs';
-import { updateLiveMarker } from './live-marker';
-import { LIVE_MARKER_INTERVAL_MS } from './project-cache';
+import { getLiveMarkerPath, LIVE_MARKER_INTERVAL_MS } from './project-cache';
 import { type SessionFailure, SyncConnector, type SyncOptions } from './sync-connector';
 
 /**
@@ -29,6 +31,17 @@ import { type SessionFailure, SyncConnector, type SyncOptions } from './sync-con
 const REPLACED_TOKEN_GRACE_MS = 2_000;
 
 type AttemptResult = 'reconnect now' | SessionFailure | { readonly kind: 'file error'; readonly error: HubError };
+
+/** Updates the heartbeat file that tells other processes that a sync client is keeping the cache up to date. */
+function updateLiveMarker(env: Env, connection: Connection, isLive: boolean): void {
+  const file = getLiveMarkerPath(env, connection);
+  try {
+    if (isLive) fs.writeFileSync(file, `${process.pid}`, { mode: PRIVATE_FILE_MODE });
+    else fs.rmSync(file, { force: true });
+  } catch {
+    // Without the heartbeat file, other processes just query the hub themselves.
+  }
+}
 
 export class SyncClient {
   private readonly connector: SyncConnector;

@@ -5,19 +5,21 @@
  */
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { PublishedEntry, StoredEntry } from '../../entry/entry';
-import { groupRuleVersions } from '../../entry/rule-id';
+import { groupRuleVersions, toRuleVersionId } from '../../entry/rule-id';
+import { sha256Hex } from '../../machine/files/sha256';
 import { repositoryClientName } from '../../protocol/roles';
-import { isReviewedVersion } from '../../rules/following/hub-rules';
+import { isReviewedVersion, type ProjectRuleLog } from '../../rules/following/hub-rules';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { isOutdatedCheckout, parseCheckoutCommit, readCheckoutCommit } from '../history/checkout-commit';
+import type { EntryVersion } from '../outbox/entry-versions';
+import { createPlaceholder } from '../outbox/retraction-placeholder';
 import { readRuleLog } from '../rules/rule-log';
 import { requireConnection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';
-import { withSession } from '../transport/hub-session';
+import { type HubSession, withSession } from '../transport/hub-session';
 import { planAdoption } from './adoption-changes';
 import type { LocalChanges } from './local-changes';
-import { isWithdrawnRuleText } from './retracted-rule-text';
 import { findRuleChanges } from './rule-changes';
 import { readRuleHistory } from './rule-history';
 import { createRuleVersion, readRuleVersions } from './rule-versions';
@@ -29,6 +31,34 @@ export interface MergedRules {
   readonly notices: readonly string[];
   /** The rules that aren't sent, grouped by reason. */
   readonly skipped: Pick<LocalChanges, 'behind' | 'retracted' | 'conflicts'>;
+}
+
+interface RuleText {
+  readonly ruleId: string;
+  readonly content: string;
+  readonly chain: readonly EntryVersion[];
+}
+
+/**
+ * Whether this exact text was retracted or hidden, in which case it must not be published again. The hub no longer
+ * sends the text of such versions.
+ */
+async function isWithdrawnRuleText(
+  session: HubSession,
+  { withdrawn: withdrawnVersions }: ProjectRuleLog,
+  { ruleId, content, chain }: RuleText,
+): Promise<boolean> {
+  // A later version's ID is derived from its text and its predecessor.
+  if (chain.some(({ id }) => withdrawnVersions.has(toRuleVersionId(ruleId, id, content, sha256Hex)))) return true;
+  if (!withdrawnVersions.has(ruleId)) return false;
+  // The first version's ID reveals nothing. The hub stores nothing under an ID that is taken, but it does report whether
+  // the text is the same. A placeholder stands for text that can't be compared, so it blocks any text.
+  const placeholder = createPlaceholder(ruleId, 'convention');
+  for (const probe of [placeholder, { ...placeholder, content }]) {
+    const [result] = await session.publish([probe]);
+    if (result === undefined || !('error' in result) || result.error.code !== 'id_conflict') return true;
+  }
+  return false;
 }
 
 /** Determines which rule versions to send. Call this after a sync, so that the ledger has every version. */

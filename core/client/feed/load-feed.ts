@@ -2,6 +2,7 @@
 import { ENTRY_TYPES, entryKey, type Flag, getTitle, type StoredEntry } from '../../entry/entry';
 import { type EntryKind, getEntryKind, toEntryType } from '../../entry/entry-kind';
 import {
+  ANONYMOUS_READER,
   type ArrivedEntry,
   BACKLOG_AGE_MS,
   createUnreadTest,
@@ -23,7 +24,8 @@ import { findProjectCache } from '../cache/project-cache';
 import { loadReadMark, updateReadMark } from '../cache/read-marks';
 import type { ProjectPaths } from '../project/project-directory';
 import { type OpenFlag, selectOpenFlags } from '../query/open-flags';
-import { loadFeedReader } from './feed-reader';
+import { hasRuleFiles } from '../rules/has-rule-files';
+import { readConnection } from '../state/connection-file';
 
 export interface FeedItem extends ArrivedEntry, Pick<StoredEntry, 'type' | 'content'> {
   readonly client: string;
@@ -75,6 +77,21 @@ function selectReplacedSequences(sql: Sqlite, { content, origin: project }: Stor
       version?.newestId === undefined ? version : selectVersion(sql, { origin, id: version.newestId });
     return newestVersion?.entry.sequence ?? [];
   });
+}
+
+/**
+ * Uses only local files, and loads the rule engine only if the project follows rules.
+ * @param readerProject the project whose cache is read. See `resolveReaderProject`.
+ */
+async function loadFeedReader(paths: ProjectPaths, env: Env, readerProject = paths): Promise<FeedReader> {
+  const { project = '', client = '' } = (await readConnection(readerProject, env)) ?? {};
+  if (!hasRuleFiles(paths.root)) return { ...ANONYMOUS_READER, project, client };
+  const { sources } = (await import('../rules/rule-files')).loadRulesConfig(paths.root, []);
+  const followedProjects = new Set(sources.flatMap((source) => source.project ?? []));
+  if (followedProjects.size === 0) return { ...ANONYMOUS_READER, project, client };
+  const { countPendingUpdates } = await import('../follow/pending-updates');
+  const updates = await countPendingUpdates(paths.root, readerProject, env);
+  return { project, client, followedProjects, changedRules: new Set(updates.flatMap(({ ruleKeys }) => ruleKeys)) };
 }
 
 /**

@@ -1,19 +1,21 @@
 /** Checks a project's files against its rules. */
 import fs from 'node:fs';
 import { HubError } from '../../base/errors';
+import { type ChangeSelection, explainPartialClone } from '../../git/baselines';
+import type { ChangedFile } from '../../git/changes';
+import { tryGit } from '../../git/stream';
 import { MAIN_INSTRUCTION_FILE } from '../../rules/base/agent-block';
 import { checkText, type RuleIgnore, type RuleViolation } from '../../rules/check';
+import type { AuthoredFiles } from '../../rules/checks/exempt-authors';
 import type { ChangeFindings, FileViolation } from '../../rules/evaluate-change';
 import { MAX_VIOLATIONS } from '../../rules/base/limits';
 import { hasPatterns, type Rule, type RuleProblem, type RuleSeverity } from '../../rules/formats/model';
-import { getRulesForPath } from '../../rules/rule-set';
+import { getRulesForPath, type RuleSet } from '../../rules/rule-set';
 import { addSkipCounts, type SkipCounts } from '../../rules/patterns/skip';
 import { type BranchEvidence, createBranchHistory } from './branch-evidence';
 import { readChangedTexts } from './changed-texts';
 import { checkBranch } from './check-branch';
 import { resolveInstructionFile } from './checked-files';
-import { explainPartialClone } from '../../git/baselines';
-import type { ChangedFile } from '../../git/changes';
 import {
   type CheckedRules,
   findUncheckedRules,
@@ -32,7 +34,6 @@ import {
   toProjectChanges,
 } from './project-changes';
 import { readTriggeringLines } from './triggering-lines';
-import { readUncommittedWork } from './uncommitted-work';
 
 export interface ProjectCheckOptions extends SelectionOptions {
   /** Limits the check to these files and folders, relative to the project. */
@@ -102,6 +103,34 @@ function findNewlyAppliedRules(
     );
   const previousRuleIds = new Set(previousRules.map(({ id }) => id));
   return new Set(rules.filter(({ id }) => !previousRuleIds.has(id)));
+}
+
+const listPaths = (files: readonly ChangedFile[]): string[] => [
+  ...new Set(files.flatMap((file) => [file, ...file.previousVersions].map(({ path }) => path))),
+];
+
+/**
+ * Finds the part of a change that has no commit yet, and who would be its author.
+ * The author is the one that Git would record now, so a bot passes its own pre-commit hook.
+ * @returns undefined if there can be no such work, or if no rule for the changed files exempts an author
+ */
+async function readUncommittedWork(
+  ruleSet: RuleSet,
+  changes: ProjectChanges,
+  { base, baselines, commit, staged }: ChangeSelection,
+): Promise<AuthoredFiles | undefined> {
+  const { root, repository, isWholeFiles } = changes;
+  const rules = ruleSet.rules.filter(({ checks }) =>
+    checks.some((check) => check.subject === 'change' && check.isExemptAuthor !== undefined),
+  );
+  if (rules.length === 0 || isWholeFiles || commit !== undefined || repository === undefined) return undefined;
+  if (!listPaths(changes.files).some((path) => getRulesForPath({ ...ruleSet, rules }, path).length > 0))
+    return undefined;
+  const identity = await tryGit(repository, ['var', 'GIT_AUTHOR_IDENT']);
+  const [, authorName = '', authorEmail = ''] = /^([^<]*) <([^>]*)>/.exec(identity ?? '') ?? [];
+  const { files } =
+    (base ?? baselines) === undefined ? changes : toProjectChanges(root, await listSelection(root, { staged }));
+  return { authorName, authorEmail, files: listPaths(files) };
 }
 
 /** Checks a project's changes against a set of rules. */

@@ -4,6 +4,8 @@
  */
 import fs from 'node:fs';
 import { groupBy } from '../../base/group-by';
+import { decodeTextFile } from '../../rules/base/decode';
+import { MAX_FOLLOWED_FILE_BYTES } from '../../rules/base/limits';
 import { getBaseKind } from '../../rules/checks/check-kinds';
 import type { RuleSource } from '../../rules/formats/config';
 import { describeSourceSettings, getFollowedFile } from '../../rules/formats/followed-file';
@@ -12,10 +14,10 @@ import { createSuccessorLookup, findWeakenings, type Weakening } from '../../rul
 import { checkProject, type ProjectCheck, type ProjectCheckOptions } from './check-project';
 import { isUpdateFile } from './checked-files';
 import { areRulesCommitted, type CommittedRules, listRuleFolders, loadCommittedRules } from './committed-rules';
-import { findFollowedFileEdits } from './followed-file-edits';
 import { explainPartialClone } from '../../git/baselines';
 import type { ProjectRules } from './load-rules';
 import { createPathFilter, listSelection, type ProjectChanges, toProjectChanges } from './project-changes';
+import { readWorkingTreeFile } from './working-tree';
 
 type Violation = ProjectCheck['violations'][number];
 type CommitViolation = ProjectCheck['commitViolations'][number];
@@ -152,6 +154,29 @@ async function withoutConfirmedUpdates(
     }
   }
   return weakenedRules.flatMap((weakenedRule) => replacements.get(weakenedRule) ?? weakenedRule);
+}
+
+const readVersionHeader = (text: string): string | undefined => /^source: .*\r?\nversion: .*/m.exec(text)?.[0];
+/** Formatters and Git's line ending conversion may change whitespace. */
+const removeWhitespace = (text = ''): string => text.replaceAll(/\s+/g, '');
+
+/**
+ * Lists the followed files whose text has changed although they still name the same version of their source.
+ * Their checksum can't show that: it covers only the rules, and isn't secret.
+ */
+function findFollowedFileEdits(root: string, { followedTexts }: CommittedRules): Weakening[] {
+  return [...followedTexts].flatMap(([id, previousText]): Weakening[] => {
+    const file = getFollowedFile(id);
+    const bytes = readWorkingTreeFile(root, file, MAX_FOLLOWED_FILE_BYTES)?.bytes;
+    const currentText = (bytes && decodeTextFile(bytes)) ?? '';
+    const versionHeader = removeWhitespace(readVersionHeader(previousText));
+    const isEdited =
+      versionHeader !== '' &&
+      versionHeader === removeWhitespace(readVersionHeader(currentText)) &&
+      removeWhitespace(previousText) !== removeWhitespace(currentText);
+    const message = `Edits the rules from ${id} without a new version of that source`;
+    return isEdited ? [{ id, kind: 'edited', file, line: 1, message }] : [];
+  });
 }
 
 async function findWeakenedRules(

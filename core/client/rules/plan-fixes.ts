@@ -1,17 +1,20 @@
 /** Decides whether a file's fixes are safe, and what they change. `ctx check --fix` and the quick fix both ask here. */
+import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
+import { readSmallFile } from '../../machine/files/regular-file';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { applyFixes, isFixable, type TextFix } from '../../rules/apply-fixes';
 import { checkText, type RuleViolation } from '../../rules/check';
 import { encodeFix } from '../../rules/encode-fix';
 import { hasBinaryExtension, isLfsPointer } from '../../rules/base/lfs';
 import type { Rule } from '../../rules/formats/model';
+import { compileGlobs } from '../../rules/patterns/globs';
 import { findWrongExamples } from '../../rules/rule-examples';
 import { getRulesForPath } from '../../rules/rule-set';
 import { decodeSourceText, isUnicodeEncoding, mayBeBinary } from '../../rules/base/source-text';
-import { findDeclaredEncoding } from './declared-encoding';
+import { resolveExistingPart } from './checked-files';
 import type { FileGitState } from './file-git-state';
 import type { ProjectRules } from './load-rules';
 import { findRuleMistake, forbidsEdits } from './rule-mistakes';
@@ -89,6 +92,36 @@ function findFileObstacle(
   if (hasBinaryExtension(path.basename(file)) || mayBeBinary(text)) return 'It may be a binary file.';
   if (typeof content === 'string' && text.includes('\uFFFD')) return 'It seems to be open in the wrong encoding.';
   return undefined;
+}
+
+const MAX_HEADER_LENGTH = 2048;
+/** Covers the declarations of XML, HTML, CSS, Python, Ruby, Vim, Emacs and SQL dumps. */
+const LEGACY_DECLARATION =
+  /(?:coding|charset|\bfenc|\bset names)[ \t:="']{1,9}((?:iso|latin|win|cp\d|(?:us-)?ascii|shift|sjis|euc|gb|big5|koi|mac|tis)[\w-]*)/i;
+
+function findEditorConfigCharset(file: string, folder: string): string | undefined {
+  const configFile = path.join(folder, '.editorconfig');
+  const config = fs.existsSync(configFile) ? readSmallFile(resolveExistingPart(configFile)) : '';
+  let [glob, charset, isRoot]: [string, string | undefined, boolean] = ['', undefined, false];
+  for (const line of config.split('\n').map((text) => text.trim())) {
+    glob = /^\[(.+)\]$/.exec(line)?.[1] ?? glob;
+    isRoot ||= glob === '' && /^root\s*=\s*true$/i.test(line);
+    const value = /^charset\s*=\s*([\w-]+)/i.exec(line)?.[1];
+    if (value !== undefined && glob !== '' && compileGlobs([glob])(toRelativePath(folder, file))) charset = value;
+  }
+  if (charset !== undefined || isRoot || path.dirname(folder) === folder) return charset;
+  return findEditorConfigCharset(file, path.dirname(folder));
+}
+
+/**
+ * Finds the encoding that a file's own header or an `.editorconfig` file declares for it.
+ * @param file an absolute path
+ * @throws HubError if an `.editorconfig` file can't be read
+ */
+function findDeclaredEncoding(file: string, text: string): string | undefined {
+  const encoding =
+    LEGACY_DECLARATION.exec(text.slice(0, MAX_HEADER_LENGTH))?.[1] ?? findEditorConfigCharset(file, path.dirname(file));
+  return encoding?.toLowerCase() === 'unset' ? undefined : encoding;
 }
 
 /** ASCII text would be saved as UTF-8, whatever encoding its readers expect. */

@@ -1,12 +1,15 @@
 /** Finds the selected files in a folder, and the projects in and around it whose rules apply to them. */
 import fs from 'node:fs';
 import path from 'node:path';
+import { isPartialClone } from '../../git/baselines';
+import { findRepositoryRoot } from '../../git/repository';
+import { createSparseError, listOmittedFiles } from '../../git/sparse-checkout';
 import { toRelativePath } from '../../machine/files/relative-path';
-import type { RuleProblem } from '../../rules/formats/model';
+import { type RuleProblem, RULES_CONFIG_FILE, RULES_DIR } from '../../rules/formats/model';
 import { checkRuleExamples } from '../../rules/rule-examples';
 import { listSkippedFileProblems } from '../../rules/formats/rule-folder';
-import { findRepositoryRoot } from '../../git/repository';
 import { isFolderIgnored } from '../../git/changes';
+import { listRulePaths, loadCommittedRules } from './committed-rules';
 import { hasRuleFiles } from './has-rule-files';
 import { loadProjectRules, type ProjectRules } from './load-rules';
 import { isNamedRule } from './named-rules';
@@ -18,7 +21,6 @@ import {
   type SelectionOptions,
 } from './project-changes';
 import { findProjectsOfFiles, findWorkspaceRoot, isInsideFolder, listEnclosingProjects } from './rule-projects';
-import { listOmittedProjects, loadOmittedRules } from './sparse-rules';
 
 export interface ScopeOptions extends SelectionOptions {
   /** The user's home folder, where the search for enclosing projects stops. */
@@ -78,6 +80,31 @@ async function selectFiles(root: string, { home, paths = [], ...options }: Scope
     listedFolder,
     selection: await listSelection(listedFolder, options),
   };
+}
+
+/** Lists the folders of the projects whose rules aren't checked out. Each ends with a slash, or is empty for the root. */
+async function listOmittedProjects(repository: string): Promise<string[]> {
+  const files = await listOmittedFiles(repository, [`:(glob)**/${RULES_DIR}/**`, `:(glob)**/${RULES_CONFIG_FILE}`]);
+  return files.map((file) => file.slice(0, file.lastIndexOf(RULES_DIR)));
+}
+
+/**
+ * Returns the committed rules if a sparse checkout leaves out the project's rules, and undefined if it doesn't.
+ * @param root the project's real path
+ * @throws HubError `config` if only some of the rules are checked out, or if Git hasn't downloaded the others
+ */
+async function loadOmittedRules(root: string, checkedOutRules: ProjectRules): Promise<ProjectRules | undefined> {
+  const repository = findRepositoryRoot(root);
+  if (repository === undefined) return undefined;
+  const folder = toRelativePath(repository, root);
+  const pathspecs = listRulePaths(checkedOutRules).map((file) => `:(literal)${path.posix.join(folder, file)}`);
+  const [omittedFile] = await listOmittedFiles(repository, pathspecs);
+  if (omittedFile === undefined) return undefined;
+  const sparseCheckoutError = createSparseError(omittedFile, "its rules can't be checked");
+  if (hasRuleFiles(root)) throw sparseCheckoutError;
+  return loadCommittedRules({ repository, commit: 'HEAD', folder }).catch(async (error: unknown) => {
+    throw (await isPartialClone(repository)) ? sparseCheckoutError : error;
+  });
 }
 
 /** Finds the projects that hold a selected file. That includes a project whose rules are deleted or not checked out. */

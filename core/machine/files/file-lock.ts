@@ -17,7 +17,6 @@ import { tryParseJson } from '../../base/try-parse-json';
 import { createOnce } from './atomic-file';
 import { getErrno, toFileError } from './file-errors';
 import { isProcessAlive, isSuspended, machineId, NO_FOLLOW, NO_WAIT, nowMs, processStartTime } from './platform';
-import { lookUpProcessStart } from './process-start';
 
 export interface FileLock {
   readonly release: () => Promise<void>;
@@ -139,6 +138,31 @@ const createFileClock =
 
 /** The last result of {@link isStillHolder}, which is reused briefly because a waiting process asks repeatedly. */
 let lastLookup: { readonly nonce: string; readonly expiresAtMs: number; readonly isHolder: boolean } | undefined;
+
+const LOOKUP_TIMEOUT_MS = 10_000;
+
+/** Returns a command that prints the start time in UTC, in a format that `Date.parse` accepts. */
+function getLookupCommand(pid: number): readonly [string, ...string[]] {
+  if (process.platform !== 'win32') return ['/bin/ps', '-o', 'lstart=', '-p', String(pid)];
+  const shell = path.join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32/WindowsPowerShell/v1.0/powershell.exe');
+  const script = `(Get-Process -Id ${pid}).StartTime.ToUniversalTime().ToString('r').Replace(' GMT', '')`;
+  return [shell, '-NoProfile', '-NonInteractive', '-Command', script];
+}
+
+/**
+ * Looks up when a process started, on systems without /proc. The lookup runs a program, so use it sparingly.
+ * @returns the start time in milliseconds since the epoch, rounded down to a second, or `undefined` if it's unknown
+ */
+async function lookUpProcessStart(pid: number): Promise<number | undefined> {
+  const { execFile } = await import('node:child_process');
+  const [program, ...args] = getLookupCommand(pid);
+  const options = { env: { ...process.env, TZ: 'UTC', LC_ALL: 'C' }, timeout: LOOKUP_TIMEOUT_MS, windowsHide: true };
+  const output = await new Promise<string>((resolve) => {
+    execFile(program, args, options, (error, stdout) => resolve(error === null ? stdout.trim() : ''));
+  });
+  const startMs = output === '' ? NaN : Date.parse(`${output} GMT`);
+  return Number.isNaN(startMs) ? undefined : startMs;
+}
 
 /**
  * Whether the live process with the holder's PID is the holder itself, which may be suspended. A process that reused

@@ -80,7 +80,7 @@ export interface CheckKind {
   readonly snippet: string;
   /**
    * Validates the setting.
-   * @param message the `message` that stands beside the setting, which the caller adds to the checks
+   * @param message the `message` at the same level as the setting, which the caller adds to the checks
    * @throws HubError `bad_data`, which is reported with the setting's file and line
    */
   readonly read: (setting: RuleSetting, compiler: CheckCompiler, message: string | undefined) => readonly Check[];

@@ -2,6 +2,14 @@
 import { BACKTICK_FENCE } from '../../base/code-fence';
 import { HubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
+import {
+  MAX_FRONT_MATTER_LENGTH,
+  MAX_GLOB_LENGTH,
+  MAX_PATTERN_SIZE,
+  MAX_RULE_FILE_BYTES,
+  MAX_RULE_NAME_LENGTH,
+  MAX_RULE_TITLE_LENGTH,
+} from '../base/limits';
 import type { CheckDefinition, SettingValue } from '../checks/check-base';
 import type { Check, CheckCompiler, CheckKind } from '../checks/check-kind';
 import { CHECK_KINDS, isExtendedKind } from '../checks/check-kinds';
@@ -15,15 +23,7 @@ import {
   type RuleSetting,
   splitRuleFrontMatter,
 } from '../checks/rule-settings';
-import { describeGlobMistake } from '../patterns/glob-mistakes';
-import { compileGlobs, measureGlobs, prefixGlob } from '../patterns/globs';
-import {
-  MAX_FRONT_MATTER_LENGTH,
-  MAX_PATTERN_SIZE,
-  MAX_RULE_FILE_BYTES,
-  MAX_RULE_NAME_LENGTH,
-  MAX_RULE_TITLE_LENGTH,
-} from '../base/limits';
+import { compileGlobs, mayBeTwoGlobs, measureGlobs, prefixGlob } from '../patterns/globs';
 import { normalizeSettingKey } from '../base/misspellings';
 import {
   hasChecks,
@@ -176,6 +176,27 @@ function splitTitle(text: string, description: string): { readonly title: string
   const line = text.split('\n').find((candidate) => /[\p{L}\p{N}]/u.test(candidate) && !isMarkup(candidate));
   const title = (line ?? firstLine).trim().replace(/^(?:#{1,6}|[-*>])\s/, '');
   return { title, body: remainingLines.length === 0 && title.length <= MAX_RULE_TITLE_LENGTH ? '' : text };
+}
+
+/** Only extensions that aren't also the names of common dotfiles, such as `.env`. */
+const BARE_EXTENSION =
+  /^!?\.(?:[cm]?[jt]sx?|py|go|rs|rb|java|kt|swift|php|cs|c|h|cpp|sql|sh|md|json|ya?ml|toml|html|s?css|vue|tf)$/;
+
+function findMistake(glob: string): string | undefined {
+  if (mayBeTwoGlobs(glob))
+    return 'is read as one glob. Separate globs with commas, or write "\\ " for a space in a name.';
+  if (BARE_EXTENSION.test(glob)) return `matches only a file with that exact name. Write "${glob.replace('.', '*.')}".`;
+  if (/^!?\^|\.[*+]\\\.|\.\w+\$$/.test(glob)) return 'looks like a regular expression. Write a glob, such as "*.ts".';
+  if (/\w\\\*/.test(glob)) return 'matches only a name with a "*" in it. Use forward slashes in paths.';
+  if (/[({][\w.]+\|[\w.|]+[)}]|\[\w\w+, ?\w[\w, ]*\]/.test(glob))
+    return "doesn't list alternatives. Write them as {a,b}.";
+  return undefined;
+}
+
+/** Recognizes a glob that is valid, but matches none of the files that its author means. */
+function describeGlobMistake(glob: string): string | undefined {
+  const mistake = findMistake(glob.slice(0, MAX_GLOB_LENGTH));
+  return mistake === undefined ? undefined : `"${toSingleLine(glob, 60)}" ${mistake}`;
 }
 
 /** Parses a rule file and never throws. Every error is returned as a problem with a file and line number. */

@@ -74,7 +74,7 @@ export function listSettingsUnknownTo030(settings: readonly RuleSetting[], isCtx
   );
 }
 
-/** Finds a field that stands beside its check instead of inside it, which leaves the check broader than it was written. */
+/** Finds a field that is next to its check instead of inside it, which leaves the check broader than it was written. */
 function findStrayField({ key, line }: RuleSetting, settings: readonly RuleSetting[]): SettingProblem | undefined {
   for (const [kind, fields] of Object.entries(EXTENDED_FIELDS)) {
     if (!hasKey(fields, key)) continue;

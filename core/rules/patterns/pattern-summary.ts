@@ -1,5 +1,4 @@
 /** Describes a pattern and its fix in plain words. The web UI imports this module, so it can't compile the pattern. */
-import { OPERATOR_END, OPERATOR_START } from './operator-pattern';
 
 /** Prose and code. Both are untrusted, and code can have several lines. */
 export type SummaryText = readonly (string | { readonly code: string })[];
@@ -23,6 +22,10 @@ function toLiteral(source: string): string | undefined {
   const unescapeSequence = (_escape: string, text: string): string => (text === 'b' ? '' : text === 's+' ? ' ' : text);
   return source.replaceAll(/\\(s\+|.)/g, unescapeSequence);
 }
+
+/** The groups around an operator in a pattern, which keep `==` from matching in `===`. RE2 has no lookaround. */
+const OPERATOR_START = '(^|[^-=!<>&|+*?])';
+const OPERATOR_END = '($|[^-=!<>&|+*?])';
 
 function findOperator(source: string): string | undefined {
   const isEnclosed = source.startsWith(OPERATOR_START) && source.endsWith(OPERATOR_END);
