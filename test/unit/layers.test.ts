@@ -50,7 +50,10 @@ const RULES: readonly Rule[] = [
 
 /** Returns the folders in the ARCHITECTURE.md layer map, from lowest to highest. */
 function readLayers(): readonly string[] {
-  return [...read('ARCHITECTURE.md').matchAll(/^\| `([a-z/-]+)\/` *\|/gm)].map((match) => match[1] ?? '');
+  const rows = [...read('ARCHITECTURE.md').matchAll(/^\| `([a-z/-]+)\/` *\|([^|]+)\|/gm)];
+  return rows.flatMap(([, parent = '', folders = '']) =>
+    [...folders.matchAll(/`([^`]+)`/g)].map(([, folder = '']) => path.posix.join(parent, folder)),
+  );
 }
 
 const read = (file: string): string => fs.readFileSync(path.join(root, file), 'utf8');
@@ -142,7 +145,7 @@ function findCircle(edges: Graph): string[] | undefined {
 }
 
 describe('layers', () => {
-  it('a folder imports only folders listed above it in the map, and pure layers use no clock, randomness or I/O', () => {
+  it('a folder imports only folders listed before it in the map, and pure layers use no clock, randomness or I/O', () => {
     assert.deepEqual(
       listSourceFiles().flatMap((file) => violations(file, read(file))),
       [],
