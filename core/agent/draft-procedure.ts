@@ -37,8 +37,8 @@ export interface GuidelineSources {
 
 const DRAFT_STEPS = `## Steps
 
-1. **Read** those files and the guides that they link to. Run "ctx rules" to see the rules that already exist, and
-   "ctx init" if there is no .context folder. Go through them line by line, and list every statement that has a clear
+1. **Read** those files and the guides that they link to. Run "ctx init" if there is no .context folder, or else
+   "ctx rules" to see the existing rules. Go through the guidelines line by line. List every statement that has a clear
    right and wrong, even if it seems to need a parser: banned or preferred calls and imports, naming, code structure,
    doc comments, required headers, file names and locations, frozen files, files that only a bot edits, files that
    change together, file size, commit messages and squashed pull request titles. Keep the list in a scratch file
@@ -120,6 +120,7 @@ require: 'SPDX-License-Identifier'  # each file must contain this; it can span l
 require:
   pattern: 'Close\('
   when: 'sql\.Open\('               # only in files that contain this; forbid takes "when" too
+  message: Close the database       # shown instead of the pattern
 
 maxLines: 500                       # a file must not cross this limit, or grow while it is over it
 ~~~
