@@ -44,8 +44,8 @@ import { RuleFeatures, type ServerState } from './language/rules/rule-features';
 import { SHARES_NOTIFICATION, type ProjectShares } from './language/share-states';
 import { serveRuleOperations } from './rules/serve-operations';
 
-/** The pause in typing after which a document is checked. */
-const DEBOUNCE_MS = 75;
+/** The pause in typing after which a document is checked. A held key usually repeats faster, about every 33 ms. */
+const DEBOUNCE_MS = 40;
 /** In Markdown, editors show suggestions only on request or after a trigger character. */
 const COMPLETION_OPTIONS = { triggerCharacters: ['#', '*'] };
 const CODE_LENS_OPTIONS = { resolveProvider: true };
