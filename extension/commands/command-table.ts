@@ -71,7 +71,10 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     };
   const { promptPage } = app.rules;
   return {
-    'ctxHub.shareDecision': inNamedProject(share.shareDecision),
+    'ctxHub.shareDecision': (caller) =>
+      withProject(chooseTrustedProject, (_, project) =>
+        share.shareDecision(app, project, { isSetupExplained: caller === 'welcome' }),
+      )(),
     'ctxHub.newDecision': createEntryHandler('decision'),
     'ctxHub.newLearning': createEntryHandler('learning'),
     'ctxHub.shareConvention': createEntryHandler('convention'),

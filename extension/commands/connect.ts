@@ -160,13 +160,29 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
   await connectWithAdminToken(app, project, { address, adminToken, ...(await getConnectionNames(project)) });
 }
 
+export interface ConnectOptions {
+  /** Whether the user has just been told that a local hub will start, which then needs no confirmation. */
+  readonly isSetupExplained?: boolean;
+}
+
 /**
- * Connects a project after one confirmation: to a hub that the user has joined, or to the local hub.
+ * Connects a project to a hub that the user has joined, or to the local hub. Always asks first if the hub may have
+ * other readers.
  * @returns whether the project is connected
  */
-export async function ensureConnected(app: App, project: Project): Promise<boolean> {
+export async function ensureConnected(
+  app: App,
+  project: Project,
+  { isSetupExplained = false }: ConnectOptions = {},
+): Promise<boolean> {
   if (project.connection !== undefined) return true;
   const joinedHubs = await readJoinedHubs(env);
+  // The user may have invited teammates to an existing hub.
+  const isLocalHubNew = (await app.hub.localId()) === undefined;
+  if (isSetupExplained && isLocalHubNew && joinedHubs.length === 0) {
+    await connectToLocalHub(app, project);
+    return project.status.kind === 'connected';
+  }
   const getAddress = ({ addresses }: JoinedHub): string => toMessageText(addresses[0] ?? '');
   const choices = [
     ...joinedHubs.map((hub) => ({
@@ -178,11 +194,9 @@ export async function ensureConnected(app: App, project: Project): Promise<boole
       run: () => connectToLocalHub(app, project),
     },
   ];
-  // The user may have invited teammates to an existing hub.
-  const localDetail =
-    (await app.hub.localId()) === undefined
-      ? 'This starts a local hub. Nothing leaves your machine.'
-      : 'This connects to your local hub. Only you and anyone you have invited to it can read the entries that you share.';
+  const localDetail = isLocalHubNew
+    ? 'This starts a local hub. Nothing leaves your machine.'
+    : 'This connects to your local hub. Only you and anyone you have invited to it can read the entries that you share.';
   const [question, detail] =
     joinedHubs.length === 0
       ? ['your other projects', localDetail]

@@ -34,7 +34,7 @@ import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../comm
 import { FIELD_STEPS } from '../common/field-prompts';
 import { toQuickPickText } from '../common/safe-text';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
-import { ensureConnected } from './connect';
+import { type ConnectOptions, ensureConnected } from './connect';
 import { toRelativePath } from '../../core/machine/files/relative-path';
 
 type FieldValues = Readonly<Record<string, string>>;
@@ -61,9 +61,18 @@ export async function newEntry(app: App, type: EntryType, values: FieldValues): 
   return entryToShare && app.sharing.share(project, entryToShare);
 }
 
+const projectsInSetup = new Set<Project>();
+
 /** The first run: connects the project if needed, and opens a draft. */
-export async function shareDecision(app: App, project: Project): Promise<void> {
-  if (await ensureConnected(app, project)) await insertDraft(project, 'decision', {});
+export async function shareDecision(app: App, project: Project, options: ConnectOptions): Promise<void> {
+  // The button stays visible while the hub starts, so it can be clicked again.
+  if (projectsInSetup.has(project)) return;
+  projectsInSetup.add(project);
+  try {
+    if (await ensureConnected(app, project, options)) await insertDraft(project, 'decision', {});
+  } finally {
+    projectsInSetup.delete(project);
+  }
 }
 
 /**

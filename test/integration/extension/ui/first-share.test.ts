@@ -20,6 +20,13 @@ const SHOP = {
   'docs/adr/0001-utc.md': '# 1. Use UTC\n\nDate: 4 May 2020\n\n## Decision\n\nYes.\n',
 };
 
+/** Runs in the window. A shortcut is any key that is pressed with Ctrl, Alt or Cmd. */
+const COUNT_INPUT = `{
+  const counts = (globalThis.inputCounts = { clicks: 0, shortcuts: 0 });
+  addEventListener('pointerdown', () => counts.clicks++, true);
+  addEventListener('keydown', (key) => (key.ctrlKey || key.altKey || key.metaKey) && counts.shortcuts++, true);
+}`;
+
 story('the first share', function () {
   this.timeout(600_000);
   const { shots, ...setup } = uiSetup();
@@ -61,18 +68,24 @@ story('the first share', function () {
   });
   after(() => bench.close());
 
+  it('asks before it sets anything up from the Command Palette, which explains nothing', async () => {
+    await billing.palette('Share a Decision');
+    await billing.dialog('Nothing leaves your machine').waitFor();
+    await billing.screenshotThemes('first-share-confirm');
+    await billing.clickDialog('Cancel');
+    assert.deepEqual(fs.readdirSync(path.join(bench.dir, 'billing')), []);
+  });
+
   it('shares a decision with three clicks and two fields, and shows it live in a second window', async () => {
-    await shop.page.evaluate('globalThis.clicks = 0; addEventListener("mousedown", () => clicks++, true)');
+    await shop.page.evaluate(COUNT_INPUT);
     await shop.openFeed();
     await shop.welcome('Share a Decision').waitFor();
     assert.equal(await shop.page.locator('.sidebar .monaco-button:visible').count(), 1);
-    await shop.screenshotThemes('first-share-welcome');
-    await shop.clickWelcome('Share a Decision');
-    await shop.dialog('Nothing leaves your machine').waitFor();
+    await shop.welcome('starts one that only this machine can reach').waitFor();
     assert.deepEqual(fs.readdirSync(path.join(bench.dir, 'shop')).sort(), ['AGENTS.md', 'docs']);
     assert.equal(readHub(bench.home), undefined);
-    await shop.screenshotThemes('first-share-confirm');
-    await shop.clickDialog('Start Sharing');
+    await shop.screenshotThemes('first-share-welcome');
+    await shop.clickWelcome('Share a Decision');
     // Type as soon as the editor has the focus, which must not be before it has the template.
     await shop.page.locator('.editor-instance .monaco-editor.focused').waitFor();
     await shop.fillIn(TITLE, 'It removes the client that our tests use.');
@@ -84,9 +97,9 @@ story('the first share', function () {
     await billing.welcome('Nothing has been shared yet').waitFor();
     assert.equal(await shop.toasts('').count(), 0, 'nothing interrupts the first draft');
 
-    await shop.page.keyboard.press('Shift+Alt+S');
+    await shop.lens('Share').click();
     await shop.status(/Shared as #1/);
-    assert.equal(await shop.page.evaluate('clicks'), 3);
+    assert.deepEqual(await shop.page.evaluate('inputCounts'), { clicks: 3, shortcuts: 0 });
     assert.ok(readDecisions().endsWith('**Context**: It removes the client that our tests use.\n'), readDecisions());
     await billing.unreadRow(`shop: ${TITLE}`).waitFor();
     await badge(billing, 1).waitFor();
