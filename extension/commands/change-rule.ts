@@ -15,7 +15,7 @@ async function requireRule({ rules }: App, argument: unknown): Promise<RuleDetai
   const { root, rule: id } = getRuleTarget(argument) ?? {};
   // VS Code passes no row if the user chooses a menu item while the tree is being refreshed.
   if (root === undefined || id === undefined) throw new HubError('usage', 'Select the rule, and try again.');
-  const rule = await rules.service.call('getRule', root, id);
+  const rule = await rules.operations.call('getRule', root, id);
   if (rule === undefined) throw new HubError('bad_data', `The rule ${id} no longer exists, or its file has an error.`);
   return rule;
 }
@@ -35,7 +35,7 @@ export async function turnOffRule(app: App, argument: unknown): Promise<void> {
 export async function turnOnRule(app: App, argument: unknown): Promise<void> {
   const { root, id } = await requireRule(app, argument);
   if (!(await requireTrust())) return;
-  for (const warning of await app.rules.service.call('turnOn', root, id)) void showWarning(warning);
+  for (const warning of await app.rules.operations.call('turnOn', root, id)) void showWarning(warning);
   showSuccess(`Turned on ${id}`);
 }
 
@@ -46,11 +46,11 @@ export async function deleteRule(app: App, argument: unknown): Promise<void> {
   const { root, name, title, source } = rule;
   if (source !== undefined) throw new HubError('usage', `This rule comes from ${source}. Turn it off instead.`);
   if (!(await requireTrust())) return;
-  const { service, workspace } = app.rules;
+  const { operations, workspace } = app.rules;
   const state = workspace.byRoot(root);
   if (state === undefined) throw new HubError('config', "To delete a rule, open its project's folder.");
   const { origin } = state.project;
-  const { item, isInGit, canRetire } = await service.call('planDeletion', root, origin, name);
+  const { item, isInGit, canRetire } = await operations.call('planDeletion', root, origin, name);
   if (item === undefined) throw new HubError('bad_data', `The rule ${name} no longer exists.`);
   const project = canRetire && state.project.connection !== undefined ? app.projects.byId(root) : undefined;
   const detail = [
@@ -64,9 +64,10 @@ export async function deleteRule(app: App, argument: unknown): Promise<void> {
     ...(project === undefined ? [DELETE] : [DELETE_AND_SHARE, DELETE_HERE]),
   );
   if (choice === undefined) return;
-  for (const warning of await service.call('delete', root, origin, name, item)) void showWarning(warning);
+  for (const warning of await operations.call('delete', root, origin, name, item)) void showWarning(warning);
   await Promise.all([closeRulePages(rule), state.reload()]);
   showSuccess(`Deleted ${name}`);
-  const retirement = choice === DELETE_AND_SHARE ? await service.call('planRetirement', root, origin, name) : undefined;
+  const retirement =
+    choice === DELETE_AND_SHARE ? await operations.call('planRetirement', root, origin, name) : undefined;
   if (project !== undefined && retirement !== undefined) await app.sharing.share(project, retirement);
 }

@@ -7,7 +7,7 @@ import type { App } from './app';
 const OPEN_CHAT = 'workbench.action.chat.open';
 
 export async function draftRulesWithAgent({ rules }: App, project: Project): Promise<void> {
-  const procedure = await rules.service.call('formatDraftProcedure', project.id);
+  const procedure = await rules.operations.call('formatDraftProcedure', project.id);
   const isDisabled = vscode.workspace.getConfiguration('chat').get('disableAIFeatures') === true;
   // Other editors may have the command, but not its arguments.
   const hasChat =

@@ -28,20 +28,20 @@ async function reviewAndAccept(
   update: PendingUpdate,
   retry: () => unknown,
 ): Promise<void> {
-  const { promptPage, service } = app.rules;
+  const { promptPage, operations } = app.rules;
   const { id, source, isNewSource } = update;
   const question = formatReviewQuestion(update, project.name, project.connection !== undefined);
   let selectedNames: readonly string[] | undefined;
   if (isNewSource) {
-    const offer = await service.call('describeOffer', project.id, source);
-    const pendingMatches = service.call('countOfferMatches', project.id, source);
+    const offer = await operations.call('describeOffer', project.id, source);
+    const pendingMatches = operations.call('countOfferMatches', project.id, source);
     const chosenNames = await chooseRulesToFollow(promptPage, { update, offer, question, pendingMatches });
     if (chosenNames === undefined) return;
     if (chosenNames.length < offer.rules.length) selectedNames = chosenNames;
     const workspaceProject = app.projects.byId(project.id);
     if (workspaceProject !== undefined) await ensureContextFolder(workspaceProject);
   } else if (!(await confirmChanges(promptPage, { kind: 'update', question }, update))) return;
-  if (!(await service.call('accept', project.id, { id, source }, selectedNames))) {
+  if (!(await operations.call('accept', project.id, { id, source }, selectedNames))) {
     void showWarning(`The rules from ${source} changed during your review, so nothing was written.`, {
       title: 'Review Again',
       run: retry,
@@ -51,12 +51,12 @@ async function reviewAndAccept(
   void showIgnoredWarning(project.paths, [RULES_CONFIG_FILE, `${FOLLOWED_RULES_DIR}/${source}.md`]);
   await refreshAgentIndex(app, project);
   showSuccess(`${isNewSource ? `Following ${source}` : `Updated the rules from ${source}`}. Commit the changed files.`);
-  for (const notice of await service.call('reportAdoption', project.id)) void showWarning(notice);
+  for (const notice of await operations.call('reportAdoption', project.id)) void showWarning(notice);
 }
 
 async function followAddress(app: App, project: Project, address: string, folder?: string): Promise<void> {
   const update = await withProgress('Fetching rules', () =>
-    app.rules.service.call('fetchSource', project.id, address, folder),
+    app.rules.operations.call('fetchSource', project.id, address, folder),
   );
   if (update === undefined) void showInfo(`${project.name} already follows ${address}, and is up to date.`);
   else
@@ -127,7 +127,7 @@ export async function followRules(app: App, project: Project): Promise<unknown> 
     ignoreFocusOut: true,
     items: [gitItem],
   });
-  app.rules.service
+  app.rules.operations
     .call('listOffers', project.id)
     .then((offers) => {
       const items = offers.filter((offer) => offer.project !== project.connection?.project).map(toItem);
@@ -237,7 +237,7 @@ export async function unfollowRules(app: App, argument: unknown): Promise<void> 
   const { state, name } = chosenSource;
   const detail = `Its rules, and your exceptions to them, will be removed from ${state.project.name}.`;
   if (!(await showConfirmation(`Stop following ${name}?`, detail, 'Unfollow'))) return;
-  for (const warning of await app.rules.service.call('unfollow', state.project.id, name)) void showWarning(warning);
+  for (const warning of await app.rules.operations.call('unfollow', state.project.id, name)) void showWarning(warning);
   await state.reload();
   showSuccess(`Stopped following ${name}`);
 }

@@ -75,14 +75,14 @@ async function askGlobsAndPattern(draft: RuleDraft): Promise<RuleDraft | undefin
  * @param origin the project that wrote the text, if it is another one
  */
 async function createRule(app: App, project: Project, suggestion: RuleDraft, origin?: string): Promise<void> {
-  const { service, promptPage } = app.rules;
+  const { operations, promptPage } = app.rules;
   const draft = await askGlobsAndPattern(suggestion);
   if (draft === undefined) return;
   const definition = toDraftDefinition(draft);
   const source = origin === undefined ? 'This project' : `An entry from ${origin}`;
   const preview = await vscode.window.withProgress(
     { location: vscode.ProgressLocation.Window, title: 'Searching for matches' },
-    () => service.call('previewDraft', project.id, definition, source),
+    () => operations.call('previewDraft', project.id, definition, source),
   );
   // Agents treat rules as instructions, so say where other people's text comes from.
   const question = `${origin === undefined ? '' : `This text comes from ${origin}. `}The rule will be saved in the ${project.name} project, and listed in AGENTS.md for your AI agents.`;
@@ -90,7 +90,7 @@ async function createRule(app: App, project: Project, suggestion: RuleDraft, ori
   if (choice === 'back') return createRule(app, project, draft, origin);
   if (choice === undefined) return;
   await ensureContextFolder(project);
-  const file = await service.call('create', project.id, definition);
+  const file = await operations.call('create', project.id, definition);
   revealExistingViolations(file);
   void showIgnoredWarning(project.paths, [file]);
   const document = await vscode.workspace.openTextDocument(file);

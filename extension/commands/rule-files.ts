@@ -17,7 +17,7 @@ export const getRuleTarget = (argument: unknown): RuleTarget | undefined =>
  * produces a warning.
  */
 export async function refreshAgentIndex({ rules }: App, { id }: RuleProject): Promise<void> {
-  const warnings = await rules.service
+  const warnings = await rules.operations
     .call('updateIndex', id)
     .catch((error: unknown) => [`Couldn't update the rule index for agents. ${getErrorMessage(error)}`]);
   for (const warning of warnings) void showWarning(warning);
@@ -31,6 +31,6 @@ export async function updateRuleIndexCommand(app: App, argument: unknown): Promi
 
 /** Opens the page of the rule that is defined at a location, or the file itself if there is no valid rule. */
 export async function openRule({ rules }: App, location: RuleAddress): Promise<void> {
-  const rule = await rules.service.call('findRule', location);
+  const rule = await rules.operations.call('findRule', location);
   await (rule === undefined ? showLocalEntry(location) : showRulePage(rule));
 }

@@ -13,7 +13,7 @@ import { getRuleTarget } from './rule-files';
 
 /** Shows a rule as its followers will see it, or the difference from its last shared version. */
 async function confirmShare(
-  { rules: { service, promptPage } }: App,
+  { rules: { operations, promptPage } }: App,
   { id: root, origin }: Project,
   name: string,
   { content, previous }: { readonly content: string; readonly previous: string | undefined },
@@ -22,7 +22,7 @@ async function confirmShare(
   const isEdit = previous !== undefined && previous !== content;
   const rule = isEdit
     ? undefined
-    : await service.call('describe', root, { content, origin, source: `Hub project ${origin}` });
+    : await operations.call('describe', root, { content, origin, source: `Hub project ${origin}` });
   if (rule !== undefined) return confirmRule(promptPage, { kind: 'share', question, rule, text: content });
   const change = { title: getTitle(content), description: `Rule ${name}`, oldText: previous ?? '', newText: content };
   const changeList = { summary: 'Changes since the last shared version', notes: [], changes: [change] };
@@ -31,10 +31,10 @@ async function confirmShare(
 
 /** Shows what the hub will receive, and sends it unless the rule has changed in the meantime. */
 async function reviewAndShare(app: App, project: Project, name: string, replace: boolean): Promise<void> {
-  const { service } = app.rules;
-  const { entry, previous } = await service.call('prepareShare', project.id, name, replace);
+  const { operations } = app.rules;
+  const { entry, previous } = await operations.call('prepareShare', project.id, name, replace);
   if (!(await confirmShare(app, project, name, { content: entry.content, previous }))) return;
-  const latestShare = await service.call('prepareShare', project.id, name, replace);
+  const latestShare = await operations.call('prepareShare', project.id, name, replace);
   if (latestShare.entry.content === entry.content) await app.sharing.share(project, latestShare.entry);
   else await reviewAndShare(app, project, name, replace);
 }

@@ -58,13 +58,13 @@ export class ActiveFile implements vscode.Disposable {
   }
 
   private async loadGuidance(file: string): Promise<FileGuidance | undefined> {
-    const { service } = this.workspaceRules;
+    const { operations } = this.workspaceRules;
     // The Rules view already lists the rules that such a file defines.
     if (this.workspaceRules.all.some((state) => state.definesRules(file))) return undefined;
     const roots = findEnclosingProjects(file);
     const toProjectPath = (root: string): string => toRelativePath(root, file);
     const rules = await Promise.all(
-      roots.filter(hasRuleFiles).map((root) => service.call('matchFile', root, toProjectPath(root))),
+      roots.filter(hasRuleFiles).map((root) => operations.call('matchFile', root, toProjectPath(root))),
     );
     const entries = roots.flatMap(
       (root) => this.workspaceRules.byRoot(root)?.listEntriesAbout(toProjectPath(root)) ?? [],

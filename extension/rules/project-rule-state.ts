@@ -12,7 +12,7 @@ import { getSetting, watchFolder } from '../common/vscode-helpers';
 import { isNamedByAbout, listAboutPaths } from './about-paths';
 import type { RuleDetails, RulesSnapshot } from './rule-info';
 import type { RuleProject } from './rule-project';
-import type { RuleServiceClient } from './service-client';
+import type { RuleOperationsClient } from './operations-client';
 import { SourceChecks } from './source-checks';
 
 const NO_RULES: RulesSnapshot = { rules: [], sources: [], folders: [], problems: [], retracted: [] };
@@ -31,14 +31,14 @@ export class ProjectRuleState implements vscode.Disposable {
 
   constructor(
     readonly project: RuleProject,
-    private readonly service: RuleServiceClient,
+    private readonly operations: RuleOperationsClient,
     private readonly listeners: { readonly changed: () => void; readonly ownRulesChanged: () => void },
   ) {
     const { paths } = project;
     this.sources = new SourceChecks({
       paths,
       env: process.env,
-      fetchUpdate: (source) => service.call('checkSource', paths.root, source),
+      fetchUpdate: (source) => operations.call('checkSource', paths.root, source),
       mayFetchGit: () => getSetting('ctxHub.rules.checkGitSources'),
       onChange: listeners.changed,
     });
@@ -110,7 +110,7 @@ export class ProjectRuleState implements vscode.Disposable {
   }
 
   private unload(): Promise<void> {
-    return this.service.call('unload', this.project.id).catch(() => undefined);
+    return this.operations.call('unload', this.project.id).catch(() => undefined);
   }
 
   private async readSnapshot(): Promise<RulesSnapshot> {
@@ -120,7 +120,7 @@ export class ProjectRuleState implements vscode.Disposable {
       if (this.snapshot !== NO_RULES) await this.unload();
       return NO_RULES;
     }
-    return this.service.call('load', root).catch((error: unknown) => {
+    return this.operations.call('load', root).catch((error: unknown) => {
       const message = `Couldn't read the rules. ${getErrorMessage(error)}`;
       return { ...NO_RULES, problems: [{ file: RULES_CONFIG_FILE, line: 1, severity: 'error', message }] };
     });

@@ -2,14 +2,14 @@
 import * as vscode from 'vscode';
 import { getLinkedRule } from '../language/rule-links';
 import { formatRuleHover } from './rule-hover-text';
-import type { RuleServiceClient } from './service-client';
+import type { RuleOperationsClient } from './operations-client';
 
-export function provideRuleHover(service: RuleServiceClient): vscode.Disposable {
+export function provideRuleHover(operations: RuleOperationsClient): vscode.Disposable {
   return vscode.languages.registerHoverProvider([{ scheme: 'file' }, { scheme: 'untitled' }], {
     provideHover: async ({ uri }, position) => {
       const describe = async (diagnostic: vscode.Diagnostic): Promise<string> => {
         const location = getLinkedRule(diagnostic);
-        const rule = location && (await service.call('findRule', location));
+        const rule = location && (await operations.call('findRule', location));
         // Only a new violation has the rule's own severity.
         return rule === undefined
           ? ''

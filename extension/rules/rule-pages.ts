@@ -91,7 +91,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
     let matches: RulePageContent['matches'];
     /** The checks and globs that `matches` is for. Undefined if the project has to be searched again. */
     let searchKey: string | undefined;
-    const { service } = this.workspaceRules;
+    const { operations } = this.workspaceRules;
     const cancellation = new vscode.CancellationTokenSource();
     const show = (html: string): void => {
       if (!isDisposed && html !== shownHtml) webview.html = toHtmlDocument((shownHtml = html));
@@ -111,7 +111,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       const key = JSON.stringify([rule.checks, rule.globs]);
       if (key === searchKey) return;
       searchKey = key;
-      matches = await service.findMatches(root, reference, cancellation.token).catch(explainFailedSearch);
+      matches = await operations.findMatches(root, reference, cancellation.token).catch(explainFailedSearch);
       showRule();
     });
     const searchAgain = (): void => {
@@ -122,7 +122,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       const currentDraw = ++drawCount;
       try {
         const subject = await this.findSubject(uri);
-        const rule = subject && (await service.call('describe', subject.root, subject.reference));
+        const rule = subject && (await operations.call('describe', subject.root, subject.reference));
         if (currentDraw !== drawCount) return;
         if (subject === undefined || rule === undefined) {
           showInsteadOfRule(markdownToHtml(subject?.fallback ?? 'This rule is no longer available.'));
@@ -167,9 +167,9 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       const { file, line } = query;
       const isLink = typeof file === 'string' && typeof line === 'number';
       const { root, id } =
-        (isLink ? await this.workspaceRules.service.call('findRule', { file, line }) : undefined) ?? query;
+        (isLink ? await this.workspaceRules.operations.call('findRule', { file, line }) : undefined) ?? query;
       if (typeof root !== 'string' || typeof id !== 'string') return undefined;
-      const details = await this.workspaceRules.service.call('getRule', root, id);
+      const details = await this.workspaceRules.operations.call('getRule', root, id);
       const isWithdrawn = details !== undefined && this.workspaceRules.byRoot(root)?.isWithdrawn(details) === true;
       const fallback = 'This rule no longer exists, or its file has an error.';
       return { root, reference: { id }, details, warnings: isWithdrawn ? [WITHDRAWN_NOTE] : [], fallback };

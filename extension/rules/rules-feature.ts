@@ -12,7 +12,7 @@ import { PromptPage } from './prompt-page';
 import { provideRuleHover } from './rule-hover';
 import { RulePages } from './rule-pages';
 import { RulesView } from './rules-view';
-import { RuleServiceClient } from './service-client';
+import { RuleOperationsClient } from './operations-client';
 import { provideShareLens, trackActiveRuleFile } from './share-lens';
 import { ThisFile } from './this-file';
 import { UpdateNotices } from './update-notices';
@@ -20,7 +20,7 @@ import { WorkspaceRules } from './workspace-rules';
 
 export interface RulesFeature {
   readonly workspace: WorkspaceRules;
-  readonly service: RuleServiceClient;
+  readonly operations: RuleOperationsClient;
   readonly promptPage: PromptPage;
   readonly thisFile: ThisFile;
   readonly view: RulesView;
@@ -36,8 +36,8 @@ export function createRulesFeature(
   languageService: LanguageService,
   log: vscode.LogOutputChannel,
 ): RulesFeature {
-  const service = new RuleServiceClient((request, token) => languageService.sendOperation(request, token));
-  const workspace = new WorkspaceRules(projects, service, log);
+  const operations = new RuleOperationsClient((request, token) => languageService.sendOperation(request, token));
+  const workspace = new WorkspaceRules(projects, operations, log);
   const activeFile = new ActiveFile(workspace, log);
   const thisFile = new ThisFile(workspace, activeFile);
   const view = new RulesView(workspace, thisFile);
@@ -47,7 +47,7 @@ export function createRulesFeature(
     languageService.onDidChangeRules((root) => workspace.reload(root)),
     provideRowBadges(),
     new RulePages(projects, workspace).register(),
-    provideRuleHover(service),
+    provideRuleHover(operations),
     workspace,
     activeFile,
     thisFile,
@@ -57,8 +57,8 @@ export function createRulesFeature(
     trackActiveRuleFile(workspace),
   );
   const findUnshared: RulesFeature['findUnshared'] = ({ id, folder, origin }) =>
-    hasRuleFiles(id) ? service.call('findUnshared', id, origin) : findUnsharedEntries(folder, origin);
+    hasRuleFiles(id) ? operations.call('findUnshared', id, origin) : findUnsharedEntries(folder, origin);
   const loadProjectReadState: RulesFeature['loadReadState'] = ({ id }) =>
-    hasRuleFiles(id) ? service.call('loadReadState', id) : loadReadState(id);
-  return { workspace, service, promptPage, thisFile, view, findUnshared, loadReadState: loadProjectReadState };
+    hasRuleFiles(id) ? operations.call('loadReadState', id) : loadReadState(id);
+  return { workspace, operations, promptPage, thisFile, view, findUnshared, loadReadState: loadProjectReadState };
 }

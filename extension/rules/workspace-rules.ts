@@ -6,7 +6,7 @@ import type { WorkspaceProjects } from '../project/projects';
 import { ProjectRuleState } from './project-rule-state';
 import type { PendingUpdate, RuleDetails } from './rule-info';
 import { createNestedProject, listActiveRuleRoots, type RuleProject } from './rule-project';
-import type { RuleServiceClient } from './service-client';
+import type { RuleOperationsClient } from './operations-client';
 
 export interface ProjectUpdate {
   readonly state: ProjectRuleState;
@@ -26,7 +26,7 @@ export class WorkspaceRules implements vscode.Disposable {
 
   constructor(
     private readonly projects: WorkspaceProjects,
-    readonly service: RuleServiceClient,
+    readonly operations: RuleOperationsClient,
     log: vscode.LogOutputChannel,
   ) {
     const timer = setInterval(() => {
@@ -112,7 +112,7 @@ export class WorkspaceRules implements vscode.Disposable {
       state.dispose();
     }
     for (const project of currentProjects.filter((candidate) => !this.states.has(candidate))) {
-      const state = new ProjectRuleState(project, this.service, {
+      const state = new ProjectRuleState(project, this.operations, {
         changed: () => this.changeEmitter.fire(),
         // The project watches only its entry files, but its unshared entries include rules from any folder.
         ownRulesChanged: () => void this.projects.byId(project.id)?.refreshShares(),

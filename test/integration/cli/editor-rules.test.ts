@@ -9,7 +9,7 @@ import { WatchedProjects } from '../../../extension/language/rules/watched-proje
 import { createIgnoredCheck } from '../../../extension/project/ignored-check';
 import { renderChanges } from '../../../extension/rules/changes-page-html';
 import { type OperationContext, RuleOperations } from '../../../extension/rules/rule-operations';
-import { RuleServiceClient } from '../../../extension/rules/service-client';
+import { RuleOperationsClient } from '../../../extension/rules/operations-client';
 import { SourceChecks } from '../../../extension/rules/source-checks';
 import { toDraftDefinition } from '../../../extension/rules/suggestions';
 import { matchPickedEntries } from '../../../extension/share/unshared-entries';
@@ -298,10 +298,10 @@ describe('rules in the editor', function () {
 
   describe('in the language server', () => {
     let editor: LspEditor;
-    let service: RuleServiceClient;
+    let operations: RuleOperationsClient;
     before(async () => {
       editor = await new LspEditor().initialize({ initializationOptions: { extension: { trustedFolders: [] } } });
-      service = new RuleServiceClient((request) => editor.connection.sendRequest(OPERATION_REQUEST, request));
+      operations = new RuleOperationsClient((request) => editor.connection.sendRequest(OPERATION_REQUEST, request));
     });
     after(() => editor.stop());
 
@@ -310,13 +310,13 @@ describe('rules in the editor', function () {
       writeRule(shop, 'use-utc', TIMESTAMP_RULE);
       succeeded(await shop.ctx(['rules', 'off', 'use-utc', 'Frozen schema', '--path', 'legacy/']));
       const definition = toDraftDefinition({ title: 'Use UTC', body: '', globs: [], pattern: '' });
-      assert.equal(await service.call('create', shop.dir, definition), shop.file('rules/use-utc-2.md'));
+      assert.equal(await operations.call('create', shop.dir, definition), shop.file('rules/use-utc-2.md'));
       assert.equal(readProjectFile(shop, '.context/rules/use-utc.md'), TIMESTAMP_RULE);
       await assert.rejects(
-        service.call('create', shop.dir, { ...definition, checks: [{ kind: 'forbid', value: '(' }] }),
+        operations.call('create', shop.dir, { ...definition, checks: [{ kind: 'forbid', value: '(' }] }),
         { code: 'bad_data' },
       );
-      const rules = await service.call('matchFile', shop.dir, 'legacy/a.sql');
+      const rules = await operations.call('matchFile', shop.dir, 'legacy/a.sql');
       assert.deepEqual(
         rules.map(({ id, severity, off }) => [id, severity, off]),
         [
@@ -324,33 +324,33 @@ describe('rules in the editor', function () {
           ['use-utc', 'error', 'Off for legacy/: Frozen schema'],
         ],
       );
-      await assert.rejects(service.call('turnOn', shop.dir, 'use-utc'), { code: 'forbidden' });
-      assert.equal((await service.call('getRule', shop.dir, 'use-utc'))?.hasException, true);
+      await assert.rejects(operations.call('turnOn', shop.dir, 'use-utc'), { code: 'forbidden' });
+      assert.equal((await operations.call('getRule', shop.dir, 'use-utc'))?.hasException, true);
       assert.deepEqual(await operationsFor(shop).turnOn(shop.dir, 'use-utc'), []);
-      assert.equal((await service.call('getRule', shop.dir, 'use-utc'))?.hasException, false);
-      assert.equal(await service.call('getRule', shop.dir, 'other'), undefined);
+      assert.equal((await operations.call('getRule', shop.dir, 'use-utc'))?.hasException, false);
+      assert.equal(await operations.call('getRule', shop.dir, 'other'), undefined);
     });
 
     it('reports a change to the rules of a loaded project that has no open file', async () => {
       const shop = await newProject('shop');
       writeRule(shop, 'no-drop', NO_DROP);
-      await service.call('load', shop.dir);
+      await operations.call('load', shop.dir);
       await editor.open(path.join(shop.dir, 'a.sql'), '');
       await editor.closeAll();
       // The answer shows that the server has handled the close.
-      await service.call('findRule', { file: path.join(tempDir(), 'none.md'), line: 1 });
+      await operations.call('findRule', { file: path.join(tempDir(), 'none.md'), line: 1 });
       writeRule(shop, 'brief', '# Be brief\n');
       const isReported = ({ method, params }: LspEditor['received'][number]): boolean =>
         method === RULES_CHANGED_NOTIFICATION && (params as { root: string }).root === shop.dir;
       await until('the change is reported', () => editor.received.some(isReported));
-      assert.equal((await service.call('load', shop.dir)).rules.length, 2);
+      assert.equal((await operations.call('load', shop.dir)).rules.length, 2);
     });
 
     it("doesn't search a project that isn't trusted", async () => {
       const shop = await newProject('shop');
       writeRule(shop, 'no-drop', NO_DROP);
       const { token } = new CancellationTokenSource();
-      await assert.rejects(service.findMatches(shop.dir, { id: 'no-drop' }, token), { code: 'forbidden' });
+      await assert.rejects(operations.findMatches(shop.dir, { id: 'no-drop' }, token), { code: 'forbidden' });
     });
   });
 });

@@ -8,7 +8,7 @@ import type { RuleOperations } from './rule-operations';
 
 type SendOperation = (request: OperationRequest, token?: CancellationToken) => Promise<OperationResponse>;
 
-export class RuleServiceClient {
+export class RuleOperationsClient {
   constructor(private readonly send: SendOperation) {}
 
   call<M extends Exclude<keyof RuleOperations, 'findMatches'>>(
