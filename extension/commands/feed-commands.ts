@@ -16,6 +16,7 @@ import {
   showEntry,
   showLocalEntry,
   findTab,
+  MISSING_ENTRY_MESSAGE,
 } from '../feed/entry-document-provider';
 import { type Arrangement, SHOW_ALL } from '../feed/feed-groups';
 import { toFeedEntry } from '../feed/feed-model';
@@ -58,13 +59,13 @@ export async function openEntry(app: App, { source, entry, needsUpdate }: Select
   await app.feed.markRead(entry);
 }
 
-async function withStoredEntry(
+export async function withStoredEntry(
   app: App,
   { source, entry }: SelectedRow,
   action: (storedEntry: StoredEntry) => unknown,
 ): Promise<unknown> {
   const storedEntry = await findEntry(app.projects, { ...entry, source });
-  return storedEntry === undefined ? showInfo('This entry is no longer available.') : action(storedEntry);
+  return storedEntry === undefined ? void showInfo(MISSING_ENTRY_MESSAGE) : action(storedEntry);
 }
 
 export const copyEntry = (app: App, row: SelectedRow): Promise<unknown> =>

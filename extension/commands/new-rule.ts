@@ -6,7 +6,7 @@ import { getSharedContent } from '../../core/markdown/parse';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { toMessageText } from '../common/safe-text';
 import { showInfo, showSuccess } from '../common/vscode-helpers';
-import { findEntry } from '../feed/entry-document-provider';
+import { MISSING_ENTRY_MESSAGE } from '../feed/entry-document-provider';
 import type { UnsharedRow } from '../feed/unshared-items';
 import { classifyContextFile } from '../language/context-file';
 import { revealExistingViolations } from '../language/rule-links';
@@ -22,7 +22,7 @@ import {
 } from '../rules/suggestions';
 import { saveAndFindEntry } from '../share/local-entry';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
-import type { SelectedRow } from './feed-commands';
+import { type SelectedRow, withStoredEntry } from './feed-commands';
 import { refreshAgentIndex } from './rule-files';
 
 /** @param validate throws if the text is invalid. It isn't called for empty text. */
@@ -151,16 +151,17 @@ export async function turnLocalRowIntoRule(
   const project = app.projects.byId(source);
   const entries = project && (await loadLocalEntries(project.paths, type, project.origin, () => undefined));
   const localEntry = entries?.find((entry) => entry.id === id);
-  if (project === undefined || localEntry === undefined) return void showInfo('This entry is no longer available.');
+  if (project === undefined || localEntry === undefined) return void showInfo(MISSING_ENTRY_MESSAGE);
   if (await requireTrust()) await createRule(app, project, draftRuleFromEntry(localEntry.content));
 }
 
-export async function turnRowIntoRule(app: App, { source, entry }: SelectedRow): Promise<void> {
+export async function turnRowIntoRule(app: App, row: SelectedRow): Promise<void> {
+  const { source, entry } = row;
   if (entry.own !== undefined) return turnLocalRowIntoRule(app, { ...entry, source });
-  const storedEntry = await findEntry(app.projects, { ...entry, source });
-  if (storedEntry === undefined) return void showInfo('This entry is no longer available.');
-  const project = await chooseTrustedProject(app);
-  // The entry's paths belong to the other project.
-  const draft = { ...draftRuleFromEntry(storedEntry.content), globs: [] };
-  if (project !== undefined) await createRule(app, project, draft, entry.origin);
+  await withStoredEntry(app, row, async ({ content }) => {
+    const project = await chooseTrustedProject(app);
+    // The entry's paths belong to the other project.
+    const draft = { ...draftRuleFromEntry(content), globs: [] };
+    if (project !== undefined) await createRule(app, project, draft, entry.origin);
+  });
 }

@@ -14,6 +14,7 @@ import { type EntryLinks, type LinkedEntry, renderEntryDocument, renderEntryMark
 import type { FeedRow, SourceId } from './feed-model';
 
 const SCHEME = 'ctx-hub-entry';
+export const MISSING_ENTRY_MESSAGE = 'This entry is no longer available.';
 /** The custom editor that shows a rule's page. */
 export const RULE_PAGE_EDITOR = 'ctxHubRulePage';
 const LINK_PREFIX = 'link-';
@@ -111,7 +112,7 @@ export function provideDocuments(projects: WorkspaceProjects): vscode.Disposable
       const project = address && projects.byId(address.source);
       const text =
         project && (await renderEntry(project, address, { getHref: (entry) => buildEntryHref(project.id, entry) }));
-      return text ?? 'This entry is no longer available.';
+      return text ?? MISSING_ENTRY_MESSAGE;
     },
   });
   return vscode.Disposable.from(changeEmitter, refreshListener, provider);
