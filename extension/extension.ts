@@ -103,7 +103,10 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
     completeWalkthroughStep(app, 'share');
     void showFirstShareOffers(app, project);
   });
-  rules.workspace.onDidChange(() => feed.reloadReadStates());
+  rules.workspace.onDidChange(() => {
+    feed.reloadReadStates();
+    view.setUpdatedProjects(rules.workspace.updatedHubProjects);
+  });
   shutDown = () => Promise.all([projects.close(), languageService.close()]);
   watchLocalHub(app);
   const handleUri = ({ path: action, query }: vscode.Uri): void => {

@@ -210,14 +210,18 @@ export class FeedModel {
   /**
    * Counts the unread entries, including deferred ones.
    * @param hidden projects to exclude
+   * @param updatedProjects projects whose rules to exclude
    */
-  countUnread(hidden: readonly string[]): number {
+  countUnread(hidden: readonly string[], updatedProjects: readonly string[] = []): number {
     const deferredEntries = [...this.sources.values()].flatMap(({ deferredEntries: entries, mark, reader }) =>
       entries.length === 0 ? [] : entries.filter(createUnreadTest(mark, reader)),
     );
     const entries = [...this.rows.filter(({ unread }) => unread).map(({ entry }) => entry), ...deferredEntries];
     const supersededKeys = new Set(deferredEntries.map(({ origin, supersedes: id = '' }) => entryKey({ origin, id })));
-    const keys = entries.filter(({ origin }) => !hidden.includes(origin)).map(entryKey);
+    const keys = entries
+      .filter(({ origin }) => !hidden.includes(origin))
+      .filter(({ kind, origin }) => kind !== 'rule' || !updatedProjects.includes(origin))
+      .map(entryKey);
     return new Set(keys.filter((key) => !supersededKeys.has(key))).size;
   }
 

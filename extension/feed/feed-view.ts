@@ -213,6 +213,7 @@ export class FeedView implements vscode.Disposable {
   private currentArrangement: Arrangement = { ...SHOW_ALL, by: 'date' };
   private staleEntries: readonly StaleEntry[] = [];
   private unsharedRows: readonly UnsharedRow[] = [];
+  private updatedProjects: readonly string[] = [];
   private state: FeedState | undefined;
   private readonly pageSize = getSetting('ctxHub.feed.pageSize');
   /** The number of entries to show in each group where the user has loaded more entries. */
@@ -335,6 +336,13 @@ export class FeedView implements vscode.Disposable {
     return node.kind === 'group' ? this.paginate(node.name, node.rows, (row) => ({ kind: 'entry', ...row })) : [];
   }
 
+  /** @param names the followed hub projects that have a pending update */
+  setUpdatedProjects(names: readonly string[]): void {
+    if (names.join() === this.updatedProjects.join()) return;
+    this.updatedProjects = names;
+    this.changed();
+  }
+
   dispose(): void {
     this.subscriptions.dispose();
   }
@@ -387,13 +395,15 @@ export class FeedView implements vscode.Disposable {
   private redraw(): void {
     const { deferredCount } = this.model;
     const unreadCount = this.model.countUnread(this.arrangement.hidden);
+    // The Activity Bar adds up the badges of both views, and the Rules view counts pending updates.
+    const newsCount = this.model.countUnread(this.arrangement.hidden, this.updatedProjects);
     const flagCount = this.model.rows.filter(({ needsAnswer }) => needsAnswer === true).length;
     const counts = [
-      ...(unreadCount > 0 ? [`${unreadCount} unread`] : []),
+      ...(newsCount > 0 ? [`${newsCount} unread`] : []),
       ...(flagCount > 0 ? [`${flagCount} flagged`] : []),
     ];
     this.tree.title = deferredCount === 0 ? this.viewTitle : `${deferredCount} new · ${this.viewTitle}`;
-    this.tree.badge = counts.length === 0 ? undefined : { value: unreadCount + flagCount, tooltip: counts.join(', ') };
+    this.tree.badge = counts.length === 0 ? undefined : { value: newsCount + flagCount, tooltip: counts.join(', ') };
     this.showUnreadCount(unreadCount);
     setContext('ctxHub.hasUnread', unreadCount > 0);
     setContext('ctxHub.feedHeld', deferredCount > 0);

@@ -270,6 +270,7 @@ story('two windows', function () {
   });
 
   it('shows a changed rule as a pending update, and writes it on one click', async () => {
+    await beta.moreCommand('Mark All as Read');
     await alpha.openFile('use-timestamptz.md');
     await alpha.page.keyboard.press('Control+End');
     await alpha.page.keyboard.insertText('\nTwo regions disagreed by an hour.\n');
@@ -279,7 +280,9 @@ story('two windows', function () {
     await alpha.webview.getByRole('button', { name: 'Share Rule' }).click();
     await beta.viewRow('Rules', 'alpha updated 1 rule').waitFor();
     const pending = beta.page.locator('.statusbar-item', { hasText: 'alpha updated 1 rule' });
-    await beta.page.locator('.activitybar a[aria-label*="1 rule update"]').waitFor();
+    // The changed rule is also unread, but the badge counts it once.
+    await beta.page.locator('.statusbar-item [aria-label*="1 unread"]').waitFor();
+    await beta.page.locator('.activitybar a[aria-label*="1 rule update"]:not([aria-label*="unread"])').waitFor();
     await pending.click();
     await beta.webview.locator('ins', { hasText: 'Two regions' }).waitFor();
     assert.equal(await beta.toasts('alpha updated 1 rule').count(), 0, 'no notification asks for the open review');

@@ -247,6 +247,7 @@ describe('feed model', () => {
     );
     made.setReadState('a', { ...NOTHING_READ, reader: { ...reader, changedRules: ['beta/id-1'] } });
     assert.equal(made.countUnread([]), 3, 'a changed rule is unread');
+    assert.equal(made.countUnread([], ['beta']), 2, 'the badge already counts it as a pending update');
     assert.equal(made.rows.at(-1)?.needsUpdate, true);
   });
 
