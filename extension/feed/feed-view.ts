@@ -26,7 +26,6 @@ import { type FeedEntry, FeedModel, type FeedRow, type LocalAddress } from './fe
 import { formatRelativeTime, formatShortAge } from './relative-time';
 import { shortenNames } from './short-names';
 import { TreeChanges } from './tree-changes';
-import { provideUnreadDecorations, UNREAD_COLOR, UNREAD_URI } from './unread-decorations';
 import { createUnsharedGroupItem, createUnsharedItem, type UnsharedRow } from './unshared-items';
 
 /** The minimum interval between redraws. VS Code itself redraws a tree at most every 200 ms. */
@@ -59,6 +58,19 @@ type FeedNode =
 const MAX_EXPANDED_GROUPS = 3;
 /** The name under which "Not shared yet" is paged. No project or period has this name. */
 const UNSHARED_GROUP = ':unshared';
+
+/** The resource of every unread row. A row that is read has no resource, so the decoration itself never changes. */
+const UNREAD_URI = vscode.Uri.from({ scheme: 'ctx-hub-unread', path: '/unread' });
+
+const UNREAD_COLOR = new vscode.ThemeColor('list.highlightForeground');
+
+/** Colors the text of unread rows. A badge at the end of the row would take room from the title. */
+function provideUnreadDecorations(): vscode.Disposable {
+  const decoration = new vscode.FileDecoration(undefined, 'Unread', UNREAD_COLOR);
+  return vscode.window.registerFileDecorationProvider({
+    provideFileDecoration: ({ scheme }) => (scheme === UNREAD_URI.scheme ? decoration : undefined),
+  });
+}
 
 const STATE_ICONS = { shared: undefined, waiting: 'clock', refused: 'error' };
 const STATUS_ICONS = { holds: undefined, proposed: 'question', past: 'archive' };

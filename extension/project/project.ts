@@ -29,10 +29,19 @@ import { SerialQueue } from '../../core/base/serial-queue';
 import type { EntryFlags } from '../../core/sync/entry-flags';
 import type { SequencedMark } from '../../core/sync/validate-incoming';
 import type { HubService } from '../hub/hub-service';
-import { showInfo, showWarning, watchFolder } from '../common/vscode-helpers';
+import { queueNotification } from '../common/notification-queue';
+import { createAction, showInfo, showWarning, watchFolder } from '../common/vscode-helpers';
 import { readShares, type Shares } from './read-share-states';
-import { showRenewalWarning } from './renewal-warning';
 import { type ConnectionInfo, MAX_FEED_ENTRIES, type ProjectStatus } from './connection-status';
+
+const shownRenewalWarnings = new Set<string>();
+
+/** Warns once per window, however many projects use the sign-in and however often they connect. */
+function showRenewalWarning(projectId: string, warning: string): void {
+  if (shownRenewalWarnings.has(warning)) return;
+  shownRenewalWarnings.add(warning);
+  void queueNotification(() => showWarning(warning, createAction('Sign In', 'ctxHub.signIn', projectId)));
+}
 
 /** An event about entries received from other projects. */
 export type FeedEvent =

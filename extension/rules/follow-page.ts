@@ -1,10 +1,9 @@
 /** The page on which the user reads a source's rules and chooses which of them to follow. */
 import type { MatchList } from '../language/rules/rule-matches';
-import { formatMatchTotal } from './match-lists';
 import { textToHtml, titleToHtml } from './page-html';
 import type { PromptPage } from './prompt-page';
 import type { PendingUpdate, SourceOffer } from './rule-info';
-import { renderNotes, renderRuleDetails } from './rule-page-html';
+import { formatMatchTotal, renderNotes, renderRuleDetails } from './rule-page-html';
 
 const SCRIPT = `
 const boxes = [...document.querySelectorAll('.offer input')];

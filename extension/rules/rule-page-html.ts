@@ -1,10 +1,10 @@
 /** Renders a rule's page. All of the rule's text is untrusted. Does not import `vscode`. */
 import path from 'node:path';
 import { groupBy } from '../../core/base/group-by';
+import { pluralize } from '../../core/base/units';
 import type { SummaryText } from '../../core/rules/patterns/pattern-summary';
 import { type SummaryField, summarizeRule } from '../../core/rules/formats/summary-fields';
 import type { MatchList } from '../language/rules/rule-matches';
-import { formatMatchTotal } from './match-lists';
 import { codeToHtml, markdownToHtml, textToHtml, titleToHtml, toCommandHref } from './page-html';
 import type { RuleDetails, RulePageData } from './rule-info';
 
@@ -51,6 +51,11 @@ export function renderRuleDetails(rule: RulePageData): string {
   });
   const fields = [...summarizeRule(rule), toField('Source', [rule.source]), toField('Exceptions', rule.exceptions)];
   return `${markdownToHtml(rule.body)}<dl>${fields.map(renderField).join('')}</dl>`;
+}
+
+export function formatMatchTotal({ count, isComplete }: MatchList): string {
+  if (count === 0) return isComplete ? 'no matches' : 'no matches (incomplete search)';
+  return `${isComplete ? '' : 'at least '}${pluralize(count, 'match', 'matches')}`;
 }
 
 export function renderMatches(root: string, matches: MatchList): string {
