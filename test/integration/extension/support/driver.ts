@@ -22,6 +22,7 @@ const takesScreenshots = fullScale || process.env['CTX_TEST_SCREENSHOTS'] === '1
 const THEMES = [
   ['dark', { colorScheme: 'dark', forcedColors: 'none' }, '.vs-dark'],
   ['high-contrast', { colorScheme: 'dark', forcedColors: 'active' }, '.hc-black'],
+  ['high-contrast-light', { colorScheme: 'light', forcedColors: 'active' }, '.hc-light'],
   ['light', { colorScheme: 'light', forcedColors: 'none' }, '.vs'],
 ] as const;
 
@@ -73,7 +74,7 @@ export class Driver {
    */
   async screenshotThemes(name: string, show?: (theme: string) => Promise<unknown>): Promise<void> {
     const themes = takesScreenshots
-      ? THEMES.filter(([theme]) => fullScale || theme !== 'high-contrast')
+      ? THEMES.filter(([theme]) => fullScale || !theme.startsWith('high-contrast'))
       : THEMES.slice(-1);
     for (const [theme, media, selector] of themes) {
       await this.page.emulateMedia(media);

@@ -123,7 +123,7 @@ story('a default VS Code profile', function () {
     await page.locator('.tab.active', { hasText: 'Primary keys are ULIDs' }).waitFor();
     await page.frameLocator('iframe.webview').frameLocator('#active-frame').locator('h1').waitFor();
     await focused.filter({ hasText: 'Primary keys are ULIDs' }).waitFor();
-    await window.screenshot('52-high-contrast');
+    await window.screenshotThemes('52-keyboard', (theme) => window.webviewHasTheme(theme));
   });
 
   it("shows the extension's details page, with no broken images or links", async () => {
