@@ -12,11 +12,12 @@ import { type App, requireTrust } from './app';
 import { getRuleTarget } from './rule-files';
 
 async function requireRule({ rules }: App, argument: unknown): Promise<RuleDetails> {
-  const { root, rule: id } = getRuleTarget(argument) ?? {};
+  const { root, ruleId } = getRuleTarget(argument) ?? {};
   // VS Code passes no row if the user chooses a menu item while the tree is being refreshed.
-  if (root === undefined || id === undefined) throw new HubError('usage', 'Select the rule, and try again.');
-  const rule = await rules.operations.call('getRule', root, id);
-  if (rule === undefined) throw new HubError('bad_data', `The rule ${id} no longer exists, or its file has an error.`);
+  if (root === undefined || ruleId === undefined) throw new HubError('usage', 'Select the rule, and try again.');
+  const rule = await rules.operations.call('getRule', root, ruleId);
+  if (rule === undefined)
+    throw new HubError('bad_data', `The rule ${ruleId} no longer exists, or its file has an error.`);
   return rule;
 }
 

@@ -98,7 +98,7 @@ function renderActions({ root, rule, details }: RulePageContent): string {
     ...(details.hasException ? [ACTIONS.turnOn] : []),
     ...(isOwn ? [ACTIONS.delete] : []),
   ].map(([label, command]) => {
-    const href = toCommandHref(command, { target: { root, rule: rule.id } });
+    const href = toCommandHref(command, { target: { root, ruleId: rule.id } });
     return `<a class="button secondary" href="${href}">${label}</a>`;
   });
   return `<p class="buttons">${links.join('')}</p>`;

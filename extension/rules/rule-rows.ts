@@ -17,8 +17,7 @@ export interface RuleRow extends Pick<vscode.TreeItem, keyof vscode.TreeItem> {
 export interface RuleTarget {
   readonly root: string;
   readonly source?: string | undefined;
-  /** A rule's ID. */
-  readonly rule?: string;
+  readonly ruleId?: string;
   /** The absolute path of a rule file. */
   readonly path?: string;
 }
@@ -85,7 +84,7 @@ export function createRuleRow(rule: RuleDetails, isWithdrawn: boolean, note?: st
     contextValue: `rule.${source === undefined ? 'own' : 'followed'}${off === undefined ? '.on' : ''}${rule.hasException ? '.excepted' : ''}`,
     accessibilityInformation: { label: `Rule from ${source ?? 'this project'}, ${spokenDetails}: ${label}` },
     command: { command: 'ctxHub.openRule', title: 'Open Rule', arguments: [{ file: path, line }] },
-    target: { root, source, rule: id, path },
+    target: { root, source, ruleId: id, path },
   };
 }
 
