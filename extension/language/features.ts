@@ -53,12 +53,15 @@ const SHARE_COMMAND = 'ctxHub.shareEntry';
 /** The problems that are reported as errors. All other problems are warnings. */
 const ERROR_CODES: readonly ProblemCode[] = ['duplicate-id', 'conflict'];
 
-function toRange(text: TextDocument, span: Span): Range {
-  return { start: text.positionAt(span.start), end: text.positionAt(span.end) };
+function toRange(textDocument: TextDocument, span: Span): Range {
+  return { start: textDocument.positionAt(span.start), end: textDocument.positionAt(span.end) };
 }
 
 /** Builds the outline, nesting each entry under its innermost section. */
-export function getDocumentSymbols(text: TextDocument, { sections, entries }: ContextDocument): DocumentSymbol[] {
+export function getDocumentSymbols(
+  textDocument: TextDocument,
+  { sections, entries }: ContextDocument,
+): DocumentSymbol[] {
   const rootSymbols: DocumentSymbol[] = [];
   const openSections = [{ end: Infinity, children: rootSymbols }];
   for (const part of [...sections, ...entries].sort((a, b) => a.span.start - b.span.start)) {
@@ -69,8 +72,8 @@ export function getDocumentSymbols(text: TextDocument, { sections, entries }: Co
       name: part.title === '' ? '(no title)' : part.title,
       detail: isEntry ? (part.date ?? '') : '',
       kind: isEntry ? SYMBOL_KINDS[part.type] : SymbolKind.Namespace,
-      range: toRange(text, part.span),
-      selectionRange: toRange(text, part.titleSpan),
+      range: toRange(textDocument, part.span),
+      selectionRange: toRange(textDocument, part.titleSpan),
       children,
     });
     if (!isEntry) openSections.push({ end: part.span.end, children });
@@ -78,16 +81,16 @@ export function getDocumentSymbols(text: TextDocument, { sections, entries }: Co
   return rootSymbols;
 }
 
-export function getFoldingRanges(text: TextDocument, document: ContextDocument): FoldingRange[] {
+export function getFoldingRanges(textDocument: TextDocument, document: ContextDocument): FoldingRange[] {
   return [...document.sections, ...document.entries]
-    .map(({ span }) => toRange(text, span))
+    .map(({ span }) => toRange(textDocument, span))
     .filter(({ start, end }) => end.line > start.line)
     .map(({ start, end }) => ({ startLine: start.line, endLine: end.line, kind: FoldingRangeKind.Region }));
 }
 
-export function getDiagnostics(text: TextDocument, problems: readonly Problem[]): Diagnostic[] {
+export function getDiagnostics(textDocument: TextDocument, problems: readonly Problem[]): Diagnostic[] {
   return problems.map(({ span, code, message }) => ({
-    range: toRange(text, span),
+    range: toRange(textDocument, span),
     severity: ERROR_CODES.includes(code) ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning,
     code,
     source: DIAGNOSTIC_SOURCE,
@@ -99,10 +102,10 @@ export function getDiagnostics(text: TextDocument, problems: readonly Problem[])
 /**
  * Returns a warning for each entry that appears to contain a secret. The warning points to the line with the secret.
  */
-export function getSecretDiagnostics(text: TextDocument, { entries }: ContextDocument): Diagnostic[] {
+export function getSecretDiagnostics(textDocument: TextDocument, { entries }: ContextDocument): Diagnostic[] {
   return entries.flatMap(({ span }) => {
-    const range = toRange(text, span);
-    const secret = findSecret(text.getText(range));
+    const range = toRange(textDocument, span);
+    const secret = findSecret(textDocument.getText(range));
     if (secret === undefined) return [];
     const start = { line: range.start.line + secret.line - 1, character: 0 };
     const message = secret.isCtxToken
@@ -130,22 +133,22 @@ const createQuickFix = (
 
 /** Returns the "Add Missing Fields" quick fix for entries in the given range. */
 export function getQuickFixes(
-  text: TextDocument,
+  textDocument: TextDocument,
   { entries, type }: ContextDocument,
   range: Range,
   hasSnippets: boolean,
 ): CodeAction[] {
-  const [startOffset, endOffset] = [text.offsetAt(range.start), text.offsetAt(range.end)];
+  const [startOffset, endOffset] = [textDocument.offsetAt(range.start), textDocument.offsetAt(range.end)];
   const splicesByEntry = entries
     .filter(({ span }) => span.start <= endOffset && startOffset <= span.end)
     .map(findMissingFields);
   return splicesByEntry.flatMap((splices) => {
-    const edits = splices.map(({ span, text: insertedText }) =>
+    const edits = splices.map(({ span, text }) =>
       hasSnippets
-        ? { range: toRange(text, span), snippet: { kind: 'snippet' as const, value: toSnippet(type, insertedText) } }
-        : { range: toRange(text, span), newText: toPlainTemplate(type, insertedText) },
+        ? { range: toRange(textDocument, span), snippet: { kind: 'snippet' as const, value: toSnippet(type, text) } }
+        : { range: toRange(textDocument, span), newText: toPlainTemplate(type, text) },
     );
-    return edits.length === 0 ? [] : createQuickFix(text, 'Add Missing Fields', edits);
+    return edits.length === 0 ? [] : createQuickFix(textDocument, 'Add Missing Fields', edits);
   });
 }
 
@@ -153,28 +156,28 @@ const findEntryAt = ({ entries }: ContextDocument, offset: number): ContextEntry
   entries.find(({ span }) => span.start <= offset && offset <= span.end);
 
 /** Puts Share in the lightbulb menu. Only the extension has this command. */
-export function getShareActions(text: TextDocument, document: ContextDocument, range: Range): CodeAction[] {
-  if (findEntryAt(document, text.offsetAt(range.start)) === undefined) return [];
+export function getShareActions(textDocument: TextDocument, document: ContextDocument, range: Range): CodeAction[] {
+  if (findEntryAt(document, textDocument.offsetAt(range.start)) === undefined) return [];
   const title = 'Share This Entry';
-  const location = { uri: text.uri, offset: text.offsetAt(range.start) };
+  const location = { uri: textDocument.uri, offset: textDocument.offsetAt(range.start) };
   return [{ title, kind: CodeActionKind.QuickFix, command: { title, command: SHARE_COMMAND, arguments: [location] } }];
 }
 
 /** Review actions for the entry under the cursor: add search questions, confirm or retire. */
 export function getReviewActions(
-  text: TextDocument,
+  textDocument: TextDocument,
   document: ContextDocument,
   range: Range,
   today: string,
 ): CodeAction[] {
-  const entry = findEntryAt(document, text.offsetAt(range.start));
+  const entry = findEntryAt(document, textDocument.offsetAt(range.start));
   if (entry === undefined || getEntryStatus(entry) === 'past') return [];
   const createAction = (title: string, fields: MetadataFields): CodeAction => {
-    const splices = setMetadataFields(text.getText(), entry, fields);
+    const splices = setMetadataFields(textDocument.getText(), entry, fields);
     return createQuickFix(
-      text,
+      textDocument,
       title,
-      splices.map(({ span, text: newText }) => ({ range: toRange(text, span), newText })),
+      splices.map(({ span, text: newText }) => ({ range: toRange(textDocument, span), newText })),
     );
   };
   const questions = { questions: `[${QUESTIONS_PROMPT}]` };
@@ -191,17 +194,17 @@ const PRIORITIES = ['high', 'medium', 'low'];
 
 /** Suggests a new entry (at the start of a line), the current entry's missing fields, or a task priority. */
 export function getCompletions(
-  text: TextDocument,
+  textDocument: TextDocument,
   { entries, type }: ContextDocument,
   position: Position,
   hasSnippets: boolean,
   newEntry: { readonly id: string; readonly date: string },
 ): CompletionItem[] {
   const start = { line: position.line, character: 0 };
-  const line = text.getText({ start, end: position });
+  const line = textDocument.getText({ start, end: position });
   const createItem = (label: string, rendered: string, editStart: Position): CompletionItem => ({
     label,
-    filterText: text.getText({ start: editStart, end: position }) + label,
+    filterText: textDocument.getText({ start: editStart, end: position }) + label,
     kind: CompletionItemKind.Snippet,
     insertTextFormat: hasSnippets ? InsertTextFormat.Snippet : InsertTextFormat.PlainText,
     textEdit: {
@@ -215,7 +218,7 @@ export function getCompletions(
     return PRIORITIES.map((priority) => createItem(`#priority:${priority}`, `#priority:${priority}`, tagStart));
   }
   if (!/^(?:#{0,2}|[-*]{0,2})\s?\w*$/.test(line)) return [];
-  const offset = text.offsetAt(position);
+  const offset = textDocument.offsetAt(position);
   const currentEntry = entries.find(({ span }) => span.start < offset && offset <= span.end + 2);
   const missingFields = currentEntry === undefined ? [] : findIncompleteFields(currentEntry);
   return [
@@ -232,13 +235,17 @@ export function getCompletions(
  * Builds a CodeLens for sharing each entry. Clicking a CodeLens passes the file and the entry's offset to the share
  * command.
  */
-export function getCodeLenses(text: TextDocument, document: ContextDocument, shares: ProjectShares): CodeLens[] {
+export function getCodeLenses(
+  textDocument: TextDocument,
+  document: ContextDocument,
+  shares: ProjectShares,
+): CodeLens[] {
   return document.entries.map((entry) => {
     const state = shares.states[getLocalId(entry, shares.project)];
     const title = lensTitle(state, sha256Hex(getSharedContent(entry)));
-    const location = { uri: text.uri, offset: entry.span.start };
+    const location = { uri: textDocument.uri, offset: entry.span.start };
     return {
-      range: toRange(text, { start: entry.span.start, end: entry.span.start }),
+      range: toRange(textDocument, { start: entry.span.start, end: entry.span.start }),
       command: {
         title,
         tooltip: state?.kind === 'refused' ? state.reason : title,
