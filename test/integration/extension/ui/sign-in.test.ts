@@ -1,5 +1,6 @@
 /** UI tests for company sign-in in a remote window, using the packaged VSIX and a real OpenID provider. */
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { DAY_MS } from '../../../../core/base/units';
@@ -92,6 +93,18 @@ story('company sign-in', function () {
     const page = await openProvider();
     await editor.screenshot('41-waiting-for-browser');
     await finishInBrowser(page);
+  });
+
+  it("asks before Share a Decision connects another project to the team's hub", async () => {
+    const folder = path.join(bench.dir, 'diary');
+    fs.mkdirSync(folder);
+    const window = new Driver(await bench.openWindow({ open: folder }), shots);
+    await window.ready();
+    await window.openFeed();
+    await window.clickWelcome('Share a Decision');
+    await window.dialog('Everyone on the hub can read').waitFor();
+    assert.deepEqual(fs.readdirSync(folder), []);
+    await window.page.close();
   });
 
   it('warns about a refused renewal while the sign-in still works, and signs in again from there', async () => {
