@@ -49,20 +49,24 @@ const DRAFT_STEPS = `## Steps
    guideline: keep the stated exceptions, and don't turn "consider" or "where it helps" into a ban. "Prefer X to Y"
    can ban Y if the code nearly always follows it.
 3. **Try** the rules. "ctx rules --try" prints one line for each rule. For each one that has matches, run "ctx rules
-   --try <name>" and read them (it prints a sample), opening the file if the line alone doesn't settle it. Existing
-   code is mostly right, so suspect a wrong pattern or a missed exception before you conclude that the code is old.
-   Refine the rule until at least nine in ten matches are ones that the guideline's author would ask to change. If you
-   can't get there, narrow the rule to the part that is certain, and drop it only if no such part exists. A rule with
-   no matches is fine if it catches its "fail" example. Each run also replays the last 100 commits, so add --commits 1
+   --try <name>" and read them (it prints a sample), opening the file if the line alone doesn't settle it. Refine the
+   rule until at least nine in ten matches break the guideline as it is written. Look for a wrong pattern or a missed
+   exception, but never narrow a rule because old code breaks it often: ctx reports only new violations. If you can't
+   get there, narrow the rule to the part that is certain, and drop it only if no such part exists. A rule with no
+   matches is fine if it catches its "fail" example. Each run also replays the last 100 commits, so add --commits 1
    while you refine a pattern, and name several rules in one run instead of starting runs in parallel.
 4. **Replay** the rules about changes and commits: "ctx rules --try <name> --commits 300". Those commits passed review,
    so most of the flagged ones are probably innocent. Open them with "git show", and ask whether a reviewer should have
    sent each one back. Add the condition, excluded glob or exempt author that sets the innocent ones apart, and replay
-   until at least four in five deserve it. Leave out commits that are older than the guideline.
-5. **Reread the guidelines beside your list**, and add what you missed. Checklists, good and bad examples, and the
-   sections on tests, docs and releases are easy to overlook. For each statement without a rule, write down its most
-   common violation, and try a check of that. Give up only if it needs types, data flow or another file's content, or
-   if a trial shows too many false matches. Many real violations in old code are no reason to drop a rule.
+   until at least four in five deserve it. Leave out commits that are older than the guideline. If no condition gets
+   there, remove the check, and keep the rule for the reviewer's checklist.
+5. **Look for gaps.** Don't skip this step: a first draft usually misses one checkable guideline in five.
+   - Reread the guidelines beside your list. Checklists, "never" lists, good and bad examples, folder layouts, and the
+     sections on tests, docs, CI and releases are easy to overlook.
+   - For each statement without a rule, write down its most common violation, and try a check of that. Give up only if
+     it needs types, data flow or another file's content, or if a trial shows too many false matches.
+   - For each rule, ask how a newcomer would break the guideline in other code, and add that as a second "fail" example.
+     A rule that catches only the guide's own example, or a rare spelling, protects nothing.
 6. **Finish** with "ctx rules update --offline", which writes an index of the rules into AGENTS.md, and "ctx check".
    Leave every severity at warning, and don't fix existing violations: only new ones count. Tell the user which
    guidelines now have a check, which don't and why, and offer to remove the prose that the rules now repeat. Mention
@@ -145,6 +149,10 @@ violation, and look for it here:
 - **"X belongs only in one place"**: forbid X everywhere, and exclude that place in the globs.
 - **"Use X, not Y"**: forbid Y in its usual spellings, with multilineForbid if Y takes a few lines.
 - **"Code that does X must also do Y"** in the same file: require Y, when X.
+- **Signatures, defaults and literals** ("no boolean parameters", "off by default", "no magic numbers", "no secrets"):
+  forbid the wrong type or value where it is usually written, such as in a public declaration or as a timeout.
+- **Folder layouts**: forbidChange: [add] for the folder, with the allowed names excluded.
+- **Manifests, workflows and docs** are text too: forbid the wrong value, or require the right one.
 - **"A new X needs a test, docs or another file"**: alsoChange. Write a rule for each step of a checklist.
 
 ## Checks of a change
