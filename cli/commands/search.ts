@@ -85,7 +85,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
       project: projectFilter,
       kind: toKindFilter(kind, options),
       since: since && formatLocalDay(since),
-      superseded: options.all,
+      includesSuperseded: options.all,
       // Fetch one extra result to find out whether there are more.
       limit: limit + 1,
     },

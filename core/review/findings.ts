@@ -32,7 +32,7 @@ export interface ReviewFinding<E> {
   /** The reasons as full sentences, most severe first. */
   readonly why: readonly string[];
   /** The note shown to readers if the entry refers to deleted code. */
-  readonly doubt?: string | undefined;
+  readonly warning?: string | undefined;
   /**
    * Set when reviewing a diff. For a local entry, the value is the code being removed. For any other entry, the value
    * is the entry's most relevant line.
@@ -122,7 +122,7 @@ export function computeFindings<E extends ReviewedEntry>(
     .map(({ entry, reasons }) => ({
       entry,
       why: reasons.map(([, reason]) => reason),
-      doubt: reasons.find(([, reason]) => reason.startsWith(FILE_DELETED_PREFIX))?.[1],
+      warning: reasons.find(([, reason]) => reason.startsWith(FILE_DELETED_PREFIX))?.[1],
     }));
 }
 

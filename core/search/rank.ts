@@ -37,7 +37,7 @@ export interface SearchFilter {
   readonly since?: string | undefined;
   readonly until?: string | undefined;
   /** Include superseded versions, which rank lower. */
-  readonly superseded?: boolean | undefined;
+  readonly includesSuperseded?: boolean | undefined;
   readonly limit?: number | undefined;
   /**
    * The minimum fraction of the query's weight that an entry must match, from 0 to 1. The default suits ordinary
@@ -73,7 +73,7 @@ export const getSearchLabels = ({ origin = '', section = '', tags = [] }: Search
   [origin, section, ...tags].join(' ');
 
 function matchesFilter(entry: Searchable, phrases: readonly RegExp[], filter: SearchFilter): boolean {
-  const { types, kind, project, origins, since, superseded: includesSuperseded = false } = filter;
+  const { types, kind, project, origins, since, includesSuperseded = false } = filter;
   if (types?.includes(entry.type) === false) return false;
   if (kind !== undefined && getEntryKind(entry) !== kind) return false;
   if (project !== undefined && entry.origin !== project) return false;

@@ -13,25 +13,25 @@ import type { PendingUpdate, RuleTextChange } from './rule-info';
 
 const MAX_NOTE_LENGTH = 1_000;
 
-function summarize({ source: { name }, next, changes }: SourceUpdate, isNewSource: boolean): string {
-  if (isNewSource) return `${pluralize(next.rules.length, 'rule')} from ${name}`;
+function summarize({ source: { name }, nextSource, changes }: SourceUpdate, isNewSource: boolean): string {
+  if (isNewSource) return `${pluralize(nextSource.rules.length, 'rule')} from ${name}`;
   if (changes.length === 0) return `${name} needs to be pinned again`;
   const kinds = new Set(changes.map(({ kind }) => kind));
   const verb = (['added', 'removed'] as const).find((kind) => kinds.size === 1 && kinds.has(kind)) ?? 'updated';
   return `${name} ${verb} ${pluralize(changes.length, 'rule')}`;
 }
 
-function toTextChange({ kind, before, after, author, reason = 'deleted' }: RuleChange): RuleTextChange {
+function toTextChange({ kind, oldRule: before, newRule, author, reason = 'deleted' }: RuleChange): RuleTextChange {
   // Withdrawn text may contain a secret.
   const oldRule = isWithdrawn(reason) ? undefined : before;
-  const name = (after ?? before)?.name ?? '';
+  const name = (newRule ?? before)?.name ?? '';
   const action = kind === 'renamed' ? `renamed from ${before?.name ?? ''}` : kind;
   const byAuthor = author === undefined ? '' : ` by ${toSingleLine(author)}`;
   return {
-    title: (after ?? oldRule)?.title ?? name,
+    title: (newRule ?? oldRule)?.title ?? name,
     description: `Rule ${name}, ${action}${byAuthor}${REMOVAL_NOTES[reason]}`,
     oldText: oldRule === undefined ? '' : formatPinnedRule(oldRule),
-    newText: after === undefined ? '' : formatPinnedRule(after),
+    newText: newRule === undefined ? '' : formatPinnedRule(newRule),
   };
 }
 
@@ -43,7 +43,7 @@ const listNotes = (update: SourceUpdate, isUnreviewed: boolean): string[] =>
   ].map((note) => toSingleLine(note, MAX_NOTE_LENGTH));
 
 /** Lists what to know before following a source. */
-export const listOfferNotes = (update: SourceUpdate): string[] => listNotes(update, !update.next.reviewed);
+export const listOfferNotes = (update: SourceUpdate): string[] => listNotes(update, !update.nextSource.reviewed);
 
 export function describeRuleUpdate(update: SourceUpdate, isNewSource: boolean): Omit<PendingUpdate, 'id'> {
   // A new source may have a leftover pinned file, but nothing in that file applies yet.
@@ -55,8 +55,8 @@ export function describeRuleUpdate(update: SourceUpdate, isNewSource: boolean): 
     summary: summarize(update, isNewSource),
     notes: [...repinNotes, ...listNotes(update, isUnreviewedUpdate(update))],
     changes: changes.map(toTextChange),
-    withdrawn: changes.flatMap(({ before, reason }) =>
-      before !== undefined && isWithdrawn(reason) ? [before.id] : [],
+    withdrawn: changes.flatMap(({ oldRule, reason }) =>
+      oldRule !== undefined && isWithdrawn(reason) ? [oldRule.id] : [],
     ),
   };
 }

@@ -212,8 +212,8 @@ export class RuleOperations {
   /** Describes the rules of the last {@link fetchSource}. */
   describeOffer(root: string, source: string): SourceOffer {
     const update = this.getFetchedUpdate(root, source);
-    const rules = update.next.rules.map(({ rule }) => {
-      const author = update.changes.find(({ after }) => after === rule)?.author;
+    const rules = update.nextSource.rules.map(({ rule }) => {
+      const author = update.changes.find(({ newRule }) => newRule === rule)?.author;
       return toRulePageData(rule, author === undefined ? source : `${source}, by ${author}`);
     });
     return { rules, notes: listOfferNotes(update) };
@@ -222,7 +222,7 @@ export class RuleOperations {
   countOfferMatches(root: string, source: string): Promise<(MatchList | undefined)[]> {
     return this.search(
       root,
-      this.getFetchedUpdate(root, source).next.rules.map(({ rule }) => rule),
+      this.getFetchedUpdate(root, source).nextSource.rules.map(({ rule }) => rule),
     );
   }
 
@@ -414,7 +414,7 @@ export class RuleOperations {
 
 function selectRules(update: PreparedUpdate, only: readonly string[]): PreparedUpdate {
   const source = { ...update.source, only };
-  const rules = update.next.rules.filter(({ rule }) => only.includes(rule.name));
-  const next = { ...update.next, settings: describeSourceSettings(source), rules };
-  return { ...update, source, next, text: formatFollowedFile(source.name, next, sha256Hex) };
+  const rules = update.nextSource.rules.filter(({ rule }) => only.includes(rule.name));
+  const next = { ...update.nextSource, settings: describeSourceSettings(source), rules };
+  return { ...update, source, nextSource: next, text: formatFollowedFile(source.name, next, sha256Hex) };
 }

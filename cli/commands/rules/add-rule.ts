@@ -140,10 +140,7 @@ async function findViolations(
   }
 }
 
-function formatMatches(
-  { violations, checkedFiles: checkedFileCount }: ProjectCheck,
-  rebasePath: (file: string) => string,
-): string[] {
+function formatMatches({ violations, checkedFileCount }: ProjectCheck, rebasePath: (file: string) => string): string[] {
   if (checkedFileCount === 0) return ['No files match its globs yet.'];
   if (violations.length === 0) return [`No violations today in ${pluralize(checkedFileCount, 'file')}.`];
   const fileCount = new Set(violations.map(({ file }) => file)).size;
@@ -193,7 +190,7 @@ export async function addRule(
     file: rule.file,
     added: wasAdded,
     violations: currentCheck?.violations.length ?? null,
-    checkedFiles: currentCheck?.checkedFiles ?? null,
+    checkedFiles: currentCheck?.checkedFileCount ?? null,
     files: updatedFiles,
     ...(outcome && { share: shareOutcomeToJson(outcome) }),
   };

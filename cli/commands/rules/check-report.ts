@@ -179,14 +179,7 @@ const quoteArgument = (text: string): string =>
 
 function formatSummary(report: CheckReport, base?: string): string {
   const { errors, warnings } = countCheckFindings(report);
-  const {
-    hasRules,
-    selectedFiles: selectedFileCount,
-    checkedFiles: checkedFileCount,
-    checkedCommits,
-    isWholeFiles,
-    uncheckedRules,
-  } = report;
+  const { hasRules, selectedFileCount, checkedFileCount, checkedCommits, isWholeFiles, uncheckedRules } = report;
   const checkedCountTexts = [
     ...(checkedFileCount > 0 ? [pluralize(checkedFileCount, 'changed file')] : []),
     ...(checkedCommits.length > 0 ? [pluralize(checkedCommits.length, 'commit')] : []),
@@ -324,7 +317,7 @@ const toCommitViolationJson = ({ commit, rule, check, detail }: CheckReport['com
 export function toCheckJson(report: CheckReport): object {
   return {
     ...countCheckFindings(report),
-    checkedFiles: report.checkedFiles,
+    checkedFiles: report.checkedFileCount,
     violations: report.violations.map(toViolationJson),
     notices: report.notices.map((notice) => ({ ...toViolationJson(notice), reason: notice.reason })),
     commitViolations: report.commitViolations.map(toCommitViolationJson),

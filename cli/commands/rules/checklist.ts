@@ -41,9 +41,9 @@ export async function printChecklist(
   if (options.json !== true) for (const problem of problems) io.stderr(formatRuleProblem(problem, rebasePath));
 
   const items = [...checklist.uncheckedRules];
-  const fileCountText = pluralize(checklist.selectedFiles, checklist.isWholeFiles ? 'file' : 'changed file');
+  const fileCountText = pluralize(checklist.selectedFileCount, checklist.isWholeFiles ? 'file' : 'changed file');
   const summary =
-    checklist.selectedFiles === 0
+    checklist.selectedFileCount === 0
       ? 'No files have changed. To include commits, use --base.'
       : `${items.length === 0 ? 'No rules' : pluralize(items.length, 'rule')} to review by hand in ${fileCountText}.`;
   const lines = [...items.flatMap(([rule, files]) => formatItem(rule, files.map(rebasePath))), summary];

@@ -14,9 +14,9 @@ const FETCH_TIMEOUT_MS = 20_000;
 /** Compares only the weakened rules, because the source may have moved on since the update was proposed. */
 function agreesWithSource(
   { root, source, weakenings }: ApparentUpdate,
-  { changes, next: nextSource }: PreparedUpdate,
+  { changes, nextSource }: PreparedUpdate,
 ): boolean {
-  const differingIds = new Set(changes.flatMap(({ before: oldRule, after: newRule }) => [oldRule?.id, newRule?.id]));
+  const differingIds = new Set(changes.flatMap(({ oldRule, newRule }) => [oldRule?.id, newRule?.id]));
   const isSameFile = (): boolean => {
     const text = decodeTextFile(readRuleBytes(root, getFollowedFile(source.name), MAX_FOLLOWED_FILE_BYTES));
     return normalizeNewlines(text ?? '') === formatFollowedFile(source.name, nextSource, sha256Hex);

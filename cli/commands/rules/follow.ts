@@ -108,7 +108,7 @@ export async function followSource(argument: string, options: FollowOptions, con
   findReplacedSource(requireValidConfig(root), source);
   const update = await fetchSource(source, fetchContext);
   if (options.dryRun === true) {
-    const rules = update.next.rules.map(({ rule }) => rule);
+    const rules = update.nextSource.rules.map(({ rule }) => rule);
     printWarnings(io, listUpdateWarnings(update));
     return (await import('./try')).printDryRun(rules, options, context);
   }

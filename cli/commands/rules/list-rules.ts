@@ -73,10 +73,7 @@ function addNamedRules(
 const describeCheck = (rule: Rule): string => (hasChecks(rule) ? rule.severity : 'no check');
 
 /** Formats one line per rule, grouped by scope. */
-function formatOverview(
-  listedRules: readonly ListedRule[],
-  { set: ruleSet, skipped: skippedFiles }: ProjectRules,
-): string[][] {
+function formatOverview(listedRules: readonly ListedRule[], { set: ruleSet, skippedFiles }: ProjectRules): string[][] {
   const width = Math.min(MAX_ID_COLUMN_WIDTH, Math.max(...listedRules.map(({ rule }) => rule.id.length)));
   const scopeOrder = ['always', 'globs', 'on-demand'];
   const sortedRules = listedRules.toSorted(
@@ -185,7 +182,7 @@ export async function listRules(texts: readonly string[], options: JsonFlag, con
     args.push(fs.existsSync(path.resolve(io.cwd, text)) ? text : await toRuleReference(text, context));
   const paths = args.map((argument) => toWorkspacePath(root, io.cwd, argument, home));
   const projectRules = await loadRulesWithWarnings(root, io.env);
-  const { set: ruleSet, skipped: skippedFiles } = projectRules;
+  const { set: ruleSet, skippedFiles } = projectRules;
   const files = paths.length === 0 ? undefined : await expandFolders(root, paths, args, home);
   const localRules = addNamedRules(ruleSet, selectRules(ruleSet, files?.filter(isInsideFolder)), args, io.cwd);
   const otherProjects = await listOtherProjectRules(root, files, io);

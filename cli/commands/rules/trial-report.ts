@@ -60,7 +60,7 @@ function formatMatch(match: FileViolation, rebasePath: PathRebaser): string {
 
 const formatMatchTail = (match: FileViolation): string[] => formatFollowingLines(match).map((line) => `      ${line}`);
 
-function describeSkippedMatches({ skipped: skipCounts = {} }: RuleTrial): string {
+function describeSkippedMatches({ skipCounts = {} }: RuleTrial): string {
   const parts = Object.entries(skipCounts).map(([reason, count]) => {
     const location = reason === 'unless' ? 'by "unless"' : `in ${reason === 'generated' ? 'generated files' : reason}`;
     return `${count.toLocaleString('en-US')} ${location}`;
@@ -192,7 +192,7 @@ export const toTrialsJson = ({ trials, replayedCommitCount, historyGaps, problem
     failedExamples: trial.failedExamples.map(({ message }) => message),
     files: trial.fileCount,
     matches: trial.matches?.map(toMatchJson) ?? null,
-    skipped: trial.skipped ?? null,
+    skipped: trial.skipCounts ?? null,
     unknownFileTypes: trial.unknownFileTypes,
     flaggedCommits: trial.flaggedCommits.map(({ commit, violations, commitViolations }) => ({
       commit: commit.id,

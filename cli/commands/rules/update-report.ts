@@ -18,7 +18,7 @@ const MAX_DIFF_LINES = 20;
 
 const shortenVersion = ({ version }: PinnedSource): string => version.slice(0, 12);
 
-function formatDiff({ before: oldRule, after: newRule, reason }: RuleChange): string[] {
+function formatDiff({ oldRule, newRule, reason }: RuleChange): string[] {
   if (oldRule === undefined || newRule === undefined || isWithdrawn(reason)) return [];
   const diff = formatLineDiff(`${formatPinnedRule(oldRule)}\n`, `${formatPinnedRule(newRule)}\n`);
   const lines = diff.replaceAll('\t', '    ').split('\n').slice(0, -1);
@@ -27,12 +27,12 @@ function formatDiff({ before: oldRule, after: newRule, reason }: RuleChange): st
   return [...lines.slice(0, MAX_DIFF_LINES), ...overflowNote].map((line) => `  ${line}`.trimEnd());
 }
 
-function getTitle({ before: oldRule, after: newRule, reason }: RuleChange): string | undefined {
+function getTitle({ oldRule, newRule, reason }: RuleChange): string | undefined {
   return newRule?.title ?? (isWithdrawn(reason) ? undefined : oldRule?.title);
 }
 
 function formatChange(change: RuleChange): string[] {
-  const { kind, before: oldRule, after: newRule, author, reason = 'deleted' } = change;
+  const { kind, oldRule, newRule, author, reason = 'deleted' } = change;
   const name =
     kind === 'renamed' ? `${oldRule?.name ?? ''} -> ${newRule?.name ?? ''}` : ((newRule ?? oldRule)?.name ?? '');
   const title = getTitle(change);
@@ -44,7 +44,7 @@ function formatChange(change: RuleChange): string[] {
 }
 
 export function formatUpdate(update: PreparedUpdate): string[] {
-  const { source, previous: previousSource, next: nextSource, changes, flags, text: newFileText } = update;
+  const { source, previousSource, nextSource, changes, flags, text: newFileText } = update;
   const { name } = source;
   const ruleCountText = pluralize(nextSource.rules.length, 'rule');
   const previousVersionText =
@@ -62,7 +62,7 @@ export function formatUpdate(update: PreparedUpdate): string[] {
 }
 
 export function toUpdateJson(update: PreparedUpdate): SourceUpdateSummary & Readonly<Record<string, unknown>> {
-  const { source, previous: previousSource, next: nextSource, changes, flags, text: newFileText } = update;
+  const { source, previousSource, nextSource, changes, flags, text: newFileText } = update;
   return {
     name: source.name,
     file: getFollowedFile(source.name),
@@ -73,8 +73,8 @@ export function toUpdateJson(update: PreparedUpdate): SourceUpdateSummary & Read
     rules: nextSource.rules.length,
     changes: changes.map((change) => ({
       kind: change.kind,
-      rule: (change.after ?? change.before)?.id ?? '',
-      previous_rule: change.kind === 'renamed' ? (change.before?.id ?? null) : null,
+      rule: (change.newRule ?? change.oldRule)?.id ?? '',
+      previous_rule: change.kind === 'renamed' ? (change.oldRule?.id ?? null) : null,
       title: getTitle(change) ?? null,
       author: change.author ?? null,
       reason: change.reason ?? null,

@@ -87,7 +87,7 @@ interface Difference {
 
 function listDifferences({ contents }: LocalAdoption, log: ProjectLog, isRepository: boolean): Difference[] {
   const chains = groupBy(log.adoptions, (version) => getAdoptionKey(version) ?? '');
-  const withdrawnIds = [...log.withdrawn.keys()];
+  const withdrawnIds = [...log.withdrawnVersions.keys()];
   return [...new Set([...contents.keys(), ...chains.keys()])].flatMap((key) => {
     const content = contents.has(key) ? contents.get(key) : formatEndedAdoptionEntry(log.project, key);
     const newestVersion = chains.get(key)?.at(-1);

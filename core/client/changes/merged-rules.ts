@@ -45,7 +45,7 @@ interface RuleText {
  */
 async function isWithdrawnRuleText(
   session: HubSession,
-  { withdrawn: withdrawnVersions }: ProjectRuleLog,
+  { withdrawnVersions }: ProjectRuleLog,
   { ruleId, content, chain }: RuleText,
 ): Promise<boolean> {
   // A later version's ID is derived from its text and its predecessor.

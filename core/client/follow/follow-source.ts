@@ -41,9 +41,8 @@ export async function listRuleOffers(context: FetchContext): Promise<RuleOffer[]
   return logs
     .map((log) => ({
       project: log.project,
-      rules: [...resolveHubRules(log, log.hasRepositoryToken).values()].filter(
-        ({ current: currentVersion }) => currentVersion,
-      ).length,
+      rules: [...resolveHubRules(log, log.hasRepositoryToken).values()].filter(({ currentVersion }) => currentVersion)
+        .length,
       reviewed: log.hasRepositoryToken,
       followed: sources.some(({ project }) => project === log.project),
     }))

@@ -218,7 +218,7 @@ async function readRules(
   const parsedFolders = parseRuleFolders(files, source.name);
   // The parser stops at its size limit, and any files left unparsed must not count as deleted.
   const parsedFiles = new Set(
-    [...parsedFolders.rules, ...parsedFolders.skipped, ...parsedFolders.problems].map(({ file }) => file),
+    [...parsedFolders.rules, ...parsedFolders.skippedFiles, ...parsedFolders.problems].map(({ file }) => file),
   );
   if (selectedFiles.some(({ file }) => !parsedFiles.has(file))) throw createSourceSizeError();
   const errorsByName = new Map<string, string>();

@@ -53,7 +53,7 @@ export async function withReaderSession<T>(
  * were never deleted.
  */
 function assertHasPinnedVersions(log: ProjectRuleLog, source: SourceSettings, pinnedSource: PinnedSource | undefined) {
-  const knownIds = new Set([...log.versions.map(({ id }) => id), ...log.withdrawn.keys()]);
+  const knownIds = new Set([...log.versions.map(({ id }) => id), ...log.withdrawnVersions.keys()]);
   const lostRule = pinnedSource?.rules.find(({ entryId = '' }) => !knownIds.has(entryId));
   if (lostRule === undefined) return;
   const advice =
@@ -68,9 +68,9 @@ function explainRemovals(
   pinnedSource: PinnedSource | undefined,
 ) {
   return (pinnedSource?.rules ?? []).map(({ rule: { name }, entryId = '' }): [string, RuleRemoval] => {
-    const { current: currentVersion, deletion } = hubRules.get(toRuleEntryId(name, sha256Hex)) ?? {};
+    const { currentVersion, deletion } = hubRules.get(toRuleEntryId(name, sha256Hex)) ?? {};
     const reason = deletion !== undefined ? 'deleted' : currentVersion === undefined ? 'unreviewed' : 'deselected';
-    return [name, { reason: log.withdrawn.get(entryId) ?? reason, author: deletion?.client }];
+    return [name, { reason: log.withdrawnVersions.get(entryId) ?? reason, author: deletion?.client }];
   });
 }
 
@@ -112,11 +112,11 @@ export function resolveHubSource(
   const selectedIds = new Set(only.map((name) => toRuleEntryId(name, sha256Hex)));
   const pinnedNames = new Map(pinnedSource?.rules.map(({ rule: { name } }) => [toRuleEntryId(name, sha256Hex), name]));
   const selectedRules = [...hubRules].filter(([ruleId]) => only.length === 0 || selectedIds.has(ruleId));
-  if (selectedRules.filter(([, { current: currentVersion }]) => currentVersion !== undefined).length > MAX_RULES) {
+  if (selectedRules.filter(([, { currentVersion }]) => currentVersion !== undefined).length > MAX_RULES) {
     throw new HubError('too_large', `${project} has more than ${MAX_RULES} rules. Select some with --only.`);
   }
   let totalSize = 0;
-  for (const [ruleId, { current: currentVersion, draftAuthor, flag }] of selectedRules) {
+  for (const [ruleId, { currentVersion, draftAuthor, flag }] of selectedRules) {
     const ruleName = pinnedNames.get(ruleId) ?? getRuleKey(ruleId);
     if (draftAuthor !== undefined)
       notices.push(`Ignored a draft of "${ruleName}" by ${draftAuthor}: it isn't merged yet.`);

@@ -28,7 +28,7 @@ const readCachedLog = (readerProject: ProjectPaths, env: Env, project: string): 
       return {
         project,
         versions,
-        withdrawn: withdrawalsById,
+        withdrawnVersions: withdrawalsById,
         flags: {},
         hasRepositoryToken: versions.some(isReviewedVersion),
       };
@@ -52,8 +52,8 @@ async function listOutdatedSources(
     const log = await readLog(source.project);
     if (pinnedSource === undefined || log === undefined) return [];
     const { changes } = planSourceUpdate(source, pinnedSource, resolveHubSource(log, source, pinnedSource));
-    const ruleKeys = changes.flatMap(({ before, after = before }) =>
-      after === undefined ? [] : [entryKey({ origin: log.project, id: toRuleEntryId(after.name, sha256Hex) })],
+    const ruleKeys = changes.flatMap(({ oldRule, newRule = oldRule }) =>
+      newRule === undefined ? [] : [entryKey({ origin: log.project, id: toRuleEntryId(newRule.name, sha256Hex) })],
     );
     return changes.length === 0 ? [] : [{ source: source.name, count: changes.length, ruleKeys }];
   });

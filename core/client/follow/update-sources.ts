@@ -82,7 +82,7 @@ export interface PreparedUpdate extends SourceUpdate {
 export const listChangedPinnedFiles = (updates: readonly PreparedUpdate[]): string[] =>
   updates.flatMap(({ source, text }) => (text === undefined ? [] : [getFollowedFile(source.name)]));
 
-function formatAndVerify({ source: { name }, next: nextSource }: SourceUpdate): string {
+function formatAndVerify({ source: { name }, nextSource }: SourceUpdate): string {
   const text = formatFollowedFile(name, nextSource, sha256Hex);
   if (Buffer.byteLength(text) > MAX_FOLLOWED_FILE_BYTES) throw createSourceSizeError();
   // Escaping can push a rule over a size limit. Pinning an oversized rule would make every check in this project fail.
@@ -97,7 +97,7 @@ function formatAndVerify({ source: { name }, next: nextSource }: SourceUpdate): 
  */
 function listLostExceptions(root: string, { changes }: SourceUpdate): string[] {
   const { exceptions } = loadRulesConfig(root, []);
-  return changes.flatMap(({ kind, before: oldRule, after: newRule }) =>
+  return changes.flatMap(({ kind, oldRule, newRule }) =>
     kind === 'renamed' && oldRule && newRule && exceptions.some(({ rule }) => refersToRule(rule, oldRule))
       ? [`${oldRule.id} is now ${newRule.id}. To keep its exceptions, use the new name in ${RULES_CONFIG_FILE}.`]
       : [],
@@ -121,7 +121,7 @@ export async function prepareUpdate(source: SourceSettings, context: FetchContex
         `The pinned file couldn't be read, so every rule is listed as added. Review it with "git diff HEAD".`,
       );
     }
-    const text = update.next === pinnedSource && problems.length === 0 ? undefined : formatAndVerify(update);
+    const text = update.nextSource === pinnedSource && problems.length === 0 ? undefined : formatAndVerify(update);
     return { ...update, notices, text };
   };
   return prepare().catch(
@@ -149,13 +149,13 @@ function resolveFollowedFolder(root: string): string {
  * Checks the combined size of all sources. Sources that are each within the size limits could exceed those limits
  * together, which would make every check in this project fail.
  */
-function assertWithinLimits(root: string, updates: readonly Pick<SourceUpdate, 'source' | 'next'>[]): void {
+function assertWithinLimits(root: string, updates: readonly Pick<SourceUpdate, 'source' | 'nextSource'>[]): void {
   const updatedSourceNames = new Set(updates.map(({ source }) => source.name));
   const { rules: currentRules, shadowed: shadowedRules } = loadProjectRules(root).set;
   const isFromOtherSource = ({ source = '' }: Rule): boolean => !updatedSourceNames.has(source);
   const rules = [
     ...currentRules.filter(isFromOtherSource),
-    ...updates.flatMap(({ next: nextSource }) => nextSource.rules.map(({ rule }) => rule)),
+    ...updates.flatMap(({ nextSource }) => nextSource.rules.map(({ rule }) => rule)),
   ];
   const advice = 'Nothing was changed. Select fewer with --folder or --only.';
   if (rules.length > MAX_RULES) {
@@ -174,8 +174,8 @@ function assertWithinLimits(root: string, updates: readonly Pick<SourceUpdate, '
 
 /** Writes the pinned files. Call this inside {@link withRulesLock}. */
 export async function writeUpdates(root: string, updates: readonly PreparedUpdate[]): Promise<void> {
-  const changedUpdates = updates.flatMap(({ source, next: nextSource, text }) =>
-    text === undefined ? [] : [{ source, next: nextSource, text }],
+  const changedUpdates = updates.flatMap(({ source, nextSource, text }) =>
+    text === undefined ? [] : [{ source, nextSource, text }],
   );
   if (changedUpdates.length === 0) return;
   assertWithinLimits(root, changedUpdates);

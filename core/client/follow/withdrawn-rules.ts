@@ -43,7 +43,7 @@ export async function fetchWithdrawnRules(context: FetchContext): Promise<RulePr
     const warnings: RuleProblem[] = [];
     for (const { name, project } of sources) {
       const log = await readRuleLog(session, project).catch(onHubError(() => undefined));
-      if (log !== undefined) warnings.push(...listWarnings(root, name, log.withdrawn));
+      if (log !== undefined) warnings.push(...listWarnings(root, name, log.withdrawnVersions));
     }
     return warnings;
   }).catch(onHubError(() => []));

@@ -208,7 +208,7 @@ async function findChangesWithWarnings({
   const changes = await findLocalChanges(folder, project, new Date());
   const findings = await reviewProject(paths, { project, env, onWarning: () => undefined }, new Date(), changes);
   let hasEditedFiles = false;
-  for (const { entry, doubt: warning } of findings) {
+  for (const { entry, warning } of findings) {
     if (warning === undefined || getStaleNote(entry.content) !== undefined || entry.shared_as === undefined) continue;
     if (previewWarning !== undefined) previewWarning(entry.title, warning);
     else {

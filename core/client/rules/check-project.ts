@@ -57,9 +57,9 @@ export interface ProjectCheck extends ChangeFindings {
   /** Whether whole files were checked. True if `all` is set or the project isn't in a Git repository. */
   readonly isWholeFiles: boolean;
   /** The number of selected files, whether or not a rule applies to them. */
-  readonly selectedFiles: number;
+  readonly selectedFileCount: number;
   /** The number of files that at least one check looked at. */
-  readonly checkedFiles: number;
+  readonly checkedFileCount: number;
   /** New violations and new ignore comments, ordered by file and line. Paths are relative to the project. */
   readonly violations: readonly FileViolation[];
   readonly ignores: readonly (RuleIgnore & { readonly file: string })[];
@@ -228,7 +228,7 @@ async function checkChanges(
     isRuleFile,
   });
   const checkedPaths = [...new Set([...textPaths, ...branchCheck.checkedPaths])];
-  const counts = { selectedFiles: selectedFiles.length, checkedFiles: checkedPaths.length };
+  const counts = { selectedFileCount: selectedFiles.length, checkedFileCount: checkedPaths.length };
   return {
     ...branchCheck,
     ...counts,

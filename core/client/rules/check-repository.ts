@@ -64,7 +64,7 @@ export async function checkRepository(folder: string, options: RepositoryCheckOp
     // An edit to a followed file can affect any of its rules.
     weakenedRules: weakenedRules.filter(({ id, kind }) => kind === 'edited' || isRelevant(id)),
     isWholeFiles: selection.isWholeFiles,
-    selectedFiles: countSelectedFiles(scope),
+    selectedFileCount: countSelectedFiles(scope),
     problems: [...(await listUnreachablePaths(scope)), ...mergedCheck.problems],
     hasRules: hasRules || (await listNestedProjects(root)).length > 0,
   };

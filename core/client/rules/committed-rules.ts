@@ -133,7 +133,7 @@ export async function loadCommittedRules({ repository, commit, folder }: Committ
     set: ruleSet,
     localRules: parsedFolders.rules,
     problems: [...problems, ...ruleSet.problems],
-    skipped: parsedFolders.skipped,
+    skippedFiles: parsedFolders.skippedFiles,
     isRuleFile: (file) => ruleFiles.has(file),
     followedTexts,
     paths: tree.entries.flatMap((entry) => (entry.path.startsWith(prefix) ? [entry.path.slice(prefix.length)] : [])),

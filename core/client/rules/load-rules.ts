@@ -15,7 +15,7 @@ export interface ProjectRules {
   readonly localRules: readonly Rule[];
   /** All problems found in `rules.yml`, rule files and generated files. */
   readonly problems: readonly RuleProblem[];
-  readonly skipped: readonly SkippedRuleFile[];
+  readonly skippedFiles: readonly SkippedRuleFile[];
   /**
    * Whether the file at a project-relative path defines rules. Rule files often quote the very text that they forbid.
    */
@@ -45,7 +45,7 @@ export function loadProjectRules(root: string): ProjectRules {
     set: ruleSet,
     localRules: localFolders.rules,
     problems,
-    skipped: localFolders.skipped,
+    skippedFiles: localFolders.skippedFiles,
     isRuleFile: (file) => ruleFiles.has(file),
   };
 }

@@ -50,7 +50,7 @@ function mergeIgnores<T extends Pick<RuleIgnore, 'state'>>(ignores: readonly T[]
 }
 
 /** Merges checks whose paths are relative to the same folder. If projects have the same rule, the first reports it. */
-export function mergeChecks(checks: readonly ProjectCheck[]): Omit<ProjectCheck, 'isWholeFiles' | 'selectedFiles'> {
+export function mergeChecks(checks: readonly ProjectCheck[]): Omit<ProjectCheck, 'isWholeFiles' | 'selectedFileCount'> {
   const [firstCheck, ...otherChecks] = checks;
   if (firstCheck !== undefined && otherChecks.length === 0) return firstCheck;
   const collect = <T>(select: (check: ProjectCheck) => Iterable<T>): T[] =>
@@ -67,7 +67,7 @@ export function mergeChecks(checks: readonly ProjectCheck[]): Omit<ProjectCheck,
   const checkedPaths = [...new Set(collect((check) => check.checkedPaths))];
   return {
     checkedPaths,
-    checkedFiles: checkedPaths.length,
+    checkedFileCount: checkedPaths.length,
     checkedCommits: [...new Set(collect((check) => check.checkedCommits))],
     violations: mergeViolations(collect((check) => check.violations)),
     notices: mergeViolations(collect((check) => check.notices)),

@@ -173,7 +173,7 @@ export async function* loadScopedProjects(
 export const listRuleProblems = (rules: ProjectRules, ruleNames?: readonly string[]): RuleProblem[] => [
   // The index is out of date whenever a rule is being written, and says nothing about that rule.
   ...rules.problems.filter(({ kind }) => kind !== 'index' || ruleNames === undefined),
-  ...listSkippedFileProblems(rules.skipped),
+  ...listSkippedFileProblems(rules.skippedFiles),
   ...rules.localRules.filter((rule) => isNamedRule(rule, ruleNames)).flatMap(checkRuleExamples),
 ];
 

@@ -20,7 +20,7 @@ import {
 export interface ReviewChecklist {
   readonly uncheckedRules: ReadonlyMap<Rule, readonly string[]>;
   readonly problems: readonly RuleProblem[];
-  readonly selectedFiles: number;
+  readonly selectedFileCount: number;
   readonly isWholeFiles: boolean;
 }
 
@@ -41,5 +41,5 @@ export async function buildReviewChecklist(folder: string, options: ScopeOptions
       uncheckedRules.set({ ...rule, file: rebase(rule.file) }, ruleFiles.map(rebase));
     problems.push(...listRuleProblems(rules).map((problem) => ({ ...problem, file: rebase(problem.file) })));
   }
-  return { uncheckedRules, problems, selectedFiles: countSelectedFiles(scope), isWholeFiles };
+  return { uncheckedRules, problems, selectedFileCount: countSelectedFiles(scope), isWholeFiles };
 }

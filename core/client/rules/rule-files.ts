@@ -116,6 +116,6 @@ export function loadLocalRules(root: string) {
   const problems: RuleProblem[] = [];
   const config = loadRulesConfig(root, problems);
   const files = listRuleFiles(root, config, problems);
-  const { rules, skipped: skippedFiles, problems: fileProblems } = parseRuleFolders(files);
-  return { config, files, rules, skipped: skippedFiles, problems: [...problems, ...fileProblems] };
+  const { rules, skippedFiles, problems: fileProblems } = parseRuleFolders(files);
+  return { config, files, rules, skippedFiles, problems: [...problems, ...fileProblems] };
 }

@@ -26,7 +26,7 @@ function assertReadable({ hello: { access, identity } }: HubSession, project: st
   throw new HubError('forbidden', `Your token can't read the conventions of ${project}.`, { advice });
 }
 
-function findWithdrawnVersions(marks: readonly SequencedMark[]): ProjectRuleLog['withdrawn'] {
+function findWithdrawnVersions(marks: readonly SequencedMark[]): ProjectRuleLog['withdrawnVersions'] {
   const withdrawalsById = new Map<string, 'retracted' | 'hidden'>();
   for (const { kind, ids } of marks) {
     for (const id of ids.filter((candidate) => withdrawalsById.get(candidate) !== 'retracted')) {
@@ -68,7 +68,7 @@ export async function readRuleLogs(session: HubSession, project?: string): Promi
       // The mark that withdraws a version can arrive on a later page than the version itself.
       versions: (versionsByProject.get(name) ?? []).filter(({ id }) => !withdrawalsById.has(id)),
       adoptions: adoptions.filter(({ id }) => !withdrawalsById.has(id)),
-      withdrawn: withdrawalsById,
+      withdrawnVersions: withdrawalsById,
       flags: applyMarks({}, marksByProject.get(name) ?? []),
       hasRepositoryToken: projectsWithToken.has(name),
     };

@@ -20,7 +20,7 @@ export interface RuleTrial {
   /** Undefined if the rule only looks at changes or commits. */
   readonly matches: readonly FileViolation[] | undefined;
   /** Counted only if this is the only rule in the trial. */
-  readonly skipped: SkipCounts | undefined;
+  readonly skipCounts: SkipCounts | undefined;
   /** The file types in which the rule would skip comments or strings, if ctx knew their language. */
   readonly unknownFileTypes: readonly string[];
   /** The past commits that the rule would have reported, newest first, with only this rule's violations. */
@@ -79,7 +79,7 @@ export async function tryRules(
       failedExamples: findWrongExamples(rule),
       fileCount: files.length,
       matches: hasPatterns(rule) ? (matchesByRule.get(rule.id) ?? []) : undefined,
-      skipped: rules.set.rules.length === 1 ? currentCheck.skipped : undefined,
+      skipCounts: rules.set.rules.length === 1 ? currentCheck.skipped : undefined,
       unknownFileTypes: listUnknownFileTypes(rule, files),
       flaggedCommits: selectFlaggedCommits(rule, history.commits),
     };

@@ -81,7 +81,7 @@ function readHubSource(project: string, versions: readonly StoredEntry[]): Omit<
   const chains = groupRuleVersions(versions);
   const rules = new Map<string, SourceRule>();
   const pins = new Map<string, { rule: string; state: AdoptionState }>();
-  for (const [ruleId, { current: currentVersion }] of resolveHubRules(
+  for (const [ruleId, { currentVersion }] of resolveHubRules(
     { versions, flags: {} },
     versions.some(isReviewedVersion),
   )) {

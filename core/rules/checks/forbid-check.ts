@@ -58,7 +58,7 @@ function findForbiddenMatches(
   settings: PatternSettings,
   fix: FixTemplate | undefined,
 ): readonly LineMatch[] {
-  const { pattern, unless: unlessPatterns, skip } = settings;
+  const { pattern, unlessPatterns, skip } = settings;
   const matches = file.findLineMatches(pattern);
   if (matches.length === 0) return matches;
   const fileSkipReason = file.regions.skipsFile(skip);
@@ -84,7 +84,7 @@ function findForbiddenMatches(
 }
 
 function createCheck(settings: PatternSettings): FileCheck {
-  const { pattern, when: whenPatterns, fix: fixSetting } = settings;
+  const { pattern, whenPatterns, fix: fixSetting } = settings;
   const fix = fixSetting && withSettingLine(fixSetting, () => readFixTemplate(fixSetting, pattern));
   return {
     subject: 'file',

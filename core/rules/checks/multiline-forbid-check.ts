@@ -83,7 +83,7 @@ function applyUnless(
 
 /** Searches one window for each line, so no search can scan the rest of the file and the time stays linear. */
 function findMatches(file: ScannedFile, settings: PatternSettings, lineCount: number): LineMatch[] {
-  const { pattern, unless: unlessPatterns, skip } = settings;
+  const { pattern, unlessPatterns, skip } = settings;
   const startLines = listStartLines(file, pattern, lineCount);
   if (startLines.length === 0) return [];
   const fileSkipReason = file.regions.skipsFile(skip);
@@ -127,7 +127,7 @@ function createCheck(settings: PatternSettings): FileCheck {
       const { text, notes } = summarize();
       return { text: ['Forbids ', ...text.slice(1), ` within ${lineCount} lines`], notes };
     },
-    textPatterns: settings.when,
+    textPatterns: settings.whenPatterns,
     findViolations: (file) => findMatches(file, settings, lineCount),
   };
 }

@@ -18,8 +18,8 @@ type PatternField = (typeof PATTERN_FIELDS)[number] | 'lines';
 export interface PatternSettings {
   readonly pattern: Pattern;
   /** The check applies only to files that match one of these, if there are any. */
-  readonly when: readonly Pattern[];
-  readonly unless: readonly Pattern[];
+  readonly whenPatterns: readonly Pattern[];
+  readonly unlessPatterns: readonly Pattern[];
   readonly skip: readonly SkipTarget[];
   readonly message: string | undefined;
   /** Left for the kind to read, because only `forbid` has fixes. */
@@ -57,8 +57,8 @@ export function readPatternSettings(
       mappingFields === undefined ? { pattern: item } : indexFields(mappingFields, fieldNames);
     if (fields.pattern === undefined) throw new HubError('bad_data', 'The "pattern" setting is missing.');
     const options = {
-      when: compileField(fields.when, 'when', 'text'),
-      unless: compileField(fields.unless, 'unless', scope),
+      whenPatterns: compileField(fields.when, 'when', 'text'),
+      unlessPatterns: compileField(fields.unless, 'unless', scope),
       skip: readField(fields.skip, readSkipTargets) ?? [],
       message: readField(fields.message, readCheckMessage),
       fix: fields.fix,
@@ -71,11 +71,8 @@ export function readPatternSettings(
   for (const item of items.some(findMappingFields) ? items : [setting]) {
     settings.push(...withSettingLine(item, () => readItem(item)));
     if (
-      settings.flatMap(({ pattern, when: whenPatterns, unless: unlessPatterns }) => [
-        pattern,
-        ...whenPatterns,
-        ...unlessPatterns,
-      ]).length >
+      settings.flatMap(({ pattern, whenPatterns, unlessPatterns }) => [pattern, ...whenPatterns, ...unlessPatterns])
+        .length >
       3 * MAX_RULE_PATTERNS
     )
       throw new HubError('bad_data', `The limit is ${3 * MAX_RULE_PATTERNS} patterns, including "when" and "unless".`);
@@ -98,7 +95,7 @@ export const describeSkipTargets = (skip: readonly SkipTarget[]): string =>
   skip.join(', ').replace('generated', 'generated files');
 
 function summarizePatternCheck(verb: string, settings: PatternSettings, fix: string | undefined): SummaryItem {
-  const { pattern, when: whenPatterns, unless: unlessPatterns, skip } = settings;
+  const { pattern, whenPatterns, unlessPatterns, skip } = settings;
   const notes = [
     whenPatterns.length > 0 && ['In files that contain ', ...describePatterns(listSources(whenPatterns))],
     unlessPatterns.length > 0 && ['Unless ', ...describePatterns(listSources(unlessPatterns)), ' matches'],
@@ -110,7 +107,7 @@ function summarizePatternCheck(verb: string, settings: PatternSettings, fix: str
 
 /** Returns the fields that all checks with a pattern have in common. @param verb such as "Forbids" */
 export function describePatternCheck(verb: string, settings: PatternSettings, fix?: string) {
-  const { pattern, when: whenPatterns, unless: unlessPatterns, skip, message } = settings;
+  const { pattern, whenPatterns, unlessPatterns, skip, message } = settings;
   const toValue = (patterns: readonly Pattern[]): SettingValue =>
     patterns.length === 1 ? listSources(patterns).join() : listSources(patterns);
   const options = {
@@ -163,5 +160,5 @@ export function hasUnskippedMatch(file: ScannedFile, pattern: Pattern, skip: rea
   );
 }
 
-export const meetsCondition = (file: ScannedFile, { when: whenPatterns, skip }: PatternSettings): boolean =>
+export const meetsCondition = (file: ScannedFile, { whenPatterns, skip }: PatternSettings): boolean =>
   whenPatterns.length === 0 || whenPatterns.some((pattern) => hasUnskippedMatch(file, pattern, skip));

@@ -13,7 +13,7 @@ import {
 } from './pattern-settings';
 
 function findMissingPattern(file: ScannedFile, settings: PatternSettings): WholeFileFinding[] {
-  const { pattern, unless: unlessPatterns, skip } = settings;
+  const { pattern, unlessPatterns, skip } = settings;
   const fileSkipReason = file.regions.skipsFile(skip);
   const effectiveSettings = fileSkipReason === undefined ? settings : { ...settings, skip: [] };
   if (!meetsCondition(file, effectiveSettings) || hasUnskippedMatch(file, pattern, effectiveSettings.skip)) return [];
@@ -27,7 +27,7 @@ function findMissingPattern(file: ScannedFile, settings: PatternSettings): Whole
 }
 
 function createCheck(settings: PatternSettings): FileCheck {
-  const { pattern, when: whenPatterns, unless: unlessPatterns } = settings;
+  const { pattern, whenPatterns, unlessPatterns } = settings;
   rejectFix(settings);
   return {
     subject: 'file',

@@ -41,11 +41,11 @@ export const REMOVAL_NOTES = {
 
 export const UNREVIEWED_NOTE = 'These rules were shared from a working copy, and may not have been reviewed.';
 
-export const isUnreviewedUpdate = ({ next: nextSource, changes }: SourceUpdate): boolean =>
-  !nextSource.reviewed && changes.some(({ after: newRule }) => newRule !== undefined);
+export const isUnreviewedUpdate = ({ nextSource, changes }: SourceUpdate): boolean =>
+  !nextSource.reviewed && changes.some(({ newRule }) => newRule !== undefined);
 
 export function listUpdateWarnings({ source, changes, notices }: SourceUpdate): string[] {
-  const withdrawalWarnings = changes.flatMap(({ before: oldRule, reason }) =>
+  const withdrawalWarnings = changes.flatMap(({ oldRule, reason }) =>
     isWithdrawn(reason)
       ? [
           `The pinned text of ${oldRule?.id ?? ''} was ${reason ?? ''}. If you committed it, it stays in your Git history.`,

@@ -10,7 +10,7 @@ export interface ProjectRuleLog {
   /** The readable versions of the project's rules, oldest first. */
   readonly versions: readonly StoredEntry[];
   /** The IDs of versions that the hub no longer sends. */
-  readonly withdrawn: ReadonlyMap<string, 'retracted' | 'hidden'>;
+  readonly withdrawnVersions: ReadonlyMap<string, 'retracted' | 'hidden'>;
   /** The current flags, keyed by `entryKey`. */
   readonly flags: Readonly<Record<string, Flag>>;
   /** Whether any entry, of any type, has been published with the project's repository token. */
@@ -19,7 +19,7 @@ export interface ProjectRuleLog {
 
 export interface HubRule {
   /** The version that followers receive. Undefined if the rule was deleted or exists only as a draft. */
-  readonly current: StoredEntry | undefined;
+  readonly currentVersion: StoredEntry | undefined;
   /** The version that records the rule's deletion. */
   readonly deletion: StoredEntry | undefined;
   /** The author of a newer version that hasn't reached the main branch. */
@@ -48,7 +48,7 @@ export function resolveHubRules(
       version.content === effectiveVersion?.content ? (log.flags[entryKey(version)] ?? []) : [],
     );
     rules.set(ruleId, {
-      current: isDeleted ? undefined : effectiveVersion,
+      currentVersion: isDeleted ? undefined : effectiveVersion,
       deletion: isDeleted ? effectiveVersion : undefined,
       draftAuthor: newestVersion?.content === effectiveVersion?.content ? undefined : newestVersion?.client,
       flag: flags.at(-1),

@@ -32,8 +32,8 @@ export interface FetchedSource {
 
 export interface RuleChange {
   readonly kind: 'added' | 'changed' | 'renamed' | 'removed';
-  readonly before: Rule | undefined;
-  readonly after: Rule | undefined;
+  readonly oldRule: Rule | undefined;
+  readonly newRule: Rule | undefined;
   readonly author: string | undefined;
   /** Why the previous text was removed. */
   readonly reason: RuleRemoval['reason'] | undefined;
@@ -41,9 +41,9 @@ export interface RuleChange {
 
 export interface SourceUpdate {
   readonly source: SourceSettings;
-  readonly previous: PinnedSource | undefined;
-  /** The same object as `previous` if the file is up to date. */
-  readonly next: PinnedSource;
+  readonly previousSource: PinnedSource | undefined;
+  /** The same object as `previousSource` if the file is up to date. */
+  readonly nextSource: PinnedSource;
   readonly changes: readonly RuleChange[];
   readonly flags: readonly { readonly rule: Rule; readonly flag: Flag }[];
   readonly notices: readonly string[];
@@ -66,7 +66,7 @@ export const isRenameOf = (oldRule: Rule, newRule: Rule): boolean =>
   (hasChecks(oldRule) && serializePatterns(oldRule) === serializePatterns(newRule));
 
 /** Whether a change adds a fix, or alters what a fix writes or where. Such a change always needs a review. */
-export function changesFix({ before: oldRule, after: newRule }: RuleChange): boolean {
+export function changesFix({ oldRule, newRule }: RuleChange): boolean {
   const serializeFixes = (rule: Rule | undefined): string =>
     JSON.stringify([rule?.scope, rule?.globs, rule?.checks.filter(({ hasFix }) => hasFix).map(({ value }) => value)]);
   return newRule?.checks.some(({ hasFix }) => hasFix) === true && serializeFixes(oldRule) !== serializeFixes(newRule);
@@ -85,9 +85,7 @@ function listChanges(
     if (oldRule !== undefined) {
       if (formatPinnedRule(oldRule) === formatPinnedRule(newRule)) return [];
       const { reason } = getRemoval(oldRule.name);
-      return [
-        { kind: 'changed', before: oldRule, after: newRule, author, reason: isWithdrawn(reason) ? reason : undefined },
-      ];
+      return [{ kind: 'changed', oldRule, newRule, author, reason: isWithdrawn(reason) ? reason : undefined }];
     }
     const renamedRule = [...removedRules].find(
       (rule) => getRemoval(rule.name).reason === 'deleted' && isRenameOf(rule, newRule),
@@ -96,8 +94,8 @@ function listChanges(
     return [
       {
         kind: renamedRule === undefined ? 'added' : 'renamed',
-        before: renamedRule,
-        after: newRule,
+        oldRule: renamedRule,
+        newRule,
         author,
         reason: undefined,
       },
@@ -105,7 +103,7 @@ function listChanges(
   });
   for (const oldRule of removedRules) {
     const { reason, author } = getRemoval(oldRule.name);
-    changes.push({ kind: 'removed', before: oldRule, after: undefined, author, reason });
+    changes.push({ kind: 'removed', oldRule, newRule: undefined, author, reason });
   }
   return changes;
 }
@@ -159,5 +157,5 @@ export function planSourceUpdate(
     ? pinnedSource
     : { settings, version: fetchedSource.version, reviewed: fetchedSource.reviewed, rules };
   const flags = rules.flatMap(({ rule, flag }) => (flag === undefined ? [] : [{ rule, flag }]));
-  return { source, previous: pinnedSource, next: nextSource, changes, flags, notices };
+  return { source, previousSource: pinnedSource, nextSource, changes, flags, notices };
 }

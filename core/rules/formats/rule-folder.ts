@@ -23,7 +23,7 @@ export interface SkippedRuleFile {
 export interface ParsedRuleFolders {
   readonly rules: Rule[];
   readonly problems: RuleProblem[];
-  readonly skipped: SkippedRuleFile[];
+  readonly skippedFiles: SkippedRuleFile[];
 }
 
 const README_REASON = 'a README';
@@ -80,7 +80,7 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
     return {
       rules: [],
       problems: [{ file: excessFile.folderFile.file, line: 1, severity: 'error', message }],
-      skipped: skippedFiles,
+      skippedFiles,
     };
   }
   let totalSize = 0;
@@ -115,5 +115,5 @@ export function parseRuleFolders(files: readonly RuleFolderFile[], source?: stri
       skippedFiles.push({ file, reason: `same name as ${existingRule.file}` });
     }
   }
-  return { rules: [...rulesByName.values()], problems, skipped: skippedFiles };
+  return { rules: [...rulesByName.values()], problems, skippedFiles };
 }

@@ -102,7 +102,7 @@ describe('search', () => {
       'Deploy by machine, which takes a few more words to say',
       'Deploy by hand today',
     ]);
-    assert.equal(found(entries, 'deploy', { superseded: true }).length, 3);
+    assert.equal(found(entries, 'deploy', { includesSuperseded: true }).length, 3);
   });
 
   it('filters by type, project and date, and stops at the limit', () => {

@@ -159,7 +159,11 @@ describe('rule files', () => {
   });
 
   it('accounts for every file of a folder', () => {
-    const { rules, problems, skipped } = parseRuleFolders([
+    const {
+      rules,
+      problems,
+      skippedFiles: skipped,
+    } = parseRuleFolders([
       toFile('Go Style.mdc', 'a'),
       toFile('go-style.md', 'b'),
       toFile('go-style.instructions.md', withSettings('applyTo: a\nforbid: a')),
