@@ -22,7 +22,6 @@ import {
   type MatchedFile,
   matchFilesToRules,
   selectFilesWithContent,
-  selectPathsWithoutContent,
 } from './match-rules';
 import { isNamedRule } from './named-rules';
 import {
@@ -151,11 +150,7 @@ async function checkChanges(
     matchFilesToRules(selectedFiles, { set: ruleSet, isRuleFile }, (completedCount, totalCount) =>
       options.onProgress?.(completedCount, 4 * totalCount),
     );
-  const otherPaths = changes.isWholeFiles ? [] : selectPathsWithoutContent(changes.files, options.paths);
-  const uncheckedRules = findUncheckedRules([
-    ...matchedFiles,
-    ...matchFilesToRules(otherPaths, { set: ruleSet, isRuleFile }),
-  ]);
+  const uncheckedRules = findUncheckedRules(changes, { set: ruleSet, isRuleFile }, options.paths, matchedFiles);
   const filesToScan = matchedFiles.filter(({ rules }) => rules.some(hasPatterns));
 
   const violations: ProjectCheck['violations'][number][] = [];

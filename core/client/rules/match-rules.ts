@@ -5,7 +5,7 @@ import { getRulesForPath } from '../../rules/rule-set';
 import { CONTEXT_DIR } from '../project/project-directory';
 import type { ChangedFile } from '../../git/changes';
 import type { ProjectRules } from './load-rules';
-import { createPathFilter } from './project-changes';
+import { createPathFilter, type ProjectChanges } from './project-changes';
 
 export type CheckedRules = Pick<ProjectRules, 'set' | 'isRuleFile'>;
 
@@ -20,7 +20,7 @@ export function selectFilesWithContent(files: readonly ChangedFile[], paths: rea
 }
 
 /** Lists the changed paths that have no text: links, deleted files, and the places that files have moved from. */
-export function selectPathsWithoutContent(files: readonly ChangedFile[], paths: readonly string[] = []): ChangedFile[] {
+function selectPathsWithoutContent(files: readonly ChangedFile[], paths: readonly string[] = []): ChangedFile[] {
   const isSelected = createPathFilter(paths);
   return files
     .flatMap((file): ChangedFile[] => {
@@ -56,8 +56,21 @@ export function groupFilesByRule(
   return new Map(groups.map(([rule, group]) => [rule, group.map(({ path }) => path)]));
 }
 
-/** Returns the rules without a check, each with its files. */
-export function findUncheckedRules(files: readonly MatchedFile[]): Map<Rule, string[]> {
+/**
+ * Returns the rules without a check, each with its selected files, whether or not they have content.
+ * @param matchedFiles the matches for the files with content, if the caller already has them
+ */
+export function findUncheckedRules(
+  changes: ProjectChanges,
+  rules: CheckedRules,
+  paths: readonly string[] | undefined,
+  matchedFiles?: readonly MatchedFile[],
+): Map<Rule, string[]> {
+  const filesToMatch = [
+    ...(matchedFiles === undefined ? selectFilesWithContent(changes.files, paths) : []),
+    ...(changes.isWholeFiles ? [] : selectPathsWithoutContent(changes.files, paths)),
+  ];
+  const files = [...(matchedFiles ?? []), ...matchFilesToRules(filesToMatch, rules)];
   // ctx writes the files in `.context`, so a reviewer has nothing to judge there.
   const reviewedFiles = files.filter(({ path }) => !path.startsWith(`${CONTEXT_DIR}/`));
   return groupFilesByRule(reviewedFiles, (rule) => !hasChecks(rule));

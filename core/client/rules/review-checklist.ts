@@ -1,11 +1,6 @@
 /** Lists the rules that a reviewer must apply to a change by hand. It runs no check, and reads no changed file. */
 import type { Rule, RuleProblem } from '../../rules/formats/model';
-import {
-  findUncheckedRules,
-  matchFilesToRules,
-  selectFilesWithContent,
-  selectPathsWithoutContent,
-} from './match-rules';
+import { findUncheckedRules } from './match-rules';
 import { toProjectChanges } from './project-changes';
 import {
   countSelectedFiles,
@@ -32,12 +27,8 @@ export async function buildReviewChecklist(folder: string, options: ScopeOptions
   const problems = await listUnreachablePaths(scope);
   for await (const { root, rules, paths, rebase } of loadScopedProjects(scope, options)) {
     if (paths.length === 0) continue;
-    const changes = toProjectChanges(root, scope.selection).files;
-    const files = [
-      ...selectFilesWithContent(changes, paths),
-      ...(isWholeFiles ? [] : selectPathsWithoutContent(changes, paths)),
-    ];
-    for (const [rule, ruleFiles] of findUncheckedRules(matchFilesToRules(files, rules)))
+    const changes = toProjectChanges(root, scope.selection);
+    for (const [rule, ruleFiles] of findUncheckedRules(changes, rules, paths))
       uncheckedRules.set({ ...rule, file: rebase(rule.file) }, ruleFiles.map(rebase));
     problems.push(...listRuleProblems(rules).map((problem) => ({ ...problem, file: rebase(problem.file) })));
   }
