@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import path from 'node:path';
-import { buildSync } from 'esbuild';
 import { removeTempDirs, run, tempDir } from '../support/processes';
+import { story } from '../support/story';
 
 const SAMPLE = `
-  import { story } from './test/support/story';
+  const story = ${story.toString()};
   const step = (name) => it(name, () => {
     console.log('ran ' + name);
     if (process.env.FAILING === name) throw new Error('planted');
@@ -21,7 +22,7 @@ describe('stories', () => {
 
   before(() => {
     file = path.join(tempDir(), 'sample.js');
-    buildSync({ stdin: { contents: SAMPLE, resolveDir: process.cwd() }, bundle: true, outfile: file });
+    fs.writeFileSync(file, SAMPLE);
   });
   after(removeTempDirs);
 
