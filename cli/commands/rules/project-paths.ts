@@ -1,5 +1,4 @@
 /** Converts between the paths that the user sees and the project-relative paths that rules use. */
-import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../../core/base/errors';
 import { resolveExistingPart } from '../../../core/client/rules/checked-files';
@@ -11,6 +10,7 @@ import {
   isInsideFolder,
   listEnclosingProjects,
 } from '../../../core/client/rules/rule-projects';
+import { isReachableDirectory } from '../../../core/machine/files/folders';
 import { toRelativePath } from '../../../core/machine/files/relative-path';
 
 /**
@@ -48,7 +48,7 @@ export async function expandFolders(
   home: string,
 ): Promise<string[]> {
   const isFolder = (file: string, index: number): boolean =>
-    args[index]?.endsWith('/') === true || fs.existsSync(path.join(root, file, path.sep));
+    ['/', path.sep].includes(args[index]?.at(-1) ?? '') || isReachableDirectory(path.join(root, file));
   const folders = paths.filter(isFolder);
   const workspaceRoot = folders.every(isInsideFolder) ? root : (findWorkspaceRoot(root, home) ?? root);
   const existingFiles =

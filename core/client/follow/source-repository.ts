@@ -2,13 +2,13 @@
  * Opens a source's Git repository. A remote repository is fetched into a temporary one, and a local repository is read
  * in place. Nothing is checked out, so the source's hooks, filters and submodules are never used.
  */
-import fs from 'node:fs';
 import fsp from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { HubError, onHubError } from '../../base/errors';
 import { toSingleLine } from '../../entry/untrusted-text';
 import { rethrowFileError } from '../../machine/files/file-errors';
+import { isReachableDirectory } from '../../machine/files/folders';
 import { classifyGitAddress, isShortCommitId, validateGitRef } from '../../rules/following/git-address';
 import type { FetchContext } from './hub-source';
 import { formatGitConfig, readConnectionSettings } from './source-config';
@@ -121,7 +121,7 @@ export async function withSourceRepository<T>(
   if (ref !== undefined) validateGitRef(ref);
   if (kind === 'remote') return withRemoteRepository(address, ref, context, work);
   const cwd = path.resolve(context.paths.root, address);
-  if (!fs.existsSync(`${cwd}${path.sep}.`))
+  if (!isReachableDirectory(cwd))
     throw new HubError('unreachable', `The folder ${toSingleLine(address)} doesn't exist.`);
   const run: RunGit = (args, input) => runSourceGit({ cwd, args, input }, context);
   return work({ commit: await resolveCommit(run, ref ?? 'HEAD', ref), run, download: () => Promise.resolve() });

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { HubError } from '../../base/errors';
 import { getErrno, toFileError, withFileErrors } from '../../machine/files/file-errors';
+import { isReachableDirectory } from '../../machine/files/folders';
 import { readChecked } from '../../machine/files/regular-file';
 import { EMPTY_RULES_CONFIG, parseRulesConfig, type RulesConfig } from '../../rules/formats/config';
 import { decodeTextFile } from '../../rules/base/decode';
@@ -87,7 +88,7 @@ function listRuleFolder(root: string, folder: string, visitedFolders: Set<string
       if (entry.name.startsWith('.') || entry.name === 'node_modules') continue;
       const pathInFolder = path.posix.join(subfolder, entry.name);
       const file = path.posix.join(folder, pathInFolder);
-      const isLinkedFolder = entry.isSymbolicLink() && fs.existsSync(`${path.join(realPath, entry.name)}${path.sep}`);
+      const isLinkedFolder = entry.isSymbolicLink() && isReachableDirectory(path.join(realPath, entry.name));
       if (entry.isDirectory() || isLinkedFolder) pendingSubfolders.push(pathInFolder);
       else files.push({ file, pathInFolder, read: () => readRuleBytes(root, file) });
     }

@@ -7,6 +7,12 @@ export function isDirectory(file: string): boolean {
   return withFileErrors('read', file, () => fs.statSync(file, { throwIfNoEntry: false })?.isDirectory() === true);
 }
 
+/**
+ * Like {@link isDirectory}, but a path that can't be reached isn't a folder. Appending a separator to the path wouldn't
+ * do, because Node.js removes it on Windows.
+ */
+export const isReachableDirectory = (file: string): boolean => fs.existsSync(file) && isDirectory(file);
+
 export function* walkUp(dir: string): Generator<string> {
   yield dir;
   const parent = path.dirname(dir);

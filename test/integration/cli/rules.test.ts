@@ -113,6 +113,15 @@ describe('ctx rules', () => {
     assert.match((await project.ctx(['rules', 'a.tsx'])).stdout, /Use hooks\./);
   });
 
+  it('tells an existing file from a folder, and accepts the native path separator', async () => {
+    const project = createRuleProject({
+      '.context/rules/inside.md': "---\nglobs: '*/*'\n---\n# For files in folders",
+      Makefile: '',
+    });
+    const count = async (file: string): Promise<number> => (await readRules(project, file)).rules.length;
+    assert.deepEqual([await count('Makefile'), await count(`new${path.sep}`)], [0, 1]);
+  });
+
   it('follows links inside the project, and survives loops and broken links', async function () {
     if (process.platform === 'win32') this.skip();
     const project = createRuleProject({ 'docs/style.md': 'Be brief.', '.env': 'KEY=1', '.context/rules/a.md': 'A' });
