@@ -21,7 +21,7 @@ import {
 } from '../../core/client/cache/project-cache';
 import { onHubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
-import { type Env, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
+import { type Env, isProcessAlive, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
 import { createNoticePrinter } from './output';
 
@@ -44,10 +44,22 @@ function isRecent(file: string, maxAgeMs: number): boolean {
   return Date.now() - mtimeMs < maxAgeMs;
 }
 
+/** A killed listener leaves its heartbeat file behind, and on Windows, even SIGTERM kills it outright. */
+function isListenerAlive(markerFile: string): boolean {
+  if (!isRecent(markerFile, 2 * LIVE_MARKER_INTERVAL_MS)) return false;
+  try {
+    const pid = fs.readFileSync(markerFile, 'utf8');
+    // The file is empty while the listener rewrites it.
+    return pid === '' || isProcessAlive(Number(pid));
+  } catch {
+    return false; // The listener has just removed the file.
+  }
+}
+
 /** Whether the outbox is empty and another process, such as an editor, is keeping the cache up to date. */
 async function isSyncedByAnotherProcess(paths: ProjectPaths, env: Env, connection: Connection): Promise<boolean> {
-  const hasHeartbeat = isRecent(getLiveMarkerPath(env, connection), 2 * LIVE_MARKER_INTERVAL_MS);
-  if (!hasHeartbeat || !fs.existsSync(getCachePath(env, connection))) return false;
+  if (!isListenerAlive(getLiveMarkerPath(env, connection)) || !fs.existsSync(getCachePath(env, connection)))
+    return false;
   return (await new Outbox(ensureHubFolder(paths, env)).count().catch(() => 1)) === 0;
 }
 

@@ -4,6 +4,9 @@
  * reaches the hub.
  */
 import assert from 'node:assert/strict';
+import { getLiveMarkerPath } from '../../../core/client/cache/project-cache';
+import { projectPaths } from '../../../core/client/project/project-directory';
+import { requireConnection } from '../../../core/client/state/connection-file';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
@@ -157,6 +160,19 @@ describe('syncing before a read', () => {
     assert.match(succeeded(await own.ctx(['search', 'names'])).stdout, /Locks need names/);
   });
 
+  it('resumes as soon as a listener has been killed', async () => {
+    const listener = own.start(['connection', 'listen']);
+    const marker = getLiveMarkerPath(own.env, await requireConnection(projectPaths(own.dir), own.env));
+    const hasHeartbeat = (): boolean =>
+      fs.existsSync(marker) && Number(fs.readFileSync(marker, 'utf8')) === listener.process.pid;
+    await until('the listener writes its heartbeat', hasHeartbeat, 30_000);
+    listener.process.kill('SIGKILL');
+    await listener.finished;
+    await share('Heartbeats linger');
+    stopClock();
+    assert.match(succeeded(await own.ctx(['search', 'heartbeats'])).stdout, /Heartbeats linger/);
+  });
+
   it('waits briefly for an unresponsive hub, skips it the next time, and reports the age of the results', async () => {
     await share('Webhooks come late');
     succeeded(await own.ctx(['sync']));
@@ -179,7 +195,8 @@ describe('syncing before a read', () => {
     assert.equal(stderr, '');
   });
 
-  it('delays an agent only once if the hub freezes mid-session', async () => {
+  it('delays an agent only once if the hub freezes mid-session (Windows has no SIGSTOP)', async function () {
+    if (process.platform === 'win32') this.skip();
     await share('Pages load slowly');
     succeeded(await own.ctx(['sync']));
     const agent = await startAgent(own);
