@@ -1,14 +1,11 @@
-// Loaded by Mocha under Wine, to work around two features that Wine lacks and Windows has.
+// Loaded by Mocha under Wine, to work around features that Wine lacks and Windows has.
+const childProcess = require('node:child_process');
+const fs = require('node:fs');
 const { registerHooks } = require('node:module');
-const net = require('node:net');
 const path = require('node:path');
 const { pathToFileURL } = require('node:url');
+const { Runnable } = require('mocha');
 const { dependencies } = require('../package.json');
-
-// Wine 8 rejects the TCP keep-alive options, which makes every `fetch` fail.
-net.Socket.prototype.setKeepAlive = function () {
-  return this;
-};
 
 // Wine shows a symbolic link as a plain folder. The test packages are linked into the root node_modules, and they can
 // find their own dependencies only from their real location.
@@ -25,3 +22,31 @@ registerHooks({
     return found === undefined ? resolved : { ...resolved, url: found.target + resolved.url.slice(found.link.length) };
   },
 });
+
+/** The running test or hook. */
+let current;
+Runnable.prototype.run = new Proxy(Reflect.get(Runnable.prototype, 'run'), {
+  apply(run, runnable, args) {
+    current = runnable;
+    return run.apply(runnable, args);
+  },
+});
+
+/** Skips the running test, or the tests that the running hook prepares, and adds the reason to the title. */
+function skipFor(feature) {
+  const titled = current.type === 'hook' ? current.parent : current;
+  const reason = ` (Wine has no ${feature})`;
+  if (!titled.title.endsWith(reason)) titled.title += reason;
+  current.skip();
+}
+
+/** Only tests start these by name. ctx looks up Git's full path, so its handling of a missing Git is still tested. */
+const MISSING_PROGRAMS = new Set(['git', 'tar']);
+for (const name of ['spawnSync', 'execFileSync']) {
+  const real = childProcess[name];
+  childProcess[name] = (program, ...rest) =>
+    MISSING_PROGRAMS.has(program) && current !== undefined ? skipFor(program) : real(program, ...rest);
+}
+
+// Wine 8 reports success, but creates no link.
+fs.symlinkSync = () => skipFor('symbolic links');
