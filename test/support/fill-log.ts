@@ -50,5 +50,5 @@ export async function fillLog(
   };
   await Promise.all(Array.from({ length: COMMANDS_UNDER_WAY }, lane));
   await engine.close();
-  execFileSync('sync');
+  if (process.platform !== 'win32') execFileSync('sync');
 }

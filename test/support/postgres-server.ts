@@ -26,7 +26,8 @@ function owner(): ProcessOwner | undefined {
   return { uid: id('-u'), gid: id('-g') };
 }
 
-export const isPostgresHere = programs() !== undefined;
+/** Under Wine, Linux's programs are visible but can't be started. */
+export const isPostgresHere = process.platform !== 'win32' && programs() !== undefined;
 
 export class PostgresServer {
   private running: Running | undefined;

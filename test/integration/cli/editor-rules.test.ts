@@ -37,7 +37,10 @@ const NO_DROP = "---\nglobs: '*.sql'\nforbid: DROP\n---\n# Never drop\n";
 
 describe('rules in the editor', function () {
   this.timeout(120_000);
-  after(removeTempDirs);
+  after(() => {
+    projects.keepOnly(() => false);
+    removeTempDirs();
+  });
 
   story('following a hub project', () => {
     let hub: HubProcess;

@@ -72,7 +72,8 @@ describe('listen, while the connection changes', () => {
     assert.match(stderr, /not connected/);
   });
 
-  it('reports a file that has replaced its folder, and resumes once the file is removed', async () => {
+  it('reports a file that has replaced its folder, and resumes once the file is removed (Wine cannot delete a watched folder)', async function () {
+    if (process.platform === 'win32') this.skip();
     const hubDir = path.join(beta.dir, '.context', 'hub');
     fs.rmSync(hubDir, { recursive: true, force: true });
     fs.writeFileSync(hubDir, 'not a folder');

@@ -118,7 +118,8 @@ describe('output that could mislead', () => {
     assert.match(stdout, /removed from the hub, ask an operator for a new invitation/);
   });
 
-  it("doesn't report a project as up to date if new entries can't be stored", async () => {
+  it("doesn't report a project as up to date if new entries can't be stored (Windows has no ENOTDIR)", async function () {
+    if (process.platform === 'win32') this.skip();
     const blocked = await newProject('blocked');
     await connect(blocked, hub);
     await run(blocked, 'sync');

@@ -22,7 +22,7 @@ describe('projects', () => {
     [lena, nora] = [await join('lena'), await join('nora')];
   });
   after(async () => {
-    await hub.stop();
+    if (hasGit) await hub.stop();
     removeTempDirs();
   });
 

@@ -89,7 +89,7 @@ describe('rules on a hub', () => {
     succeeded(await shop.ctx(['rules', 'follow', name]));
   });
   after(async () => {
-    await hub.stop();
+    if (hasGit) await hub.stop();
     removeTempDirs();
   });
 

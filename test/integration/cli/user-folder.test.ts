@@ -70,8 +70,12 @@ describe('the user folder', function () {
       promised.push(`step-${step}`);
       await promise(project, `step-${step}`);
       await share(colleague, `News ${step}`);
-      const { signal } = await ctx(['sync'], { cwd: project.dir, env: { ...env, CTX_KILL_AT_STEP: String(step) } });
-      isKilled = signal === 'SIGKILL';
+      const { code, signal } = await ctx(['sync'], {
+        cwd: project.dir,
+        env: { ...env, CTX_KILL_AT_STEP: String(step) },
+      });
+      // On Windows, a process that kills itself exits with 1.
+      isKilled = process.platform === 'win32' ? code === 1 : signal === 'SIGKILL';
       // A read waits only a second for the hub, which a busy machine can exceed.
       const clock = stopClock();
       const { stdout, stderr } = succeeded(await project.ctx(['search', `"News ${step}"`]));

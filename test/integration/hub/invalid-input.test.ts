@@ -85,7 +85,9 @@ describe('invalid input to hub commands', () => {
     const dataDir = path.join(project.dir, 'node');
     const node = await startNode({ dataDir, port, peers: [`127.0.0.1:${port}`], secretFile });
     try {
-      assert.match(node.process.stderr(), /warning: other users.*cluster\.secret.*chmod 600/);
+      // File modes have no meaning on Windows.
+      if (process.platform !== 'win32')
+        assert.match(node.process.stderr(), /warning: other users.*cluster\.secret.*chmod 600/);
       await fails(['hub', 'peer', 'add', hub.address, '--data-dir', dataDir], 69, /not a cluster node \(HTTP 404\)/);
       await fails(['hub', 'stepdown', '--data-dir', dataDir], 69, /Cannot transfer leadership/);
     } finally {
