@@ -441,7 +441,7 @@ describe('ctx agent --install', () => {
     assert.ok(!fs.existsSync(path.join(project.dir, 'CLAUDE.md')));
   });
 
-  it('creates AGENTS.md if a dangling link points to it', async function () {
+  it('creates AGENTS.md if a dangling link points to it (needs POSIX symlinks)', async function () {
     if (process.platform === 'win32') this.skip();
     for (const name of ['CLAUDE.md', 'GEMINI.md']) fs.symlinkSync('AGENTS.md', path.join(project.dir, name));
     succeeded(await install('--client', 'claude', 'gemini'));
@@ -450,7 +450,7 @@ describe('ctx agent --install', () => {
     assert.deepEqual(fs.readdirSync(project.dir).sort(), ['.context', 'CLAUDE.md', 'GEMINI.md']);
   });
 
-  it('does not write through a link that leaves the project', async function () {
+  it('does not write through a link that leaves the project (needs POSIX symlinks)', async function () {
     if (process.platform === 'win32') this.skip();
     const outside = tempDir('ctx-outside');
     write(outside, { 'settings.json': '{}\n', 'mcp.json': '{}\n', 'AGENTS.md': 'mine\n' });

@@ -47,7 +47,7 @@ function hooksIn(dir: string): readonly string[] {
   return commands;
 }
 
-describe('the configuration written by ctx agent --install', () => {
+describe('the configuration written by ctx agent --install (needs a POSIX shell)', () => {
   let project: CliProject;
   let withNode: string;
 

@@ -154,7 +154,7 @@ describe('ctx mcp', () => {
     assert.match(await agent.call('search_team_knowledge', { query: 'invoices' }), /not connected to a hub/);
   });
 
-  it('reports that the entry was saved when sharing fails, so that the agent does not add it again', async function () {
+  it('reports that the entry was saved when sharing fails, so that the agent does not add it again (needs Git)', async function () {
     if (!hasGit) this.skip();
     const project = await newProject('tracked');
     for (const args of [

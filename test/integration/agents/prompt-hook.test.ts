@@ -66,7 +66,7 @@ describe('ctx agent --hook --prompt', () => {
     assert.equal(await told(`${context}\n\n${QUESTION}`, 'gemini'), await told(QUESTION, 'plain'));
   });
 
-  it('reads input that is already waiting when the deadline passes, and is never closed', async function () {
+  it('reads input that is already waiting when the deadline passes, and is never closed (needs POSIX pipes)', async function () {
     if (process.platform === 'win32') this.skip();
     const input = JSON.stringify({ prompt: QUESTION, session_id: 'busy' });
     // Makes the first timer overdue by the time the process polls for input again.

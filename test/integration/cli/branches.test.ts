@@ -10,7 +10,7 @@ import { connect, DECISION_FIELDS, newProject, projectAt, succeeded, type CliPro
 
 const PERSON = ['-c', 'user.name=ada', '-c', 'user.email=ada@example.org', '-c', 'init.defaultBranch=main'];
 
-describe('branches', () => {
+describe('branches (needs Git)', () => {
   let shop: CliProject;
 
   /** Runs Git as the project's user. @returns the exit code */

@@ -25,7 +25,7 @@ const RULES = {
 describe('rules about changes and commits', () => {
   after(removeTempDirs);
 
-  it("appear in a pull request's comment and annotations, also from a nested project", async function () {
+  it("appear in a pull request's comment and annotations, also from a nested project (needs Git and a POSIX shell)", async function () {
     if (process.platform === 'win32') this.skip();
     const host = await new FakeHost(GITHUB_API).start(false);
     try {

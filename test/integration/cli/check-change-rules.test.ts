@@ -53,7 +53,7 @@ describe('ctx check with rules about changes and commits', () => {
     assert.match((await project.ctx(['rules', '--changed'])).stdout, /in 1 changed file/);
   });
 
-  it("doesn't let a change of mode meet requireChange", async function () {
+  it("doesn't let a change of mode meet requireChange (Windows has no modes)", async function () {
     if (process.platform === 'win32') this.skip();
     const project = createBranch({ ...NOTE, 'changes/old.md': 'old\n' });
     const unmet = [1, 'violations note src/a.ts'];

@@ -127,7 +127,7 @@ describe('ctx check', () => {
     assert.deepEqual(await listViolations(project, '--base', 'main'), ['db/old.sql:7']);
   });
 
-  it('checks the files behind a path that contains a symbolic link', async function () {
+  it('checks the files behind a path that contains a symbolic link (needs POSIX symlinks)', async function () {
     if (isWindows) this.skip();
     const project = createRepository();
     fs.symlinkSync('db', path.join(project.dir, 'current'));
@@ -137,7 +137,7 @@ describe('ctx check', () => {
     }
   });
 
-  it('skips the generated block in the file that AGENTS.md links to', async function () {
+  it('skips the generated block in the file that AGENTS.md links to (needs POSIX symlinks)', async function () {
     if (isWindows) this.skip();
     const block = '<!-- ctx:agent begin -->\nbad\n<!-- ctx:agent end -->\n';
     const rule = '---\nforbid: bad\n---\n# No bad lines\n';
@@ -164,7 +164,7 @@ describe('ctx check', () => {
     assert.equal(violations.length, 120_000);
   });
 
-  it('blocks a commit from a pre-commit hook, using the index that Git provides', function () {
+  it('blocks a commit from a pre-commit hook, using the index that Git provides (needs a POSIX shell)', function () {
     if (isWindows) this.skip();
     const repository = createRuleProject({ 'shop/a.sql': OLD, 'shop/b.sql': OLD });
     writeFiles({ dir: path.join(repository.dir, 'shop') }, RULES);
@@ -356,7 +356,7 @@ describe('ctx check', () => {
     assert.deepEqual(lines.slice(4, 6), [`    …${'x'.repeat(39)} bad`, `${' '.repeat(45)}^^^`]);
   });
 
-  it("doesn't let untrusted text control a terminal or forge a workflow command", async function () {
+  it("doesn't let untrusted text control a terminal or forge a workflow command (needs POSIX file names)", async function () {
     if (isWindows) this.skip();
     const forged = '::warning::x ##[error]y \u001B[2J\u202E%0A';
     const project = createRuleProject({

@@ -19,7 +19,7 @@ import { succeeded } from '../../support/projects';
 
 const VIOLATION = { 'db/orders.sql': 'at TIMESTAMP\n' };
 
-describe('the check job', function () {
+describe('the check job (needs Git and a POSIX shell)', function () {
   this.timeout(180_000);
   let host: FakeHost;
   let shop: HostedProject;

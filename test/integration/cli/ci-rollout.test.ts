@@ -24,7 +24,7 @@ const REPOSITORIES = scaled(2, 40);
 const PARALLEL_JOBS = 5;
 const SETUP = ['ci', 'setup', '--connect', '--host', 'github', '--from', 'acme/ctx-hub@v1'];
 
-story(`rolling out to ${REPOSITORIES} repositories`, function () {
+story(`rolling out to ${REPOSITORIES} repositories (needs Git and a POSIX shell)`, function () {
   this.timeout(60_000 + REPOSITORIES * 30_000);
   let host: FakeHost;
   let hub: HubProcess;

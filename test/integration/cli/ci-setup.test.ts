@@ -30,7 +30,7 @@ const WORKFLOW = '.github/workflows/ctx.yml';
 const readWorkflow = (project: CliProject) =>
   parse(readFile(project, WORKFLOW)) as { on: object; jobs: Record<string, { if: string; 'runs-on': unknown }> };
 
-describe('ctx ci setup', () => {
+describe('ctx ci setup (needs Git)', () => {
   before(function () {
     if (!hasGit) this.skip();
   });

@@ -54,7 +54,7 @@ function assertCheckedWithoutEntries(result: JobResult, reason: RegExp): void {
   assert.doesNotMatch(result.log, PRIVATE_ENTRY);
 }
 
-story('the rollout guide on GitHub, without hub secrets', function () {
+story('the rollout guide on GitHub, without hub secrets (needs Git, curl and a POSIX shell)', function () {
   this.timeout(300_000);
   let issuer: TestIssuer;
   let host: FakeHost;
@@ -178,7 +178,7 @@ story('the rollout guide on GitHub, without hub secrets', function () {
   });
 });
 
-story('the rollout on GitLab, without hub secrets', function () {
+story('the rollout on GitLab, without hub secrets (needs Git, curl and a POSIX shell)', function () {
   this.timeout(300_000);
   let issuer: TestIssuer;
   let host: FakeHost;

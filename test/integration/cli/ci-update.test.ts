@@ -20,7 +20,7 @@ import { story } from '../../support/story';
 
 const BRANCH = 'ctx/update-rules';
 
-describe('the update job', function () {
+describe('the update job (needs Git and a POSIX shell)', function () {
   this.timeout(240_000);
   let host: FakeHost;
   let platform: HostedProject;

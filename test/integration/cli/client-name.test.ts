@@ -8,7 +8,7 @@ import { type HubProcess, startHub } from '../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { type CliProject, connect, newProject } from '../../support/projects';
 
-describe('the default client name', () => {
+describe('the default client name (needs Git)', () => {
   let hub: HubProcess;
 
   before(async function () {

@@ -61,7 +61,7 @@ describe('ctx doctor', () => {
     assert.ok(!fs.existsSync(path.join(String(project.env['HOME']), '.ctx')));
   });
 
-  it('git: a file in .context/hub is already committed', async function () {
+  it('git: a file in .context/hub is already committed (needs Git)', async function () {
     const project = await newProject('alpha');
     const git = (...args: string[]): number | null =>
       spawnSync('git', args, { cwd: project.dir, env: project.env }).status;

@@ -44,7 +44,7 @@ describe('drafting rules from guidelines', () => {
     assert.deepEqual([guides, ruleFolders], [['CONTRIBUTING.md'], ['web/.cursor/rules']]);
   });
 
-  it('lists guides for reviewers, nested guides and skills, and a linked file once', async function () {
+  it('lists guides for reviewers, nested guides and skills, and a linked file once (needs POSIX symlinks)', async function () {
     if (process.platform === 'win32') this.skip();
     const guides = ['REVIEW.md', 'packages/ui/CONTRIBUTING.md'];
     const skills = ['.agents/skills/tests/SKILL.md'];
@@ -95,7 +95,7 @@ describe('drafting rules from guidelines', () => {
     assert.deepEqual(fs.readdirSync(project.dir), ['.context']);
   });
 
-  it('is installed through a link to a folder that is missing', async function () {
+  it('is installed through a link to a folder that is missing (needs POSIX symlinks)', async function () {
     if (process.platform === 'win32') this.skip();
     const project = createRuleProject({ '.claude/settings.json': '{}' });
     fs.symlinkSync('../.agents/skills', path.join(project.dir, '.claude/skills'));

@@ -170,7 +170,7 @@ describe('rules in the editor', function () {
     });
   });
 
-  it('follows two Git repositories that have the same name, with no hub', async function () {
+  it('follows two Git repositories that have the same name, with no hub (needs Git)', async function () {
     if (!hasGit) this.skip();
     const shop = await newProject('shop');
     const operations = operationsFor(shop);
@@ -186,7 +186,7 @@ describe('rules in the editor', function () {
     assert.deepEqual(await listRuleTitles(shop), { 'standards/a': 'One', 'standards-2/a': 'Two' });
   });
 
-  it('follows only the chosen rules, and writes nothing to a new project before that', async function () {
+  it('follows only the chosen rules, and writes nothing to a new project before that (needs Git)', async function () {
     if (!hasGit) this.skip();
     const source = await newRepository('standards');
     writeRule(source, 'timestamptz', TIMESTAMP_RULE);
@@ -214,7 +214,7 @@ describe('rules in the editor', function () {
     assert.equal(await operations.checkSource(shop.dir, 'standards'), undefined, 'no update is pending');
   });
 
-  it('counts the matches in the files that ctx check reads', async function () {
+  it('counts the matches in the files that ctx check reads (needs Git)', async function () {
     if (!hasGit) this.skip();
     const shop = await newRepository('shop');
     writeRule(shop, 'no-drop', NO_DROP.replace('DROP', '{ pattern: DROP, skip: [generated] }'));
@@ -286,7 +286,7 @@ describe('rules in the editor', function () {
     );
   });
 
-  it('warns once about a pattern that makes Git ignore the written files', async function () {
+  it('warns once about a pattern that makes Git ignore the written files (needs Git)', async function () {
     if (!hasGit) this.skip();
     const shop = await newRepository('shop');
     const warnings: string[] = [];

@@ -25,7 +25,7 @@ import {
 } from '../../support/followed-rules';
 import { runCommand } from '../../support/run-command';
 
-describe('following a Git repository', () => {
+describe('following a Git repository (needs Git)', () => {
   let source: CliProject;
   let shop: CliProject;
   const follow = async (...options: readonly string[]): Promise<SourceJson> =>
@@ -162,7 +162,7 @@ describe('following a Git repository', () => {
     assert.doesNotMatch(shop.read('rules.yml'), /changelog/);
   });
 
-  it('warns about a linked subfolder, and keeps the pinned rules when the rule folder becomes a link', async function () {
+  it('warns about a linked subfolder, and keeps the pinned rules when the rule folder becomes a link (needs POSIX symlinks)', async function () {
     if (process.platform === 'win32') this.skip();
     writeProjectFile(source, '.context/rules.yml', 'folders: standards\n');
     writeProjectFile(source, 'standards/review.md', '# Ask for a review\n');
@@ -232,7 +232,7 @@ describe('following a Git repository', () => {
     assert.ok(!fs.existsSync(marker));
   });
 
-  it('neither reads nor writes through a link that leaves the repository', async function () {
+  it('neither reads nor writes through a link that leaves the repository (needs POSIX symlinks)', async function () {
     if (process.platform === 'win32') this.skip();
     const outside = tempDir();
     fs.writeFileSync(path.join(outside, 'private.md'), '# Private notes\n');
@@ -247,7 +247,7 @@ describe('following a Git repository', () => {
     assert.equal(fs.readFileSync(path.join(outside, 'private.md'), 'utf8'), '# Private notes\n');
   });
 
-  it("fetches over ssh with the user's own ssh command, also inside a Git hook", async function () {
+  it("fetches over ssh with the user's own ssh command, also inside a Git hook (needs a POSIX shell)", async function () {
     if (process.platform === 'win32') this.skip();
     const ssh = path.join(tempDir(), 'ssh');
     fs.writeFileSync(ssh, '#!/bin/sh\nfor last; do :; done\nexec sh -c "$last"\n', { mode: 0o755 });

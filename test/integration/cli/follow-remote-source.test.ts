@@ -16,7 +16,7 @@ import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { type CliProject, succeeded } from '../../support/projects';
 import { runCommand } from '../../support/run-command';
 
-describe('following a remote Git source', function () {
+describe('following a remote Git source (needs Git and a POSIX shell)', function () {
   this.timeout(60_000);
   let source: CliProject;
   let shop: CliProject;

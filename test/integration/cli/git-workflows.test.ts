@@ -23,7 +23,7 @@ interface Listed {
 
 const LEARNING = ['--context', 'It broke', '--lesson', 'Look first', '--application', 'Look'];
 
-describe('everyday Git workflows', () => {
+describe('everyday Git workflows (needs Git)', () => {
   let hub: HubProcess;
   let web: CliProject;
   let shop: CliProject;

@@ -137,7 +137,7 @@ describe('help and completion', () => {
     return file;
   }
 
-  it('bash: completes commands, subcommands, types and options', async function () {
+  it('bash: completes commands, subcommands, types and options (needs Bash)', async function () {
     if (spawnSync('bash', ['--version']).error !== undefined) this.skip(); // Bash is not installed.
     const script = await scriptOf('bash');
     assert.deepEqual(offered(script, 'conn'), ['connection']);

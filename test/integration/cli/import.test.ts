@@ -117,7 +117,7 @@ describe('ctx import', () => {
     assert.match(project.read('CONVENTIONS.md'), /## Style\n\n- Two spaces <!--.*-->\n- Names say units <!--.*-->\n$/);
   });
 
-  it('imports a file once if a link in the project points to it', async function () {
+  it('imports a file once if a link in the project points to it (needs POSIX symlinks)', async function () {
     if (process.platform === 'win32') this.skip();
     put('AGENTS.md', '# Agents\n\n## Style\n\n- Two spaces\n');
     fs.symlinkSync('AGENTS.md', path.join(project.dir, 'CLAUDE.md'));

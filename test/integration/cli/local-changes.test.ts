@@ -8,7 +8,7 @@ import { hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, logOf, newProject, projectAt, succeeded, type CliProject } from '../../support/projects';
 import { secretSamples } from '../../support/secret-samples';
 
-describe('local changes to shared entries', () => {
+describe('local changes to shared entries (needs Git)', () => {
   let hub: HubProcess;
   let shop: CliProject;
 

@@ -46,7 +46,7 @@ describe('miscellaneous commands', () => {
     assert.equal(project.read('TASKS.md'), before);
   });
 
-  it('commands report a deleted working directory', async function () {
+  it('commands report a deleted working directory (needs a POSIX shell)', async function () {
     if (process.platform === 'win32') this.skip();
     const cwd = tempDir('ctx-gone');
     const wrap = ['sh', '-c', 'rmdir "$PWD" && exec "$@"', 'sh'];

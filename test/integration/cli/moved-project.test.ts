@@ -103,7 +103,7 @@ describe('a connected project', () => {
     await hub.stop();
   });
 
-  it('stays connected and rewrites pending entries if Git cleans it while a client is running', async function () {
+  it('stays connected and rewrites pending entries if Git cleans it while a client is running (needs Git)', async function () {
     if (!hasGit) this.skip();
     const listener = project.start(['connection', 'listen']);
     await listener.says(/Next attempt/, 30_000);

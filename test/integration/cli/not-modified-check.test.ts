@@ -94,7 +94,7 @@ describe('after a search that found nothing new', () => {
     succeeded(await own.ctx(['sync']));
   });
 
-  it('every search retries an export that could not be written', async function () {
+  it('every search retries an export that could not be written (needs Git)', async function () {
     if (!hasGit) this.skip();
     const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: own.dir, stdio: 'pipe' });
     git('init', '-q');

@@ -61,7 +61,7 @@ async function mergeOnHost(project: CliProject, branches: number): Promise<numbe
   return conflicts;
 }
 
-describe('one file per entry', () => {
+describe('one file per entry (needs Git)', () => {
   before(function () {
     if (!hasGit) this.skip();
   });

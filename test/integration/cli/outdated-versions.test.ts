@@ -19,7 +19,7 @@ const FILE = 'CONVENTIONS.md';
 const NOT_SHARED = /isn't based on it\. Your text is saved locally but wasn't shared\. Merge or rebase .* --replace/;
 const HELD = /Not shared, because a newer version exists\. Merge or rebase.* --replace/;
 
-describe('outdated versions', () => {
+describe('outdated versions (needs Git)', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let number = 0;

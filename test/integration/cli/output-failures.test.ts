@@ -11,7 +11,7 @@ import { newProject } from '../../support/projects';
 
 const FULL = '/dev/full';
 
-describe('unwritable standard output', () => {
+describe('unwritable standard output (needs /dev/full)', () => {
   before(function () {
     // A device that is always full.
     if (!fs.existsSync(FULL)) this.skip();

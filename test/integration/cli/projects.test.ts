@@ -10,7 +10,7 @@ import { type CliProject, logOf, projectAt, succeeded } from '../../support/proj
 import { unpackReleasedProgram } from '../../support/released';
 import { runCommand } from '../../support/run-command';
 
-describe('projects', () => {
+describe('projects (needs Git)', () => {
   let hub: HubProcess;
   let lena: string;
   let nora: string;

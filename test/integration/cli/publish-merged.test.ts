@@ -17,7 +17,7 @@ import { connect, logOf, newProject, projectAt, succeeded, type CliProject } fro
 import { runCommand } from '../../support/run-command';
 import { story } from '../../support/story';
 
-story('ctx publish --merged', () => {
+story('ctx publish --merged (needs Git)', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let web: CliProject;

@@ -6,7 +6,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { type Finished, hasGit, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, logOf, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('a retracted entry', () => {
+describe('a retracted entry (needs Git)', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let web: CliProject;

@@ -7,7 +7,7 @@ import { startHub, type HubProcess } from '../../support/hub-process';
 import { hasGit, removeTempDirs } from '../../support/processes';
 import { connect, DECISION_FIELDS, newProject, succeeded, type CliProject } from '../../support/projects';
 
-describe('ctx review --diff', () => {
+describe('ctx review --diff (needs Git)', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let billing: CliProject;

@@ -65,7 +65,7 @@ const CONVENTIONS = `# Conventions
 - Names are in English
 `;
 
-story('ctx review', () => {
+story('ctx review (needs Git)', () => {
   let hub: HubProcess;
   let shop: CliProject;
   let web: CliProject;

@@ -11,7 +11,7 @@ import { type CliProject, connect, logOf, succeeded } from '../../support/projec
 import { RELEASES_BEFORE_RULES, unpackReleasedProgram } from '../../support/released';
 import { runCommand } from '../../support/run-command';
 
-describe('rule adoption', function () {
+describe('rule adoption (needs Git)', function () {
   this.timeout(120_000);
   let hub: HubProcess;
   let count = 0;

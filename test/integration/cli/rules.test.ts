@@ -65,7 +65,7 @@ describe('ctx add rule', () => {
     assert.deepEqual(fs.readdirSync(project.dir, { recursive: true }), ['.context']);
   });
 
-  it("doesn't write or read through a link that leaves the repository", async function () {
+  it("doesn't write or read through a link that leaves the repository (needs POSIX symlinks)", async function () {
     if (process.platform === 'win32') this.skip();
     const [project, outside] = [createRuleProject(), tempDir()];
     writeFiles({ dir: outside }, { 'private.md': 'Private' });
@@ -122,7 +122,7 @@ describe('ctx rules', () => {
     assert.deepEqual([await count('Makefile'), await count(`new${path.sep}`)], [0, 1]);
   });
 
-  it('follows links inside the project, and survives loops and broken links', async function () {
+  it('follows links inside the project, and survives loops and broken links (needs POSIX symlinks)', async function () {
     if (process.platform === 'win32') this.skip();
     const project = createRuleProject({ 'docs/style.md': 'Be brief.', '.env': 'KEY=1', '.context/rules/a.md': 'A' });
     const links = { 'style.md': '../../docs/style.md', loop: '.', 'broken.md': 'missing', 'env.md': '../../.env' };

@@ -138,7 +138,7 @@ describe('searching entries from other projects', () => {
     assert.equal((await own.ctx(['agent', '--for', ' '])).code, 64);
   });
 
-  it('searches by the names and contents of changed files, and runs no programs configured by the repository', async function () {
+  it('searches by the names and contents of changed files, and runs no programs configured by the repository (needs Git)', async function () {
     if (!hasGit) this.skip();
     const git = (...words: string[]): void => {
       execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@b', ...words], { cwd: own.dir, env: own.env });

@@ -21,7 +21,7 @@ import {
 } from '../../support/followed-rules';
 
 onEachLayout('shared rules', (layout) => {
-  it('reach a follower when they are added, edited, renamed and deleted', async function () {
+  it('reach a follower when they are added, edited, renamed and deleted (needs Git)', async function () {
     if (!hasGit) this.skip();
     const { hubs } = layout();
     const [platform, shop] = [await newRepository('platform'), await newRepository('shop')];
@@ -53,7 +53,7 @@ onEachLayout('shared rules', (layout) => {
   });
 });
 
-describe('rules on a hub', () => {
+describe('rules on a hub (needs Git)', () => {
   let hub: HubProcess;
   let count = 0;
   let name: string;

@@ -82,7 +82,7 @@ describe('company sign-in', () => {
       assert.match(succeeded(await joining.finished).stdout, /as grace@/);
     });
 
-    it('takes a long address on a terminal, and stops at Ctrl-C', async function () {
+    it('takes a long address on a terminal, and stops at Ctrl-C (needs a pseudoterminal)', async function () {
       if (!hasTerminal) this.skip();
       const startJoining = () =>
         startOnTerminal(['join', getAddress(hub), '--no-browser'], getProcessOptions(newMachine()));

@@ -5,7 +5,7 @@ import { hasGit, removeTempDirs } from '../../support/processes';
 import { succeeded } from '../../support/projects';
 import { createRuleProject, writeFiles } from '../../support/rule-project';
 
-describe('a sparse checkout', () => {
+describe('a sparse checkout (needs Git)', () => {
   before(function () {
     if (!hasGit) this.skip();
   });

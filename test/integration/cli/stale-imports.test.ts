@@ -52,7 +52,7 @@ async function reformat(project: CliProject): Promise<void> {
   }
 }
 
-describe('imported files that change', () => {
+describe('imported files that change (needs Git)', () => {
   let hub: HubProcess;
 
   before(async function () {

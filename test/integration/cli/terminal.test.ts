@@ -18,7 +18,7 @@ import { hasTerminal, onTerminal, startOnTerminal, type OnTerminal } from '../..
 const PROMPT = /Hub admin token: /;
 const DEADLINE_MS = 60_000;
 
-describe('on a terminal', () => {
+describe('on a terminal (needs a pseudoterminal)', () => {
   before(function () {
     // If script(1) is not installed, skip these tests and report them as not run.
     if (!hasTerminal) this.skip();

@@ -34,7 +34,7 @@ async function createRepository(host: string): Promise<CliProject> {
 const listChanges = (project: CliProject): string => git(project, 'status', '--porcelain');
 const hasMergeDriver = (project: CliProject): boolean => git(project, 'config', '--list').includes('merge.ctx');
 
-describe('ctx uninstall', () => {
+describe('ctx uninstall (needs Git)', () => {
   before(function () {
     if (!hasGit) this.skip();
   });

@@ -10,7 +10,7 @@ import { replacingEditor, scriptEditor } from '../../support/text-editor';
 
 const DEADLINE_MS = 60_000;
 
-describe('writing in a terminal', () => {
+describe('writing in a terminal (needs a pseudoterminal)', () => {
   let hub: HubProcess;
   let project: CliProject;
   const start = (args: readonly string[], env: NodeJS.ProcessEnv = {}): OnTerminal =>

@@ -30,7 +30,7 @@ const getReadiness = ({ port }: HubProcess, headers: Record<string, string>) =>
     http.get(options, (response) => resolve(response.resume().statusCode)).once('error', reject);
   });
 
-describe('a hub in a container', () => {
+describe('a hub in a container (containers run Linux)', () => {
   const ownGroup = process.getgid?.() ?? 0;
   const startRefused = async (dataDir: string): Promise<string> => {
     const home = tempDir();

@@ -39,7 +39,7 @@ describe('invalid input to hub commands', () => {
     assert.doesNotMatch(stderr, /\n {4}at |SSL routines|[0-9a-f]{8}:error/i);
   }
 
-  it('rejects a pipe, device or huge file as a token, secret or certificate, without hanging', async function () {
+  it('rejects a pipe, device or huge file as a token, secret or certificate, without hanging (needs POSIX devices)', async function () {
     if (process.platform === 'win32') this.skip();
     const huge = path.join(project.dir, 'huge');
     fs.writeFileSync(huge, '');

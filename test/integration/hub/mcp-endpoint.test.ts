@@ -102,7 +102,7 @@ describe('/mcp on a hub', () => {
     }
   });
 
-  it('gives a CI job the entries from other projects that are relevant to a change', async function () {
+  it('gives a CI job the entries from other projects that are relevant to a change (needs Git)', async function () {
     if (!hasGit) this.skip();
     const job = await newProject('clone');
     git(job, 'init', '-q');

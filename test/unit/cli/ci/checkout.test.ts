@@ -29,7 +29,7 @@ class History {
   }
 }
 
-describe('fetching the history for a check', () => {
+describe('fetching the history for a check (needs Git)', () => {
   before(function () {
     if (!hasGit) this.skip();
   });

@@ -4,7 +4,7 @@ import { git } from '../../../support/git';
 import { hasGit, removeTempDirs, tempDir } from '../../../support/processes';
 import { projectAt } from '../../../support/projects';
 
-describe('findDefaultBranch', () => {
+describe('findDefaultBranch (needs Git)', () => {
   before(function () {
     if (!hasGit) this.skip();
   });

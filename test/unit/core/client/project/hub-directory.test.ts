@@ -39,7 +39,7 @@ describe('keeping ctx folders out of Git (needs Git)', () => {
     assert.equal(git('status', '--short', '-uall'), '?? .gitignore\n');
   });
 
-  it('rejects a symlink or file at the folder path', async function () {
+  it('rejects a symlink or file at the folder path (needs POSIX symlinks)', async function () {
     fs.writeFileSync(paths.hubDir, '');
     await assert.rejects(createHubDir(paths), { code: 'cannot_create' });
     if (process.platform === 'win32') this.skip();
