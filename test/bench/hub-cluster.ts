@@ -21,12 +21,15 @@ export class HubCluster {
   private token = '';
   private readonly secretFile: string;
 
-  private constructor(readonly folder: string) {
+  private constructor(
+    readonly folder: string,
+    private readonly program: string,
+  ) {
     this.secretFile = path.join(folder, 'cluster.secret');
   }
 
-  static async start(folder: string): Promise<HubCluster> {
-    const cluster = new HubCluster(folder);
+  static async start(folder: string, program = CTX): Promise<HubCluster> {
+    const cluster = new HubCluster(folder, program);
     await cluster.startNodes();
     return cluster;
   }
@@ -55,7 +58,7 @@ export class HubCluster {
   private async launch(port: number, dataDir: string, more: readonly string[] = []): Promise<Child> {
     const home = path.dirname(dataDir);
     const where = ['--port', String(port), '--data-dir', dataDir, '--cluster-secret-file', this.secretFile];
-    const args = [CTX, 'hub', 'start', ...where, ...LIMITS_OFF, ...more];
+    const args = [this.program, 'hub', 'start', ...where, ...LIMITS_OFF, ...more];
     const env = { ...process.env, HOME: home, CTX_HOME: path.join(home, 'ctx-home') };
     const child = await startChild('ctx hub', process.execPath, args, { cwd: home, env });
     await child.says(/listening on 127\.0\.0\.1:\d+/, START_DEADLINE_MS);

@@ -2,6 +2,7 @@
  * Benchmarks three nodes on one machine: publish throughput at the leader with 64 entries in flight, and failover time
  * after `kill -9` of the leader.
  */
+import path from 'node:path';
 import { Closer, race, roundsWanted, type Bench } from '../bench';
 import { BARE_REPLICA, BARE_REPLICA_DURABILITY, startBareReplica } from '../floors/bare-replica';
 import { HubCluster } from '../hub-cluster';
@@ -14,6 +15,7 @@ import { median, quantile } from '../statistics';
 
 const GROUP = 'cluster';
 const HUB = 'hub, 3 nodes';
+const BASELINE = 'baseline hub, 3 nodes';
 const HUB_DURABILITY = 'hub: fdatasync on two of three nodes before acknowledging';
 const IN_FLIGHT = 64;
 /** The length of a benchmark entry's line in entries.jsonl. */
@@ -37,6 +39,11 @@ async function publishRows(bench: Bench): Promise<readonly Row[]> {
       [HUB, session.publish],
       [BARE_REPLICA, closer.add(await startBareReplica(dirs, LINE_BYTES)).publish],
     ]);
+    const baseline = process.env['CTX_BASELINE'];
+    if (baseline !== undefined) {
+      const cluster = closer.add(await HubCluster.start(place.dir('baseline'), path.resolve(baseline)));
+      publishers.set(BASELINE, closer.add(await cluster.openSession()).publish);
+    }
     if (peers.etcd !== undefined) {
       const etcd = closer.add(await EtcdCluster.start(peers.etcd, place.dir('etcd')));
       publishers.set(ETCD_CLUSTER, await etcd.publisher());
@@ -62,6 +69,7 @@ async function publishRows(bench: Bench): Promise<readonly Row[]> {
       row(BARE_REPLICA, atLeast(0.8), BARE_REPLICA_DURABILITY),
       row(JETSTREAM_CLUSTER, atLeast(5), JETSTREAM_CLUSTER_DURABILITY, noJetStream(peers)),
       row(ETCD_CLUSTER, atLeast(2), ETCD_CLUSTER_DURABILITY, peers.etcd === undefined ? NO_ETCD : undefined),
+      ...(baseline === undefined ? [] : [row(BASELINE, atLeast(0.9), 'baseline: the same')]),
     ];
   } finally {
     await closer.closeAll();
