@@ -31,13 +31,18 @@ import { story } from '../../support/story';
 
 const projects = new WatchedProjects({ rulesChanged: () => undefined, gitChanged: () => undefined });
 const { signal } = new AbortController();
-const operationsFor = ({ env }: CliProject, overrides: Partial<OperationContext> = {}): RuleOperations =>
-  new RuleOperations({ projects, env, signal, trusts: () => true, isBusy: () => false, ...overrides });
+const usedRoots = new Set<string>();
+function operationsFor({ dir, env }: CliProject, overrides: Partial<OperationContext> = {}): RuleOperations {
+  usedRoots.add(dir);
+  return new RuleOperations({ projects, env, signal, trusts: () => true, isBusy: () => false, ...overrides });
+}
 const NO_DROP = "---\nglobs: '*.sql'\nforbid: DROP\n---\n# Never drop\n";
 
 describe('rules in the editor', function () {
   this.timeout(120_000);
   after(() => {
+    // Wine can't delete a folder that is being watched.
+    for (const root of usedRoots) projects.release(root);
     projects.keepOnly(() => false);
     removeTempDirs();
   });

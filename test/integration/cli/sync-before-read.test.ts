@@ -110,9 +110,12 @@ describe('syncing before a read', () => {
   it("serves all of an agent's concurrent queries as soon as the hub responds", async () => {
     const asking = await newProject('asking');
     await connect(asking, hub);
+    const clock = stopClock();
     const ask = keepInSync(asking.dir, { env: asking.env, stderr: () => undefined });
     const longerThanThisTest = 300_000;
     for (const { isCurrent } of await Promise.all([1, 2, 3].map(() => ask(longerThanThisTest)))) assert.ok(isCurrent);
+    // Let the idle client close, or it would keep watching the folder after this test.
+    await clock.advance(longerThanThisTest);
   });
 
   it('works in any folder of a joined machine, even without .context or a connection', async () => {
