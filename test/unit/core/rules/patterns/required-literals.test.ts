@@ -40,20 +40,24 @@ describe('required literals', () => {
     const sources = join([...syntax.split(' '), ...words, ...words, ...words], 6);
     const texts = join([...words, 'a\u017F\u212A', 'é', '😀', '{', ' ', '\n', '\n', '\n'], 150);
     let matchesWithLiterals = 0;
-    const property = fc.property(sources, texts, (source, text) => {
-      const pattern = tryCompile(source);
-      if (pattern?.requiredLiterals === undefined) return;
+    // Patterns share one scan for their literals, in which one must not hide another.
+    const property = fc.property(fc.array(sources, { minLength: 1, maxLength: 4 }), texts, (sourceList, text) => {
+      const patterns = sourceList
+        .flatMap((source) => tryCompile(source) ?? [])
+        .filter(({ requiredLiterals }) => requiredLiterals !== undefined);
       const lines = text.split('\n');
-      const expected = lines.flatMap((line, index) => (pattern.test(line) ? [index + 1] : []));
-      const check = { linePatterns: [pattern] } as unknown as FileCheck;
-      const found = createPatternSearch([check], createPatternFilter([pattern]))(text, () => lines);
-      assert.deepEqual(
-        found.findLineMatches(pattern).map(({ line }) => line),
-        expected,
-      );
-      matchesWithLiterals += expected.length;
+      const check = { linePatterns: patterns } as unknown as FileCheck;
+      const found = createPatternSearch([check], createPatternFilter(patterns))(text, () => lines);
+      for (const pattern of patterns) {
+        const expected = lines.flatMap((line, index) => (pattern.test(line) ? [index + 1] : []));
+        assert.deepEqual(
+          found.findLineMatches(pattern).map(({ line }) => line),
+          expected,
+        );
+        matchesWithLiterals += expected.length;
+      }
     });
-    fc.assert(property, { numRuns: scaled(3000, 200_000) });
+    fc.assert(property, { numRuns: scaled(1500, 100_000) });
     assert.ok(matchesWithLiterals > 100);
   });
 });
