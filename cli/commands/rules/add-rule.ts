@@ -51,7 +51,10 @@ const splitWords = (values: OptionValues): string[] => values.flatMap((value) =>
 const unwrapSingleValue = (values: OptionValues): SettingValue => (values.length === 1 ? values.join() : values);
 const toFlag = (name: string): string => `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
-/** @throws HubError `usage` if an option has no check to apply to */
+/**
+ * Converts options to checks. Each option is named after its setting.
+ * @throws HubError `usage` if an option has no check to apply to
+ */
 function toCheckDefinitions(options: CheckOptions): CheckDefinition[] {
   const valuesByOption = new Map(Object.entries(options) as [string, string | OptionValues | undefined][]);
   const getValues = (name: string): OptionValues => [valuesByOption.get(name) ?? []].flat();

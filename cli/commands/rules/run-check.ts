@@ -63,7 +63,7 @@ export async function resolveCheckedPaths(
   return paths;
 }
 
-const MAX_LISTED_RULES = 3;
+const MAX_FIX_HINTS = 3;
 
 /**
  * A followed rule's fix writes another project's text into this project's code, so the user has to name that rule.
@@ -96,7 +96,7 @@ function formatFixHint(
     ruleNames === undefined ? fixableViolations.filter((violation) => violation.rule.source !== undefined) : [];
   const followedRuleIds = [...new Set(followedRuleViolations.map((violation) => violation.rule.id))].slice(
     0,
-    MAX_LISTED_RULES,
+    MAX_FIX_HINTS,
   );
   const describeCommand = (options: string): string =>
     isStaged === true ? `run "ctx check ${options}"` : `add ${options}`;

@@ -81,9 +81,10 @@ interface SetupRequest {
 const SERVER_KEPT_WARNING = 'the MCP server was not removed because it was added manually or for another project';
 
 /**
- * The ownership file's schema. It maps each configuration file that contains our MCP server to the projects that the
- * server was installed for. An empty list marks a server or empty directory that existed before installation and must
- * be preserved. A key that ends in `#approvals` lists the approvals that the file had before installation.
+ * The ownership file lets uninstalling remove only what ctx added. It maps each configuration file that contains our
+ * MCP server to the projects that the server was installed for. An empty list marks a server or empty directory that
+ * existed before installation and must be preserved. A key that ends in `#approvals` lists the approvals that the file
+ * had before installation.
  */
 const ownersSchema = z.record(z.string(), z.array(z.string()));
 

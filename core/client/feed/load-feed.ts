@@ -80,7 +80,8 @@ function selectReplacedSequences(sql: Sqlite, { content, origin: project }: Stor
 }
 
 /**
- * Uses only local files, and loads the rule engine only if the project follows rules.
+ * Loads what a feed needs to know about the user and the project. Uses only local files, and loads the rule engine only
+ * if the project has rules.
  * @param readerProject the project whose cache is read. See `resolveReaderProject`.
  */
 async function loadFeedReader(paths: ProjectPaths, env: Env, readerProject = paths): Promise<FeedReader> {

@@ -24,11 +24,11 @@ const readCachedLog = (readerProject: ProjectPaths, env: Env, project: string): 
       const versions = selectEntriesByReference(sql, view, `${project}/rule:`).map(({ entry }) => entry);
       versions.sort((a, b) => a.sequence - b.sequence);
       const retractedIds = selectRetractions(sql).flatMap(({ origin, ids }) => (origin === project ? ids : []));
-      const withdrawalsById = new Map(retractedIds.map((id) => [id, 'retracted' as const]));
+      const withdrawnVersions = new Map(retractedIds.map((id) => [id, 'retracted' as const]));
       return {
         project,
         versions,
-        withdrawnVersions: withdrawalsById,
+        withdrawnVersions,
         flags: {},
         hasRepositoryToken: versions.some(isReviewedVersion),
       };

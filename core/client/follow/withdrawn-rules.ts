@@ -21,11 +21,11 @@ interface HubSource {
 const listHubSources = (root: string): HubSource[] =>
   loadRulesConfig(root, []).sources.flatMap(({ name, project }) => (project === undefined ? [] : [{ name, project }]));
 
-/** @param withdrawalsById how each version was withdrawn, keyed by entry ID */
-function listWarnings(root: string, source: string, withdrawalsById: ReadonlyMap<string, string>): RuleProblem[] {
-  const pinnedRules = withdrawalsById.size === 0 ? [] : (readFollowedFile(root, source).pinned?.rules ?? []);
+/** @param withdrawnVersions how each version was withdrawn, keyed by entry ID */
+function listWarnings(root: string, source: string, withdrawnVersions: ReadonlyMap<string, string>): RuleProblem[] {
+  const pinnedRules = withdrawnVersions.size === 0 ? [] : (readFollowedFile(root, source).pinned?.rules ?? []);
   return pinnedRules.flatMap(({ rule: { id, file, line }, entryId = '' }): RuleProblem[] => {
-    const reason = withdrawalsById.get(entryId);
+    const reason = withdrawnVersions.get(entryId);
     if (reason === undefined) return [];
     return [{ file, line, severity: 'warning', message: `${id} was ${reason}. Run "ctx rules update ${source}".` }];
   });

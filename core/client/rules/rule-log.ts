@@ -27,15 +27,15 @@ function assertReadable({ hello: { access, identity } }: HubSession, project: st
 }
 
 function findWithdrawnVersions(marks: readonly SequencedMark[]): ProjectRuleLog['withdrawnVersions'] {
-  const withdrawalsById = new Map<string, 'retracted' | 'hidden'>();
+  const withdrawnVersions = new Map<string, 'retracted' | 'hidden'>();
   for (const { kind, ids } of marks) {
-    for (const id of ids.filter((candidate) => withdrawalsById.get(candidate) !== 'retracted')) {
-      if (kind === 'shown') withdrawalsById.delete(id);
+    for (const id of ids.filter((candidate) => withdrawnVersions.get(candidate) !== 'retracted')) {
+      if (kind === 'shown') withdrawnVersions.delete(id);
       else if (kind === 'redacted' || kind === 'hidden')
-        withdrawalsById.set(id, kind === 'hidden' ? kind : 'retracted');
+        withdrawnVersions.set(id, kind === 'hidden' ? kind : 'retracted');
     }
   }
-  return withdrawalsById;
+  return withdrawnVersions;
 }
 
 /**
@@ -62,13 +62,13 @@ export async function readRuleLogs(session: HubSession, project?: string): Promi
   const versionsByProject = groupBy(versions, ({ origin }) => origin);
   const marksByProject = groupBy(marks, ({ origin }) => origin);
   return (project === undefined ? [...versionsByProject.keys()].sort() : [project]).map((name) => {
-    const withdrawalsById = findWithdrawnVersions(marksByProject.get(name) ?? []);
+    const withdrawnVersions = findWithdrawnVersions(marksByProject.get(name) ?? []);
     return {
       project: name,
       // The mark that withdraws a version can arrive on a later page than the version itself.
-      versions: (versionsByProject.get(name) ?? []).filter(({ id }) => !withdrawalsById.has(id)),
-      adoptions: adoptions.filter(({ id }) => !withdrawalsById.has(id)),
-      withdrawnVersions: withdrawalsById,
+      versions: (versionsByProject.get(name) ?? []).filter(({ id }) => !withdrawnVersions.has(id)),
+      adoptions: adoptions.filter(({ id }) => !withdrawnVersions.has(id)),
+      withdrawnVersions,
       flags: applyMarks({}, marksByProject.get(name) ?? []),
       hasRepositoryToken: projectsWithToken.has(name),
     };

@@ -182,7 +182,7 @@ function splitTitle(text: string, description: string): { readonly title: string
 const BARE_EXTENSION =
   /^!?\.(?:[cm]?[jt]sx?|py|go|rs|rb|java|kt|swift|php|cs|c|h|cpp|sql|sh|md|json|ya?ml|toml|html|s?css|vue|tf)$/;
 
-function findMistake(glob: string): string | undefined {
+function findGlobMistake(glob: string): string | undefined {
   if (mayBeTwoGlobs(glob))
     return 'is read as one glob. Separate globs with commas, or write "\\ " for a space in a name.';
   if (BARE_EXTENSION.test(glob)) return `matches only a file with that exact name. Write "${glob.replace('.', '*.')}".`;
@@ -195,7 +195,7 @@ function findMistake(glob: string): string | undefined {
 
 /** Recognizes a glob that is valid, but matches none of the files that its author means. */
 function describeGlobMistake(glob: string): string | undefined {
-  const mistake = findMistake(glob.slice(0, MAX_GLOB_LENGTH));
+  const mistake = findGlobMistake(glob.slice(0, MAX_GLOB_LENGTH));
   return mistake === undefined ? undefined : `"${toSingleLine(glob, 60)}" ${mistake}`;
 }
 
