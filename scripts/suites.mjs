@@ -98,6 +98,8 @@ async function runMocha(name, patterns, env, node) {
     ...node,
     'node_modules/mocha/bin/mocha.js',
     ...['--config', 'test/support/mocha.json', '--reporter', 'test/support/reporter.cjs', '--forbid-only'],
+    // A property test runs up to 70 times as many cases at full size.
+    ...(env.CTX_TEST_SCALE === 'full' ? ['--timeout', '20m'] : []),
     ...(env.CTX_TEST_GREP ? ['--grep', env.CTX_TEST_GREP] : []),
     ...patterns.map((pattern) => `dist-test/${pattern}`),
   ];
