@@ -38,7 +38,7 @@ function testFiles(names) {
   );
 }
 
-/** Returns the title of the first failing test, or `undefined` if all tests pass. */
+/** Returns the title and error of the first failing test, or `undefined` if all tests pass. */
 function firstFailure(folder, grep, timeoutMs) {
   return new Promise((resolve) => {
     const tests = path.posix.join(folder, 'test/**/*.test.js');
@@ -73,12 +73,15 @@ function firstFailure(folder, grep, timeoutMs) {
       if (code === 0) return resolve(undefined);
       const at = out.search(/^\{$/m);
       const report = at === -1 ? undefined : JSON.parse(out.slice(at));
-      return resolve(report?.failures[0]?.fullTitle ?? `mocha ended with exit code ${code}`);
+      const [failure] = report?.failures ?? [];
+      if (failure === undefined) return resolve(`mocha ended with exit code ${code}`);
+      // The error shows whether the test found the bug, or only missed a deadline on a busy machine.
+      return resolve(`${failure.fullTitle} (${String(failure.err.message).split('\n')[0].slice(0, 120)})`);
     });
   });
 }
 
-/** Returns the title of the test that fails when these edits are applied. */
+/** Describes the test that fails when these edits are applied. */
 async function hunt(folder, { edits, tests, grep }) {
   const plugins = [patched(edits)];
   try {
