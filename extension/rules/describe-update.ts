@@ -21,16 +21,16 @@ function summarize({ source: { name }, nextSource, changes }: SourceUpdate, isNe
   return `${name} ${verb} ${pluralize(changes.length, 'rule')}`;
 }
 
-function toTextChange({ kind, oldRule: before, newRule, author, reason = 'deleted' }: RuleChange): RuleTextChange {
+function toTextChange({ kind, oldRule, newRule, author, reason = 'deleted' }: RuleChange): RuleTextChange {
   // Withdrawn text may contain a secret.
-  const oldRule = isWithdrawn(reason) ? undefined : before;
-  const name = (newRule ?? before)?.name ?? '';
-  const action = kind === 'renamed' ? `renamed from ${before?.name ?? ''}` : kind;
+  const shownOldRule = isWithdrawn(reason) ? undefined : oldRule;
+  const name = (newRule ?? oldRule)?.name ?? '';
+  const action = kind === 'renamed' ? `renamed from ${oldRule?.name ?? ''}` : kind;
   const byAuthor = author === undefined ? '' : ` by ${toSingleLine(author)}`;
   return {
-    title: (newRule ?? oldRule)?.title ?? name,
+    title: (newRule ?? shownOldRule)?.title ?? name,
     description: `Rule ${name}, ${action}${byAuthor}${REMOVAL_NOTES[reason]}`,
-    oldText: oldRule === undefined ? '' : formatPinnedRule(oldRule),
+    oldText: shownOldRule === undefined ? '' : formatPinnedRule(shownOldRule),
     newText: newRule === undefined ? '' : formatPinnedRule(newRule),
   };
 }
