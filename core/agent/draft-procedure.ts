@@ -93,9 +93,10 @@ Console output never reaches the log service.
 ~~~
 
 Every check below goes under "checks". A bare name such as "*.sql" or "db/" matches at any depth, "/db/" only at the
-top, and "!" excludes. A name with a wildcard matches only files, unless it ends with a slash: for the files in such
-folders, write "*legacy*/". Patterns use RE2 syntax, which has no lookaround or backreferences. Start one with (?i) to
-ignore case. Put every pattern, glob and author in single quotes. For several checks of one kind, write a list.
+top, and "!" excludes, whatever the order. A name with a wildcard matches only files, unless it ends with a slash: for
+the files in such folders, write "*legacy*/". Patterns use RE2 syntax, which has no lookaround or backreferences. Start
+one with (?i) to ignore case. Put every pattern, glob and author in single quotes. For several checks of one kind, write
+a list.
 
 Give multilineForbid, alsoChange and onlyChangedBy a rule of their own. Teammates who still run ctx 0.3.0 skip those
 checks, and would get an error for the examples if the rule also had an older kind of check.
@@ -211,6 +212,8 @@ pass: ['add docs/faq.md, edit docs/docs.json']
 fail: ["edit src/cli.ts\n+  .option('--dry-run')"]    # lines with + or - below a path test addedLine and removedLine
 fail: ['WIP']                                         # commit: a message
 ~~~
+
+A change example without any + or - line meets addedLine and removedLine.
 
 A guideline that needs judgment can stay where it is. If it applies to only some files, a rule with globs and no check
 puts it on the reviewer's checklist, "ctx rules --changed".`;
