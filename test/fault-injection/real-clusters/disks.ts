@@ -34,9 +34,13 @@ async function damaged(
  */
 async function shortened(lab: Lab): Promise<void> {
   const victim = await lab.follower();
+  // The hub records each client's first connection after a delay, and clients.json would reveal the loss of that record.
+  await until('all clients are recorded as seen', () => areClientsSeen(victim.dataDir));
+  const segment = lastSegment(victim.dataDir);
+  const { size } = fs.statSync(segment);
   await lab.writers.more(GO_ON);
   await lab.kill(victim);
-  halve(victim.dataDir);
+  fs.truncateSync(segment, size);
   cutToWatermark(victim.dataDir);
   await lab.writers.more(100);
   const { process } = await lab.process(victim.number);
@@ -45,6 +49,13 @@ async function shortened(lab: Lab): Promise<void> {
   assert.match(stderr, /this node had acknowledged entry \d+\. This node lost acknowledged data.*ctx hub peer remove/);
   assert.doesNotMatch(stderr, /^\s+at /m);
   await replace(lab, victim);
+}
+
+function areClientsSeen(dataDir: string): boolean {
+  const { clients } = JSON.parse(fs.readFileSync(path.join(dataDir, 'clients.json'), 'utf8')) as {
+    clients: { last_seen?: string }[];
+  };
+  return clients.length > 0 && clients.every(({ last_seen }) => last_seen !== undefined);
 }
 
 function cutToWatermark(dataDir: string): void {
@@ -180,5 +191,5 @@ export const disks: readonly (Scenario | EquippedScenario)[] = [
     nodes: 3,
     run: (lab) => damaged(lab, halve, /lost acknowledged data/, 'kill'),
   },
-  { title: '3 nodes: half of the Raft log of a killed node is missing without a trace', nodes: 3, run: shortened },
+  { title: '3 nodes: the end of the Raft log of a killed node is missing without a trace', nodes: 3, run: shortened },
 ];
