@@ -10,7 +10,7 @@ import type { Disk } from '../../data-dir/disk';
 import type { Meta } from '../../data-dir/meta-file';
 import { closeAfter } from '../../data-dir/durable-file';
 import { tryParseJson } from '../../../core/base/try-parse-json';
-import { ChainChecker, readDigest, emptyLogEnd, type LogEnd, readLineType } from './hash-chain';
+import { ChainChecker, readDigest, emptyLogEnd, hasIntactContent, type LogEnd, readLineType } from './hash-chain';
 import { type LineChunk, readChunks } from './read-chunks';
 import { openRecoveredLog } from './interrupted-writes';
 
@@ -202,7 +202,7 @@ class LogScanner {
 
   private isPlausible(line: Uint8Array, parts: LineParts, offset: number): boolean {
     const { watermark } = this;
-    if (readLineType(line, parts) === undefined) return false;
+    if (readLineType(line, parts) === undefined || !hasIntactContent(line, parts)) return false;
     if (watermark !== undefined && offset < watermark.length && parts.sequence > watermark.sequence) return false;
     return tryParseJson(Buffer.from(line).toString('utf8')) !== undefined;
   }

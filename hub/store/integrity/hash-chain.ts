@@ -33,6 +33,12 @@ export function readLineType(bytes: Uint8Array, { typeStart, typeEnd }: LinePart
 export const readDigest = (bytes: Uint8Array, { digestStart, digestEnd }: LineParts): string =>
   readAscii(bytes, digestStart, digestEnd);
 
+/** Whether a line's content matches its hash, or was redacted. Unlike the digest, this doesn't need the previous line. */
+export function hasIntactContent(bytes: Uint8Array, parts: LineParts): boolean {
+  const contentHash = Buffer.from(sha256('base64url', bytes.subarray(parts.contentStart, parts.contentEnd)));
+  return hasBytesAt(bytes, parts.contentHashStart, contentHash) || isRedactedLine(bytes, parts);
+}
+
 export class ChainChecker {
   private readonly gaps: ReadonlyMap<number, Gap>;
 
@@ -78,10 +84,7 @@ export class ChainChecker {
       }
       digest = readDigest(bytes, parts);
     }
-    const contentHash = Buffer.from(sha256('base64url', bytes.subarray(parts.contentStart, parts.contentEnd)));
-    if (!hasBytesAt(bytes, parts.contentHashStart, contentHash) && !isRedactedLine(bytes, parts)) {
-      return 'its content does not match its hash';
-    }
+    if (!hasIntactContent(bytes, parts)) return 'its content does not match its hash';
     this.head = { sequence, digest };
     return parts;
   }

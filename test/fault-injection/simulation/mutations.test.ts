@@ -77,6 +77,11 @@ describe('mutations of cleanly stopped stores', () => {
     const after = mutated(before, kind, randomOf(number));
     const disk = diskWith(new Map([...files, [FILES.entries, after]]));
     const refused = await refusal(disk);
+    // Editors remove a file's final newline, so the hub restores it.
+    if (Buffer.from(after).equals(before.subarray(0, -1))) {
+      assert.deepEqual([refused, textOf(disk.peek(FILES.entries))], [undefined, textOf(before)]);
+      return;
+    }
     assert.equal(refused?.code, 'bad_data');
     checkNamed(refused.message, before, after, kind);
     assert.ok(Buffer.from(after).equals(disk.peek(FILES.entries) ?? NO_BYTES), 'the file was changed');
@@ -190,6 +195,15 @@ describe('mutations of cleanly stopped stores', () => {
       );
       assert.deepEqual(opened.alerts(), []);
       await opened.close();
+    }
+  });
+
+  it('repair --quarantine removes a changed line that follows a lost one', async () => {
+    const lines = linesOf(small);
+    for (let lost = 0; lost < lines.length - 1; lost++) {
+      const changedLine = lines[lost + 1]?.replace('Title', 'Other') ?? '';
+      const damaged = Buffer.from(`${lines.toSpliced(lost, 2, changedLine).join('\n')}\n`);
+      await checkRepair(small, damaged, `without line ${lost + 1}`);
     }
   });
 
