@@ -2,7 +2,7 @@
 // tree and the packaged VSIX. The other drives the workbench by keyboard and mouse. Requires a build with --tests.
 //   node test/integration/extension/run.mjs [--full] [--only host,vsix,ui,floor-host,…] [--files feed,…]
 // --files selects files in ui/, and $CTX_TEST_GREP selects tests by title.
-// $CTX_TEST_SCREENSHOTS=1 saves screenshots in the dark and light themes in test-output/screenshots.
+// $CTX_TEST_SCREENSHOTS=1 saves screenshots of the dark, light and high-contrast themes in test-output/screenshots.
 // --full also tests the oldest supported VS Code version. Set $VSCODE_VERSION to test that version of desktop VS Code.
 import fs from 'node:fs';
 import path from 'node:path';

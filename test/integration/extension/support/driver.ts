@@ -69,13 +69,11 @@ export class Driver {
   }
 
   /**
-   * Like {@link screenshot}, in each theme. High contrast is included only at full scale.
+   * Like {@link screenshot}, in each theme.
    * @param show brings up the subject, which a theme change may have closed
    */
   async screenshotThemes(name: string, show?: (theme: string) => Promise<unknown>): Promise<void> {
-    const themes = takesScreenshots
-      ? THEMES.filter(([theme]) => fullScale || !theme.startsWith('high-contrast'))
-      : THEMES.slice(-1);
+    const themes = takesScreenshots ? THEMES : THEMES.slice(-1);
     for (const [theme, media, selector] of themes) {
       await this.page.emulateMedia(media);
       await this.page.locator(`.monaco-workbench${selector}`).waitFor();

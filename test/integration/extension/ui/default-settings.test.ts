@@ -28,7 +28,9 @@ story('a default VS Code profile', function () {
   const { shots, ...setup } = uiSetup();
 
   before(async () => {
-    bench = await openWorkbench({ ...setup, workspaceTrust: true, asItComes: true });
+    // The one changed setting lets the screenshots switch themes.
+    const settings = { 'window.autoDetectColorScheme': true };
+    bench = await openWorkbench({ ...setup, settings, workspaceTrust: true, asItComes: true });
     // Another project on this machine is already sharing entries.
     const dataDir = hubDataDir(bench.home);
     fs.mkdirSync(path.dirname(dataDir), { recursive: true });
