@@ -98,6 +98,7 @@ const FRAMES = {
   shareWindow: { width: 1040, part: '.monaco-workbench', height: 450 },
   window: { width: 1040, part: '.monaco-workbench', height: WINDOW_HEIGHT },
   sidebar: { width: 940, part: '.part.sidebar', height: 332 },
+  draft: { width: 920, part: '.part.editor', height: 336 },
   editor: { width: 920, part: '.part.editor', height: 320 },
 } as const;
 
@@ -165,7 +166,7 @@ async function captureEditor(window: Camera, hub: HubProcess): Promise<void> {
   await page.locator('.view-line', { hasText: 'What was decided?' }).first().waitFor();
   await window.fillIn('Store timestamps in UTC', 'Two services disagreed by an hour.');
   await window.lens('Share').waitFor();
-  await window.capture({ name: 'write', frame: 'editor' });
+  await window.capture({ name: 'write', frame: 'draft' });
 
   // Entries that are marked as read move to the day on which they were written.
   await shareSamples(hub, SAMPLES.slice(0, -1));
