@@ -28,8 +28,12 @@ story('a default VS Code profile', function () {
   const { shots, ...setup } = uiSetup();
 
   before(async () => {
-    // The one changed setting lets the screenshots switch themes.
-    const settings = { 'window.autoDetectColorScheme': true };
+    const settings = {
+      // Lets the screenshots switch themes.
+      'window.autoDetectColorScheme': true,
+      // The oldest supported VS Code asks at startup by default, and the current one doesn't.
+      'security.workspace.trust.startupPrompt': 'never',
+    };
     bench = await openWorkbench({ ...setup, settings, workspaceTrust: true, asItComes: true });
     // Another project on this machine is already sharing entries.
     const dataDir = hubDataDir(bench.home);
