@@ -12,6 +12,7 @@ const MS_PER_SEED = 2_000;
 
 /** Regression seeds, with the reason each one failed. They always run. */
 const ONCE_FAILED: readonly [seed: number, why: string][] = [
+  [14_360, 'without pre-vote, clock skew outlasted the other faults and prevented an election'],
   [4, 'the checker counted an acknowledgement by the wrong configuration'],
   [2282, 'a restarted single server answered reads before its commit index was current'],
   [3130, "a received snapshot's configuration took effect before changes that were handed out earlier"],

@@ -57,7 +57,7 @@ export class SimulatedServer {
   private readonly discardRandom: Random;
   private compacting = false;
   private leading = false;
-  private readonly tickMs: number;
+  private tickMs: number;
 
   constructor(
     readonly id: number,
@@ -188,6 +188,10 @@ export class SimulatedServer {
     this.core?.tick();
     this.pump();
     this.later(this.tickMs, () => this.tick());
+  }
+
+  endClockSkew(): void {
+    this.tickMs = TICK_MS;
   }
 
   receive(message: Message): void {

@@ -146,6 +146,8 @@ export class World {
     this.network.calm = true;
     for (const server of this.servers.values()) {
       server.start();
+      // Without pre-vote, which the hub always uses, a stale node with a fast clock can keep restarting the election.
+      if (!this.setup.preVote) server.endClockSkew();
       if (server.journal === undefined) continue;
       Object.assign(server.journal, { full: false, slow: false, nextSyncFails: false, delaySyncMs: 0 });
     }
