@@ -107,7 +107,7 @@ export class RulesView implements vscode.Disposable {
     this.subscriptions = vscode.Disposable.from(
       this.tree,
       workspaceRules.onDidChange(() => this.draw()),
-      thisFile.onDidChange(() => this.tree.refresh()),
+      thisFile.onDidChange(() => this.refresh()),
     );
   }
 
@@ -138,20 +138,31 @@ export class RulesView implements vscode.Disposable {
     return [...fileRows, ...projectRows];
   }
 
+  private get hasRules(): boolean {
+    return this.workspaceRules.all.some(({ hasRules }) => hasRules);
+  }
+
+  private get followsRules(): boolean {
+    return this.workspaceRules.all.some(({ snapshot }) => snapshot.sources.length > 0);
+  }
+
+  private getMessage(): string {
+    if (!this.hasRules && this.thisFile.buildGroup() === undefined) return 'No rules. To add one, run New Rule.';
+    return this.followsRules && !vscode.workspace.isTrusted ? "Updates aren't checked in Restricted Mode." : '';
+  }
+
+  private refresh(): void {
+    this.tree.view.message = this.getMessage();
+    this.tree.refresh();
+  }
+
   private draw(): void {
-    const { all } = this.workspaceRules;
-    const followsRules = all.some(({ snapshot }) => snapshot.sources.length > 0);
-    setContext(
-      'ctxHub.hasRules',
-      all.some(({ hasRules }) => hasRules),
-    );
-    setContext('ctxHub.followsRules', followsRules);
-    this.tree.view.message =
-      followsRules && !vscode.workspace.isTrusted ? "Updates aren't checked in Restricted Mode." : '';
+    setContext('ctxHub.hasRules', this.hasRules);
+    setContext('ctxHub.followsRules', this.followsRules);
     // The badge also appears on the Activity Bar, where it is visible while the view is closed.
     const updateCount = this.workspaceRules.updates.length;
     this.tree.view.badge =
       updateCount === 0 ? undefined : { value: updateCount, tooltip: pluralize(updateCount, 'rule update') };
-    this.tree.refresh();
+    this.refresh();
   }
 }

@@ -153,6 +153,8 @@ story('the first rule', function () {
   it('edits the rule from its page, and deletes it from its menu after asking', async () => {
     await window.webview.getByText('Edit', { exact: true }).click();
     await window.page.locator('.tab.active', { hasText: path.basename(RULE_FILE) }).waitFor();
+    // The rows move when the view follows the editor to the rule's file.
+    await window.viewRow('Rules', 'This file').waitFor({ state: 'detached' });
     await window.contextMenu(window.viewRow('Rules', 'never console.log'), 'Delete');
     await window.dialog("Its text isn't in Git").waitFor();
     await window.screenshot('first-rule-delete');
@@ -162,6 +164,7 @@ story('the first rule', function () {
     assert.doesNotMatch(read('AGENTS.md'), /\*\.ts/);
     assert.equal(await window.page.locator('iframe.webview:visible').count(), 0, "the rule's page is closed");
     await window.palette('Close All Editors', 'View');
+    await window.page.locator('.sidebar').getByText('No rules. To add one').waitFor();
   });
 
   it('copies the procedure for an agent if the editor has no chat', async () => {
