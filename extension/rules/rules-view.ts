@@ -152,7 +152,8 @@ export class RulesView implements vscode.Disposable {
   }
 
   private refresh(): void {
-    this.tree.view.message = this.getMessage();
+    const message = this.getMessage();
+    if (message !== this.tree.view.message) this.tree.view.message = message;
     this.tree.refresh();
   }
 

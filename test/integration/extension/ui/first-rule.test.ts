@@ -138,14 +138,25 @@ story('the first rule', function () {
     await window.webview.getByText('2 matches in this project').waitFor();
   });
 
+  /** VS Code loses the row if the tree refreshes during the click. The extension then asks the user to try again. */
+  async function chooseInRuleMenu(label: string, result: Locator): Promise<void> {
+    const retryRequest = window.toasts('Select the rule, and try again');
+    const choose = (): Promise<void> => window.contextMenu(window.viewRow('Rules', 'never console.log'), label);
+    await choose();
+    await until(`${label} responds`, async () => (await result.isVisible()) || (await retryRequest.isVisible()));
+    if (await result.isVisible()) return;
+    await window.clearToasts();
+    await choose();
+    await result.waitFor();
+  }
+
   it('turns the rule off on its page, and on in its menu', async () => {
     await window.webview.getByText('Turn Off…').click();
     await window.answer([["Why doesn't this rule apply here?", 'No logger yet']]);
     await window.webview.locator('.note', { hasText: 'Off: No logger yet' }).waitFor();
     await window.page.locator('.editor-instance .squiggly-warning').waitFor({ state: 'detached' });
     await window.screenshotThemes('first-rule-off', (theme) => window.webviewHasTheme(theme));
-    await window.contextMenu(window.viewRow('Rules', 'never console.log'), 'Turn On');
-    await window.webview.getByText('Turn Off…').waitFor();
+    await chooseInRuleMenu('Turn On', window.webview.getByText('Turn Off…'));
     assert.doesNotMatch(read('.context/rules.yml'), /No logger yet/);
     await window.clearToasts();
   });
@@ -155,8 +166,7 @@ story('the first rule', function () {
     await window.page.locator('.tab.active', { hasText: path.basename(RULE_FILE) }).waitFor();
     // The rows move when the view follows the editor to the rule's file.
     await window.viewRow('Rules', 'This file').waitFor({ state: 'detached' });
-    await window.contextMenu(window.viewRow('Rules', 'never console.log'), 'Delete');
-    await window.dialog("Its text isn't in Git").waitFor();
+    await chooseInRuleMenu('Delete', window.dialog("Its text isn't in Git"));
     await window.screenshot('first-rule-delete');
     await window.clickDialog('Delete');
     await window.status(/Deleted use-logger-info/);
