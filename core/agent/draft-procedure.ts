@@ -37,17 +37,18 @@ export interface GuidelineSources {
 
 const DRAFT_STEPS = `## Steps
 
-1. **Read** those files and the guides that they link to. Run "ctx init" if there is no .context folder, or else
-   "ctx rules" to see the existing rules. Go through the guidelines line by line. List every statement that has a clear
-   right and wrong, even if it seems to need a parser: banned or preferred calls and imports, naming, code structure,
-   doc comments, required headers, file names and locations, frozen files, files that only a bot edits, files that
-   change together, file size, commit messages and squashed pull request titles. Keep the list in a scratch file
-   outside the project, with one line for each statement, and split a sentence that asks for several things. Skip a
-   statement only if you find the setting with which the project's formatter, linter or compiler already enforces it.
-2. **Write** one file for each statement, .context/rules/<name>.md, as shown below. Use the author's own reason and the
-   narrowest globs. A guideline in a nested file applies only to that folder. Never make a rule stricter than its
-   guideline: keep the stated exceptions, and don't turn "consider" or "where it helps" into a ban. "Prefer X to Y"
-   can ban Y if the code nearly always follows it.
+1. **List** the guidelines. Run "ctx init" if there is no .context folder, or else "ctx rules" to see the existing
+   rules. Read each of those files to its end, and the guides that they link to. In a scratch file outside the project,
+   number every statement that ANY program could check, even one with a syntax tree. Don't ask yet whether ctx can.
+   Include banned or preferred calls and imports, naming, code structure, doc comments, the wording and markup of docs
+   and changelogs, headers, versions and other fixed values, file names and locations, frozen files, files that only a
+   bot edits, files that change together, release steps, sizes, commit messages, and pull request titles if they are
+   squashed. Split a sentence that asks for several things. Leave out a statement only if you find the setting with
+   which a formatter, linter or compiler enforces all of it.
+2. **Write** one file for each statement, .context/rules/<name>.md, as shown below. A long guide can need a hundred.
+   Use the author's own reason and the narrowest globs. A guideline in a nested file applies only to that folder. Never
+   make a rule stricter than its guideline: keep the stated exceptions, and don't turn "consider" or "where it helps"
+   into a ban. For "prefer X to Y" and "avoid Y", flag the forms of Y that X can always replace.
 3. **Try** the rules. "ctx rules --try" prints one line for each rule. For each one that has matches, run "ctx rules
    --try <name>" and read them (it prints a sample), opening the file if the line alone doesn't settle it. Refine the
    rule until at least nine in ten matches break the guideline as it is written. Look for a wrong pattern or a missed
@@ -55,16 +56,18 @@ const DRAFT_STEPS = `## Steps
    get there, narrow the rule to the part that is certain, and drop it only if no such part exists. A rule with no
    matches is fine if it catches its "fail" example. Each run also replays the last 100 commits, so add --commits 1
    while you refine a pattern, and name several rules in one run instead of starting runs in parallel.
-4. **Replay** the rules about changes and commits: "ctx rules --try <name> --commits 300". Those commits passed review,
-   so most of the flagged ones are probably innocent. Open them with "git show", and ask whether a reviewer should have
-   sent each one back. Add the condition, excluded glob or exempt author that sets the innocent ones apart, and replay
-   until at least four in five deserve it. Leave out commits that are older than the guideline. If no condition gets
-   there, remove the check, and keep the rule for the reviewer's checklist.
-5. **Look for gaps.** Don't skip this step: a first draft usually misses one checkable guideline in five.
-   - Reread the guidelines beside your list. Checklists, "never" lists, good and bad examples, folder layouts, and the
+4. **Replay** the rules about changes and commits: "ctx rules --try <name> --commits 500". Those commits passed review,
+   so most of the flagged ones are probably innocent. Open them with "git show". A commit deserves the flag only if you
+   can quote the sentence that it breaks. Add the condition, excluded glob or exempt author that sets the innocent ones
+   apart, and replay until none is left. Then think of the innocent changes that this history happens to lack: a renamed
+   or split file, a private helper, a revert, a dependency update, a release, or a test in another folder. If no
+   condition sets them apart, remove the check, and keep the rule for the reviewer's checklist.
+5. **Account for every line** of your list. A first draft usually gives up on one statement in five that ctx can check.
+   - Reread the guidelines beside the list. Checklists, "never" lists, good and bad examples, folder layouts, and the
      sections on tests, docs, CI and releases are easy to overlook.
-   - For each statement without a rule, write down its most common violation, and try a check of that. Give up only if
-     it needs types, data flow or another file's content, or if a trial shows too many false matches.
+   - Beside each statement, write the name of its rule, or the pattern that you tried and its false matches. "Needs
+     judgment", "needs a parser" and "the code often breaks it" don't count: write down the most common violation, and
+     try a check of that one form. Only facts outside the files and commits, such as labels, need no trial.
    - For each rule, ask how a newcomer would break the guideline in other code, and add that as a second "fail" example.
      A rule that catches only the guide's own example, or a rare spelling, protects nothing.
 6. **Finish** with "ctx rules update --offline", which writes an index of the rules into AGENTS.md, and "ctx check".
@@ -152,6 +155,11 @@ violation, and look for it here:
 - **"Code that does X must also do Y"** in the same file: require Y, when X.
 - **Signatures, defaults and literals** ("no boolean parameters", "off by default", "no magic numbers", "no secrets"):
   forbid the wrong type or value where it is usually written, such as in a public declaration or as a timeout.
+- **"No X inside Y"** and **"X before Y"**: multilineForbid from the start of Y to X, without leaving the block:
+  '^func Create.*\n(?:\t.*\n|\n)*?\t.*Sleep\(' with "lines: 20".
+- **Fixed values** ("never raise this limit", a supported version): forbid the setting, unless it has that value.
+- **Prose** ("short", "imperative", "no jargon"): forbid the measurable sign, such as a length, a first word that ends
+  in "ed", or the words that the guide lists. The same goes for commit messages.
 - **Folder layouts**: forbidChange: [add] for the folder, with the allowed names excluded.
 - **Manifests, workflows and docs** are text too: forbid the wrong value, or require the right one.
 - **"A new X needs a test, docs or another file"**: alsoChange. Write a rule for each step of a checklist.

@@ -109,11 +109,12 @@ export const getAgentRuleFolder = (file: string): string | undefined => AGENT_RU
 export const isAgentInstructions = (file: string): boolean => AGENT_FILE.test(file) && isDefaultLocation(file);
 
 const CONTRIBUTOR_GUIDE = new RegExp(
-  `^(?:(?:docs?|\\.github)/(?:[^/]+/)?)?(?:contributing|style|${GUIDE_NAMES})\\.\\w+$|(?:^|/)contributing\\.\\w+$`,
+  `^(?:(?:docs?|\\.github)/(?:[^/]+/)?)?(?:contribute|style|${GUIDE_NAMES})\\.\\w+$|(?:^|/)contributing\\.\\w+$`,
   'i',
 );
 /** In lowercase, these are often pages of a product's manual. */
-const CAPITALIZED_GUIDE = /(?:^|\/)(?:(?:CODE[-_])?REVIEW(?:ING)?|BUGBOT|DEVELOP(?:MENT|ING)|HACKING)\.\w+$/;
+const CAPITALIZED_GUIDE =
+  /(?:^|\/)(?:(?:CODE[-_])?REVIEW(?:ING)?|BUGBOT|DEVELOP(?:MENT|ING)|HACKING|TESTING|RELEAS(?:E|ING))\.\w+$/;
 
 const isProjectFolder = (file: string): boolean =>
   ![SAMPLE_FOLDER, VENDORED_FOLDER, TEST_FOLDER].some((folder) => folder.test(file));

@@ -46,10 +46,12 @@ describe('drafting rules from guidelines', () => {
 
   it('lists guides for reviewers, nested guides and skills, and a linked file once (needs POSIX symlinks)', async function () {
     if (process.platform === 'win32') this.skip();
-    const guides = ['REVIEW.md', 'packages/ui/CONTRIBUTING.md'];
+    const guides = ['RELEASE.md', 'REVIEW.md', 'TESTING.md', 'docs/contribute.md', 'packages/ui/CONTRIBUTING.md'];
     const skills = ['.agents/skills/tests/SKILL.md'];
     const others = [
       'docs/review.md',
+      'docs/release.md',
+      'RELEASES.md',
       'vendor/a/CONTRIBUTING.md',
       '.claude/skills/draft-rules/SKILL.md',
       'skills/a/SKILL.md',
