@@ -5,6 +5,7 @@ import { pluralize } from '../../../core/base/units';
 import type { ReplayedCommit } from '../../../core/client/rules/replay-history';
 import type { RuleTrial, TrialResult } from '../../../core/client/rules/try-rules';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
+import { formatLocalDay } from '../../../core/markdown/draft';
 import { describeCommit, getCommitSubject } from '../../../core/rules/checks/commit-check';
 import type { FileViolation } from '../../../core/rules/evaluate-change';
 import { hasChecks, hasPatterns, type Rule } from '../../../core/rules/formats/model';
@@ -16,6 +17,7 @@ const MAX_SHOWN_MATCHES = 10;
 const MAX_SHOWN_COMMITS = 10;
 const MAX_SHOWN_TYPES = 8;
 const MAX_EXCERPT_LENGTH = 140;
+const MAX_AUTHOR_LENGTH = 60;
 const MAX_DETAIL_LENGTH = 200;
 const MAX_JSON_EXCERPT_LENGTH = 500;
 
@@ -104,8 +106,9 @@ function formatFlaggedCommit(
     ),
   ];
   const omittedCount = violations.length + commitViolations.length - 1;
+  const date = formatLocalDay(new Date(commit.authorTimeSeconds * 1000));
   return [
-    `  ${describeCommit(commit)}`,
+    `  ${describeCommit(commit)} (${toSingleLine(commit.authorName, MAX_AUTHOR_LENGTH)}, ${date})`,
     `    ${details[0] ?? ''}${omittedCount > 0 ? ` (and ${omittedCount} more)` : ''}`,
     ...violations.slice(0, 1).flatMap(formatMatchTail),
   ];

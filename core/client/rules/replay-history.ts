@@ -1,7 +1,7 @@
 /** Checks past commits against today's rules, to show how often a rule would have interrupted the team. */
 import fs from 'node:fs';
 import { onHubError } from '../../base/errors';
-import type { BranchCommit, CommitViolation, FileViolation } from '../../rules/evaluate-change';
+import type { CommitViolation, FileViolation } from '../../rules/evaluate-change';
 import { isShallowClone } from '../../git/process';
 import { readGit, tryGit } from '../../git/stream';
 import { findRepositoryRoot } from '../../git/repository';
@@ -9,9 +9,10 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { type LoggedCommit, readCommitLog } from './branch-evidence';
 import { checkProject } from './check-project';
 import type { CheckedRules } from './match-rules';
+import { findPrematureViolations } from './premature-violations';
 
 export interface ReplayedCommit {
-  readonly commit: BranchCommit;
+  readonly commit: LoggedCommit;
   readonly violations: readonly FileViolation[];
   readonly commitViolations: readonly CommitViolation[];
 }
@@ -65,7 +66,9 @@ export async function replayHistory(
   const commitsById = new Map<string, LoggedCommit>();
   for (let start = 0; start < orderedIds.length; start += COMMITS_PER_LOG) {
     const ids = orderedIds.slice(start, start + COMMITS_PER_LOG);
-    for (const commit of await readCommitLog(repository, ['--no-walk', ...ids])) commitsById.set(commit.id, commit);
+    // With these options, a merge lists the files that it brings in.
+    const revisions = ['--first-parent', '-m', '--no-walk', ...ids];
+    for (const commit of await readCommitLog(repository, revisions)) commitsById.set(commit.id, commit);
   }
   const loggedCommits = orderedIds.flatMap((id) => commitsById.get(id) ?? []);
   const isShallow = await isShallowClone((args) => readGit(repository, args));
@@ -88,5 +91,12 @@ export async function replayHistory(
       for (const { file, message } of problems) gaps.add(`${file}: ${message}`);
     }
   }
-  return { commits, gaps: [...gaps] };
+  const premature = await findPrematureViolations(repository, folder, commits);
+  return {
+    commits: commits.map((commit) => ({
+      ...commit,
+      violations: commit.violations.filter((violation) => !premature.violations.has(violation)),
+    })),
+    gaps: [...gaps, ...premature.messages],
+  };
 }

@@ -1,7 +1,8 @@
 /** `ctx rules --try`, the dry runs, and the checklist of `ctx rules --changed`. */
 import assert from 'node:assert/strict';
+import path from 'node:path';
 import { clone, commit, git } from '../../support/git';
-import type { CliProject } from '../../support/projects';
+import { type CliProject, projectAt } from '../../support/projects';
 import { createRuleProject, writeFiles } from '../../support/rule-project';
 
 const rule = (settings: string, title = 'A rule'): string => `---\n${settings}\n---\n# ${title}\n`;
@@ -58,13 +59,43 @@ describe('trying rules', () => {
     assert.match(text, /^Examples: 2 of 2 as expected$/m);
     assert.match(text, /^Today: 2 matches in 2 of 5 files \(skipped: 1 in tests, 1 in strings\)$/m);
     assert.match(text, /unknown languages: \.txt, \.zig\n {2}src\/b\.ts:2 +TODO\(b\)\n/);
-    assert.match(text, /flagged 2 of the last 3 commits\n {2}\w+ Merge c\n +src\/c\.zig:1.*\n {2}\w+ Add b\n/);
+    assert.match(text, /flagged 2 of the last 3 commits\n {2}\w+ Merge c .*\n +src\/c\.zig:1.*\n {2}\w+ Add b /);
+    assert.match(text, /Add b \(ada, \d{4}-\d\d-\d\d\)\n/);
   });
 
   it('judges a merged branch as one change, and each of its commit messages', async () => {
     const rules = await readRules(project, '--try', 'notes', 'no-wip');
     const subjects = rules.map(({ flaggedCommits }) => flaggedCommits.map(({ subject }) => subject));
     assert.deepEqual(subjects, [['Add b'], ['Merge c']]);
+  });
+
+  it('leaves out the commits from before a required file existed, and says so', async () => {
+    const repository = createRuleProject({
+      'app/.context/rules/renamed.md': rule('globs: src/\nrequireChange: /NEWS.md'),
+      'app/.context/rules/added.md': rule('globs: src/\nalsoChange: { files: /NEWS.md, on: add }'),
+      'app/.context/rules/existing.md': rule('globs: src/\nrequireChange: /README.md'),
+      'app/.context/rules/mistyped.md': rule('globs: src/\nrequireChange: /NWES.md'),
+      'app/README.md': '',
+      'NEWS.md': '',
+    });
+    git(repository, 'init', '-q');
+    commit(repository, 'Start');
+    writeFiles(repository, { 'app/src/a.ts': '', 'app/CHANGES.md': 'a\n' });
+    commit(repository, 'Add a');
+    git(repository, 'switch', '-qc', 'topic');
+    git(repository, 'mv', 'app/CHANGES.md', 'app/NEWS.md');
+    writeFiles(repository, { 'app/README.md': 'See the news.\n' });
+    commit(repository);
+    git(repository, 'switch', '-q', 'main');
+    git(repository, 'merge', '-q', '--no-ff', '-m', 'Rename the changelog', 'topic');
+    writeFiles(repository, { 'app/src/b.ts': 'b\n' });
+    commit(repository, 'Add b');
+    const text = await run(projectAt(path.join(repository.dir, 'app')), 'rules', '--try', '--commits', '3');
+    assert.match(
+      text,
+      /^added .*flagged 1 of.*\nexisting .*flagged 2 of.*\nmistyped .*flagged 2 of.*\nrenamed .*flagged 1 of/,
+    );
+    assert.match(text, /renamed: Skipped 1 commit from before \/NEWS\.md existed/);
   });
 
   it('prints one line for each rule', async () => {
