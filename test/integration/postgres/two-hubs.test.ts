@@ -50,6 +50,34 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     removeTempDirs();
   });
 
+  // This comes before any hub is killed, because a killed process is counted for another 20 seconds.
+  it('status and doctor show the database and the number of hubs, but never the password', async () => {
+    // Each hub counts the other hubs every few seconds.
+    const shown = await until('it knows of the other one', async () => {
+      const status = await hubCommand(first, 'status');
+      return !status.stdout.includes('; 1 hub process') && status;
+    });
+    assert.match(shown.stdout, /^Version: .*engine postgres$/m);
+    const place = new RegExp(
+      `^Database: +PostgreSQL \\S+.* at 127\\.0\\.0\\.1:${server.port}/postgres, no synchronous standby; 2 hub processes$`,
+      'm',
+    );
+    assert.match(shown.stdout, place);
+    const home = path.dirname(first.dataDir);
+    const checked = await runCommand(['doctor'], {
+      cwd: home,
+      env: userEnv(home, { CTX_HUB_DATA_DIR: first.dataDir }),
+    });
+    assert.match(
+      checked.stdout,
+      /^ok +local hub .* engine postgres, PostgreSQL .* no synchronous standby; 2 hub processes$/m,
+    );
+    const { token } = await registerClient(first, 'alpha', 'curious');
+    const session = await openSession({ address: first.address, token });
+    assert.equal((await session.status()).database, undefined, 'clients are not told where it is');
+    session.terminate();
+  });
+
   it('loses, duplicates and reorders nothing when one hub is repeatedly killed under load', async () => {
     let addresses = [first.address, second.address];
     const tokens = await Promise.all(
@@ -75,33 +103,6 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
       checkHistory({ operations: writers.operations, logs: [{ node: 'database', lines }], listeners: seen }),
       [],
     );
-  });
-
-  it('status and doctor show the database and the number of hubs, but never the password', async () => {
-    // Each hub counts the other hubs every few seconds.
-    const shown = await until('it knows of the other one', async () => {
-      const status = await hubCommand(first, 'status');
-      return !status.stdout.includes('; 1 hub process') && status;
-    });
-    assert.match(shown.stdout, /^Version: .*engine postgres$/m);
-    const place = new RegExp(
-      `^Database: +PostgreSQL \\S+.* at 127\\.0\\.0\\.1:${server.port}/postgres, no synchronous standby; \\d hub processes$`,
-      'm',
-    );
-    assert.match(shown.stdout, place);
-    const home = path.dirname(first.dataDir);
-    const checked = await runCommand(['doctor'], {
-      cwd: home,
-      env: userEnv(home, { CTX_HUB_DATA_DIR: first.dataDir }),
-    });
-    assert.match(
-      checked.stdout,
-      /^ok +local hub .* engine postgres, PostgreSQL .* no synchronous standby; \d hub processes$/m,
-    );
-    const { token } = await registerClient(first, 'alpha', 'curious');
-    const session = await openSession({ address: first.address, token });
-    assert.equal((await session.status()).database, undefined, 'clients are not told where it is');
-    session.terminate();
   });
 
   it('every hub exits with 65 after a restore to an older state, and notifies listeners once restarted', async () => {
