@@ -100,12 +100,13 @@ export class NodeRegistry implements HubProcesses {
     await pool.read((connection) => connection.query(deleteQuery, [this.id])).catch(() => undefined);
   }
 
+  /** A hub that restarts after a crash has two rows for a while. */
   addresses(): readonly string[] {
-    return this.liveNodes.flatMap(({ address }) => address ?? []);
+    return [...new Set(this.liveNodes.flatMap(({ address }) => address ?? []))];
   }
 
   otherAddresses(): readonly string[] {
-    return this.liveNodes.flatMap(({ id, address }) => (id === this.id ? [] : (address ?? [])));
+    return this.addresses().filter((address) => address !== this.localNode?.address);
   }
 
   listRunningNodes(): readonly RunningNode[] {

@@ -12,6 +12,7 @@ import { filesWith } from '../../support/files-with';
 import { published } from '../../support/hub-log';
 import { checkHistory } from '../../support/history';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
+import { freePort } from '../../support/ports';
 import { linesIn } from '../../support/postgres-lab';
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { scaled } from '../../support/scale';
@@ -24,10 +25,10 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
   let first: HubProcess;
   let second: HubProcess;
 
-  const start = (dataDir: string): Promise<HubProcess> =>
+  const start = (dataDir: string, ...args: string[]): Promise<HubProcess> =>
     startHub({
       dataDir,
-      args: ['--engine', 'postgres', '--engine-url-file', urlFile, '--secrets', path.dirname(urlFile)],
+      args: ['--engine', 'postgres', '--engine-url-file', urlFile, '--secrets', path.dirname(urlFile), ...args],
     });
   const hubCommand = (hub: HubProcess, ...args: readonly string[]): Promise<Finished> => {
     const home = path.dirname(hub.dataDir);
@@ -161,6 +162,19 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     assert.equal(revoked.code, 0, revoked.stderr);
     await session.closed.catch(() => undefined);
     await assert.rejects(openSession({ address: second.address, token }), { code: 'unauthenticated' });
+  });
+
+  it('a hub that restarts after a crash lists its address and its audit lines once', async () => {
+    const port = await freePort();
+    for (let restart = 0; restart < 2; restart++) {
+      await second.kill9();
+      second = await start(second.dataDir, '--port', String(port), '--advertise', `127.0.0.1:${port}`);
+    }
+    const invited = await hubCommand(second, 'invite', 'newcomer', '--json');
+    assert.ok(invited.stdout.includes(`"${second.address}/`), invited.stdout);
+    const lines = JSON.parse((await hubCommand(second, 'audit', '--json')).stdout).lines.map(JSON.stringify);
+    const invitations = lines.filter((line) => line.includes('newcomer'));
+    assert.equal(invitations.length, 1, invitations.join('\n'));
   });
 
   it('a new admin token applies to all hubs', async () => {
