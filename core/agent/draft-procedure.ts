@@ -201,7 +201,7 @@ message: 'Start the subject with feat, fix or docs'  # shown instead of the patt
   guideline is really about (a new file, a new option, route or export, a version number), and use alsoChange with that
   condition. List in "files" every place that can meet it, and exclude tests and docs from the globs.
 - addedLine fires if an added or edited line matches, but not for a line that only moved. If the guideline is about NEW
-  things, capture the identifier as (?P<name>...): then editing the rest of an existing line doesn't count.
+  things, capture the identifier as (?P<name>...): then a name that the file already has doesn't count.
 - For a naming convention, use forbidChange: [add] with globs that match only the wrong names, such as
   ['db/*.sql', '!db/[0-9][0-9][0-9][0-9]_*.sql']. Take bots' names from "git log --format='%an <%ae>'".
 - "Don't edit generated files" usually can't be checked if people regenerate and commit them. They also change with the

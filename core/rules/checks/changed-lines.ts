@@ -21,10 +21,20 @@ export interface ComparedText {
 interface LineCount {
   readonly line: string;
   readonly count: number;
+  /** Whether the line's key is a captured name. */
+  readonly isName: boolean;
 }
 
-/** How many copies of each matching line a file has gained, by the line's key. The count is negative for a loss. */
-export type LineBalance = ReadonlyMap<string, LineCount>;
+interface LineGain {
+  readonly line: string;
+  /** Negative for a loss. */
+  readonly count: number;
+  /** Whether the file has the line's name both before and after the change, as with a function's new overload. */
+  readonly keepsName: boolean;
+}
+
+/** How many copies of each matching line a file has gained, by the line's key. */
+export type LineBalance = ReadonlyMap<string, LineGain>;
 
 /** If a pattern has a group with this name, lines with the same text in that group count as the same line. */
 const KEY_GROUP = 'name';
@@ -36,20 +46,27 @@ function findLineKey({ patterns, skip }: LineCondition, regions: FileRegions, te
     const match = findUnskippedMatch(pattern, { text, offset: regions.getLineStart(line) }, spanLists);
     if (typeof match !== 'object') continue;
     const name = pattern.describeGroups().names.includes(KEY_GROUP) ? match.getGroup?.(KEY_GROUP) : undefined;
-    return (name === undefined || name === '' ? text : name).trim().replaceAll(/\s+/g, ' ');
+    const isName = name !== undefined && name !== '';
+    return { key: (isName ? name : text).trim().replaceAll(/\s+/g, ' '), isName };
   }
   return undefined;
 }
 
-function countMatchingLines(condition: LineCondition, version: ComparedText, isGenerated: () => boolean): LineBalance {
+function countMatchingLines(
+  condition: LineCondition,
+  version: ComparedText,
+  isGenerated: () => boolean,
+): Map<string, LineCount> {
   const counts = new Map<string, LineCount>();
   const text = normalizeNewlines(version.text);
   const lines = text === '' ? [] : text.replace(/\n$/, '').split('\n');
   const regions = createFileRegions(version.path, text, () => lines, isGenerated);
   if (regions.skipsFile(condition.skip) !== undefined) return counts;
   for (const [index, line] of lines.entries()) {
-    const key = findLineKey(condition, regions, line, index + 1);
-    if (key !== undefined) counts.set(key, { line: line.trim(), count: (counts.get(key)?.count ?? 0) + 1 });
+    const match = findLineKey(condition, regions, line, index + 1);
+    if (match === undefined) continue;
+    const { key, isName } = match;
+    counts.set(key, { line: line.trim(), count: (counts.get(key)?.count ?? 0) + 1, isName });
   }
   return counts;
 }
@@ -70,14 +87,17 @@ export function compareMatchingLines(
     versions.every(({ text }) => hasGeneratedCodeHeader(normalizeNewlines(text)));
   const currentCounts = current && countMatchingLines(condition, current, isGenerated);
   const previousCounts = previousVersions.map((version) => countMatchingLines(condition, version, isGenerated));
-  const balance = new Map<string, LineCount>();
-  for (const [key, { line }] of new Map([...previousCounts, currentCounts ?? []].flatMap((counts) => [...counts]))) {
+  const balance = new Map<string, LineGain>();
+  for (const [key, { line, isName }] of new Map(
+    [...previousCounts, currentCounts ?? []].flatMap((counts) => [...counts]),
+  )) {
     const count = currentCounts?.get(key)?.count ?? 0;
     const gains =
       previousCounts.length === 0 ? [count] : previousCounts.map((counts) => count - (counts.get(key)?.count ?? 0));
     const gain = Math.max(0, Math.min(...gains)) + Math.min(0, Math.max(...gains));
+    const keepsName = isName && count > 0 && previousCounts.some((counts) => counts.has(key));
     // Copy the strings, because a slice would keep the whole file's text in memory.
-    if (gain !== 0) balance.set(structuredClone(key), { line: structuredClone(line), count: gain });
+    if (gain !== 0) balance.set(structuredClone(key), { line: structuredClone(line), count: gain, keepsName });
   }
   return balance;
 }
@@ -93,7 +113,9 @@ export function findTriggeringLines(
     for (const [key, { count }] of balance) totals.set(key, (totals.get(key) ?? 0) + count);
   const linesByPath = new Map<string, string>();
   for (const [path, balance] of balancesByPath) {
-    const trigger = [...balance].find(([key, { count }]) => sign * count > 0 && sign * (totals.get(key) ?? 0) > 0);
+    const trigger = [...balance].find(
+      ([key, { count, keepsName }]) => !keepsName && sign * count > 0 && sign * (totals.get(key) ?? 0) > 0,
+    );
     if (trigger !== undefined) linesByPath.set(path, trigger[1].line);
   }
   return linesByPath;

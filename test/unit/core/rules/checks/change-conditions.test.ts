@@ -48,7 +48,12 @@ describe('conditions in rules about changes', () => {
     ],
     [
       "alsoChange: { files: test/, addedLine: 'option\\((?P<name>\\w+)', removedLine: 'option\\((?P<name>\\w+)' }",
-      ['src/a.ts\n-option(a, old)\n+option(a, new)'],
+      [
+        'src/a.ts\n-option(a, old)\n+option(a, new)',
+        'src/a.ts\n-option(a)\n+option(a)\n+option(a, b)',
+        'src/a.ts\n-option(a)\n-option(a, b)\n+option(a)',
+        'src/a.ts\n-option(a)\n-option(a, b)\n+option(a)\nsrc/b.ts\n+option(a, b)',
+      ],
       ['src/a.ts\n-option(a, old)\n+option(b, old)', 'src/a.ts\n-option(a)'],
     ],
     ['alsoChange: { files: NEWS, addedLine: int }', ['src/a.go\n-id int\n+id    int'], ['src/a.go\n-id int\n+ids int']],
