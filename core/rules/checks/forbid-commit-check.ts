@@ -19,8 +19,9 @@ const createCheck = (pattern: Pattern): CommitCheck => ({
   findViolations: ({ message }) => {
     const match = pattern.find(message);
     if (match === undefined) return [];
-    const lineStart = message.slice(0, match.start).lastIndexOf('\n') + 1;
-    const quoteStart = Math.max(lineStart, match.start - MAX_QUOTE_LENGTH / 2);
+    const visibleStart = match.start + Math.max(0, message.slice(match.start, match.end).search(/\S/));
+    const lineStart = message.slice(0, visibleStart).lastIndexOf('\n') + 1;
+    const quoteStart = Math.max(lineStart, visibleStart - MAX_QUOTE_LENGTH / 2);
     const [quotedLine = ''] = message.slice(quoteStart).split('\n', 1);
     return [{ detail: `The message contains: ${toSingleLine(quotedLine.toWellFormed(), MAX_QUOTE_LENGTH)}` }];
   },

@@ -167,6 +167,13 @@ describe('trying rules', () => {
     }
   });
 
+  it('quotes the line of a commit message in which a match becomes visible', async () => {
+    const trailers = createRuleProject({ '.context/rules/a.md': rule(String.raw`forbidCommit: '\n+Ticket:'`) });
+    git(trailers, 'init', '-q');
+    commit(trailers, 'Start\n\nTicket: 7');
+    assert.match(await run(trailers, 'rules', '--try', 'a'), /The message contains: Ticket: 7$/m);
+  });
+
   it('shows every line of a match', async () => {
     const imports = createRuleProject({
       '.context/rules/a.md': rule(String.raw`multilineForbid: 'import \{[^}]*old\s*'`),

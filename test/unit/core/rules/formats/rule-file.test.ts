@@ -123,6 +123,7 @@ describe('rule files', () => {
       ["forbid: '(a)\\1'", /backreferences/],
       ["forbid: 'a\\nb'", /one line at a time/],
       ["forbid: 'a|'", /matches any text/],
+      ["require: '^.{0,72}$'", /To limit a length, write \{1,72\}/],
       ["forbid: ''", /matches any text/],
       ["forbid: 'a", /quote/],
       ["forbid: ['a', 'b'", /list of patterns/],
