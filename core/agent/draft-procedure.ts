@@ -59,8 +59,8 @@ const DRAFT_STEPS = `## Steps
 4. **Replay** the rules about changes and commits: "ctx rules --try <name> --commits 500". Those commits passed review,
    so most of the flagged ones are probably innocent. Open them with "git show". A commit deserves the flag only if you
    can quote the sentence that it breaks. Add the condition, excluded glob or exempt author that sets the innocent ones
-   apart, and replay until none is left. Then think of the innocent changes that this history happens to lack: a renamed
-   or split file, a private helper, a revert, a dependency update, a release, or a test in another folder. If no
+   apart, and replay until only deserved flags are left. Then think of the innocent changes that this history happens to
+   lack: a renamed or split file, a private helper, a dependency update, a release, or a test in another folder. If no
    condition sets them apart, remove the check, and keep the rule for the reviewer's checklist.
 5. **Account for every line** of your list. A first draft usually gives up on one statement in five that ctx can check.
    - Reread the guidelines beside the list. Checklists, "never" lists, good and bad examples, folder layouts, and the
@@ -99,7 +99,7 @@ Every check below goes under "checks". A bare name such as "*.sql" or "db/" matc
 top, and "!" excludes, whatever the order. A name with a wildcard matches only files, unless it ends with a slash: for
 the files in such folders, write "*legacy*/". Patterns use RE2 syntax, which has no lookaround or backreferences. Start
 one with (?i) to ignore case. Put every pattern, glob and author in single quotes. For several checks of one kind, write
-a list.
+a list. A pattern can have up to 1,000 characters.
 
 Give multilineForbid, alsoChange and onlyChangedBy a rule of their own. Teammates who still run ctx 0.3.0 skip those
 checks, and would get an error for the examples if the rule also had an older kind of check.
@@ -202,6 +202,8 @@ message: 'Start the subject with feat, fix or docs'  # shown instead of the patt
   condition. List in "files" every place that can meet it, and exclude tests and docs from the globs.
 - addedLine fires if an added or edited line matches, but not for a line that only moved. If the guideline is about NEW
   things, capture the identifier as (?P<name>...): then a name that the file already has doesn't count.
+- addedLine can't see the section or class that a line is in. Search today's files for the pattern, and make sure that
+  adding ANY of those lines would need the other file. If it also finds test dependencies or internal names, narrow it.
 - For a naming convention, use forbidChange: [add] with globs that match only the wrong names, such as
   ['db/*.sql', '!db/[0-9][0-9][0-9][0-9]_*.sql']. Take bots' names from "git log --format='%an <%ae>'".
 - "Don't edit generated files" usually can't be checked if people regenerate and commit them. They also change with the
