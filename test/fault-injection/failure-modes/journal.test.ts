@@ -79,7 +79,10 @@ describe('FM-37: journal', function () {
     for (let round = 0; round < rounds; round++) {
       const listener = listen();
       const before = lines().length;
-      await Promise.all([publish('alpha', 8), until('some are kept', () => lines().length > before + round, 30_000)]);
+      await Promise.all([
+        publish('alpha', 8),
+        until('some are kept', () => lines().length > before + (round % 8), 30_000),
+      ]);
       listener.process.kill('SIGKILL');
       if ((await listener.finished).signal === 'SIGKILL') killed++;
       fs.appendFileSync(journal, '{"id":"torn","type":"deci');
