@@ -70,7 +70,7 @@ const DRAFT_STEPS = `## Steps
      try a check of that one form. Only facts outside the files and commits, such as labels, need no trial.
    - For each rule, ask how a newcomer would break the guideline in other code, and add that as a second "fail" example.
      A rule that catches only the guide's own example, or a rare spelling, protects nothing.
-6. **Finish** with "ctx rules update --offline", which writes an index of the rules into AGENTS.md, and "ctx check".
+6. **Finish** with "ctx rules update --offline", which indexes the rules in the agents' instructions, and "ctx check".
    Leave every severity at warning, and don't fix existing violations: only new ones count. Tell the user which
    guidelines now have a check, which don't and why, and offer to remove the prose that the rules now repeat. Mention
    that "ctx-ignore <rule>: <reason>" makes an exception, in a comment or, for a check of a change, in the commit
@@ -199,7 +199,8 @@ message: 'Start the subject with feat, fix or docs'  # shown instead of the patt
   count with "ctx check --base <default branch>", and in a pull request's job.
 - Plain requireChange fits only if every change needs it, even a typo fix or a refactoring. Otherwise, find what the
   guideline is really about (a new file, a new option, route or export, a version number), and use alsoChange with that
-  condition. List in "files" every place that can meet it, and exclude tests and docs from the globs.
+  condition. List in "files" every place that can meet it, and exclude tests and docs from the globs. Any one of
+  them is enough, so to require several files, write a list of checks.
 - addedLine fires if an added or edited line matches, but not for a line that only moved. If the guideline is about NEW
   things, capture the identifier as (?P<name>...): then a name that the file already has doesn't count.
 - addedLine can't see the section or class that a line is in. Search today's files for the pattern, and make sure that

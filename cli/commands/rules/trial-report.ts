@@ -88,10 +88,13 @@ function describeCurrentMatches({ rule, matches, fileCount }: RuleTrial): string
   return `${formatCount(matches.length, 'match', 'matches')} in ${matchedFileCount} of ${formatCount(fileCount, 'file')}`;
 }
 
-const describeHistory = ({ flaggedCommits }: RuleTrial, commitCount: number): string =>
-  commitCount === 0
-    ? 'no commits to try'
-    : `would have flagged ${flaggedCommits.length} of the last ${pluralize(commitCount, 'commit')}`;
+function describeHistory({ flaggedCommits, skippedCommits }: RuleTrial, commitCount: number): string {
+  if (commitCount === 0) return 'no commits to try';
+  const notes = skippedCommits.map(
+    ({ count, requiredFiles }) => ` (skipped ${count} from before ${requiredFiles} existed)`,
+  );
+  return `would have flagged ${flaggedCommits.length} of the last ${pluralize(commitCount, 'commit')}${notes.join('')}`;
+}
 
 function formatFlaggedCommit(
   { commit, violations, commitViolations }: ReplayedCommit,
@@ -106,9 +109,10 @@ function formatFlaggedCommit(
     ),
   ];
   const omittedCount = violations.length + commitViolations.length - 1;
+  const author = `${commit.isMerge ? 'merged by ' : ''}${toSingleLine(commit.authorName, MAX_AUTHOR_LENGTH)}`;
   const date = formatLocalDay(new Date(commit.authorTimeSeconds * 1000));
   return [
-    `  ${describeCommit(commit)} (${toSingleLine(commit.authorName, MAX_AUTHOR_LENGTH)}, ${date})`,
+    `  ${describeCommit(commit)} (${author}, ${date})`,
     `    ${details[0] ?? ''}${omittedCount > 0 ? ` (and ${omittedCount} more)` : ''}`,
     ...violations.slice(0, 1).flatMap(formatMatchTail),
   ];
@@ -197,6 +201,7 @@ export const toTrialsJson = ({ trials, replayedCommitCount, historyGaps, problem
     matches: trial.matches?.map(toMatchJson) ?? null,
     skipped: trial.skipCounts ?? null,
     unknownFileTypes: trial.unknownFileTypes,
+    skippedCommits: trial.skippedCommits.map(({ count, requiredFiles }) => ({ count, requiredFiles })),
     flaggedCommits: trial.flaggedCommits.map(({ commit, violations, commitViolations }) => ({
       commit: commit.id,
       subject: getCommitSubject(commit),

@@ -1,7 +1,6 @@
 /** A past commit can't be blamed for leaving out a file that didn't exist yet. */
 import path from 'node:path';
 import { groupBy } from '../../base/group-by';
-import { pluralize } from '../../base/units';
 import { listTreeEntries } from '../../git/committed-tree';
 import type { FileViolation } from '../../rules/evaluate-change';
 import type { LoggedCommit } from './branch-evidence';
@@ -11,19 +10,25 @@ interface FlaggedCommit {
   readonly violations: readonly FileViolation[];
 }
 
+/** The oldest commits of a replay, which one of a rule's checks skips. */
+export interface SkippedCommits {
+  readonly ruleId: string;
+  readonly count: number;
+  readonly requiredFiles: string;
+}
+
 /**
  * Finds the violations that are older than all the files that their check requires.
  * @param folder the project's folder in the repository
  * @param commits newest first
- * @returns those violations, and a message for each check that has any
  */
 export async function findPrematureViolations(
   repository: string,
   folder: string,
   commits: readonly FlaggedCommit[],
-): Promise<{ readonly violations: ReadonlySet<FileViolation>; readonly messages: readonly string[] }> {
+): Promise<{ readonly violations: ReadonlySet<FileViolation>; readonly skippedCommits: readonly SkippedCommits[] }> {
   const violations = new Set<FileViolation>();
-  const messages: string[] = [];
+  const skippedCommits: SkippedCommits[] = [];
   const flags = commits.flatMap((commit, age) => commit.violations.map((violation) => ({ violation, age })));
   for (const [check, checkFlags] of groupBy(flags, ({ violation }) => violation.check)) {
     if (check.subject !== 'change' || check.isRequiredFile === undefined) continue;
@@ -35,8 +40,8 @@ export async function findPrematureViolations(
     if (parent === undefined || older[0] === undefined) continue;
     if ((await listTreeEntries(repository, parent)).some((entry) => isRequired(entry.path))) continue;
     for (const violation of older) violations.add(violation);
-    const skipped = pluralize(commits.length - firstChangeAge - 1, 'commit');
-    messages.push(`${older[0].rule.id}: Skipped ${skipped} from before ${check.pattern} existed.`);
+    const count = commits.length - firstChangeAge - 1;
+    skippedCommits.push({ ruleId: older[0].rule.id, count, requiredFiles: check.pattern });
   }
-  return { violations, messages };
+  return { violations, skippedCommits };
 }

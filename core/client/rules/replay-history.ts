@@ -9,7 +9,7 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { type LoggedCommit, readCommitLog } from './branch-evidence';
 import { checkProject } from './check-project';
 import type { CheckedRules } from './match-rules';
-import { findPrematureViolations } from './premature-violations';
+import { findPrematureViolations, type SkippedCommits } from './premature-violations';
 
 export interface ReplayedCommit {
   readonly commit: LoggedCommit;
@@ -22,6 +22,7 @@ export interface HistoryReplay {
   readonly commits: readonly ReplayedCommit[];
   /** Why the replay is missing commits or files. */
   readonly gaps: readonly string[];
+  readonly skippedCommits?: readonly SkippedCommits[];
 }
 
 export interface ReplayOptions {
@@ -97,6 +98,7 @@ export async function replayHistory(
       ...commit,
       violations: commit.violations.filter((violation) => !premature.violations.has(violation)),
     })),
-    gaps: [...gaps, ...premature.messages],
+    gaps: [...gaps],
+    skippedCommits: premature.skippedCommits,
   };
 }

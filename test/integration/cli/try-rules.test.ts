@@ -60,7 +60,7 @@ describe('trying rules', () => {
     assert.match(text, /^Today: 2 matches in 2 of 5 files \(skipped: 1 in tests, 1 in strings\)$/m);
     assert.match(text, /unknown languages: \.txt, \.zig\n {2}src\/b\.ts:2 +TODO\(b\)\n/);
     assert.match(text, /flagged 2 of the last 3 commits\n {2}\w+ Merge c .*\n +src\/c\.zig:1.*\n {2}\w+ Add b /);
-    assert.match(text, /Add b \(ada, \d{4}-\d\d-\d\d\)\n/);
+    assert.match(text, /Merge c \(merged by ada, [^]*Add b \(ada, \d{4}-\d\d-\d\d\)\n/);
   });
 
   it('judges a merged branch as one change, and each of its commit messages', async () => {
@@ -95,7 +95,7 @@ describe('trying rules', () => {
       text,
       /^added .*flagged 1 of.*\nexisting .*flagged 2 of.*\nmistyped .*flagged 2 of.*\nrenamed .*flagged 1 of/,
     );
-    assert.match(text, /renamed: Skipped 1 commit from before \/NEWS\.md existed/);
+    assert.match(text, /^renamed .* 3 commits \(skipped 1 from before \/NEWS\.md existed\)$/m);
   });
 
   it('prints one line for each rule', async () => {
