@@ -121,7 +121,7 @@ multilineForbid: 'catch \(\w+\) \{\s*\}'  # like forbid, but sees 5 lines at a t
 multilineForbid:
   pattern: 'catch \(Throwable\b'
   unless: '\brethrow'               # may also match in the lines below, up to the next match
-  lines: 2                          # the matching line and the next one; up to 20
+  lines: 2                          # the matching line and the next one; from 2 to 20
 
 require: 'SPDX-License-Identifier'  # each file must contain this; it can span lines
 

@@ -22,7 +22,7 @@ function findMissingPattern(file: ScannedFile, settings: PatternSettings): Whole
   const detail =
     settings.message === undefined
       ? `Nothing in this file matches: ${pattern.source}`
-      : "This file doesn't have the required text";
+      : "This file doesn't match the rule's pattern";
   return [{ detail: detail + skipNote, skipped: skipReason }];
 }
 

@@ -30,7 +30,7 @@ const createCheck = (pattern: Pattern, hasMessage: boolean): CommitCheck => ({
       ? [
           {
             detail: hasMessage
-              ? "The message doesn't have the required text"
+              ? "The message doesn't match the rule's pattern"
               : `Nothing in the message matches: ${pattern.source}`,
           },
         ]
