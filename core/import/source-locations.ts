@@ -114,7 +114,7 @@ const CONTRIBUTOR_GUIDE = new RegExp(
 );
 /** In lowercase, these are often pages of a product's manual. */
 const CAPITALIZED_GUIDE =
-  /(?:^|\/)(?:(?:CODE[-_])?REVIEW(?:ING)?|BUGBOT|DEVELOP(?:MENT|ING)|HACKING|TESTING|RELEAS(?:E|ING))\.\w+$/;
+  /(?:^|\/)(?:(?:CODE[-_])?REVIEW(?:ING|S)?|BUGBOT|DEVELOP(?:MENT|ING)|HACKING|TESTING|RELEAS(?:E|ING))\.\w+$/;
 
 const isProjectFolder = (file: string): boolean =>
   ![SAMPLE_FOLDER, VENDORED_FOLDER, TEST_FOLDER].some((folder) => folder.test(file));

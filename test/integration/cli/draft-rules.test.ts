@@ -46,7 +46,14 @@ describe('drafting rules from guidelines', () => {
 
   it('lists guides for reviewers, nested guides and skills, and a linked file once (needs POSIX symlinks)', async function () {
     if (process.platform === 'win32') this.skip();
-    const guides = ['RELEASE.md', 'REVIEW.md', 'TESTING.md', 'docs/contribute.md', 'packages/ui/CONTRIBUTING.md'];
+    const guides = [
+      'RELEASE.md',
+      'REVIEW.md',
+      'REVIEWS.md',
+      'TESTING.md',
+      'docs/contribute.md',
+      'packages/ui/CONTRIBUTING.md',
+    ];
     const skills = ['.agents/skills/tests/SKILL.md'];
     const others = [
       'docs/review.md',
