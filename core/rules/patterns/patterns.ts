@@ -92,12 +92,6 @@ function explainSyntaxError(error: RE2JSException, source: string): string {
   return toSingleLine(error.message.replace('error parsing regexp: ', '').replace('`(?m)', '`'));
 }
 
-/** A length limit is a fair pattern, but accepting it would fail the checks of teammates who run ctx 0.3.0. */
-function explainBroadPattern(source: string): string {
-  const limit = /\{0,(\d+)\}(?:\$|\\z)/.exec(source)?.[1];
-  return limit === undefined ? 'it matches any text' : `it matches empty text. To limit a length, write {1,${limit}}`;
-}
-
 /** A pattern between slashes, as JavaScript writes it. */
 const SLASHED_PATTERN = /^\/((?:[^/\\]|\\.)+)\/([gimsux]{0,4})$/s;
 /** The flags that show that the slashes are delimiters. `/assets/img` and `/internal/` may well be paths. */
@@ -164,7 +158,9 @@ export function compilePattern(writtenSource: string, settingName: string, scope
   } catch (error) {
     throw error instanceof RE2JSException ? createPatternError(explainSyntaxError(error, source)) : error;
   }
-  if (regex.test('') && regex.test('x') && regex.test('\0')) throw createPatternError(explainBroadPattern(source));
+  // This catches patterns that match any text. It also catches `^.{0,72}$`, which would fail checks in ctx 0.3.0.
+  if (regex.test('') && regex.test('x') && regex.test('\0'))
+    throw createPatternError('it matches empty text. Make it require at least one character');
   return {
     ...regex,
     source,
