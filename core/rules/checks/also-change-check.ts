@@ -91,15 +91,6 @@ const toPlainNote = (note: SummaryText): string =>
     .join('')
     .replace(/^./, (letter) => letter.toLowerCase());
 
-/** A revert deletes the release note or test of the change that it undoes, and needs no new one. */
-const looksLikeRevert = (
-  triggers: readonly PathChange[],
-  { branch }: CheckedChange,
-  isRequiredFile: (path: string) => boolean,
-): boolean =>
-  triggers.every(({ path }) => branch.get(path) !== 'add') &&
-  [...branch].some(([path, type]) => type === 'delete' && isRequiredFile(path));
-
 function createCheck(fields: Fields, compiler: CheckCompiler): ChangeCheck {
   const requiredFiles = readField(fields.files, (field) => readRequiredFiles(field, compiler));
   if (requiredFiles === undefined) throw new HubError('bad_data', 'The "files" setting is missing.');
@@ -146,7 +137,6 @@ function createCheck(fields: Fields, compiler: CheckCompiler): ChangeCheck {
       );
       if (firstChange === undefined || requiredFiles.isMetBy(change)) return [];
       const changes = [firstChange, ...otherChanges] as const;
-      if (looksLikeRevert(changes, change, requiredFiles.includes)) return [];
       const cause = describeTrigger(conditions, firstChange.path, change) ?? describeChanges(changes, types);
       return [{ changes, detail: `${cause}, so also add or edit: ${pattern}` }];
     },

@@ -63,11 +63,6 @@ describe('conditions in rules about changes', () => {
       ['add src/a.ts\n+x\na', 'edit src/a.ts\n+y'],
       ['add src/a.ts, b', 'edit src/a.ts\n+x'],
     ],
-    [
-      "alsoChange: { files: 'changes/*.md' }",
-      ['edit src/a.ts, delete changes/a.md', 'delete src/a.ts, delete changes/a.md'],
-      ['edit src/a.ts, delete other.md', 'edit src/a.ts, add src/b.ts, delete changes/a.md'],
-    ],
     ['onlyChangedBy: bot', ['lib/a.ts'], ['add src/a.ts', 'edit src/a.ts', 'delete src/a.ts']],
     ['onlyChangedBy: { authors: [bot], on: [edit] }', ['add src/a.ts'], ['edit src/a.ts']],
   ];
