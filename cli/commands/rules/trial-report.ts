@@ -93,7 +93,7 @@ function describeHistory({ flaggedCommits, skippedCommits }: RuleTrial, commitCo
   const notes = skippedCommits.map(
     ({ count, requiredFiles }) => ` (skipped ${count} from before ${requiredFiles} existed)`,
   );
-  return `would have flagged ${flaggedCommits.length} of the last ${pluralize(commitCount, 'commit')}${notes.join('')}`;
+  return `would have flagged ${flaggedCommits.length} of the last ${pluralize(commitCount, 'commit')}${[...new Set(notes)].join('')}`;
 }
 
 function formatFlaggedCommit(

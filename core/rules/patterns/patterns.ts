@@ -158,9 +158,9 @@ export function compilePattern(writtenSource: string, settingName: string, scope
   } catch (error) {
     throw error instanceof RE2JSException ? createPatternError(explainSyntaxError(error, source)) : error;
   }
-  // This catches patterns that match any text. It also catches `^.{0,72}$`, which would fail checks in ctx 0.3.0.
+  // This catches patterns that match any text. It also catches `^.{0,72}$`, as ctx 0.3.0 does.
   if (regex.test('') && regex.test('x') && regex.test('\0'))
-    throw createPatternError('it matches empty text. Make it require at least one character');
+    throw createPatternError('it matches empty text, so it may match any text. To limit a length to 72, forbid .{73}');
   return {
     ...regex,
     source,

@@ -72,7 +72,7 @@ describe('trying rules', () => {
   it('leaves out the commits from before a required file existed, and says so', async () => {
     const repository = createRuleProject({
       'app/.context/rules/renamed.md': rule('globs: src/\nrequireChange: /NEWS.md'),
-      'app/.context/rules/added.md': rule('globs: src/\nalsoChange: { files: /NEWS.md, on: add }'),
+      'app/.context/rules/added.md': rule('globs: src/\nalsoChange: { files: NEWS.md, on: add }'),
       'app/.context/rules/existing.md': rule('globs: src/\nrequireChange: /README.md'),
       'app/.context/rules/mistyped.md': rule('globs: src/\nrequireChange: /NWES.md'),
       'app/README.md': '',
@@ -96,6 +96,22 @@ describe('trying rules', () => {
       /^added .*flagged 1 of.*\nexisting .*flagged 2 of.*\nmistyped .*flagged 2 of.*\nrenamed .*flagged 1 of/,
     );
     assert.match(text, /^renamed .* 3 commits \(skipped 1 from before \/NEWS\.md existed\)$/m);
+  });
+
+  it('still flags commits after a release has emptied a folder of required notes', async () => {
+    const notes = createRuleProject({
+      '.context/rules/notes.md': rule("globs: src/\nrequireChange: 'changes/*.md'"),
+      'changes/a.md': 'a\n',
+    });
+    git(notes, 'init', '-q');
+    commit(notes);
+    git(notes, 'rm', '-q', 'changes/a.md');
+    commit(notes, 'Release');
+    for (const file of ['src/b.ts', 'changes/c.md']) {
+      writeFiles(notes, { [file]: 'new\n' });
+      commit(notes);
+    }
+    assert.match(await run(notes, 'rules', '--try', '--commits', '2'), /flagged 1 of the last 2 commits$/m);
   });
 
   it('prints one line for each rule', async () => {

@@ -123,7 +123,7 @@ describe('rule files', () => {
       ["forbid: '(a)\\1'", /backreferences/],
       ["forbid: 'a\\nb'", /one line at a time/],
       ["forbid: 'a|'", /matches empty text/],
-      ["require: '^.{0,72}$'", /require at least one character/],
+      ["require: '^.{0,72}$'", /To limit a length/],
       ["forbid: ''", /matches empty text/],
       ["forbid: 'a", /quote/],
       ["forbid: ['a', 'b'", /list of patterns/],
