@@ -234,12 +234,19 @@ export async function openWorkbench(options: WorkbenchOptions): Promise<Workbenc
       fs.rmSync(layout.dir, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 });
     } else console.error(`kept ${layout.dir}`);
   };
+  const runUntil = async (description: string, condition: () => boolean): Promise<void> => {
+    const next = start();
+    for (const stream of [next.stdout, next.stderr]) stream.resume();
+    await until(description, condition, 60_000).finally(() => endGroup(next));
+  };
   const uninstall = async (extension: string, isDone: () => boolean): Promise<void> => {
     await endGroup(server);
     execFileSync(node, [main, '--uninstall-extension', extension, ...layout.args], { env, stdio: 'pipe' });
-    const next = start();
-    for (const stream of [next.stdout, next.stderr]) stream.resume();
-    await until('the uninstall hook has run', isDone, 60_000).finally(() => endGroup(next));
+    // Older versions mark the extension as removed on one start, and run its hook on the next.
+    const marks = path.join(layout.dir, 'extensions', '.obsolete');
+    const isMarked = (): boolean => isDone() || (fs.statSync(marks, { throwIfNoEntry: false })?.size ?? 0) > 0;
+    await runUntil('the extension is marked as removed', isMarked);
+    await runUntil('the uninstall hook has run', isDone);
   };
   try {
     const port = await within(
