@@ -172,8 +172,8 @@ describe('two hubs over one PostgreSQL (not run where there is none: install the
     }
     const invited = await hubCommand(second, 'invite', 'newcomer', '--json');
     assert.ok(invited.stdout.includes(`"${second.address}/`), invited.stdout);
-    const lines: string[] = JSON.parse((await hubCommand(second, 'audit', '--json')).stdout).lines.map(JSON.stringify);
-    const invitations = lines.filter((line) => line.includes('newcomer'));
+    const { lines } = JSON.parse((await hubCommand(second, 'audit', '--json')).stdout) as { lines: unknown[] };
+    const invitations = lines.map((line) => JSON.stringify(line)).filter((line) => line.includes('newcomer'));
     assert.equal(invitations.length, 1, invitations.join('\n'));
   });
 
