@@ -23,11 +23,12 @@ const STAGES = [
     name: 'parts that use one core each',
     minJobs: 2,
     jobs: [
+      tests('promises', 'unit', 'integration/cli', 'integration/agents', 'compat'),
+      tests('failure-modes', 'fault-injection/failure-modes'),
       tests('simulation', 'fault-injection/simulation', 'integration/conformance/engine'),
       node('seeds', 'test/fault-injection/simulation/run.mjs', '--seeds', '50000'),
       tests('disks', 'fault-injection/real-disks'),
       tests('floods', 'fault-injection/floods'),
-      tests('promises', 'unit', 'fault-injection/failure-modes', 'integration/cli', 'integration/agents', 'compat'),
       { name: 'hubs', run: () => mocha('hubs', patternsOf('integration/cluster', 'integration/hub')) },
       node('windows', 'scripts/windows.mjs'),
       node('macos', 'scripts/macos.mjs'),
