@@ -8,6 +8,9 @@ import { connect, logOf, mirroredIds, newProject, type CliProject } from '../../
 import { scaled } from '../../support/scale';
 import { TcpProxy } from '../../support/tcp-proxy';
 
+/** The export keeps only recent entries, and the full-size test publishes more than that. */
+const MIN_EXPORTED_ENTRIES = 1_000;
+
 describe('FM-10: listen survives dropped connections', function () {
   this.timeout(scaled(180_000, 3_600_000));
   let hub: HubProcess;
@@ -39,9 +42,12 @@ describe('FM-10: listen survives dropped connections', function () {
     await session.close();
   }
 
-  const everything = (): string[] => logOf(hub).map(({ id }) => id);
-  const inStep = (): Promise<unknown> =>
-    until('the mirror is the log', () => JSON.stringify(mirroredIds(reader)) === JSON.stringify(everything()), 30_000);
+  function isInStep(): boolean {
+    const exported = mirroredIds(reader);
+    const newest = logOf(hub).slice(-Math.max(exported.length, MIN_EXPORTED_ENTRIES));
+    return exported.join() === newest.map(({ id }) => id).join();
+  }
+  const inStep = (): Promise<unknown> => until('the export matches the end of the log', isInStep, 30_000);
 
   it('has no gaps or duplicates when sessions are cut at many different byte offsets', async () => {
     const step = scaled(150, 1);
