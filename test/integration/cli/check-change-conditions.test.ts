@@ -69,7 +69,7 @@ describe('ctx check with conditions on changes', () => {
     assert.match((await project.ctx(['check', '--base', 'main'])).stdout, /The line "option\('b'\);" was added, so/);
     assert.match(
       (await project.ctx(['rules', '--try', 'a', '--commits', '2'])).stdout,
-      /1 of the last 2 commits\n.*Add b\n/,
+      /1 of the last 2 commits\n.*Add b \(/,
     );
   });
 
