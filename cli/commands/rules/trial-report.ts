@@ -88,13 +88,10 @@ function describeCurrentMatches({ rule, matches, fileCount }: RuleTrial): string
   return `${formatCount(matches.length, 'match', 'matches')} in ${matchedFileCount} of ${formatCount(fileCount, 'file')}`;
 }
 
-function describeHistory({ flaggedCommits, skippedCommits }: RuleTrial, commitCount: number): string {
-  if (commitCount === 0) return 'no commits to try';
-  const notes = skippedCommits.map(
-    ({ count, requiredFiles }) => ` (skipped ${count} from before ${requiredFiles} existed)`,
-  );
-  return `would have flagged ${flaggedCommits.length} of the last ${pluralize(commitCount, 'commit')}${[...new Set(notes)].join('')}`;
-}
+const describeHistory = ({ flaggedCommits }: RuleTrial, commitCount: number): string =>
+  commitCount === 0
+    ? 'no commits to try'
+    : `would have flagged ${flaggedCommits.length} of the last ${pluralize(commitCount, 'commit')}`;
 
 function formatFlaggedCommit(
   { commit, violations, commitViolations }: ReplayedCommit,
@@ -201,7 +198,6 @@ export const toTrialsJson = ({ trials, replayedCommitCount, historyGaps, problem
     matches: trial.matches?.map(toMatchJson) ?? null,
     skipped: trial.skipCounts ?? null,
     unknownFileTypes: trial.unknownFileTypes,
-    skippedCommits: trial.skippedCommits.map(({ count, requiredFiles }) => ({ count, requiredFiles })),
     flaggedCommits: trial.flaggedCommits.map(({ commit, violations, commitViolations }) => ({
       commit: commit.id,
       subject: getCommitSubject(commit),

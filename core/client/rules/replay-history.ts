@@ -9,7 +9,6 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { type LoggedCommit, readCommitLog } from './branch-evidence';
 import { checkProject } from './check-project';
 import type { CheckedRules } from './match-rules';
-import { findPrematureViolations, type SkippedCommits } from './premature-violations';
 
 export interface ReplayedCommit {
   readonly commit: LoggedCommit;
@@ -22,7 +21,6 @@ export interface HistoryReplay {
   readonly commits: readonly ReplayedCommit[];
   /** Why the replay is missing commits or files. */
   readonly gaps: readonly string[];
-  readonly skippedCommits?: readonly SkippedCommits[];
 }
 
 export interface ReplayOptions {
@@ -67,9 +65,7 @@ export async function replayHistory(
   const commitsById = new Map<string, LoggedCommit>();
   for (let start = 0; start < orderedIds.length; start += COMMITS_PER_LOG) {
     const ids = orderedIds.slice(start, start + COMMITS_PER_LOG);
-    // With these options, a merge lists the files that it brings in.
-    const revisions = ['--first-parent', '-m', '--no-walk', ...ids];
-    for (const commit of await readCommitLog(repository, revisions)) commitsById.set(commit.id, commit);
+    for (const commit of await readCommitLog(repository, ['--no-walk', ...ids])) commitsById.set(commit.id, commit);
   }
   const loggedCommits = orderedIds.flatMap((id) => commitsById.get(id) ?? []);
   const isShallow = await isShallowClone((args) => readGit(repository, args));
@@ -92,13 +88,5 @@ export async function replayHistory(
       for (const { file, message } of problems) gaps.add(`${file}: ${message}`);
     }
   }
-  const premature = await findPrematureViolations(repository, folder, commits);
-  return {
-    commits: commits.map((commit) => ({
-      ...commit,
-      violations: commit.violations.filter((violation) => !premature.violations.has(violation)),
-    })),
-    gaps: [...gaps],
-    skippedCommits: premature.skippedCommits,
-  };
+  return { commits, gaps: [...gaps] };
 }

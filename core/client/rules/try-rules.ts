@@ -9,7 +9,6 @@ import { getFileChecks, hasChecks, hasPatterns, type Rule, type RuleProblem } fr
 import { getLanguageName } from '../../syntax/lexer';
 import { checkProject } from './check-project';
 import { type CheckedRules, groupFilesByRule, matchFilesToRules } from './match-rules';
-import type { SkippedCommits } from './premature-violations';
 import { listSelection, toProjectChanges } from './project-changes';
 import { type ReplayedCommit, replayHistory, type ReplayOptions } from './replay-history';
 
@@ -26,7 +25,6 @@ export interface RuleTrial {
   readonly unknownFileTypes: readonly string[];
   /** The past commits that the rule would have reported, newest first, with only this rule's violations. */
   readonly flaggedCommits: readonly ReplayedCommit[];
-  readonly skippedCommits: readonly SkippedCommits[];
 }
 
 export interface TrialResult {
@@ -84,7 +82,6 @@ export async function tryRules(
       skipCounts: rules.set.rules.length === 1 ? currentCheck.skipped : undefined,
       unknownFileTypes: listUnknownFileTypes(rule, files),
       flaggedCommits: selectFlaggedCommits(rule, history.commits),
-      skippedCommits: history.skippedCommits?.filter(({ ruleId }) => ruleId === rule.id) ?? [],
     };
   });
   return {
