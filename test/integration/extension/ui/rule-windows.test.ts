@@ -77,6 +77,9 @@ story('rules in each kind of window', function () {
   it('asks for trust before it turns a rule off, and then lists the matches', async () => {
     await window.webview.getByText('Turn Off…').click();
     await window.trustPage.locator('.monaco-button', { hasText: /^Trust$/ }).click();
+    // When the trust editor closes, VS Code may focus the rule's page after the prompt has opened.
+    await window.webview.getByText('1 match in this project').waitFor();
+    await window.page.locator('.quick-input-box input:visible').click();
     await window.answer([["Why doesn't this rule apply here?", 'The schema is frozen']]);
     await window.webview.locator('.note', { hasText: 'The schema is frozen' }).waitFor();
     await window.webview.getByText('1 match in this project').waitFor();
