@@ -88,10 +88,17 @@ function describeCurrentMatches({ rule, matches, fileCount }: RuleTrial): string
   return `${formatCount(matches.length, 'match', 'matches')} in ${matchedFileCount} of ${formatCount(fileCount, 'file')}`;
 }
 
-const describeHistory = ({ flaggedCommits }: RuleTrial, commitCount: number): string =>
-  commitCount === 0
-    ? 'no commits to try'
-    : `would have flagged ${flaggedCommits.length} of the last ${pluralize(commitCount, 'commit')}`;
+/** Only the JSON output lists premature commits, because programs written for 0.3.0 expect them. */
+const getReportedCommits = ({ flaggedCommits }: RuleTrial): ReplayedCommit[] =>
+  flaggedCommits.filter(({ isPremature }) => !isPremature);
+
+function describeHistory(trial: RuleTrial, commitCount: number): string {
+  if (commitCount === 0) return 'no commits to try';
+  const notes = trial.skippedCommits.map(
+    ({ count, requiredFiles }) => ` (skipped ${count} from before ${requiredFiles} existed)`,
+  );
+  return `would have flagged ${getReportedCommits(trial).length} of the last ${pluralize(commitCount, 'commit')}${[...new Set(notes)].join('')}`;
+}
 
 function formatFlaggedCommit(
   { commit, violations, commitViolations }: ReplayedCommit,
@@ -126,7 +133,8 @@ const describeUnknownTypes = (trial: RuleTrial): string[] =>
     : [`  Comments and strings aren't skipped in these unknown languages: ${formatUnknownTypes(trial)}`];
 
 function formatDetails(trial: RuleTrial, commitCount: number, rebasePath: PathRebaser): string[] {
-  const { rule, failedExamples, matches = [], flaggedCommits } = trial;
+  const { rule, failedExamples, matches = [] } = trial;
+  const flaggedCommits = getReportedCommits(trial);
   const heading = `${rule.id}: ${rule.title}`;
   if (!hasChecks(rule))
     return [heading, `This rule has no check. It applies to ${formatCount(trial.fileCount, 'file')}.`];
@@ -198,9 +206,11 @@ export const toTrialsJson = ({ trials, replayedCommitCount, historyGaps, problem
     matches: trial.matches?.map(toMatchJson) ?? null,
     skipped: trial.skipCounts ?? null,
     unknownFileTypes: trial.unknownFileTypes,
-    flaggedCommits: trial.flaggedCommits.map(({ commit, violations, commitViolations }) => ({
+    skippedCommits: trial.skippedCommits.map(({ count, requiredFiles }) => ({ count, requiredFiles })),
+    flaggedCommits: trial.flaggedCommits.map(({ commit, violations, commitViolations, isPremature }) => ({
       commit: commit.id,
       subject: getCommitSubject(commit),
+      predatesRequiredFiles: isPremature,
       matches: violations.map(toMatchJson),
       commitViolations: commitViolations.map(({ commit: { id }, check, detail }) => ({
         commit: id,

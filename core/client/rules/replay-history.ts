@@ -9,6 +9,7 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { type LoggedCommit, readCommitLog } from './branch-evidence';
 import { checkProject } from './check-project';
 import type { CheckedRules } from './match-rules';
+import { findPrematureViolations, type PrematureViolations } from './premature-violations';
 
 export interface ReplayedCommit {
   readonly commit: LoggedCommit;
@@ -21,6 +22,7 @@ export interface HistoryReplay {
   readonly commits: readonly ReplayedCommit[];
   /** Why the replay is missing commits or files. */
   readonly gaps: readonly string[];
+  readonly premature?: PrematureViolations;
 }
 
 export interface ReplayOptions {
@@ -65,7 +67,9 @@ export async function replayHistory(
   const commitsById = new Map<string, LoggedCommit>();
   for (let start = 0; start < orderedIds.length; start += COMMITS_PER_LOG) {
     const ids = orderedIds.slice(start, start + COMMITS_PER_LOG);
-    for (const commit of await readCommitLog(repository, ['--no-walk', ...ids])) commitsById.set(commit.id, commit);
+    // With these options, a merge lists the files that it brings in.
+    const revisions = ['--first-parent', '-m', '--no-walk', ...ids];
+    for (const commit of await readCommitLog(repository, revisions)) commitsById.set(commit.id, commit);
   }
   const loggedCommits = orderedIds.flatMap((id) => commitsById.get(id) ?? []);
   const isShallow = await isShallowClone((args) => readGit(repository, args));
@@ -88,5 +92,5 @@ export async function replayHistory(
       for (const { file, message } of problems) gaps.add(`${file}: ${message}`);
     }
   }
-  return { commits, gaps: [...gaps] };
+  return { commits, gaps: [...gaps], premature: await findPrematureViolations(repository, folder, commits) };
 }

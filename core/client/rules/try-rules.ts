@@ -9,8 +9,14 @@ import { getFileChecks, hasChecks, hasPatterns, type Rule, type RuleProblem } fr
 import { getLanguageName } from '../../syntax/lexer';
 import { checkProject } from './check-project';
 import { type CheckedRules, groupFilesByRule, matchFilesToRules } from './match-rules';
+import type { SkippedCommits } from './premature-violations';
 import { listSelection, toProjectChanges } from './project-changes';
-import { type ReplayedCommit, replayHistory, type ReplayOptions } from './replay-history';
+import { type HistoryReplay, type ReplayedCommit, replayHistory, type ReplayOptions } from './replay-history';
+
+export interface FlaggedCommit extends ReplayedCommit {
+  /** Whether the commit only lacks changes to files that didn't exist yet. */
+  readonly isPremature: boolean;
+}
 
 export interface RuleTrial {
   readonly rule: Rule;
@@ -24,7 +30,8 @@ export interface RuleTrial {
   /** The file types in which the rule would skip comments or strings, if ctx knew their language. */
   readonly unknownFileTypes: readonly string[];
   /** The past commits that the rule would have reported, newest first, with only this rule's violations. */
-  readonly flaggedCommits: readonly ReplayedCommit[];
+  readonly flaggedCommits: readonly FlaggedCommit[];
+  readonly skippedCommits: readonly SkippedCommits[];
 }
 
 export interface TrialResult {
@@ -41,15 +48,18 @@ function listUnknownFileTypes(rule: Rule, files: readonly string[]): string[] {
   return [...new Set(unknownFiles.map((file) => path.posix.extname(file) || path.posix.basename(file)))].sort();
 }
 
-function selectFlaggedCommits(rule: Rule, commits: readonly ReplayedCommit[]): ReplayedCommit[] {
+function selectFlaggedCommits(rule: Rule, { commits, premature }: HistoryReplay): FlaggedCommit[] {
   const isFromRule = (violation: { readonly rule: Rule }): boolean => violation.rule === rule;
+  const isPremature = ({ violations, commitViolations }: ReplayedCommit): boolean =>
+    commitViolations.length === 0 && violations.every((violation) => premature?.violations.has(violation) === true);
   return commits
     .map(({ commit, violations, commitViolations }) => ({
       commit,
       violations: violations.filter(isFromRule),
       commitViolations: commitViolations.filter(isFromRule),
     }))
-    .filter(({ violations, commitViolations }) => violations.length + commitViolations.length > 0);
+    .filter(({ violations, commitViolations }) => violations.length + commitViolations.length > 0)
+    .map((commit) => ({ ...commit, isPremature: isPremature(commit) }));
 }
 
 /** Tries every rule in the set. The project's files and history are read once for all of them. */
@@ -81,7 +91,8 @@ export async function tryRules(
       matches: hasPatterns(rule) ? (matchesByRule.get(rule.id) ?? []) : undefined,
       skipCounts: rules.set.rules.length === 1 ? currentCheck.skipped : undefined,
       unknownFileTypes: listUnknownFileTypes(rule, files),
-      flaggedCommits: selectFlaggedCommits(rule, history.commits),
+      flaggedCommits: selectFlaggedCommits(rule, history),
+      skippedCommits: history.premature?.skippedCommits.filter(({ ruleId }) => ruleId === rule.id) ?? [],
     };
   });
   return {

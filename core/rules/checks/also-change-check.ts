@@ -124,6 +124,7 @@ function createCheck(fields: Fields, compiler: CheckCompiler): ChangeCheck {
     skip,
     size: patternSizes.reduce((sum, size) => sum + size, requiredFiles.size + authors.join('').length),
     canBeMetLater: true,
+    isRequiredFile: requiredFiles.includes,
     lineConditions: conditions,
     isExemptAuthor: authors.length === 0 ? undefined : createAuthorTest(authors),
     findViolations: (change) => {

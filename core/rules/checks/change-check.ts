@@ -35,6 +35,8 @@ export interface ChangeCheck extends CheckBase {
   readonly subject: 'change';
   /** Whether a later commit can meet the check, so that unfinished work gets only a notice. */
   readonly canBeMetLater?: boolean;
+  /** Whether adding or editing a file meets the check. */
+  readonly isRequiredFile?: (path: string) => boolean;
   /** Whether editing a file is always a violation, so that a fix must leave the file alone. */
   readonly forbidsEdits?: boolean;
   /** The conditions for which the check needs `triggeringLines`. No file is read for a check without any. */

@@ -10,6 +10,7 @@ import { readSettingGlobs, type RuleSetting } from './rule-settings';
 interface RequiredFiles {
   readonly globs: readonly string[];
   readonly size: number;
+  readonly includes: (path: string) => boolean;
   readonly isMetBy: (change: CheckedChange) => boolean;
 }
 
@@ -21,18 +22,19 @@ export function readRequiredFiles(setting: RuleSetting, { compileGlobs }: CheckC
     throw new HubError('bad_data', "Expected the files that must also change, such as 'CHANGELOG.md'.");
   }
   const { matches, size } = compileGlobs(globs);
+  const includes = (path: string): boolean => matches(path.normalize('NFC'));
   return {
     globs,
     size,
-    isMetBy: ({ contentChanges }) =>
-      contentChanges.some(({ path, type }) => type !== 'delete' && matches(path.normalize('NFC'))),
+    includes,
+    isMetBy: ({ contentChanges }) => contentChanges.some(({ path, type }) => type !== 'delete' && includes(path)),
   };
 }
 
 function createCheck(setting: RuleSetting, compiler: CheckCompiler): ChangeCheck {
   if (splitSettingFields(setting) !== undefined)
     throw new HubError('bad_data', 'Expected a glob or a list of globs. To add a condition, use alsoChange.');
-  const { globs, size, isMetBy } = readRequiredFiles(setting, compiler);
+  const { globs, size, includes, isMetBy } = readRequiredFiles(setting, compiler);
   const pattern = globs.join(', ');
   return {
     subject: 'change',
@@ -43,6 +45,7 @@ function createCheck(setting: RuleSetting, compiler: CheckCompiler): ChangeCheck
     pattern,
     size,
     canBeMetLater: true,
+    isRequiredFile: includes,
     findViolations: (change) => {
       const [firstChange, ...otherChanges] = change.files.filter(({ path }) => change.branch.has(path));
       if (firstChange === undefined || isMetBy(change)) return [];

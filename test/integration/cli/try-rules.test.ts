@@ -1,7 +1,8 @@
 /** `ctx rules --try`, the dry runs, and the checklist of `ctx rules --changed`. */
 import assert from 'node:assert/strict';
+import path from 'node:path';
 import { clone, commit, git } from '../../support/git';
-import type { CliProject } from '../../support/projects';
+import { type CliProject, projectAt } from '../../support/projects';
 import { createRuleProject, writeFiles } from '../../support/rule-project';
 
 const rule = (settings: string, title = 'A rule'): string => `---\n${settings}\n---\n# ${title}\n`;
@@ -66,6 +67,57 @@ describe('trying rules', () => {
     const rules = await readRules(project, '--try', 'notes', 'no-wip');
     const subjects = rules.map(({ flaggedCommits }) => flaggedCommits.map(({ subject }) => subject));
     assert.deepEqual(subjects, [['Add b'], ['Merge c']]);
+  });
+
+  it('leaves out the commits from before a required file existed, and says so', async () => {
+    const repository = createRuleProject({
+      'app/.context/rules/renamed.md': rule('globs: src/\nrequireChange: /NEWS.md'),
+      'app/.context/rules/added.md': rule('globs: src/\nalsoChange: { files: NEWS.md, on: add }'),
+      'app/.context/rules/existing.md': rule('globs: src/\nrequireChange: /README.md'),
+      'app/.context/rules/mistyped.md': rule('globs: src/\nrequireChange: /NWES.md'),
+      'app/README.md': '',
+      'NEWS.md': '',
+    });
+    git(repository, 'init', '-q');
+    commit(repository, 'Start');
+    writeFiles(repository, { 'app/src/a.ts': '', 'app/CHANGES.md': 'a\n' });
+    commit(repository, 'Add a');
+    git(repository, 'switch', '-qc', 'topic');
+    git(repository, 'mv', 'app/CHANGES.md', 'app/NEWS.md');
+    writeFiles(repository, { 'app/README.md': 'See the news.\n' });
+    commit(repository);
+    git(repository, 'switch', '-q', 'main');
+    git(repository, 'merge', '-q', '--no-ff', '-m', 'Rename the changelog', 'topic');
+    writeFiles(repository, { 'app/src/b.ts': 'b\n' });
+    commit(repository, 'Add b');
+    const app = projectAt(path.join(repository.dir, 'app'));
+    const text = await run(app, 'rules', '--try', '--commits', '3');
+    assert.match(
+      text,
+      /^added .*flagged 1 of.*\nexisting .*flagged 2 of.*\nmistyped .*flagged 2 of.*\nrenamed .*flagged 1 of/,
+    );
+    assert.match(text, /^renamed .* 3 commits \(skipped 1 from before \/NEWS\.md existed\)$/m);
+    assert.doesNotMatch(await run(app, 'rules', '--try', 'renamed'), /Add a/);
+    assert.match(
+      await run(app, 'rules', '--try', 'renamed', '--json'),
+      /"Add b","predatesRequiredFiles":false.*"Add a","predatesRequiredFiles":true/,
+    );
+  });
+
+  it('still flags commits after a release has emptied a folder of required notes', async () => {
+    const notes = createRuleProject({
+      '.context/rules/notes.md': rule("globs: src/\nrequireChange: 'changes/*.md'"),
+      'changes/a.md': 'a\n',
+    });
+    git(notes, 'init', '-q');
+    commit(notes);
+    git(notes, 'rm', '-q', 'changes/a.md');
+    commit(notes, 'Release');
+    for (const file of ['src/b.ts', 'changes/c.md']) {
+      writeFiles(notes, { [file]: 'new\n' });
+      commit(notes);
+    }
+    assert.match(await run(notes, 'rules', '--try', '--commits', '2'), /flagged 1 of the last 2 commits$/m);
   });
 
   it('prints one line for each rule', async () => {
