@@ -13,7 +13,7 @@ import type { SkippedCommits } from './premature-violations';
 import { listSelection, toProjectChanges } from './project-changes';
 import { type HistoryReplay, type ReplayedCommit, replayHistory, type ReplayOptions } from './replay-history';
 
-export interface FlaggedCommit extends ReplayedCommit {
+interface FlaggedCommit extends ReplayedCommit {
   /** Whether the commit only lacks changes to files that didn't exist yet. */
   readonly isPremature: boolean;
 }
