@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { HubError } from '../../core/base/errors';
+import { getErrorMessage, HubError } from '../../core/base/errors';
 import { DEFAULT_PORT } from '../../core/base/limits';
 import { isOpenToOthers, isProcessAlive, processStartTime } from '../../core/machine/files/platform';
 import { type HubFile, hubLockPath } from '../../core/machine/local-hub/hub-file';
@@ -168,11 +168,17 @@ async function stopHub(dataDir: string, io: ProgramIo): Promise<void> {
     throw new HubError('unreachable', `${problem}. If it is hung, kill the process.`);
   }
   const lockContents = readLock(dataDir);
-  const response = await sendControlRequest(hub.file, 'stop', {});
-  if (response.status !== 200) throw new HubError('internal', `The stop request failed with HTTP ${response.status}.`);
+  let failureNote = '';
+  // A stopping hub may close the connection before its response is sent, so wait for it to exit anyway.
+  const response = await sendControlRequest(hub.file, 'stop', {}).catch((error: unknown) => {
+    failureNote = ` It didn't answer the stop request: ${getErrorMessage(error)}`;
+    return undefined;
+  });
+  if (response !== undefined && response.status !== 200)
+    throw new HubError('internal', `The stop request failed with HTTP ${response.status}.`);
   if (!(await waitForExit(dataDir, hub.file, lockContents))) {
     const timeoutNote = `is still running after ${EXIT_TIMEOUT_MS / 1_000} s`;
-    throw new HubError('timeout', `The hub on ${dataDir} (process ${pid}) ${timeoutNote}.`);
+    throw new HubError('timeout', `The hub on ${dataDir} (process ${pid}) ${timeoutNote}.${failureNote}`);
   }
   io.stdout(`The hub on ${dataDir} has stopped.\n`);
 }

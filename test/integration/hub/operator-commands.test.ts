@@ -28,6 +28,20 @@ describe('routine operator commands', () => {
   const get = (route: string, token: string): Promise<Response> =>
     fetch(`http://127.0.0.1:${hub.port}${route}`, { headers: { authorization: `Bearer ${token}` } });
 
+  it('"stop" succeeds if the hub closes the connection before its response is sent', async () => {
+    const preload = path.join(tempDir('ctx-preload'), 'drop-response.cjs');
+    fs.writeFileSync(
+      preload,
+      `require('node:diagnostics_channel').subscribe('http.server.request.start', ({ request, response, socket }) => {
+        if (request.url === '/v1/control/stop') response.end = () => socket.destroy();
+      });`,
+    );
+    const NODE_OPTIONS = `${process.env['NODE_OPTIONS'] ?? ''} --require ${JSON.stringify(preload)}`;
+    const stopping = await startHub({ env: { NODE_OPTIONS } });
+    assert.match(succeeded(await hubCommand(stopping.dataDir, 'stop')).stdout, /has stopped/);
+    assert.equal((await stopping.process.finished).code, 0);
+  });
+
   it('a metrics token can read only the metrics, which count rejected entries by reason', async () => {
     const { token } = await registerClient(hub, 'alpha');
     const session = await openSession({ address: hub.address, token });
