@@ -79,7 +79,8 @@ describe('entries in the web UI', () => {
       ],
     );
     const shop = rows[1]?.weeks ?? [];
-    assert.deepEqual(shop.slice(-20, -1), Array<number>(19).fill(70));
+    // The newest entry is a day old, so on a Monday, last week isn't full either.
+    assert.deepEqual(shop.slice(-21, -2), Array<number>(19).fill(70));
     await hub.stop();
     await start(hub.dataDir);
     await visit();
