@@ -79,9 +79,17 @@ story('data of release 21d5981', () => {
     givePortsBack?.();
   });
 
-  const joinAsRob = (): ReturnType<Released['as']> => {
-    return released.as('rob', '.', 'join', released.read('open-invitation-of-rob.txt').trim());
-  };
+  /** Uses the invitation on a copy of the hub, whose clock is set relative to the expiration time. */
+  async function joinAsRob(minutesAfterExpiry: number): ReturnType<Released['as']> {
+    const [clock, copy] = [released.path('clock'), `hub-at-${minutesAfterExpiry}`];
+    fs.writeFileSync(clock, String(Date.parse(ROB_EXPIRES) + minutesAfterExpiry * 60_000 - Date.now()));
+    fs.cpSync(released.path('hub'), released.path(copy), { recursive: true });
+    const env = { NODE_OPTIONS: `--require ${CLOCK}`, CTX_TEST_CLOCK: clock };
+    const hub = await released.startHub(copy, RELEASED_PORT, { env });
+    const result = await released.as('rob', '.', 'join', released.read('open-invitation-of-rob.txt').trim());
+    await hub.stop();
+    return result;
+  }
 
   it('the hub log and a backup are intact', async () => {
     const checked = await Promise.all(['hub', 'backup'].map((dataDir) => released.hub(dataDir, 'verify')));
@@ -89,15 +97,13 @@ story('data of release 21d5981', () => {
   });
 
   it('an unused invitation is rejected after it expires', async () => {
-    const clock = released.path('clock');
-    fs.writeFileSync(clock, String(Date.parse(ROB_EXPIRES) + 60_000 - Date.now()));
-    fs.cpSync(released.path('hub'), released.path('later'), { recursive: true });
-    const env = { NODE_OPTIONS: `--require ${CLOCK}`, CTX_TEST_CLOCK: clock };
-    const hub = await released.startHub('later', RELEASED_PORT, { env });
-    const { code, stderr } = await joinAsRob();
+    const { code, stderr } = await joinAsRob(1);
     assert.equal(code, 77);
     assert.match(stderr, /expired/);
-    await hub.stop();
+  });
+
+  it('an unused invitation lets a machine join until it expires', async () => {
+    succeeded(await joinAsRob(-10));
   });
 
   describe('a single hub and its projects', () => {
@@ -125,13 +131,9 @@ story('data of release 21d5981', () => {
     });
 
     it('every released request gets a response with the same fields', async () => {
+      // The responses must list an open invitation, but the one in the released data may have expired.
+      succeeded(await released.hub('hub', 'invite', 'guest'));
       assertKept('messages', await messagesOf(hub, released.read('wire.jsonl')));
-    });
-
-    it(`an unused invitation lets a machine join until ${ROB_EXPIRES}`, async () => {
-      const { code, stderr } = await joinAsRob();
-      if (Date.now() < Date.parse(ROB_EXPIRES)) assert.equal(code, 0, stderr);
-      else assert.match(`${String(code)} ${stderr}`, /^77 .*expired/s);
     });
 
     it('projects work in a new folder after `ctx connection move`', async () => {

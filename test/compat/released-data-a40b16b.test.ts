@@ -127,7 +127,9 @@ story('data of release a40b16b', () => {
       const output = await hubJson('people');
       const roles = output.people.map(({ name, role }) => `${name}:${role}`).sort();
       assert.deepEqual(roles, ['ada:writer', 'bob:writer', 'helper:reader', 'olga:operator', 'rob:writer']);
-      assertFieldsOf('hub_people', output);
+      // The sample lists an open invitation, but the one in the released data may have expired.
+      await hubJson('invite', 'newcomer');
+      assertFieldsOf('hub_people', await hubJson('people'));
       assertFieldsOf('hub_clients', await hubJson('client', 'list'));
       assertFieldsOf('hub_audit', await hubJson('audit'));
     });
