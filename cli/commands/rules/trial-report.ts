@@ -88,16 +88,12 @@ function describeCurrentMatches({ rule, matches, fileCount }: RuleTrial): string
   return `${formatCount(matches.length, 'match', 'matches')} in ${matchedFileCount} of ${formatCount(fileCount, 'file')}`;
 }
 
-/** Only the JSON output lists premature commits, because programs written for 0.3.0 expect them. */
-const getReportedCommits = ({ flaggedCommits }: RuleTrial): ReplayedCommit[] =>
-  flaggedCommits.filter(({ isPremature }) => !isPremature);
-
-function describeHistory(trial: RuleTrial, commitCount: number): string {
+function describeHistory({ reportedCommits, skippedCommits }: RuleTrial, commitCount: number): string {
   if (commitCount === 0) return 'no commits to try';
-  const notes = trial.skippedCommits.map(
+  const notes = skippedCommits.map(
     ({ count, requiredFiles }) => ` (skipped ${count} from before ${requiredFiles} existed)`,
   );
-  return `would have flagged ${getReportedCommits(trial).length} of the last ${pluralize(commitCount, 'commit')}${[...new Set(notes)].join('')}`;
+  return `would have flagged ${reportedCommits.length} of the last ${pluralize(commitCount, 'commit')}${[...new Set(notes)].join('')}`;
 }
 
 function formatFlaggedCommit(
@@ -133,8 +129,7 @@ const describeUnknownTypes = (trial: RuleTrial): string[] =>
     : [`  Comments and strings aren't skipped in these unknown languages: ${formatUnknownTypes(trial)}`];
 
 function formatDetails(trial: RuleTrial, commitCount: number, rebasePath: PathRebaser): string[] {
-  const { rule, failedExamples, matches = [] } = trial;
-  const flaggedCommits = getReportedCommits(trial);
+  const { rule, failedExamples, matches = [], reportedCommits } = trial;
   const heading = `${rule.id}: ${rule.title}`;
   if (!hasChecks(rule))
     return [heading, `This rule has no check. It applies to ${formatCount(trial.fileCount, 'file')}.`];
@@ -142,7 +137,7 @@ function formatDetails(trial: RuleTrial, commitCount: number, rebasePath: PathRe
   const sample = sampleMatches(matches);
   const [omittedMatchCount, omittedCommitCount] = [
     matches.length - sample.length,
-    flaggedCommits.length - MAX_SHOWN_COMMITS,
+    reportedCommits.length - MAX_SHOWN_COMMITS,
   ];
   return [
     heading,
@@ -157,7 +152,7 @@ function formatDetails(trial: RuleTrial, commitCount: number, rebasePath: PathRe
         ]
       : []),
     `History: ${describeHistory(trial, commitCount)}`,
-    ...flaggedCommits.slice(0, MAX_SHOWN_COMMITS).flatMap((commit) => formatFlaggedCommit(commit, rebasePath)),
+    ...reportedCommits.slice(0, MAX_SHOWN_COMMITS).flatMap((commit) => formatFlaggedCommit(commit, rebasePath)),
     ...(omittedCommitCount > 0 ? [`  … and ${omittedCommitCount} more. To see them all, add --json.`] : []),
   ];
 }
@@ -195,6 +190,22 @@ function toMatchJson(match: FileViolation): object {
   return { file, line, column, check: kind, message, source, detail };
 }
 
+/** Includes the commits that the text report skips, because programs written for 0.3.0 expect them. */
+function toFlaggedCommitsJson({ flaggedCommits, reportedCommits }: RuleTrial): object[] {
+  const reportedIds = new Set(reportedCommits.map(({ commit }) => commit.id));
+  return flaggedCommits.map(({ commit, violations, commitViolations }) => ({
+    commit: commit.id,
+    subject: getCommitSubject(commit),
+    predatesRequiredFiles: !reportedIds.has(commit.id),
+    matches: violations.map(toMatchJson),
+    commitViolations: commitViolations.map(({ commit: { id }, check, detail }) => ({
+      commit: id,
+      check: check.kind,
+      detail,
+    })),
+  }));
+}
+
 export const toTrialsJson = ({ trials, replayedCommitCount, historyGaps, problems }: TrialResult): object => ({
   rules: trials.map((trial) => ({
     id: trial.rule.id,
@@ -207,17 +218,7 @@ export const toTrialsJson = ({ trials, replayedCommitCount, historyGaps, problem
     skipped: trial.skipCounts ?? null,
     unknownFileTypes: trial.unknownFileTypes,
     skippedCommits: trial.skippedCommits.map(({ count, requiredFiles }) => ({ count, requiredFiles })),
-    flaggedCommits: trial.flaggedCommits.map(({ commit, violations, commitViolations, isPremature }) => ({
-      commit: commit.id,
-      subject: getCommitSubject(commit),
-      predatesRequiredFiles: isPremature,
-      matches: violations.map(toMatchJson),
-      commitViolations: commitViolations.map(({ commit: { id }, check, detail }) => ({
-        commit: id,
-        check: check.kind,
-        detail,
-      })),
-    })),
+    flaggedCommits: toFlaggedCommitsJson(trial),
   })),
   replayedCommits: replayedCommitCount,
   historyGaps,

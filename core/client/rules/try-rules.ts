@@ -11,12 +11,7 @@ import { checkProject } from './check-project';
 import { type CheckedRules, groupFilesByRule, matchFilesToRules } from './match-rules';
 import type { SkippedCommits } from './premature-violations';
 import { listSelection, toProjectChanges } from './project-changes';
-import { type HistoryReplay, type ReplayedCommit, replayHistory, type ReplayOptions } from './replay-history';
-
-interface FlaggedCommit extends ReplayedCommit {
-  /** Whether the commit only lacks changes to files that didn't exist yet. */
-  readonly isPremature: boolean;
-}
+import { type ReplayedCommit, replayHistory, type ReplayOptions } from './replay-history';
 
 export interface RuleTrial {
   readonly rule: Rule;
@@ -30,7 +25,9 @@ export interface RuleTrial {
   /** The file types in which the rule would skip comments or strings, if ctx knew their language. */
   readonly unknownFileTypes: readonly string[];
   /** The past commits that the rule would have reported, newest first, with only this rule's violations. */
-  readonly flaggedCommits: readonly FlaggedCommit[];
+  readonly flaggedCommits: readonly ReplayedCommit[];
+  /** The same, without the violations that ask for a change to a file that didn't exist yet. */
+  readonly reportedCommits: readonly ReplayedCommit[];
   readonly skippedCommits: readonly SkippedCommits[];
 }
 
@@ -48,18 +45,19 @@ function listUnknownFileTypes(rule: Rule, files: readonly string[]): string[] {
   return [...new Set(unknownFiles.map((file) => path.posix.extname(file) || path.posix.basename(file)))].sort();
 }
 
-function selectFlaggedCommits(rule: Rule, { commits, premature }: HistoryReplay): FlaggedCommit[] {
+function selectFlaggedCommits(
+  rule: Rule,
+  commits: readonly ReplayedCommit[],
+  omitted: ReadonlySet<FileViolation> = new Set(),
+): ReplayedCommit[] {
   const isFromRule = (violation: { readonly rule: Rule }): boolean => violation.rule === rule;
-  const isPremature = ({ violations, commitViolations }: ReplayedCommit): boolean =>
-    commitViolations.length === 0 && violations.every((violation) => premature?.violations.has(violation) === true);
   return commits
     .map(({ commit, violations, commitViolations }) => ({
       commit,
-      violations: violations.filter(isFromRule),
+      violations: violations.filter((violation) => isFromRule(violation) && !omitted.has(violation)),
       commitViolations: commitViolations.filter(isFromRule),
     }))
-    .filter(({ violations, commitViolations }) => violations.length + commitViolations.length > 0)
-    .map((commit) => ({ ...commit, isPremature: isPremature(commit) }));
+    .filter(({ violations, commitViolations }) => violations.length + commitViolations.length > 0);
 }
 
 /** Tries every rule in the set. The project's files and history are read once for all of them. */
@@ -91,7 +89,8 @@ export async function tryRules(
       matches: hasPatterns(rule) ? (matchesByRule.get(rule.id) ?? []) : undefined,
       skipCounts: rules.set.rules.length === 1 ? currentCheck.skipped : undefined,
       unknownFileTypes: listUnknownFileTypes(rule, files),
-      flaggedCommits: selectFlaggedCommits(rule, history),
+      flaggedCommits: selectFlaggedCommits(rule, history.commits),
+      reportedCommits: selectFlaggedCommits(rule, history.commits, history.premature?.violations),
       skippedCommits: history.premature?.skippedCommits.filter(({ ruleId }) => ruleId === rule.id) ?? [],
     };
   });

@@ -75,6 +75,9 @@ describe('trying rules', () => {
       'app/.context/rules/added.md': rule('globs: src/\nalsoChange: { files: NEWS.md, on: add }'),
       'app/.context/rules/existing.md': rule('globs: src/\nrequireChange: /README.md'),
       'app/.context/rules/mistyped.md': rule('globs: src/\nrequireChange: /NWES.md'),
+      'app/.context/rules/two.md': rule(
+        'globs: src/\nalsoChange: [{ files: NEWS.md, on: add }, { files: README.md, on: add }]',
+      ),
       'app/README.md': '',
       'NEWS.md': '',
     });
@@ -98,6 +101,7 @@ describe('trying rules', () => {
     );
     assert.match(text, /^renamed .* 3 commits \(skipped 1 from before \/NEWS\.md existed\)$/m);
     assert.doesNotMatch(await run(app, 'rules', '--try', 'renamed'), /Add a/);
+    assert.match(await run(app, 'rules', '--try', 'two'), /Add a .*\n.*: README\.md$/m);
     assert.match(
       await run(app, 'rules', '--try', 'renamed', '--json'),
       /"Add b","predatesRequiredFiles":false.*"Add a","predatesRequiredFiles":true/,
