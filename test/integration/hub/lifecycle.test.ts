@@ -125,7 +125,8 @@ describe('hub: lifecycle', () => {
   it('SIGTERM finishes in-flight requests, closes sessions with 1001, and exits with 0 (FM-30)', async () => {
     const running = await startHub({ dataDir });
     const { token } = await registerClient(running, 'alpha');
-    const session = await openSession({ address: running.address, token });
+    // A slow machine can't store 16 MB within the default timeout.
+    const session = await openSession({ address: running.address, token, timeoutMs: 60_000 });
     const listener = await rawSession(running.address, token);
     await listener.ask({ kind: 'listen', request: 1 });
     // The entries are large enough that the signal arrives while they are being written.
