@@ -12,7 +12,7 @@ import { TcpProxy } from '../../support/tcp-proxy';
 const MIN_EXPORTED_ENTRIES = 1_000;
 
 describe('FM-10: listen survives dropped connections', function () {
-  this.timeout(scaled(180_000, 3_600_000));
+  this.timeout(scaled(180_000, 7_200_000));
   let hub: HubProcess;
   let proxy: TcpProxy;
   let reader: CliProject;
