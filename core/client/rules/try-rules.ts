@@ -82,6 +82,7 @@ export async function tryRules(
   const matchesByRule = groupBy(currentCheck.violations, ({ rule }) => rule.id);
   const trials = rules.set.rules.map((rule): RuleTrial => {
     const files = filesByRule.get(rule) ?? [];
+    const flaggedCommits = selectFlaggedCommits(rule, history.commits);
     return {
       rule,
       failedExamples: findWrongExamples(rule),
@@ -89,8 +90,8 @@ export async function tryRules(
       matches: hasPatterns(rule) ? (matchesByRule.get(rule.id) ?? []) : undefined,
       skipCounts: rules.set.rules.length === 1 ? currentCheck.skipped : undefined,
       unknownFileTypes: listUnknownFileTypes(rule, files),
-      flaggedCommits: selectFlaggedCommits(rule, history.commits),
-      reportedCommits: selectFlaggedCommits(rule, history.commits, history.premature?.violations),
+      flaggedCommits,
+      reportedCommits: selectFlaggedCommits(rule, flaggedCommits, history.premature?.violations),
       skippedCommits: history.premature?.skippedCommits.filter(({ ruleId }) => ruleId === rule.id) ?? [],
     };
   });
