@@ -5,10 +5,9 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
-import path from 'node:path';
 import type { HubProcess } from '../support/hub-process';
 import { assertAnswersKept, assertKept, membersOf } from '../support/released-interfaces';
-import { removeTempDirs, until } from '../support/processes';
+import { preloading, removeTempDirs, until } from '../support/processes';
 import { succeeded } from '../support/projects';
 import { rawSession, type Message, type RawSession } from '../support/raw-session';
 import {
@@ -23,7 +22,6 @@ import { story } from '../support/story';
 
 /** The expiration time of the invitation in the released data. */
 const ROB_EXPIRES = '2027-03-23T23:48:19.049Z';
-const CLOCK = path.resolve('test/support/faults/clock-jump.cjs');
 
 /** The fields that these tests read from JSON output. */
 interface Answer {
@@ -84,7 +82,7 @@ story('data of release 21d5981', () => {
     const [clock, copy] = [released.path('clock'), `hub-at-${minutesAfterExpiry}`];
     fs.writeFileSync(clock, String(Date.parse(ROB_EXPIRES) + minutesAfterExpiry * 60_000 - Date.now()));
     fs.cpSync(released.path('hub'), released.path(copy), { recursive: true });
-    const env = { NODE_OPTIONS: `--require ${CLOCK}`, CTX_TEST_CLOCK: clock };
+    const env = { ...preloading('faults/clock-jump.cjs'), CTX_TEST_CLOCK: clock };
     const hub = await released.startHub(copy, RELEASED_PORT, { env });
     const result = await released.as('rob', '.', 'join', released.read('open-invitation-of-rob.txt').trim());
     await hub.stop();

@@ -45,9 +45,7 @@ story('sharing and receiving', () => {
     succeeded(await alpha.ctx(['add', 'decision', 'Store timestamps in UTC', ...DECISION_FIELDS, '--share']));
     await until('the mirror has it', () => mirroredIds(beta).length === 1);
     // The Markdown file is written second, and on Windows, SIGTERM doesn't let the listener finish.
-    await until('the Markdown export exists', () =>
-      fs.existsSync(path.join(beta.dir, '.context/hub/received/decisions.md')),
-    );
+    await until('the Markdown export exists', () => fs.existsSync(beta.file('hub/decisions.md')));
     listener.process.kill('SIGTERM');
     assert.equal((await listener.finished).code, CODE_AFTER_SIGTERM);
 

@@ -7,7 +7,7 @@ import { openSession } from '../../../core/client/transport/hub-session';
 import { hubCommand, published } from '../../support/hub-log';
 import { type HubProcess, registerClient, startHub } from '../../support/hub-process';
 import { joined } from '../../support/people';
-import { removeTempDirs, tempDir } from '../../support/processes';
+import { preloading, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, newProject, succeeded } from '../../support/projects';
 
 const TOKEN = 'read-the-figures-and-nothing-else-0123456789';
@@ -29,15 +29,7 @@ describe('routine operator commands', () => {
     fetch(`http://127.0.0.1:${hub.port}${route}`, { headers: { authorization: `Bearer ${token}` } });
 
   it('"stop" succeeds if the hub closes the connection before its response is sent', async () => {
-    const preload = path.join(tempDir('ctx-preload'), 'drop-response.cjs');
-    fs.writeFileSync(
-      preload,
-      `require('node:diagnostics_channel').subscribe('http.server.request.start', ({ request, response, socket }) => {
-        if (request.url === '/v1/control/stop') response.end = () => socket.destroy();
-      });`,
-    );
-    const NODE_OPTIONS = `${process.env['NODE_OPTIONS'] ?? ''} --require ${JSON.stringify(preload)}`;
-    const stopping = await startHub({ env: { NODE_OPTIONS } });
+    const stopping = await startHub({ env: preloading('faults/drop-stop-response.cjs') });
     assert.match(succeeded(await hubCommand(stopping.dataDir, 'stop')).stdout, /has stopped/);
     assert.equal((await stopping.process.finished).code, 0);
   });
