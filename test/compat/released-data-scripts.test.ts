@@ -12,6 +12,8 @@ for (const [release, checkCount] of [
   ['160c66d', 36],
   // Rule settings and fixes, generated workflows, linked repositories and sign-ins.
   ['1f1beb0', 49],
+  // Read marks, project names, flags, and edited, deleted and pending entries.
+  ['43802b8', 39],
 ] as const)
   describe(`data of release ${release}`, () => {
     let releasePorts: (() => void) | undefined;
