@@ -265,13 +265,17 @@ function registerDraftPrompt(server: McpServer, resolveProject: () => Promise<st
   });
 }
 
-/** Creates the MCP server with all tools. @param project the value of `--project` */
-export function createMcpServer(io: ProgramIo, project?: string): McpServer {
+/**
+ * Creates the MCP server with all tools.
+ * @param project the value of `--project`
+ * @param sync runs before each query. The default keeps a connection to the hub open.
+ */
+export function createMcpServer(io: ProgramIo, project?: string, sync = createBackgroundSync(io)): McpServer {
   const knowledgeBase = new KnowledgeBase({
     cwd: project === undefined ? io.cwd : path.resolve(io.cwd, project),
     env: io.env,
     onWarning: (message) => io.stderr(`ctx: warning: ${message}\n`),
-    sync: createBackgroundSync(io),
+    sync,
   });
   const server = new McpServer(
     { name: 'ctx', title: 'ctx Hub', version: CTX_VERSION },
