@@ -11,7 +11,7 @@ import { HubError } from '../../core/base/errors';
 import { asHubError } from '../../core/machine/files/file-errors';
 import { showProgress } from '../../core/machine/terminal/process-io';
 import { type ProgramIo, formatSeconds } from '../../core/base/program-io';
-import type { SyncSnapshot } from '../../core/sync/sync-state';
+import { LEADERLESS_WARNING, type SyncSnapshot } from '../../core/sync/sync-state';
 
 /** Flags an entry, then syncs so that the flag appears locally right away. @throws HubError see `flagEntry` */
 export async function flagSharedEntry(
@@ -123,6 +123,8 @@ export function keepInSync(
       await once(syncEvents, 'settled', { signal: AbortSignal.timeout(timeoutMs) }).catch(() => undefined);
     }
     isOffline = !isLive();
-    return { isCurrent: !isOffline, failure: isOffline ? activeClient.snapshot().lastError?.message : undefined };
+    const { lastError, isLeaderless } = activeClient.snapshot();
+    if (isOffline) return { isCurrent: false, failure: lastError?.message };
+    return isLeaderless === true ? { isCurrent: false, failure: LEADERLESS_WARNING } : { isCurrent: true };
   };
 }

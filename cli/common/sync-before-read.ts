@@ -23,6 +23,7 @@ import { onHubError } from '../../core/base/errors';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import { type Env, isProcessAlive, PRIVATE_FILE_MODE } from '../../core/machine/files/platform';
 import type { ProgramIo } from '../../core/base/program-io';
+import { LEADERLESS_WARNING } from '../../core/sync/sync-state';
 import { createNoticePrinter } from './output';
 
 /** The default timeout. It is short because a user or agent is waiting. */
@@ -106,6 +107,7 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
     const durationMs = performance.now() - startedAtMs;
     await lastSync?.record(syncResult.snapshot, durationMs).catch(() => undefined);
     ({ failure } = syncResult);
+    if (syncResult.snapshot?.isLeaderless === true) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
     if (failure === undefined) return paths;
     // Back off only after a timeout, because a sync that fails immediately doesn't slow commands down.
     if (durationMs >= timeoutMs)

@@ -107,7 +107,12 @@ const requestSchemas = [
   /**
    * Streams everything after the cursor, then new entries as they arrive. A session can have only one `listen` request.
    */
-  z.object({ ...envelopeFields('listen'), ...readFields }),
+  z.object({
+    ...envelopeFields('listen'),
+    ...readFields,
+    /** Asks for `leader` messages, which older clients would reject. */
+    watch_leader: z.boolean().optional(),
+  }),
   /** Returns one page of entries after `cursor`, stopping at `to`. */
   z.object({
     ...envelopeFields('sync'),

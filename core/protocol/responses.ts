@@ -83,6 +83,8 @@ const helloSchema = () =>
     limits: hubLimitsSchema,
     /** The addresses of all cluster nodes. Empty for a single hub. */
     cluster: z.array(z.string()),
+    /** True if this node can't reach a leader. It can't accept entries then, and other nodes may have newer ones. */
+    leaderless: z.boolean().optional(),
     /** The owner of the token. */
     identity: z.discriminatedUnion('kind', [
       z.object({ kind: z.literal('client'), project: z.string(), client: z.string(), role: z.enum(ROLES).optional() }),
@@ -331,6 +333,8 @@ const messageSchemas = {
    * request number.
    */
   entries: () => z.object({ kind: z.literal('entries'), cursor: cursorSchema, entries: z.array(storedEntrySchema()) }),
+  /** Updates `leaderless` of the `hello`. Sent only to listeners that asked for it. */
+  leader: () => z.object({ kind: z.literal('leader'), leaderless: z.boolean() }),
   /**
    * Sent before the hub closes the session. `addresses` lists alternative nodes. If the list is empty, the client
    * should retry later.

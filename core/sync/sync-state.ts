@@ -17,6 +17,8 @@ export interface SyncSnapshot {
   readonly head: Cursor | undefined;
   /** The ETag from the hub's `Hello` message. */
   readonly etag?: string | undefined;
+  /** Whether the node can't reach a leader, and no better node has been found. `head` may be outdated then. */
+  readonly isLeaderless?: boolean | undefined;
   readonly outbox: number;
   /** The error from the last attempt to send the outbox. */
   readonly outboxError?: HubError | undefined;
@@ -28,3 +30,9 @@ export interface SyncSnapshot {
   readonly lastError?: HubError | undefined;
   readonly retryInMs?: number | undefined;
 }
+
+/** Whether the client has everything that the hub has accepted. */
+export const isUpToDate = ({ phase, isLeaderless }: Pick<SyncSnapshot, 'phase' | 'isLeaderless'>): boolean =>
+  phase === 'live' && isLeaderless !== true;
+
+export const LEADERLESS_WARNING = 'No hub node within reach has a leader, so newer entries may be missing.';

@@ -46,6 +46,10 @@ export class NodeHealth {
     this.cutOffSince = reachesLeader ? undefined : (this.cutOffSince ?? performance.now());
   }
 
+  get isLeaderless(): boolean {
+    return this.cutOffSince !== undefined;
+  }
+
   findWriteFailure(): string | undefined {
     const { replica, splitCheck } = this.deps;
     const error = splitCheck.error ?? replica.writeError;

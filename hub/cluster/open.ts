@@ -174,6 +174,7 @@ function createLogEngine(parts: NodeParts, peerServer: PeerServer): LogEngine {
       engine: 'raft',
       role: replica.role === 'leader' ? 'leader' : 'follower',
       writeFailure: health.findWriteFailure(),
+      isLeaderless: health.isLeaderless,
     }),
     onCommit: (listener) => {
       machine.on('lines', listener);

@@ -16,6 +16,8 @@ export interface EngineStatus {
   readonly database?: string;
   /** A message for the operator that explains why writes are being rejected. Undefined while writes are accepted. */
   readonly writeFailure: string | undefined;
+  /** Whether this process can't reach its leader or database, so that other processes may have newer entries. */
+  readonly isLeaderless?: boolean;
 }
 
 export interface LogEngine extends LogReader {

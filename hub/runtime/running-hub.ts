@@ -102,6 +102,9 @@ export class RunningHub {
   private readonly trustCheckTimer = setInterval(() => {
     if (this.deps.openedEngine.engine.getTokenTrustError() !== undefined) this.sessions.recheck();
     else this.sessions.closeExpired();
+    const { isLeaderless = false, writeFailure } = this.deps.openedEngine.engine.status();
+    // Wait until writes fail, so that a normal election doesn't send every listener looking for another node.
+    if (!isLeaderless || writeFailure !== undefined) this.sessions.reportLeader(isLeaderless);
   }, TRUST_CHECK_MS).unref();
   /** The components to close, in order, once the server has closed. */
   private readonly components: readonly ({ close: () => void | Promise<void> } | undefined)[];
@@ -339,11 +342,12 @@ export class RunningHub {
 
   private buildHello(identity: SessionIdentity): Hello {
     const { engine } = this.deps.openedEngine;
+    const { role, isLeaderless } = engine.status();
     const helloFields: Omit<Hello, 'time'> = {
       kind: 'hello',
       versions: [PROTOCOL_VERSION],
       hub: engine.hubId,
-      role: engine.status().role,
+      role,
       instance: this.instanceId,
       head: engine.head(),
       limits: {
@@ -353,6 +357,7 @@ export class RunningHub {
         heartbeat_ms: HEARTBEAT_INTERVAL_MS,
       },
       cluster: engine.addresses(),
+      ...(isLeaderless === true && { leaderless: true }),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.listProjectUsers(identity.project) } : {}),

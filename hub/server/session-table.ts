@@ -73,6 +73,10 @@ export class SessionTable {
     for (const session of this.sessions) session.recheck();
   }
 
+  reportLeader(isLeaderless: boolean): void {
+    for (const session of this.sessions) session.reportLeader(isLeaderless);
+  }
+
   closeExpired(): void {
     for (const session of this.sessions) session.checkExpiry();
   }

@@ -89,6 +89,9 @@ export class Session {
   private readonly initialPermissions: string;
   /** The token's expiry as of the last check. */
   private expiresAt: string | undefined;
+  private watchesLeader = false;
+  /** What the client was last told about this node. */
+  private isLeaderless = false;
 
   constructor(
     private readonly context: SessionContext,
@@ -101,7 +104,9 @@ export class Session {
 
   start(): void {
     if (this.closeIfUnauthorized()) return;
-    this.socket.send(encodeTextFrame(JSON.stringify(this.context.hello(this.identity))));
+    const hello = this.context.hello(this.identity);
+    this.isLeaderless = hello.leaderless === true;
+    this.socket.send(encodeTextFrame(JSON.stringify(hello)));
     this.recordSeen();
   }
 
@@ -135,6 +140,13 @@ export class Session {
   /** Closes the session once its token has expired. A listener sends no requests, so call this regularly. */
   checkExpiry(): void {
     if (this.socket.isOpen() && hasExpired(this.expiresAt)) this.closeIfUnauthorized();
+  }
+
+  /** Tells a listener that this node has lost or found its leader. Otherwise, a cut-off node would just seem quiet. */
+  reportLeader(isLeaderless: boolean): void {
+    if (!this.watchesLeader || isLeaderless === this.isLeaderless || !this.socket.isOpen()) return;
+    this.isLeaderless = isLeaderless;
+    this.socket.send(encodeTextFrame(JSON.stringify({ kind: 'leader', leaderless: isLeaderless })));
   }
 
   private closeIfUnauthorized(): boolean {
@@ -306,7 +318,7 @@ export class Session {
     return cursor ?? (since === undefined ? undefined : findLastBefore(this.context.engine, since));
   }
 
-  private async listen(request: ReadRequest): Promise<void> {
+  private async listen(request: RequestOfKind<'listen'>): Promise<void> {
     const { feed, engine } = this.context;
     const assertNotListening = (): void => {
       if (this.listener === undefined) return;
@@ -326,6 +338,7 @@ export class Session {
     assertNotListening();
     if (!this.socket.isOpen()) return;
     this.listener = listener;
+    this.watchesLeader = request.watch_leader === true;
     this.respond({ kind: 'listening', request: request.request, head: engine.head() });
     // Send the starting cursor, because the client needs to know its position even if no entries follow.
     if (startCursor !== undefined && request.cursor === undefined)

@@ -17,7 +17,7 @@ import { groupCommands } from '../../../core/command-line/program';
 import { type StoredEntry, getTitle } from '../../../core/entry/entry';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../../core/base/errors';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
-import type { SyncSnapshot } from '../../../core/sync/sync-state';
+import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/sync/sync-state';
 import { parseToken } from '../../../core/protocol/token';
 import {
   addCommand,
@@ -50,14 +50,22 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
     const message = `Nothing received, ${sharedCount} sent. An operator has not approved this client yet.`;
     throw new HubError('forbidden', message);
   }
-  const { cursor, outbox: pendingCount } = snapshot;
+  const { cursor, outbox: pendingCount, isLeaderless = false, outboxError } = snapshot;
   const sequence = cursor?.sequence ?? 0;
   // If entries are still pending, the sync has already printed the reason.
   if (pendingCount > 0) context.exit.code = ERROR_CODE_INFO.not_shared.exit;
   const { editCount, text: unsharedText } = await summarizeUnshared(paths, io, false);
-  const text = `Up to date at #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${unsharedText}`;
+  const mayBeBehind = isLeaderless || outboxError?.code === 'no_leader';
+  if (mayBeBehind) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
+  const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${unsharedText}`;
   const counts = { received: receivedCount, shared: sharedCount, sequence, waiting: pendingCount };
-  printResult(flags, io, 'synced', { ...counts, unshared_edits: editCount }, text);
+  printResult(
+    flags,
+    io,
+    'synced',
+    { ...counts, unshared_edits: editCount, ...(mayBeBehind && { leaderless: true }) },
+    text,
+  );
 }
 
 /** Migrates a project's connection after its directory has been moved or copied. */
@@ -99,15 +107,18 @@ interface ListenFlags extends JsonFlag {
 
 /** Prints a message whenever a connection attempt fails or a connection is established. */
 function createPhaseReporter(printMessage: (message: string) => void): (snapshot: SyncSnapshot) => void {
-  let isLive = false;
-  return ({ phase, address, cursor, retryInMs, lastError, isAwaitingApproval }) => {
-    if (phase === 'live' && !isLive) {
+  /** The state that was last reported, while the client is connected. */
+  let liveState: string | undefined;
+  return ({ phase, address, cursor, retryInMs, lastError, isAwaitingApproval, isLeaderless = false }) => {
+    const state = `${address ?? ''} ${isLeaderless}`;
+    if (phase === 'live' && state !== liveState) {
       const positionNote = isAwaitingApproval === true ? '' : `, up to date at #${cursor?.sequence ?? 0}`;
-      printMessage(`Connected to ${address ?? '?'}${positionNote}.`);
+      const note = isLeaderless ? ', which has no leader. Looking for a node that has one' : positionNote;
+      printMessage(`Connected to ${address ?? '?'}${note}.`);
     }
     if (phase === 'waiting')
       printMessage(`${lastError?.message ?? 'The connection was lost.'} Next attempt in ${retryInMs ?? 0} ms.`);
-    if (phase === 'live' || phase === 'waiting') isLive = phase === 'live';
+    if (phase === 'live' || phase === 'waiting') liveState = phase === 'live' ? state : undefined;
   };
 }
 

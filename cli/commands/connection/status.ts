@@ -17,6 +17,7 @@ import { getTitle } from '../../../core/entry/entry';
 import { HubError, onHubError } from '../../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { Cursor } from '../../../core/protocol/log-line';
+import { LEADERLESS_WARNING } from '../../../core/sync/sync-state';
 import { probeHub, type HubProbe } from '../../doctor/hub-checks';
 import {
   addCommand,
@@ -204,7 +205,9 @@ function formatSummary({
     news.flags,
     news.outdatedSources,
   ].some((items) => items.length > 0);
-  const syncLabel = isSyncIncomplete ? 'connected, but not synced' : needsAttention ? 'connected' : 'up to date';
+  const isLeaderless = !isOffline && hub.hello.leaderless === true;
+  const syncLabel =
+    isSyncIncomplete || isLeaderless ? 'connected, but not synced' : needsAttention ? 'connected' : 'up to date';
   const connectionLabel = isOffline ? 'not connected' : isRestored(hub) ? 'connected' : syncLabel;
   const explanationLines = isOffline
     ? [sanitizeLine(hub.message)]
@@ -215,6 +218,7 @@ function formatSummary({
   return [
     `${project || 'Outside a project, reading the hub'} at ${isOffline ? hub_addr : hub.address}, as ${client}: ${connectionLabel}`,
     ...explanationLines,
+    ...(isLeaderless ? [LEADERLESS_WARNING] : []),
     ...formatStaleImports(staleImports),
     ...formatChangeLines(changes),
     ...formatSection(formatHeading('Pending:', 'ctx sync'), pendingRows),

@@ -78,6 +78,7 @@ export async function loadLastSync(
       const isComplete =
         finalSnapshot?.outbox === 0 &&
         finalSnapshot.isAwaitingApproval !== true &&
+        finalSnapshot.isLeaderless !== true &&
         exportPosition === formatExportPosition(progress?.epoch, progress?.cursor);
       // Record the sync only if it used the primary address, because a fallback node may be cut off from its cluster.
       const wasFastOnPrimary = durationMs < FAST_SESSION_MS && finalSnapshot?.address === connection.hub_addr;

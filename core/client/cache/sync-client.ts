@@ -16,7 +16,7 @@ import { asHubError } from '../../machine/files/file-errors';
 import { watchFiles } from '../../machine/files/file-watch';
 import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { pickBackoffMs, HEALTHY_AFTER_MS } from '../../sync/reconnect-backoff';
-import type { SyncSnapshot } from '../../sync/sync-state';
+import { isUpToDate, type SyncSnapshot } from '../../sync/sync-state';
 import { MAX_TIMER_MS } from '../outbox/background-sender';
 import { assertNotTracked } from '../project/hub-directory';
 import type { Connection } from '../state/connection-file';
@@ -170,6 +170,6 @@ export class SyncClient {
   private refreshLiveMarker(): void {
     const { value: connection } = this.connector.connection;
     if (connection === undefined || this.liveMarkerTimer === undefined) return;
-    updateLiveMarker(this.options.env, connection, this.connector.status.state.phase === 'live');
+    updateLiveMarker(this.options.env, connection, isUpToDate(this.connector.status.state));
   }
 }

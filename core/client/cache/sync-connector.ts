@@ -21,6 +21,7 @@ import { openWithRenewal } from '../transport/sign-in-renewal';
 import { ActiveConnection, getConnectionKey } from './active-connection';
 import { CacheWriter, type CacheListener } from './cache-writer';
 import { getBackoffPath } from './project-cache';
+import { SyncFailover } from './sync-failover';
 import { SyncSession } from './sync-session';
 import { SyncStatus } from './sync-status';
 
@@ -38,6 +39,7 @@ export interface SyncOptions extends CacheListener {
 }
 
 interface SessionHooks {
+  /** Called when the client has caught up, and when its node loses or finds its leader. */
   readonly onLive?: () => void;
   readonly onSessionEnd?: () => void;
   /** Runs before the project loses access to the shared cache, and can prevent that by aborting the attempt. */
@@ -71,6 +73,7 @@ export class SyncConnector {
     () => this.handleLive(),
   );
   private readonly outbox: Outbox;
+  private readonly failover: SyncFailover;
   private writer: CacheWriter | undefined;
   private session: HubSession | undefined;
   private preferredAddresses: readonly string[] = [];
@@ -84,11 +87,13 @@ export class SyncConnector {
     this.folder = ensureHubFolder(projectPaths(projectDir), env);
     this.connection = new ActiveConnection(this.folder);
     this.outbox = new Outbox(this.folder, { onNotice: log });
+    this.failover = new SyncFailover(random);
     this.sender = new BackgroundSender({
       outbox: this.outbox,
       random,
       log,
       onShared: (outcome) => onShared?.(outcome),
+      leaveNode: () => this.failover.leaveAfterFailedWrite(),
       onChange: () => this.notifyChange(),
     });
   }
@@ -121,8 +126,13 @@ export class SyncConnector {
     const addresses = [...new Set([...this.preferredAddresses, ...listAddresses(connection)])];
     this.status.update({ phase: 'connecting', address: addresses[0], cursor: writer.cursor });
     const failures: HubError[] = [];
+    const onFailure = (failure: HubError): void => {
+      failures.push(failure);
+      // The hub has responded, so a command that limits each wait must not time out during the search for a leader.
+      if (failure.code === 'no_leader') this.notifyChange();
+    };
     const openHubSession = (): Promise<HubSession> =>
-      openFirstReachable(addresses, connection, REQUEST_TIMEOUT_MS, signal, (failure) => failures.push(failure));
+      openFirstReachable(addresses, connection, REQUEST_TIMEOUT_MS, signal, onFailure);
     const { env, log, onRenewalFailed = ({ message }) => log(message) } = this.options;
     const session = await openWithRenewal({ env, signal, onRenewalFailed }, connection, openHubSession).catch(
       asHubError,
@@ -176,6 +186,11 @@ export class SyncConnector {
       onSharing,
     });
     this.session = session;
+    status.updateSilently({ isLeaderless: session.isLeaderless });
+    this.failover.watch(session, connection.value ?? writer.connection, () => {
+      status.update({ isLeaderless: session.isLeaderless });
+      this.hooks.onLive?.();
+    });
     const failure = await syncSession.run(ledger, signal);
     const { error, addresses } = await session.closed;
     this.session = undefined;
@@ -183,7 +198,9 @@ export class SyncConnector {
     this.hooks.onSessionEnd?.();
     this.notifyChange();
     await syncSession.applyTask.catch(() => undefined);
-    if (syncSession.wasCacheReset) return 'reconnect now';
+    const { nextAddress } = this.failover;
+    if (nextAddress !== undefined) this.preferredAddresses = [nextAddress];
+    if (syncSession.wasCacheReset || nextAddress !== undefined) return 'reconnect now';
     const savedAddresses = connection.value === undefined ? [] : listAddresses(connection.value);
     const otherAddresses = savedAddresses.filter((address) => address !== session.address);
     this.preferredAddresses = [...filterUsableAddresses(addresses), ...otherAddresses];

@@ -20,6 +20,8 @@ interface SenderOptions {
   /** Receives messages for the user about rejected entries and delivery problems. */
   readonly log: (message: string) => void;
   readonly onShared: (outcome: BatchOutcome) => void;
+  /** Looks for another node after a `no_leader` error. @returns whether the session is ending for that reason */
+  readonly leaveNode: () => Promise<boolean>;
   /** Called when the number of queued entries or the last error changes. */
   readonly onChange: () => void;
 }
@@ -84,6 +86,7 @@ export class BackgroundSender {
         await pause(MAX_TIMER_MS, wakeSignal);
         continue;
       }
+      if (lastError.code === 'no_leader' && (await this.options.leaveNode())) return;
       if (!stopSignal.aborted) this.reportError(lastError);
       // A new send request cuts the backoff short, unless the hub asked for the delay.
       const { retryAfterMs = 0 } = lastError;

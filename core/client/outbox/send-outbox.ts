@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { PublishedEntry } from '../../entry/entry';
+import { raceAbort, withTimeout } from '../../machine/deadline';
 import { withLock } from '../../machine/files/file-lock';
 import { type BatchOutcome, classifyFailure, classifyResults, selectNextBatch } from '../../sync/outbox-batches';
 import { requireConnection } from '../state/connection-file';
@@ -15,6 +16,7 @@ import { OutdatedVersions } from './outdated-versions';
 const LOCK_TIMEOUT_MS = 6_000;
 /** Several nodes may go down in a row while entries are being sent. */
 export const MAX_CONNECTION_ATTEMPTS = 3;
+const DEADLINE_MARGIN_MS = 100;
 /** Applies even if the hub would allow an earlier retry. */
 const MIN_PAUSE_MS = 250;
 /** If the hub asks for a longer pause, the command fails instead of blocking the terminal. */
@@ -41,39 +43,61 @@ interface SendOptions extends BatchOptions {
 }
 
 /**
- * Connects to the project's hub, sends the outbox and disconnects. Continues on another node if its node goes down.
+ * Connects to the project's hub, sends the outbox and disconnects. Continues on another node if its node goes down or
+ * is cut off from the leader.
  * @returns the error that prevented the remaining entries from being sent, if any
  * @throws HubError if no session can be opened
  */
 export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<HubError | undefined> {
-  const { signal, timeoutMs } = options;
+  const { timeoutMs } = options;
   const { project: paths, env } = outbox.folder;
   const hasTimeout = timeoutMs !== undefined;
   const startMs = performance.now();
+  const getRemainingMs = (): number => (hasTimeout ? startMs + timeoutMs - performance.now() : REQUEST_TIMEOUT_MS);
   let failedAddress: string | undefined;
   let failureCount = 0;
   let hasShared = false as boolean;
+  /** A node's response after it has waited for an election in vain. Cleared once another node accepts entries. */
+  let noLeaderError: HubError | undefined;
   const onBatch = (outcome: BatchOutcome): void => {
-    if (outcome.sharedResults.length > 0) [failureCount, hasShared] = [0, true];
+    if (outcome.sharedResults.length > 0) [failureCount, hasShared, noLeaderError] = [0, true, undefined];
     options.onBatch(outcome);
   };
-  for (;;) {
+  const sendToNode = async (signal: AbortSignal) => {
     // Read it each time, because the first session may have added the other nodes' addresses.
     const connection = await requireConnection(paths, env);
-    const connectTimeoutMs = hasTimeout ? startMs + timeoutMs - performance.now() : REQUEST_TIMEOUT_MS;
-    const { error, session } = await withSession(
-      openProjectSession({ paths, env, warn: options.onNotice }, connection, connectTimeoutMs, signal, failedAddress),
-      async (openSession) => {
-        if (hasTimeout) signal.addEventListener('abort', () => openSession.terminate(), { once: true });
-        return { session: openSession, error: await sendBatches(openSession, outbox, { ...options, onBatch }) };
+    return withSession(
+      openProjectSession({ paths, env, warn: options.onNotice }, connection, getRemainingMs(), signal, failedAddress),
+      async (session) => {
+        // Don't wait for an election twice.
+        if (noLeaderError !== undefined && (session.isLeaderless || session.address === failedAddress))
+          return { error: noLeaderError, hasOtherNode: false };
+        if (hasTimeout) signal.addEventListener('abort', () => session.terminate(), { once: true });
+        failedAddress = session.address;
+        const hasOtherNode = listAddresses(connection).length > 1 || session.hello.cluster.length > 1;
+        return { error: await sendBatches(session, outbox, { ...options, signal, onBatch }), hasOtherNode };
       },
     );
-    failedAddress = session.address;
-    const hasOtherNode = listAddresses(connection).length > 1 || session.hello.cluster.length > 1;
-    if (error === undefined || !isNodeFailure(error) || !hasOtherNode || signal.aborted) return error;
-    // The node has already waited for an election. Trying others would delay this error, or replace it with a timeout.
-    if (error.code === 'no_leader' && !hasShared) return error;
-    if (++failureCount === MAX_CONNECTION_ATTEMPTS) return error;
+  };
+  /** Ends just before the deadline, so that a timeout doesn't replace the error that explains the failure. */
+  const tryOtherNode = (firstError: HubError): ReturnType<typeof sendToNode> =>
+    (hasTimeout
+      ? withTimeout(
+          getRemainingMs() - DEADLINE_MARGIN_MS,
+          () => firstError,
+          options.signal,
+          (signal) => raceAbort(signal, sendToNode(signal)),
+        )
+      : sendToNode(options.signal)
+    ).catch(onHubError((error) => ({ error: isNodeFailure(error) ? firstError : error, hasOtherNode: false })));
+  for (;;) {
+    const { error, hasOtherNode } = await (noLeaderError === undefined
+      ? sendToNode(options.signal)
+      : tryOtherNode(noLeaderError));
+    if (error === undefined || !isNodeFailure(error)) return error;
+    if (error.code === 'no_leader' && !hasShared) noLeaderError ??= error;
+    if (!hasOtherNode || options.signal.aborted || ++failureCount === MAX_CONNECTION_ATTEMPTS)
+      return noLeaderError ?? error;
   }
 }
 

@@ -28,17 +28,33 @@ export const filterUsableAddresses = (addresses: readonly string[]): readonly st
  */
 const ATTEMPT_WINDOW_MS = 1_000;
 
+/** How long a client that has reached a node without a leader looks for a better one before it settles for that node. */
+const LEADER_SEARCH_MS = 750;
+
+type Credentials = Pick<Connection, 'token' | 'trust'> & { readonly hub_id?: string };
+
+interface RaceOptions {
+  /** The timeout for each request in the session. */
+  readonly timeoutMs: number;
+  readonly openTimeoutMs: number;
+  /** If set, a session with a node that has no leader doesn't win the race, and is handed to this function. */
+  readonly onLeaderless?: (session: HubSession) => void;
+  readonly signal: AbortSignal | undefined;
+  readonly onFailure?: ((error: HubError) => void) | undefined;
+}
+
+const createLeaderlessError = ({ address }: HubSession): HubError =>
+  new HubError('no_leader', `The node at ${address} has no leader.`);
+
 /** Tries the next address when an attempt fails or is slow. A slow attempt keeps running and may still finish first. */
-export async function openFirstReachable(
+async function raceAddresses(
   addresses: readonly string[],
-  { token, trust, hub_id: hubId }: Pick<Connection, 'token' | 'trust'> & { readonly hub_id?: string },
-  timeoutMs: number,
-  signal?: AbortSignal,
-  onFailure?: (error: HubError) => void,
+  { token, trust, hub_id: hubId }: Credentials,
+  { timeoutMs, openTimeoutMs: raceTimeoutMs, onLeaderless, signal, onFailure }: RaceOptions,
 ): Promise<HubSession> {
   signal?.throwIfAborted();
-  const deadline = performance.now() + timeoutMs;
-  const staggerMs = Math.min(ATTEMPT_WINDOW_MS, timeoutMs / 2) / addresses.length;
+  const deadline = performance.now() + raceTimeoutMs;
+  const staggerMs = Math.min(ATTEMPT_WINDOW_MS, raceTimeoutMs / 2) / addresses.length;
   const raceController = new AbortController();
   const attemptSignal = AbortSignal.any([raceController.signal, ...(signal === undefined ? [] : [signal])]);
   const failures: HubError[] = [];
@@ -55,6 +71,10 @@ export async function openFirstReachable(
         timeoutMs,
         openTimeoutMs,
       });
+      if (onLeaderless !== undefined && session.isLeaderless && !raceController.signal.aborted) {
+        onLeaderless(session);
+        throw createLeaderlessError(session);
+      }
       // Two addresses may respond at the same time.
       if (raceController.signal.aborted) session.terminate();
       raceController.abort(new HubError('going_away', 'Another address responded first.'));
@@ -78,6 +98,51 @@ export async function openFirstReachable(
     // An error returned by a hub is more informative than an "unreachable" error.
     throw failures.find(({ code }) => code !== 'unreachable') ?? failures[0] ?? asHubError(signal?.reason);
   });
+}
+
+/** Lists the addresses of a session's other nodes, including those that the client hasn't saved yet. */
+export const listOtherNodes = ({ address, hello }: HubSession, addresses: readonly string[]): readonly string[] =>
+  [...new Set([...addresses, ...filterUsableAddresses(hello.cluster)])].filter((other) => other !== address);
+
+/** Opens a session with a node that doesn't report a missing leader, if one responds in time. */
+export async function openNodeWithLeader(
+  addresses: readonly string[],
+  credentials: Credentials,
+  options: Omit<RaceOptions, 'onFailure'>,
+): Promise<HubSession | undefined> {
+  if (addresses.length === 0) return undefined;
+  const { onLeaderless = (session) => session.terminate() } = options;
+  return raceAddresses(addresses, credentials, { ...options, onLeaderless }).catch(() => undefined);
+}
+
+/**
+ * Opens a session with the first node that responds and has a leader. If none has, the node with the most entries still
+ * serves reads, and waits for an election when it gets a write.
+ */
+export async function openFirstReachable(
+  addresses: readonly string[],
+  credentials: Credentials,
+  timeoutMs: number,
+  signal?: AbortSignal,
+  onFailure?: (error: HubError) => void,
+): Promise<HubSession> {
+  const deadline = performance.now() + timeoutMs;
+  const options = { timeoutMs, openTimeoutMs: timeoutMs, signal };
+  let session = await raceAddresses(addresses, credentials, { ...options, onFailure });
+  if (!session.isLeaderless) return session;
+  onFailure?.(createLeaderlessError(session));
+  const onLeaderless = (otherSession: HubSession): void => {
+    if (otherSession.hello.head.sequence <= session.hello.head.sequence) return otherSession.terminate();
+    session.terminate();
+    session = otherSession;
+  };
+  const betterSession = await openNodeWithLeader(
+    listOtherNodes(session, addresses),
+    { ...credentials, hub_id: session.hello.hub },
+    { ...options, onLeaderless, openTimeoutMs: Math.min(LEADER_SEARCH_MS, (deadline - performance.now()) / 2) },
+  );
+  if (betterSession !== undefined) session.terminate();
+  return betterSession ?? session;
 }
 
 interface ProjectSessionOptions {

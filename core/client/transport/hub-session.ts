@@ -54,7 +54,7 @@ type WithoutRequestNumber<R> = R extends Request ? Omit<R, 'request'> : never;
 export type RequestBody = WithoutRequestNumber<Request>;
 type BodyOf<K extends Request['kind']> = Omit<Extract<Request, { kind: K }>, 'kind' | 'request'>;
 type ResponseOf<K extends HubResponse['kind']> = Extract<HubResponse, { kind: K }>;
-export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor'>;
+export type FeedFilter = Omit<BodyOf<'listen'>, 'cursor' | 'watch_leader'>;
 
 /**
  * Handles pushed entries. If the handler returns a promise, the session pauses until the promise settles. If the
@@ -115,6 +115,9 @@ export class HubSession {
   readonly closed: Promise<{ readonly error: HubError; readonly addresses: readonly string[] }>;
   /** How far the hub's clock was ahead of ours when the `hello` arrived, accurate to within half a round trip. */
   clockOffsetMs = 0;
+  /** Whether the node can't reach a leader. Updated after the `hello` only while the session is listening. */
+  isLeaderless = false;
+  onLeaderChange: () => void = () => undefined;
   private receivedHello: Hello | undefined;
   private onHello: (hello: Hello) => void = () => undefined;
   private readonly pendingRequests = new Map<number | null, PendingRequest>();
@@ -190,6 +193,9 @@ export class HubSession {
         return this.handleHello(message);
       case 'entries':
         return this.onEntries?.(message);
+      case 'leader':
+        this.isLeaderless = message.leaderless;
+        return this.onLeaderChange();
       case 'going_away':
         this.suggestedAddresses = message.addresses;
         this.closeReason ??= new HubError('going_away', escapeLine(message.message));
@@ -211,6 +217,7 @@ export class HubSession {
       return;
     }
     this.receivedHello = hello;
+    this.isLeaderless = hello.leaderless === true;
     this.clockOffsetMs = Date.parse(hello.time) - Date.now();
     const onSilence = (silentMs: number): void =>
       this.fail(new HubError('unreachable', `The hub at ${this.address} did not respond for ${silentMs} ms.`));
@@ -268,7 +275,7 @@ export class HubSession {
    */
   async listen(cursor: Cursor | undefined, filter: FeedFilter | undefined, onEntries: EntriesHandler): Promise<Cursor> {
     this.onEntries = onEntries;
-    return (await this.request({ kind: 'listen', ...filter, cursor }, 'listening')).head;
+    return (await this.request({ kind: 'listen', ...filter, cursor, watch_leader: true }, 'listening')).head;
   }
 
   /** @throws HubError `forbidden`, or `invalid` if no entry matches */

@@ -57,7 +57,12 @@ export async function openSharedEngine(options: SharedEngineOptions): Promise<Lo
     ...loop.engineMethods,
     hubId: log.hubId,
     clients: state.directory,
-    status: () => ({ ...processes.describe(), role: 'leader', writeFailure: engine.alerts[0]?.what }),
+    status: () => ({
+      ...processes.describe(),
+      role: 'leader',
+      writeFailure: engine.alerts[0]?.what,
+      isLeaderless: engine.isLeaderless,
+    }),
     head: () => state.head,
     readAfter: (sequence, maxBytes): Promise<readonly LogLine[]> => {
       const lastSequence = state.head.sequence;
@@ -134,6 +139,10 @@ class SharedEngine {
       // exit.
       if (!this.loop.isClosing) this.catchUp().catch(() => undefined);
     });
+  }
+
+  get isLeaderless(): boolean {
+    return this.logAlert !== undefined;
   }
 
   get alerts(): readonly AlertCause[] {

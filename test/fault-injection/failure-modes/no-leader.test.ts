@@ -52,7 +52,8 @@ describe('FM-14: no leader, client side', () => {
       await project.ctx(['add', 'decision', 'Kept', ...DECISION_FIELDS, '--share']);
       const synced = await project.ctx(['connection', 'sync']);
       assert.equal(synced.code, 75, synced.stderr);
-      assert.match(synced.stdout, /^Up to date at #1: 1 received, 0 sent$/m);
+      const label = code === 'no_leader' ? 'Synced to' : 'Up to date at';
+      assert.equal(synced.stdout.split('\n')[0], `${label} #1: 1 received, 0 sent`);
       assert.match(synced.stderr, /^1 entry is still queued /m);
       assert.match(synced.stderr, says);
       const again = await project.ctx(['connection', 'sync', '--json']);
@@ -60,7 +61,26 @@ describe('FM-14: no leader, client side', () => {
       assert.deepEqual(JSON.parse(again.stdout), {
         ...{ schemaVersion: 1, kind: 'synced' },
         ...{ received: 0, shared: 0, sequence: 1, waiting: 1, unshared_edits: 0 },
+        ...(code === 'no_leader' && { leaderless: true }),
       });
+    });
+  }
+
+  for (const command of ['share', 'sync']) {
+    it(`FM-12: ${command} tries each node once if the nodes don't report a missing leader in advance`, async () => {
+      const otherHub = new FakeHub();
+      try {
+        await makeConnection(project, { hub_addr: hub.address, peers: [await otherHub.listen()] });
+        for (const node of [hub, otherHub]) node.refusals = Array.from({ length: 100 }, () => ({ code: 'no_leader' }));
+        await project.ctx(['add', 'decision', 'Kept', ...DECISION_FIELDS, '--share']);
+        assert.match((await project.ctx([command])).stderr, /no_leader/);
+        assert.ok(hub.publishes > 0 && otherHub.publishes > 0 && hub.publishes + otherHub.publishes < 12);
+        otherHub.refusals = [];
+        assert.equal((await project.ctx([command])).code, 0);
+        assert.deepEqual([hub.log.length, otherHub.log.length], [0, 1]);
+      } finally {
+        await otherHub.close();
+      }
     });
   }
 
