@@ -116,6 +116,8 @@ export async function bundleProducts(outdir, plugins = [], define = {}) {
       ...minified,
       entryPoints: { hub: 'hub/main.ts' },
       define: { ...options.define, CTX_PAGE: JSON.stringify(page.files) },
+      // Like commands.js, hub.js may run as a vm.Script.
+      supported: { 'dynamic-import': false },
     }),
     // The CLI isn't minified, so that stack traces in bug reports have function names and useful line numbers. Dynamic
     // imports are disabled because the code cache runs commands.js as a vm.Script, which can't use import().

@@ -120,6 +120,15 @@ groups:
           remedy: 'Restart it with a higher --max-sessions.'
           runbook: docs/running-a-hub.md#configure-limits
 
+      - alert: CtxHubLoopbackOnly
+        expr: ctx_hub_trouble{name="loopback_only"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has users on other machines, but listens only on its own.'
+          remedy: 'Restart it with its current options and --host 0.0.0.0.'
+          runbook: docs/running-a-hub.md#restart-a-background-hub
+
       - alert: CtxHubFileNotWritable
         expr: ctx_hub_trouble{name=~"hub_log|search_index"} == 1
         for: 10m

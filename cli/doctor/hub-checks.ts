@@ -15,14 +15,8 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { readCursor } from '../../core/client/cache/project-cache';
 import { CONNECT_STEPS, HubError, onHubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
-import {
-  findLocalHub,
-  defaultDataDir,
-  localAddress,
-  sendStatusRequest,
-} from '../../core/machine/local-hub/control-client';
+import { findLocalHub, defaultDataDir, localAddress } from '../../core/machine/local-hub/control-client';
 import type { ProgramIo } from '../../core/base/program-io';
-import { parseStatus } from '../../core/protocol/responses';
 import { isClockSkewed, sanitizeLine } from '../common/output';
 import {
   describeFailure,
@@ -37,6 +31,8 @@ import {
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
 import type { PublicAddress } from '../../core/protocol/public-address';
+import { LOCKOUT_ALERT, readLocalStatus } from '../../core/machine/local-hub/private-hub';
+import { escapeLine } from '../../core/entry/untrusted-text';
 
 export async function checkConnection(
   connection: Connection | HubError | undefined,
@@ -79,12 +75,15 @@ export async function checkLocalHub(
 ): Promise<CheckResult> {
   const defaultHub = await findLocalHub(defaultDataDir(env));
   const tokenFile = connection instanceof HubError ? undefined : connection?.admin_token_file;
-  const hub =
-    defaultHub.kind === 'stopped' && tokenFile !== undefined ? await findLocalHub(path.dirname(tokenFile)) : defaultHub;
+  const isElsewhere = defaultHub.kind === 'stopped' && tokenFile !== undefined;
+  const dataDir = isElsewhere ? path.dirname(tokenFile) : defaultDataDir(env);
+  const hub = isElsewhere ? await findLocalHub(dataDir) : defaultHub;
   if (hub.kind === 'stopped') return skippedResult('not running');
   const advice = 'Check "ctx hub status" and the hub log.';
   if (hub.kind !== 'running') return warningResult(`${sanitizeLine(hub.file.address)} is not ready`, advice);
-  const { address, engine, database, problems } = parseStatus((await sendStatusRequest(hub.file)).body);
+  const { address, engine, database, problems, troubles } = await readLocalStatus(dataDir, hub.file);
+  const lockout = troubles?.find(({ name }) => name === LOCKOUT_ALERT);
+  if (lockout !== undefined) return warningResult(sanitizeLine(lockout.what), escapeLine(lockout.next));
   const [problem] = problems;
   if (problem !== undefined) return warningResult(sanitizeLine(problem), advice);
   return okResult(sanitizeLine(`${address}, engine ${engine}${database === undefined ? '' : `, ${database}`}`));

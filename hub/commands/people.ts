@@ -10,7 +10,14 @@ import { parseHubAddress } from '../../core/protocol/hub-address';
 import { formatAccessString, parseInvitation } from '../../core/protocol/invitation';
 import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import { readSmallFileBytes } from '../../core/machine/files/regular-file';
-import { isRole, parseRepositoryInvitee, repositoryClientName, type Role, ROLES } from '../../core/protocol/roles';
+import {
+  isRole,
+  parseRepositoryInvitee,
+  repositoryClientName,
+  type Role,
+  ROLES,
+  isPersonName,
+} from '../../core/protocol/roles';
 import { pluralize, formatUtcTime } from '../../core/base/units';
 import type { Request } from '../../core/protocol/requests';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
@@ -22,6 +29,8 @@ import { addHubCommand, type HubCommandContext, type CommandRun, formatTable } f
 import { parseInviteFile } from './invite-file';
 import { requestMark } from './redact-and-hide';
 import { escapeLine } from '../../core/entry/untrusted-text';
+import { shellQuote } from '../../core/base/shell-quote';
+import { offerOneFilePerEntry, offerToOpenHub, warnAboutPrivateHub } from './invite-offers';
 
 function parseRole(text: string): Role {
   if (isRole(text)) return text;
@@ -37,7 +46,7 @@ function formatJoinPageLink(inviteCode: string): string {
   return trust === CERTIFICATE_AUTHORITY ? `\nhttps://${addresses[0] ?? ''}/join#${inviteCode}\n` : '';
 }
 
-type InviteFlags = HubFlags<'role' | 'expires' | 'from' | 'address' | 'repository', 'agent'>;
+type InviteFlags = HubFlags<'role' | 'expires' | 'from' | 'address' | 'repository', 'agent' | 'input'>;
 type InviteResponse = Extract<HubResponse, { kind: 'invited' }>;
 type Machine = Extract<Request, { kind: 'join' }>['machine'];
 
@@ -76,19 +85,17 @@ const formatInvitationJson = (
     adopted: adoptedClients,
   });
 
-const LOOPBACK_ONLY_WARNING =
-  "ctx: warning: this hub listens only on this machine, so the invitation won't work from other machines. " +
-  'Restart the hub with --host 0.0.0.0 and create a new invitation.\n';
-
 async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<void> {
   const { io, flags } = run;
   const invitation = await requestInvitation(run, name);
   const { line: inviteCode, expires_at, only_here, adopted: adoptedClients } = invitation;
   if (flags.json === true) io.stdout(formatInvitationJson(name, invitation));
   else {
-    io.stdout(`ctx join ${inviteCode}\n\n${buildInvitationLink(inviteCode)}\n${formatJoinPageLink(inviteCode)}`);
+    io.stdout(
+      `ctx join ${shellQuote(inviteCode)}\n\n${buildInvitationLink(inviteCode)}\n${formatJoinPageLink(inviteCode)}`,
+    );
     io.stderr(
-      `\nSend ${name} the command (for a terminal) or the link (for VS Code). The invitation works once, until ${formatUtcTime(expires_at)}.\n`,
+      `\nSend ${name} the command (for a terminal) or the link (for VS Code). In Cursor or VSCodium, paste either one into "Connect to a Hub…". The invitation works once, until ${formatUtcTime(expires_at)}.\n`,
     );
   }
   if (adoptedClients.length > 0) {
@@ -96,7 +103,7 @@ async function inviteUser(run: CommandRun<InviteFlags>, name: string): Promise<v
       `ctx: these clients were registered under that name and now belong to ${name}: ${adoptedClients.join(', ')}\n`,
     );
   }
-  if (only_here) io.stderr(LOOPBACK_ONLY_WARNING);
+  await (only_here ? warnAboutPrivateHub(run) : offerOneFilePerEntry(run));
 }
 
 /**
@@ -119,7 +126,7 @@ async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<
   run.printResult(
     'hub_agent',
     { name, client, url, header, line: accessString },
-    `${url}\n${header}\n\nctx join ${accessString}\n`,
+    `${url}\n${header}\n\nctx join ${shellQuote(accessString)}\n`,
   );
   if (run.flags.json === true) return;
   const certificateNote = agent_address === undefined ? ', and a hub with a certificate (--tls-cert)' : '';
@@ -127,7 +134,7 @@ async function inviteAgent(run: CommandRun<InviteFlags>, name: string): Promise<
     `\nAn agent that uses MCP over HTTP needs the URL and the header${certificateNote}. A CI job with ctx needs the join ` +
       `command, which is reusable. Both are read-only. To revoke access: ctx hub remove ${name}\n`,
   );
-  if (only_here) run.io.stderr(LOOPBACK_ONLY_WARNING);
+  if (only_here) await warnAboutPrivateHub(run);
 }
 
 async function inviteRepository(run: CommandRun<InviteFlags>, repository: string): Promise<void> {
@@ -149,14 +156,14 @@ async function inviteRepository(run: CommandRun<InviteFlags>, repository: string
     addresses === undefined
       ? hubAccessString
       : `${addresses.join(',')}${hubAccessString.slice(hubAccessString.indexOf('/'))}`;
-  run.printResult('hub_repository', { project, client, line: accessString }, `ctx join ${accessString}\n`);
+  run.printResult('hub_repository', { project, client, line: accessString }, `ctx join ${shellQuote(accessString)}\n`);
   if (run.flags.json === true) return;
   run.io.stderr(
     `\nSave the text after "ctx join" as the CTX_SHARE secret that "ctx ci setup" names. In another CI system, run this ` +
       `command and then: ctx share --merged. The token works until you create a new one, ` +
       `and can only share as ${project}. To revoke it: ctx hub remove ${client}\n`,
   );
-  if (only_here && addresses === undefined) run.io.stderr(LOOPBACK_ONLY_WARNING);
+  if (only_here && addresses === undefined) await warnAboutPrivateHub(run);
 }
 
 /** Invites every user in a file. A rejected name is reported and skipped. */
@@ -164,6 +171,7 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
   const { io, flags, exit } = run;
   const invitees = parseInviteFile(readSmallFileBytes(path.resolve(io.cwd, file)), file);
   if (invitees.length === 0) io.stderr(`ctx: ${file} contains no names, so nobody was invited.\n`);
+  let isOnlyHere = false;
   for (const { line: lineNumber, name, role } of invitees) {
     if (name === '') {
       io.stderr(`ctx: ${file}: skipped line ${lineNumber}, which has no name.\n`);
@@ -171,8 +179,11 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
     }
     try {
       const invitation = await requestInvitation(run, name, role);
+      isOnlyHere = invitation.only_here;
       io.stdout(
-        flags.json === true ? formatInvitationJson(name, invitation) : `${name}\tctx join ${invitation.line}\n`,
+        flags.json === true
+          ? formatInvitationJson(name, invitation)
+          : `${name}\tctx join ${shellQuote(invitation.line)}\n`,
       );
     } catch (error) {
       if (!(error instanceof HubError) || error.codeInfo.retry) throw error;
@@ -180,6 +191,7 @@ async function inviteAll(run: CommandRun<InviteFlags>, file: string): Promise<vo
       exit.code = error.codeInfo.exit;
     }
   }
+  if (isOnlyHere) await warnAboutPrivateHub(run);
 }
 
 /** The maximum number of names to show. The hub returns one extra to indicate that there are more. */
@@ -301,7 +313,7 @@ const HELP = {
 };
 
 export function addPeopleCommands(hub: Command, context: HubCommandContext): void {
-  const runInvite = (run: CommandRun<InviteFlags>, name: string | undefined): Promise<void> => {
+  const runInvite = async (run: CommandRun<InviteFlags>, name: string | undefined): Promise<void> => {
     const { from, repository, role, expires, agent } = run.flags;
     if (repository !== undefined) {
       if ((name ?? from ?? role ?? expires ?? agent) === undefined) return inviteRepository(run, repository);
@@ -313,6 +325,10 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
       if (name !== undefined && (role ?? expires) === undefined) return inviteAgent(run, name);
       throw new HubError('usage', '--agent requires a name, and cannot be combined with --from, --role or --expires.');
     }
+    // Don't restart the hub for a request that it would reject.
+    if (role !== undefined) parseRole(role);
+    if (expires !== undefined) parseDuration(expires, '--expires');
+    if (name === undefined || isPersonName(name)) await offerToOpenHub(run);
     return name === undefined ? inviteAll(run, from ?? '') : inviteUser(run, name);
   };
   addRemoteFlags(
@@ -322,6 +338,7 @@ export function addPeopleCommands(hub: Command, context: HubCommandContext): voi
     .option('--role <role>', `One of ${ROLES.join(', ')} (default: writer)`)
     .option('--repository <project>', 'Create a CI token that can only share entries for this project')
     .option('--agent', 'Create a read-only token for an AI agent or CI job')
+    .option('--no-input', 'Never prompt')
     .option('--expires <time>', 'How long the invitation is valid, such as 12h (default: 7d)')
     .option(
       '--address <addresses>',

@@ -14,12 +14,17 @@ import { getUnreachableHint } from '../config/cluster-config';
 import { resolveDataDir, parseHubConfig, type HubConfig, type StartFlags } from '../config/config';
 import { serveHub, type ServeFlags, startDaemon } from '../runtime/serve';
 import { DATA_DIR_FLAG, ENGINE_URL_FLAG, type HubCommandContext, addCommonFlags } from './command-helpers';
+import { shellCommand, shellQuote } from '../../core/base/shell-quote';
+import { planBackgroundStart } from '../config/background-start';
 
 type Flags = StartFlags & ServeFlags;
 
 const EXAMPLES = `
+With --daemon, and no options other than --port, --data-dir and --json, the hub
+reuses the options of its last background start.
+
 Examples:
-  # Run in the background and accept only local connections
+  # Run in the background. A new hub accepts only local connections
   $ ctx hub start --daemon
 
   # Accept connections from other machines
@@ -88,14 +93,26 @@ export function addStartCommand(hub: Command, context: HubCommandContext): void 
     .option('--secrets <dir>', 'Directory with the shared hub.key and admin.token (default: --data-dir)')
     .addOption(new Option('--daemon-child').hideHelp())
     .addHelpText('after', EXAMPLES)
-    .action(async (flags: Flags) => {
-      const config = parseHubConfig(flags, context.io);
-      await assertNotRunning(config.dataDir);
-      printConfigWarnings(config, flags, context.io);
-      // The daemon's child process inherits the environment, which may also set `--daemon`.
-      const run = flags.daemon === true && flags.daemonChild !== true ? startDaemon : serveHub;
-      context.exit.code = await run(config, flags, context);
+    .action(async (_: Flags, command: Command) => {
+      context.exit.code = await runStart(command, context);
     });
+}
+
+async function runStart(command: Command, context: HubCommandContext): Promise<number> {
+  const { io } = context;
+  const { daemon, daemonChild, dataDir: dataDirFlag } = command.opts<Flags>();
+  const dataDir = resolveDataDir(dataDirFlag, io);
+  await assertNotRunning(dataDir);
+  // The daemon's child process inherits the environment, which may also set `--daemon`.
+  const isParent = daemon === true && daemonChild !== true;
+  const note = (message: string): void => io.stderr(`ctx: ${message}\n`);
+  // The parent plans the start to report problems, and its child arrives at the same plan.
+  const background =
+    isParent || daemonChild === true ? await planBackgroundStart(command, dataDir, io, note) : undefined;
+  const flags = command.opts<Flags>();
+  const config = parseHubConfig(flags, io);
+  printConfigWarnings(config, flags, io);
+  return isParent ? startDaemon(dataDir, context) : serveHub(config, flags, context, background);
 }
 
 /**
@@ -106,7 +123,7 @@ async function assertNotRunning(dataDir: string): Promise<void> {
   const hub = await findLocalHub(dataDir);
   if (hub.kind !== 'running') return;
   const { address, pid } = hub.file;
-  const advice = `To stop it: ctx hub stop --data-dir ${dataDir}`;
+  const advice = shellCommand`To stop it: ctx hub stop --data-dir ${dataDir}`;
   throw new HubError('locked', `A hub is already running for ${dataDir}, on ${address} (process ${pid}).`, { advice });
 }
 
@@ -118,7 +135,7 @@ function printConfigWarnings({ host, cluster, dataDir }: HubConfig, { clusterSec
   const file = clusterSecretFile === undefined ? undefined : path.resolve(io.cwd, clusterSecretFile);
   if (file === undefined || !isOpenToOthers(fs.statSync(file).mode)) return;
   io.stderr(
-    `ctx: warning: other users of this machine can read the cluster secret in ${file}. Run: chmod 600 ${file}\n`,
+    `ctx: warning: other users of this machine can read the cluster secret in ${file}. Run: chmod 600 ${shellQuote(file)}\n`,
   );
 }
 
@@ -156,7 +173,7 @@ async function waitForExit(
 }
 
 /** Stops the hub through its local control endpoint, never with a signal. */
-async function stopHub(dataDir: string, io: ProgramIo): Promise<void> {
+export async function stopHub(dataDir: string, io: ProgramIo): Promise<void> {
   const hub = await findLocalHub(dataDir);
   if (hub.kind === 'stopped') {
     io.stdout(`No hub is running on ${dataDir}.\n`);

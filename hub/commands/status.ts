@@ -19,7 +19,6 @@ import {
   createNotRespondingError,
   createNotRunningError,
   parseHealth,
-  sendStatusRequest,
 } from '../../core/machine/local-hub/control-client';
 import type { ProgramIo } from '../../core/base/program-io';
 import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/protocol/token';
@@ -28,6 +27,7 @@ import type { PeerRow } from '../cluster/member-status';
 import { type HubFlags, readToken, addRemoteFlags } from './hub-request';
 import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';
 import { requestPeers, formatPeerTable } from './peer';
+import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
 
 declare const CTX_VERSION: string;
 
@@ -83,7 +83,7 @@ async function getLocalReport({ io, flags, dataDir }: StatusRun): Promise<Report
     case 'waiting':
       return { state: 'waiting', location, waitReason: hub.why };
     case 'running': {
-      const requestStatus = async (): Promise<StatusInfo> => parseStatus((await sendStatusRequest(hub.file)).body);
+      const requestStatus = (): Promise<StatusInfo> => readLocalStatus(dataDir, hub.file);
       const firstStatus = await requestStatus();
       const peers = firstStatus.engine === 'raft' ? await requestPeers(dataDir) : undefined;
       // Listing the peers has updated the alerts about them.

@@ -13,6 +13,7 @@ import { requireDatabaseUrl } from './database-url';
 import { DEFAULT_SERVER_LIMITS, type ServerLimits } from './limits';
 import { parseSsoConfig, type SsoFlags } from './sso-config';
 import { parseHubAddress } from '../../core/protocol/hub-address';
+import { flagToEnvName } from '../../core/machine/local-hub/saved-start';
 
 type NumberFlag = 'port' | 'maxSessions' | 'maxSessionsPerToken' | 'publishBurst' | 'publishRate' | 'publishPerDay';
 type FileFlag = 'tlsCert' | 'tlsKey' | 'dataDir' | 'secrets' | 'metricsTokenFile' | 'engineUrlFile';
@@ -181,8 +182,6 @@ const TRUE_VALUES: ReadonlySet<string> = new Set(['1', 'true', 'yes', 'on']);
 const FALSE_VALUES: ReadonlySet<string> = new Set(['0', 'false', 'no', 'off', '']);
 /** Matches the URL that Kubernetes injects as `CTX_HUB_PORT` when the namespace has a service named ctx-hub. */
 const SERVICE_LINK = /^(?:tcp|udp):\/\//;
-
-export const flagToEnvName = (flag: string): string => `CTX_HUB_${flag.slice(2).toUpperCase().replaceAll('-', '_')}`;
 
 /**
  * Reads a flag from its environment variable.

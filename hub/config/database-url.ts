@@ -37,6 +37,11 @@ const SYSTEM_CA_BUNDLES = [
 
 /** Rewrites `sslmode` and `sslrootcert` so that the client library interprets them the way libpq does. */
 function normalizeSslOptions(query: URLSearchParams, env: ProgramIo['env']): void {
+  // The files are read for every connection, and a background hub leaves its working directory.
+  for (const name of ['sslrootcert', 'sslcert', 'sslkey']) {
+    const file = query.get(name) ?? '';
+    if (file !== '' && file !== 'system') query.set(name, path.resolve(file));
+  }
   const [mode, rootCert] = [query.get('sslmode'), query.get('sslrootcert')];
   if (rootCert === 'system') {
     if (mode !== 'verify-full') throw createUrlError('needs sslmode=verify-full with sslrootcert=system');

@@ -16,6 +16,7 @@ export const ALERTS = {
   search_index: "Check the index file's permissions, or delete it and the hub will rebuild it from the log.",
   certificate: 'Replace the certificate. The hub will load it within a minute.',
   sessions: 'Restart the hub with a higher --max-sessions.',
+  loopback_only: 'Restart the hub with its current options and --host 0.0.0.0.',
   database: 'Check the database and the network connection. The hub will reconnect automatically.',
   versions: 'Upgrade all of them to the same version.',
   no_leader: 'Start or reconnect the missing nodes.',

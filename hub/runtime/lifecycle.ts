@@ -8,7 +8,7 @@ import type { Logger } from 'pino';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { HubError } from '../../core/base/errors';
 import { processStartTime } from '../../core/machine/files/platform';
-import { removeHubFile, writeHubFile } from '../../core/machine/local-hub/hub-file';
+import { removeHubFile, writeHubFile, type HubFile } from '../../core/machine/local-hub/hub-file';
 import { createStdoutAuditLog, openAuditLog } from '../monitoring/audit-log';
 import { createSecret, openCertificate, openHubKey, writeSecret } from '../network/tls-certificate';
 import type { HubConfig } from '../config/config';
@@ -25,10 +25,11 @@ import { createBootstrapView } from './bootstrap-server';
 import { watchCertificate, watchDisk } from './health-checks';
 import { type OpenedEngine, openEngine } from './open-engine';
 import type { RunningHubDeps } from './running-hub';
+import { chooseHost, type ExposureOptions, isOnlyHere, recordStart, watchLockout } from './network-exposure';
 
 export type StartedHub = Awaited<ReturnType<typeof startHub>>;
 
-interface StartOptions {
+interface StartOptions extends ExposureOptions {
   readonly config: HubConfig;
   readonly version: string;
   readonly openLog: (onWriteError: WriteErrorHandler) => Logger;
@@ -116,7 +117,7 @@ async function prepareHub(options: StartOptions, addCleanup: (step: CleanupStep)
     new AbortController(),
   ];
   const stop = (): void => stopController.abort();
-  const saveEndpoint = (endpoint: { address: string; port: number; waiting?: string }): Promise<void> =>
+  const saveEndpoint = (endpoint: Pick<HubFile, 'address' | 'port' | 'waiting' | 'only_here'>): Promise<void> =>
     writeHubFile(dataDir, {
       pid: process.pid,
       nonce,
@@ -167,15 +168,18 @@ async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) =>
     const report = alerts.report.bind(alerts, 'certificate');
     addCleanup(watchCertificate(config.certificate, report, (certificate) => hub.useCertificate(certificate)));
   }
-  const port = await hub.listen(config.host, config.port);
+  const port = await hub.listen(chooseHost(deps, options), config.port);
   const { address } = hub;
-  await saveEndpoint({ address, port });
+  audit.note('hub_start', { version, address });
+  const savedStart = await recordStart(deps, port, options);
+  const only_here = isOnlyHere(deps, address);
+  if (only_here) await watchLockout(deps, port, savedStart, options);
+  await saveEndpoint({ address, port, only_here });
   // `watchDisk` also restores the disk space reserve, which startup may have used.
   addCleanup(watchDisk(openedEngine.engine, dataDir, reserve, alerts));
   addCleanup(() => removeHubFile(dataDir));
   if (config.database !== undefined)
     addCleanup(watchAdminToken(config.secretsDir, (storedAdminToken) => hub.replaceAdminToken(storedAdminToken)));
-  audit.note('hub_start', { version, address });
   log.info({ version, address, data_dir: dataDir, head: openedEngine.engine.head().sequence }, 'hub started');
   addCleanup(() => audit.note('hub_stop'));
   return {

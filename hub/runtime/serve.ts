@@ -7,6 +7,7 @@ import { formatJsonOutput, type JsonFlag } from '../../core/command-line/program
 import { type ErrorCode, HubError } from '../../core/base/errors';
 import { showProgress } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
+import type { BackgroundStart } from '../config/background-start';
 import type { HubConfig } from '../config/config';
 import { createLogger } from '../monitoring/logger';
 import { asIoError } from '../data-dir/disk';
@@ -82,17 +83,23 @@ export async function serveHub(
   config: HubConfig,
   flags: ServeFlags,
   { io, version }: HubCommandContext,
+  background: BackgroundStart | undefined,
 ): Promise<number> {
   let log: Logger | undefined;
   const sendReport = flags.daemonChild === true ? reportToParent : undefined;
   const crash = installCrashHandler(() => log);
   const progress = showProgress(io, READING_LOG_LABEL);
+  // On Windows, a folder can't be renamed or deleted while it is a process's working directory.
+  if (sendReport !== undefined) process.chdir(path.parse(config.dataDir).root);
   let hub: StartedHub;
   try {
     hub = await startHub({
       config,
       version,
       crash,
+      background,
+      // In the foreground, standard error is the log.
+      onNotice: (text) => (sendReport ? sendReport({ kind: 'notice', text }) : log?.warn(text)),
       signal: io.signal,
       onProgress: (doneBytes, totalBytes) =>
         sendReport
@@ -133,7 +140,7 @@ export async function serveHub(
 /** A message from the `--daemon` child to its parent: progress updates, then success or the startup error. */
 type Report =
   | { readonly kind: 'reading'; readonly done: number; readonly all: number }
-  | { readonly kind: 'waiting'; readonly text: string }
+  | { readonly kind: 'waiting' | 'notice'; readonly text: string }
   | { readonly kind: 'serving'; readonly text: string }
   | { readonly kind: 'failed'; readonly code: ErrorCode; readonly message: string };
 
@@ -150,8 +157,11 @@ function reportToParent(report: Report): void {
 const PROGRESS_TIMEOUT_MS = 120_000;
 
 /** Starts the hub in a background process and waits until it is ready or fails. */
-export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }: HubCommandContext): Promise<number> {
-  // Reuse the command line. Relative paths stay valid because the child inherits the working directory.
+export async function startDaemon(
+  dataDir: string,
+  { io, argv }: Pick<HubCommandContext, 'io' | 'argv'>,
+): Promise<number> {
+  // Reuse the command line. The child resolves relative paths before it leaves the working directory.
   const args = argv.filter((arg) => arg !== '--daemon');
   const child = spawn(process.execPath, [path.join(__dirname, 'ctx.js'), 'hub', ...args, '--daemon-child'], {
     cwd: io.cwd,
@@ -167,7 +177,7 @@ export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }
   let timer: NodeJS.Timeout | undefined;
   const startupMessage = new Promise<string>((resolve, reject) => {
     const fail = (reason: string): void =>
-      reject(new HubError('cannot_create', `The hub did not start: ${reason}. See ${hubLogPath(config.dataDir)}`));
+      reject(new HubError('cannot_create', `The hub did not start: ${reason}. See ${hubLogPath(dataDir)}`));
     const restartTimeout = (): void => {
       clearTimeout(timer);
       timer = setTimeout(() => {
@@ -186,8 +196,8 @@ export async function startDaemon(config: HubConfig, _: ServeFlags, { io, argv }
         restartTimeout();
         progress.update(report.done, report.all);
       } else {
-        // The hub is waiting for other nodes that must be started manually, so disable the timeout.
-        clearTimeout(timer);
+        // A hub that waits for other nodes needs someone to start them, so disable the timeout.
+        if (report.kind === 'waiting') clearTimeout(timer);
         io.stderr(`ctx: ${report.text}\n`);
       }
     });

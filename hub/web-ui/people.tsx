@@ -8,6 +8,7 @@ import { getErrorMessage } from '../../core/base/errors';
 import { ConfirmDialog } from './dialogs';
 import { formatEntryCount, Icon, formatLongDate, formatNumber, formatCount, formatShortDate } from './components';
 import * as state from './state';
+import { shellCommand } from '../../core/base/shell-quote';
 
 function CopyField({ name, text }: { readonly name: string; readonly text: string }): JSX.Element {
   const isCopied = useSignal(false);
@@ -37,7 +38,7 @@ async function invite({ name: input = '', role }: Readonly<Partial<Record<string
         {formatLongDate(expires_at)}. It won’t be shown again.
       </p>
       <CopyField name="For VS Code" text={buildInvitationLink(line)} />
-      <CopyField name="For a terminal" text={`ctx join ${line}`} />
+      <CopyField name="For a terminal" text={shellCommand`ctx join ${line}`} />
       {location.protocol === 'https:' ? (
         <CopyField name="For a browser (with setup steps)" text={`${location.origin}/join#${line}`} />
       ) : null}

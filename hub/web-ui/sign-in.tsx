@@ -4,6 +4,7 @@ import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import { buildInvitationLink } from '../../core/protocol/invitation-link';
 import * as state from './state';
+import { shellQuote } from '../../core/base/shell-quote';
 
 declare const CTX_VERSION: string;
 
@@ -74,7 +75,7 @@ export function InvitationScreen({ line }: { readonly line: string }): JSX.Eleme
       </ol>
       <h2>In a terminal</h2>
       <pre tabIndex={0}>
-        npm install -g ./ctx-hub-{CTX_VERSION}.tgz{'\n'}ctx join {line}
+        npm install -g ./ctx-hub-{CTX_VERSION}.tgz{'\n'}ctx join {shellQuote(line)}
       </pre>
       <p>
         Get these files from the person who invited you, or build them from the ctx Hub source with{' '}

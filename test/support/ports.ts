@@ -4,6 +4,7 @@
  */
 import { randomInt } from 'node:crypto';
 import net from 'node:net';
+import os from 'node:os';
 
 const FIRST_PORT = 20_000;
 const BLOCK_SIZE = 16;
@@ -47,3 +48,8 @@ export async function freePort(): Promise<number> {
     return port;
   }
 }
+
+/** This machine's own network address. To a hub, a client that connects there is on another machine. */
+export const NETWORK_ADDRESS = Object.values(os.networkInterfaces())
+  .flatMap((addresses) => addresses ?? [])
+  .find(({ internal, family }) => !internal && family === 'IPv4')?.address;

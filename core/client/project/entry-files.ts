@@ -12,6 +12,7 @@ import type { Draft } from '../../markdown/model';
 import { queryGit } from '../../git/query';
 import { rejectLinkedFolder } from './hub-directory';
 import { isEntryFileName, type ProjectPaths } from './project-directory';
+import { ctxHome, type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 
 const README = `# Entries
 
@@ -52,6 +53,21 @@ export async function suggestOneFilePerEntry(paths: ProjectPaths): Promise<strin
     'On GitHub and GitLab, two pull requests that each add an entry conflict.\n' +
     'To avoid that, run "ctx init --one-file-per-entry". Your teammates will need ctx 0.2.0 or later.'
   );
+}
+
+export const ONE_FILE_OFFER =
+  'On GitHub and GitLab, two pull requests that each add a decision conflict. One file per entry avoids that.';
+
+/** Whether to offer this layout along with an invitation. A user gets the offer only once. */
+export async function takeOneFileOffer(paths: ProjectPaths, env: Env): Promise<boolean> {
+  if (usesOneFilePerEntry(paths)) return false;
+  try {
+    await fsp.mkdir(ctxHome(env), { recursive: true, mode: 0o700 });
+    await fsp.writeFile(ctxHome(env, 'one-file-offered'), '', { flag: 'wx', mode: PRIVATE_FILE_MODE });
+    return true;
+  } catch {
+    return false; // Either the offer was made, or it couldn't be remembered and would come with every invitation.
+  }
 }
 
 function readFolder(folder: string): readonly fs.Dirent[] {

@@ -23,6 +23,8 @@ const hubFileSchema = z.object({
   trust: z.string().refine(isTrust),
   /** A human-readable reason why the node can't serve requests yet. */
   waiting: z.string().optional(),
+  /** Whether only this machine can reach the hub. Versions before 0.5.0 don't write this field. */
+  only_here: z.boolean().optional(),
 });
 
 export type HubFile = z.infer<typeof hubFileSchema>;

@@ -19,6 +19,8 @@ import { type HubProcess, registerClient, startHub } from '../../support/hub-pro
 import { isPostgresHere, PostgresServer } from '../../support/postgres-server';
 import { removeTempDirs, tempDir, until } from '../../support/processes';
 import { connect, newProject, type CliProject } from '../../support/projects';
+import { joined, operate } from '../../support/people';
+import { NETWORK_ADDRESS } from '../../support/ports';
 
 interface Made {
   readonly hub: HubProcess;
@@ -155,6 +157,19 @@ const FAULTS: Readonly<Record<AlertName, { readonly impossible?: string | undefi
         const dataDir = `${hub.dataDir}-moved`;
         fs.renameSync(hub.dataDir, dataDir);
         return { hub, dataDir };
+      },
+    },
+  ],
+  loopback_only: [
+    {
+      impossible: NETWORK_ADDRESS === undefined ? 'needs a network address' : undefined,
+      make: async (meet) => {
+        const openHub = await startHub({ args: ['--host', '0.0.0.0'] });
+        await joined({ ...openHub, address: `${NETWORK_ADDRESS}:${openHub.port}` }, 'ada');
+        await openHub.stop();
+        const hub = await startHub({ dataDir: openHub.dataDir });
+        await meet(hub);
+        return { hub, mend: () => operate(hub, 'remove', 'ada') };
       },
     },
   ],

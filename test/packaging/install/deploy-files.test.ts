@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { parse } from 'yaml';
-import { flagToEnvName } from '../../../hub/config/config';
+import { flagToEnvName } from '../../../core/machine/local-hub/saved-start';
 import { hubCommand } from '../../support/hub-log';
 import { registerClient, startHub } from '../../support/hub-process';
 import { visitPage } from '../../support/web-ui-client';

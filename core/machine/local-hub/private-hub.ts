@@ -1,0 +1,110 @@
+/** A private hub accepts connections only from this machine. Explains who that locks out, and how to open the hub. */
+import { shellCommand } from '../../base/shell-quote';
+import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
+import { parsePublicAddress } from '../../protocol/public-address';
+import { parseStatus, type StatusInfo } from '../../protocol/responses';
+import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
+import { requestLocalHub, sendStatusRequest } from './control-client';
+import type { HubFile } from './hub-file';
+import {
+  flagToEnvName,
+  type SavedStart,
+  toArguments,
+  findMissingFlags,
+  isProtection,
+  readSavedStart,
+} from './saved-start';
+import { loadRemoteUsers, readMembers } from './teammates';
+import { readHubHistory } from './hub-history';
+import { type Env } from '../files/platform';
+
+export const LOCKOUT_ALERT = 'loopback_only';
+
+export const isLoopbackAddress = (address: string): boolean => isLoopbackHost(parseHubAddress(address).host);
+
+const buildStartArguments = (dataDir: string, port: number, options: SavedStart['options']): readonly string[] => [
+  ...['hub', 'start', '--daemon'],
+  ...toArguments({ ...options, '--port': String(port), '--data-dir': dataDir }),
+];
+
+function buildOpenArguments(dataDir: string, port: number, saved: SavedStart): readonly string[] {
+  const { '--host': host, ...options } = saved.options;
+  const openHost = typeof host === 'string' && !isLoopbackHost(host) ? host : '0.0.0.0';
+  return buildStartArguments(dataDir, port, { '--host': openHost, ...options });
+}
+
+/** How to restart a private hub on the network, as arguments of `ctx`. */
+export interface OpeningPlan {
+  /** What opening means, for the owner to agree to. */
+  readonly explanation: string;
+  readonly openArguments: readonly string[];
+  /** Brings the hub back if it can't be opened. */
+  readonly privateArguments: readonly string[];
+}
+
+/** @returns undefined if ctx doesn't know all of the hub's options, so a restart could lose a protection */
+export async function planOpening(dataDir: string, { port }: HubFile, env: Env): Promise<OpeningPlan | undefined> {
+  const saved = await readSavedStart(dataDir);
+  if (saved === undefined || findMissingFlags(saved, env).length > 0) return undefined;
+  // A cluster's nodes know each other by their addresses.
+  if ([...Object.keys(saved.options), ...saved.not_saved].includes('--cluster-secret-file')) return undefined;
+  const wasOpen = (await readHubHistory(dataDir)).some(
+    (line) => line.event === 'hub_start' && !isLoopbackAddress(line.address),
+  );
+  const caution =
+    wasOpen && !hasProtections(saved)
+      ? ' If the hub used to run with approval, sign-in or TLS options, start it in a terminal with those instead.'
+      : '';
+  return {
+    explanation:
+      `Opening the hub lets other machines on your network connect to port ${port}, also after a restart. Connections ` +
+      `are encrypted, and only people you let in can read entries, including those already shared.${caution}`,
+    openArguments: buildOpenArguments(dataDir, port, saved),
+    privateArguments: buildStartArguments(dataDir, port, { ...saved.options, '--host': '127.0.0.1' }),
+  };
+}
+
+const hasProtections = ({ options, not_saved }: SavedStart): boolean =>
+  [...Object.keys(options), ...not_saved].some(isProtection);
+
+/** @param saved undefined if the hub runs in the foreground, or its options are unknown */
+export function formatOpenAdvice(dataDir: string, port: number, saved: SavedStart | undefined): string {
+  if (saved === undefined) return 'Restart the hub with its current options and --host 0.0.0.0.';
+  const variables = saved.not_saved.filter((flag) => !['--host', '--port', '--new-key'].includes(flag));
+  const condition = variables.length === 0 ? '' : ` with ${variables.map(flagToEnvName).join(', ')} set`;
+  return (
+    `To open it to your network, run "${shellCommand`ctx hub stop --data-dir ${dataDir}`}", ` +
+    `then${condition}: ${shellCommand`ctx ${buildOpenArguments(dataDir, port, saved)}`}`
+  );
+}
+
+/** Like {@link formatOpenAdvice}, for a hub that was open before, maybe with protections that ctx never saw. */
+export const formatReopenAdvice = (dataDir: string, port: number, saved: SavedStart | undefined): string =>
+  (saved !== undefined && hasProtections(saved) ? '' : 'If it had approval, sign-in or TLS options, add them again. ') +
+  formatOpenAdvice(dataDir, port, saved);
+
+const MAX_NAMES = 3;
+
+export function describeLockout(users: readonly string[]): string {
+  const names = users.length > MAX_NAMES ? [...users.slice(0, MAX_NAMES), `${users.length - MAX_NAMES} more`] : users;
+  return `This hub listens only on this machine, so ${new Intl.ListFormat('en-US').format(names)} can't reach it.`;
+}
+
+/** Requests a local hub's status. Versions before 0.5.0 don't notice a lockout, so this function checks for them. */
+export async function readLocalStatus(dataDir: string, file: HubFile): Promise<StatusInfo> {
+  const status = parseStatus((await sendStatusRequest(file)).body);
+  if (file.only_here !== undefined || !isLoopbackAddress(file.address)) return status;
+  const users = (await loadRemoteUsers(dataDir))(await readMembers(dataDir));
+  if (users.length === 0) return status;
+  // The oldest hubs can't report their public address, and can't be given one.
+  const response = (await requestLocalHub(dataDir, 'address').catch(() => ({}))) as { readonly address?: string };
+  const { addresses = [], trust } = parsePublicAddress(response.address ?? '') ?? {};
+  if (trust === CERTIFICATE_AUTHORITY || !addresses.every(isLoopbackAddress)) return status;
+  const [what, next] = [describeLockout(users), formatReopenAdvice(dataDir, file.port, undefined)];
+  const alert = { name: LOCKOUT_ALERT, what, next, since: file.started_at };
+  return {
+    ...status,
+    problems: [...status.problems, `${what} ${next}`],
+    troubles: status.troubles && [...status.troubles, alert],
+  };
+}

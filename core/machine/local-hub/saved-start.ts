@@ -1,0 +1,85 @@
+/** `hub.start.json` records how a background hub was last started, so that it comes back the same after a reboot. */
+import fs from 'node:fs';
+import path from 'node:path';
+import * as z from 'zod';
+import { tryParseJson } from '../../base/try-parse-json';
+import { writeFileAtomic } from '../files/atomic-file';
+import { type Env, PRIVATE_FILE_MODE } from '../files/platform';
+import { readRegularFile } from '../files/regular-file';
+import { findLastStart } from './hub-history';
+
+const fileSchema = z.object({
+  format: z.literal(1),
+  /** The version of ctx that started the hub. */
+  version: z.string(),
+  /** Identifies the data directory, so that a copy of it doesn't use these options. */
+  place: z.string(),
+  /** The values of options, by flag. */
+  options: z.record(z.string(), z.union([z.literal(true), z.string(), z.array(z.string()).readonly()])),
+  /** The flags whose values were secret, meant for one start, or from the environment. */
+  not_saved: z.array(z.string()).readonly(),
+});
+
+export type SavedStart = Readonly<Pick<z.infer<typeof fileSchema>, 'options' | 'not_saved'>>;
+
+export const savedStartPath = (dataDir: string): string => path.join(dataDir, 'hub.start.json');
+
+/** Leaves out the device number, which can change at a reboot. */
+function identifyDirectory(dataDir: string): string {
+  const { ino, birthtimeNs, ctimeNs } = fs.statSync(dataDir, { bigint: true });
+  // A file system without creation times may report the change time instead.
+  return `${ino}:${birthtimeNs === ctimeNs ? 0 : birthtimeNs}:${fs.realpathSync.native(dataDir)}`;
+}
+
+/** @param onIgnored receives the reason if there are saved options that must not be used */
+export async function readSavedStart(
+  dataDir: string,
+  onIgnored?: (reason: string) => void,
+): Promise<SavedStart | undefined> {
+  if (!fs.existsSync(savedStartPath(dataDir))) return undefined;
+  const text = (await readRegularFile(savedStartPath(dataDir)))?.bytes.toString('utf8') ?? '';
+  const saved = fileSchema.safeParse(tryParseJson(text)).data;
+  // Versions before 0.5.0 don't remove the file when they start a hub, but they leave a trace in the audit log.
+  const lastVersion = (await findLastStart(dataDir))?.version ?? saved?.version;
+  if (saved === undefined) onIgnored?.('the file is corrupt, or from a newer version of ctx');
+  else if (saved.place !== identifyDirectory(dataDir)) onIgnored?.('the data directory was copied or moved');
+  else if (lastVersion !== saved.version) onIgnored?.(`ctx ${lastVersion ?? ''} has started the hub since then`);
+  else return { options: saved.options, not_saved: saved.not_saved };
+  return undefined;
+}
+
+/** Records a start. A start that has nothing to save still invalidates the previous options. */
+export async function writeSavedStart(dataDir: string, version: string, start: SavedStart | undefined): Promise<void> {
+  const file = savedStartPath(dataDir);
+  if (start === undefined) return fs.promises.rm(file, { force: true });
+  const text = `${JSON.stringify({ format: 1, version, place: identifyDirectory(dataDir), ...start }, undefined, 2)}\n`;
+  try {
+    if ((await readRegularFile(file))?.bytes.toString('utf8') === text) return;
+    await writeFileAtomic(file, text, { mode: PRIVATE_FILE_MODE, forceMode: true, lockHeld: true });
+  } catch (error) {
+    // The previous options may lack a protection that this start added.
+    fs.rmSync(file, { force: true });
+    throw error;
+  }
+}
+
+export const toArguments = (options: SavedStart['options']): readonly string[] =>
+  Object.entries(options).flatMap(([flag, value]) =>
+    value === true ? [flag] : [value].flat().flatMap((item) => [flag, item]),
+  );
+
+/** Whether a flag limits who can use the hub, or protects their connections. */
+export const isProtection = (flag: string): boolean =>
+  /^--(?:approve-registrations|behind-proxy|max-auth-age|tls-.+|sso-.+)$/.test(flag);
+
+const selectsStorage = (flag: string): boolean => /^--(?:engine.*|secrets|cluster-secret-file)$/.test(flag);
+
+export const flagToEnvName = (flag: string): string => `CTX_HUB_${flag.slice(2).toUpperCase().replaceAll('-', '_')}`;
+
+/** Returns the unsaved flags that the hub must not start without, and that the environment doesn't set. */
+export const findMissingFlags = ({ not_saved }: SavedStart, env: Env): readonly string[] =>
+  not_saved.filter(
+    (flag) =>
+      (isProtection(flag) || selectsStorage(flag)) &&
+      /^(?:|0|false|no|off)$/i.test(env[flagToEnvName(flag)]?.trim() ?? ''),
+  );

@@ -1,0 +1,118 @@
+/** Decides which options a background start reuses from the last one, and which it saves for the next. */
+import path from 'node:path';
+import type { Command, Option } from 'commander';
+import { HubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
+import { shellCommand } from '../../core/base/shell-quote';
+import {
+  findMissingFlags,
+  flagToEnvName,
+  isProtection,
+  readSavedStart,
+  type SavedStart,
+  savedStartPath,
+  toArguments,
+} from '../../core/machine/local-hub/saved-start';
+
+/** These flags say how to run the command, not how the hub behaves. */
+const COMMAND_FLAGS: ReadonlySet<string> = new Set(['--daemon', '--daemon-child', '--data-dir', '--json']);
+const SECRET_FLAG = '--sso-desktop-secret';
+const ONE_TIME_FLAG = '--new-key';
+/** The database URL has a variable but no flag. */
+const DATABASE_URL = '--engine-url';
+
+export interface BackgroundStart {
+  /** What to record once the hub listens. */
+  readonly saved: SavedStart;
+  /** Whether `--host` comes from the last start, so that it applies only if the hub has teammates. */
+  readonly isHostReused: boolean;
+}
+
+const getFlag = (option: Option): string => option.long ?? '';
+
+/** Returns the options from one source, in their saved form. */
+function collectOptions(command: Command, source: 'cli' | 'env', cwd: string): SavedStart['options'] {
+  const entries = command.options.flatMap((option): [string, SavedStart['options'][string]][] => {
+    const name = option.attributeName();
+    if (command.getOptionValueSource(name) !== source || COMMAND_FLAGS.has(getFlag(option))) return [];
+    const value = command.getOptionValue(name) as boolean | string | readonly string[];
+    if (typeof value === 'boolean') return [[getFlag(option), true]];
+    // An empty variable is usually an unused line of a template, and must not replace a saved protection.
+    if (source === 'env' && String(value).trim() === '') return [];
+    const isPath = /<(?:file|dir)>/.test(option.flags);
+    return [[getFlag(option), isPath ? path.resolve(cwd, String(value)) : value]];
+  });
+  return Object.fromEntries(entries);
+}
+
+function applyOptions(command: Command, options: SavedStart['options'], dataDir: string): void {
+  for (const [flag, value] of Object.entries(options)) {
+    const option = command.options.find(({ long }) => long === flag);
+    if (option === undefined) {
+      const problem = `${savedStartPath(dataDir)} has the option ${flag}, which this version of ctx doesn't know.`;
+      throw new HubError('config', problem, { advice: 'Upgrade ctx, or start the hub with all of its options.' });
+    }
+    command.setOptionValueWithSource(option.attributeName(), option.negate ? false : value, 'config');
+  }
+}
+
+function requireUnsavedFlags(previous: SavedStart, env: ProgramIo['env']): void {
+  const missingFlags = findMissingFlags(previous, env);
+  if (missingFlags.length === 0) return;
+  const names = missingFlags.map((flag) => (flag === DATABASE_URL ? 'a database URL' : flag)).join(', ');
+  const problem = `The hub was not started, because it last ran with ${names}, and ctx doesn't save secrets or environment variables.`;
+  const advice = `Set ${missingFlags.map(flagToEnvName).join(', ')} and try again, or start the hub with all of its options.`;
+  throw new HubError('config', problem, { advice });
+}
+
+const filterOptions = (options: SavedStart['options'], keep: (flag: string) => boolean): SavedStart['options'] =>
+  Object.fromEntries(Object.entries(options).filter(([flag]) => keep(flag)));
+
+/**
+ * Adds the last start's options to `command`, unless the command line has options of its own.
+ * @param note receives what the user should know about the result
+ * @throws HubError `config` if the hub would start without a protection or its storage
+ */
+export async function planBackgroundStart(
+  command: Command,
+  dataDir: string,
+  { env, cwd }: ProgramIo,
+  note: (message: string) => void,
+): Promise<BackgroundStart> {
+  const [given, fromEnv] = [collectOptions(command, 'cli', cwd), collectOptions(command, 'env', cwd)];
+  const previous = await readSavedStart(dataDir, (reason) =>
+    note(`warning: ignoring the options saved in ${savedStartPath(dataDir)}, because ${reason}.`),
+  );
+  const isReusing = previous !== undefined && Object.keys(given).every((flag) => flag === '--port');
+  const isAbsent = (flag: string): boolean => !(flag in given || flag in fromEnv);
+  const reused = isReusing ? filterOptions(previous.options, isAbsent) : {};
+  if (isReusing) {
+    requireUnsavedFlags(previous, env);
+    applyOptions(command, reused, dataDir);
+    const words = toArguments(reused);
+    if (words.length > 0) note(shellCommand`reusing the options of the last start: ${words}`);
+    const unsetFlags = previous.not_saved.filter(
+      (flag) => isAbsent(flag) && ![ONE_TIME_FLAG, DATABASE_URL].includes(flag),
+    );
+    if (unsetFlags.length > 0)
+      note(`warning: the last start also had ${unsetFlags.map(flagToEnvName).join(', ')}, which this one doesn't.`);
+  } else if (previous !== undefined) {
+    const previousFlags = new Set([...Object.keys(previous.options), ...previous.not_saved]);
+    const droppedFlags = [...previousFlags].filter((flag) => isProtection(flag) && isAbsent(flag));
+    if (droppedFlags.length > 0)
+      note(
+        `warning: these options replace those of the last start, so the hub now runs without ${droppedFlags.join(', ')}.`,
+      );
+  }
+  const isUnsavable = (flag: string): boolean => flag === SECRET_FLAG || flag === ONE_TIME_FLAG;
+  const { engine, engineUrlFile } = command.opts<Partial<Record<'engine' | 'engineUrlFile', string>>>();
+  const saved = {
+    options: { ...(isReusing && previous.options), ...filterOptions(given, (flag) => !isUnsavable(flag)) },
+    not_saved: [
+      ...Object.keys(given).filter(isUnsavable),
+      ...Object.keys(fromEnv),
+      ...(engine !== undefined && engineUrlFile === undefined ? [DATABASE_URL] : []),
+    ],
+  };
+  return { saved, isHostReused: '--host' in reused };
+}

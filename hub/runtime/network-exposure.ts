@@ -1,0 +1,76 @@
+/** Decides whether a starting hub opens to the network, records how it started, and notices a lockout. */
+import { getErrorMessage } from '../../core/base/errors';
+import { describeLockout, formatReopenAdvice, LOCKOUT_ALERT } from '../../core/machine/local-hub/private-hub';
+import { type SavedStart, writeSavedStart } from '../../core/machine/local-hub/saved-start';
+import { hasTeammates, loadRemoteUsers } from '../../core/machine/local-hub/teammates';
+import { isLoopbackHost } from '../../core/protocol/hub-address';
+import type { BackgroundStart } from '../config/background-start';
+import type { AlertCause } from '../monitoring/alerts';
+import { isLoopbackOnly } from '../network/advertised-addresses';
+import type { RunningHubDeps } from './running-hub';
+
+export interface ExposureOptions {
+  /** Undefined for a hub in the foreground. */
+  readonly background: BackgroundStart | undefined;
+  /** Tells the user who started the hub. */
+  readonly onNotice: (message: string) => void;
+}
+
+/** A hub that was opened once, such as to try it, doesn't reopen on every network that its laptop joins. */
+export function chooseHost(
+  { config, openedEngine }: RunningHubDeps,
+  { background, onNotice }: ExposureOptions,
+): string {
+  const isNeeded = config.cluster !== undefined || hasTeammates(openedEngine.engine.clients.table);
+  if (background?.isHostReused !== true || isNeeded || isLoopbackHost(config.host)) return config.host;
+  onNotice(`listening only on this machine instead of on ${config.host}, because no one is invited or has joined.`);
+  return '127.0.0.1';
+}
+
+/** Whether no other machine can reach the hub, directly or through a proxy or tunnel. */
+export const isOnlyHere = ({ config, openedEngine }: RunningHubDeps, address: string): boolean =>
+  !config.behindProxy &&
+  config.publicAddresses === undefined &&
+  isLoopbackOnly([address, ...openedEngine.engine.addresses()]);
+
+/** @returns the options that were saved */
+export async function recordStart(
+  { config, version }: RunningHubDeps,
+  port: number,
+  { background, onNotice }: ExposureOptions,
+): Promise<SavedStart | undefined> {
+  let saved = background?.saved;
+  // Save the actual port, because that is what clients remember after `--port 0`.
+  if (saved?.not_saved.includes('--port') === false)
+    saved = { ...saved, options: { ...saved.options, '--port': String(port) } };
+  try {
+    await writeSavedStart(config.dataDir, version, saved);
+    return saved;
+  } catch (error) {
+    // A hub on a full disk can still serve reads.
+    onNotice(`warning: the next start won't remember these options. ${getErrorMessage(error)}`);
+    return undefined;
+  }
+}
+
+/** Raises an alert on a private hub for as long as it has users on other machines. */
+export async function watchLockout(
+  { config, openedEngine: { engine }, alerts }: RunningHubDeps,
+  port: number,
+  saved: SavedStart | undefined,
+  { onNotice }: ExposureOptions,
+): Promise<void> {
+  const listRemoteUsers = await loadRemoteUsers(config.dataDir);
+  const check = (): AlertCause | undefined => {
+    const users = listRemoteUsers(engine.clients.table);
+    const next = formatReopenAdvice(config.dataDir, port, saved);
+    const cause =
+      users.length === 0 ? undefined : ({ name: LOCKOUT_ALERT, what: describeLockout(users), next } as const);
+    alerts.report('address', cause);
+    return cause;
+  };
+  const cause = check();
+  if (cause === undefined) return;
+  engine.onClients(check);
+  onNotice(`warning: ${cause.what} ${cause.next ?? ''}`);
+}

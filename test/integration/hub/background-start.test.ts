@@ -1,0 +1,201 @@
+/** A background hub comes back as it was started, and opens to the network only if its owner chose that. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import path from 'node:path';
+import { isProcessAlive } from '../../../core/machine/files/platform';
+import { readHubFile } from '../../../core/machine/local-hub/hub-file';
+import { findAdvice, followAdvice, hasPowerShell } from '../../support/advice';
+import { startHub } from '../../support/hub-process';
+import { newMachine } from '../../support/people';
+import { freePort, NETWORK_ADDRESS } from '../../support/ports';
+import { type Finished, removeTempDirs, tempDir, until, userEnv } from '../../support/processes';
+import { runCommand } from '../../support/run-command';
+import { hasTerminal, startOnTerminal } from '../../support/terminal';
+
+describe('a background hub', () => {
+  let home: string;
+  let dataDir: string;
+  let port: string;
+  const at = (more: Record<string, string> = {}) => ({ cwd: home, env: userEnv(home, more) });
+  const tryHub = (args: readonly string[], env: Record<string, string> = {}): Promise<Finished> =>
+    runCommand(['hub', ...args, '--data-dir', dataDir], at(env));
+  const hub = async (args: readonly string[], env: Record<string, string> = {}): Promise<Finished> => {
+    const result = await tryHub(args, env);
+    assert.equal(result.code, 0, result.stderr);
+    return result;
+  };
+  const start = (flags: readonly string[] = [], env: Record<string, string> = {}): Promise<Finished> =>
+    hub(['start', '--daemon', ...flags], env);
+  const startOpen = (flags: readonly string[] = [], env: Record<string, string> = {}): Promise<Finished> =>
+    start(['--host', '0.0.0.0', '--port', port, ...flags], env);
+  const address = (): string | undefined => readHubFile(dataDir)?.address;
+  const savedText = (): string => fs.readFileSync(path.join(dataDir, 'hub.start.json'), 'utf8');
+
+  async function crash(): Promise<void> {
+    const { pid } = readHubFile(dataDir) ?? assert.fail('no hub runs');
+    process.kill(pid, 'SIGKILL');
+    await until('the hub is gone', () => !isProcessAlive(pid));
+  }
+
+  async function joinFrom(host: string) {
+    const ada = newMachine();
+    const { stdout } = await hub(['invite', 'ada', '--address', `${host}:${port}`]);
+    await followAdvice(stdout, 'ctx join', { cwd: home, env: ada.env });
+    assert.equal((await ada.run('shop', 'init', '--share')).code, 0);
+    return ada;
+  }
+
+  beforeEach(async () => {
+    home = tempDir('ctx-owner');
+    dataDir = path.join(home, "Bo's hub data");
+    port = String(await freePort());
+  });
+
+  afterEach(async () => {
+    await tryHub(['stop']);
+    removeTempDirs();
+  });
+
+  it('reopens after a crash with its port, protections and files, until other options replace them', async () => {
+    fs.writeFileSync(path.join(home, 'metrics.token'), 'm'.repeat(32));
+    await startOpen(['--approve-registrations', '--metrics-token-file', 'metrics.token', '--new-key']);
+    await hub(['invite', 'ada']);
+    await crash();
+    const { stderr, code } = await runCommand(['hub', 'start', '--daemon', '--data-dir', dataDir], {
+      ...at({ CTX_HUB_SSO_ISSUER: '' }),
+      cwd: tempDir(),
+    });
+    assert.equal(code, 0, stderr);
+    assert.equal(address(), `0.0.0.0:${port}`);
+    assert.match(stderr, /reusing.*--approve-registrations/);
+    assert.doesNotMatch(stderr, /--new-key/);
+    const token = ['--token-file', path.join(dataDir, 'admin.token')];
+    const stranger = newMachine();
+    await stranger.run('shop', 'connection', 'register', `127.0.0.1:${port}`, ...token);
+    assert.match((await stranger.run('shop', 'doctor')).stdout, /awaiting operator approval/);
+
+    await hub(['stop']);
+    await start([], { CTX_HUB_HOST: '127.0.0.1' });
+    assert.equal(address(), `127.0.0.1:${port}`, 'the environment wins');
+    assert.doesNotMatch(savedText(), /127\.0\.0\.1/);
+    await hub(['stop']);
+    assert.match((await startOpen()).stderr, /without --approve-registrations/);
+    assert.doesNotMatch(savedText(), /approve|metrics/);
+  });
+
+  it('stays private if no one was invited, and gives advice that stops it', async () => {
+    await startOpen();
+    if (process.platform === 'linux') assert.equal(fs.readlinkSync(`/proc/${readHubFile(dataDir)?.pid}/cwd`), '/');
+    await followAdvice((await tryHub(['start', '--daemon'])).stderr, 'ctx hub stop', at());
+    assert.match((await start()).stderr, /no one is invited/);
+    assert.equal(address(), `127.0.0.1:${port}`);
+  });
+
+  it('saves no secret or variable, and refuses to start without one that protects it', async () => {
+    const signIn = ['--sso-issuer', 'https://127.0.0.1:1', '--sso-client-id', 'ctx', '--sso-allow-everyone'];
+    const env = { CTX_HUB_APPROVE_REGISTRATIONS: '1', CTX_HUB_MAX_SESSIONS: '4321' };
+    await startOpen([...signIn, '--sso-desktop-secret', 'hunter2'], env);
+    await hub(['invite', 'ada']);
+    await hub(['stop']);
+    assert.doesNotMatch(savedText().replace(/"place".*/, ''), /hunter2|"4321"/);
+    for (const [partialEnv, missing] of [
+      [env, /CTX_HUB_SSO_DESKTOP_SECRET/],
+      [{ CTX_HUB_SSO_DESKTOP_SECRET: 'hunter2', CTX_HUB_APPROVE_REGISTRATIONS: '0' }, /CTX_HUB_APPROVE_REGISTRATIONS/],
+    ] as const) {
+      const refused = await tryHub(['start', '--daemon'], partialEnv);
+      assert.match(refused.stderr, missing);
+      assert.deepEqual([refused.code, address()], [78, undefined]);
+    }
+    const { stderr } = await start([], { CTX_HUB_SSO_DESKTOP_SECRET: 'hunter2', CTX_HUB_APPROVE_REGISTRATIONS: '1' });
+    assert.match(stderr, /also had CTX_HUB_MAX_SESSIONS/);
+    assert.equal(address(), `0.0.0.0:${port}`);
+  });
+
+  it("doesn't pass its options to a backup, a copy or a foreground start", async () => {
+    await startOpen();
+    await hub(['invite', 'ada']);
+    await hub(['backup', 'backup']);
+    assert.ok(!fs.existsSync(path.join(home, 'backup', 'hub.start.json')));
+    await hub(['stop']);
+    const original = `${dataDir}.original`;
+    fs.renameSync(dataDir, original);
+    fs.mkdirSync(dataDir, { mode: 0o700 });
+    fs.cpSync(original, dataDir, { recursive: true });
+    assert.match((await start(['--port', port])).stderr, /copied/);
+    assert.equal(address(), `127.0.0.1:${port}`);
+    await hub(['stop']);
+
+    fs.rmSync(dataDir, { recursive: true });
+    fs.renameSync(original, dataDir);
+    const foreground = await startHub({ dataDir });
+    assert.match(foreground.address, /^127\.0\.0\.1:/);
+    await foreground.stop();
+    await start(['--port', port]);
+    assert.equal(address(), `127.0.0.1:${port}`);
+  });
+
+  it('says who is locked out, and its advice lets them in again (skipped without a network address)', async function () {
+    if (NETWORK_ADDRESS === undefined) this.skip();
+    await startOpen();
+    const ada = await joinFrom(NETWORK_ADDRESS);
+    await hub(['stop']);
+    const started = await start(['--port', port, '--approve-registrations']);
+    const status = await tryHub(['status', '--exit-code']);
+    const doctor = await runCommand(['doctor'], at({ CTX_HUB_DATA_DIR: dataDir }));
+    for (const output of [started.stderr, status.stdout, doctor.stdout]) {
+      assert.match(output, /ada can't reach it/);
+      assert.match(findAdvice(output, 'ctx hub start'), /--approve-registrations/);
+    }
+    assert.equal(status.code, 1);
+    assert.notEqual((await ada.run('shop', 'sync')).code, 0);
+    await followAdvice(status.stdout, 'ctx hub stop', at());
+    await followAdvice(status.stdout, 'ctx hub start', at());
+    assert.equal((await ada.run('shop', 'sync')).code, 0);
+
+    await hub(['stop']);
+    await start(['--port', port, '--behind-proxy', '127.0.0.1']);
+    await hub(['status', '--exit-code']);
+  });
+
+  it('opens for an invitation only if the owner agrees (skipped without script)', async function () {
+    if (!hasTerminal) this.skip();
+    await start(['--port', port, '--approve-registrations']);
+    const shop = path.join(home, 'shop');
+    assert.equal((await runCommand(['init', shop], at())).code, 0);
+    const invite = (...args: readonly string[]) =>
+      startOnTerminal(['hub', 'invite', ...args, '--data-dir', dataDir], { ...at({ CI: '' }), cwd: shop });
+
+    assert.match((await invite('ada', '--no-input').finished).stdout, /won't work from other machines/);
+    const declined = invite('ada');
+    await declined.says(/open it to your network\?/);
+    declined.type('\r');
+    await declined.finished;
+    assert.equal(address(), `127.0.0.1:${port}`);
+
+    const accepted = invite('ada');
+    await accepted.says(/open it to your network\?/);
+    accepted.type('y\r');
+    await accepted.says(/its own file\?/);
+    accepted.type('y\r');
+    const { code, stdout } = await accepted.finished;
+    assert.equal(code, 0, stdout);
+    assert.equal(address(), `0.0.0.0:${port}`);
+    assert.match(savedText(), /--approve-registrations/);
+    assert.ok(fs.existsSync(path.join(shop, '.context/entries/README.md')));
+    await followAdvice(stdout, 'ctx join', { cwd: home, env: newMachine().env });
+
+    fs.rmSync(path.join(shop, '.context/entries'), { recursive: true });
+    assert.doesNotMatch((await invite('cy').finished).stdout, /own file/);
+  });
+
+  it('prints an invitation with two addresses that works in PowerShell, or else in sh', async () => {
+    await start(['--port', port, '--public-address', `127.0.0.1:${port},localhost:${port}`]);
+    const { stdout } = await hub(['invite', 'ada']);
+    assert.match(stdout, /^ctx join '/);
+    await followAdvice(stdout, 'ctx join', {
+      cwd: home,
+      env: newMachine().env,
+      shell: hasPowerShell() ? 'pwsh' : 'sh',
+    });
+  });
+});
