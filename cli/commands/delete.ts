@@ -9,12 +9,14 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { deleteLocalItem, planDeletion, planRetirement } from '../../core/client/publish/delete-entry';
 import type { LocalItem } from '../../core/client/publish/local-item';
 import { shareEntry, type ShareOutcome } from '../../core/client/publish/share';
+import { withdrawDeleted } from '../../core/client/publish/withdraw-queued';
 import { getRuleKey } from '../../core/entry/rule-id';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { refreshRuleIndex } from '../agent-setup/rule-index';
 import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { createPrompter, type InputFlags } from '../common/prompts';
+import { offerToRestore } from '../common/restore-offer';
 import { toShareOptions } from '../common/share-options';
 import type { CommandContext } from './command-context';
 import { type OwnItem, resolveOwnItem } from './own-item';
@@ -49,19 +51,25 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   const { io } = context;
   const ownItem = await resolveOwnItem(reference, 'delete', context);
   const { folder, project } = ownItem;
-  const { item, isInGit, isShared, isQueued, canRetire } = await planDeletion(folder, project, ownItem.id);
+  const { item, isInGit, isShared, isQueued, canRetire, replacementIds } = await planDeletion(
+    folder,
+    project,
+    ownItem.id,
+  );
   const id = item?.id ?? ownItem.id;
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
-  if (item === undefined) print("It isn't in this folder's files.");
-  else {
+  if (item === undefined) {
+    print("It isn't in this folder's files.");
+    if (isQueued || flags.share === true) await withdrawDeleted(folder, id);
+  } else {
     if (!isInGit && flags.yes !== true) await confirmLoss(item, prompter);
     await deleteLocalItem(folder, project, item);
     print(`Deleted ${item.kind} from ${sanitizeLine(path.relative(io.cwd, item.file))}: ${sanitizeTitle(item.title)}`);
-    if (isQueued) print('It was waiting in the outbox, and will not be sent.');
     const updatedFiles = item.kind === 'rule' ? await forgetRule(folder.project, item, io) : [];
     if (updatedFiles.length > 0) print(`Updated ${sanitizeLine(updatedFiles.join(', '))}`);
   }
+  if (isQueued) print('It was waiting in the outbox, and will not be sent.');
 
   const shouldRetire =
     canRetire && (flags.share === true || (await prompter?.confirm('Retire it for other projects too?')) === true);
@@ -72,20 +80,23 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
     print(`Retired as #${outcome.sequence}: other projects see that it no longer applies.`);
   else if (outcome !== undefined) context.exit.code = reportShares([outcome], io);
   else if (canRetire) io.stderr(`Other projects still see it as current. To retire it: ctx delete ${id} --share\n`);
-  else if (item === undefined || (flags.share === true && !isQueued))
+  else if (!isQueued && (item === undefined || flags.share === true))
     print("Other projects don't see it as current, so there is nothing to retire.");
   if (item === undefined && canRetire && !shouldRetire) context.exit.code = ERROR_CODE_INFO.bad_data.exit;
   if (isShared) io.stderr(`Its text stays on the hub. If it contains a secret, erase it: ctx retract ${id}\n`);
+  // While readers still have the replacement, they must not get a second current entry.
+  const shouldShare = !canRetire || (outcome !== undefined && outcome.kind !== 'refused');
+  const superseded = await offerToRestore(ownItem, replacementIds, { prompter, shouldShare }, io);
   if (flags.json !== true) return;
-  const fields = { id, file: item?.file ?? null, deleted: item !== undefined };
+  const fields = { id, file: item?.file ?? null, deleted: item !== undefined, superseded };
   io.stdout(formatJsonOutput('deleted', { ...fields, ...(outcome && { share: shareOutcomeToJson(outcome) }) }));
 }
 
 const HELP = `
 Removes an entry from its file, or deletes a rule's file. Asks first if Git
 doesn't have the text. If it was shared, asks whether to retire it, which tells
-other projects that it no longer applies. To erase a secret from the hub, use
-"ctx retract".
+other projects that it no longer applies. If it replaced another entry, offers
+to restore that one. To erase a secret from the hub, use "ctx retract".
 
 Examples:
   $ ctx delete 12

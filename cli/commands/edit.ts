@@ -7,11 +7,13 @@ import { saveLocalItem } from '../../core/client/publish/edit-item';
 import { findLocalItem, type ItemLookup, type LocalItem } from '../../core/client/publish/local-item';
 import { planShareById } from '../../core/client/publish/plan-share';
 import { shareEntry, type ShareOutcome } from '../../core/client/publish/share';
+import { withdrawQueued } from '../../core/client/publish/withdraw-queued';
 import { requireConnection } from '../../core/client/state/connection-file';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { refreshRuleIndex } from '../agent-setup/rule-index';
 import { editText } from '../common/draft-file';
+import { offerToClearFlags } from '../common/flag-offer';
 import { addCommand, createNoticePrinter, formatJsonOutput, sanitizeLine, sanitizeTitle } from '../common/output';
 import { createPrompter, type InputFlags } from '../common/prompts';
 import { toShareOptions } from '../common/share-options';
@@ -27,19 +29,28 @@ interface EditFlags extends InputFlags {
 const formatRetracted = (id: string): string =>
   `It was retracted. If your version is safe to share, run: ctx share --id ${id}`;
 
-/** Asks only if readers have an older version. Without a yes, says how to share it later. */
+/** Asks only if readers have an older version, or are about to get one. @returns `undefined` if there is nothing to ask */
 async function askToShare(
   { item, versions }: ItemLookup,
   io: ProgramIo,
   prompter: Prompter | undefined,
-): Promise<boolean> {
+): Promise<boolean | undefined> {
   const newestVersion = versions.at(-1);
   if (item === undefined || newestVersion === undefined || newestVersion.sha256 === sha256Hex(item.content ?? ''))
-    return false;
-  if (newestVersion.redacted === true) io.stderr(`${formatRetracted(item.id)}\n`);
-  else if ((await prompter?.confirm('Share the new version?')) === true) return true;
-  else io.stderr(`Other projects still have the previous version. To share yours: ctx share --id ${item.id}\n`);
-  return false;
+    return undefined;
+  if (newestVersion.redacted !== true) return (await prompter?.confirm('Share the new version?')) === true;
+  io.stderr(`${formatRetracted(item.id)}\n`);
+  return undefined;
+}
+
+/** Keeps the text before the edit from being sent. @returns whether it was queued */
+async function withdrawPreviousText({ folder, project }: OwnItem, id: string, io: ProgramIo): Promise<boolean> {
+  const wasWithdrawn = await withdrawQueued(folder, id);
+  if (!wasWithdrawn) return false;
+  const isShared = (await findLocalItem(folder, project, id)).versions.length > 0;
+  const state = isShared ? 'Other projects keep the version before it.' : "The entry isn't shared.";
+  io.stderr(`The previous text was waiting in the outbox, and will not be sent. ${state}\n`);
+  return true;
 }
 
 /** @param originalItem the item before the edit */
@@ -96,19 +107,37 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
     ...(updatedFiles.length === 0 ? [] : [`Updated ${sanitizeLine(updatedFiles.join(', '))}`]),
   ];
   if (flags.json !== true) io.stdout(`${lines.join('\n')}\n`);
-  const shouldShare = isChanged && (flags.share ?? (await askToShare(saved, io, prompter)));
-  const outcome = shouldShare
-    ? await shareEdit(ownItem, item, io).catch(onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })))
-    : undefined;
+  const shouldShare = isChanged ? (flags.share ?? (await askToShare(saved, io, prompter))) : undefined;
+  const outcome =
+    shouldShare === true
+      ? await shareEdit(ownItem, item, io).catch(onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })))
+      : undefined;
   if (outcome !== undefined) context.exit.code = reportShares([outcome], io, flags.json);
-  const fields = { id, title, file, line, changed: isChanged, ...(outcome && { share: shareOutcomeToJson(outcome) }) };
+  // A conflict means that the queued text is another branch's, and not the text that was just edited.
+  const isHeldBack = shouldShare === false || (outcome?.kind === 'refused' && outcome.error.code !== 'id_conflict');
+  const withdrawn = isHeldBack && (await withdrawPreviousText(ownItem, id, io));
+  if (shouldShare === false)
+    io.stderr(
+      `${withdrawn ? '' : 'Other projects still have the previous version. '}To share yours: ctx share --id ${id}\n`,
+    );
+  if (outcome !== undefined) await offerToClearFlags(folder.project, [outcome], flags, io);
+  const fields = {
+    id,
+    title,
+    file,
+    line,
+    changed: isChanged,
+    withdrawn,
+    ...(outcome && { share: shareOutcomeToJson(outcome) }),
+  };
   if (flags.json === true) io.stdout(formatJsonOutput('edited', fields));
 }
 
 const HELP = `
 Opens one of this project's entries or rules in $VISUAL or $EDITOR, and saves it
 if it is valid. An empty or unchanged file cancels. If it was shared, asks
-whether to share the new version.
+whether to share the new version. Text that is still waiting in the outbox is
+replaced if you share the edit, and otherwise withdrawn.
 
 Examples:
   $ ctx edit 12

@@ -2,10 +2,14 @@
 import { DAY_MS, HOUR_MS, pluralize } from '../../core/base/units';
 import { groupBy } from '../../core/base/group-by';
 import { defuseForHost, quoteForHost } from '../../core/ci/host-markdown';
-import type { FeedItem } from '../../core/client/feed/load-feed';
+import { describeFlagAnswer } from '../../core/client/feed/flag-answer';
+import type { FeedItem, FeedPage } from '../../core/client/feed/load-feed';
+import { getTitle } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getStatusLabel } from '../../core/entry/entry-warnings';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
+import type { Backlog } from '../../core/machine/cache-db/feed-queries';
+import type { FlagAnswer } from '../../core/machine/cache-db/flag-queries';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { WEEKDAYS } from '../common/parse-since';
 import { fitToWidth, formatRow, measureWidth, type TerminalStyle } from '../common/terminal-style';
@@ -46,6 +50,20 @@ function formatNote({ needsUpdate, replaces }: FeedItem): string {
   return numbers.length === 0 ? '' : ` (replaces ${numbers.join(', ')})`;
 }
 
+const describeImport = ({ sequences }: Backlog): string => `Imported ${sequences.length} older entries`;
+const formatListCommand = ({ origin }: Backlog): string => `ctx list --all --project ${origin}`;
+
+export const formatImports = (imports: readonly Backlog[]): string =>
+  imports.map((backlog) => `  ${backlog.origin}  ${describeImport(backlog)}: ${formatListCommand(backlog)}\n`).join('');
+
+export const formatAnswers = (answers: readonly FlagAnswer[]): string =>
+  answers
+    .map((answer) => {
+      const { sequence, origin, content } = answer.entry;
+      return `  #${sequence}  ${origin}  ${toPlainTitle(getTitle(content))}\n    ${describeFlagAnswer(answer)}\n`;
+    })
+    .join('');
+
 const MIN_TITLE_WIDTH = 16;
 
 /** The number, kind and project come before the title, so that a title can't spoof them. */
@@ -76,15 +94,25 @@ export function formatFeedRows(items: readonly FeedItem[], now: Date, style: Ter
 const quoteForChat = (text: string): string => defuseForHost(quoteForHost(text)).replaceAll('<', '<\u200B');
 
 /** Formats a digest, in which other people's text can't become a link, a mention or markup. */
-export function formatFeedDigest(items: readonly FeedItem[], since: Date | undefined, hasMore: boolean): string {
+export function formatFeedDigest(
+  { items, imports, hasMore }: Pick<FeedPage, 'items' | 'imports' | 'hasMore'>,
+  since: Date | undefined,
+): string {
   const formatItem = (item: FeedItem): string => {
     const labels = listLabels(item)
       .map((label) => ` (${label})`)
       .join('');
     return `- ${getKindInfo(item.kind).name}${labels}: ${quoteForChat(toPlainTitle(item.title))} · \`ctx show ${item.sequence}\`\n`;
   };
-  const sections = [...groupBy(items, ({ origin }) => origin)].map(
-    ([origin, projectItems]) => `\n${quoteForChat(origin)}\n\n${projectItems.map(formatItem).join('')}`,
+  const lines = [
+    ...items.map((item) => ({ origin: item.origin, text: formatItem(item) })),
+    ...imports.map((backlog) => ({
+      origin: backlog.origin,
+      text: `- ${describeImport(backlog)} · \`${formatListCommand(backlog)}\`\n`,
+    })),
+  ];
+  const sections = [...groupBy(lines, ({ origin }) => origin)].map(
+    ([origin, projectLines]) => `\n${quoteForChat(origin)}\n\n${projectLines.map(({ text }) => text).join('')}`,
   );
   const heading = `**New in ctx${since === undefined ? '' : ` since ${formatLocalDay(since)}`}**\n`;
   return heading + sections.join('') + (hasMore ? `\nThese are the latest ${items.length}. There are more.\n` : '');

@@ -9,6 +9,7 @@ import {
   requireReadableProject,
   resolveReaderProject,
 } from '../../core/client/query/reader-project';
+import { getTitle } from '../../core/entry/entry';
 import { ENTRY_KINDS } from '../../core/entry/entry-kind';
 import { formatLocalDay } from '../../core/markdown/draft';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -25,7 +26,14 @@ import { addCommand, createNoticePrinter, formatJsonOutput, type JsonFlag } from
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatRow, getTerminalStyle, TERMINAL_ROWS } from '../common/terminal-style';
 import type { CommandContext } from './command-context';
-import { foldReplacedItems, formatFeedDigest, formatFeedRows, formatTimeAgo } from './feed-text';
+import {
+  foldReplacedItems,
+  formatAnswers,
+  formatFeedDigest,
+  formatFeedRows,
+  formatImports,
+  formatTimeAgo,
+} from './feed-text';
 import { SUMMARIES } from './summaries';
 
 interface FeedOptions extends JsonFlag, FilterOptions {
@@ -49,30 +57,48 @@ function toItemJson(item: FeedItem): object {
   return { id, type, kind, origin, client, sequence, title, content, supersedes, replaces, flag, ...state };
 }
 
-function formatHeading({ items, lookedAt }: FeedPage, { since, project, kind }: EntryFilter, now: Date): string {
-  if (since !== undefined) return `${items.length === 0 ? 'Nothing new since' : 'Since'} ${formatLocalDay(since)}`;
+const toImportJson = ({ origin, client, receivedAt, sequences }: FeedPage['imports'][number]): object => ({
+  origin,
+  client,
+  count: sequences.length,
+  received_at: receivedAt,
+});
+
+function toAnswerJson({ entry, flag, answer, client, at }: FeedPage['answers'][number]): object {
+  const { id, type, origin, sequence, content } = entry;
+  return { id, type, origin, sequence, title: getTitle(content), flag, answer, client, at };
+}
+
+const isEmpty = ({ items, imports, answers }: FeedPage): boolean =>
+  items.length + imports.length + answers.length === 0;
+
+function formatHeading(page: FeedPage, { since, project, kind }: EntryFilter, now: Date): string {
+  const { lookedAt } = page;
+  if (since !== undefined) return `${isEmpty(page) ? 'Nothing new since' : 'Since'} ${formatLocalDay(since)}`;
   const isFiltered = (project ?? kind) !== undefined;
   const lookedText =
     lookedAt === undefined || isFiltered ? undefined : `you last looked, ${formatTimeAgo(lookedAt, now)}`;
-  if (items.length === 0) return lookedText === undefined ? 'Nothing unread' : `Nothing new since ${lookedText}`;
+  if (isEmpty(page)) return lookedText === undefined ? 'Nothing unread' : `Nothing new since ${lookedText}`;
   return lookedText === undefined ? 'Unread' : `Since ${lookedText}`;
 }
 
 /** @param latestItems entries that were already read, to show in place of unread ones */
 function printFeed(page: FeedPage, latestItems: readonly FeedItem[], filter: EntryFilter, io: ProgramIo): void {
-  const { items, flags, reader, hasMore } = page;
+  const { items, imports, answers, flags, reader, hasMore } = page;
   const [now, style] = [new Date(), getTerminalStyle(io)];
   const shownItems = foldReplacedItems(items.length > 0 ? items : latestItems);
   const flagLines = formatOpenFlags(flags, reader.project).map((line) => `${line}\n`);
   const sections = [
     `${formatHeading(page, filter, now)}${latestItems.length > 0 ? '. These are the latest entries:' : ''}\n`,
-    formatFeedRows(shownItems, now, style),
+    formatFeedRows(shownItems, now, style) + formatImports(imports),
+    answers.length === 0 ? '' : formatRow([['Answers to your flags', 'bold']], style) + formatAnswers(answers),
     flags.length === 0 ? '' : formatRow([['Flags on your entries', 'bold']], style) + flagLines.join(''),
   ];
   io.stdout(sections.filter((section) => section !== '').join('\n'));
   const [firstItem] = shownItems;
   if (firstItem === undefined) {
-    if ((filter.project ?? filter.kind) !== undefined) io.stderr(`${describeEmptyFilter(filter)}\n`);
+    if (imports.length === 0 && (filter.project ?? filter.kind) !== undefined)
+      io.stderr(`${describeEmptyFilter(filter)}\n`);
     return;
   }
   if (io.stdoutIsTty) io.stderr(`\nTo read an entry: ctx show ${firstItem.sequence}\n`);
@@ -101,23 +127,38 @@ async function runFeed(filter: EntryFilter, options: FeedOptions, { io }: Comman
     ...filter,
     sinceMs: filter.since?.getTime(),
     limit: filter.limit ?? (isForPerson ? TERMINAL_ROWS : PIPED_ROWS),
+    // A script that asks for unread entries gets only those.
+    reportsBacklog: filter.since !== undefined || options.json !== true,
   };
   const page = await loadFeed(paths, env, query, reader);
   if (page === undefined)
     throw new HubError('unreachable', 'There is no feed yet, because nothing was received.', {
       advice: 'Run "ctx sync".',
     });
-  const { items, hasMore, flags } = page;
+  const { items, imports, answers, hasMore, flags } = page;
   if (options.json === true) {
     io.stdout(
-      formatJsonOutput('feed', { entries: items.map(toItemJson), more: hasMore, flags: flags.map(toFlagJson) }),
+      formatJsonOutput('feed', {
+        entries: items.map(toItemJson),
+        more: hasMore,
+        flags: flags.map(toFlagJson),
+        imports: imports.map(toImportJson),
+        answers: answers.map(toAnswerJson),
+      }),
     );
   } else if (options.markdown !== true) {
-    const latestQuery = { ...query, sinceMs: 0, limit: filter.limit ?? LATEST_ROWS, includesBacklog: true };
+    const latestQuery = {
+      ...query,
+      sinceMs: 0,
+      limit: filter.limit ?? LATEST_ROWS,
+      includesBacklog: true,
+      reportsBacklog: false,
+    };
     const latestPage =
-      items.length === 0 && filter.since === undefined ? await loadFeed(paths, env, latestQuery, reader) : undefined;
+      isEmpty(page) && filter.since === undefined ? await loadFeed(paths, env, latestQuery, reader) : undefined;
     printFeed(page, latestPage?.items ?? [], filter, io);
-  } else if (items.length > 0) io.stdout(formatFeedDigest(foldReplacedItems(items), filter.since, hasMore));
+  } else if (items.length + imports.length > 0)
+    io.stdout(formatFeedDigest({ ...page, items: foldReplacedItems(items) }, filter.since));
   else io.stderr('Nothing new, so the digest is empty.\n');
   if (isForPerson)
     await markShownItems(page, filter, reader, io).catch(
@@ -126,12 +167,12 @@ async function runFeed(filter: EntryFilter, options: FeedOptions, { io }: Comman
 }
 
 const HELP = `
-Shows unread entries, newest first, and the flags on your entries and rules. In
-a terminal, the entries then count as read, here and in the editor. Piped
-output, --json and --markdown leave them unread.
+Shows unread entries, newest first, the flags on your entries and rules, and the
+answers to your flags. In a terminal, the entries then count as read, here and
+in the editor. Piped output, --json and --markdown leave them unread.
 
 With --since, shows what the hub received in that time, whether or not you have
-read it.
+read it. An import of many old entries takes one line.
 
 Examples:
   $ ctx feed

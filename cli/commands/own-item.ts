@@ -3,6 +3,8 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../core/base/limits';
 import type { ProgramIo } from '../../core/base/program-io';
 import { type EntryVersion, readVersions } from '../../core/client/outbox/entry-versions';
+import { shellQuote } from '../../core/base/shell-quote';
+import { findOwnCheckout } from '../../core/client/publish/own-checkout';
 import { findLocalItem } from '../../core/client/publish/local-item';
 import { parseIdentifier } from '../../core/client/query/find-entry';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
@@ -83,11 +85,18 @@ export async function resolveOwnItem(
     if (item !== undefined || versions.length > 0) return { folder, project, id };
   }
   if (entry instanceof HubError) throw entry;
+  const problem = `This ${entry.kind} belongs to ${sanitizeLine(entry.origin ?? '')}, so you can't ${verb} it`;
+  const otherRoot = await findOwnCheckout(paths, io.env, entry);
+  if (otherRoot !== undefined) {
+    const advice = sanitizeLine(
+      `Run: cd ${shellQuote(otherRoot)} && ctx ${verb} ${entry.sequence ?? shellQuote(entry.id)}`,
+    );
+    throw new HubError('usage', `${problem} here.`, { advice });
+  }
   const name = sanitizeLine(reference);
   const advice =
     entry.kind === 'rule'
       ? `To stop applying it here: ctx rules off ${getRuleKey(entry.id).replace(/:.*/, '')} "<reason>". To tell its owner: ctx flag ${name} wrong "<reason>"`
       : `To tell its owner: ctx flag ${name.replace(/^#/, '')} outdated "<reason>"`;
-  const problem = `This ${entry.kind} belongs to ${sanitizeLine(entry.origin ?? '')}, so you can't ${verb} it.`;
-  throw new HubError('usage', problem, { advice });
+  throw new HubError('usage', `${problem}.`, { advice });
 }

@@ -8,7 +8,7 @@ import { isGeneratedWorkflow, removeGitLabInclude } from '../../core/ci/remove-w
 import { disconnect } from '../../core/client/cache/cache-lifecycle';
 import { MERGE_ATTRIBUTES } from '../../core/client/project/git-merge-driver';
 import { CONTEXT_DIR, type ProjectPaths } from '../../core/client/project/project-directory';
-import { getClientId, readConnection } from '../../core/client/state/connection-file';
+import { getClientId, readOwnConnection } from '../../core/client/state/connection-file';
 import { listGitFiles } from '../../core/git/file-history';
 import { queryGit } from '../../core/git/query';
 import { findRepositoryRoot } from '../../core/git/repository';
@@ -140,7 +140,7 @@ async function planMergeDriver({ root }: ProjectPaths): Promise<PlanItem[]> {
 
 async function planConnection(paths: ProjectPaths, env: Env): Promise<PlanItem[]> {
   const remove = (): Promise<boolean> => disconnect(paths, env);
-  const connection = await readConnection(paths, env).catch(onHubError((error) => error, 'config'));
+  const connection = await readOwnConnection(paths, env).catch(onHubError((error) => error, 'config'));
   if (connection === undefined) return [];
   if (connection instanceof HubError) return [{ description: 'The unusable hub connection', remove }];
   const description = `The connection to ${connection.hub_addr}, and the copies of other projects' entries`;

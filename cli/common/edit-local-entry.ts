@@ -20,9 +20,11 @@ import {
 } from '../../core/client/project/local-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { ShareOutcome } from '../../core/client/publish/share';
+import { findOwnCheckout } from '../../core/client/publish/own-checkout';
+import { findPreviousStatus, hasLostReplacement } from '../../core/client/publish/superseded-entries';
 import { readVersions } from '../../core/client/outbox/entry-versions';
 import { HubError, onHubError } from '../../core/base/errors';
-import { toSingleLine } from '../../core/entry/untrusted-text';
+import { escapeLine, toSingleLine } from '../../core/entry/untrusted-text';
 import type { ProgramIo } from '../../core/base/program-io';
 import { buildRetiredFields } from '../../core/review/verdicts';
 import { getEntryStatus } from '../../core/entry/status';
@@ -117,13 +119,23 @@ async function shareChange({ paths, project }: TargetProject, originalEntry: Pro
 }
 
 /**
- * Adjusts the metadata so that confirming a retired entry makes it current again. An entry that is obsolete for any
- * other reason can't be confirmed.
+ * Adjusts the metadata so that confirming makes an entry current again if it was retired, or if its replacement is gone
+ * or obsolete. An entry that is obsolete for any other reason can't be confirmed.
  */
-function reconcileStatus(metadata: MetadataFields, { type, title, content }: ProjectEntry): MetadataFields {
+async function reconcileStatus(
+  metadata: MetadataFields,
+  { id, type, title, content }: ProjectEntry,
+  target: TargetProject,
+  io: ProgramIo,
+): Promise<MetadataFields> {
   if (metadata.confirmed === undefined || getEntryStatus({ type, content }) !== 'past') return metadata;
-  if (content.includes('**Status**: Retired on '))
-    return { ...metadata, status: type === 'decision' ? 'Accepted' : '' };
+  if (
+    content.includes('**Status**: Retired on ') ||
+    (await hasLostReplacement(target.paths, target.project, content))
+  ) {
+    const versions = (await readVersions(ensureHubFolder(target.paths, io.env))).get(id) ?? [];
+    return { ...metadata, status: findPreviousStatus(type, versions) };
+  }
   throw new HubError(
     'bad_data',
     `"${toSingleLine(title)}" is marked as obsolete. If it still applies, change its status first.`,
@@ -143,17 +155,20 @@ export async function editLocalEntry(
   const { paths, project } = targetProject;
   const { id, type, source, origin = '', flag } = originalEntry;
   if (source !== 'local') {
-    throw new HubError(
-      'usage',
-      `This entry belongs to ${origin}, so you can't edit it. Use "ctx flag" to report it as outdated or wrong.`,
-    );
+    const otherRoot = await findOwnCheckout(paths, io.env, originalEntry);
+    const advice =
+      otherRoot === undefined
+        ? 'Use "ctx flag" to report it as outdated or wrong.'
+        : `That project is in ${escapeLine(otherRoot)}, so edit it there.`;
+    throw new HubError('usage', `This entry belongs to ${origin}, so you can't edit it. ${advice}`);
   }
   if (metadata.status?.includes(`(${id})`) === true) throw new HubError('bad_data', 'An entry cannot replace itself.');
   const editOptions = { project, signal: io.signal };
   const correctionResult = correction && (await correctText(targetProject, originalEntry, correction, io.signal));
   const currentId = correctionResult?.id ?? id;
   const stateResult = state && (await setLocalTaskState(paths, currentId, state, editOptions));
-  const reconciledMetadata = correctionResult || stateResult ? metadata : reconcileStatus(metadata, originalEntry);
+  const reconciledMetadata =
+    correctionResult || stateResult ? metadata : await reconcileStatus(metadata, originalEntry, targetProject, io);
   const metadataResult = await setLocalMetadata(paths, { id: currentId, type }, reconciledMetadata, editOptions);
   const hasChanged = [correctionResult, stateResult, metadataResult].some((result) => result?.changed === true);
   const notifyHub = async (): Promise<ShareOutcome | undefined> => {

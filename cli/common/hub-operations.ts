@@ -3,7 +3,10 @@ import { EventEmitter, once } from 'node:events';
 import { flagEntry } from '../../core/client/retract/flag-and-retract';
 import { catchUp, type CatchUpResult } from '../../core/client/cache/catch-up';
 import { assertNotTracked } from '../../core/client/project/hub-directory';
-import { projectPaths } from '../../core/client/project/project-directory';
+import { sendWorktreeOutboxes } from '../../core/client/outbox/worktree-outboxes';
+import { type ProjectPaths, projectPaths } from '../../core/client/project/project-directory';
+import { ensureHubFolder } from '../../core/client/state/hub-folder';
+import { escapeLine } from '../../core/entry/untrusted-text';
 import type { CacheFreshness } from '../../core/client/query/knowledge-base';
 import { SyncClient } from '../../core/client/cache/sync-client';
 import type { EntryName, FlagChange } from '../../core/entry/entry';
@@ -41,6 +44,10 @@ export async function syncOnce(projectDir: string, io: ProgramIo): Promise<Catch
     onProgress: ({ cursor, head }) => progress.update(cursor?.sequence ?? 0, head?.sequence ?? 0),
   }).finally(progress.end);
 }
+
+/** Sends what the project's linked worktrees have queued. Call it before a sync, which then receives those entries. */
+export const sendFromWorktrees = (paths: ProjectPaths, { env, signal, stderr }: ProgramIo) =>
+  sendWorktreeOutboxes(ensureHubFolder(paths, env), { signal, log: (message) => stderr(`${escapeLine(message)}\n`) });
 
 /** The default timeout, which allows for a large backlog. */
 const SYNC_TIMEOUT_MS = 60_000;

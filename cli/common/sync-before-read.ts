@@ -125,8 +125,9 @@ export async function syncBeforeRead(localPaths: ProjectPaths, io: Io, timeoutMs
 export function createBackgroundSync(io: Io): (paths: ProjectPaths) => Promise<CacheFreshness> {
   const syncsByRoot = new Map<string, (timeoutMs: number) => Promise<CacheFreshness>>();
   return async (paths) => {
-    const file = findHubFolder(paths, io.env)?.connection.file;
-    if (file === undefined || !fs.existsSync(file)) return { isCurrent: false };
+    // The sync reports an unusable connection.
+    if ((await readConnection(paths, io.env).catch(onHubError((error) => error))) === undefined)
+      return { isCurrent: false };
     const { keepInSync } = await import('./hub-operations');
     const waitForSync = syncsByRoot.get(paths.root) ?? keepInSync(paths.root, io);
     syncsByRoot.set(paths.root, waitForSync);

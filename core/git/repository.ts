@@ -36,3 +36,23 @@ export function findMainWorktreeRoot(root: string): string {
     return root;
   }
 }
+
+/**
+ * Like {@link findMainWorktreeRoot}, but only if the main checkout's Git directory lists this worktree. Any folder can
+ * have a `.git` file that points there, such as a copy of a worktree or an unpacked archive.
+ */
+export function findLinkedMainRoot(root: string): string | undefined {
+  const [repository, mainRoot] = [findRepositoryRoot(root), findMainWorktreeRoot(root)];
+  if (repository === undefined || mainRoot === root) return undefined;
+  const resolve = (...parts: string[]): string => fs.realpathSync.native(path.resolve(...parts));
+  try {
+    const gitDir = resolve(findGitDir(repository));
+    const listedFile = fs.readFileSync(path.join(gitDir, 'gitdir'), 'utf8').trim();
+    const isListed =
+      path.dirname(gitDir) === resolve(findGitCommonDir(repository), 'worktrees') &&
+      resolve(gitDir, listedFile, '..') === resolve(repository);
+    return isListed ? mainRoot : undefined;
+  } catch {
+    return undefined;
+  }
+}

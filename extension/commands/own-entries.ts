@@ -2,10 +2,12 @@
 import * as vscode from 'vscode';
 import { deleteLocalItem, planDeletion, planRetirement } from '../../core/client/publish/delete-entry';
 import { findLocalItem } from '../../core/client/publish/local-item';
+import { withdrawDeleted } from '../../core/client/publish/withdraw-queued';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import type { LocalAddress } from '../feed/feed-model';
 import { saveContextFiles } from '../share/local-entry';
+import { showRestoreOffer } from '../share/follow-up-offers';
 import { type App, requireTrust } from './app';
 
 const GONE_MESSAGE = "This entry is no longer in the project's files.";
@@ -25,7 +27,7 @@ export async function deleteEntry({ projects, sharing }: App, { source, id }: Lo
   if (project === undefined || !(await requireTrust())) return;
   const { folder, origin } = project;
   await saveContextFiles(project);
-  const { item, isInGit, isQueued, isShared, canRetire } = await planDeletion(folder, origin, id);
+  const { item, isInGit, isQueued, isShared, canRetire, replacementIds } = await planDeletion(folder, origin, id);
   if (item === undefined) return void showInfo(GONE_MESSAGE);
   const detail = [
     `This removes the entry from ${vscode.workspace.asRelativePath(item.file)}.`,
@@ -35,15 +37,20 @@ export async function deleteEntry({ projects, sharing }: App, { source, id }: Lo
     ...(isShared ? ['To erase it from the hub, for example because of a secret, use Retract instead.'] : []),
   ];
   if (!(await showConfirmation(`Delete "${toPlainTitle(item.title)}"?`, detail.join(' '), 'Delete'))) return;
+  // The retirement must repeat the shared text, and not an edit that is still queued.
+  await withdrawDeleted(folder, item.id);
   // If this fails, the entry has to keep its row, so that the user can try again.
   const retirement = canRetire ? await planRetirement(folder, origin, id) : undefined;
   await deleteLocalItem(folder, origin, item);
   const outcome = retirement && (await sharing.share(project, retirement));
   await project.refreshShares();
-  if (retirement !== undefined && (outcome === undefined || outcome.kind === 'refused'))
+  const isStillCurrent = retirement !== undefined && (outcome === undefined || outcome.kind === 'refused');
+  if (isStillCurrent)
     void showInfo(
       `Deleted here, but readers still see the entry. To retire it, run "ctx delete ${id} --share".`,
       DISMISS_ACTION,
     );
   else showSuccess(outcome?.kind === 'shared' ? 'Entry deleted and retired' : 'Entry deleted');
+  // Sharing the retirement has already made this offer.
+  if (outcome === undefined || isStillCurrent) await showRestoreOffer(project, replacementIds, !isStillCurrent);
 }

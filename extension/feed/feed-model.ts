@@ -10,6 +10,7 @@ import {
   createUnreadTest,
   EVERYTHING_READ,
   type FeedReader,
+  isWrittenBy,
   isChangedRule,
   mergeReadMarks,
   type ReadMark,
@@ -213,8 +214,8 @@ export class FeedModel {
    * @param updatedProjects projects whose rules to exclude
    */
   countUnread(hidden: readonly string[], updatedProjects: readonly string[] = []): number {
-    const deferredEntries = [...this.sources.values()].flatMap(({ deferredEntries: entries, mark, reader }) =>
-      entries.length === 0 ? [] : entries.filter(createUnreadTest(mark, reader)),
+    const deferredEntries = [...this.sources.values()].flatMap((source) =>
+      source.deferredEntries.length === 0 ? [] : source.deferredEntries.filter(this.createUnreadTest(source)),
     );
     const entries = [...this.rows.filter(({ unread }) => unread).map(({ entry }) => entry), ...deferredEntries];
     const supersededKeys = new Set(deferredEntries.map(({ origin, supersedes: id = '' }) => entryKey({ origin, id })));
@@ -256,6 +257,14 @@ export class FeedModel {
     return upTo;
   }
 
+  /** What the user shares from one of the window's projects isn't news in the others. */
+  private createUnreadTest({ mark, reader }: FeedSource): (entry: FeedEntry) => boolean {
+    const isUnread = createUnreadTest(mark, reader);
+    const readers = [...this.sources.values()].map((source) => source.reader);
+    return (entry) =>
+      isUnread(entry) && !readers.some((other) => other.project === entry.origin && isWrittenBy(entry, other));
+  }
+
   private mergeSources(): readonly FeedRow[] {
     const localRows = [...this.sources].flatMap(([id, source]) =>
       source.localEntries.map((entry): FeedRow => ({
@@ -266,7 +275,7 @@ export class FeedModel {
     const localRowsByKey = new Map(localRows.flatMap((row) => listVersionKeys(row.entry).map((key) => [key, row])));
     const coveredRows = new Set<FeedRow | undefined>();
     const receivedRows = [...this.sources].flatMap(([id, source]) => {
-      const isUnread = createUnreadTest(source.mark, source.reader);
+      const isUnread = this.createUnreadTest(source);
       return source.receivedEntries.map((entry): FeedRow => {
         const localRow =
           localRowsByKey.size === 0

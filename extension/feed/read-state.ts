@@ -1,14 +1,19 @@
 /** Loads what `ctx feed` knows about a project's unread entries and open flags. Does not import `vscode`. */
 import { getReadMarksPath, loadReadMark } from '../../core/client/cache/read-marks';
+import { describeFlagAnswer } from '../../core/client/feed/flag-answer';
 import { type FeedItem, loadFeed } from '../../core/client/feed/load-feed';
 import { projectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
+import { getTitle } from '../../core/entry/entry';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { MAX_FEED_ENTRIES } from '../project/connection-status';
 import { type FeedEntry, type FeedReadState, toFeedEntry } from './feed-model';
 
 export interface LoadedReadState extends FeedReadState {
   /** The file that changes when the user reads an entry in another window or a terminal. */
   readonly markFile: string;
+  /** The unread answers to the user's flags, newest first. */
+  readonly answers: readonly { readonly sequence: number; readonly message: string }[];
 }
 
 /** Leaves out the content. */
@@ -25,9 +30,13 @@ export async function loadReadState(root: string): Promise<LoadedReadState | und
   const page = connection && (await loadFeed(paths, env, { project: connection.project, limit: MAX_FEED_ENTRIES }));
   const mark = await loadReadMark(paths, env);
   if (connection === undefined || page === undefined || mark === undefined) return undefined;
-  const { items, flags, reader } = page;
+  const { items, flags, answers, reader } = page;
   return {
     markFile: getReadMarksPath(env, connection.hub_id),
+    answers: answers.map((answer) => ({
+      sequence: answer.sequence,
+      message: `"${toPlainTitle(getTitle(answer.entry.content))}" from ${answer.entry.origin}: ${describeFlagAnswer(answer)}`,
+    })),
     mark,
     reader: { ...reader, followedProjects: [...reader.followedProjects], changedRules: [...reader.changedRules] },
     projectEntries: [...items.map(toUnreadEntry), ...flags.map(({ entry }) => toFeedEntry(entry))],

@@ -3,6 +3,7 @@
  * outage.
  */
 import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
 import { shareEntries, type ShareOutcome } from '../../core/client/publish/share';
 import { pluralize } from '../../core/base/units';
 import { getTitle, type PublishedEntry } from '../../core/entry/entry';
@@ -10,6 +11,7 @@ import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import type { HubService } from '../hub/hub-service';
 import type { Project } from '../project/project';
+import { showFollowUpOffers } from './follow-up-offers';
 import type { WorkspaceProjects } from '../project/projects';
 import { type ConnectionInfo, isLocalHubStopped } from '../project/connection-status';
 import {
@@ -112,6 +114,9 @@ export class Sharing {
         void showInfo('Saved in .context. It will be shared when you sign in again.', signIn);
       } else this.warnAboutOutage(project, connection, reason);
     }
+    void showFollowUpOffers(project, outcomes).catch((error: unknown) =>
+      this.log.warn(`${name}: ${getErrorMessage(error)}`),
+    );
     return outcomes;
   }
 

@@ -69,8 +69,8 @@ describe('T26: access restrictions cannot be bypassed', () => {
     const registered = await stranger.run('shop', 'connection', 'register');
     assert.match(registered.stderr, /ada .*shares? as shop and will be notified that you do too/);
     const told = await founder.run('shop', 'connection', 'sync');
-    assert.match(told.stderr, /carl.* now also shares? as shop\./);
-    assert.doesNotMatch((await founder.run('shop', 'connection', 'sync')).stderr, /now also shares?/, 'once');
+    assert.match(told.stderr, /carl.* joined shop, and can now share/);
+    assert.doesNotMatch((await founder.run('shop', 'connection', 'sync')).stderr, /joined shop/, 'once');
     const people = await hubCommand(hub.dataDir, 'people');
     assert.match(people.stdout, /^carl .*shop \(with ada/m);
     // A company-wide project must not flood the list with names.

@@ -27,8 +27,9 @@ import {
   type JsonFlag,
   sanitizeLine,
 } from '../../common/output';
-import { syncOnce, trySync } from '../../common/hub-operations';
+import { sendFromWorktrees, syncOnce, trySync } from '../../common/hub-operations';
 import { type CommandContext, requireCurrentProject } from '../command-context';
+import { findWaitingFolders, formatWaitingFolders } from './other-folders';
 import { addShareCommand } from './share';
 import { addRegisterCommand } from './register';
 import { addConnectionStatusCommand, addStatusCommand } from './status';
@@ -44,13 +45,16 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   if (readerPaths !== paths && (await trySync(readerPaths.root, io)).failure === undefined)
     io.stderr("Received the hub's entries, but nothing can be sent from here.\n");
   await requireConnection(paths, io.env);
-  const { received: receivedCount, shared: sharedCount, snapshot } = await syncOnce(paths.root, io);
+  const worktrees = await sendFromWorktrees(paths, io);
+  const { received: receivedCount, shared: ownSharedCount, snapshot } = await syncOnce(paths.root, io);
+  const sharedCount = ownSharedCount + worktrees.sharedCount;
   // The sync has already sent the pending entries and explained why this client can't receive entries yet.
   if (snapshot.isAwaitingApproval === true) {
     const message = `Nothing received, ${sharedCount} sent. An operator has not approved this client yet.`;
     throw new HubError('forbidden', message);
   }
-  const { cursor, outbox: pendingCount, isLeaderless = false, outboxError } = snapshot;
+  const { cursor, isLeaderless = false, outboxError } = snapshot;
+  const pendingCount = snapshot.outbox + worktrees.pendingCount;
   const sequence = cursor?.sequence ?? 0;
   // If entries are still pending, the sync has already printed the reason.
   if (pendingCount > 0) context.exit.code = ERROR_CODE_INFO.not_shared.exit;
@@ -58,13 +62,14 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   const mayBeBehind = isLeaderless || outboxError?.code === 'no_leader';
   if (mayBeBehind) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
   const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${unsharedText}`;
+  const otherFolders = await findWaitingFolders(paths, io.env);
   const counts = { received: receivedCount, shared: sharedCount, sequence, waiting: pendingCount };
   printResult(
     flags,
     io,
     'synced',
-    { ...counts, unshared_edits: editCount, ...(mayBeBehind && { leaderless: true }) },
-    text,
+    { ...counts, unshared_edits: editCount, other_folders: otherFolders, ...(mayBeBehind && { leaderless: true }) },
+    text + [...formatWaitingFolders(otherFolders), ''].join('\n'),
   );
 }
 
@@ -93,6 +98,10 @@ async function runUnregister(flags: JsonFlag, context: CommandContext): Promise<
   const { io } = context;
   const paths = requireCurrentProject(context);
   const connection = await readConnection(paths, io.env).catch(onHubError(() => undefined, 'config'));
+  if (connection?.borrowed !== undefined) {
+    const advice = `To disconnect both, run this command in ${sanitizeLine(connection.borrowed.from)}.`;
+    throw new HubError('config', "This worktree uses its main checkout's connection.", { advice });
+  }
   const wasRemoved = await disconnect(paths, io.env);
   const clientId = connection && parseToken(connection.token)?.id;
   const text = wasRemoved ? 'The project is no longer connected\n' : 'The project was not connected\n';

@@ -12,6 +12,7 @@ import { formatOpenFlags, toFlagJson } from '../../common/flag-report';
 import { createNoticePrinter, pluralize } from '../../common/output';
 import { foldReplacedItems } from '../feed-text';
 import { formatHeading } from './change-report';
+import { findWaitingFolders, formatWaitingFolders } from './other-folders';
 
 const MAX_COUNTED_ENTRIES = 1_000;
 
@@ -35,14 +36,21 @@ export async function collectNews(paths: ProjectPaths, isOnline: boolean, io: Pr
     }),
   );
   const { items = [], hasMore = false, flags = [] } = page ?? {};
-  return { unreadItems: foldReplacedItems(items), hasMore, flags, ...(await checkSources(paths, isOnline, io)) };
+  return {
+    unreadItems: foldReplacedItems(items),
+    hasMore,
+    flags,
+    otherFolders: await findWaitingFolders(paths, io.env),
+    ...(await checkSources(paths, isOnline, io)),
+  };
 }
 
 type News = Awaited<ReturnType<typeof collectNews>>;
 
-export const newsToJson = ({ unreadItems, flags, outdatedSources }: News): object => ({
+export const newsToJson = ({ unreadItems, flags, outdatedSources, otherFolders }: News): object => ({
   unread: unreadItems.length,
   flags: flags.map(toFlagJson),
+  other_folders: otherFolders,
   rules_behind: outdatedSources.map(({ source, count }) => ({ source, count })),
 });
 
@@ -71,5 +79,6 @@ export function formatNews(news: News, project: string): string[] {
     ],
     [formatHeading('Unread:', 'ctx feed'), summarizeUnread(news)],
   ];
-  return sections.flatMap(([heading, lines]) => (lines.length === 0 ? [] : ['', heading, ...lines]));
+  const ownLines = sections.flatMap(([heading, lines]) => (lines.length === 0 ? [] : ['', heading, ...lines]));
+  return [...ownLines, ...formatWaitingFolders(news.otherFolders)];
 }

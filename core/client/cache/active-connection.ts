@@ -1,8 +1,11 @@
 /** The connection that a sync client is using, kept in step with the connection file and with what the hub reports. */
 import { onHubError } from '../../base/errors';
 import { asHubError } from '../../machine/files/file-errors';
+import { getPersonName } from '../../protocol/roles';
+import { listConnectedProjects } from '../state/connected-projects';
 import { type Connection, filterOtherUsers, requireConnection, updateConnection } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
+import { isSameTarget } from '../state/worktree-link';
 import { saveAdvertisedAddresses } from '../transport/address-failover';
 import type { HubSession } from '../transport/hub-session';
 
@@ -57,17 +60,30 @@ export class ActiveConnection {
   /**
    * Records the users who share under this project's name. Project names aren't reserved, so one of them may be working
    * on another project.
-   * @returns a message for the user if someone has joined them
+   * @returns a message for the user if someone has joined them, once for each person
    */
   async saveSharingUsers({ hello: { sharing: users } }: HubSession): Promise<string | undefined> {
     if (users === undefined || this.value === undefined) return undefined;
-    const { project, sharing: previousUsers } = this.value;
-    const newUsers = filterOtherUsers(users, this.value).filter((name) => previousUsers?.includes(name) !== true);
-    if (previousUsers !== undefined && newUsers.length === 0) return undefined;
-    await this.save({ sharing: users });
+    const { value: connection } = this;
+    const { project, sharing: previousUsers } = connection;
+    const listNewPeople = (knownUsers: readonly string[]): string[] => {
+      const knownPeople = new Set(knownUsers.map(getPersonName));
+      return [...new Set(filterOtherUsers(users, connection).map(getPersonName))].filter(
+        (name) => !knownPeople.has(name),
+      );
+    };
+    if (previousUsers !== undefined && listNewPeople(previousUsers).length === 0) return undefined;
+    // The user's other clones of the project may have reported them already.
+    const clones = (await listConnectedProjects(this.folder.env)).filter((clone) =>
+      isSameTarget(clone.connection, connection),
+    );
+    const newPeople = listNewPeople(
+      [connection, ...clones.map((clone) => clone.connection)].flatMap(({ sharing = [] }) => sharing),
+    );
+    // Keep those who have left, so that they aren't reported again when they come back.
+    await this.save({ sharing: [...new Set([...(previousUsers ?? []), ...users])] });
     // On the first connection, there is no earlier list of users to compare against.
-    if (previousUsers === undefined) return undefined;
-    const notice = `${newUsers.join(' and ')} now also ${newUsers.length === 1 ? 'shares' : 'share'} as ${project}.`;
-    return `${notice} If that is another project, ask them to rename it: ctx connection register --project <name>`;
+    if (previousUsers === undefined || newPeople.length === 0) return undefined;
+    return `${newPeople.join(' and ')} joined ${project}, and can now share entries under that name.`;
   }
 }

@@ -90,13 +90,13 @@ async function eraseFromExport(folder: HubFolder, env: Env, connection: Connecti
 
 /** Erases a project's own entries from its outbox and ledger, or from their backups if the project is missing. */
 async function eraseFromLedger(
-  { connection, backupDir, folder }: ConnectedProject,
+  { connection, backup, folder }: ConnectedProject,
   allRetractions: readonly Retraction[],
 ) {
   const retractions = allRetractions.filter(({ origin }) => origin === connection.project);
   if (retractions.length === 0) return;
   const isRetracted = createRetractedLineMatcher(retractions);
-  const files = await findFilesWithMatch(listJsonLineFiles(backupDir), isRetracted);
+  const files = await findFilesWithMatch(listJsonLineFiles(backup.dir), isRetracted);
   if (files.length === 0) return;
   if (folder !== undefined) {
     const outbox = new Outbox(folder);
@@ -139,8 +139,8 @@ export async function eraseRetracted(
   }
   const isRetracted = createRetractedLineMatcher(retractions);
   for (const project of projects) {
-    const { folder, connection, backupDir } = project;
-    await collectFailure(folder?.dir ?? backupDir, eraseFromLedger(project, retractions));
+    const { folder, connection, backup } = project;
+    await collectFailure((folder ?? backup).dir, eraseFromLedger(project, retractions));
     if (folder === undefined) continue;
     await collectFailure(folder.project.hubDir, eraseFromExport(folder, env, connection, isRetracted));
     await collectFailure(folder.dir, eraseFromLegacyMirror(folder, retractions));
@@ -195,7 +195,7 @@ async function journalContains(file: string, isRetracted: LinePredicate): Promis
 export async function findRemainingCopies(folder: HubFolder, env: Env, retraction: RetractedIds): Promise<string[]> {
   const isRetracted = createRetractedLineMatcher([retraction]);
   const projects = await listConnectedProjects(env);
-  const connectedDirs = new Set(projects.map(({ backupDir }) => backupDir));
+  const connectedDirs = new Set(projects.map(({ backup }) => backup.dir));
   const otherDirs = listOtherFolders(folder.project, folder).map((name) => path.join(folder.project.hubDir, name));
   const dirs = [folder.dir, ...otherDirs].flatMap((dir) => [
     dir,

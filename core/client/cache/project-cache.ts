@@ -15,11 +15,10 @@ import { type SyncProgress, EntryCache } from '../../machine/cache-db/entry-cach
 import { CERTIFICATE_AUTHORITY } from '../../protocol/token';
 import { type Connection, readConnection, writeConnection } from '../state/connection-file';
 import { readLegacyMirror, removeLegacyMirror } from './legacy-mirror';
-import { findHubFolder, ensureHubFolder, type HubFolder } from '../state/hub-folder';
+import { findHubFolder, ensureHubFolder, getArchivedLedgerName, type HubFolder } from '../state/hub-folder';
 import { readBranchIds } from '../history/entry-history';
 import { readLocalEntries, getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
-import { getArchivedLedgerName } from '../outbox/share-ledger';
 import { readVersions } from '../outbox/entry-versions';
 
 /** Identifies a hub by its ID plus its key or address. The ID alone isn't enough, because anyone can copy it. */
@@ -64,10 +63,11 @@ export const getBackoffPath = (env: Env, connection: Connection): string => `${g
 
 /**
  * Returns the path of a heartbeat file that is written every few seconds while a process listens to the hub. Each token
- * has its own file, because another project's session doesn't prove that this project still has read access.
+ * has its own file, because another project's session doesn't prove that this project still has read access. So
+ * does each worktree, because a session updates only its own folder's ledger.
  */
 export const getLiveMarkerPath = (env: Env, connection: Connection): string =>
-  `${getCachePath(env, connection)}-live-${computeShortHash(connection.token)}`;
+  `${getCachePath(env, connection)}-live-${computeShortHash(connection.token + (connection.borrowed?.by ?? ''))}`;
 export const LIVE_MARKER_INTERVAL_MS = 2_000;
 
 export interface ProjectCache {

@@ -18,9 +18,11 @@ import { type Env, PRIVATE_FILE_MODE } from '../../machine/files/platform';
 import { pickBackoffMs, HEALTHY_AFTER_MS } from '../../sync/reconnect-backoff';
 import { isUpToDate, type SyncSnapshot } from '../../sync/sync-state';
 import { MAX_TIMER_MS } from '../outbox/background-sender';
+import { sendWorktreeOutboxes } from '../outbox/worktree-outboxes';
 import { assertNotTracked } from '../project/hub-directory';
 import type { Connection } from '../state/connection-file';
 import { joinedHubsPath } from '../state/joined-hubs';
+import { findMainFolder } from '../state/worktree-link';
 import { getLiveMarkerPath, LIVE_MARKER_INTERVAL_MS } from './project-cache';
 import { type SessionFailure, SyncConnector, type SyncOptions } from './sync-connector';
 
@@ -54,6 +56,7 @@ export class SyncClient {
    */
   private backoffController = new AbortController();
   private readonly fileChangeQueue = new SerialQueue();
+  private readonly worktreeQueue = new SerialQueue();
   private stopWatching: (() => void) | undefined;
   private liveMarkerTimer: NodeJS.Timeout | undefined;
   private runTask: Promise<void> | undefined;
@@ -61,7 +64,10 @@ export class SyncClient {
 
   constructor(private readonly options: SyncOptions) {
     this.connector = new SyncConnector(options, {
-      onLive: () => this.refreshLiveMarker(),
+      onLive: () => {
+        this.refreshLiveMarker();
+        this.sendFromWorktrees();
+      },
       onSessionEnd: () => {
         // The session has served the requests so far, so they must not skip the backoff.
         this.backoffController = new AbortController();
@@ -81,7 +87,8 @@ export class SyncClient {
     const { outbox, connection } = this.connector.folder;
     if (this.stopWatching === undefined) {
       // Also watch the list of joined hubs, which is updated when the hub moves to a new address.
-      this.stopWatching = watchFiles([outbox.file, connection.file, joinedHubsPath(env)], () => {
+      const mainFile = findMainFolder(this.connector.folder)?.connection.file ?? [];
+      this.stopWatching = watchFiles([outbox.file, connection.file, mainFile, joinedHubsPath(env)].flat(), () => {
         this.fileChangeQueue
           .run(() => this.handleFileChange())
           .catch((error: unknown) => log(asHubError(error).message));
@@ -114,7 +121,9 @@ export class SyncClient {
   private async shutDown(graceMs: number | undefined): Promise<void> {
     this.stopWatching?.();
     clearInterval(this.liveMarkerTimer);
-    const remainingWork = this.runTask?.then(() => this.fileChangeQueue.settled());
+    const remainingWork = this.runTask?.then(() =>
+      Promise.all([this.fileChangeQueue.settled(), this.worktreeQueue.settled()]),
+    );
     await this.connector.close(this.attemptController, remainingWork, graceMs);
   }
 
@@ -165,6 +174,15 @@ export class SyncClient {
     if (!isSameConnection) this.attemptController.abort(new HubError('going_away', 'The connection was replaced.'));
     await this.connector.sender.recount();
     if (isSameConnection) this.flush();
+  }
+
+  private sendFromWorktrees(): void {
+    const { log, isReader } = this.options;
+    const { signal } = this.attemptController;
+    if (isReader === true) return;
+    this.worktreeQueue
+      .run(() => sendWorktreeOutboxes(this.connector.folder, { signal, log }))
+      .catch((error: unknown) => signal.aborted || log(asHubError(error).message));
   }
 
   private refreshLiveMarker(): void {

@@ -10,12 +10,20 @@ import {
   type FeedReader,
   isChangedRule,
   isNews,
+  isWrittenBy,
   mergeReadMarks,
 } from '../../entry/read-mark';
 import { type EntryStatus, getEntryStatus } from '../../entry/status';
 import { getUtcTimestamp, selectSyncProgress } from '../../machine/cache-db/entry-cache';
-import { scanNewestFirst, selectEntryAfter, selectEntryUpTo, selectVersion } from '../../machine/cache-db/feed-queries';
-import { selectFlags } from '../../machine/cache-db/flag-queries';
+import {
+  type Backlog,
+  scanNewestFirst,
+  selectBacklogs,
+  selectEntryAfter,
+  selectEntryUpTo,
+  selectVersion,
+} from '../../machine/cache-db/feed-queries';
+import { type FlagAnswer, selectFlagAnswers, selectFlags } from '../../machine/cache-db/flag-queries';
 import type { CachedEntry } from '../../machine/cache-db/queries';
 import type { Sqlite } from '../../machine/database/sqlite';
 import type { Env } from '../../machine/files/platform';
@@ -47,6 +55,8 @@ export interface FeedQuery {
   readonly limit: number;
   /** With a `sinceMs` of 0, also selects old entries that were imported, and followed rules that haven't changed. */
   readonly includesBacklog?: boolean;
+  /** Reports the entries that were already old when they arrived: as items if they are few, and otherwise as imports. */
+  readonly reportsBacklog?: boolean;
 }
 
 export interface FeedPage {
@@ -54,13 +64,19 @@ export interface FeedPage {
   readonly items: readonly FeedItem[];
   /** Whether more entries match than the limit allows. */
   readonly hasMore: boolean;
+  readonly imports: readonly Backlog[];
   readonly flags: readonly OpenFlag[];
+  /** The answers to the user's own flags. */
+  readonly answers: readonly FlagAnswer[];
   readonly reader: FeedReader;
   /** When the user last read the feed (RFC 3339). */
   readonly lookedAt: string | undefined;
   /** The cache's position in the hub's log. */
   readonly lastSequence: number;
 }
+
+/** More old entries than this from one user on one day are an import. Fewer are more likely a slow review. */
+const MAX_LISTED_BACKLOG = 5;
 
 export function toArrivedEntry(entry: StoredEntry): ArrivedEntry {
   const { id, origin, client, sequence, supersedes, received_at: receivedAt } = entry;
@@ -105,7 +121,7 @@ async function loadFeedReader(paths: ProjectPaths, env: Env, readerProject = pat
 export async function loadFeed(
   paths: ProjectPaths,
   env: Env,
-  { sinceMs, project, kind, limit, includesBacklog = false }: FeedQuery,
+  { sinceMs, project, kind, limit, includesBacklog = false, reportsBacklog = false }: FeedQuery,
   readerProject = paths,
 ): Promise<FeedPage | undefined> {
   const cache = await findProjectCache(readerProject, env, () => undefined);
@@ -142,15 +158,28 @@ export async function loadFeed(
     // An import can add thousands of old entries, which the query skips much faster than `isSelected` would.
     const startMs = sinceMs ?? Date.parse(selectEntryAfter(sql, mark.upTo)?.received_at ?? '');
     const writtenSince = startMs > BACKLOG_AGE_MS ? new Date(startMs - BACKLOG_AGE_MS).toISOString() : undefined;
-    for (const cachedEntry of scanNewestFirst(sql, { ...range, writtenSince })) {
+    const since = sinceMs === undefined ? '' : new Date(Math.max(0, sinceMs)).toISOString();
+    const backlogs = (reportsBacklog && kind !== 'rule' ? selectBacklogs(sql, range, since) : []).filter(
+      (backlog) => sinceMs !== undefined || !isWrittenBy(backlog, reader),
+    );
+    const imports = backlogs.filter(({ sequences }) => sequences.length > MAX_LISTED_BACKLOG);
+    const exceptions = backlogs.flatMap((backlog) => (imports.includes(backlog) ? [] : backlog.sequences));
+    for (const cachedEntry of scanNewestFirst(sql, { ...range, writtenSince, exceptions })) {
       const entry = toArrivedEntry(cachedEntry.entry);
       if (items.length > limit || Date.parse(entry.receivedAt) < (sinceMs ?? 0)) break;
-      if (entry.kind === (kind ?? entry.kind) && isSelected(entry)) items.push(toItem(cachedEntry, entry));
+      const isLateArrival =
+        exceptions.includes(entry.sequence) && (sinceMs !== undefined || !mark.beyond.includes(entryKey(entry)));
+      if (entry.kind === (kind ?? entry.kind) && (isLateArrival || isSelected(entry)))
+        items.push(toItem(cachedEntry, entry));
     }
     return {
       items: items.slice(0, limit),
       hasMore: items.length > limit,
+      imports,
       flags: selectOpenFlags(sql, reader, flags),
+      answers: selectFlagAnswers(sql, reader.client, flags).filter(({ sequence, at }) =>
+        sinceMs === undefined ? sequence > mark.upTo : at >= since,
+      ),
       reader,
       lookedAt: storedMark?.lookedAt,
       lastSequence: selectSyncProgress(sql)?.cursor?.sequence ?? 0,

@@ -18,7 +18,10 @@ import { withLock } from '../../machine/files/file-lock';
 import { assertNotTracked } from '../project/hub-directory';
 import { type HubFolder, backUpFolderFiles, createHubFolder } from '../state/hub-folder';
 import type { SignedFile, SignedLines } from '../state/signed-file';
-import { startBackfill } from './backfill-marker';
+import { isBackfilling, startBackfill } from './backfill-marker';
+import { type ReplacedVersion, takePlaceOf } from './replace-queued';
+import { groupBy } from '../../base/group-by';
+import { sha256Hex } from '../../machine/files/sha256';
 import { getFileStamp } from '../../machine/files/file-watch';
 import {
   type Ledger,
@@ -30,7 +33,7 @@ import {
 } from './share-ledger';
 
 /** A line in the outbox file: either an entry or a tombstone for an earlier entry. */
-type OutboxLine = PublishedEntry | { readonly settled: string };
+type OutboxLine = PublishedEntry | { readonly settled: string } | ReplacedVersion;
 
 interface Rejection {
   readonly entry: PublishedEntry;
@@ -41,6 +44,7 @@ interface Rejection {
 
 interface OutboxContents {
   readonly pendingById: ReadonlyMap<string, PublishedEntry>;
+  readonly replacedVersions: readonly ReplacedVersion[];
   readonly lineCount: number;
   readonly unverifiedLines: readonly string[];
 }
@@ -51,7 +55,9 @@ function replayOutboxLines({ values, unverifiedLines }: SignedLines): OutboxCont
     if ('settled' in line) pendingById.delete(line.settled);
     else pendingById.set(line.id, line);
   }
-  return { pendingById, lineCount: values.length, unverifiedLines };
+  const tombstones = (values as readonly OutboxLine[]).filter((line) => 'replacement' in line);
+  const replacedVersions = tombstones.filter(({ replacement }) => pendingById.has(replacement));
+  return { pendingById, replacedVersions, lineCount: values.length, unverifiedLines };
 }
 
 const isSameEntry = (a: PublishedEntry | undefined, b: PublishedEntry): boolean =>
@@ -109,16 +115,19 @@ export class Outbox {
 
   constructor(
     readonly folder: HubFolder,
-    private readonly options: OutboxOptions = {},
+    readonly options: OutboxOptions = {},
   ) {}
 
   /**
-   * Queues entries, replacing any with the same ID. The entries are safely on disk by the time the promise resolves.
+   * Queues entries, replacing any with the same ID. An edit of unsent text takes that text's place. The entries are
+   * safely on disk by the time the promise resolves.
+   * @returns the entries as they were queued
    */
-  add(entries: readonly PublishedEntry[]): Promise<void> {
+  add(entries: readonly PublishedEntry[]): Promise<readonly PublishedEntry[]> {
     const { maxEntries = MAX_OUTBOX_ENTRIES, maxBytes = MAX_OUTBOX_BYTES } = this.options;
     const { outbox } = this.folder;
-    return this.withOutboxLock(async ({ pendingById }) => {
+    return this.withOutboxLock(async (contents) => {
+      const { pendingById } = contents;
       const newEntries = entries.filter((entry) => !isSameEntry(pendingById.get(entry.id), entry));
       const fileBytes = fs.statSync(outbox.file, { throwIfNoEntry: false })?.size ?? 0;
       const totalBytes = newEntries.reduce((sum, entry) => sum + Buffer.byteLength(JSON.stringify(entry)), fileBytes);
@@ -126,15 +135,73 @@ export class Outbox {
         const problem = `The outbox ${outbox.file} is full (${pendingById.size} queued)`;
         throw new HubError('cannot_create', `${problem}. Run "ctx share" to send the queued entries first.`);
       }
+      const editsQueuedText = newEntries.some(({ supersedes = '' }) => pendingById.has(supersedes));
+      if (editsQueuedText) return this.replaceUnsent(entries, contents);
       await outbox.append(newEntries);
+      return entries;
+    });
+  }
+
+  /** Rewrites the file instead of appending to it, so that the old text doesn't stay on disk. */
+  private async replaceUnsent(entries: readonly PublishedEntry[], contents: OutboxContents) {
+    const unsentById = new Map((await this.listUnsent()).map((entry) => [entry.id, entry]));
+    const pendingById = new Map(contents.pendingById);
+    const tombstonesById = new Map(groupBy(contents.replacedVersions, ({ replacement }) => replacement));
+    const queuedEntries = entries.map((edit) => {
+      let entry = edit;
+      const tombstones: Omit<ReplacedVersion, 'replacement'>[] = [];
+      // Earlier releases queued every version of an entry.
+      for (let old; (old = unsentById.get(entry.supersedes ?? '')) !== undefined;) {
+        tombstones.push(...(tombstonesById.get(old.id) ?? []), { settled: old.id, sha256: sha256Hex(old.content) });
+        for (const map of [unsentById, pendingById, tombstonesById]) map.delete(old.id);
+        entry = takePlaceOf(old, entry);
+      }
+      const { id: replacement } = entry;
+      if (tombstones.length > 0)
+        tombstonesById.set(
+          replacement,
+          tombstones.map((old) => ({ ...old, replacement })),
+        );
+      pendingById.set(replacement, entry);
+      return entry;
+    });
+    await this.folder.outbox.replace([...[...tombstonesById.values()].flat(), ...pendingById.values()]);
+    return queuedEntries;
+  }
+
+  /** Lists the queued entries that the hub isn't known to have, or to have had before it was restored. */
+  async listUnsent(): Promise<readonly PublishedEntry[]> {
+    const pendingEntries = await this.listPending();
+    if (pendingEntries.length === 0 || isBackfilling(this.folder)) return [];
+    const ledger = await readLedger(this.folder);
+    return pendingEntries.filter(({ id, content }) => ledger.get(id)?.sha256 !== sha256Hex(content));
+  }
+
+  async listReplaced(): Promise<readonly ReplacedVersion[]> {
+    return (await this.read()).replacedVersions;
+  }
+
+  /** Drops queued entries, and optionally queues others in the same step. */
+  withdraw(entries: readonly PublishedEntry[], successors: readonly PublishedEntry[] = []): Promise<void> {
+    return this.withOutboxLock(async ({ pendingById, replacedVersions }) => {
+      const currentEntries = entries.filter((entry) => isSameEntry(pendingById.get(entry.id), entry));
+      const ids = new Set(currentEntries.map(({ id }) => id));
+      if (ids.size === 0) return;
+      await this.folder.outbox.replace([
+        ...replacedVersions.filter(({ replacement }) => !ids.has(replacement)),
+        ...[...pendingById.values()].filter(({ id }) => !ids.has(id)),
+        ...successors,
+      ]);
     });
   }
 
   /** Imports the ledger, rejected list and outbox from another of this user's folders. See `migrateMovedProject`. */
-  importFrom(sourceFolder: HubFolder): Promise<void> {
+  importFrom(
+    sourceFolder: HubFolder,
+    names: readonly ('ledger' | 'rejected' | 'outbox')[] = ['ledger', 'rejected', 'outbox'],
+  ): Promise<void> {
     return this.withOutboxLock(async () => {
-      for (const name of ['ledger', 'rejected', 'outbox'] as const)
-        await this.folder[name].append((await sourceFolder[name].read()).values);
+      for (const name of names) await this.folder[name].append((await sourceFolder[name].read()).values);
     });
   }
 
@@ -177,7 +244,7 @@ export class Outbox {
   }): Promise<void> {
     const { sharedResults, rejectedResults } = batchOutcome;
     if (sharedResults.length + rejectedResults.length === 0) return;
-    await this.withOutboxLock(async ({ pendingById, lineCount }) => {
+    await this.withOutboxLock(async ({ pendingById, replacedVersions: oldTombstones, lineCount }) => {
       const { ledger, outbox } = this.folder;
       await ledger.append(
         sharedResults.map(({ entry, sequence }) => ({ ...createSeenRecord({ ...entry, sequence }), entry })),
@@ -200,11 +267,13 @@ export class Outbox {
       for (const { entry } of settledResults) remainingById.delete(entry.id);
       // Append tombstones while most lines are live, and rewrite the file otherwise. This keeps the total work linear.
       const shouldRewrite = remainingById.size * 2 < lineCount + settledResults.length;
-      if (shouldRewrite) await outbox.replace([...remainingById.values()]);
+      const replacedVersions = oldTombstones.filter(({ replacement }) => remainingById.has(replacement));
+      if (shouldRewrite) await outbox.replace([...replacedVersions, ...remainingById.values()]);
       else await outbox.append(settledResults.map(({ entry }) => ({ settled: entry.id })));
       // Update the cache, to avoid rereading the whole file after each batch.
       const contents = {
         pendingById: remainingById,
+        replacedVersions,
         lineCount: shouldRewrite ? remainingById.size : lineCount + settledResults.length,
         unverifiedLines: [],
       };

@@ -7,7 +7,8 @@ import { isEntryType, type PublishedEntry } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { MAX_SYNC_IDS } from '../../base/limits';
 import type { Cursor } from '../../protocol/log-line';
-import { sha256 } from '../../machine/files/sha256';
+import { groupBy } from '../../base/group-by';
+import { sha256, sha256Hex } from '../../machine/files/sha256';
 import { DAY_MS } from '../../base/units';
 import { findSecret } from '../../protocol/secret-scanner';
 import type { RejectedResult } from '../../sync/outbox-batches';
@@ -18,6 +19,7 @@ import type { HubSession } from '../transport/hub-session';
 import { readSyncPages } from '../transport/sync-pages';
 import type { Outbox } from './outbox';
 import { type Ledger, readLedger } from './share-ledger';
+import { rebaseVersion } from './replace-queued';
 import { formatOverwriteAdvice } from './entry-versions';
 
 function createRejection(entry: PublishedEntry, newerVersion: HubVersion, id: string): RejectedResult {
@@ -55,6 +57,35 @@ export class OutdatedVersions {
     private readonly session: HubSession,
     private readonly outbox: Outbox,
   ) {}
+
+  /**
+   * Requeues each edit as a new version if the hub turns out to have the text that it replaced in the outbox. Call this
+   * before reading the entries to send. See `replace-queued.ts`.
+   * @throws HubError if the hub can't be read right now
+   */
+  async rebaseEdits(): Promise<void> {
+    const { outbox } = this;
+    const replacedVersions = await outbox.listReplaced();
+    if (replacedVersions.length === 0) return;
+    const replacedIds = replacedVersions.map(({ settled }) => settled);
+    const pendingEntries = await outbox.listPending();
+    this.trackIds([...replacedIds, ...pendingEntries.flatMap(({ id, supersedes = id }) => [id, supersedes])]);
+    await this.catchUp(replacedIds, undefined).catch(onHubError(() => undefined, 'forbidden'));
+    const replacedById = groupBy(replacedVersions, ({ replacement }) => replacement);
+    for (const edit of pendingEntries) {
+      const [original] = (replacedById.get(edit.id) ?? [])
+        .flatMap(({ settled: id, sha256: hash }) => {
+          const version = this.hubVersions.get(id);
+          return version !== undefined && sha256Hex(version.content) === hash ? [version] : [];
+        })
+        .sort((a, b) => b.sequence - a.sequence);
+      if (original === undefined || (original.id === edit.id && original.content === edit.content)) continue;
+      await outbox.withdraw([edit], [rebaseVersion(edit, original.id)]);
+      outbox.options.onNotice?.(
+        `The hub already had the earlier text of entry ${original.id}, so your edit is a new version. To erase both: ctx retract ${original.id}`,
+      );
+    }
+  }
 
   /**
    * Finds queued entries that are outdated. If a backfill is about to resend older versions, this method also requeues

@@ -118,6 +118,8 @@ export async function sendBatches(
   for (;;) {
     signal.throwIfAborted();
     const outcome = await withLock(outbox.folder.sendLock, lockOptions, async () => {
+      const readError = await outdatedVersions.rebaseEdits().catch(onHubError((error) => error));
+      if (readError instanceof HubError) return { sharedResults: [], rejectedResults: [], nextStep: readError };
       const pendingEntries = await outbox.listPending();
       if (pendingEntries.length === 0) return undefined;
       const batch = remainingSingleSends > 0 ? pendingEntries.slice(0, 1) : selectNextBatch(pendingEntries, limits);

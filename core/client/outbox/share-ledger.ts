@@ -2,12 +2,9 @@
  * The ledger (`shared.jsonl`) is this machine's record of which of the project's entries are on the hub. Entries sent
  * from this machine are stored in full, so they can be resent unchanged if the hub loses them, such as after a restore.
  */
-import fs from 'node:fs';
-import path from 'node:path';
 import type { EntryType, PublishedEntry } from '../../entry/entry';
-import { withFileErrors } from '../../machine/files/file-errors';
 import { sha256Hex } from '../../machine/files/sha256';
-import { type HubFolder, getBackupPath } from '../state/hub-folder';
+import type { HubFolder } from '../state/hub-folder';
 
 export interface SharedRecord {
   readonly id: string;
@@ -64,19 +61,3 @@ export function buildLedger(lines: readonly object[]): Ledger {
 }
 
 export const readLedger = async ({ ledger }: HubFolder): Promise<Ledger> => buildLedger((await ledger.read()).values);
-
-type LedgerOwner = Readonly<Record<'hub_id' | 'project', string>>;
-
-/** Returns the file name of a previous connection's ledger, which is archived in the same folder. */
-export const getArchivedLedgerName = ({ hub_id, project }: LedgerOwner): string =>
-  `shared-${hub_id.replaceAll(/[^a-zA-Z0-9-]/g, '').slice(0, 36)}-${project}.jsonl`;
-
-/** Archives the ledger when the hub or project name changes. The user can still share entries from the archive. */
-export function archiveLedger(folder: HubFolder, previousOwner: LedgerOwner): void {
-  const { dir, ledger } = folder;
-  if (!fs.existsSync(ledger.file)) return;
-  withFileErrors('rename', ledger.file, () => {
-    fs.rmSync(getBackupPath(folder, ledger), { force: true });
-    fs.renameSync(ledger.file, path.join(dir, getArchivedLedgerName(previousOwner)));
-  });
-}

@@ -6,7 +6,6 @@ import type { PublishedEntry } from '../../entry/entry';
 import { getRuleEntryId } from '../../entry/rule-id';
 import { getEntryStatus } from '../../entry/status';
 import { rethrowFileError } from '../../machine/files/file-errors';
-import { withLock } from '../../machine/files/file-lock';
 import { sha256, sha256Hex } from '../../machine/files/sha256';
 import { toLf } from '../../markdown/fields';
 import { setStatusField } from '../../markdown/metadata-fields';
@@ -16,13 +15,14 @@ import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { REMOVED_STATUS } from '../../review/verdicts';
 import { resolveRuleEntry } from '../changes/rule-changes';
 import { VersionHistory } from '../changes/version-base';
-import { type EntryVersion, readVersions } from '../outbox/entry-versions';
-import { Outbox } from '../outbox/outbox';
+import type { EntryVersion } from '../outbox/entry-versions';
 import { readLedger } from '../outbox/share-ledger';
 import { queryGit } from '../../git/query';
 import { updateLocalEntry } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
 import { assertRuleUnchanged, findLocalItem, type LocalItem, selectUnchangedEntry } from './local-item';
+import { isSuperseded } from './superseded-entries';
+import { withdrawDeleted } from './withdraw-queued';
 
 export interface Deletion {
   /** Undefined if the text is already gone from the files, so that only retiring it is left. */
@@ -31,6 +31,8 @@ export interface Deletion {
   readonly isInGit: boolean;
   /** Whether it is in the outbox and was never sent. Deleting it then also drops it from there. */
   readonly isQueued: boolean;
+  /** The IDs by which the entries that it replaced may refer to it. */
+  readonly replacementIds: readonly string[];
   /** Whether the hub has the text. Only a retraction erases it there. */
   readonly isShared: boolean;
   /** Whether readers still see it as current. See {@link planRetirement}. */
@@ -72,9 +74,12 @@ export async function planDeletion(folder: HubFolder, project: string, id: strin
   const { item, versions } = await findLocalItem(folder, project, id);
   if (item === undefined && versions.length === 0)
     throw new HubError('bad_data', `This project has no entry or rule with the ID ${id}.`);
-  const isQueued = item !== undefined && (await isOnlyQueued(folder, versions));
+  const isQueued = await isOnlyQueued(folder, versions);
+  // If it was replaced in turn, the entries before it stay obsolete.
+  const isLastInLine = !isSuperseded(item?.content ?? '');
   return {
     item,
+    replacementIds: isLastInLine ? [item?.id ?? id, ...versions.map((version) => version.id)] : [],
     isQueued,
     isInGit: item !== undefined && (await hasCommittedText(item)),
     isShared: !isQueued && versions.some(({ redacted }) => redacted !== true),
@@ -83,7 +88,7 @@ export async function planDeletion(folder: HubFolder, project: string, id: strin
 }
 
 /**
- * Removes an entry from its file, or a rule's file. If it is queued and was never sent, also drops it from the outbox.
+ * Removes an entry from its file, or a rule's file. Also drops what it has queued.
  * @throws HubError `locked` if it has changed since it was read
  */
 export async function deleteLocalItem(folder: HubFolder, project: string, item: LocalItem): Promise<void> {
@@ -97,12 +102,7 @@ export async function deleteLocalItem(folder: HubFolder, project: string, item: 
       return { ...match, newText: removeEntry(match.source, match.entry) };
     });
   }
-  const isQueued = async (): Promise<boolean> => isOnlyQueued(folder, (await readVersions(folder)).get(id) ?? []);
-  if (!(await isQueued())) return;
-  await withLock(folder.sendLock, { resourceName: 'the outbox' }, async () => {
-    // Another process may have sent it while this one waited for the lock.
-    if (await isQueued()) await new Outbox(folder).removeQueuedVersions(id);
-  });
+  await withdrawDeleted(folder, id);
 }
 
 /**

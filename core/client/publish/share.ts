@@ -66,7 +66,7 @@ export async function share(
 ): Promise<ShareResult> {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), env), { onNotice });
   const stampedEntries = tool === undefined ? entries : entries.map((entry) => ({ meta: { tool }, ...entry }));
-  const rejections = await queueEntries(outbox, stampedEntries);
+  const { queuedEntries, rejections } = await queueEntries(outbox, stampedEntries);
   const secretCount = rejections.length;
   const totalCount = await outbox.count();
   const sharedResults: BatchOutcome['sharedResults'][number][] = [];
@@ -92,8 +92,15 @@ export async function share(
     ).catch(asHubError);
   };
   const sendError = totalCount === 0 ? undefined : await send();
+  // An edit gets another ID if the hub turns out to have the text that it replaced in the outbox.
+  const sentIds = new Set(sharedResults.map(({ entry }) => entry.id));
+  const sentByText = new Map(sharedResults.map(({ entry }) => [entry.content, entry]));
+  const sentEntries = queuedEntries.map((entry) => {
+    const sentEntry = sentIds.has(entry.id) ? undefined : sentByText.get(entry.content);
+    return sentEntry?.supersedes === undefined ? entry : sentEntry;
+  });
   return {
-    outcomes: await listOutcomes(outbox, entries, { sharedResults, rejectedResults: rejections }, sendError),
+    outcomes: await listOutcomes(outbox, sentEntries, { sharedResults, rejectedResults: rejections }, sendError),
     sharedCount: sharedResults.length,
     pendingCount: await outbox.count(),
     rejections,
@@ -150,9 +157,10 @@ export async function shareLocalEntry(
 
 /**
  * Queues entries after checking them for secrets. All new entries must go through this function.
- * @returns the entries that contain a secret. These aren't queued, since they would stay on disk and be sent later.
+ * @returns each entry as it was queued, and the entries that contain a secret. These aren't queued, since they would
+ * stay on disk and be sent later.
  */
-async function queueEntries(outbox: Outbox, entries: readonly PublishedEntry[]): Promise<RejectedResult[]> {
+async function queueEntries(outbox: Outbox, entries: readonly PublishedEntry[]) {
   const safeEntries: PublishedEntry[] = [];
   const rejections: RejectedResult[] = [];
   for (const entry of entries) {
@@ -163,6 +171,7 @@ async function queueEntries(outbox: Outbox, entries: readonly PublishedEntry[]):
       rejections.push({ entry, error: asHubError(error) });
     }
   }
-  if (safeEntries.length > 0) await outbox.add(safeEntries);
-  return rejections;
+  const addedEntries = safeEntries.length === 0 ? [] : await outbox.add(safeEntries);
+  const queuedByEntry = new Map(safeEntries.map((entry, index) => [entry, addedEntries[index]]));
+  return { queuedEntries: entries.map((entry) => queuedByEntry.get(entry) ?? entry), rejections };
 }

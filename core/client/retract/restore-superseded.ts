@@ -1,16 +1,14 @@
-/** Makes local entries current again after the entry that superseded them is retracted. */
+/** Makes local entries current again after the entry that superseded them is retracted, retired or deleted. */
 import { onHubError } from '../../base/errors';
-import { getMetadataField } from '../../markdown/metadata-fields';
 import { getSharedContent } from '../../markdown/parse';
-import type { EntryType } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
 import { sha256Hex } from '../../machine/files/sha256';
-import { isSupersededBy } from '../../review/references';
 import { type LocalEntry, readLocalEntries, setLocalMetadata, toPublishedEntry } from '../project/local-entries';
-import { type EntryVersion, readVersions } from '../outbox/entry-versions';
+import { readVersions } from '../outbox/entry-versions';
 import { planEntryShare } from '../publish/plan-share';
 import { shareEntry, type ShareOptions } from '../publish/share';
-import { requireConnection } from '../state/connection-file';
+import { findPreviousStatus, findSuperseded } from '../publish/superseded-entries';
+import { readProjectName } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
 
 export interface RestoredEntry {
@@ -18,16 +16,6 @@ export interface RestoredEntry {
   readonly title: string;
   /** Whether readers still see the entry as superseded, because the new status was neither sent nor queued. */
   readonly unshared: boolean;
-}
-
-/** Returns the status that an entry had before it became obsolete. An empty status removes the field. */
-function findPreviousStatus(type: EntryType, versions: readonly EntryVersion[]): string {
-  const lastCurrentVersion = versions.findLast(
-    ({ entry }) => entry !== undefined && getEntryStatus(entry) !== 'past',
-  )?.entry;
-  const status = lastCurrentVersion && getMetadataField(lastCurrentVersion.content, 'status');
-  if (status !== undefined && !status.includes('\n')) return status;
-  return type === 'decision' ? 'Accepted' : '';
 }
 
 /** @param originalEntry the entry before its status was restored @returns whether the new version was sent or queued */
@@ -45,31 +33,33 @@ async function shareRestoredEntry(
 }
 
 /**
- * Restores the status of the entries that a retracted entry superseded, and shares the change. An entry with other
+ * Restores the status of the entries that another entry superseded, and shares the change. An entry with other
  * unshared edits is only changed locally, because the user didn't ask to share those edits.
- * @param retractedIds the IDs of the retracted entry's versions
+ * @param replacementIds the IDs of that entry's versions
  */
 export async function restoreSuperseded(
   folder: HubFolder,
-  retractedIds: readonly string[],
-  options: ShareOptions,
+  replacementIds: readonly string[],
+  { shouldShare = true, ...options }: ShareOptions & { readonly shouldShare?: boolean },
 ): Promise<readonly RestoredEntry[]> {
-  const { project } = await requireConnection(folder.project, options.env);
+  const project = await readProjectName(folder.project, options.env, () => undefined);
   const versionIndex = await readVersions(folder);
   const restoredEntries: RestoredEntry[] = [];
-  for (const localEntry of await readLocalEntries(folder.project, project)) {
-    const { id, entry, blocker } = localEntry;
-    if (blocker !== undefined || !isSupersededBy(entry.content, retractedIds)) continue;
+  for (const localEntry of await findSuperseded(folder.project, project, replacementIds)) {
+    const { id, entry } = localEntry;
     const { type, title } = entry;
     const versions = versionIndex.get(id) ?? [];
     await setLocalMetadata(folder.project, { id, type }, { status: findPreviousStatus(type, versions) }, { project });
     const newestVersion = versions.at(-1);
-    const isOnHub = newestVersion !== undefined && newestVersion.redacted !== true;
+    // Readers never saw it as superseded if that version was withdrawn from the outbox.
+    const isStillCurrent = newestVersion?.entry !== undefined && getEntryStatus(newestVersion.entry) !== 'past';
+    const needsSharing = newestVersion !== undefined && newestVersion.redacted !== true && !isStillCurrent;
     const isSent =
-      isOnHub &&
+      needsSharing &&
+      shouldShare &&
       newestVersion.sha256 === sha256Hex(getSharedContent(entry)) &&
       (await shareRestoredEntry(folder, project, localEntry, options).catch(onHubError(() => false)));
-    restoredEntries.push({ id, title, unshared: isOnHub && !isSent });
+    restoredEntries.push({ id, title, unshared: needsSharing && !isSent });
   }
   return restoredEntries;
 }

@@ -10,12 +10,12 @@ import {
   buildFolderClientName,
   getClientId,
   filterOtherUsers,
-  readConnection,
+  readOwnConnection,
   checkConnectionWritable,
   writeConnection,
   type Connection,
 } from '../state/connection-file';
-import { ensureHubFolder } from '../state/hub-folder';
+import { archiveLedger, ensureHubFolder } from '../state/hub-folder';
 import { type HubSession, withSession, openSession } from '../transport/hub-session';
 import { openJoinedSession } from './join';
 import type { JoinedHub } from '../state/joined-hubs';
@@ -23,7 +23,7 @@ import type { ProjectPaths } from '../project/project-directory';
 import { readRepositoryId } from '../../git/file-history';
 import { suggestProjectName } from '../project/project-name';
 import { PROJECT_FILE } from '../project/project-file';
-import { archiveLedger, type SharedRecord } from '../outbox/share-ledger';
+import type { SharedRecord } from '../outbox/share-ledger';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { pluralize } from '../../base/units';
 import { readVersions } from '../outbox/entry-versions';
@@ -109,10 +109,10 @@ async function verifyToken({ address, token, trust }: IssuedToken, signal: Abort
 }
 
 /**
- * Returns the current connection. An unreadable connection is treated as missing, because it's about to be replaced.
+ * Returns the folder's own connection. An unreadable connection is treated as missing, because it's about to be replaced.
  */
 export const readPreviousConnection = (paths: ProjectPaths, env: Env): Promise<Connection | undefined> =>
-  readConnection(paths, env).catch(onHubError(() => undefined, 'config'));
+  readOwnConnection(paths, env).catch(onHubError(() => undefined, 'config'));
 
 /** Carries retractions over from the former project. @returns records for the new ledger */
 async function protectRetractedText(

@@ -7,30 +7,42 @@ import { readValues } from '../../machine/files/append-file';
 import { listDirectory } from '../../machine/files/regular-file';
 import { ctxHome, type Env } from '../../machine/files/platform';
 import { type Connection, readFolderConnection } from './connection-file';
-import { CONNECTION_FILE, buildHubFolder, type HubFolder } from './hub-folder';
-import { readUserKey, SignedFile } from './signed-file';
+import { CONNECTION_FILE, buildHubFolder, type HubFolder, WORKTREE_FILE } from './hub-folder';
+import { readUserKey } from './signed-file';
+import { isSameTarget, readWorktreeLink, type WorktreeLink } from './worktree-link';
 import { projectPaths } from '../project/project-directory';
 
 export interface ConnectedProject {
   readonly connection: Connection;
-  readonly backupDir: string;
+  /** Set for a linked worktree. */
+  readonly link: WorktreeLink | undefined;
+  /** The copy of the project's state in `~/.ctx`. */
+  readonly backup: HubFolder;
   /** Undefined if the project was deleted or moved, or is on a disk that is not mounted. */
   readonly folder: HubFolder | undefined;
 }
 
+type StoredProject = Omit<ConnectedProject, 'connection'> & { readonly connection: Connection | undefined };
+
 export const listBackupDirs = (env: Env): readonly string[] =>
   listDirectory(ctxHome(env, 'projects')).map((name) => ctxHome(env, 'projects', name));
 
-async function readProject(env: Env, key: Uint8Array, backupDir: string): Promise<ConnectedProject | undefined> {
-  const file = path.join(backupDir, CONNECTION_FILE);
-  const [record] = await readValues(file);
-  const { place: projectRoot } = (record ?? {}) as { readonly place?: unknown };
-  if (typeof projectRoot !== 'string') return undefined;
-  const folder = buildHubFolder(projectPaths(projectRoot), env, key, projectRoot);
-  // The signature covers the path, so a valid connection also proves that the stored path is this user's project.
-  const connection = await readFolderConnection({ ...folder, connection: new SignedFile(file, folder.signer) });
+async function readStoredPlace(file: string): Promise<unknown> {
+  const [record] = fs.existsSync(file) ? await readValues(file) : [];
+  return ((record ?? {}) as { readonly place?: unknown }).place;
+}
+
+async function readProject(env: Env, key: Uint8Array, backupDir: string): Promise<StoredProject | undefined> {
+  const root =
+    (await readStoredPlace(path.join(backupDir, CONNECTION_FILE))) ??
+    (await readStoredPlace(path.join(backupDir, WORKTREE_FILE)));
+  if (typeof root !== 'string') return undefined;
+  const folder = buildHubFolder(projectPaths(root), env, key, root);
+  const backup = buildHubFolder(folder.project, env, key, root, backupDir);
+  // Signatures cover the path, so a valid line also proves that the stored path is this user's project.
+  const link = await readWorktreeLink(backup);
   const isPresent = folder.backupDir === backupDir && fs.existsSync(folder.project.contextDir);
-  return connection && { connection, backupDir, folder: isPresent ? folder : undefined };
+  return { connection: await readFolderConnection(backup), link, backup, folder: isPresent ? folder : undefined };
 }
 
 /**
@@ -39,10 +51,18 @@ async function readProject(env: Env, key: Uint8Array, backupDir: string): Promis
 export async function listConnectedProjects(env: Env): Promise<readonly ConnectedProject[]> {
   const key = readUserKey(env);
   if (key === undefined) return [];
-  const projects: ConnectedProject[] = [];
+  const projects: StoredProject[] = [];
   for (const dir of listBackupDirs(env)) {
     const project = await readProject(env, key, dir).catch(() => undefined);
     if (project !== undefined) projects.push(project);
   }
-  return projects;
+  const findLentConnection = (link: WorktreeLink | undefined): Connection | undefined => {
+    const lenders = projects.filter(({ connection }) => link && connection && isSameTarget(link, connection));
+    // The main checkout may have been moved since.
+    return (lenders.find(({ folder }) => folder?.realRoot === link?.main) ?? lenders[0])?.connection;
+  };
+  return projects.flatMap((project) => {
+    const connection = project.connection ?? findLentConnection(project.link);
+    return connection === undefined ? [] : [{ ...project, connection }];
+  });
 }

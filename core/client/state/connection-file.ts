@@ -27,9 +27,10 @@ import {
 import { readJoinedHubs } from './joined-hubs';
 import { getDefaultClientName } from '../project/client-name';
 import { readGitUserName } from '../../git/query';
-import { getDefaultProjectName, type ProjectPaths } from '../project/project-directory';
+import { getDefaultProjectName, type ProjectPaths, projectPaths } from '../project/project-directory';
 import { findMainWorktreeRoot } from '../../git/repository';
 import { readUserKey } from './signed-file';
+import { findMainFolder, linkWorktree } from './worktree-link';
 
 const WRITE_TEST_BYTES = 4096;
 
@@ -46,6 +47,8 @@ export interface Connection extends Subscription {
   readonly sharing?: readonly string[] | undefined;
   /** The client's read limits, as last reported by the hub. Absent if the client has no limits. */
   readonly access?: ClientAccess | undefined;
+  /** Set if a linked worktree uses its main checkout's connection: the two projects' paths. Never stored. */
+  readonly borrowed?: { readonly by: string; readonly from: string } | undefined;
 }
 
 interface ConnectionRecord {
@@ -66,13 +69,27 @@ export async function readFolderConnection({ connection, signer }: HubFolder): P
   throw new HubError('config', `${connection.file} cannot be used: ${reason}.`, { advice });
 }
 
-export async function readConnection(paths: ProjectPaths, env: Env): Promise<Connection | undefined> {
-  const folder = findHubFolder(paths, env);
-  if (folder === undefined) return undefined;
-  const { connection: connectionFile } = folder;
+async function restoreAndReadConnection(folder: HubFolder): Promise<Connection | undefined> {
+  const { connection: connectionFile, project: paths } = folder;
   const needsRestore = !fs.existsSync(connectionFile.file) && fs.existsSync(getBackupPath(folder, connectionFile));
   if (needsRestore && fs.existsSync(paths.contextDir)) await createHubFolder(folder);
-  const connection = await readFolderConnection(folder);
+  return readFolderConnection(folder);
+}
+
+/** The token isn't copied, so the worktree follows when its main checkout registers again or disconnects. */
+async function borrowConnection(folder: HubFolder): Promise<Connection | undefined> {
+  const mainFolder = fs.existsSync(folder.project.contextDir) ? findMainFolder(folder) : undefined;
+  const connection = mainFolder && (await restoreAndReadConnection(mainFolder));
+  if (mainFolder === undefined || connection === undefined) return undefined;
+  // Reading has to work in a read-only sandbox too. A command that writes reports the same error itself.
+  await linkWorktree(folder, mainFolder, connection, true).catch(onHubError(() => undefined));
+  return { ...connection, borrowed: { by: folder.realRoot, from: mainFolder.realRoot } };
+}
+
+/** Returns the project's connection. A linked worktree that has none uses that of its main checkout. */
+export async function readConnection(paths: ProjectPaths, env: Env): Promise<Connection | undefined> {
+  const folder = findHubFolder(paths, env);
+  const connection = folder && ((await restoreAndReadConnection(folder)) ?? (await borrowConnection(folder)));
   if (connection === undefined) return undefined;
   // After "ctx join <address>", every project on this machine uses the hub's new address. Only a matching key proves
   // that the hub at the new address is the same hub, because anyone can copy a hub ID or get a certificate for another
@@ -83,6 +100,12 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
   const peers = new Set([...(connection.peers ?? []), ...joinedHub.addresses]);
   peers.delete(connection.hub_addr);
   return { ...connection, peers: [...peers] };
+}
+
+/** Like {@link readConnection}, for commands that revoke or delete the connection, which a borrower must not do. */
+export async function readOwnConnection(paths: ProjectPaths, env: Env): Promise<Connection | undefined> {
+  const connection = await readConnection(paths, env);
+  return connection?.borrowed === undefined ? connection : undefined;
 }
 
 /**
@@ -208,13 +231,19 @@ export async function requireConnection(paths: ProjectPaths, env: Env): Promise<
   return connection;
 }
 
+const ensureOwnerFolder = (paths: ProjectPaths, env: Env, { borrowed }: Connection): HubFolder =>
+  ensureHubFolder(borrowed === undefined ? paths : projectPaths(borrowed.from), env);
+
+/** Saves a connection. A borrowed one is saved in the main checkout. */
 export async function writeConnection(paths: ProjectPaths, env: Env, connection: Connection): Promise<void> {
-  const folder = ensureHubFolder(paths, env);
+  const folder = ensureOwnerFolder(paths, env, connection);
   const { realRoot, signer } = folder;
   await createHubFolder(folder);
+  const mainFolder = findMainFolder(folder);
+  if (mainFolder !== undefined) await linkWorktree(folder, mainFolder, connection, false);
   const record: ConnectionRecord = {
     place: realRoot,
-    connection: { ...connection, token: signer.encrypt(connection.token) },
+    connection: { ...connection, borrowed: undefined, token: signer.encrypt(connection.token) },
   };
   // No lock is needed, because the last writer wins.
   await folder.connection.replace([record], false);
@@ -229,9 +258,9 @@ export async function updateConnection(
   change: Partial<Connection>,
 ): Promise<Connection> {
   // Another process may have changed the subscription in the meantime.
-  const storedConnection = await readFolderConnection(ensureHubFolder(paths, env));
+  const storedConnection = await readFolderConnection(ensureOwnerFolder(paths, env, connection));
   if (storedConnection?.token === connection.token)
-    await writeConnection(paths, env, { ...storedConnection, ...change });
+    await writeConnection(paths, env, { ...storedConnection, ...change, borrowed: connection.borrowed });
   return { ...connection, ...change };
 }
 

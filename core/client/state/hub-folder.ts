@@ -12,6 +12,7 @@ import type { ProjectPaths } from '../project/project-directory';
 import { ensureUserKey, readUserKey, Signer, SignedFile } from './signed-file';
 
 export const CONNECTION_FILE = 'connection.jsonl';
+export const WORKTREE_FILE = 'worktree.jsonl';
 export const OUTBOX_FILE = 'outbox.jsonl';
 
 export type HubFolder = Readonly<ReturnType<typeof buildHubFolder>>;
@@ -22,12 +23,15 @@ const resolveRealRoot = ({ root }: ProjectPaths): string =>
 /** Signers are cached because a single query can open the project's folder ten times. */
 const signers = new Map<string, Signer>();
 
-/** @param realRoot the real path of the project's folder, which signatures are bound to */
-export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array, realRoot: string) {
+/**
+ * @param realRoot the real path of the project's folder, which signatures are bound to
+ * @param backupDir opens this backup in place of the folder in the project
+ */
+export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array, realRoot: string, backupDir?: string) {
   const cacheKey = `${key.join()} ${realRoot}`;
   const signer = signers.get(cacheKey) ?? new Signer(key, realRoot);
   signers.set(cacheKey, signer);
-  const dir = joinNormalized(project.hubDir, signer.id);
+  const dir = backupDir ?? joinNormalized(project.hubDir, signer.id);
   const createSignedFile = (name: string): SignedFile => new SignedFile(joinNormalized(dir, name), signer);
   // The inode and creation time distinguish this project from a later one at the same path.
   const { ino = 0n, birthtimeMs = 0n } = fs.statSync(project.root, { bigint: true, throwIfNoEntry: false }) ?? {};
@@ -38,6 +42,8 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
     signer,
     dir,
     connection: createSignedFile(CONNECTION_FILE),
+    /** See `worktree-link.ts`. */
+    worktreeLink: createSignedFile(WORKTREE_FILE),
     outbox: createSignedFile(OUTBOX_FILE),
     /** Entries that the hub permanently rejected, with the reasons. */
     rejected: createSignedFile('rejected.jsonl'),
@@ -57,7 +63,7 @@ export function buildHubFolder(project: ProjectPaths, env: Env, key: Uint8Array,
      * A folder in `~/.ctx` with hard links to the connection, outbox, rejected list and ledger. The links serve as a
      * backup in case Git deletes ignored files.
      */
-    backupDir: ctxHome(env, 'projects', `${signer.id}-${ino.toString(36)}-${birthtimeMs.toString(36)}`),
+    backupDir: backupDir ?? ctxHome(env, 'projects', `${signer.id}-${ino.toString(36)}-${birthtimeMs.toString(36)}`),
   };
 }
 
@@ -80,8 +86,9 @@ export const ensureHubFolder = (project: ProjectPaths, env: Env): HubFolder =>
 export const getBackupPath = ({ backupDir }: HubFolder, { file }: SignedFile): string =>
   path.join(backupDir, path.basename(file));
 
-const listBackedUpFiles = ({ connection, outbox, rejected, ledger }: HubFolder) => [
+const listBackedUpFiles = ({ connection, worktreeLink, outbox, rejected, ledger }: HubFolder) => [
   connection,
+  worktreeLink,
   outbox,
   rejected,
   ledger,
@@ -126,4 +133,20 @@ export function backUpFolderFiles(folder: HubFolder): void {
   } catch {
     // Ignore backup errors, because the backup is needed only if Git deletes the original files.
   }
+}
+
+type LedgerOwner = Readonly<Record<'hub_id' | 'project', string>>;
+
+/** Returns the file name of a previous connection's ledger, which is archived in the same folder. */
+export const getArchivedLedgerName = ({ hub_id, project }: LedgerOwner): string =>
+  `shared-${hub_id.replaceAll(/[^a-zA-Z0-9-]/g, '').slice(0, 36)}-${project}.jsonl`;
+
+/** Archives the ledger when the hub or project name changes. The user can still share entries from the archive. */
+export function archiveLedger(folder: HubFolder, previousOwner: LedgerOwner): void {
+  const { dir, ledger } = folder;
+  if (!fs.existsSync(ledger.file)) return;
+  withFileErrors('rename', ledger.file, () => {
+    fs.rmSync(getBackupPath(folder, ledger), { force: true });
+    fs.renameSync(ledger.file, path.join(dir, getArchivedLedgerName(previousOwner)));
+  });
 }

@@ -222,8 +222,8 @@ function applyMark(sql: Sqlite, sequencedMark: SequencedMark): void {
   const { kind, origin, ids } = sequencedMark;
   const flag = markToFlag(sequencedMark);
   for (const id of ids) {
-    if (replacesFlag(sequencedMark)) sql.run('delete from flags where origin = ? and id = ?', origin, id);
     if (changesFlag(kind)) saveMarkPosition(sql, sequencedMark, id);
+    if (replacesFlag(sequencedMark)) sql.run('delete from flags where origin = ? and id = ?', origin, id);
     if (flag !== undefined) sql.run('insert into flags values (?, ?, ?)', origin, id, JSON.stringify(flag));
     if (kind === 'redacted' || kind === 'hidden') removeEntry(sql, origin, id);
   }

@@ -1,5 +1,7 @@
 /** Queries the local cache in the order in which the hub received the entries. */
+import { DAY_MS } from '../../base/units';
 import type { EntryType, StoredEntry } from '../../entry/entry';
+import { BACKLOG_AGE_MS } from '../../entry/read-mark';
 import type { Sqlite } from '../database/sqlite';
 import { parseStoredEntry } from './entry-cache';
 import { type CachedEntry, CACHED_ENTRY_COLUMNS, toCachedEntry } from './queries';
@@ -12,24 +14,70 @@ export interface FeedRange {
   readonly origin?: string | undefined;
   /** Skips first versions that were written before this time, without parsing them. */
   readonly writtenSince?: string | undefined;
+  /** The sequence numbers of entries that `writtenSince` doesn't skip. */
+  readonly exceptions?: readonly number[];
 }
 
 /** Yields the newest version of each entry, newest first. Reads only as many pages as the caller consumes. */
 export function* scanNewestFirst(
   sql: Sqlite,
-  { afterSequence, types, origin, writtenSince = '' }: FeedRange,
+  { afterSequence, types, origin, writtenSince = '', exceptions = [] }: FeedRange,
 ): Generator<CachedEntry> {
   // The unary plus makes SQLite walk the table or the index on `origin`, both of which are already in order.
   const query = `select ${CACHED_ENTRY_COLUMNS} from entries where sequence > ? and sequence < ? and newest is null
-    and (written >= ? or supersedes is not null) and +type in (select value from json_each(?)) ${origin === undefined ? '' : 'and origin = ?'}
+    and (written >= ? or supersedes is not null or +sequence in (select value from json_each(?)))
+    and +type in (select value from json_each(?)) ${origin === undefined ? '' : 'and origin = ?'}
     order by sequence desc limit ${PAGE_SIZE}`;
-  const filterValues = [writtenSince, JSON.stringify(types), ...(origin === undefined ? [] : [origin])];
+  const filterValues = [
+    writtenSince,
+    JSON.stringify(exceptions),
+    JSON.stringify(types),
+    ...(origin === undefined ? [] : [origin]),
+  ];
   for (let beforeSequence = Number.MAX_SAFE_INTEGER; ;) {
     const page = sql.all(query, afterSequence, beforeSequence, ...filterValues).map(toCachedEntry);
     yield* page;
     if (page.length < PAGE_SIZE) return;
     beforeSequence = page.at(-1)?.entry.sequence ?? 0;
   }
+}
+
+/** The old entries that one client shared in one project on one day. */
+export interface Backlog {
+  readonly origin: string;
+  readonly client: string;
+  readonly receivedAt: string;
+  readonly sequences: readonly number[];
+}
+
+/**
+ * Selects the entries that were already old when they were first shared, newest first. See `isBacklog`.
+ * @param receivedSince RFC 3339, or empty
+ */
+export function selectBacklogs(
+  sql: Sqlite,
+  { afterSequence, types, origin }: FeedRange,
+  receivedSince: string,
+): Backlog[] {
+  const lastEntry = selectEntryUpTo(sql, Number.MAX_SAFE_INTEGER);
+  if (lastEntry === undefined || lastEntry.sequence <= afterSequence) return [];
+  // Most entries fail this test, which needs no parsing.
+  const writtenBefore = new Date(Date.parse(lastEntry.received_at) - BACKLOG_AGE_MS).toISOString();
+  const query = `select origin, json_extract(line, '$.client') as client, max(received) as received,
+      json_group_array(sequence) as sequences
+    from (select origin, line, sequence, written, json_extract(line, '$.received_at') as received from entries
+      where sequence > ? and +written < ? and newest is null and supersedes is null
+        and +type in (select value from json_each(?)) and +origin = coalesce(?, origin))
+    where received >= ? and (julianday(received) - julianday(written)) * ${DAY_MS} > ${BACKLOG_AGE_MS}
+    group by origin, client, substr(received, 1, 10) order by max(sequence) desc`;
+  return sql
+    .all(query, afterSequence, writtenBefore, JSON.stringify(types), origin ?? null, receivedSince)
+    .map((row) => ({
+      origin: String(row['origin']),
+      client: String(row['client']),
+      receivedAt: String(row['received']),
+      sequences: JSON.parse(String(row['sequences'])) as number[],
+    }));
 }
 
 /** Selects the last entry up to a sequence number. */

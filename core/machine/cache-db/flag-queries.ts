@@ -1,11 +1,21 @@
 /** Reads the current flags from the cache. Marks are stored per version, and combined per entry here. */
 import { groupBy } from '../../base/group-by';
 import { entryKey, type Flag, type StoredEntry } from '../../entry/entry';
+import { getEntryStatus } from '../../entry/status';
+import { removeMetadataField } from '../../markdown/metadata-fields';
+import { getPersonName } from '../../protocol/roles';
 import { type EntryFlags, type FlagMark, resolveFlag } from '../../sync/entry-flags';
 import type { SequencedMark } from '../../sync/validate-incoming';
 import type { SqlRow, Sqlite } from '../database/sqlite';
 
-type MarkPosition = Pick<SequencedMark, 'type' | 'sequence'>;
+/** A flag without its reason, and where in the log it was set. */
+type PastFlag = Pick<Flag, 'kind' | 'client'> & { readonly sequence: number };
+
+/** Earlier releases stored only the type and sequence. */
+interface MarkPosition extends Pick<SequencedMark, 'type' | 'sequence'>, Partial<Pick<SequencedMark, 'client' | 'at'>> {
+  /** The flag that this mark cleared. */
+  readonly cleared?: PastFlag | undefined;
+}
 
 /**
  * Positions are stored in the `flags` table, under the version's ID plus this suffix, which no entry ID can contain. A
@@ -13,15 +23,29 @@ type MarkPosition = Pick<SequencedMark, 'type' | 'sequence'>;
  */
 const POSITION_SUFFIX = ' position';
 
-/** Records where in the log a version's flag was last set or cleared. */
-export function saveMarkPosition(sql: Sqlite, { origin, type, sequence }: SequencedMark, id: string): void {
-  const position = JSON.stringify({ type, sequence } satisfies MarkPosition);
+/** Records where in the log a version's flag was last set or cleared. Call this before changing the flag. */
+export function saveMarkPosition(
+  sql: Sqlite,
+  { kind, origin, type, sequence, client, at }: SequencedMark,
+  id: string,
+): void {
+  const cleared = kind === 'unflagged' ? selectLastFlag(sql, origin, id) : undefined;
+  const position = JSON.stringify({ type, sequence, client, at, cleared } satisfies MarkPosition);
   sql.run('insert or replace into flags values (?, ?, ?)', origin, id + POSITION_SUFFIX, position);
 }
 
 function selectMarkPosition(sql: Sqlite, origin: string, id: string): MarkPosition | undefined {
   const [row] = sql.all('select flag from flags where origin = ? and id = ?', origin, id + POSITION_SUFFIX);
   return row && (JSON.parse(String(row['flag'])) as MarkPosition);
+}
+
+/** Selects the last flag that was set on one version, even if it has been cleared since. */
+function selectLastFlag(sql: Sqlite, origin: string, id: string): PastFlag | undefined {
+  const [row] = sql.all('select flag from flags where origin = ? and id = ?', origin, id);
+  const position = selectMarkPosition(sql, origin, id);
+  if (row === undefined || position === undefined) return position?.cleared;
+  const { kind, client } = JSON.parse(String(row['flag'])) as Flag;
+  return { kind, client, sequence: position.sequence };
 }
 
 /**
@@ -74,4 +98,71 @@ export function selectFlags(sql: Sqlite): EntryFlags {
     }
   }
   return Object.fromEntries(currentFlags);
+}
+
+export interface FlagAnswer {
+  /** The entry's newest version. */
+  readonly entry: StoredEntry;
+  readonly flag: Flag['kind'];
+  /** `cleared` means that the text stayed as it was. */
+  readonly answer: 'corrected' | 'confirmed' | 'retired' | 'cleared';
+  readonly client: string;
+  /** The position and time of the version or mark that answered the flag. */
+  readonly sequence: number;
+  readonly at: string;
+}
+
+const VERSIONS_OF_ENTRY = `with heads (head) as (select coalesce(newest, id) from entries where id = ?2 and +origin = ?1)
+  select line, sequence from heads cross join entries on origin = ?1 and newest = head
+  union all
+  select line, sequence from heads cross join entries on id = head and +origin = ?1
+  order by sequence`;
+
+function findAnswer(
+  sql: Sqlite,
+  origin: string,
+  id: string,
+  { kind, client, sequence }: PastFlag,
+): FlagAnswer | undefined {
+  const versions = sql.all(VERSIONS_OF_ENTRY, origin, id).map(({ line }) => JSON.parse(String(line)) as StoredEntry);
+  const [entry, flaggedVersion] = [versions.at(-1), versions.find((version) => version.id === id)];
+  if (entry === undefined || flaggedVersion === undefined) return undefined;
+  const marks = [{ id, sequence, flag: { kind, client, reason: '' } }];
+  const answeringVersion = versions.find(
+    (version, index) => version.sequence > sequence && resolveFlag(versions.slice(0, index + 1), marks) === undefined,
+  );
+  const laterMarks = versions.flatMap((version) => selectMarkPosition(sql, origin, version.id) ?? []);
+  const [event] = [
+    ...(answeringVersion === undefined ? [] : [{ ...answeringVersion, at: answeringVersion.received_at }]),
+    ...laterMarks
+      .filter((mark) => mark.sequence > sequence)
+      .sort((a, b) => b.sequence - a.sequence)
+      .slice(0, 1),
+  ].sort((a, b) => a.sequence - b.sequence);
+  if (event === undefined) return undefined;
+  const getWording = ({ content }: StoredEntry): string =>
+    removeMetadataField(removeMetadataField(content, 'confirmed'), 'not confirmed');
+  const unchangedAnswer = answeringVersion === undefined ? 'cleared' : 'confirmed';
+  const currentAnswer = getWording(entry) === getWording(flaggedVersion) ? unchangedAnswer : 'corrected';
+  const answer = getEntryStatus(entry) === 'past' ? 'retired' : currentAnswer;
+  return { entry, flag: kind, answer, client: event.client ?? '', sequence: event.sequence, at: event.at ?? '' };
+}
+
+/** Selects what other users did about a person's flags, newest first. @param currentFlags see {@link selectFlags} */
+export function selectFlagAnswers(sql: Sqlite, client: string, currentFlags: EntryFlags): FlagAnswer[] {
+  const person = getPersonName(client);
+  const answers = sql
+    .all('select origin, id from flags where instr(id, ?) > 0 and instr(flag, ?) > 0', POSITION_SUFFIX, person)
+    .flatMap((row) => {
+      const [origin, id] = [String(row['origin']), String(row['id']).slice(0, -POSITION_SUFFIX.length)];
+      const flag = entryKey({ origin, id }) in currentFlags ? undefined : selectLastFlag(sql, origin, id);
+      return flag === undefined || getPersonName(flag.client) !== person
+        ? []
+        : (findAnswer(sql, origin, id, flag) ?? []);
+    })
+    .sort((a, b) => b.sequence - a.sequence);
+  const latestAnswers = [...groupBy(answers, ({ entry }) => entryKey(entry)).values()].flatMap(
+    ([answer]) => answer ?? [],
+  );
+  return latestAnswers.filter((answer) => getPersonName(answer.client) !== person);
 }

@@ -53,7 +53,7 @@ describe('the user folder', function () {
     return project;
   }
   /** Queues an entry as if it had been shared while the hub was offline. */
-  const promise = ({ dir, env }: CliProject, id: string): Promise<void> =>
+  const promise = ({ dir, env }: CliProject, id: string): Promise<unknown> =>
     new Outbox(ensureHubFolder(projectPaths(dir), env)).add([shared(id)]);
   const idsOf = (project: string): string[] => logOf(hub).flatMap(({ id, origin }) => (origin === project ? [id] : []));
   const cleanLikeGit = (project: CliProject): void => fs.rmSync(project.file('hub'), { recursive: true });

@@ -251,6 +251,19 @@ describe('feed model', () => {
     assert.equal(made.rows.at(-1)?.needsUpdate, true);
   });
 
+  it("doesn't count what the user shared from another project in the same window", () => {
+    const made = new FeedModel();
+    made.reset('a', [entry(1, { client: 'ida@laptop' }), entry(2, { client: 'bob@desk' })]);
+    made.setReadState('a', NOTHING_READ);
+    made.reset('b', []);
+    made.setReadState('b', { ...NOTHING_READ, reader: { ...READER, project: 'beta' } });
+    assert.equal(made.countUnread([]), 1);
+    assert.deepEqual(
+      made.rows.map((row) => row.unread),
+      [true, false],
+    );
+  });
+
   it('gives an edit the same age whether it arrives live or is loaded from the cache', () => {
     const live: StoredEntry = {
       ...{

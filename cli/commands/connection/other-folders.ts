@@ -1,0 +1,63 @@
+/** The part of `ctx status` and `ctx sync` that reports pending entries and open flags in the user's other folders. */
+import { onHubError } from '../../../core/base/errors';
+import { shellQuote } from '../../../core/base/shell-quote';
+import { createProjectCache } from '../../../core/client/cache/project-cache';
+import { Outbox } from '../../../core/client/outbox/outbox';
+import type { ProjectPaths } from '../../../core/client/project/project-directory';
+import { selectOpenFlags } from '../../../core/client/query/open-flags';
+import { listConnectedProjects } from '../../../core/client/state/connected-projects';
+import { type Connection, readConnection } from '../../../core/client/state/connection-file';
+import { findHubFolder } from '../../../core/client/state/hub-folder';
+import type { Env } from '../../../core/machine/files/platform';
+import { pluralize, sanitizeLine } from '../../common/output';
+
+interface WaitingFolder {
+  readonly project: string;
+  /** Where to run the command. For a removed worktree, this is its main checkout. */
+  readonly folder: string;
+  readonly waiting: number;
+  readonly flags: number;
+}
+
+const getProjectKey = ({ hub_id, project }: Connection): string => `${hub_id} ${project}`;
+
+async function countOpenFlags(env: Env, connection: Connection): Promise<number> {
+  const { entries } = createProjectCache(env, connection, () => undefined);
+  return (await entries.read((sql) => selectOpenFlags(sql, connection).length)) ?? 0;
+}
+
+/** Reads only local files. A project's flags are counted once, however many clones and worktrees it has. */
+export async function findWaitingFolders(paths: ProjectPaths, env: Env): Promise<readonly WaitingFolder[]> {
+  const [ownFolder, ownConnection] = [findHubFolder(paths, env), await readConnection(paths, env)];
+  const countedProjects = new Set(ownConnection && [getProjectKey(ownConnection)]);
+  const projects = (await listConnectedProjects(env)).toSorted(
+    (a, b) => Number(a.link !== undefined) - Number(b.link !== undefined),
+  );
+  const waitingByRoot = new Map<string, WaitingFolder>();
+  for (const { connection, link, folder, backup } of projects) {
+    const root = folder?.realRoot ?? link?.main;
+    if (root === undefined || connection.project === '' || backup.dir === ownFolder?.backupDir) continue;
+    const isCounted = countedProjects.has(getProjectKey(connection));
+    countedProjects.add(getProjectKey(connection));
+    // Another project's broken files are reported there, and must not fail a command here.
+    const pendingCount = await new Outbox(backup).count().catch(onHubError(() => 0));
+    const flagCount = isCounted ? 0 : await countOpenFlags(env, connection).catch(onHubError(() => 0));
+    if (pendingCount + flagCount === 0) continue;
+    const { waiting = 0, flags = 0 } = waitingByRoot.get(root) ?? {};
+    const counts = { waiting: waiting + pendingCount, flags: flags + flagCount };
+    waitingByRoot.set(root, { project: connection.project, folder: root, ...counts });
+  }
+  return [...waitingByRoot.values()].sort((a, b) => a.folder.localeCompare(b.folder));
+}
+
+export function formatWaitingFolders(folders: readonly WaitingFolder[]): string[] {
+  const lines = folders.flatMap(({ project, folder, waiting, flags }) => {
+    const formatLine = (count: string, command: string): string =>
+      sanitizeLine(`${project}: ${count}: cd ${shellQuote(folder)} && ctx ${command}`);
+    return [
+      ...(waiting === 0 ? [] : [formatLine(pluralize(waiting, 'pending entry', 'pending entries'), 'sync')]),
+      ...(flags === 0 ? [] : [formatLine(pluralize(flags, 'open flag'), 'status')]),
+    ];
+  });
+  return lines.length === 0 ? [] : ['', 'In your other folders:', ...lines.map((line) => `  ${line}`)];
+}

@@ -1,0 +1,43 @@
+/** After a replacement is deleted or retired, offers to make the entries that it replaced current again. */
+import type { ProgramIo } from '../../core/base/program-io';
+import { shellCommand } from '../../core/base/shell-quote';
+import { findSuperseded } from '../../core/client/publish/superseded-entries';
+import type { HubFolder } from '../../core/client/state/hub-folder';
+import type { Prompter } from '../../core/machine/terminal/prompter';
+import { sanitizeTitle } from './output';
+import { toShareOptions } from './share-options';
+
+interface OfferOptions {
+  /** Without one, the offer is a command to run. */
+  readonly prompter: Prompter | undefined;
+  readonly shouldShare: boolean;
+}
+
+/** @returns the IDs of the entries that stay superseded */
+export async function offerToRestore(
+  { folder, project }: { readonly folder: HubFolder; readonly project: string },
+  replacementIds: readonly string[],
+  { prompter, shouldShare }: OfferOptions,
+  io: ProgramIo,
+): Promise<readonly string[]> {
+  const replacedEntries = await findSuperseded(folder.project, project, replacementIds);
+  if (replacedEntries.length === 0) return [];
+  const titles = replacedEntries.map(({ entry }) => `"${sanitizeTitle(entry.title)}"`);
+  const question = `It replaced ${titles.join(' and ')}. Make ${titles.length === 1 ? 'that' : 'those'} current again?`;
+  if ((await prompter?.confirm(question)) !== true) {
+    for (const [index, { id }] of replacedEntries.entries())
+      io.stderr(
+        `${titles[index]} is still marked as superseded. To restore it: ${shellCommand`ctx review confirm ${id}`}\n`,
+      );
+    return replacedEntries.map(({ id }) => id);
+  }
+  const { restoreSuperseded } = await import('../../core/client/retract/restore-superseded');
+  for (const { id, title, unshared } of await restoreSuperseded(folder, replacementIds, {
+    ...toShareOptions(io),
+    shouldShare,
+  }))
+    io.stdout(
+      `Current again: ${sanitizeTitle(title)}${unshared ? ` (to share it: ${shellCommand`ctx share --id ${id}`})` : ''}\n`,
+    );
+  return [];
+}

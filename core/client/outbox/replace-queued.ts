@@ -1,0 +1,40 @@
+/**
+ * Lets an edit take the place of text that is still queued, so that the old text is never sent. The hub may have that
+ * text all the same, if only its response was lost. The outbox therefore keeps the old text's hash, and the sender turns
+ * the edit back into a new version if the hub has a version with that hash. No I/O.
+ */
+import type { PublishedEntry } from '../../entry/entry';
+import { getRuleEntryId, toRuleVersionId } from '../../entry/rule-id';
+import { sha256, sha256Hex } from '../../machine/files/sha256';
+import { deriveRevisionId } from '../../markdown/model';
+
+/** The tombstone of a queued version that an edit has replaced. */
+export interface ReplacedVersion {
+  readonly settled: string;
+  readonly sha256: string;
+  /** The ID of the queued entry that took its place, which can be the same ID. */
+  readonly replacement: string;
+}
+
+function deriveVersionId({ id, type, content }: PublishedEntry, supersedes: string): string {
+  const ruleId = getRuleEntryId(id);
+  return ruleId === undefined
+    ? deriveRevisionId({ supersedes, type, content }, sha256)
+    : toRuleVersionId(ruleId, supersedes, content, sha256Hex);
+}
+
+/** Makes an entry the version after `supersedes`. */
+export function rebaseVersion(entry: PublishedEntry, supersedes: string): PublishedEntry {
+  // A renamed entry without an ID comment has its own ID, by which its file finds it.
+  const hasOwnId =
+    entry.supersedes === undefined ? entry.id !== supersedes : entry.id !== deriveVersionId(entry, entry.supersedes);
+  return { ...entry, id: hasOwnId ? entry.id : deriveVersionId(entry, supersedes), supersedes };
+}
+
+/** Gives an edit the position of the queued version that it supersedes. */
+export function takePlaceOf(queuedEntry: PublishedEntry, edit: PublishedEntry): PublishedEntry {
+  if (queuedEntry.supersedes !== undefined) return rebaseVersion(edit, queuedEntry.supersedes);
+  const { supersedes: _, ...firstVersion } = edit;
+  const hasOwnId = edit.id !== deriveVersionId(edit, queuedEntry.id);
+  return { ...firstVersion, id: hasOwnId ? edit.id : queuedEntry.id, timestamp: queuedEntry.timestamp };
+}

@@ -1,0 +1,42 @@
+/** Finds the entries that another one replaced, and the status that they had before. */
+import type { EntryType } from '../../entry/entry';
+import { getEntryStatus } from '../../entry/status';
+import { getMetadataField } from '../../markdown/metadata-fields';
+import { findUntitledReferences, isSupersededBy } from '../../review/references';
+import type { EntryVersion } from '../outbox/entry-versions';
+import { type LocalEntry, readLocalEntries } from '../project/local-entries';
+import type { ProjectPaths } from '../project/project-directory';
+
+/** @param ids the IDs of the replacement's versions */
+export async function findSuperseded(
+  paths: ProjectPaths,
+  project: string,
+  ids: readonly string[],
+): Promise<LocalEntry[]> {
+  const localEntries = await readLocalEntries(paths, project);
+  return localEntries.filter(({ entry, blocker }) => blocker === undefined && isSupersededBy(entry.content, ids));
+}
+
+/** Whether the text is superseded by an entry of this project that has been deleted or retired since. */
+export async function hasLostReplacement(paths: ProjectPaths, project: string, content: string): Promise<boolean> {
+  const replacement = findUntitledReferences(content).find(({ id }) => isSupersededBy(content, [id]));
+  if (replacement === undefined) return false;
+  const { entry } = (await readLocalEntries(paths, project)).find(({ id }) => id === replacement.id) ?? {};
+  return entry === undefined || isRetiredWithoutSuccessor(entry);
+}
+
+export const isRetiredWithoutSuccessor = (entry: { readonly type: EntryType; readonly content: string }): boolean =>
+  getEntryStatus(entry) === 'past' && !isSuperseded(entry.content);
+
+export const isSuperseded = (content: string): boolean =>
+  getMetadataField(content, 'status')?.startsWith('Superseded') === true;
+
+/** Returns the status that an entry had before it became obsolete. An empty status removes the field. */
+export function findPreviousStatus(type: EntryType, versions: readonly EntryVersion[]): string {
+  const lastCurrentVersion = versions.findLast(
+    ({ entry }) => entry !== undefined && getEntryStatus(entry) !== 'past',
+  )?.entry;
+  const status = lastCurrentVersion && getMetadataField(lastCurrentVersion.content, 'status');
+  if (status !== undefined && !status.includes('\n')) return status;
+  return type === 'decision' ? 'Accepted' : '';
+}

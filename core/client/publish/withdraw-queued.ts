@@ -1,0 +1,66 @@
+/**
+ * Drops queued text that the user has edited or deleted with ctx. Text that is merely absent from a file, as after
+ * switching branches, is never dropped.
+ */
+import type { PublishedEntry } from '../../entry/entry';
+import { getEntryStatus } from '../../entry/status';
+import { withLock } from '../../machine/files/file-lock';
+import { sha256Hex } from '../../machine/files/sha256';
+import { removeMetadataField } from '../../markdown/metadata-fields';
+import { isSupersededBy } from '../../review/references';
+import { readVersions, toVersionedEntry, type VersionIndex } from '../outbox/entry-versions';
+import { Outbox } from '../outbox/outbox';
+import type { HubFolder } from '../state/hub-folder';
+import { findPreviousStatus, isSuperseded } from './superseded-entries';
+
+/** Runs `task` while nothing can be sent, unless there is nothing to send anyway. */
+async function withUnsent<T>(
+  folder: HubFolder,
+  task: (outbox: Outbox, unsentEntries: readonly PublishedEntry[], versions: VersionIndex) => Promise<T>,
+): Promise<T | undefined> {
+  const outbox = new Outbox(folder);
+  if ((await outbox.count()) === 0) return undefined;
+  return withLock(folder.sendLock, { resourceName: 'the outbox' }, async () =>
+    task(outbox, await outbox.listUnsent(), await readVersions(folder)),
+  );
+}
+
+const selectVersionsOf = (id: string, entries: readonly PublishedEntry[], versions: VersionIndex): PublishedEntry[] =>
+  entries.filter((entry) => versions.get(entry.id) === versions.get(id));
+
+/** Drops the queued versions of an entry or rule. @returns whether there were any */
+export async function withdrawQueued(folder: HubFolder, id: string): Promise<boolean> {
+  const wasQueued = await withUnsent(folder, async (outbox, unsentEntries, versions) => {
+    const entries = selectVersionsOf(id, unsentEntries, versions);
+    await outbox.withdraw(entries);
+    return entries.length > 0;
+  });
+  return wasQueued === true;
+}
+
+/** Drops the queued versions of a deleted entry or rule, and the retirements of the entries that it replaced. */
+export async function withdrawDeleted(folder: HubFolder, id: string): Promise<void> {
+  await withUnsent(folder, async (outbox, unsentEntries, versions) => {
+    const [chain = [], entries] = [versions.get(id), selectVersionsOf(id, unsentEntries, versions)];
+    const newestEntry = entries.at(-1);
+    // Readers who have the entry must still learn that it was retired.
+    const isNeeded =
+      entries.length < chain.length && newestEntry !== undefined && getEntryStatus(newestEntry) === 'past';
+    if (!isNeeded) await outbox.withdraw(entries);
+    // If it was replaced in turn, the entries before it stay obsolete.
+    if (isSuperseded(newestEntry?.content ?? '')) return;
+    const ids = [id, ...chain.map((version) => version.id)];
+    for (const retirement of unsentEntries.filter(({ content }) => isSupersededBy(content, ids))) {
+      const { id: retiredId, type, supersedes } = retirement;
+      const retiredVersions = versions.get(retiredId) ?? [];
+      const status = findPreviousStatus(type, retiredVersions);
+      const bareContent = removeMetadataField(retirement.content, 'status');
+      const content =
+        status === '' ? bareContent : retirement.content.replace(/(?<=\*\*Status\*\*: )Superseded by .*/, () => status);
+      const baseHash = retiredVersions.find((version) => version.id === supersedes)?.sha256;
+      // The retirement may have taken the place of other queued text, which is still to be sent.
+      if ([content, bareContent].some((text) => sha256Hex(text) === baseHash)) await outbox.withdraw([retirement]);
+      else await outbox.add([toVersionedEntry({ ...retirement, content }, versions, true)]);
+    }
+  });
+}

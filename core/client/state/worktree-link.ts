@@ -1,0 +1,63 @@
+/**
+ * Records that a folder is a linked worktree of a connected project. The record is backed up in `~/.ctx` along with the
+ * worktree's outbox, so the main checkout finds both after the worktree has been removed.
+ */
+import fs from 'node:fs';
+import type { PublishedEntry } from '../../entry/entry';
+import { findLinkedMainRoot } from '../../git/repository';
+import type { Trust } from '../../protocol/token';
+import { projectPaths } from '../project/project-directory';
+import { archiveLedger, backUpFolderFiles, createHubFolder, findHubFolder, type HubFolder } from './hub-folder';
+
+/** The project that a folder's ledger and outbox belong to. */
+interface Target {
+  readonly hub_id: string;
+  readonly trust: Trust;
+  readonly project: string;
+}
+
+export interface WorktreeLink extends Target {
+  readonly place: string;
+  /** The real path of the project in the main checkout. */
+  readonly main: string;
+}
+
+export const isSameTarget = (a: Target, b: Target): boolean =>
+  a.hub_id === b.hub_id && a.trust === b.trust && a.project === b.project;
+
+/** Returns this user's folder in the main checkout, if the project is in a linked worktree. */
+export function findMainFolder({ realRoot, env }: HubFolder): HubFolder | undefined {
+  const mainRoot = findLinkedMainRoot(realRoot);
+  return mainRoot === undefined || !fs.existsSync(mainRoot) ? undefined : findHubFolder(projectPaths(mainRoot), env);
+}
+
+export const readWorktreeLink = async ({ worktreeLink }: HubFolder): Promise<WorktreeLink | undefined> =>
+  (await worktreeLink.read()).values[0] as WorktreeLink | undefined;
+
+/**
+ * Tells a new worktree what is on the hub, even offline. The texts are left out, because they mark a version as sent
+ * from this folder, and the worktree's older text would then pass for an edit of it.
+ */
+async function seedLedger(folder: HubFolder, mainFolder: HubFolder): Promise<void> {
+  const records = (await mainFolder.ledger.read()).values as readonly { readonly entry?: PublishedEntry }[];
+  await folder.ledger.append(records.map(({ entry, ...record }) => ({ received_at: entry?.timestamp, ...record })));
+}
+
+/** Creates or updates the record. @param isBorrowing whether the worktree uses the main checkout's connection */
+export async function linkWorktree(
+  folder: HubFolder,
+  mainFolder: HubFolder,
+  { hub_id, trust, project }: Target,
+  isBorrowing: boolean,
+): Promise<void> {
+  const link: WorktreeLink = { place: folder.realRoot, main: mainFolder.realRoot, hub_id, trust, project };
+  if (JSON.stringify(await readWorktreeLink(folder)) === JSON.stringify(link)) return;
+  // This also restores the record and the ledger after `git clean`.
+  await createHubFolder(folder);
+  const oldLink = await readWorktreeLink(folder);
+  const wasBorrowing = oldLink !== undefined && !fs.existsSync(folder.connection.file);
+  if (wasBorrowing && (oldLink.hub_id !== hub_id || oldLink.project !== project)) archiveLedger(folder, oldLink);
+  if (isBorrowing && !fs.existsSync(folder.ledger.file)) await seedLedger(folder, mainFolder);
+  await folder.worktreeLink.replace([link], false);
+  backUpFolderFiles(folder);
+}
