@@ -12,35 +12,24 @@ import {
   wasConnectedWithAnotherKey,
 } from '../../core/client/state/connection-file';
 import { requireProjectName } from '../../core/client/project/project-name';
-import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
-import type { Program, ProgramIo } from '../../core/base/program-io';
+import { HubError } from '../../core/base/errors';
+import type { ProgramIo } from '../../core/base/program-io';
 import { ENTRY_TYPES } from '../../core/entry/entry';
 import { formatEntryLines } from '../common/entry-output';
-import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
+import { addCommand, printResult, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { collectEntries } from './entry-lookup';
 import { warnAboutThemes } from '../import/unimported-themes';
 import { warnIfIgnored } from '../common/warn-if-ignored';
 import { SUMMARIES } from './summaries';
+import { type InputFlags } from '../common/prompts';
+import { connectToHub } from './init-connect';
+import { shellQuote } from '../../core/base/shell-quote';
 
-interface InitFlags extends JsonFlag {
+interface InitFlags extends InputFlags {
   readonly share?: boolean;
   readonly project?: string;
   readonly oneFilePerEntry?: boolean;
-}
-
-/** Connects the project to this machine's hub, starting a local hub if there is none. @returns the exit code */
-async function connectToHub(run: Program, io: ProgramIo, project: string | undefined): Promise<number> {
-  const args = ['register', '--no-input', ...(project === undefined ? [] : ['--project', project])];
-  const register = (commandIo: ProgramIo): Promise<number> => run(args, commandIo);
-  let errorOutput = '';
-  const exitCode = await register({ ...io, stderr: (text) => void (errorOutput += text) });
-  if (exitCode !== ERROR_CODE_INFO.usage.exit) {
-    io.stderr(errorOutput);
-    return exitCode;
-  }
-  const startExitCode = await run(['hub', 'start', '--daemon'], io);
-  return startExitCode === 0 ? register(io) : startExitCode;
 }
 
 const MAX_SHOWN_ENTRIES = 5;
@@ -80,7 +69,7 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   if (flags.json !== true && isNewSubproject) {
     const name = sanitizeLine(path.basename(paths.root));
     io.stderr(
-      `${name} is a new folder with its own project. To name this project instead: ctx init --share --project ${name}\n`,
+      `${name} is a new folder with its own project. To name this project instead: ctx init --share --project ${shellQuote(name)}\n`,
     );
   }
   const advice = flags.oneFilePerEntry === true ? ONE_FILE_NOTE : await suggestOneFilePerEntry(paths);
@@ -100,7 +89,7 @@ async function runInit(folder: string | undefined, flags: InitFlags, { io, exit,
   if (await wasConnectedWithAnotherKey(paths, io.env))
     io.stderr(`ctx: warning: this project needs a new connection. ${LOST_KEY_REASON}.\n`);
   const projectIo = { ...io, stdout, cwd: paths.root };
-  exit.code = await connectToHub(run, projectIo, project);
+  exit.code = await connectToHub(run, projectIo, flags, project);
   if (exit.code === 0) await printNewestEntries(projectIo);
 }
 
@@ -116,6 +105,6 @@ export function addTo(program: Command, context: CommandContext): void {
     )
     .option('--one-file-per-entry', "Write each new entry to its own file, so that pull requests don't conflict")
     .option('--json', 'Print the result as JSON')
-    .option('--no-input', 'Ignored, because this command never prompts')
+    .option('--no-input', 'Never prompt')
     .action((folder: string | undefined, flags: InitFlags) => runInit(folder, flags, context));
 }

@@ -28,6 +28,7 @@ import { showSearch } from './search';
 import { shareEdited, shareUnshared, shareUnsharedRow } from './share-checklist';
 import * as share from './share-commands';
 import { shareRule } from './share-rule';
+import { inviteTeammate } from './invite';
 
 type ProjectCommand = (app: App, project: Project) => unknown;
 
@@ -97,6 +98,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.signIn': (projectId) => signInAgain(app, projectId),
     'ctxHub.startLocalHub': () => hub.startLocalHubCommand(app),
     'ctxHub.stopLocalHub': () => hub.stopLocalHubCommand(app),
+    'ctxHub.inviteTeammate': inNamedProject(inviteTeammate),
     'ctxHub.openHubPage': inConnectedProject(hub.openWebUi),
     'ctxHub.chooseSubscriptions': inConnectedProject(hub.chooseSubscriptions),
     'ctxHub.setUpAgents': inNamedProject(setUpAgents),

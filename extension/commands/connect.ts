@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { buildFolderClientName, getDefaultNames, requireConnection } from '../../core/client/state/connection-file';
 import { findOrphanedOutboxes } from '../../core/client/setup/moved-project';
 import { getDefaultProjectName } from '../../core/client/project/project-directory';
-import { readProjectFile } from '../../core/client/project/project-file';
+import { readProjectFile, isProjectFileCommitted, PROJECT_FILE } from '../../core/client/project/project-file';
 import { ProjectChoiceError } from '../../core/client/setup/choose-project';
 import { describeInvitation, joinWithInvitation } from '../../core/client/setup/join';
 import { type JoinedHub, readJoinedHubs } from '../../core/client/state/joined-hubs';
@@ -160,6 +160,18 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
   await connectWithAdminToken(app, project, { address, adminToken, ...(await getConnectionNames(project)) });
 }
 
+/** A committed project name means that someone has connected this repository to a hub. */
+async function offerTeamHub(app: App, project: Project): Promise<void> {
+  const detail = `${PROJECT_FILE} is committed, so your team probably has a hub. Ask a teammate for an invitation. Without one, only this machine sees the entries that you share.`;
+  const choice = await vscode.window.showInformationMessage(
+    "Join your team's hub?",
+    { modal: true, detail },
+    { title: 'Paste Invitation…', run: () => connectToRemoteHub(app, project) },
+    { title: 'Use This Machine Only', run: () => connectToLocalHub(app, project) },
+  );
+  await choice?.run();
+}
+
 export interface ConnectOptions {
   /** Whether the user has just been told that a local hub will start, which then needs no confirmation. */
   readonly isSetupExplained?: boolean;
@@ -179,7 +191,12 @@ export async function ensureConnected(
   const joinedHubs = await readJoinedHubs(env);
   // The user may have invited teammates to an existing hub.
   const isLocalHubNew = (await app.hub.localId()) === undefined;
-  if (isSetupExplained && isLocalHubNew && joinedHubs.length === 0) {
+  const hasNoHub = isLocalHubNew && joinedHubs.length === 0;
+  if (hasNoHub && (await isProjectFileCommitted(project.paths))) {
+    await offerTeamHub(app, project);
+    return project.status.kind === 'connected';
+  }
+  if (isSetupExplained && hasNoHub) {
     await connectToLocalHub(app, project);
     return project.status.kind === 'connected';
   }

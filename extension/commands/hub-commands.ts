@@ -22,16 +22,17 @@ const { env } = process;
 
 export async function startLocalHubCommand({ hub, projects }: App): Promise<void> {
   if (!(await requireTrust())) return;
-  const { address } = await hub.start();
+  const { address, isPrivate, port } = await hub.start();
   await projects.refreshAll();
-  showSuccess(`The local hub is running on ${address}`);
+  showSuccess(`The local hub is ${isPrivate ? `running on ${address}` : `open to your network, on port ${port}`}`);
 }
 
 export async function stopLocalHubCommand({ hub, projects }: App): Promise<void> {
   if (!(await requireTrust())) return;
   const runningHub = await hub.find();
   if (runningHub === undefined) return showInfo('No local hub is running.');
-  const detail = 'All projects on this machine use this hub. Entries they share will be queued until it restarts.';
+  const users = runningHub.isPrivate ? 'All projects on this machine' : 'Your projects and your teammates';
+  const detail = `${users} use this hub. Entries they share will be queued until it restarts.`;
   if (!(await showConfirmation(`Stop the local hub on ${runningHub.address}?`, detail, 'Stop'))) return;
   await hub.stop();
   await projects.refreshAll();

@@ -45,6 +45,7 @@ export async function showMenu({ projects, hub, rules, view }: App): Promise<voi
     ['Hub'],
     ['$(broadcast) Start Sharing on This Machine', 'ctxHub.startSharing', !isConnected],
     ['$(plug) Connect to a Hub…', 'ctxHub.connect'],
+    ['$(person-add) Invite a Teammate…', 'ctxHub.inviteTeammate'],
     ['$(globe) Open Web UI', 'ctxHub.openHubPage', isConnected],
     ['$(filter) Choose Subscriptions…', 'ctxHub.chooseSubscriptions', isConnected],
     ['$(hubot) Set Up AI Agents', 'ctxHub.setUpAgents'],

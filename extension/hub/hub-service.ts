@@ -5,7 +5,17 @@ import { HubError, getErrorMessage } from '../../core/base/errors';
 import { ctxHome, isProcessAlive } from '../../core/machine/files/platform';
 import { getDevContainerWarning } from '../../core/machine/local-hub/dev-container';
 import { readHubFile } from '../../core/machine/local-hub/hub-file';
-import { showInfo, setContext, getSetting, showWarning } from '../common/vscode-helpers';
+import {
+  showInfo,
+  setContext,
+  getSetting,
+  showWarning,
+  createAction,
+  DISMISS_ACTION,
+  showConfirmation,
+  showError,
+  showSuccess,
+} from '../common/vscode-helpers';
 import { type BundleCopy, copyBundles, removeOldCopies } from './bundle-copy';
 import {
   ensureLocalHub,
@@ -17,8 +27,17 @@ import {
   runCtx,
   type LocalHubInfo,
   stopLocalHub,
+  isTeamHub,
+  openLocalHub,
 } from './local-hub';
 import { findStandaloneNode, isWindowsEditor, MIN_NODE_VERSION } from './standalone-node';
+import {
+  LOCKOUT_ALERT,
+  type OpeningPlan,
+  planOpening,
+  readLocalStatus,
+} from '../../core/machine/local-hub/private-hub';
+import { readSavedStart } from '../../core/machine/local-hub/saved-start';
 
 const AUTO_START_KEY = 'localHubWanted';
 /** Storage key for the extension version that last offered to restart the hub. */
@@ -31,6 +50,8 @@ const RESTART_WINDOW_MS = 10 * 60_000;
 
 export class HubService {
   private restartTimes: readonly number[] = [];
+  /** The nonce of the hub process that was last checked for locked-out teammates. */
+  private checkedNonce: string | undefined;
   private pendingRestart: Promise<boolean> | undefined;
 
   constructor(
@@ -56,6 +77,7 @@ export class HubService {
   async find(): Promise<LocalHubInfo | undefined> {
     const runningHub = await findRunningHub(this.dataDir);
     setContext('ctxHub.localHubRuns', runningHub !== undefined);
+    if (runningHub !== undefined) void this.warnAboutLockout(runningHub);
     return runningHub;
   }
 
@@ -67,7 +89,61 @@ export class HubService {
     this.log.info(`the local hub is running on ${hub.address} (pid ${hub.pid}, version ${hub.version})`);
     setContext('ctxHub.localHubRuns', true);
     void this.warnAboutPlatform();
+    void this.warnAboutLockout(hub);
     return hub;
+  }
+
+  /** Starts the hub without being asked. A failure is worth a notification only if teammates depend on the hub. */
+  private async startAutomatically(): Promise<LocalHubInfo | undefined> {
+    try {
+      const hub = await this.start();
+      if (!hub.isPrivate) showSuccess(`The local hub is open to your network again, on port ${hub.port}`);
+      return hub;
+    } catch (error) {
+      this.log.error(`failed to start the local hub: ${getErrorMessage(error)}`);
+      if (await isTeamHub(this.dataDir))
+        void showError(getErrorMessage(error), createAction('Start Local Hub', 'ctxHub.startLocalHub'));
+      return undefined;
+    }
+  }
+
+  /** Explains what opening a private hub means. @returns undefined unless the user agreed */
+  async askToOpen(hub: LocalHubInfo): Promise<OpeningPlan | undefined> {
+    const plan = await planOpening(this.dataDir, hub, process.env);
+    if (plan === undefined) {
+      const problem =
+        "The hub is private, and the editor can't open it, because it doesn't know all of the hub's options.";
+      const advice = isOlderVersion(hub.version, this.version)
+        ? 'If it has none, run "Stop Local Hub" and try again. Otherwise, restart it in a terminal with its options and --host 0.0.0.0.'
+        : 'Restart it where it was started, with its options and --host 0.0.0.0.';
+      void showWarning(`${problem} ${advice}`, DISMISS_ACTION);
+      return undefined;
+    }
+    const detail = `Only this machine can reach your hub now. ${plan.explanation}`;
+    return (await showConfirmation('Open your hub to the network?', detail, 'Open Hub')) ? plan : undefined;
+  }
+
+  async open(plan: OpeningPlan): Promise<void> {
+    await this.setAutoStart(true);
+    const progress = { location: vscode.ProgressLocation.Window, title: 'Opening the hub' };
+    await vscode.window.withProgress(progress, () => openLocalHub(plan, this.getOptions()));
+    showSuccess(`The local hub is open to your network, on port ${plan.port}`);
+  }
+
+  private async warnAboutLockout(hub: LocalHubInfo): Promise<void> {
+    if (!hub.isPrivate || this.checkedNonce === hub.nonce) return;
+    this.checkedNonce = hub.nonce;
+    const status = await readLocalStatus(this.dataDir, hub).catch(() => undefined); // The hub may have just stopped.
+    const lockout = status?.troubles?.find(({ name }) => name === LOCKOUT_ALERT);
+    if (lockout === undefined) return;
+    const run = async (): Promise<void> => {
+      const currentHub = await this.start();
+      const plan = currentHub.isPrivate ? await this.askToOpen(currentHub) : undefined;
+      if (plan !== undefined) await this.open(plan);
+    };
+    await showWarning(lockout.what, { title: 'Open Hub…', run }).catch((error: unknown) =>
+      showError(getErrorMessage(error), DISMISS_ACTION),
+    );
   }
 
   /** Tells the user, once, if this environment will stop the hub or delete its data. */
@@ -90,7 +166,7 @@ export class HubService {
 
   /** Starts the hub (after a reboot, for example) unless the user has explicitly stopped it. */
   async startOnDemand(): Promise<LocalHubInfo | undefined> {
-    if (this.canAutoStart) return this.start();
+    if (this.canAutoStart) return this.startAutomatically();
     this.log.info('the local hub is not running, and automatic start is off');
     return undefined;
   }
@@ -111,11 +187,7 @@ export class HubService {
     this.restartTimes = [...recentRestarts, Date.now()];
     this.log.warn('the local hub crashed; restarting it');
     try {
-      await this.start();
-      return true;
-    } catch (error) {
-      this.log.error(`failed to start the local hub: ${getErrorMessage(error)}`);
-      return false;
+      return (await this.startAutomatically()) !== undefined;
     } finally {
       const logUri = vscode.Uri.file(path.join(this.dataDir, 'hub.log'));
       if (this.restartTimes.length === MAX_RESTARTS) {
@@ -138,12 +210,15 @@ export class HubService {
   }
 
   /** Offers to restart the hub after an extension update, because the hub is still running the old version. */
-  async offerRestart({ version }: LocalHubInfo): Promise<void> {
+  async offerRestart({ version, isPrivate }: LocalHubInfo): Promise<void> {
     const alreadyOffered = this.context.globalState.get(RESTART_OFFERED_KEY) === this.version;
     // Never downgrade a newer hub that another editor started, because this version might not be able to read its data.
     if (alreadyOffered || !isOlderVersion(version, this.version)) return;
     await this.context.globalState.update(RESTART_OFFERED_KEY, this.version);
     const mismatch = `The local hub is running version ${version}, but the extension is version ${this.version}.`;
+    // Without its options, an open hub would come back private and unprotected.
+    if (!isPrivate && (await readSavedStart(this.dataDir)) === undefined)
+      return showInfo(`${mismatch} To update it, restart it in a terminal with the same options.`, DISMISS_ACTION);
     await showInfo(`${mismatch} Restart the hub to update it. No data will be lost.`, {
       title: 'Restart Hub',
       run: async () => {

@@ -11,13 +11,22 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ERROR_CODE_INFO, HubError } from '../../core/base/errors';
 import { ignoreErrno } from '../../core/machine/files/file-errors';
 import { type HubFile, readHubFile } from '../../core/machine/local-hub/hub-file';
-import { findLocalHub } from '../../core/machine/local-hub/control-client';
+import { findLocalHub, localAddress } from '../../core/machine/local-hub/control-client';
 import { copyBundles, recordStartedHub } from './bundle-copy';
 import { findStandaloneNode } from './standalone-node';
+import { isPrivateHub, type OpeningPlan } from '../../core/machine/local-hub/private-hub';
+import { readSavedStart, type SavedStart } from '../../core/machine/local-hub/saved-start';
+import { hasTeammates, readMembers } from '../../core/machine/local-hub/teammates';
+import { findLastStart } from '../../core/machine/local-hub/hub-history';
+import { parseHubAddress } from '../../core/protocol/hub-address';
+import { shellCommand } from '../../core/base/shell-quote';
+import { type Env } from '../../core/machine/files/platform';
 
 export interface LocalHubInfo extends HubFile {
   /** Whether the hub responds but reports a health problem. */
   readonly degraded: boolean;
+  /** Whether only this machine can reach the hub. */
+  readonly isPrivate: boolean;
 }
 
 export interface LocalHubOptions {
@@ -35,6 +44,7 @@ const PORTS_TO_TRY = 20;
 const START_TIMEOUT_MS = 130_000;
 const STOP_TIMEOUT_MS = 20_000;
 const RESPONSE_TIMEOUT_MS = 15_000;
+const OTHER_WINDOW_TIMEOUT_MS = 2_000;
 const POLL_MS = 50;
 
 function isPortFree(port: number): Promise<boolean> {
@@ -49,7 +59,11 @@ export async function findRunningHub(dataDir: string, timeoutMs = 0): Promise<Lo
   const deadline = performance.now() + timeoutMs;
   for (;;) {
     const status = await findLocalHub(dataDir);
-    if (status.kind === 'running') return { ...status.file, degraded: status.degraded };
+    if (status.kind === 'running') {
+      const { file, degraded } = status;
+      // Projects store this address, so it can't be a wildcard.
+      return { ...file, address: localAddress(file), degraded, isPrivate: isPrivateHub(file) };
+    }
     if (performance.now() >= deadline) return undefined;
     await delay(POLL_MS);
   }
@@ -60,41 +74,92 @@ export const hasCrashed = async (dataDir: string): Promise<boolean> =>
   readHubFile(dataDir) !== undefined && (await findLocalHub(dataDir)).kind === 'stopped';
 
 /** @returns `undefined` if another program took the port in the meantime */
-async function startOnce(script: string, port: number, options: LocalHubOptions): Promise<LocalHubInfo | undefined> {
-  const args = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', options.dataDir];
-  options.log(`starting: ctx ${args.join(' ')}`);
-  const { code, stderr } = await runCtx(script, args, START_TIMEOUT_MS);
+async function startOnce(
+  args: readonly string[],
+  port: number,
+  options: LocalHubOptions,
+  env?: Env,
+): Promise<LocalHubInfo | undefined> {
+  const { dataDir, home } = options;
+  const { script } = await copyBundles(options.distDir, home, options.version);
+  options.log(shellCommand`starting: ctx ${args}`);
+  const { code, stderr } = await runCtx(script, args, START_TIMEOUT_MS, undefined, env);
+  if (code === 0 && stderr !== '') options.log(stderr.trim());
   // Another window may have started the hub first, and that hub may not be ready yet.
   const isStarting = code === 0 || code === ERROR_CODE_INFO.locked.exit;
-  const runningHub = await findRunningHub(options.dataDir, isStarting ? RESPONSE_TIMEOUT_MS : 0);
+  const runningHub = await findRunningHub(dataDir, isStarting ? RESPONSE_TIMEOUT_MS : 0);
+  if (runningHub !== undefined) await recordStartedHub(home, { dataDir, nonce: runningHub.nonce });
   if (runningHub !== undefined || (code !== 0 && !(await isPortFree(port)))) return runningHub;
   const fallbackReason = code === 0 ? 'it is not responding' : `it exited with code ${code}`;
   throw new HubError(
     'unreachable',
-    `The local hub did not start: ${stderr.trim() === '' ? fallbackReason : stderr.trim()}`,
+    `The local hub did not start: ${stderr.trim() === '' ? fallbackReason : stderr.replaceAll(/^ctx: (?:reusing .*\n)?/gm, '').trim()}`,
   );
+}
+
+/** Whether others rely on the hub, and therefore on its address. */
+export async function isTeamHub(dataDir: string): Promise<boolean> {
+  const { options = {}, not_saved = [] } = (await readSavedStart(dataDir)) ?? {};
+  // A cluster needs each node at its address, and a database keeps the members where the editor can't see them.
+  const isOneOfSeveral = ['--engine', '--cluster-secret-file'].some(
+    (flag) => flag in options || not_saved.includes(flag),
+  );
+  return isOneOfSeveral || hasTeammates(await readMembers(dataDir));
+}
+
+/** Returns the port that teammates know. A hub that an older version stopped has left it only in the audit log. */
+async function findTeamPort(dataDir: string, saved: SavedStart | undefined): Promise<number | undefined> {
+  const savedPort = saved?.options['--port'];
+  if (savedPort !== undefined) return Number(savedPort);
+  const address = readHubFile(dataDir)?.address ?? (await findLastStart(dataDir))?.address;
+  return address === undefined ? undefined : parseHubAddress(address).port;
 }
 
 /** Starts the hub unless it is already running. @throws HubError explaining why the hub failed to start */
 export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHubInfo> {
-  const { dataDir, home, port: preferredPort } = options;
+  const { dataDir, port: preferredPort } = options;
   const runningHub = await findRunningHub(dataDir);
   if (runningHub !== undefined) return runningHub;
-  const { script } = await copyBundles(options.distDir, home, options.version);
+  const [saved, isShared] = [await readSavedStart(dataDir), await isTeamHub(dataDir)];
+  // The editor promises a private hub, so a variable that may be meant for another hub must not open it.
+  const hadHost = saved === undefined || '--host' in saved.options || saved.not_saved.includes('--host');
+  const env = isShared && hadHost ? {} : { CTX_HUB_HOST: undefined };
+  const startOn = async (port: number): Promise<LocalHubInfo | undefined> => {
+    const args = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', dataDir];
+    return port <= 65_535 && (await isPortFree(port)) ? startOnce(args, port, options, env) : undefined;
+  };
+  if (isShared) {
+    const port = (await findTeamPort(dataDir, saved)) ?? preferredPort;
+    // The program that has the port may be this hub, which another window is starting.
+    const startedHub = (await startOn(port)) ?? (await findRunningHub(dataDir, OTHER_WINDOW_TIMEOUT_MS));
+    if (startedHub !== undefined) return startedHub;
+    const problem = `The local hub did not start: another program is using port ${port}, where your teammates expect the hub.`;
+    throw new HubError('unreachable', problem, { advice: 'Stop that program, and start the hub again.' });
+  }
   // Try the previous port first, because projects may have stored that address.
   const ports = [
     readHubFile(dataDir)?.port ?? preferredPort,
     ...Array.from({ length: PORTS_TO_TRY }, (_, offset) => preferredPort + offset),
   ];
   for (const port of new Set(ports)) {
-    if (port > 65_535 || !(await isPortFree(port))) continue;
-    const startedHub = await startOnce(script, port, options);
-    if (startedHub === undefined) continue;
-    await recordStartedHub(home, { dataDir, nonce: startedHub.nonce });
-    return startedHub;
+    const startedHub = await startOn(port);
+    if (startedHub !== undefined) return startedHub;
   }
   const advice = 'Choose a different port in the "ctxHub.localHub.port" setting.';
   throw new HubError('unreachable', `No free port found starting at ${preferredPort}. ${advice}`);
+}
+
+/** Restarts a private hub on the network. If that fails, the hub comes back as it was. */
+export async function openLocalHub(plan: OpeningPlan, options: LocalHubOptions): Promise<void> {
+  const { port, openArguments, privateArguments } = plan;
+  await stopLocalHub(options);
+  try {
+    if ((await startOnce(openArguments, port, options))?.isPrivate !== false)
+      throw new HubError('unreachable', `The hub was not opened, because another program has taken port ${port}.`);
+  } catch (error) {
+    await startOnce(privateArguments, port, options);
+    throw error;
+  }
 }
 
 /** @returns false if no hub was running */
@@ -123,12 +188,13 @@ export function isOlderVersion(version: string, otherVersion: string): boolean {
 
 const PIPE_GRACE_MS = 500;
 
-/** Runs `ctx` to completion. Don't log the output: it may contain the admin token. */
+/** Runs `ctx` to completion. Don't log its standard output, which may contain the admin token. */
 export async function runCtx(
   script: string,
   args: readonly string[],
   timeoutMs: number,
   cwd?: string,
+  extraEnv?: Env,
 ): Promise<{ readonly code: number | null; readonly stdout: string; readonly stderr: string }> {
   // Remove VS Code's environment variables, which would change how the child process behaves.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(VSCODE_|ELECTRON_)/.test(name)));
@@ -137,7 +203,7 @@ export async function runCtx(
   return new Promise((resolve, reject) => {
     const child = spawn(node, [script, ...args], {
       cwd,
-      env: { ...env, ELECTRON_RUN_AS_NODE: '1' },
+      env: { ...env, ...extraEnv, ELECTRON_RUN_AS_NODE: '1' },
       stdio: ['ignore', 'pipe', 'pipe'],
       timeout: timeoutMs,
       windowsHide: true,

@@ -14,6 +14,7 @@ import { readRegularFile } from '../../machine/files/regular-file';
 import { detectBomEncoding } from '../../rules/base/decode';
 import { CONTEXT_DIR, type ProjectPaths } from './project-directory';
 import { normalizeProjectName } from './project-name';
+import { queryGit } from '../../git/query';
 
 export const PROJECT_FILE = `${CONTEXT_DIR}/project.yml`;
 const MAX_FILE_BYTES = 16 * 1024;
@@ -52,6 +53,12 @@ export async function readProjectLocation({ root }: ProjectPaths): Promise<Proje
   const prefix = await readFolderPrefix(root).catch(() => '');
   return { origin: normalizeRemoteUrl(url) || undefined, folder: prefix.replace(/\/$/, '') || undefined };
 }
+
+export const isProjectFileCommitted = ({ root }: ProjectPaths): Promise<boolean> =>
+  queryGit(root, ['ls-tree', '--name-only', 'HEAD', '--', PROJECT_FILE]).then(
+    (output) => output !== '',
+    () => false, // There is no repository, or no commit yet.
+  );
 
 /** @throws HubError `config` if the file is invalid */
 export async function readProjectFile({ root }: ProjectPaths): Promise<ProjectRecord | undefined> {

@@ -20,7 +20,9 @@ import { type Env } from '../files/platform';
 
 export const LOCKOUT_ALERT = 'loopback_only';
 
-export const isLoopbackAddress = (address: string): boolean => isLoopbackHost(parseHubAddress(address).host);
+const isLoopbackAddress = (address: string): boolean => isLoopbackHost(parseHubAddress(address).host);
+
+export const isPrivateHub = (file: HubFile): boolean => file.only_here ?? isLoopbackAddress(file.address);
 
 const buildStartArguments = (dataDir: string, port: number, options: SavedStart['options']): readonly string[] => [
   ...['hub', 'start', '--daemon'],
@@ -37,6 +39,7 @@ function buildOpenArguments(dataDir: string, port: number, saved: SavedStart): r
 export interface OpeningPlan {
   /** What opening means, for the owner to agree to. */
   readonly explanation: string;
+  readonly port: number;
   readonly openArguments: readonly string[];
   /** Brings the hub back if it can't be opened. */
   readonly privateArguments: readonly string[];
@@ -59,6 +62,7 @@ export async function planOpening(dataDir: string, { port }: HubFile, env: Env):
     explanation:
       `Opening the hub lets other machines on your network connect to port ${port}, also after a restart. Connections ` +
       `are encrypted, and only people you let in can read entries, including those already shared.${caution}`,
+    port,
     openArguments: buildOpenArguments(dataDir, port, saved),
     privateArguments: buildStartArguments(dataDir, port, { ...saved.options, '--host': '127.0.0.1' }),
   };

@@ -15,16 +15,25 @@ import {
   readHubText,
   stopLocalHub,
   type LocalHubOptions,
+  openLocalHub,
 } from '../../../../extension/hub/local-hub';
-import { removeTempDirs, tempDir, until } from '../../../support/processes';
+import { removeTempDirs, tempDir, until, userEnv } from '../../../support/processes';
 import { makeProject } from '../../../support/test-project';
+import { planOpening } from '../../../../core/machine/local-hub/private-hub';
+import { freePort } from '../../../support/ports';
+import { runCommand } from '../../../support/run-command';
 
-async function occupy(): Promise<{ readonly port: number; readonly free: () => Promise<void> }> {
+async function occupy(port = 0): Promise<{ readonly port: number; readonly free: () => Promise<void> }> {
   const server = net.createServer();
-  await new Promise<void>((resolve) => server.listen({ host: '127.0.0.1', port: 0 }, resolve));
+  await new Promise<void>((resolve) => server.listen({ host: '127.0.0.1', port }, resolve));
   const address = server.address();
   assert.ok(typeof address === 'object' && address !== null);
   return { port: address.port, free: () => new Promise((resolve) => server.close(() => resolve())) };
+}
+
+async function invite({ home, dataDir }: LocalHubOptions): Promise<void> {
+  const { code } = await runCommand(['hub', 'invite', 'ada', '--data-dir', dataDir], { cwd: home, env: userEnv(home) });
+  assert.equal(code, 0);
 }
 
 describe('the local hub', function () {
@@ -54,6 +63,32 @@ describe('the local hub', function () {
     } finally {
       await taken.free();
     }
+  });
+
+  it('ignores CTX_HUB_HOST for a hub that it promised would be private, also after an invitation', async () => {
+    const here = options(await freePort());
+    process.env['CTX_HUB_HOST'] = '0.0.0.0';
+    try {
+      assert.equal((await ensureLocalHub(here)).isPrivate, true);
+      await invite(here);
+      await stopLocalHub(here);
+      assert.equal((await ensureLocalHub(here)).isPrivate, true);
+    } finally {
+      delete process.env['CTX_HUB_HOST'];
+    }
+  });
+
+  it("reopens a team's hub on its own port, and reports a conflict instead of moving", async () => {
+    const here = options(await freePort());
+    const plan = await planOpening(here.dataDir, await ensureLocalHub(here), {});
+    await openLocalHub(plan ?? assert.fail('no plan'), here);
+    await invite(here);
+    await stopLocalHub(here);
+    const changed = { ...here, port: await freePort() };
+    const taken = await occupy(here.port);
+    await assert.rejects(ensureLocalHub(changed).finally(taken.free), new RegExp(`using port ${here.port}`));
+    const { isPrivate, address } = await ensureLocalHub(changed);
+    assert.deepEqual([isPrivate, address], [false, `127.0.0.1:${here.port}`]);
   });
 
   it('starts only one hub when two windows race', async () => {

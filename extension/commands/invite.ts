@@ -1,0 +1,84 @@
+/** Invite a Teammate: opens a private hub if its owner agrees, and copies a message with the invitation. */
+import * as vscode from 'vscode';
+import { formatUtcTime } from '../../core/base/units';
+import { enableOneFilePerEntry, ONE_FILE_OFFER, takeOneFileOffer } from '../../core/client/project/entry-files';
+import { transliterate } from '../../core/client/project/project-directory';
+import { sanitizeName } from '../../core/entry/entry';
+import { formatInvitationMessage } from '../../core/protocol/invitation-link';
+import { isPersonName, RESERVED_NAMES } from '../../core/protocol/roles';
+import { queueNotification } from '../common/notification-queue';
+import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import type { Project } from '../project/project';
+import type { App } from './app';
+import { ensureConnected } from './connect';
+
+const INVITE_TIMEOUT_MS = 30_000;
+const MAX_NAME_LENGTH = 60;
+
+/** The output of `ctx hub invite --json`. */
+interface CreatedInvitation {
+  readonly line: string;
+  readonly expires_at: string;
+  readonly only_here: boolean;
+}
+
+const toUserName = (text: string): string => sanitizeName(transliterate(text), MAX_NAME_LENGTH);
+
+function validateName(text: string): vscode.InputBoxValidationMessage | undefined {
+  const { Error, Info } = vscode.InputBoxValidationSeverity;
+  const name = toUserName(text);
+  if (!isPersonName(name))
+    return { message: 'Enter a name with Latin letters or digits, such as ada.', severity: Error };
+  if (RESERVED_NAMES.has(name)) return { message: `The name ${name} is reserved.`, severity: Error };
+  return name === text.trim() ? undefined : { message: `Press Enter to invite them as ${name}.`, severity: Info };
+}
+
+async function askForName(): Promise<string | undefined> {
+  const text = await vscode.window.showInputBox({
+    title: 'Invite a Teammate',
+    prompt: 'Their name appears next to the entries that they share.',
+    placeHolder: 'Name, such as ada',
+    ignoreFocusOut: true,
+    validateInput: validateName,
+  });
+  return text === undefined ? undefined : toUserName(text);
+}
+
+async function offerOneFilePerEntry({ paths }: Project): Promise<void> {
+  if (!(await takeOneFileOffer(paths, process.env))) return;
+  const run = async (): Promise<void> => {
+    await enableOneFilePerEntry(paths);
+    showSuccess('New entries get their own files. Commit .context/entries');
+  };
+  await showInfo(ONE_FILE_OFFER, { title: 'Use One File per Entry', run }, { title: 'Not Now', run: () => undefined });
+}
+
+export async function inviteTeammate(app: App, project: Project): Promise<void> {
+  const { hub } = app;
+  const connection = (await ensureConnected(app, project)) ? project.connection : undefined;
+  if (connection === undefined) return;
+  const localHub = connection.isLocal ? await hub.start() : undefined;
+  const opening = localHub?.isPrivate === true ? await hub.askToOpen(localHub) : undefined;
+  if (localHub?.isPrivate === true && opening === undefined) return;
+  const name = await askForName();
+  if (name === undefined) return;
+  // Open the hub after the last question, so that canceling leaves it private.
+  if (opening !== undefined) await hub.open(opening);
+  const target = connection.isLocal ? ['--data-dir', hub.dataDir] : ['--addr', connection.address];
+  const { line, expires_at, only_here } = await hub.runJsonCommand<CreatedInvitation>(
+    project.paths.root,
+    ['hub', 'invite', name, ...target],
+    INVITE_TIMEOUT_MS,
+  );
+  const expiry = formatUtcTime(expires_at);
+  const copy = (): Thenable<void> => vscode.env.clipboard.writeText(formatInvitationMessage(line, expiry));
+  await copy();
+  const copied = `Copied an invitation for ${name}.`;
+  const copyAction = { title: 'Copy Again', run: copy };
+  // Don't wait in the queue, because the user is waiting for this message.
+  const shown = only_here
+    ? showWarning(`${copied} It works only on the hub's machine, because the hub is private.`, copyAction)
+    : showInfo(`${copied} Paste it into a private message, because anyone who has it can join.`, copyAction);
+  void queueNotification(() => shown);
+  void queueNotification(() => offerOneFilePerEntry(project));
+}
