@@ -8,6 +8,7 @@ import type { Draft } from '../../core/markdown/model';
 import { editText, writeDraftFile } from '../common/draft-file';
 import { sanitizeLine } from '../common/output';
 import { type AddFlags, HELP_COMMENT_START, parseMarkdownInput } from './add-input';
+import { shellQuote } from '../../core/base/shell-quote';
 
 export type EntryText = Pick<Draft, 'type' | 'title' | 'fields' | 'body'>;
 
@@ -37,7 +38,7 @@ function renderTemplate({ type, title, fields, body }: EntryText): string {
 }
 
 const describeDraft = ({ type }: EntryText, file: string): string =>
-  `Your text is in ${file}. To continue: ctx add ${type} --edit --file "${file}"`;
+  `Your text is in ${file}. To continue: ctx add ${type} --edit --file ${shellQuote(file)}`;
 
 /** @throws HubError `invalid` if the user cancels */
 export async function addInEditor<T>(

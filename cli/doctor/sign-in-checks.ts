@@ -8,6 +8,7 @@ import { asHubError } from '../../core/machine/files/file-errors';
 import { formatPublicAddress, type PublicAddress } from '../../core/protocol/public-address';
 import { sanitizeLine } from '../common/output';
 import { type CheckResults, errorResult, okResult, skippedResult, warningResult } from './check-result';
+import { shellQuote } from '../../core/base/shell-quote';
 
 async function checkRenewal(hub: PublicAddress, { env }: ProgramIo): Promise<CheckResults> {
   const joinedHubs = await readJoinedHubs(env).catch(onHubError(() => []));
@@ -17,7 +18,7 @@ async function checkRenewal(hub: PublicAddress, { env }: ProgramIo): Promise<Che
   const expiryText = `your sign-in ${Date.parse(state.expires_at) > Date.now() ? 'lasts until' : 'expired on'} ${formatUtcTime(state.expires_at)}`;
   const problem =
     state.problem ?? (state.refresh_token === undefined ? 'The provider issued no refresh token.' : undefined);
-  const command = `ctx join ${formatPublicAddress(hub)}`;
+  const command = `ctx join ${shellQuote(formatPublicAddress(hub))}`;
   const advice =
     state.refresh_token === undefined
       ? `Sign in again: ${command}`

@@ -6,6 +6,7 @@ import { isShallowClone } from './process';
 import { readGit, readGitLines, tryGit } from './stream';
 import { findGitDir } from './repository';
 import { findMainRemote } from './default-branch';
+import { shellCommand, shellQuote } from '../base/shell-quote';
 
 export interface ChangeSelection {
   /** Compare with the commit at which HEAD branched off this ref. Defaults to HEAD. */
@@ -36,16 +37,16 @@ async function adviseOnMissingBase(repository: string, base: string, isShallow: 
   const remote = namedRemote ?? (await findMainRemote(repository));
   if (remote === undefined || !PLAIN_REF.test(remote)) return undefined;
   const branch = namedRemote === undefined ? base : base.slice(remote.length + 1);
-  const remoteAdvice = namedRemote === undefined ? ` Then use --base ${remote}/${branch}.` : '';
+  const remoteAdvice = namedRemote === undefined ? ` Then use --base ${shellQuote(`${remote}/${branch}`)}.` : '';
   if ((await resolveCommit(repository, `refs/remotes/${remote}/${branch}`)) !== undefined) {
-    return `There is no local branch with that name. Use --base ${remote}/${branch}.`;
+    return `There is no local branch with that name. Use --base ${shellQuote(`${remote}/${branch}`)}.`;
   }
   const refspecs = await readGitLines(repository, ['config', '--get-all', `remote.${remote}.fetch`]);
   const isSingleBranch = !refspecs.some((refspec) => refspec.includes('*'));
   if (!isSingleBranch && !isShallow) return undefined;
   // A CI system may fetch one commit by its ID, whatever the refspecs say.
   const cloneKind = isSingleBranch ? 'single-branch' : 'shallow';
-  const fetchCommand = `git fetch ${isShallow ? '--unshallow ' : ''}${remote} ${branch}:refs/remotes/${remote}/${branch}`;
+  const fetchCommand = shellCommand`git fetch ${isShallow ? ['--unshallow'] : []} ${remote} ${`${branch}:refs/remotes/${remote}/${branch}`}`;
   return `This is a ${cloneKind} clone: run "${fetchCommand}", or set "fetch-depth: 0" in GitHub Actions.${remoteAdvice}`;
 }
 

@@ -17,6 +17,7 @@ import { type Member, type NodeInfo, parseNodeInfo } from './member-status';
 import { PeerLink } from './peers/peer-link';
 import { isPeerPath, PeerServer } from './peers/peer-server';
 import type { PeerIdentity } from './peers/handshake';
+import { shellQuote } from '../../core/base/shell-quote';
 
 /** The status that a node reports while it waits for its peers. */
 export interface BootstrapView {
@@ -72,7 +73,7 @@ function planBootstrap(info: FormingNode, peerInfos: readonly NodeInfo[]): Boots
     if (localMember !== undefined) return { cluster, hub, hubKey, node: localMember.id, members, isFounder: false };
   }
   if (existingMembers.length > 0)
-    return { waitFor: `this node to be added to the cluster: ctx hub peer add ${address}` };
+    return { waitFor: `this node to be added to the cluster: ctx hub peer add ${shellQuote(address)}` };
   const missingPeers = peers.filter(
     (peer) => peer !== address && !peerInfos.some((peerInfo) => peerInfo.address === peer),
   );

@@ -25,6 +25,7 @@ import {
 import { RaftLog } from './raft-log/raft-log';
 import { EMPTY_CONFIGURATION } from './raft/configuration';
 import type { RaftWatermark } from './state-machine';
+import { shellQuote } from '../../core/base/shell-quote';
 
 /** A founder's log starts with a snapshot, because new nodes learn the membership from a snapshot. */
 const FOUNDING_POSITION = { term: 1, index: 1 } as const;
@@ -69,7 +70,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNode> {
     throw new HubError(
       'config',
       `Cannot convert ${folder} to a cluster because its log lost entries in a repair. Nothing was changed.`,
-      { advice: `Start a new cluster and import the entries: ctx hub import ${files.entries}.` },
+      { advice: `Start a new cluster and import the entries: ctx hub import ${shellQuote(files.entries)}.` },
     );
   }
   const store = await openStore({ ...options, now: Date.now });

@@ -23,6 +23,7 @@ import { type OpenedRaftLog, RaftLog } from './raft-log/raft-log';
 import { EMPTY_CONFIGURATION } from './raft/configuration';
 import type { RaftEntry, LostEntriesError } from './raft/message';
 import { type ClusterState, parseRaftWatermark, type RaftWatermark } from './state-machine';
+import { shellQuote } from '../../core/base/shell-quote';
 
 const nodeFileSchema = z.object({
   format: z.literal(1),
@@ -136,7 +137,7 @@ export async function assertNotLostNode(disk: Disk, folder: string): Promise<voi
   const lostDataError = createLostDataError(
     `${raftFolder(folder)} is missing, but this node had applied Raft entry ${watermark.index}`,
   );
-  const message = `${lostDataError.message} If no other node is left, create a single hub from its entries: ctx hub backup <dir> --data-dir ${folder}`;
+  const message = `${lostDataError.message} If no other node is left, create a single hub from its entries: ctx hub backup <dir> --data-dir ${shellQuote(folder)}`;
   throw new HubError(lostDataError.code, message);
 }
 

@@ -24,6 +24,7 @@ import {
   type CommandFlags,
   type CommandRun,
 } from './command-helpers';
+import { shellQuote } from '../../core/base/shell-quote';
 
 type BackupRun = CommandRun<CommandFlags<'secrets' | 'engineUrlFile' | 'keep'>>;
 
@@ -159,8 +160,8 @@ async function runBackup(run: BackupRun, destination: string): Promise<void> {
   if (flags.json === true) return;
   io.stderr(
     url === undefined
-      ? `To restore it, stop the hub and run: ctx hub restore ${target} --data-dir ${dataDir}\nDon't copy it back by hand: that would undo any later user removals and redactions.\n`
-      : `To run a hub from this backup, without a database: ctx hub start --data-dir ${target}\n`,
+      ? `To restore it, stop the hub and run: ctx hub restore ${shellQuote(target)} --data-dir ${shellQuote(dataDir)}\nDon't copy it back by hand: that would undo any later user removals and redactions.\n`
+      : `To run a hub from this backup, without a database: ctx hub start --data-dir ${shellQuote(target)}\n`,
   );
 }
 

@@ -20,6 +20,7 @@ import {
   type CommandFlags,
   type CommandRun,
 } from './command-helpers';
+import { shellQuote } from '../../core/base/shell-quote';
 
 const CLUSTER_ADVICE =
   'First convert it to a single-node hub: ctx hub backup <dir>. Then move the backup: ctx hub move --data-dir <dir>';
@@ -72,7 +73,7 @@ async function moveHub(run: CommandRun<CommandFlags<'engineUrlFile'>>): Promise<
   const text = `Moved the hub, up to sequence ${result.sequence}, and ${pluralize(result.clients, 'client')} to ${location}\n`;
   run.printResult('hub_move', result, text);
   if (flags.json === true) return;
-  io.stderr(`Start it: ctx hub start --engine postgres --engine-url-file <file> --data-dir ${dataDir}\n`);
+  io.stderr(`Start it: ctx hub start --engine postgres --engine-url-file <file> --data-dir ${shellQuote(dataDir)}\n`);
 }
 
 const HELP = `

@@ -14,6 +14,7 @@ import {
   type CommandRun,
   formatTable,
 } from './command-helpers';
+import { shellQuote } from '../../core/base/shell-quote';
 
 /** The request timeout. A membership change may have to wait for an election, the new node's response and a commit. */
 const ADMIN_TIMEOUT_MS = 30_000;
@@ -56,7 +57,7 @@ To choose a node, stop all remaining nodes and run this command on each. Pick th
 That node has the most acknowledged entries, even if another node has a higher sequence number.
 With --force, this node becomes a single-node cluster. Entries, registrations and revocations that only the lost nodes had are lost.
 The old nodes can't rejoin as they are: empty their data directories and add them again.
-To recover this node: ctx hub recover --force --data-dir ${dataDir}`;
+To recover this node: ctx hub recover --force --data-dir ${shellQuote(dataDir)}`;
 }
 
 const recover = ({

@@ -1,7 +1,7 @@
 /** `ctx hub verify` checks a hub's data. `ctx hub repair` removes corrupt data and reports what was lost. */
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
-import { findLocalHub } from '../../core/machine/local-hub/control-client';
+import { findLocalHub, formatStartCommand } from '../../core/machine/local-hub/control-client';
 import { pluralize } from '../../core/base/units';
 import { assertNotClusterNode } from '../cluster/node-data';
 import { dataFiles } from '../data-dir/data-directory';
@@ -11,6 +11,7 @@ import { applyRepair, planRepair, type RepairOptions, type RepairPlan } from '..
 import type { BadRegion } from '../store/integrity/find-corruption';
 import { resumeRedaction } from '../store/redaction';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
+import { shellQuote } from '../../core/base/shell-quote';
 
 const toRegionJson = ({ offset, length, lineNumber, lineCount, reason, lostRange }: BadRegion): object => ({
   offset,
@@ -61,7 +62,7 @@ async function verify({ io, dataDir, printResult, withProgress }: CommandRun): P
   if (problems.length === 0) return;
   // Suggest a repair only for problems that a repair can fix. For example, a repair never changes clients.json.
   const mode = regions.length > 0 ? '--quarantine' : state.kind === 'mismatch' ? '--rebuild-meta' : undefined;
-  const repairHint = `\nTo see what a repair would do: ctx hub repair ${mode ?? ''} --dry-run --data-dir ${files.folder}`;
+  const repairHint = `\nTo see what a repair would do: ctx hub repair ${mode ?? ''} --dry-run --data-dir ${shellQuote(files.folder)}`;
   throw new HubError('bad_data', `${problems.join('\nctx: ')}${mode === undefined ? '' : repairHint}`);
 }
 
@@ -155,9 +156,7 @@ async function repair({
       meta_written: plan.changesMeta,
     };
     printResult('hub_repair', fields, formatPlan(options, plan, dryRun));
-    io.stderr(
-      dryRun ? 'Nothing was changed (--dry-run).\n' : `Now start the hub: ctx hub start --data-dir ${dataDir}\n`,
-    );
+    io.stderr(dryRun ? 'Nothing was changed (--dry-run).\n' : `Now start the hub: ${formatStartCommand(dataDir)}\n`);
   });
 }
 

@@ -17,6 +17,8 @@ import { type Withdrawals, readWithdrawals } from '../store/import';
 import type { RedoItem } from '../store/replay/redo';
 import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
+import { formatStartCommand } from '../../core/machine/local-hub/control-client';
+import { shellQuote } from '../../core/base/shell-quote';
 
 type RestoreRun = CommandRun<CommandFlags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
 
@@ -76,7 +78,7 @@ async function rejectDatabaseHub(backupDir: string, dataDir: string): Promise<vo
   if (databaseLocation === undefined) return;
   const auditFile = path.join(dataDir, 'audit.jsonl');
   const advice =
-    `Restore the backup to a new directory: ctx hub restore ${backupDir} --data-dir <folder> --audit-file ${auditFile}. ` +
+    `Restore the backup to a new directory: ctx hub restore ${shellQuote(backupDir)} --data-dir <folder> --audit-file ${shellQuote(auditFile)}. ` +
     'Then move it to an empty schema: ctx hub move --data-dir <folder> --engine-url-file <file>.';
   const message = `The hub in ${dataDir} stores its entries in the database at ${databaseLocation}. Nothing was restored.`;
   throw new HubError('config', message, { advice });
@@ -97,7 +99,7 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
     const previousDataDir = await applyRestore(nodeDisk, plan, new Date());
     const { sequence } = plan.end;
     const redoItems = [...plan.redoItems, ...(await reapplyWithdrawals(run, plan))];
-    const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ctx hub start\n`;
+    const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ${formatStartCommand(dataDir)}\n`;
     printResult(
       'hub_restored',
       { sequence, replaced: previousDataDir ?? null, redo: redoItems },

@@ -10,6 +10,7 @@ import { isOpenToOthers } from '../../core/machine/files/platform';
 import { hubLockPath } from '../../core/machine/local-hub/hub-file';
 import type { Disk, FileInfo } from './disk';
 import { readWholeFile, replaceWholeFile } from './durable-file';
+import { shellQuote } from '../../core/base/shell-quote';
 
 export type DataFiles = Readonly<ReturnType<typeof dataFiles>>;
 
@@ -35,7 +36,7 @@ export const dataFiles = (folder: string) => ({
  */
 export class RepairableError extends HubError {
   constructor(problem: string, mode: 'quarantine' | 'rebuild-meta', { folder }: DataFiles, cause?: unknown) {
-    super('bad_data', `${problem} ctx hub repair --${mode} --data-dir ${folder}`, { cause });
+    super('bad_data', `${problem} ctx hub repair --${mode} --data-dir ${shellQuote(folder)}`, { cause });
   }
 }
 
@@ -76,7 +77,7 @@ async function checkPrivate(disk: Disk, file: string, kind: 'file' | 'folder', v
     const actualMode = info.mode.toString(8);
     throw new HubError(
       'config',
-      `${file} is accessible to other users (mode ${actualMode}). Run: chmod ${requiredMode} ${file}`,
+      `${file} is accessible to other users (mode ${actualMode}). Run: chmod ${requiredMode} ${shellQuote(file)}`,
     );
   }
 }
@@ -108,7 +109,7 @@ export async function assertNotOriginalHub(disk: Disk, files: DataFiles): Promis
     throw new HubError(
       'config',
       `${files.folder} belongs to the original ctx hub (no files were changed). Choose another --data-dir, or move ` +
-        `that directory first. Then import its entries: ctx hub import ${files.entries}`,
+        `that directory first. Then import its entries: ctx hub import ${shellQuote(files.entries)}`,
     );
   }
 }
@@ -165,7 +166,7 @@ export async function lockDataDirectory(dataDir: string, onLost?: (error: HubErr
   const takeoverMessage =
     `Another process took over ${lockFile}. This hub may have been suspended, or the lock was replaced manually. ` +
     'This hub has stopped writing and is exiting. All acknowledged entries are on disk. Run only one hub per data directory. To see which one is running: ' +
-    `ctx hub status --data-dir ${dataDir}`;
+    `ctx hub status --data-dir ${shellQuote(dataDir)}`;
   try {
     return await acquireLock(lockFile, {
       timeoutMs: 0,
@@ -177,7 +178,7 @@ export async function lockDataDirectory(dataDir: string, onLost?: (error: HubErr
     if (!(error instanceof HubError) || error.code !== 'locked') throw error;
     const originalLockFile = await findOriginalLockPath(lockFile);
     if (originalLockFile === undefined) {
-      throw new HubError('locked', `${error.problem} Stop it first: ctx hub stop --data-dir ${dataDir}`, {
+      throw new HubError('locked', `${error.problem} Stop it first: ctx hub stop --data-dir ${shellQuote(dataDir)}`, {
         cause: error,
       });
     }
@@ -186,7 +187,7 @@ export async function lockDataDirectory(dataDir: string, onLost?: (error: HubErr
     throw new HubError(
       'locked',
       `${dataDir} was copied from ${originalDir} while a hub was running there. The copy may be incomplete, and two hubs with the same ` +
-        `ID must not run at the same time. To make a complete copy, run: ctx hub backup <dir> --data-dir ${originalDir}. If that hub is ` +
+        `ID must not run at the same time. To make a complete copy, run: ctx hub backup <dir> --data-dir ${shellQuote(originalDir)}. If that hub is ` +
         'permanently shut down, you can delete hub.lock and hub.json from the copy and start it.',
       { cause: error },
     );

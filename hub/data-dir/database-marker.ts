@@ -7,6 +7,7 @@ import { HubError } from '../../core/base/errors';
 import { dataFiles } from './data-directory';
 import type { Disk } from './disk';
 import { readWholeFile, removeIfExists, replaceWholeFile } from './durable-file';
+import { shellQuote } from '../../core/base/shell-quote';
 
 const getMarkerPath = (dataDir: string): string => path.join(dataDir, 'hub.database');
 
@@ -40,6 +41,6 @@ export async function assertNoLocalEntries(disk: Disk, dataDir: string): Promise
   if ((await disk.stat(dataFiles(dataDir).meta)) === undefined) return;
   throw new HubError(
     'config',
-    `${dataDir} already contains entries. Move them to the database first: ctx hub move --data-dir ${dataDir} --engine-url-file <file>. Or choose another --data-dir.`,
+    `${dataDir} already contains entries. Move them to the database first: ctx hub move --data-dir ${shellQuote(dataDir)} --engine-url-file <file>. Or choose another --data-dir.`,
   );
 }

@@ -7,6 +7,7 @@ import { sha256Hex } from '../../core/machine/files/sha256';
 import { type DataFiles, readHubId, assertNotOriginalHub, RepairableError } from './data-directory';
 import type { Disk } from './disk';
 import { readWholeFile, replaceWholeFile } from './durable-file';
+import { shellQuote } from '../../core/base/shell-quote';
 
 export const DATA_FORMAT = 2;
 
@@ -15,7 +16,7 @@ export function requireFormat(file: string, value: unknown): void {
   const parseResult = z.looseObject({ format: z.number() }).safeParse(value);
   if (!parseResult.success || parseResult.data.format === DATA_FORMAT) return;
   const { format } = parseResult.data;
-  const importCommand = `ctx hub import ${path.join(path.dirname(file), 'entries.jsonl')}`;
+  const importCommand = `ctx hub import ${shellQuote(path.join(path.dirname(file), 'entries.jsonl'))}`;
   const [writer, advice] =
     format > DATA_FORMAT
       ? ['a newer hub', 'Upgrade ctx.']

@@ -30,6 +30,7 @@ import { listTokensWithoutExpiry } from './sign-in-admin';
 import { checkUserName } from './user-name';
 import { formatPublicAddress } from '../../core/protocol/public-address';
 import { isActiveLink } from '../state/links';
+import { shellQuote } from '../../core/base/shell-quote';
 
 type RequestOfKind<K extends Request['kind']> = Extract<Request, { kind: K }>;
 type JoiningMachine = RequestOfKind<'join'>['machine'] & Pick<MachineRecord, 'is_agent'>;
@@ -85,7 +86,10 @@ export class PeopleAdmin {
 
   createSignInRequiredError(): HubError {
     const address = formatPublicAddress(this.deps.getConnectionInfo());
-    return new HubError('forbidden', `This hub requires company sign-in. To join it, run: ctx join ${address}`);
+    return new HubError(
+      'forbidden',
+      `This hub requires company sign-in. To join it, run: ctx join ${shellQuote(address)}`,
+    );
   }
 
   private async join(machine: JoiningMachine, invitationId: string, remoteAddress: string) {

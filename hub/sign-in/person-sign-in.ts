@@ -11,6 +11,7 @@ import { admitAccount, suggestUserName } from './person-claims';
 import { SignInError } from './sign-in-error';
 import { proposeIfEffective, type SignInContext } from './sign-in-context';
 import { createChallenge, isRecentChallenge } from './challenge';
+import { shellQuote } from '../../core/base/shell-quote';
 
 export const SSO_OFF_ERROR = new HubError(
   'forbidden',
@@ -42,7 +43,7 @@ function checkNonce(context: SignInContext, claims: VerifiedClaims, enrollment: 
   const { machine, address, challenge } = enrollment;
   const ownAddress = context.getAddress();
   if (!isOwnAddress(parsePublicAddress(address), ownAddress)) {
-    const advice = `Run: ctx join ${formatPublicAddress(ownAddress)}`;
+    const advice = `Run: ctx join ${shellQuote(formatPublicAddress(ownAddress))}`;
     throw new SignInError('audience', 'This sign-in was started for another hub or address.', advice);
   }
   const nonce = deriveNonce({ address, token_digest: machine.token_digest, challenge }, sha256Hex);

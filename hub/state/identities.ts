@@ -9,6 +9,7 @@ import type { ClientTable } from './client-table';
 import type { CommandFields } from './commands';
 import { findFreeMachineName, withAdopted, withoutPerson, withPerson } from './people';
 import type { Account, MachineRecord, PersonRecord } from './records';
+import { shellQuote } from '../../core/base/shell-quote';
 
 /** How long a user has to finish signing in. */
 export const SIGN_IN_WINDOW_MS = 15 * 60_000;
@@ -30,7 +31,7 @@ export function findAccountOwner({ people }: ClientTable, account: Account): Per
 
 /** Quotes the subject for a shell, because some providers' subjects contain `|`. */
 function formatIdentityCommand(name: string, { subject }: Account): string {
-  const argument = /^\w[\w.@-]*$/.test(subject) ? subject : `-- '${subject.replaceAll("'", "'\\''")}'`;
+  const argument = /^\w[\w.@-]*$/.test(subject) ? subject : `-- ${shellQuote(subject)}`;
   return `ctx hub identity ${name} ${argument}`;
 }
 

@@ -16,6 +16,7 @@ import { examineLog } from './integrity/diagnose';
 import { openRecoveredLog } from './integrity/interrupted-writes';
 import { concatLines, type LogLine, parseMark } from './log-reader';
 import { redactCopy, getRedactedSequences, readRedactedSequences } from './redaction';
+import { shellQuote } from '../../core/base/shell-quote';
 
 const AUDIT_FILE_PATTERN = /^audit\.jsonl(\.\d)?$/;
 const BACKUP_FILE_PATTERN = /^(hub\.(id|key)|(clients|meta)\.json|entries\.jsonl|audit\.jsonl(\.\d)?)$/;
@@ -129,7 +130,7 @@ export async function backUpData(
     if (key !== undefined) await writeNewFile(disk, targetFiles.hubKey, key);
     return meta;
   };
-  const advice = ` For details, run: ctx hub verify --data-dir ${folder}`;
+  const advice = ` For details, run: ctx hub verify --data-dir ${shellQuote(folder)}`;
   return backUp(options, writeFiles, () => readRedactedSequences(disk, sourceFiles), advice);
 }
 

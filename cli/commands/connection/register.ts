@@ -30,6 +30,7 @@ import { requireToken } from '../../../core/protocol/token';
 import { addCommand, printResult, createNoticePrinter, pluralize } from '../../common/output';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { type SubscriptionFlags, parseSubscriptionFlags, addSubscriptionFlags } from './subscription';
+import { shellQuote } from '../../../core/base/shell-quote';
 
 interface RegisterFlags extends SubscriptionFlags {
   readonly project?: string;
@@ -180,7 +181,9 @@ async function runRegister(
   // A rebuilt container has a new key, but entries signed with the old key may still be pending.
   for (const { file, entries } of await findOrphanedOutboxes(ensureHubFolder(paths, env), result.connection.project)) {
     const pendingNotice = `${pluralize(entries.length, 'entry is', 'entries are')} pending in ${file}, which belongs to another user or a previous connection`;
-    createNoticePrinter(io)(`${pendingNotice}. To send them: ctx share --from ${file} (add --dry-run to preview).`);
+    createNoticePrinter(io)(
+      `${pendingNotice}. To send them: ctx share --from ${shellQuote(file)} (add --dry-run to preview).`,
+    );
   }
 }
 

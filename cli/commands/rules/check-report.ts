@@ -9,6 +9,7 @@ import type { Rule, RuleProblem, RuleSeverity } from '../../../core/rules/format
 import { defuseLogCommands } from '../../common/log-commands';
 import { measureWidth } from '../../common/terminal-style';
 import { listHiddenCommitNotices, listWeakeningNotices, summarizeWeakenings } from './weakening-report';
+import { shellQuote } from '../../../core/base/shell-quote';
 
 /** The result of a check, including problems of every kind. */
 export type CheckReport = RepositoryCheck;
@@ -174,9 +175,6 @@ export function formatFollowingLines({ lineText, followingLines = [] }: RuleViol
   });
 }
 
-const quoteArgument = (text: string): string =>
-  /^[\p{L}\p{N}./@_-]+$/u.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-
 function formatSummary(report: CheckReport, base?: string): string {
   const { errors, warnings } = countCheckFindings(report);
   const { hasRules, selectedFileCount, checkedFileCount, checkedCommits, isWholeFiles, uncheckedRules } = report;
@@ -202,7 +200,7 @@ function formatSummary(report: CheckReport, base?: string): string {
   if (uncheckedRules.size === 0) return summary;
   const command = isWholeFiles
     ? 'ctx rules'
-    : `ctx rules --changed${base === undefined ? '' : ` --base ${quoteArgument(base)}`}`;
+    : `ctx rules --changed${base === undefined ? '' : ` --base ${shellQuote(base)}`}`;
   const ruleCountText = pluralize(uncheckedRules.size, 'rule');
   const verb = uncheckedRules.size === 1 ? 'has' : 'have';
   return defuseLogCommands(

@@ -19,6 +19,7 @@ import {
   removeAgentBlock,
 } from './instruction-block';
 import { AGENT_BLOCK_FILES, readAgentFile, type TargetFile } from './target-files';
+import { shellQuote } from '../../base/shell-quote';
 
 /** Reads the file that holds the block for an instruction file. */
 const readSource = (root: string, name: string): string => readAgentFile(root, findInstructionSource(root, name).file);
@@ -117,7 +118,7 @@ export function listTextLinks(root: string): string[] {
   return AGENT_BLOCK_FILES.filter((name) => findInstructionSource(root, name).isTextLink).map(
     (name) =>
       `${name} is a symbolic link that Git checked out as text, so agents on this machine can't follow it. ` +
-      `Run "git config core.symlinks true", then delete the file and run "git restore ${name}".`,
+      `Run "git config core.symlinks true", then delete the file and run "git restore ${shellQuote(name)}".`,
   );
 }
 

@@ -21,6 +21,7 @@ import { PLAIN_LOG } from '../../git/query';
 import { isShallowClone } from '../../git/process';
 import type { FetchContext } from './hub-source';
 import { type SourceRepository, withSourceRepository } from './source-repository';
+import { shellQuote } from '../../base/shell-quote';
 
 /** The folders to suggest when a repository has no rules in `.context/rules`. */
 const COMMON_FOLDERS = ['.cursor/rules', '.claude/rules', '.github/instructions', 'rules', 'standards'];
@@ -128,13 +129,13 @@ async function failWithoutRules(
   const advice =
     suggestedFolders[0] === undefined
       ? `Commit them there, or select another folder with --folder.${isFollowed ? ' You can also unfollow the source.' : ''}`
-      : `To follow the rules in ${suggestedFolders.join(' or ')}, use "ctx rules follow" with --folder ${suggestedFolders[0]}.`;
+      : `To follow the rules in ${suggestedFolders.join(' or ')}, use "ctx rules follow" with --folder ${shellQuote(suggestedFolders[0] ?? '')}.`;
   throw new HubError('bad_data', `It has no committed rules in ${toSingleLine(folders.join(', '))}.`, { advice });
 }
 
 function createNotFolderError(file: string): HubError {
   const name = getRuleNameFromPath(path.posix.basename(file));
-  const suggestedFlags = toSingleLine(`--folder ${path.posix.dirname(file)} --only ${name ?? ''}`);
+  const suggestedFlags = toSingleLine(`--folder ${shellQuote(path.posix.dirname(file))} --only ${name ?? ''}`);
   const advice =
     name === undefined ? 'Select a folder of Markdown files.' : `To follow only that file, use ${suggestedFlags}.`;
   return new HubError('bad_data', `${toSingleLine(file)} is a file, not a folder.`, { advice });

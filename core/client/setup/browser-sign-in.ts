@@ -23,6 +23,7 @@ import { filterUsableAddresses, openFirstReachable } from '../transport/address-
 import { withSession } from '../transport/hub-session';
 import { scheduleRenewal, withRenewalLock } from '../transport/sign-in-renewal';
 import { sendSignInRequest, SIGN_IN_RETRY_MS } from '../transport/sign-in-request';
+import { shellQuote } from '../../base/shell-quote';
 
 /** Shorter than the time that the hub allows for a whole sign-in. */
 const BROWSER_TIMEOUT_MS = 10 * 60_000;
@@ -149,7 +150,7 @@ async function requestProviderTokens(
   } = await listenForRedirect(settings.redirect_uri, state);
   const parameters = { ...getScopeParameters(provider, settings), ...pkce, redirect_uri: redirectUri, state, nonce };
   const browserController = new AbortController();
-  const advice = `Try again. To check the hub's sign-in settings, run: ctx doctor --hub ${address}`;
+  const advice = `Try again. To check the hub's sign-in settings, run: ctx doctor --hub ${shellQuote(address)}`;
   const createTimeoutError = (): HubError =>
     new HubError('timeout', 'The sign-in took more than 10 minutes.', { advice });
   const redirectUrl = await withTimeout(BROWSER_TIMEOUT_MS, createTimeoutError, signal, (timeoutSignal) => {

@@ -20,6 +20,7 @@ import {
   updateKnownHubs,
 } from '../state/joined-hubs';
 import type { HubSession } from './hub-session';
+import { shellQuote } from '../../base/shell-quote';
 
 /** How long to wait after an attempt, so that an outage at the provider doesn't slow down every command. */
 const RETRY_DELAY_MS = 60_000;
@@ -114,7 +115,7 @@ export async function findRenewalFailure(env: Env, machine: Machine): Promise<Hu
   const hub = await findMachineHub(env, machine).catch(onHubError(() => undefined));
   const { problem, expires_at = '' } = hub?.sign_in ?? {};
   if (hub === undefined || problem === undefined || Date.parse(expires_at) <= Date.now()) return undefined;
-  const advice = `To sign in again, run: ctx join ${formatPublicAddress(hub)}`;
+  const advice = `To sign in again, run: ctx join ${shellQuote(formatPublicAddress(hub))}`;
   const summary = `Your sign-in was not renewed, and ends on ${formatUtcTime(expires_at)}.`;
   return new HubError('forbidden', `${summary} ${escapeLine(problem)}`, { advice });
 }

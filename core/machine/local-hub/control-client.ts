@@ -2,6 +2,8 @@
  * Uses `hub.json` to find the hub that is running in a data directory, and sends control requests to that hub. This
  * module never sends process signals.
  */
+import fs from 'node:fs';
+import { join } from 'node:path';
 import * as z from 'zod';
 import { type ErrorCode, HubError } from '../../base/errors';
 import { createHubAddress, parseHubAddress } from '../../protocol/hub-address';
@@ -17,6 +19,7 @@ import { findOriginalLockPath } from '../files/file-lock';
 import { ctxHome, type Env, isProcessAlive, processStartTime } from '../files/platform';
 import { tryParseJson } from '../../base/try-parse-json';
 import { type HubFile, hubLockPath, deriveInstanceId, readHubFile } from './hub-file';
+import { shellCommand } from '../../base/shell-quote';
 
 /** Returns the default data directory for this user's hub. */
 export const defaultDataDir = (env: Env): string => env['CTX_HUB_DATA_DIR'] ?? ctxHome(env, 'hub-data');
@@ -76,7 +79,10 @@ export async function requestLocalHub(
   if (hub.kind === 'silent') throw createNotRespondingError(dataDir, hub.file);
   if (hub.kind === 'stopped') {
     const problem = `No hub is running on ${dataDir}, and this command works only on the hub's machine`;
-    throw new HubError('unreachable', `${problem}. Start one with "ctx hub start", or use a different --data-dir.`);
+    throw new HubError(
+      'unreachable',
+      `${problem}. Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir.`,
+    );
   }
   try {
     const { status, body } = await sendControlRequest(hub.file, action, parameters, timeoutMs);
@@ -101,11 +107,17 @@ export function createNotRespondingError(dataDir: string, { pid, address }: HubF
   return new HubError('unreachable', `${problem}. Check its log.`);
 }
 
+/** Suggests the background for a hub that has run there, because a foreground start would discard its saved options. */
+export function formatStartCommand(dataDir: string): string {
+  const mode = fs.existsSync(join(dataDir, 'hub.log')) ? ['--daemon'] : [];
+  return shellCommand`ctx hub start ${mode} --data-dir ${dataDir}`;
+}
+
 /** Creates the "not running" error for commands that can also target a remote hub. */
 export function createNotRunningError(dataDir: string): HubError {
   return new HubError(
     'unreachable',
-    `No hub is running on ${dataDir}. Start one with "ctx hub start", or use a different --data-dir or --addr.`,
+    `No hub is running on ${dataDir}. Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir or --addr.`,
   );
 }
 

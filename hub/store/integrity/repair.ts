@@ -17,6 +17,7 @@ import {
 import { emptyLogEnd } from './hash-chain';
 import { type BadRegion, type LogScan, scanLog, type ScanOptions } from './find-corruption';
 import { appendMissingNewline } from './interrupted-writes';
+import { shellQuote } from '../../../core/base/shell-quote';
 
 export interface RepairOptions extends Pick<ScanOptions, 'onProgress'> {
   readonly quarantine: boolean;
@@ -35,7 +36,9 @@ async function readExistingMeta({ disk, files, rebuildMeta }: RepairOptions): Pr
   // With --rebuild-meta, treat an unreadable meta.json as missing.
   const metaFile = await readMeta(disk, files).catch(rebuildMeta ? onHubError(() => undefined, 'bad_data') : undefined);
   if (metaFile !== undefined || rebuildMeta) return metaFile?.meta;
-  throw createDataError(`${files.meta} is missing. Run: ctx hub repair --rebuild-meta --data-dir ${files.folder}`);
+  throw createDataError(
+    `${files.meta} is missing. Run: ctx hub repair --rebuild-meta --data-dir ${shellQuote(files.folder)}`,
+  );
 }
 
 /**
@@ -74,7 +77,7 @@ export async function planRepair(options: RepairOptions) {
   if (hubId === undefined) {
     throw createDataError(
       `${files.hubId} is missing, and no other file records the hub ID. Restore it from a backup, or import the entries into a new ` +
-        `hub: ctx hub import ${files.entries} --data-dir <dir>`,
+        `hub: ctx hub import ${shellQuote(files.entries)} --data-dir <dir>`,
     );
   }
   // Ignore a meta.json that belongs to another hub.
