@@ -651,6 +651,24 @@ export const mutants = [
     tests: ['test/integration/cli/sqlite-fallback.test.ts'],
     edits: [['searchEntries', '!wasCacheSearched', 'false']],
   },
+  ...[
+    ['reopens a hub that nobody was invited to', 'stays private', ['chooseHost', '|| isNeeded', '|| true']],
+    [
+      'reopens a hub without a protection from the environment',
+      'saves no secret',
+      ['requireUnsavedFlags', 'missingFlags.length === 0', 'true'],
+    ],
+    [
+      'opens a copy of a hub to the network',
+      'pass its options',
+      ['readSavedStart', 'saved.place !== identifyDirectory(dataDir)', 'false'],
+    ],
+  ].map(([name, grep, edit]) => ({
+    name,
+    tests: ['test/integration/hub/background-start.test.ts'],
+    grep,
+    edits: [edit],
+  })),
   {
     name: 'stays healthy with an unusable search index',
     tests: ['test/fault-injection/failure-modes/alerts.test.ts'],
