@@ -162,7 +162,7 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
 
 /** A committed project name means that someone has connected this repository to a hub. */
 async function offerTeamHub(app: App, project: Project): Promise<void> {
-  const detail = `${PROJECT_FILE} is committed, so your team probably has a hub. Ask a teammate for an invitation. Without one, only this machine sees the entries that you share.`;
+  const detail = `Your team probably has a hub, because ${PROJECT_FILE} is committed. Ask a teammate for an invitation. Without one, only this machine sees what you share.`;
   const choice = await vscode.window.showInformationMessage(
     "Join your team's hub?",
     { modal: true, detail },

@@ -120,7 +120,7 @@ export class HubService {
       return undefined;
     }
     const detail = `Only this machine can reach your hub now. ${plan.explanation}`;
-    return (await showConfirmation('Open your hub to the network?', detail, 'Open Hub')) ? plan : undefined;
+    return (await showConfirmation('Open your hub to the network?', detail, 'Open to Network')) ? plan : undefined;
   }
 
   async open(plan: OpeningPlan): Promise<void> {
@@ -141,7 +141,7 @@ export class HubService {
       const plan = currentHub.isPrivate ? await this.askToOpen(currentHub) : undefined;
       if (plan !== undefined) await this.open(plan);
     };
-    await showWarning(lockout.what, { title: 'Open Hub…', run }).catch((error: unknown) =>
+    await showWarning(lockout.what, { title: 'Open to Network…', run }).catch((error: unknown) =>
       showError(getErrorMessage(error), DISMISS_ACTION),
     );
   }

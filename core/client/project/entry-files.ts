@@ -56,7 +56,7 @@ export async function suggestOneFilePerEntry(paths: ProjectPaths): Promise<strin
 }
 
 export const ONE_FILE_OFFER =
-  'On GitHub and GitLab, two pull requests that each add a decision conflict. One file per entry avoids that.';
+  'When two pull requests each add a decision, GitHub and GitLab report a conflict. One file per entry avoids that.';
 
 /** Whether to offer this layout along with an invitation. A user gets the offer only once. */
 export async function takeOneFileOffer(paths: ProjectPaths, env: Env): Promise<boolean> {

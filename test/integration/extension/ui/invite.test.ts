@@ -76,7 +76,7 @@ story('inviting a teammate (skipped without a network address)', function () {
     await owner.palette('Invite a Teammate');
     await owner.dialog('Open your hub to the network?').waitFor();
     await owner.screenshotThemes('invite-open');
-    await owner.clickDialog('Open Hub');
+    await owner.clickDialog('Open to Network');
     await owner.page.locator('.quick-input-widget:visible', { hasText: 'Their name' }).waitFor();
     await owner.page.keyboard.insertText('Ada Lovelace');
     await owner.page.locator('.quick-input-widget:visible', { hasText: 'as ada-lovelace' }).waitFor();
@@ -87,7 +87,7 @@ story('inviting a teammate (skipped without a network address)', function () {
 
   it('opens the hub, copies the invitation, and offers one file per entry', async () => {
     await owner.palette('Invite a Teammate');
-    await owner.clickDialog('Open Hub');
+    await owner.clickDialog('Open to Network');
     await owner.answer([['Their name', 'Ada']]);
     await owner.toasts('Copied an invitation for ada').waitFor({ timeout: START_DEADLINE_MS });
     await owner.screenshot('invite-copied');
@@ -123,7 +123,8 @@ story('inviting a teammate (skipped without a network address)', function () {
     await until('the window is closed', () => owner.page.isClosed());
     const { pid } = killHub(ownerBench.home);
     await until('the hub is dead', () => !isProcessAlive(pid));
-    await ada.palette('Share a Decision');
+    await ada.palette('New Decision');
+    await ada.page.locator('.view-line', { hasText: 'What was decided?' }).waitFor();
     await writeAndShare(ada, 'Round half to even');
     await ada.toasts('not shared yet').waitFor();
     owner = await open(ownerBench);
@@ -137,8 +138,8 @@ story('inviting a teammate (skipped without a network address)', function () {
     succeeded(await terminal.ctx(['hub', 'start', '--daemon', '--host', '127.0.0.1', '--port', String(port)]));
     await owner.toasts("ada can't reach it").waitFor();
     await owner.screenshot('invite-lockout');
-    await owner.clickToast("ada can't reach it", 'Open Hub…');
-    await owner.clickDialog('Open Hub');
+    await owner.clickToast("ada can't reach it", 'Open to Network…');
+    await owner.clickDialog('Open to Network');
     await until('the hub is open', () => readHub(ownerBench.home)?.address === `0.0.0.0:${port}`, START_DEADLINE_MS);
   });
 });
