@@ -129,7 +129,7 @@ async function failWithoutRules(
   const advice =
     suggestedFolders[0] === undefined
       ? `Commit them there, or select another folder with --folder.${isFollowed ? ' You can also unfollow the source.' : ''}`
-      : `To follow the rules in ${suggestedFolders.join(' or ')}, use "ctx rules follow" with --folder ${shellQuote(suggestedFolders[0] ?? '')}.`;
+      : `To follow the rules in ${suggestedFolders.join(' or ')}, use "ctx rules follow" with --folder ${shellQuote(suggestedFolders[0])}.`;
   throw new HubError('bad_data', `It has no committed rules in ${toSingleLine(folders.join(', '))}.`, { advice });
 }
 

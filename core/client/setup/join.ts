@@ -18,7 +18,6 @@ import { type JoinedHub, readJoinedHubs, type KnownHub, updateKnownHubs } from '
 import { openFirstReachable, filterUsableAddresses } from '../transport/address-failover';
 import { openWithRenewal } from '../transport/sign-in-renewal';
 import { formatPublicAddress } from '../../protocol/public-address';
-import { shellQuote } from '../../base/shell-quote';
 
 interface JoinContext {
   readonly env: Env;
@@ -41,7 +40,7 @@ export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinCon
     const advice =
       hub.sign_in === undefined
         ? 'Ask a hub operator for a new invitation, then run: ctx join <invitation>.'
-        : `To sign in again, run: ctx join ${shellQuote(formatPublicAddress(hub))}`;
+        : `To sign in again, run: ctx join ${formatPublicAddress(hub)}`;
     throw new HubError('unauthenticated', problem, { cause, advice });
   }, 'unauthenticated');
   const { token, trust } = hub;

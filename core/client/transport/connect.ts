@@ -20,7 +20,6 @@ import { getErrno } from '../../machine/files/file-errors';
 import { DUMMY_SOCKET_PATH, openTls } from '../../machine/tls-pinning';
 import { findProxy, connectThroughProxy } from './http-proxy';
 import { formatPublicAddress } from '../../protocol/public-address';
-import { shellQuote } from '../../base/shell-quote';
 
 interface DialOptions {
   readonly address: HubAddress;
@@ -171,7 +170,7 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
   const { statusCode: status = 0, headers } = response;
   const rejection = status === 401 ? await readRejection(response) : undefined;
   if (rejection?.code === 'sign_in_expired') {
-    const advice = `To sign in again, run: ctx join ${shellQuote(formatPublicAddress({ addresses: [address], trust }))}`;
+    const advice = `To sign in again, run: ctx join ${formatPublicAddress({ addresses: [address], trust })}`;
     return new HubError('sign_in_expired', escapeLine(rejection.message), { step: 'auth', advice });
   }
   if (status === 401 && parseToken(token)?.kind === 'adm') {

@@ -8,6 +8,7 @@ import { expectDown } from '../../support/hub-health';
 import { filledData, hubCommand, logFile, logText, refusedStart, saveLog, snapshot } from '../../support/hub-log';
 import { startHub } from '../../support/hub-process';
 import { removeTempDirs } from '../../support/processes';
+import { shellCommand } from '../../../core/base/shell-quote';
 
 function rewrite(dataDir: string, change: (lines: string[]) => void): void {
   const lines = logText(dataDir);
@@ -72,7 +73,7 @@ describe('FM-23: corrupt log', () => {
       assert.deepEqual([code, stdout], [65, '']);
       assert.match(stderr, new RegExp(`line ${line} at byte ${line === 1 ? 0 : offset + 1}:`));
       assert.match(stderr, reason);
-      assert.ok(stderr.includes(`ctx hub repair --quarantine --data-dir ${dataDir}`));
+      assert.ok(stderr.includes(shellCommand`ctx hub repair --quarantine --data-dir ${dataDir}`));
       const after = snapshot(dataDir);
       for (const file of Object.keys(before)) if (file !== 'audit.jsonl') assert.equal(after[file], before[file], file);
       const verify = await hubCommand(dataDir, 'verify');

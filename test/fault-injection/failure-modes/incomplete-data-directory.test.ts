@@ -44,7 +44,7 @@ describe('FM-26: incomplete data directories', () => {
     const dataDir = await filledData(3);
     for (const name of ['hub.id', 'meta.json']) fs.rmSync(path.join(dataDir, name));
     const { code, stderr } = await hubCommand(dataDir, 'repair', '--rebuild-meta');
-    const [, file = ''] = /ctx hub import (\S+) --data-dir/.exec(stderr) ?? [];
+    const [, file = ''] = /ctx hub import "?([^\s"]+)"? --data-dir/.exec(stderr) ?? [];
     assert.deepEqual([code, path.basename(file)], [65, 'entries.jsonl'], stderr);
     const other = await filledData(0);
     const { stdout } = await hubCommand(other, 'import', file);

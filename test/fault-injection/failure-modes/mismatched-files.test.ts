@@ -19,6 +19,7 @@ import {
   refusedStart,
 } from '../../support/hub-log';
 import { removeTempDirs, tempDir } from '../../support/processes';
+import { shellCommand } from '../../../core/base/shell-quote';
 
 /** @returns the data directory, and an older copy of it with fewer entries */
 async function older(): Promise<{ dataDir: string; backup: string }> {
@@ -110,7 +111,7 @@ describe('FM-26: mismatched files', () => {
     const { clientId, token } = await registerClient(hub, 'gamma');
     const target = path.join(tempDir('ctx-backup'), 'monday');
     const { stderr: next } = await hubCommand(dataDir, 'backup', target);
-    assert.match(next, new RegExp(`ctx hub restore ${target}`));
+    assert.ok(next.includes(shellCommand`ctx hub restore ${target}`), next);
     for (const end of ['stop', 'kill9'] as const) {
       const running = end === 'stop' ? hub : await startHub({ dataDir });
       if (end === 'stop') assert.equal((await hubCommand(dataDir, 'client', 'revoke', clientId)).code, 0);

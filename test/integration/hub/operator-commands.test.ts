@@ -9,6 +9,7 @@ import { type HubProcess, registerClient, startHub } from '../../support/hub-pro
 import { joined } from '../../support/people';
 import { preloading, removeTempDirs, tempDir } from '../../support/processes';
 import { connect, newProject, succeeded } from '../../support/projects';
+import { shellCommand } from '../../../core/base/shell-quote';
 
 const TOKEN = 'read-the-figures-and-nothing-else-0123456789';
 
@@ -118,7 +119,7 @@ describe('routine operator commands', () => {
       execFileSync('mount', ['-o', 'remount,ro', disk]);
       const copy = path.join(tempDir('ctx-copy'), 'backup');
       const { stderr } = succeeded(await hubCommand(dataDir, 'backup', copy));
-      assert.ok(stderr.includes(`ctx hub restore ${copy} --data-dir ${dataDir}`), stderr);
+      assert.ok(stderr.includes(shellCommand`ctx hub restore ${copy} --data-dir ${dataDir}`), stderr);
       succeeded(await hubCommand(copy, 'verify'));
     } finally {
       execFileSync('umount', ['-l', disk]);
