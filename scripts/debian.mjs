@@ -7,6 +7,7 @@ export const TEST_PROGRAMS = {
   curl: 'curl',
   ip: 'iproute2',
   jq: 'jq',
+  nginx: 'nginx',
   nvim: 'neovim',
   pg_ctlcluster: 'postgresql',
 };

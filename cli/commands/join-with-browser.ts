@@ -34,6 +34,9 @@ async function showBrowser(request: BrowserRequest, flags: BrowserFlags, io: Pro
   }
 }
 
+export const hasSignIn = async (address: PublicAddress, { signal }: ProgramIo): Promise<boolean> =>
+  (await fetchSignInSettings(address, signal)).provider !== undefined;
+
 export async function joinWithBrowser(address: PublicAddress, flags: BrowserFlags, io: ProgramIo): Promise<JoinedHub> {
   const { env, signal } = io;
   try {

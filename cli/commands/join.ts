@@ -1,17 +1,21 @@
 /** `ctx join`: joins a hub with an invitation, once per machine. Projects can then connect without a token. */
 import type { Command } from 'commander';
-import { relocateHub, joinWithInvitation, joinWithToken } from '../../core/client/setup/join';
+import { joinWithInvitation, joinWithToken } from '../../core/client/setup/join';
 import type { JoinedHub } from '../../core/client/state/joined-hubs';
-import { HubError } from '../../core/base/errors';
+import { HubError, onHubError } from '../../core/base/errors';
 import { parseAccessString, parseInvitation } from '../../core/protocol/invitation';
 import { promptSecret } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
-import { addCommand, printResult, type JsonFlag, sanitizeLine } from '../common/output';
+import { addCommand, createNoticePrinter, printResult, sanitizeLine } from '../common/output';
 import type { CommandContext } from './command-context';
 import { parsePublicAddress } from '../../core/protocol/public-address';
+import { parseHubAddress } from '../../core/protocol/hub-address';
+import { extractJoinText } from '../../core/protocol/invitation-link';
+import type { MoveResult, MoveTarget } from '../../core/client/setup/move-hub';
+import { formatMovedProjects, type MoveFlags, moveProjects, moveToJson, printMoveWarnings } from './join-move';
 import type { BrowserFlags } from './join-with-browser';
 
-type JoinFlags = JsonFlag & Pick<BrowserFlags, 'input'> & Partial<BrowserFlags>;
+type JoinFlags = MoveFlags & Pick<BrowserFlags, 'input'> & Partial<BrowserFlags>;
 
 async function readInvitationText(words: readonly string[], flags: JoinFlags, io: ProgramIo): Promise<string> {
   if (words.length === 1 && words[0] === '-') return io.readStdin();
@@ -26,24 +30,73 @@ async function readInvitationText(words: readonly string[], flags: JoinFlags, io
   throw new HubError('usage', `An invitation is required. ${inputAdvice}. ${operatorAdvice}`);
 }
 
+function printJoined(
+  fields: { readonly address: string; readonly client: string; readonly hub: string },
+  message: string,
+  move: MoveResult | undefined,
+  flags: JoinFlags,
+  io: ProgramIo,
+): void {
+  const text = `${sanitizeLine(message)}\n${move === undefined ? '' : formatMovedProjects(move)}`;
+  printResult(flags, io, 'joined', { ...fields, ...(move && moveToJson(move)) }, text);
+  if (move !== undefined) printMoveWarnings(move, io);
+}
+
+function printMove(move: MoveResult, flags: JoinFlags, io: ProgramIo): void {
+  const { address, client, hubId: hub } = move;
+  printJoined({ address, client, hub }, `The hub is now at ${address}.`, move, flags, io);
+}
+
+async function followAddress(text: string, flags: JoinFlags, io: ProgramIo): Promise<void> {
+  const addresses = text.split(',').map((address) => parseHubAddress(address).text);
+  const { move, refusal } = await moveProjects({ addresses }, flags, io);
+  if (move !== undefined) printMove(move, flags, io);
+  if (refusal !== undefined) throw refusal;
+  if (move !== undefined) return;
+  const advice = 'Ask for an invitation and run: ctx join <invitation>. Nothing was sent.';
+  throw new HubError('usage', `This machine has not joined a hub that is now at ${text}.`, { advice });
+}
+
+/** For an invitation or a public address, which may just as well belong to a hub that is new to this machine. */
+async function followIfKnown(target: MoveTarget, flags: JoinFlags, io: ProgramIo) {
+  const { move, refusal } = await moveProjects(target, flags, io);
+  if (refusal !== undefined) createNoticePrinter(io)(refusal.message);
+  return move;
+}
+
 export async function runJoin(words: readonly string[], flags: JoinFlags, io: ProgramIo): Promise<void> {
   const text = (await readInvitationText(words, flags, io)).trim();
   // An invitation has a slash between the addresses and the code.
-  const isRelocation = !text.replace(/^[a-z]+:\/\//i, '').includes('/');
-  const accessString = isRelocation ? undefined : parseAccessString(text);
-  const joinHub = async (): Promise<JoinedHub> => {
-    if (accessString !== undefined) return joinWithToken(accessString, io);
-    const publicAddress = parsePublicAddress(text);
-    if (publicAddress === undefined) return joinWithInvitation(parseInvitation(text), io);
-    return (await import('./join-with-browser')).joinWithBrowser(publicAddress, { browser: true, ...flags }, io);
-  };
-  const { addresses, client, hub_id } = await (isRelocation ? relocateHub(text, io) : joinHub());
+  if (!/\/./s.test(text.replace(/^[a-z]+:\/\//i, ''))) return followAddress(extractJoinText(text), flags, io);
+  const accessString = parseAccessString(text);
+  const publicAddress = accessString === undefined ? parsePublicAddress(text) : undefined;
+  let hub: JoinedHub;
+  let move: MoveResult | undefined;
+  if (accessString !== undefined) hub = await joinWithToken(accessString, io);
+  else if (publicAddress === undefined) {
+    hub = await joinWithInvitation(parseInvitation(text), io);
+    move = await followIfKnown(hub, flags, io).catch(
+      onHubError(({ message }): undefined => {
+        createNoticePrinter(io)(`Your existing projects were not moved. ${message}`);
+      }),
+    );
+  } else {
+    // Signing in replaces a token that the hub has rejected.
+    move = await followIfKnown(publicAddress, flags, io).catch(onHubError(() => undefined, 'unauthenticated'));
+    const { hasSignIn, joinWithBrowser } = await import('./join-with-browser');
+    const isDone =
+      (move?.hasMoved === true && move.isSignedIn) || (move !== undefined && !(await hasSignIn(publicAddress, io)));
+    if (move !== undefined && isDone) {
+      printMove(move, flags, io);
+      return;
+    }
+    hub = await joinWithBrowser(publicAddress, { browser: true, ...flags }, io);
+  }
+  const { addresses, client, hub_id } = hub;
   const [address = ''] = addresses;
-  const message = isRelocation
-    ? `The hub is now at ${sanitizeLine(address)}. All connected projects on this machine will use this address.\n`
-    : `Joined the hub at ${sanitizeLine(address)} as ${sanitizeLine(client)}\n`;
-  printResult(flags, io, 'joined', { address, client, hub: hub_id }, message);
-  if (flags.json === true || isRelocation || accessString !== undefined) return;
+  const shownMove = move?.hasMoved === true ? move : undefined;
+  printJoined({ address, client, hub: hub_id }, `Joined the hub at ${address} as ${client}`, shownMove, flags, io);
+  if (flags.json === true || accessString !== undefined || shownMove !== undefined) return;
   io.stderr('You can now use "ctx search". To share from a project, run this in its directory: ctx init --share\n');
 }
 
@@ -56,8 +109,9 @@ If the hub has company sign-in, pass its public address instead, as printed by
 "ctx hub address". ctx opens your browser. On a server, it shows an address to
 open elsewhere. Run the same command when your sign-in has expired.
 
-If the hub has moved, pass only its new address. All connected projects on this
-machine then switch to that address.
+If the hub has moved, pass only its new address. All projects on this machine
+switch to it, and resend the entries that it lacks. If the server can't prove
+that it is your hub, ctx asks first.
 
 Examples:
   $ ctx join hub.example.org:9900/…
@@ -67,6 +121,7 @@ export function addTo(program: Command, { io }: CommandContext): void {
   addCommand(program, 'join', "Join your team's hub, or sign in to it", HELP)
     .argument('[invitation...]', 'The invitation or public address (- for standard input)')
     .option('--no-browser', 'Print the sign-in address instead of opening it')
+    .option('--yes', "Move to a server that can't prove it is your hub")
     .option('--no-input', 'Never prompt')
     .option('--json', 'Print the result as JSON')
     .action((words: string[], flags: JoinFlags) => runJoin(words, flags, io));

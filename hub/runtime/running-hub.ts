@@ -49,6 +49,7 @@ import { RateLimiter } from '../server/rate-limiter';
 import { Metrics } from './metrics';
 import { ProviderKeys } from '../sign-in/provider-keys';
 import { handleSignIn } from '../server/sign-in-routes';
+import { proveIdentity } from '../server/identity-route';
 import type { PublicAddress } from '../../core/protocol/public-address';
 
 export interface RunningHubDeps {
@@ -241,6 +242,10 @@ export class RunningHub {
     return {
       gate,
       webUi,
+      proveIdentity: (request, response) => {
+        const claim = { hub: openedEngine.engine.hubId, addresses: config.publicAddresses ?? [] };
+        return proveIdentity(claim, this.deps.key.key, request, response);
+      },
       openIdSignIn: (request, response) => handleSignIn(signInContext, request, response),
       crash,
       control: createControlActions({

@@ -1,5 +1,5 @@
 /**
- * HTTP routes. The health, readiness and sign-in routes are public. The hello, status and metrics routes require a
+ * HTTP routes. The health, readiness, identity and sign-in routes are public. The hello, status and metrics routes require a
  * token. The control route accepts only local requests.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -11,6 +11,7 @@ import type { RequestGate } from './request-gate';
 import { allowOnly, sendJson, sendText, readJsonBody, rejectRequest, type Reply, sendReply } from './http-responses';
 import { rejectUnknownUrl, type WebUiRoutes } from './web-ui-routes';
 import { hasPermission } from './permissions';
+import { IDENTITY_PATH } from '../../core/protocol/hub-identity';
 import { JOB_SIGN_IN_PATH, SIGN_IN_PATH } from '../../core/protocol/sign-in';
 
 export type ControlAction = (parameters: Readonly<Record<string, unknown>>) => Promise<object>;
@@ -28,6 +29,7 @@ export interface Routes {
   readonly control: ReadonlyMap<string, ControlAction>;
   readonly webUi?: WebUiRoutes;
   readonly openIdSignIn?: (request: IncomingMessage, response: ServerResponse) => Promise<Reply>;
+  readonly proveIdentity?: (request: IncomingMessage, response: ServerResponse) => Promise<Reply>;
   readonly crash: (error: unknown) => void;
 }
 
@@ -41,6 +43,9 @@ async function handleControl(
   const parameters = await readJsonBody(request, MAX_CONTROL_BODY_BYTES);
   return parameters === undefined ? 413 : action(parameters);
 }
+
+const LOST_UPGRADE_MESSAGE =
+  'A proxy in front of the hub does not pass WebSocket upgrades. It must forward the Upgrade and Connection headers over HTTP/1.1.';
 
 /** The only control action that other hub processes can request. */
 const NODE_ACTION = 'audit_here';
@@ -104,13 +109,12 @@ export function createHttpHandler(routes: Routes): (request: IncomingMessage, re
         ? sendJson(response, health.ok ? 200 : 503, health)
         : rejectRequest(response, allowOnly(response, 'GET'));
     }
-    if (request.url === SIGN_IN_PATH || request.url === JOB_SIGN_IN_PATH)
-      return sendReply(
-        routes.openIdSignIn?.(request, response) ?? Promise.resolve(503),
-        request,
-        response,
-        routes.crash,
-      );
+    if (request.url === SIGN_IN_PATH || request.url === JOB_SIGN_IN_PATH || request.url === IDENTITY_PATH) {
+      const handle = request.url === IDENTITY_PATH ? routes.proveIdentity : routes.openIdSignIn;
+      return sendReply(handle?.(request, response) ?? Promise.resolve(503), request, response, routes.crash);
+    }
+    // A complete upgrade request never gets here.
+    if (request.headers['sec-websocket-key'] !== undefined) return rejectRequest(response, 400, LOST_UPGRADE_MESSAGE);
     if (routes.webUi?.handle(request, response) === true) return undefined;
     if (!KNOWN_PATH.test(request.url ?? '')) return rejectUnknownUrl(request, response);
     return sendReply(handleRequest(routes, request, response), request, response, routes.crash);

@@ -118,6 +118,11 @@ export class CacheWriter {
     return isJournalBehind ? journal.cursor : this.appliedCursor;
   }
 
+  /** How far this project has followed the hub's current log itself. Other projects also advance the cache. */
+  get confirmedSequence(): number {
+    return Math.min(getSequence(this.cursor), readAuthorizedSequence(this.cache, this.progress?.epoch));
+  }
+
   get filter(): FeedFilter {
     if (this.options.journal !== undefined) return {};
     const { types, origins } = this.options.connection;

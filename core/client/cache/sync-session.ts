@@ -37,7 +37,7 @@ async function assertNoLostEntries(
   session: HubSession,
   outbox: Outbox,
   ledger: Ledger,
-  cursor: Cursor | undefined,
+  { cursor, confirmedSequence }: CacheWriter,
 ): Promise<void> {
   const { head, cluster } = session.hello;
   const records = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
@@ -45,16 +45,17 @@ async function assertNoLostEntries(
   // In a cluster, the entry may be missing only because this node is lagging behind.
   if (sequence > head.sequence && cluster.length === 0) throw createLostEntryError(sequence);
   const { entry, sequence: sentSequence = 0 } = records.findLast((record) => record.entry !== undefined) ?? {};
-  if (entry === undefined || sentSequence <= (cursor?.sequence ?? 0)) return;
+  // The cursor isn't enough, because another project may have refilled the shared cache from a restored hub.
+  if (entry === undefined || sentSequence <= confirmedSequence) return;
   // Check for a newer version first, because resending the lost entry would put it after the newer version in the log.
   const isLostAndOutdated = await new OutdatedVersions(session, outbox)
-    .isLostAndOutdated(entry, ledger, cursor)
+    .isLostAndOutdated(entry, ledger, sentSequence > (cursor?.sequence ?? 0) ? cursor : undefined)
     .catch(onHubError((error) => error.code === 'diverged'));
   if (isLostAndOutdated) throw createLostEntryError(sentSequence);
   // The log may have lost entries and then grown again, so resend the entry. Resending is idempotent, and the response
   // includes the entry's position. Ignore a failed resend, because a hub that rejects writes may still be readable.
   const [result] = await session.publish([entry]).catch(onHubError(() => []));
-  if (result !== undefined && 'sequence' in result && result.sequence !== sentSequence)
+  if (result !== undefined && 'sequence' in result && (result.sequence !== sentSequence || !result.duplicate))
     throw createLostEntryError(sentSequence);
 }
 
@@ -107,7 +108,7 @@ export class SyncSession {
     const { session } = this;
     const { connection, status, writer, outbox, log, onSharing } = this.options;
     const { access, head } = session.hello;
-    await assertNoLostEntries(session, outbox, ledger, writer.cursor);
+    await assertNoLostEntries(session, outbox, ledger, writer);
     await connection.saveAddresses(session);
     const isAwaitingApproval = access?.pending === true;
     if (isAwaitingApproval && status.state.isAwaitingApproval !== true)

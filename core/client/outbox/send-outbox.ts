@@ -55,6 +55,8 @@ export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<
   const startMs = performance.now();
   const getRemainingMs = (): number => (hasTimeout ? startMs + timeoutMs - performance.now() : REQUEST_TIMEOUT_MS);
   let failedAddress: string | undefined;
+  /** Behind a load balancer, only the instance tells the nodes apart. */
+  let failedNode: string | undefined;
   let failureCount = 0;
   let hasShared = false as boolean;
   /** A node's response after it has waited for an election in vain. Cleared once another node accepts entries. */
@@ -69,11 +71,12 @@ export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<
     return withSession(
       openProjectSession({ paths, env, warn: options.onNotice }, connection, getRemainingMs(), signal, failedAddress),
       async (session) => {
+        const node = `${session.address} ${session.hello.instance}`;
         // Don't wait for an election twice.
-        if (noLeaderError !== undefined && (session.isLeaderless || session.address === failedAddress))
+        if (noLeaderError !== undefined && (session.isLeaderless || node === failedNode))
           return { error: noLeaderError, hasOtherNode: false };
         if (hasTimeout) signal.addEventListener('abort', () => session.terminate(), { once: true });
-        failedAddress = session.address;
+        [failedAddress, failedNode] = [session.address, node];
         const hasOtherNode = listAddresses(connection).length > 1 || session.hello.cluster.length > 1;
         return { error: await sendBatches(session, outbox, { ...options, signal, onBatch }), hasOtherNode };
       },

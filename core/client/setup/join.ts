@@ -132,35 +132,3 @@ export async function joinWithToken(
   ]);
   return joinedHub;
 }
-
-/** Finds a joined hub that moved without announcing its new address. The hub is recognized by its key. */
-export async function relocateHub(address: string, { env, signal }: JoinContext): Promise<JoinedHub> {
-  const joinedHubs = await readJoinedHubs(env);
-  const pinnedHubs = joinedHubs.filter(({ trust }) => trust !== CERTIFICATE_AUTHORITY);
-  if (pinnedHubs.length === 0) {
-    const reason =
-      joinedHubs.length === 0
-        ? 'This machine has not joined a hub'
-        : "Your hub is verified by its certificate's host name, so ctx can't confirm that a new address is the same hub";
-    const reconnectAdvice = joinedHubs.length === 0 ? '' : ' Then reconnect each project: ctx connection register.';
-    const advice = `Ask for an invitation and run: ctx join <invitation>.${reconnectAdvice} Nothing was sent.`;
-    throw new HubError('usage', `${reason}. ${advice}`);
-  }
-  const failures: unknown[] = [];
-  for (const hub of pinnedHubs) {
-    try {
-      const { token, trust } = hub;
-      const session = await openFirstReachable([address], { token, trust }, REQUEST_TIMEOUT_MS, signal);
-      await session.close();
-      const { hello } = session;
-      if (hello.hub !== hub.hub_id)
-        throw new HubError('diverged', `The hub at ${address} is not the hub that you joined.`);
-      const movedHub = { ...hub, addresses: [...new Set([session.address, ...hello.cluster])] };
-      await saveAddresses(hub, movedHub.addresses, env);
-      return movedHub;
-    } catch (error) {
-      failures.push(error);
-    }
-  }
-  throw failures[0];
-}

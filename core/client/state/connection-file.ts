@@ -24,6 +24,7 @@ import {
   createHubFolder,
   listOtherFolders,
 } from './hub-folder';
+import { applyMove, getMoveStamp, type MoveStamp } from './hub-moves';
 import { readJoinedHubs } from './joined-hubs';
 import { getDefaultClientName } from '../project/client-name';
 import { readGitUserName } from '../../git/query';
@@ -44,6 +45,7 @@ export interface Connection extends Subscription {
   readonly trust: Trust;
   /** The path of this user's admin token file. The token itself isn't stored here. */
   readonly admin_token_file?: string | undefined;
+  readonly move?: MoveStamp | undefined;
   readonly sharing?: readonly string[] | undefined;
   /** The client's read limits, as last reported by the hub. Absent if the client has no limits. */
   readonly access?: ClientAccess | undefined;
@@ -59,10 +61,11 @@ interface ConnectionRecord {
 /** Returns the public part of the token, which operators use to identify this client. */
 export const getClientId = ({ token }: Pick<Connection, 'token'>): string => parseToken(token)?.id ?? '<id>';
 
-export async function readFolderConnection({ connection, signer }: HubFolder): Promise<Connection | undefined> {
+export async function readFolderConnection({ connection, signer, env }: HubFolder): Promise<Connection | undefined> {
   const { values, unverifiedLines } = await connection.read();
   const [record] = values as readonly ConnectionRecord[];
-  if (record !== undefined) return { ...record.connection, token: signer.decrypt(record.connection.token) };
+  if (record !== undefined)
+    return applyMove(env, { ...record.connection, token: signer.decrypt(record.connection.token) });
   if (unverifiedLines.length === 0) return undefined;
   const reason = "it is corrupt, or wasn't created in this folder by this user";
   const advice = 'Register again: ctx connection register.';
@@ -91,9 +94,8 @@ export async function readConnection(paths: ProjectPaths, env: Env): Promise<Con
   const folder = findHubFolder(paths, env);
   const connection = folder && ((await restoreAndReadConnection(folder)) ?? (await borrowConnection(folder)));
   if (connection === undefined) return undefined;
-  // After "ctx join <address>", every project on this machine uses the hub's new address. Only a matching key proves
-  // that the hub at the new address is the same hub, because anyone can copy a hub ID or get a certificate for another
-  // host name.
+  // Every project also uses the addresses that this machine has learned for the hub. Only a matching key proves that it
+  // is the same hub, because anyone can copy a hub ID or get a certificate for another host name.
   const hubs = connection.trust === CERTIFICATE_AUTHORITY ? [] : await readJoinedHubs(env);
   const joinedHub = hubs.find(({ trust }) => trust === connection.trust);
   if (joinedHub === undefined) return connection;
@@ -241,9 +243,10 @@ export async function writeConnection(paths: ProjectPaths, env: Env, connection:
   await createHubFolder(folder);
   const mainFolder = findMainFolder(folder);
   if (mainFolder !== undefined) await linkWorktree(folder, mainFolder, connection, false);
+  const move = await getMoveStamp(env, connection);
   const record: ConnectionRecord = {
     place: realRoot,
-    connection: { ...connection, borrowed: undefined, token: signer.encrypt(connection.token) },
+    connection: { ...connection, borrowed: undefined, token: signer.encrypt(connection.token), move },
   };
   // No lock is needed, because the last writer wins.
   await folder.connection.replace([record], false);

@@ -31,7 +31,7 @@ const ATTEMPT_WINDOW_MS = 1_000;
 /** How long a client that has reached a node without a leader looks for a better one before it settles for that node. */
 const LEADER_SEARCH_MS = 750;
 
-type Credentials = Pick<Connection, 'token' | 'trust'> & { readonly hub_id?: string };
+type Credentials = Pick<Connection, 'token' | 'trust' | 'move'> & { readonly hub_id?: string };
 
 interface RaceOptions {
   /** The timeout for each request in the session. */
@@ -49,7 +49,7 @@ const createLeaderlessError = ({ address }: HubSession): HubError =>
 /** Tries the next address when an attempt fails or is slow. A slow attempt keeps running and may still finish first. */
 async function raceAddresses(
   addresses: readonly string[],
-  { token, trust, hub_id: hubId }: Credentials,
+  { token, trust, hub_id: hubId, move }: Credentials,
   { timeoutMs, openTimeoutMs: raceTimeoutMs, onLeaderless, signal, onFailure }: RaceOptions,
 ): Promise<HubSession> {
   signal?.throwIfAborted();
@@ -67,6 +67,7 @@ async function raceAddresses(
         token,
         trust,
         hubId,
+        move,
         signal: attemptSignal,
         timeoutMs,
         openTimeoutMs,
@@ -100,9 +101,13 @@ async function raceAddresses(
   });
 }
 
-/** Lists the addresses of a session's other nodes, including those that the client hasn't saved yet. */
-export const listOtherNodes = ({ address, hello }: HubSession, addresses: readonly string[]): readonly string[] =>
-  [...new Set([...addresses, ...filterUsableAddresses(hello.cluster)])].filter((other) => other !== address);
+/** Lists the addresses that may lead to a session's other nodes, including those that the client hasn't saved yet. */
+export function listOtherNodes({ address, hello }: HubSession, addresses: readonly string[]): readonly string[] {
+  const nodes = filterUsableAddresses(hello.cluster);
+  // An address that isn't a node's own may be a load balancer, which sends each new connection to another node.
+  const retries = nodes.length > 1 && !nodes.includes(address) ? nodes.map(() => address) : [];
+  return [...retries, ...new Set([...addresses, ...nodes].filter((other) => other !== address))];
+}
 
 /** Opens a session with a node that doesn't report a missing leader, if one responds in time. */
 export async function openNodeWithLeader(

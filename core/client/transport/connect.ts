@@ -13,9 +13,9 @@ import { escapeLine } from '../../entry/untrusted-text';
 import { type HubAddress, isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
 import { DEFAULT_PORT, MAX_FRAME_BYTES } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
-import { parseToken, type Trust } from '../../protocol/token';
+import { CERTIFICATE_AUTHORITY, parseToken, type Trust } from '../../protocol/token';
 import { SUBPROTOCOL } from '../../protocol/responses';
-import { raceAbort } from '../../machine/deadline';
+import { raceAbort, withTimeout } from '../../machine/deadline';
 import { getErrno } from '../../machine/files/file-errors';
 import { DUMMY_SOCKET_PATH, openTls } from '../../machine/tls-pinning';
 import { findProxy, connectThroughProxy } from './http-proxy';
@@ -143,6 +143,54 @@ export async function dialHub(options: DialOptions): Promise<net.Socket> {
   });
 }
 
+/** Like {@link dialHub}, but gives up after the timeout. */
+export function dialWithTimeout(
+  address: HubAddress,
+  trust: Trust,
+  timeoutMs: number,
+  signal: AbortSignal | undefined,
+): Promise<net.Socket> {
+  let step: ConnectStep = 'dns';
+  const onStep = (nextStep: ConnectStep): void => void (step = nextStep);
+  const createTimeoutError = (): HubError => createConnectTimeoutError(address.text, step, timeoutMs);
+  return withTimeout(timeoutMs, createTimeoutError, signal, (dialSignal) =>
+    dialHub({ address, trust, signal: dialSignal, onStep }),
+  );
+}
+
+/**
+ * Explains a response that points to a problem between a proxy and the hub.
+ * @param hubMessage the error in the response, if the hub itself sent it
+ */
+export function findProxyError(address: string, trust: Trust, status: number, hubMessage: string | undefined) {
+  if (hubMessage === undefined && (status === 502 || status === 503 || status === 504)) {
+    const problem = `No hub is available at ${address}: a proxy or load balancer returned HTTP ${status}.`;
+    const advice = 'The proxy is running, but cannot reach the hub. Check that the hub behind this address is running.';
+    return new HubError('unreachable', problem, { step: 'http', advice });
+  }
+  if (hubMessage === undefined || status !== 403 || trust !== CERTIFICATE_AUTHORITY) return undefined;
+  const advice = "Its operator must pass the proxy's IP address to --behind-proxy.";
+  return new HubError('unreachable', `The hub at ${address} does not trust its proxy.`, { step: 'http', advice });
+}
+
+/** Adds advice for a hub that this machine has used before, and that may have moved. */
+export function addMoveAdvice(error: HubError, hasLeftThisMachine: boolean): HubError {
+  const { code, problem, step, cause } = error;
+  if (step !== 'dns' && step !== 'tcp' && step !== 'tls') return error;
+  // Don't advise starting the old copy.
+  const stepAdvice = hasLeftThisMachine && step === 'tcp' ? STEP_ADVICE.tcp : error.advice;
+  const mayBeBlocked = process.platform === 'darwin' && step === 'tcp' && getErrno(cause) !== 'ECONNREFUSED';
+  const advice = [
+    'If the hub has moved, run "ctx join <new-address>".',
+    ...(mayBeBlocked ? [LOCAL_NETWORK_ADVICE] : []),
+    stepAdvice ?? '',
+  ];
+  return new HubError(code, problem, { cause, step, advice: advice.join(' ').trim() });
+}
+
+const LOCAL_NETWORK_ADVICE =
+  'If it is on your local network, allow your terminal or editor under System Settings > Privacy & Security > Local Network.';
+
 const MAX_RETRY_AFTER_S = 24 * 60 * 60;
 const MAX_REJECTION_LENGTH = 4_096;
 const rejectionSchema = z.object({ error: z.object({ code: z.unknown(), message: z.string() }) });
@@ -168,7 +216,7 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
   const { token, trust } = options;
   const { text: address } = options.address;
   const { statusCode: status = 0, headers } = response;
-  const rejection = status === 401 ? await readRejection(response) : undefined;
+  const rejection = [400, 401, 403, 502, 503, 504].includes(status) ? await readRejection(response) : undefined;
   if (rejection?.code === 'sign_in_expired') {
     const advice = `To sign in again, run: ctx join ${formatPublicAddress({ addresses: [address], trust })}`;
     return new HubError('sign_in_expired', escapeLine(rejection.message), { step: 'auth', advice });
@@ -194,15 +242,18 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
     const advice = `Close an editor or command that uses the token, or try again in ${formatSeconds(retryAfterMs)}.`;
     return new HubError('rate_limited', `${problem} ${advice}`, { step: 'http', retryAfterMs });
   }
-  if (status === 502 || status === 503 || status === 504) {
-    const hubMessage = (await readRejection(response))?.message;
-    if (hubMessage !== undefined)
-      return new HubError('unreachable', `${address}: ${escapeLine(hubMessage)}`, { step: 'http' });
-    const problem = `No hub is available at ${address}: a proxy or load balancer returned HTTP ${status}.`;
-    const advice = 'Check that the hub behind this address is running.';
-    return new HubError('unreachable', problem, { step: 'http', advice });
-  }
-  return createConnectError(address, 'http', `the server returned HTTP ${status} instead of a WebSocket upgrade`);
+  const proxyError = findProxyError(address, trust, status, rejection?.message);
+  if (proxyError !== undefined) return proxyError;
+  if (rejection !== undefined)
+    return new HubError('unreachable', `${address}: ${escapeLine(rejection.message)}`, { step: 'http' });
+  const error = createConnectError(
+    address,
+    'http',
+    `the server returned HTTP ${status} instead of a WebSocket upgrade`,
+  );
+  if (trust !== CERTIFICATE_AUTHORITY) return error;
+  const advice = `If a proxy is in front of the hub, it must pass WebSocket upgrades. ${STEP_ADVICE.http}`;
+  return new HubError(error.code, error.problem, { step: 'http', advice });
 }
 
 /** Opens a WebSocket in the paused state. Add a message listener, then call `resume()`. */

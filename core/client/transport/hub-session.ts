@@ -10,7 +10,7 @@ import { parseHubAddress } from '../../protocol/hub-address';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import type { Cursor } from '../../protocol/log-line';
 import { formatSeconds } from '../../base/program-io';
-import { CERTIFICATE_AUTHORITY, splitTrust, type Trust } from '../../protocol/token';
+import { CERTIFICATE_AUTHORITY, parseToken, splitTrust, type Trust } from '../../protocol/token';
 import type { MarkRequest, Request } from '../../protocol/requests';
 import {
   type HubResponse,
@@ -28,7 +28,8 @@ import {
 } from '../../protocol/responses';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
-import { createConnectError, createConnectTimeoutError, connectToHub } from './connect';
+import { addMoveAdvice, createConnectError, createConnectTimeoutError, connectToHub } from './connect';
+import type { MoveStamp } from '../state/hub-moves';
 import { createCloseError, watchHubHeartbeat } from './session-close';
 
 interface SessionOptions {
@@ -45,6 +46,7 @@ interface SessionOptions {
    * entries.
    */
   readonly hubId?: string | undefined;
+  readonly move?: MoveStamp | undefined;
   readonly timeoutMs?: number | undefined;
   readonly openTimeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -85,7 +87,8 @@ export async function openSession(options: SessionOptions): Promise<HubSession> 
       throw new HubError('wrong_hub', problem, { step: 'protocol', advice });
     });
   } catch (error) {
-    if (error instanceof HubError) throw error;
+    const isKnownHub = hubId !== undefined || parseToken(token)?.kind === 'mac';
+    if (error instanceof HubError) throw isKnownHub ? addMoveAdvice(error, options.move?.is_local === false) : error;
     const message = `Connecting to the hub at ${address.text} was canceled: ${getErrorMessage(error)}.`;
     throw new HubError('unreachable', message, { cause: error });
   }

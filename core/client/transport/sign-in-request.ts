@@ -1,7 +1,10 @@
-/** Sends the HTTP requests that sign a machine or a CI job in. The hub's identity is verified before anything is sent. */
+/**
+ * Sends the HTTP requests that come before a session, such as signing a machine or a CI job in. The server's key or
+ * certificate is verified before anything is sent.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import * as z from 'zod';
-import { type ConnectStep, type ErrorCode, ERROR_CODE_INFO, HubError } from '../../base/errors';
+import { type ErrorCode, ERROR_CODE_INFO, HubError } from '../../base/errors';
 import { tryParseJson } from '../../base/try-parse-json';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { exchangeHttp, type HttpResponse } from '../../machine/http-exchange';
@@ -10,7 +13,14 @@ import type { PublicAddress } from '../../protocol/public-address';
 import { fromWireError, wireErrorSchema } from '../../protocol/responses';
 import { parseWithSchema } from '../../protocol/schemas';
 import { SIGN_IN_PATH, type SignInSettings, signInSettingsSchema } from '../../protocol/sign-in';
-import { createConnectError, createConnectTimeoutError, describeSocketError, dialHub } from './connect';
+import type { Trust } from '../../protocol/token';
+import {
+  createConnectError,
+  createConnectTimeoutError,
+  describeSocketError,
+  dialWithTimeout,
+  findProxyError,
+} from './connect';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** The hub may have to fetch the provider's keys, and wait for a leader. */
@@ -34,7 +44,7 @@ const errorBodySchema = z.object({
   error: wireErrorSchema.extend({ code: z.enum(Object.keys(ERROR_CODE_INFO) as ErrorCode[]).catch('internal') }),
 });
 
-function parseResponse<T>(address: string, { status, body }: HttpResponse, schema: z.ZodType<T>): T {
+function parseResponse<T>(address: string, trust: Trust, { status, body }: HttpResponse, schema: z.ZodType<T>): T {
   const value = tryParseJson(body);
   if (status === 200) return parseWithSchema(schema, value, 'unsupported_version', "Cannot parse the hub's response");
   if (status === 404)
@@ -43,6 +53,11 @@ function parseResponse<T>(address: string, { status, body }: HttpResponse, schem
       `The hub at ${address} is too old for sign-in. Ask an operator to upgrade it.`,
     );
   const { error } = errorBodySchema.safeParse(value).data ?? {};
+  // The origin guard's rejections have no outcome, unlike a refused sign-in.
+  const isFromGuard = error !== undefined && !body.includes('"outcome"');
+  const proxyError =
+    error === undefined || isFromGuard ? findProxyError(address, trust, status, error?.message) : undefined;
+  if (proxyError !== undefined) throw proxyError;
   throw error === undefined
     ? createConnectError(address, 'http', `the server returned HTTP ${status}`)
     : fromWireError(error);
@@ -50,14 +65,7 @@ function parseResponse<T>(address: string, { status, body }: HttpResponse, schem
 
 async function sendToAddress<T>(addressText: string, { trust }: PublicAddress, call: SignInCall<T>): Promise<T> {
   const address = parseHubAddress(addressText);
-  let step: ConnectStep = 'dns';
-  const onStep = (nextStep: ConnectStep): void => void (step = nextStep);
-  const socket = await withTimeout(
-    CONNECT_TIMEOUT_MS,
-    () => createConnectTimeoutError(addressText, step, CONNECT_TIMEOUT_MS),
-    call.signal,
-    (signal) => dialHub({ address, trust, signal, onStep }),
-  );
+  const socket = await dialWithTimeout(address, trust, CONNECT_TIMEOUT_MS, call.signal);
   const request = {
     host: addressText,
     path: call.path,
@@ -74,7 +82,7 @@ async function sendToAddress<T>(addressText: string, { trust }: PublicAddress, c
       ? error
       : createConnectError(addressText, 'http', describeSocketError(error), error);
   });
-  return parseResponse(addressText, response, call.responseSchema);
+  return parseResponse(addressText, trust, response, call.responseSchema);
 }
 
 /** Another node may not have the problem, for example if this one hasn't been upgraded. */

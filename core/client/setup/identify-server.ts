@@ -1,0 +1,112 @@
+/** Finds out which of this machine's hubs is at a new address. Sends no token, because the server could be anyone's. */
+import { createPublicKey, randomBytes, verify } from 'node:crypto';
+import { HubError, onHubError } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import { computeKeyPin } from '../../machine/tls-pinning';
+import { parseHubAddress } from '../../protocol/hub-address';
+import {
+  formatIdentityStatement,
+  IDENTITY_PATH,
+  type IdentityProof,
+  identityProofSchema,
+} from '../../protocol/hub-identity';
+import { CERTIFICATE_AUTHORITY, isTrust, type Trust } from '../../protocol/token';
+import { dialWithTimeout } from '../transport/connect';
+import { sendSignInRequest } from '../transport/sign-in-request';
+import type { UsedHub } from './used-hubs';
+
+export interface IdentifiedServer {
+  readonly address: string;
+  readonly trust: Trust;
+  /** The hubs whose key or certificate the server has. */
+  readonly provenHubs: readonly UsedHub[];
+  /** The hubs that the server may be, although nothing proves it. */
+  readonly claimedHubs: readonly UsedHub[];
+  /** Why the claim couldn't be verified. */
+  readonly doubt: string;
+}
+
+const listKeys = ({ names }: UsedHub): readonly Trust[] => names.filter(isTrust);
+
+/** @returns the pin of the key that signed the challenge, if the signature is valid */
+function findSigner(proof: IdentityProof, challenge: string): Trust | undefined {
+  try {
+    const key = createPublicKey({ key: Buffer.from(proof.key, 'base64url'), type: 'spki', format: 'der' });
+    const statement = Buffer.from(formatIdentityStatement(proof, challenge));
+    return verify('sha256', statement, key, Buffer.from(proof.signature, 'base64url')) ? computeKeyPin(key) : undefined;
+  } catch {
+    return undefined; // The key is malformed.
+  }
+}
+
+async function presentsKey(address: string, trust: Trust, signal: AbortSignal | undefined): Promise<boolean> {
+  try {
+    (await dialWithTimeout(parseHubAddress(address), trust, REQUEST_TIMEOUT_MS, signal)).destroy();
+    return true;
+  } catch (error) {
+    // A proxy may reject a handshake that has no server name.
+    if (error instanceof HubError && error.step === 'tls') return false;
+    throw error;
+  }
+}
+
+async function requestProof(address: string, trust: Trust, signal: AbortSignal | undefined) {
+  const challenge = randomBytes(32).toString('base64url');
+  const call = { path: IDENTITY_PATH, body: { challenge }, responseSchema: identityProofSchema, signal };
+  const result = await sendSignInRequest({ addresses: [address], trust }, call).catch(
+    onHubError(() => undefined, 'unsupported_version'),
+  );
+  return result && { ...result.response, signer: findSigner(result.response, challenge) };
+}
+
+function describeDoubt(proof: Awaited<ReturnType<typeof requestProof>>, address: string, hubs: readonly UsedHub[]) {
+  if (proof === undefined) return 'it is older than ctx 0.5.0, or not a hub';
+  const keys = hubs.flatMap(listKeys);
+  if (keys.length === 0) return "this machine has never seen the hub's key";
+  if (!keys.includes(proof.signer ?? '')) return "it doesn't have the hub's key, so it may be an impostor";
+  return proof.addresses.length === 0
+    ? `the hub wasn't started with --public-address ${address}`
+    : `the hub's --public-address is ${proof.addresses.join(',')}`;
+}
+
+/**
+ * @param statedTrust how to verify the server, if an invitation or a public address says so
+ * @throws HubError `unreachable`, or `wrong_hub` if the server has neither a known key nor a valid certificate
+ */
+export async function identifyServer(
+  address: string,
+  statedTrust: Trust | undefined,
+  hubs: readonly UsedHub[],
+  signal: AbortSignal | undefined,
+): Promise<IdentifiedServer> {
+  let trust = statedTrust;
+  for (const key of new Set(hubs.flatMap(listKeys)))
+    trust ??= (await presentsKey(address, key, signal)) ? key : undefined;
+  trust ??= CERTIFICATE_AUTHORITY;
+  const isPinned = trust !== CERTIFICATE_AUTHORITY;
+  const proof = await requestProof(address, trust, signal).catch(
+    onHubError((cause) => {
+      if (statedTrust !== undefined) throw cause;
+      const problem = `The server at ${address} has neither your hub's key nor a certificate that this machine trusts. Nothing was sent to it.`;
+      const advice =
+        "Check the address. If a proxy uses your company's certificate authority, add that to NODE_EXTRA_CA_CERTS. If the hub was replaced, ask for an invitation.";
+      throw new HubError('wrong_hub', problem, { cause, step: 'tls', advice });
+    }, 'wrong_hub'),
+  );
+  const provenKey = isPinned ? trust : proof?.addresses.includes(address) === true ? proof.signer : undefined;
+  // Any hub can list this address as one of its nodes. That must not make its key count as the key of the hub here.
+  const usesAddress = (hub: UsedHub): boolean =>
+    hub.routes.some(({ trust: routeTrust, addresses }) => {
+      const index = routeTrust === trust ? addresses.indexOf(address) : -1;
+      return index === 0 || (index > 0 && listKeys(hub).length === 0);
+    });
+  const isProven = (hub: UsedHub): boolean =>
+    listKeys(hub).includes(provenKey ?? '') || (!isPinned && usesAddress(hub));
+  const candidates = hubs.filter(({ hubId }) => proof === undefined || hubId === proof.hub);
+  const unprovenHubs = candidates.filter((hub) => !isProven(hub) && (!isPinned || listKeys(hub).length === 0));
+  // An older hub doesn't tell its ID without a token, so there is a candidate only if this machine uses a single hub.
+  const isOnlyCandidate = statedTrust === undefined && new Set(hubs.map(({ hubId }) => hubId)).size === 1;
+  const claimedHubs = proof !== undefined || isOnlyCandidate ? unprovenHubs : [];
+  const doubt = describeDoubt(proof, address, claimedHubs);
+  return { address, trust, provenHubs: candidates.filter(isProven), claimedHubs, doubt };
+}

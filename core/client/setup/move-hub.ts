@@ -1,0 +1,238 @@
+/** Switches this machine and all its projects to a hub's new address. */
+import { randomUUID } from 'node:crypto';
+import fs from 'node:fs';
+import path from 'node:path';
+import { HubError, onHubError } from '../../base/errors';
+import { REQUEST_TIMEOUT_MS } from '../../base/limits';
+import type { Env } from '../../machine/files/platform';
+import { defaultDataDir, findLocalHub, localAddress } from '../../machine/local-hub/control-client';
+import type { PublicAddress } from '../../protocol/public-address';
+import type { Hello } from '../../protocol/responses';
+import { CERTIFICATE_AUTHORITY, type Trust } from '../../protocol/token';
+import { pruneCaches } from '../cache/cache-lifecycle';
+import { catchUp } from '../cache/catch-up';
+import type { ConnectedProject } from '../state/connected-projects';
+import { readFolderConnection, writeConnection } from '../state/connection-file';
+import { listHubNames, saveHubMove } from '../state/hub-moves';
+import type { HubFolder } from '../state/hub-folder';
+import { updateKnownHubs } from '../state/joined-hubs';
+import { filterUsableAddresses } from '../transport/address-failover';
+import { openSession } from '../transport/hub-session';
+import { type IdentifiedServer, identifyServer } from './identify-server';
+import { listUsedHubs, mergeHubs, type UsedHub } from './used-hubs';
+
+/** An old address is usually dead, and the user is waiting. */
+const OLD_ADDRESS_TIMEOUT_MS = 1_500;
+
+export interface MoveOptions {
+  readonly env: Env;
+  readonly signal: AbortSignal;
+  /** Asks whether to trust a server that hasn't proven to be the hub of these projects. */
+  readonly confirm: (server: IdentifiedServer, projectDirs: readonly string[]) => Promise<boolean>;
+}
+
+/** A plain address, which says that the hub has moved, or what an invitation or a public address says about a hub. */
+export interface MoveTarget {
+  readonly addresses: readonly string[];
+  readonly trust?: Trust;
+  /** Set if this machine has just joined the hub. */
+  readonly hub_id?: string;
+}
+
+export interface MovedProject {
+  readonly dir: string;
+  readonly sentCount: number;
+  /** Why the project couldn't sync at the new address. */
+  readonly error?: HubError | undefined;
+}
+
+export interface MoveResult {
+  readonly address: string;
+  readonly hubId: string;
+  readonly client: string;
+  /** False if this machine already used this hub, and nothing was changed. */
+  readonly hasMoved: boolean;
+  readonly projects: readonly MovedProject[];
+  /** The addresses at which an old copy of the hub still accepts entries, with its data directory if it is local. */
+  readonly oldCopies: readonly { readonly address: string; readonly dataDir: string | undefined }[];
+  /** Whether this machine has a sign-in that the hub still accepts. */
+  readonly isSignedIn: boolean;
+}
+
+const listTokens = ({ joins, projects }: UsedHub): readonly string[] => [
+  ...new Set([...joins.toReversed(), ...projects.map(({ connection }) => connection)].map(({ token }) => token)),
+];
+
+/** The read-only project in `~/.ctx` has no name. */
+const listNamedProjects = ({ projects }: UsedHub): readonly ConnectedProject[] =>
+  projects.filter(({ connection }) => connection.project !== '');
+
+const listFolders = (hub: UsedHub): readonly HubFolder[] =>
+  listNamedProjects(hub).flatMap(({ folder }) => folder ?? []);
+
+/** Tries each token, because a hub that was restored from a backup doesn't know the newest ones. */
+async function fetchHello(hub: UsedHub, address: string, trust: Trust, timeoutMs: number, signal: AbortSignal) {
+  let rejection: HubError | undefined;
+  for (const token of listTokens(hub)) {
+    const session = await openSession({ address, token, trust, hubId: hub.hubId, timeoutMs, signal }).catch(
+      onHubError((error) => void (rejection ??= error), 'unauthenticated'),
+    );
+    session?.terminate();
+    if (session !== undefined) return session.hello;
+  }
+  const problem = `The hub at ${address} doesn't accept this machine's tokens. They were revoked, or are newer than its backup.`;
+  const advice = 'Ask a hub operator for a new invitation, then run: ctx join <invitation>';
+  throw new HubError('unauthenticated', problem, { cause: rejection, step: 'auth', advice });
+}
+
+const isSameDeployment = (a: Hello, b: Hello): boolean =>
+  a.instance === b.instance ||
+  (a.cluster.length > 1 && b.cluster.length > 1 && a.cluster.some((address) => b.cluster.includes(address)));
+
+const listDataDirs = ({ projects }: UsedHub, env: Env): readonly string[] => {
+  const tokenFiles = projects.flatMap(({ connection }) => connection.admin_token_file ?? []);
+  return [
+    ...new Set([defaultDataDir(env), ...tokenFiles.map((file) => path.dirname(file))].map((dir) => path.resolve(dir))),
+  ];
+};
+
+/** Asks the addresses that this machine has used so far, and its own hubs, who is there now. */
+async function probeOldAddresses(hub: UsedHub, { env, signal }: MoveOptions) {
+  const places = new Map<string, { readonly trust: Trust; readonly dataDir?: string }>(
+    hub.routes.flatMap(({ addresses, trust }) => addresses.map((address) => [address, { trust }] as const)),
+  );
+  for (const dataDir of listDataDirs(hub, env)) {
+    const localHub = await findLocalHub(dataDir).catch(onHubError(() => undefined));
+    if (localHub?.kind === 'running' && hub.names.includes(localHub.file.trust))
+      places.set(localAddress(localHub.file), { trust: localHub.file.trust, dataDir });
+  }
+  const probes = [...places].map(([address, { trust, dataDir }]) =>
+    fetchHello(hub, address, trust, OLD_ADDRESS_TIMEOUT_MS, signal).then(
+      (hello) => [{ address, trust, dataDir, hello }],
+      onHubError(() => []),
+    ),
+  );
+  return (await Promise.all(probes)).flat();
+}
+
+/** Leaves one record of the hub in the list of joined hubs: the latest, which has the newest token. */
+function moveJoins({ joins }: UsedHub, { addresses, trust }: PublicAddress, env: Env): Promise<void> {
+  const tokens = joins.map(({ token }) => token);
+  return updateKnownHubs(env, (hubs) => {
+    const latest = hubs.findLast(({ token }) => tokens.includes(token));
+    return hubs.flatMap((hub) =>
+      hub === latest ? { ...hub, addresses, trust } : tokens.includes(hub.token) ? [] : hub,
+    );
+  });
+}
+
+/** Saving the redirected connection lets running editors and older versions of ctx follow too. */
+async function moveProject(folder: HubFolder, { env, signal }: MoveOptions): Promise<MovedProject> {
+  const dir = folder.project.root;
+  try {
+    const connection = await readFolderConnection(folder);
+    if (connection !== undefined) await writeConnection(folder.project, env, connection);
+    const { shared, snapshot } = await catchUp(dir, { env, signal, log: () => undefined });
+    return { dir, sentCount: shared, error: snapshot.outbox > 0 ? snapshot.outboxError : undefined };
+  } catch (error) {
+    return onHubError((hubError) => ({ dir, sentCount: 0, error: hubError }))(error);
+  }
+}
+
+/** @param keepsWorkingRoutes whether to change nothing if every project already reaches this hub, there or locally */
+async function moveTo(
+  hub: UsedHub,
+  target: PublicAddress,
+  keepsWorkingRoutes: boolean,
+  options: MoveOptions,
+): Promise<MoveResult> {
+  const { env, signal } = options;
+  const [address = ''] = target.addresses;
+  // An expired sign-in shows that the hub knows this machine, and can be renewed only at the new address.
+  const hello = await fetchHello(hub, address, target.trust, REQUEST_TIMEOUT_MS, signal).catch(
+    onHubError(() => undefined, 'sign_in_expired'),
+  );
+  const responders = hello === undefined ? [] : await probeOldAddresses(hub, options);
+  const current = responders.filter((responder) => hello !== undefined && isSameDeployment(responder.hello, hello));
+  const latestJoin = hub.joins.at(-1);
+  const result = {
+    address,
+    hubId: hub.hubId,
+    client: (latestJoin ?? hub.projects[0]?.connection)?.client ?? '',
+    isSignedIn: hello !== undefined && latestJoin?.sign_in !== undefined,
+    oldCopies: responders.filter((responder) => !current.includes(responder)),
+  };
+  // An owner who accepts an invitation keeps using loopback, which survives a change of network.
+  const keptRoutes = current.filter(
+    (responder) => responder.dataDir !== undefined || target.addresses.includes(responder.address),
+  );
+  const isKept = (route: PublicAddress): boolean =>
+    keptRoutes.some((kept) => kept.trust === route.trust && route.addresses.includes(kept.address));
+  if (keepsWorkingRoutes && result.oldCopies.length === 0 && hub.routes.every(isKept))
+    return { ...result, hasMoved: false, projects: [] };
+
+  const addresses = [...new Set([...target.addresses, ...filterUsableAddresses(hello?.cluster ?? [])])];
+  await saveHubMove(env, {
+    id: randomUUID(),
+    hub_id: hub.hubId,
+    addresses,
+    trust: target.trust,
+    names: [...new Set([...hub.names, ...listHubNames({ trust: target.trust, addresses: [address] })])],
+    instance: hello?.instance,
+    data_dir: current.find(({ dataDir }) => dataDir !== undefined)?.dataDir,
+  });
+  // A removed worktree's queued entries are found through its link, which names the hub by its trust value too.
+  for (const { link, backup, folder } of hub.projects)
+    for (const place of link === undefined || link.trust === target.trust ? [] : [backup, folder])
+      if (fs.existsSync(place?.worktreeLink.file ?? ''))
+        await place?.worktreeLink.replace([{ ...link, trust: target.trust }], false);
+  if (latestJoin !== undefined) await moveJoins(hub, { addresses, trust: target.trust }, env);
+  const projects: MovedProject[] = [];
+  for (const folder of listFolders(hub)) projects.push(await moveProject(folder, options));
+  // Behind a proxy, the entries have been downloaded into a new cache.
+  await pruneCaches(env).catch(onHubError(() => undefined));
+  return { ...result, hasMoved: true, projects };
+}
+
+/** Identifies the first of the servers that responds. */
+async function identifyFirst({ addresses, trust, hub_id: joinedId }: MoveTarget, { env, signal }: MoveOptions) {
+  const hubs = (await listUsedHubs(env)).filter(({ hubId }) => hubId === (joinedId ?? hubId));
+  const isFirstUse = joinedId !== undefined && hubs.length === 1 && hubs.flatMap(listNamedProjects).length === 0;
+  let failure: unknown;
+  for (const address of hubs.length === 0 || isFirstUse ? [] : addresses) {
+    const server = await identifyServer(address, trust, hubs, signal).catch(
+      onHubError((error) => void (failure ??= error)),
+    );
+    if (server !== undefined) return server;
+  }
+  if (failure instanceof HubError) throw failure;
+  return undefined;
+}
+
+/**
+ * Moves to the hub at these addresses, if this machine uses it. Nothing is sent there until the server has proven to
+ * be that hub, or the user has vouched for it.
+ * @returns undefined if the server isn't one of this machine's hubs
+ */
+export async function followHub(request: MoveTarget, options: MoveOptions): Promise<MoveResult | undefined> {
+  const server = await identifyFirst(request, options);
+  if (server === undefined) return undefined;
+  const { provenHubs, claimedHubs } = server;
+  const claimedDirs = claimedHubs.flatMap(listFolders).map(({ project }) => project.root);
+  const isConfirmed = claimedHubs.length > 0 && (await options.confirm(server, claimedDirs));
+  const hubs = [...(isConfirmed ? claimedHubs : []), ...provenHubs];
+  // A pinned key is checked at every address, but a certificate authority would also vouch for a stranger's.
+  const otherAddresses = server.trust === CERTIFICATE_AUTHORITY ? [] : request.addresses;
+  const target = { addresses: [...new Set([server.address, ...otherAddresses])], trust: server.trust };
+  let failure: HubError | undefined;
+  // Several hubs can share a key, and only a session tells an older hub's ID.
+  for (const hubId of new Set(hubs.map((hub) => hub.hubId))) {
+    const hub = hubs.filter((candidate) => candidate.hubId === hubId).reduce(mergeHubs);
+    const result = await moveTo(hub, target, request.trust !== undefined, options).catch(
+      onHubError((error) => void (failure ??= error)),
+    );
+    if (result !== undefined) return result;
+  }
+  if (failure !== undefined) throw failure;
+  return undefined;
+}

@@ -1,0 +1,45 @@
+/** Lists the hubs that this machine uses, whether it joined them or connected projects with the admin token. */
+import type { Env } from '../../machine/files/platform';
+import type { PublicAddress } from '../../protocol/public-address';
+import { type ConnectedProject, listConnectedProjects } from '../state/connected-projects';
+import { isMoveOf, listHubNames, readHubMoves } from '../state/hub-moves';
+import { type JoinedHub, readJoinedHubs } from '../state/joined-hubs';
+import { listAddresses } from '../transport/address-failover';
+
+export interface UsedHub {
+  readonly hubId: string;
+  /** The hub's keys and certified addresses, past and present. */
+  readonly names: readonly string[];
+  /** How each of the following reaches the hub today. */
+  readonly routes: readonly PublicAddress[];
+  readonly joins: readonly JoinedHub[];
+  readonly projects: readonly ConnectedProject[];
+}
+
+export const mergeHubs = (first: UsedHub, second: UsedHub): UsedHub => ({
+  hubId: first.hubId,
+  names: [...new Set([...first.names, ...second.names])],
+  routes: [...first.routes, ...second.routes],
+  joins: [...first.joins, ...second.joins],
+  projects: [...first.projects, ...second.projects],
+});
+
+export async function listUsedHubs(env: Env): Promise<readonly UsedHub[]> {
+  const moves = await readHubMoves(env);
+  let hubs: readonly UsedHub[] = [];
+  const add = (hubId: string, route: PublicAddress, users: Pick<UsedHub, 'joins' | 'projects'>): void => {
+    // The other addresses are only the hub's own claims, so they can't vouch for it.
+    const ownNames = listHubNames({ trust: route.trust, addresses: route.addresses.slice(0, 1) });
+    const names = moves.find((move) => isMoveOf(move, hubId, ownNames))?.names ?? ownNames;
+    const sameHubs = hubs.filter((hub) => hub.hubId === hubId && hub.names.some((name) => names.includes(name)));
+    const merged = [...sameHubs, { hubId, names, routes: [route], ...users }].reduce(mergeHubs);
+    hubs = [...hubs.filter((hub) => !sameHubs.includes(hub)), merged];
+  };
+  for (const join of await readJoinedHubs(env)) add(join.hub_id, join, { joins: [join], projects: [] });
+  for (const project of await listConnectedProjects(env)) {
+    const { connection } = project;
+    const route = { trust: connection.trust, addresses: listAddresses(connection) };
+    add(connection.hub_id, route, { joins: [], projects: [project] });
+  }
+  return hubs;
+}
