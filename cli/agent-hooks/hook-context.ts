@@ -3,6 +3,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { type ProjectEntry, queryEntries } from '../../core/client/query/load-entries';
 import type { EntryType } from '../../core/entry/entry';
+import { isLeftBehind } from '../../core/entry/share-notes';
 import { getEntryStatus } from '../../core/entry/status';
 import type { HookInput } from './hook-input';
 import type { ConversationState } from './hook-state';
@@ -18,7 +19,7 @@ export interface HookContext {
 }
 
 /**
- * Loads the local entries that are current and not flagged. Agents may act on an entry after reading only its title, so
+ * Loads the local entries that are current, not flagged, and not retired by a teammate. Agents may act on an entry after reading only its title, so
  * questionable entries are omitted.
  */
 export async function loadCurrentEntries(
@@ -35,5 +36,7 @@ export async function loadCurrentEntries(
     onWarning: () => undefined,
   };
   const { localEntries } = await queryEntries(paths, scope, () => []);
-  return localEntries.filter((entry) => entry.flag === undefined && getEntryStatus(entry) === 'holds');
+  return localEntries.filter(
+    (entry) => entry.flag === undefined && getEntryStatus(entry) === 'holds' && !isLeftBehind(entry),
+  );
 }

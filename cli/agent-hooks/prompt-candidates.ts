@@ -10,6 +10,7 @@ import { loadRuleEntries } from '../../core/client/query/rule-entries';
 import { readWorkingTreeFile } from '../../core/client/rules/working-tree';
 import { readProjectName } from '../../core/client/state/connection-file';
 import { ENTRY_TYPES, entryKey, getTitle } from '../../core/entry/entry';
+import { formatNewerVersionTag } from '../../core/entry/share-notes';
 import { getEntryStatus } from '../../core/entry/status';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { selectFlags } from '../../core/machine/cache-db/flag-queries';
@@ -54,9 +55,14 @@ export async function findPromptCandidates(
   const { paths, io, warn } = context;
   const project = await readProjectName(paths, io.env, warn);
   const currentEntries = await loadCurrentEntries(context, ENTRY_TYPES, project);
-  const localCandidates = currentEntries.flatMap(({ id: key, type, title, content, file, line, state = 'open' }) =>
-    state === 'open' ? [{ key, type, title, content, location: `${path.relative(paths.root, file)}:${line}` }] : [],
-  );
+  const localCandidates = currentEntries.flatMap((entry) => {
+    const { id: key, type, file, line, state = 'open', newer_version: newerVersion } = entry;
+    const title = formatNewerVersionTag(entry) + entry.title;
+    const content = newerVersion?.content === undefined ? entry.content : `${entry.content}\n\n${newerVersion.content}`;
+    return state === 'open'
+      ? [{ key, type, title, content, location: `${path.relative(paths.root, file)}:${line}` }]
+      : [];
+  });
   const { entries: ruleEntries, isCopy: isRuleCopy } = await loadRuleEntries(paths.root, project);
   const rules = ruleEntries.map((entry) => ({
     ...entry,

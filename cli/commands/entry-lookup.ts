@@ -3,6 +3,7 @@ import { requireReadableProject, resolveReaderProject } from '../../core/client/
 import { readProjectName as registeredName } from '../../core/client/state/connection-file';
 import { lookUpEntry, type FoundEntry, parseIdentifier } from '../../core/client/query/find-entry';
 import { loadEntriesWithReplacements, type ProjectEntry } from '../../core/client/query/load-entries';
+import { addRuleShareFields } from '../../core/client/query/share-fields';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import type { ListFilter } from '../../core/machine/cache-db/queries';
@@ -87,10 +88,11 @@ export async function resolveEntryVersions(reference: string, { io }: IoContext,
     const advice = isWords ? `To find it by its text, run "ctx search ${id}".` : 'Run "ctx list" to see all IDs.';
     throw new HubError('bad_data', `No entry has the ID "${sanitizeLine(id)}". ${advice}`);
   };
-  const { entry: requestedEntry, ruleFile } = await requireEntry(reference);
-  const { superseded_by: newerId, origin = '' } = requestedEntry;
-  const newestEntry = newerId === undefined ? requestedEntry : (await requireEntry(`${origin}/${newerId}`)).entry;
-  return { requestedEntry, newestEntry, ruleFile, paths, scope };
+  const { entry: match, ruleFile } = await requireEntry(reference);
+  const { superseded_by: newerId, origin = '' } = match;
+  const newestMatch = newerId === undefined ? match : (await requireEntry(`${origin}/${newerId}`)).entry;
+  const [newestEntry = newestMatch] = await addRuleShareFields([newestMatch], paths, scope);
+  return { requestedEntry: newerId === undefined ? newestEntry : match, newestEntry, ruleFile, paths, scope };
 }
 
 /** Resolves an identifier to the entry's newest version. See {@link resolveEntryVersions}. */

@@ -7,6 +7,9 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { resolveTitles } from '../../core/client/query/reference-titles';
 import { loadRuleEntries, withUnlistedRules } from '../../core/client/query/rule-entries';
+import { parseIdentifier } from '../../core/client/query/find-entry';
+import { addRuleShareFields } from '../../core/client/query/share-fields';
+import { getShareNote, renderNewerVersion } from '../../core/entry/share-notes';
 import { compareNewestFirst } from '../../core/entry/entry-time';
 import { formatLocalDay } from '../../core/markdown/draft';
 import { onHubError } from '../../core/base/errors';
@@ -110,7 +113,8 @@ export async function runList(kind: EntryKind | undefined, options: ListOptions,
   if (options.hub !== true) await warnAboutThemes(paths, context.io);
   const isCapped = io.stdoutIsTty && options.json !== true && options.all !== true;
   const unlimitedEntries = isCapped ? selectTerminalRows(matchingEntries) : matchingEntries;
-  const listedEntries = limit === undefined ? unlimitedEntries : sortNewestFirst(matchingEntries).slice(0, limit);
+  const selectedEntries = limit === undefined ? unlimitedEntries : sortNewestFirst(matchingEntries).slice(0, limit);
+  const listedEntries = await addRuleShareFields(selectedEntries, paths, scope);
   if (options.json === true) io.stdout(formatJsonOutput('entries', { entries: listedEntries.map(toEntryJson) }));
   else io.stdout((await formatEntryRows(listedEntries, listing, io)).join(''));
   const { length: total } = matchingEntries;
@@ -180,6 +184,25 @@ function formatEntry(entry: ProjectEntry, requestedEntry: ProjectEntry, cwd: str
   );
 }
 
+/**
+ * Puts the note on an entry's share state first, and adds a teammate's newer version to the file's text.
+ * @param reference what the user asked for. If that is the newer version, it comes before the file.
+ */
+function addShareDetails(text: string, entry: ProjectEntry, reference: string): string {
+  const note = getShareNote(entry)?.text;
+  if (note === undefined) return text;
+  // A rule is shown from the hub, so it is the newer version itself.
+  const newerText = entry.source === 'local' ? renderNewerVersion(entry).trimEnd() : '';
+  const { sequence, id } = entry.newer_version ?? {};
+  const isNewerRequested = [String(sequence), id].includes(parseIdentifier(reference).id);
+  const sections = isNewerRequested ? [newerText, text.trimEnd()] : [text.trimEnd(), newerText];
+  return `${formatFieldLines({ note })}\n${sections.filter((section) => section !== '').join('\n\n')}\n`;
+}
+
+/** Whether `ctx show` prints the text of the entry's newest shared version. */
+const showsNewestVersion = ({ source, share_state: state, newer_version: newerVersion }: ProjectEntry): boolean =>
+  source === 'hub' || state === 'shared' || newerVersion?.content !== undefined;
+
 async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
   const { requestedEntry, newestEntry, paths, scope } = await resolveEntryVersions(id, { io });
   const fields = {
@@ -188,12 +211,12 @@ async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promis
   };
   const titledEntries = await resolveTitles([...new Set([newestEntry, requestedEntry])], paths, scope);
   const texts = titledEntries.map((entry) => formatEntry(entry, requestedEntry, io.cwd));
-  printResult(options, io, 'entry', fields, texts.join('\n'));
+  printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id));
   if (options.json === true) return;
   const { kind, flag, origin = scope.project, id: newestId, sequence, shared_as } = newestEntry;
   const number = sequence ?? shared_as?.at(-1);
   if (flag !== undefined && origin === scope.project) io.stderr(`${formatFlagAnswers(kind, number ?? newestId)}\n`);
-  if (!io.stdoutIsTty || number === undefined) return;
+  if (!io.stdoutIsTty || number === undefined || !showsNewestVersion(newestEntry)) return;
   const { markVersionRead } = await import('../../core/client/feed/load-feed');
   await markVersionRead(scope.reader, io.env, number).catch(
     onHubError(({ message }) => createNoticePrinter(io)(`This entry stays unread. ${message}`)),

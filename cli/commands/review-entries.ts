@@ -21,7 +21,13 @@ import { getRuleEntryId } from '../../core/entry/rule-id';
 import { getEntryStatus } from '../../core/entry/status';
 import { rethrowFileError } from '../../core/machine/files/file-errors';
 import { getMetadataField, type MetadataFields } from '../../core/markdown/metadata-fields';
-import { isActiveEntry, reviewDiff, reviewProject, addFlagFindings } from '../../core/client/query/review';
+import {
+  isActiveEntry,
+  reviewDiff,
+  reviewProject,
+  addFlagFindings,
+  findUnmergedFindings,
+} from '../../core/client/query/review';
 import { formatDiffReview } from '../../core/review/diff-relevance';
 import type { ReviewFinding } from '../../core/review/findings';
 import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
@@ -31,6 +37,7 @@ import { toEntryJson } from '../common/entry-output';
 import { formatFlagAnswers } from '../common/flag-report';
 import { toShareOptions } from '../common/share-options';
 import { syncBeforeRead } from '../common/sync-before-read';
+import { formatUnmergedAnswers } from '../common/unmerged-answers';
 import {
   printResult,
   formatJsonOutput,
@@ -96,7 +103,8 @@ async function collectFindings(base: string | undefined, context: CommandContext
     onWarning: createNoticePrinter(io),
   };
   if (base !== undefined) return reviewDiff(paths, base, scope);
-  return addFlagFindings(await reviewProject(paths, scope, new Date()), paths, scope);
+  const findings = [...(await findUnmergedFindings(paths, scope)), ...(await reviewProject(paths, scope, new Date()))];
+  return addFlagFindings(findings, paths, scope);
 }
 
 /** Describes the entries that relate to the changes since a commit, for a pull request. */
@@ -126,6 +134,11 @@ function printFindings(
       `${entry.id}  ${entry.kind}  ${originLabel}${sanitizeLine(entry.title)}\n    ${formatLocation(entry, context)}\n`,
     );
     for (const reason of reasons) if (reason !== '') io.stdout(`    ${sanitizeLine(reason)}\n`);
+    if (entry.share_state === 'unmerged' && about === undefined) {
+      const id = getRuleEntryId(entry.id) ?? entry.id;
+      for (const line of formatUnmergedAnswers(id, entry.sequence, entry.newer_version !== undefined))
+        io.stdout(`    ${line}\n`);
+    }
     if (entry.flag !== undefined && about === undefined)
       io.stdout(`    ${formatFlagAnswers(entry.kind, entry.sequence ?? entry.shared_as?.at(-1) ?? entry.id)}\n`);
   }
@@ -201,7 +214,8 @@ async function addQuestionsFromFile(source: string, flags: JsonFlag, context: Co
 }
 
 async function shareStatus({ paths, project }: TargetProject, entry: ProjectEntry, status: string, io: ProgramIo) {
-  if (!isWrittenBy(entry, await requireConnection(paths, io.env))) {
+  const isOrphaned = entry.share_state === 'unmerged' || entry.share_state === 'deleted';
+  if (!isOrphaned && !isWrittenBy(entry, await requireConnection(paths, io.env))) {
     const problem = `${entry.client ?? 'Another user'} shared this entry, and it isn't in your files.`;
     const advice = 'Pull or check out the branch that has it, or use "ctx flag" to report it as outdated.';
     throw new HubError('usage', problem, { advice });
@@ -210,6 +224,12 @@ async function shareStatus({ paths, project }: TargetProject, entry: ProjectEntr
   const version = await planRetirement(ensureHubFolder(paths, io.env), project, entry.id, status);
   const { shareEntry } = await import('../../core/client/publish/share');
   return version && shareEntry(paths.root, version, toShareOptions(io));
+}
+
+async function keepWithoutFile({ paths }: TargetProject, id: string, io: ProgramIo) {
+  const { planKeeping } = await import('../../core/client/publish/keep-entry');
+  const { shareEntry } = await import('../../core/client/publish/share');
+  return shareEntry(paths.root, await planKeeping(ensureHubFolder(paths, io.env), id), toShareOptions(io));
 }
 
 /**
@@ -233,10 +253,13 @@ async function answerWithoutFile(
   const isObsolete = getEntryStatus(entry) === 'past';
   if (confirmed !== undefined) {
     if (isObsolete) throw new HubError('bad_data', `This ${kind} is obsolete. If it still applies, add it again.`);
-    if (flag === undefined) return result;
-    const { flagSharedEntry } = await import('../common/hub-operations');
-    await flagSharedEntry(target.paths.root, { origin, type, id }, 'unflagged', '', io);
-    return { ...result, changed: true };
+    const isUnmerged = entry.share_state === 'unmerged' && entry.newer_version === undefined;
+    if (flag !== undefined) {
+      const { flagSharedEntry } = await import('../common/hub-operations');
+      await flagSharedEntry(target.paths.root, { origin, type, id }, 'unflagged', '', io);
+    }
+    const outcome = isUnmerged ? await keepWithoutFile(target, id, io) : undefined;
+    return { ...result, changed: flag !== undefined || isUnmerged, outcome };
   }
   if (kind === 'rule') {
     const advice = `Run "ctx edit ${getRuleEntryId(id) ?? id}" to change it, or "ctx delete ${getRuleEntryId(id) ?? id}" to retire it.`;

@@ -7,9 +7,9 @@ import { SUMMARIES } from './summaries';
 
 const HELP = `
 Lists this project's flagged rules and the entries that need review. An entry is
-listed if it was flagged or replaced, mentions deleted code, or is a task that
-has been open for six months. Checks that need Git history are skipped if the
-history isn't available.
+listed if it was flagged or replaced, was shared but never merged, mentions
+deleted code, or is a task that has been open for six months. Checks that need
+Git history are skipped if the history isn't available.
 
 Confirm or retire each entry, or edit its Markdown file. Confirming or retiring
 a shared entry also shares the new version, and clears its flag.

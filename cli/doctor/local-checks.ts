@@ -7,7 +7,7 @@ import { readProjectName } from '../../core/client/state/connection-file';
 import { findHubFolder } from '../../core/client/state/hub-folder';
 import { KEY_BYTES, userKeyPath } from '../../core/client/state/signed-file';
 import { Outbox } from '../../core/client/outbox/outbox';
-import { findLocalChanges } from '../../core/client/changes/local-changes';
+import { readProjectEntryStates } from '../../core/client/changes/project-states';
 import { listContextFiles, readContextFiles } from '../../core/client/project/context-file';
 import { describeDuplicateId, findDuplicateIds } from '../../core/client/project/duplicate-ids';
 import { describeUnreadEntryFiles, suggestOneFilePerEntry } from '../../core/client/project/entry-files';
@@ -216,10 +216,10 @@ export async function checkOutbox(paths: ProjectPaths, { env }: ProgramIo): Prom
       'Send queued entries: ctx share',
     );
   const project = await readProjectName(paths, env, () => undefined);
-  const changes = await findLocalChanges(folder, project, new Date());
-  const [conflict] = changes.conflicts;
+  const { items, conflicts } = await readProjectEntryStates(folder, project);
+  const [conflict] = conflicts;
   if (conflict !== undefined) return warningResult(sanitizeLine(conflict), 'See all unshared changes: ctx status');
-  const unsharedCount = changes.unshared.length;
+  const unsharedCount = items.filter(({ versions }) => versions.length === 0).length;
   return okResult(
     unsharedCount === 0 ? 'empty' : `empty; ${pluralize(unsharedCount, 'entry was', 'entries were')} never shared`,
   );

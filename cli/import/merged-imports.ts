@@ -1,12 +1,11 @@
 /** The part of `ctx share --merged` that shares changes to imported files, even if nobody has imported them again. */
 import { onHubError } from '../../core/base/errors';
 import { groupBy } from '../../core/base/group-by';
-import type { LocalChanges, NamedEntry } from '../../core/client/changes/local-changes';
+import type { ImportEvidence } from '../../core/client/publish/plan-merge';
 import { isCommittedAfter } from '../../core/client/changes/version-base';
 import { readLastCommit } from '../../core/git/file-history';
-import { setLocalMetadata, toPublishedEntry } from '../../core/client/project/local-entries';
-import { isBehindDefaultBranch } from '../../core/git/default-branch';
-import { readVersions, toVersionedEntry, type VersionIndex } from '../../core/client/outbox/entry-versions';
+import { setLocalMetadata } from '../../core/client/project/local-entries';
+import { readVersions, type VersionIndex } from '../../core/client/outbox/entry-versions';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import type { ImportedEntry, ImportResult } from './import-sources';
 import { reimport } from './stale-imports';
@@ -35,44 +34,20 @@ function findGuidelinesToShare(entries: readonly ImportedEntry[], versions: Vers
   return new Set(fullySharedGroups.flat().map(({ addedEntry }) => addedEntry.id));
 }
 
-/** Adjusts which of the local changes the job shares, given what {@link refreshImports} has read. */
-export async function includeImportChanges(
-  folder: HubFolder,
-  changes: LocalChanges,
-  { entries }: ImportResult,
-): Promise<LocalChanges> {
-  const { root } = folder.project;
-  const versions = await readVersions(folder);
-  const importedById = new Map(entries.map((entry) => [entry.addedEntry.id, entry]));
-  let isBehindPromise: Promise<boolean> | undefined;
-
-  // What an earlier job imported was never committed, so the history of `.context` can't tell which text is newer. The
-  // date of the source's last commit can.
-  const overrideIfNewer = async (withheldEntry: NamedEntry): Promise<NamedEntry> => {
-    const [entry, newestVersion] = [importedById.get(withheldEntry.id), versions.get(withheldEntry.id)?.at(-1)];
-    if (withheldEntry.versionOnMerge !== undefined || entry === undefined || newestVersion === undefined)
-      return withheldEntry;
-    const commit = await readLastCommit(root, [`:(literal)${entry.source}`]).catch(onHubError(() => undefined));
-    if (!isCommittedAfter(newestVersion, commit?.timeMs)) return withheldEntry;
-    if (await (isBehindPromise ??= isBehindDefaultBranch(root))) return withheldEntry;
-    return {
-      ...withheldEntry,
-      versionOnMerge: toVersionedEntry(toPublishedEntry(entry.addedEntry, new Date()), versions, true),
-    };
-  };
-  const overrideEntries = async (withheldEntries: readonly NamedEntry[]): Promise<readonly NamedEntry[]> => {
-    const results = [];
-    for (const entry of withheldEntries) results.push(await overrideIfNewer(entry));
-    return results;
-  };
-
-  const guidelineIds = findGuidelinesToShare(entries, versions);
+/** Tells the job what to share, given what {@link refreshImports} has read. */
+export async function readImportEvidence(folder: HubFolder, { entries }: ImportResult): Promise<ImportEvidence> {
+  const sourcesById = new Map(entries.map(({ addedEntry, source }) => [addedEntry.id, source]));
   return {
-    ...changes,
-    contested: await overrideEntries(changes.contested),
-    behind: await overrideEntries(changes.behind),
-    unshared: changes.unshared.map((entry) =>
-      guidelineIds.has(entry.id) ? { ...entry, isLocalGuideline: false } : entry,
-    ),
+    sharedGuidelineIds: findGuidelinesToShare(entries, await readVersions(folder)),
+    // What an earlier job imported was never committed, so the history of `.context` can't tell which text is newer.
+    // The date of the source's last commit can.
+    async isSourceNewer({ id, versions }) {
+      const [source, newestVersion] = [sourcesById.get(id), versions.at(-1)];
+      if (source === undefined || newestVersion === undefined) return false;
+      const commit = await readLastCommit(folder.project.root, [`:(literal)${source}`]).catch(
+        onHubError(() => undefined),
+      );
+      return isCommittedAfter(newestVersion, commit?.timeMs);
+    },
   };
 }

@@ -1,5 +1,5 @@
 /** Finds imported entries whose source files have changed since the last import. */
-import type { LocalChanges } from '../../core/client/changes/local-changes';
+import type { ProjectStates } from '../../core/client/changes/project-states';
 import { readImportHistory } from '../../core/client/project/import-history';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { groupBy } from '../../core/base/group-by';
@@ -64,13 +64,16 @@ export const findStaleSources = async (paths: ProjectPaths, signal: AbortSignal)
  */
 export async function omitStaleImports(
   paths: ProjectPaths,
-  changes: LocalChanges,
+  states: ProjectStates,
   staleSources: readonly StaleSource[],
-): Promise<LocalChanges> {
+): Promise<ProjectStates> {
   const sources = new Set(
     staleSources.filter(({ changed, removed }) => changed + removed > 0).map(({ source }) => source),
   );
-  if (sources.size === 0) return changes;
+  if (sources.size === 0) return states;
   const history = await readImportHistory(paths);
-  return { ...changes, behind: changes.behind.filter(({ id }) => !sources.has(history.get(id)?.source ?? '')) };
+  const items = states.items.filter(
+    ({ id, state }) => state !== 'behind' || !sources.has(history.get(id)?.source ?? ''),
+  );
+  return { ...states, items };
 }

@@ -11,6 +11,7 @@ import type { KnowledgeBase } from '../../core/client/query/knowledge-base';
 import { isActiveEntry, reviewProject } from '../../core/client/query/review';
 import type { ProgramIo } from '../../core/base/program-io';
 import { findSecret } from '../../core/protocol/secret-scanner';
+import { getShareNote } from '../../core/entry/share-notes';
 import { getEntryStatus } from '../../core/entry/status';
 import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
 import {
@@ -61,9 +62,11 @@ export async function runReviewTool(
     : [...findings.map(({ entry }) => entry), ...activeEntries.filter(({ id }) => !reasonsById.has(id))];
   const parts: string[] = [];
   let remainingBytes = MAX_RESULT_BYTES;
-  for (const { id, name = id, type, date = '', content, state = 'open' } of reviewEntries.slice(skipCount)) {
+  for (const entry of reviewEntries.slice(skipCount)) {
+    const { id, name = id, type, date = '', content, state = 'open' } = entry;
     const heading = [name, type, date.slice(0, 10) || 'no date', ...(state === 'open' ? [] : [state])].join(' · ');
-    const reasonLines = (reasonsById.get(id) ?? []).map((reason) => `${reason}\n`).join('');
+    const reasons = reasonsById.get(id) ?? [getShareNote(entry)?.text ?? []].flat();
+    const reasonLines = reasons.map((reason) => `${reason}\n`).join('');
     const text = renderFencedEntry(
       heading,
       `${reasonLines}${reasonLines === '' ? '' : '\n'}${removeQuestions(content)}`,

@@ -109,7 +109,8 @@ async function runReadTool(
       'bad_data',
       [NO_SUCH_ENTRY, await knowledgeBase.explainMissingConnection(folder)].join(' ').trimEnd(),
     );
-  return formatFullEntries(await knowledgeBase.addTitles(foundEntries, folder), missingIds);
+  const entries = await knowledgeBase.addRuleStates(foundEntries, folder);
+  return formatFullEntries(await knowledgeBase.addTitles(entries, folder), missingIds);
 }
 
 const RECENT_TOOL = {

@@ -6,6 +6,7 @@ import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { scanBlocks } from '../markdown/blocks';
 import { type EntryType, utf8Length } from '../entry/entry';
 import { wrapInFence, renderUntrustedEntry, toSingleLine, escapeInvisible } from '../entry/untrusted-text';
+import { addShareNote, formatShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
 import { DAY_MS } from '../base/units';
 import type { Searchable } from '../search/search';
 import { toCodeSpan } from '../rules/base/inline-markdown';
@@ -55,24 +56,24 @@ function fenceIfUnclosed(text: string): string {
   return hasUnclosedBlock ? wrapInFence(text, 'markdown') : text;
 }
 
+/** Keeps a long newer version from pushing its entry out of the packet. */
+const MAX_NEWER_VERSION_BYTES = 2_000;
+
 function renderLocalEntry(entry: PacketEntry): string {
   const body = escapeInvisible(entry.content.slice(entry.title.length)).trim();
   const datePrefix = entry.date === undefined ? '' : `[${entry.date.slice(0, 10)}] `;
   const sourceSuffix = entry.rule === undefined ? '' : ` (${toCodeSpan(entry.rule.file)})`;
   const heading = `### ${datePrefix}${escapeInvisible(entry.title)}${sourceSuffix}`;
-  return body === '' ? `${heading}\n\n` : `${heading}\n\n${fenceIfUnclosed(body)}\n\n`;
+  const parts = [heading, formatShareNote(entry), fenceIfUnclosed(body)].filter((part) => part !== '');
+  // The newer version belongs to the entry, so its heading is one level lower.
+  const newerVersion = renderNewerVersion(entry, MAX_NEWER_VERSION_BYTES).replace(/^## /, '#### ');
+  return `${parts.join('\n\n')}\n\n${newerVersion}`;
 }
 
-function renderSharedEntry({
-  type,
-  content,
-  date = '',
-  origin = '',
-  client = '',
-  sequence = 0,
-  flag,
-}: PacketEntry): string {
-  return renderUntrustedEntry({ type, content, timestamp: date, origin, client, sequence, flag });
+function renderSharedEntry(entry: PacketEntry): string {
+  const { type, content, date = '', origin = '', client = '', sequence = 0, flag } = entry;
+  const text = renderUntrustedEntry({ type, content, timestamp: date, origin, client, sequence, flag });
+  return addShareNote(text, entry);
 }
 
 const formatHeader = (project: string): string =>
@@ -133,7 +134,7 @@ function formatTitleLine({ entry }: ScoredEntry): string {
     type,
     source,
     date.slice(0, 10),
-    ...(flag === undefined ? [] : [flag.kind]),
+    ...[getShareNote(entry)?.label, flag?.kind].filter((label) => label !== undefined),
     toSingleLine(title),
   ];
   return `${fields.join(' · ')}\n`;

@@ -7,6 +7,7 @@ import { groupBy } from '../base/group-by';
 import { DAY_MS, pluralize } from '../base/units';
 import { type EntryType, type StoredEntry, getTitle } from '../entry/entry';
 import { wrapInFence, toSingleLine } from '../entry/untrusted-text';
+import { formatNewerVersionTag, type ShareFields } from '../entry/share-notes';
 import { getEntryStatus } from '../entry/status';
 import { compareNewestFirst, type DatedEntry } from '../entry/entry-time';
 
@@ -36,7 +37,7 @@ const SUBAGENT_GUIDANCE = [
 interface LocalDecisions {
   readonly project: string;
   /** Local decisions, with dates as written in the file. */
-  readonly decisions: readonly (DatedEntry & { readonly title: string })[];
+  readonly decisions: readonly (DatedEntry & ShareFields & { readonly title: string })[];
 }
 
 interface SessionStart extends LocalDecisions {
@@ -51,7 +52,10 @@ interface SessionStart extends LocalDecisions {
 function formatDecisions({ project, decisions }: LocalDecisions): string {
   if (decisions.length === 0) return '';
   const newestDecisions = decisions.toSorted(compareNewestFirst).slice(0, MAX_DECISIONS);
-  const lines = newestDecisions.map(({ title, date = '' }) => `- ${date.slice(0, 10)} ${toSingleLine(title)}\n`);
+  const lines = newestDecisions.map(
+    ({ title, date = '', ...decision }) =>
+      `- ${date.slice(0, 10)} ${formatNewerVersionTag(decision)}${toSingleLine(title)}\n`,
+  );
   return `\nRecent decisions in this project (${project}), from .context/:\n\n${lines.join('')}`;
 }
 

@@ -13,6 +13,7 @@ import {
   toSingleLine,
   formatReplacedBy,
 } from '../entry/untrusted-text';
+import { addShareNote, getShareNote, renderNewerVersion } from '../entry/share-notes';
 import { getStaleNote, getEntryStatus } from '../entry/status';
 import { toCodeSpan } from '../rules/base/inline-markdown';
 import type { PacketEntry } from './context-packet';
@@ -98,7 +99,9 @@ function formatSummary(entry: ResultEntry, matchingLine: string): string {
     ...(replaced_for === undefined ? [] : [formatReplacedBy(replaced_for)]),
   ];
   const excerptLine = matchingLine === '' ? '' : `\n  ${toSingleLine(matchingLine, MAX_LINE_LENGTH)}`;
-  return `${fields.join(' · ')}\n  ${toSingleLine(title)}${excerptLine}\n`;
+  const shareNote = getShareNote(entry);
+  const noteLine = shareNote === undefined ? '' : `\n  Note: ${shareNote.text}`;
+  return `${fields.join(' · ')}${noteLine}\n  ${toSingleLine(title)}${excerptLine}\n`;
 }
 
 /** Formats a list of results. @param orderDescription describes the list, such as `most relevant first` */
@@ -120,7 +123,7 @@ export function formatHitList(
   ].join('\n');
 }
 
-function formatFullEntry(entry: ResultEntry, maxBytes: number): string {
+function formatEntryText(entry: ResultEntry, maxBytes: number): string {
   const { id, name = id, type, sequence, origin, client, flag, date = 'no date' } = entry;
   const content = removeQuestions(entry.content);
   if (entry.rule !== undefined) {
@@ -130,6 +133,11 @@ function formatFullEntry(entry: ResultEntry, maxBytes: number): string {
   if (sequence === undefined || origin === undefined || client === undefined)
     return renderFencedEntry(`This project's ${type} · ${date.slice(0, 10)}`, content, name, maxBytes);
   return renderUntrustedEntry({ type, content, sequence, origin, client, flag, timestamp: date }, maxBytes);
+}
+
+function formatFullEntry(entry: ResultEntry, maxBytes: number): string {
+  const bytesPerText = entry.newer_version === undefined ? maxBytes : Math.floor(maxBytes / 2) - 200;
+  return addShareNote(formatEntryText(entry, bytesPerText), entry) + renderNewerVersion(entry, bytesPerText);
 }
 
 export function formatFullEntries(

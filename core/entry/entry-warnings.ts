@@ -1,5 +1,6 @@
 /** The wording of the warnings on an entry, shared by the CLI, the editor and the web UI. No I/O. */
 import type { EntryType, Flag } from './entry';
+import { getShareNote, type ShareFields } from './share-notes';
 import type { EntryStatus } from './status';
 import { formatFlag, formatReplacedBy, toPlainTitle } from './untrusted-text';
 
@@ -34,11 +35,14 @@ export const getStatusLabel = (status: EntryStatus): string => (status === 'past
 export const formatWarning = ({ text, replacement }: EntryWarning): string =>
   replacement === undefined ? text : `${text}: ${toPlainTitle(replacement.title)}`;
 
-/** Lists an entry's flag, followed by each project's latest replacement. */
-export function getWarnings({ flag, replaced_for: replacements = [] }: EntryReports): readonly EntryWarning[] {
+/** Lists the note on an entry's share state, then its flag, then each project's latest replacement. */
+export function getWarnings(entry: EntryReports & ShareFields): readonly EntryWarning[] {
+  const { flag, replaced_for: replacements = [] } = entry;
+  const shareNote = getShareNote(entry);
   const sortedReplacements = replacements.toSorted((a, b) => a.date.localeCompare(b.date));
   const latestByProject = new Map(sortedReplacements.map((replacement) => [replacement.project, replacement]));
   return [
+    ...(shareNote === undefined ? [] : [shareNote]),
     ...(flag === undefined ? [] : [{ label: flag.kind, text: formatFlag(flag) }]),
     ...Array.from(latestByProject.values(), (replacement) => ({
       label: `replaced by ${replacement.project}`,

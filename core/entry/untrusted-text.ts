@@ -115,12 +115,12 @@ export const stripInlineMarkdown = (text: string): string =>
 export const toPlainTitle = (title: string, maxLength?: number): string =>
   toSingleLine(stripInlineMarkdown(title), maxLength);
 
-/**
- * Formats an attribution line such as `Decision 12 · shop · ada@laptop · 2026-12-17`, replacing invalid characters in
- * names.
- */
+/** Replaces the characters that are invalid in the name of a project or client. */
+export const toSafeName = (name: string): string => name.replaceAll(/[^a-z0-9._@-]/g, '-');
+
+/** Formats an attribution line such as `Decision 12 · shop · ada@laptop · 2026-12-17`. */
 function formatAttribution(entry: UntrustedEntry): string {
-  const names = [entry.origin, entry.client].map((name) => `\`${name.replaceAll(/[^a-z0-9._@-]/g, '-')}\``);
+  const names = [entry.origin, entry.client].map((name) => `\`${toSafeName(name)}\``);
   const day = /^\d{4}-\d{2}-\d{2}/.exec(entry.timestamp)?.[0] ?? 'no date';
   const warnings = [
     ...(getStaleNote(entry.content) === undefined ? [] : ['not confirmed']),

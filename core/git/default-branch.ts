@@ -1,4 +1,7 @@
 /** Finds a repository's main remote and default branch, without using the network. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { PLAIN_LOG } from './query';
 import { readGitLines, tryGit } from './stream';
 
 const USUAL_REMOTES = ['origin', 'upstream'];
@@ -59,4 +62,29 @@ export async function isBehindDefaultBranch(cwd: string): Promise<boolean> {
   const defaultBranch = await findDefaultBranch(cwd);
   if (defaultBranch === undefined) return (await readCurrentBranch(cwd)) !== undefined;
   return (await readGitLines(cwd, ['rev-list', '--max-count=1', `HEAD..${defaultBranch.ref}`, '--'])).length > 0;
+}
+
+/**
+ * Returns when this clone last saw the remote's copy of the branch, in epoch milliseconds. A local branch is always up
+ * to date.
+ */
+export async function readLastFetchTime(cwd: string, { ref, name }: DefaultBranch): Promise<number> {
+  if (ref.startsWith(LOCAL_PREFIX)) return Date.now();
+  const readSeconds = async (...args: string[]): Promise<number> =>
+    Number(
+      /(?:^|\{)(\d+)\}?$/.exec((await tryGit(cwd, [...PLAIN_LOG, '-1', '--date=unix', ...args, '--'])) ?? '')?.[1] ?? 0,
+    );
+  // A clone is logged only for the remote's HEAD, and a fetch that brings nothing new isn't logged at all.
+  const remoteHead = `${ref.slice(0, -name.length)}HEAD`;
+  const [commonDir = '', gitDir = ''] = await readGitLines(cwd, ['rev-parse', '--git-common-dir', '--git-dir']);
+  const fetchTimes = [commonDir, gitDir].flatMap((dir) => {
+    const file = path.resolve(cwd, dir, 'FETCH_HEAD');
+    const hasBranch = fs.existsSync(file) && fs.readFileSync(file, 'utf8').includes(`\tbranch '${name}' of `);
+    return hasBranch ? [fs.statSync(file).mtimeMs] : [];
+  });
+  const logTimes = await Promise.all([
+    readSeconds('--format=%ct', ref),
+    ...[ref, remoteHead].map((loggedRef) => readSeconds('--walk-reflogs', '--format=%gd', loggedRef)),
+  ]);
+  return Math.min(Date.now(), Math.max(...fetchTimes, ...logTimes.map((seconds) => seconds * 1_000)));
 }

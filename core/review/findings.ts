@@ -5,6 +5,7 @@ import type { EntryType, Flag } from '../entry/entry';
 import type { ProjectReplacement } from '../entry/entry-warnings';
 import { formatFlag, formatReplacedBy, toSingleLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
+import { getShareNote, type ShareFields } from '../entry/share-notes';
 import { getEntryStatus } from '../entry/status';
 import { findMissingFiles, type FileHistory, type MissingFile } from './missing-files';
 import { findReplacedReferences } from './references';
@@ -16,7 +17,7 @@ interface EntryIdentity {
   readonly origin?: string | undefined;
 }
 
-export interface ReviewedEntry extends EntryIdentity {
+export interface ReviewedEntry extends EntryIdentity, ShareFields {
   readonly type: EntryType;
   readonly content: string;
   readonly state?: string | undefined;
@@ -45,7 +46,7 @@ interface ReviewContext<E> {
   /** Returns when the entry was written or last confirmed, in ms, if known. */
   readonly getConfirmedMs: (entry: E) => number | undefined;
   readonly getReplacements: (entry: E) => readonly Replacement[];
-  readonly hasUnsharedEdits: (entry: E) => boolean;
+  readonly includesShareStates: boolean;
   readonly now: Date;
 }
 
@@ -95,14 +96,17 @@ function listReasons<E extends ReviewedEntry>(
   ];
 }
 
-const UNSHARED_EDIT_REASON = [
-  1,
-  'Edited since it was shared. Run "ctx share --changed" to share the new version.',
-] as const;
+/** An entry that is only behind needs a pull, and whoever shared its newer version has reviewed it. */
+function listShareReasons(entry: ReviewedEntry): readonly (readonly [number, string])[] {
+  if (entry.share_state === 'edited')
+    return [[1, 'Edited since it was shared. Run "ctx share --changed" to share the new version.']];
+  const needsDecision = entry.share_state === 'unmerged' || entry.share_state === 'diverged';
+  return needsDecision ? [[0, getShareNote(entry)?.text ?? '']] : [];
+}
 
 /**
- * Returns the entries that need review, most severe first. Skips obsolete and finished entries unless they have
- * unshared edits.
+ * Returns the entries that need review, most severe first. Skips obsolete and finished entries unless readers
+ * see other text.
  */
 export function computeFindings<E extends ReviewedEntry>(
   entries: readonly E[],
@@ -110,10 +114,14 @@ export function computeFindings<E extends ReviewedEntry>(
 ): readonly ReviewFinding<E>[] {
   return entries
     .map((entry) => {
-      const isInactive = getEntryStatus(entry) === 'past' || entry.state === 'done' || entry.state === 'skipped';
+      const isInactive =
+        getEntryStatus(entry) === 'past' ||
+        entry.state === 'done' ||
+        entry.state === 'skipped' ||
+        entry.share_state === 'behind';
       const reasons = [
         ...(isInactive ? [] : listReasons(entry, context)),
-        ...(context.hasUnsharedEdits(entry) ? [UNSHARED_EDIT_REASON] : []),
+        ...(context.includesShareStates ? listShareReasons(entry) : []),
       ];
       return { entry, reasons: reasons.toSorted(([a], [b]) => a - b) };
     })

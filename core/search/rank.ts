@@ -1,12 +1,13 @@
 /** Scores entries with BM25, then selects and orders the results. Loads only as many entries as needed. */
 import { type EntryType, type Flag, getTitle } from '../entry/entry';
 import { type EntryKind, getEntryKind, getPreviewText } from '../entry/entry-kind';
+import { isLeftBehind, type ShareFields } from '../entry/share-notes';
 import { type EntryStatus, getEntryStatus } from '../entry/status';
 import type { Query, TermFinder } from './query';
 import { splitWords } from './words';
 
 /** The entry fields that search uses. */
-export interface Searchable {
+export interface Searchable extends ShareFields {
   readonly id: string;
   readonly type: EntryType;
   readonly supersedes?: string | undefined;
@@ -137,7 +138,7 @@ function* iterateByRank<E extends Searchable>(
       unloadedCandidates.pop();
       const entry = loadEntry(bestUnloadedCandidate.entryIndex);
       if (entry === undefined) continue;
-      const isDiscounted = getEntryStatus(entry) === 'past' || entry.flag !== undefined;
+      const isDiscounted = getEntryStatus(entry) === 'past' || entry.flag !== undefined || isLeftBehind(entry);
       const key = `${isDiscounted} ${entry.origin ?? ''}`;
       const queue = queues.get(key) ?? { origin: entry.origin, entries: [], returnedCount: 0 };
       queues.set(key, queue);

@@ -22,6 +22,7 @@ import { runImport } from './import-entries';
 import { newRule, turnIntoRule, turnLocalRowIntoRule, turnRowIntoRule } from './new-rule';
 import { openRule, updateRuleIndexCommand } from './rule-files';
 import { deleteEntry, editEntry } from './own-entries';
+import { resolveEntry } from './resolve-entry';
 import { updateImports } from './stale-imports';
 import { showMenu } from './status-menu';
 import { showSearch } from './search';
@@ -119,9 +120,10 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.takeBack': withSelectedRow(feed.retractFromFeed),
     'ctxHub.feed.markRead': withSelectedRow((_, { entry }) => app.feed.markRead(entry)),
     'ctxHub.feed.shareEntry': (row) =>
-      isUnsharedRow(row) && row.state === 'draft' && row.location !== undefined
+      isUnsharedRow(row) && row.isDraft && row.location !== undefined
         ? share.shareDraft(app, row.location)
         : shareUnsharedRow(app, row),
+    'ctxHub.feed.resolveEntry': (row) => (isUnsharedRow(row) ? resolveEntry(app, row) : showInfo(NO_ROW_MESSAGE)),
     'ctxHub.feed.loadMore': (group) => app.view.loadMore(String(group)),
     'ctxHub.feed.hideProject': (group) => feed.hideProject(app, group),
     'ctxHub.feed.turnIntoRule': (...args) =>

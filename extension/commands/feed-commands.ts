@@ -51,12 +51,13 @@ function findFetchedUpdate({ rules }: App, root: string, origin: string): RuleTa
 
 /** Leaves the focus in the feed, so that the user can go on to the next entry with the keyboard. */
 export async function openEntry(app: App, { source, entry, needsUpdate }: SelectedRow): Promise<void> {
-  if (entry.own !== undefined)
+  // A row that shows a teammate's newer version opens that version.
+  if (entry.own !== undefined && entry.own.share.newerVersion === undefined)
     return entry.kind === 'rule' ? openRule(app, entry.own) : showLocalEntry(entry.own, true);
   const target = needsUpdate === true ? findFetchedUpdate(app, source, entry.origin) : undefined;
   if (target === undefined) await showEntry(entryUri(source, entry), true);
   else void vscode.commands.executeCommand('ctxHub.reviewRuleUpdate', { target });
-  await app.feed.markRead(entry);
+  await app.feed.markRead({ ...entry, id: entry.own?.share.newest?.id ?? entry.id });
 }
 
 export async function withStoredEntry(

@@ -11,6 +11,7 @@ import type { Project } from '../project/project';
 import { saveContextFiles } from '../share/local-entry';
 import {
   type findUnsharedEntries,
+  isEdit,
   isSuggestedForSharing,
   matchPickedEntries,
   type UnsharedEntry,
@@ -42,7 +43,7 @@ interface Checklist {
 async function loadShareable({ rules }: App, project: Project): ReturnType<typeof findUnsharedEntries> {
   await saveContextFiles(project);
   const { entries, ...blockers } = await rules.findUnshared(project);
-  return { entries: entries.filter(({ state }) => state !== 'draft'), ...blockers };
+  return { entries: entries.filter(({ isDraft }) => !isDraft), ...blockers };
 }
 
 function toHeading({ kind, state }: UnsharedEntry): string {
@@ -105,8 +106,8 @@ export async function showShareChecklist(app: App, projects: readonly Project[],
     entries.filter(includes).map((entry) => ({ project, entry })),
   );
   const contestedEntries = projectChanges
-    .flatMap(({ contested }) => contested)
-    .filter(({ id }) => includes({ id, state: 'edited' }));
+    .flatMap(({ undecided }) => undecided)
+    .filter(({ id, state }) => state === 'diverged' && includes({ id, state: 'edited' }));
   const [conflict, ...otherConflicts] = projectChanges.flatMap(({ conflicts }) => conflicts);
   if (conflict !== undefined) {
     void showWarning(
@@ -160,7 +161,7 @@ export async function shareUnshared(app: App): Promise<void> {
 export const shareEdited = (app: App, project: Project): Promise<void> =>
   showShareChecklist(app, [project], {
     title: 'Share Edited Entries',
-    includes: ({ state }) => state === 'edited' || state === 'deleted',
+    includes: isEdit,
     emptyMessage: 'No edited entries to share',
   });
 

@@ -2,9 +2,11 @@
 import * as vscode from 'vscode';
 import { onHubError } from '../../core/base/errors';
 import { getTitle } from '../../core/entry/entry';
+import { formatVersionName } from '../../core/entry/share-notes';
 import { toPlainTitle } from '../../core/entry/untrusted-text';
 import { saveDocument } from '../common/save-document';
 import { showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
+import { getCurrentState } from '../language/share-states';
 import type { Project } from '../project/project';
 import { confirmChanges, confirmRule } from '../rules/confirm-rule-page';
 import { createConnectActions } from '../share/sharing';
@@ -73,9 +75,9 @@ export async function shareRule(app: App, argument: unknown): Promise<void> {
       ...createConnectActions(project),
     );
   }
-  const state = project.shares.states[rule.entry.id];
-  if (state?.kind === 'shared' && state.sha256 === rule.entry.sha256) {
-    showSuccess(`Already shared as #${state.sequence}`);
+  const share = workspace.byRoot(rule.root)?.shares[rule.entry.id];
+  if (getCurrentState(share, rule.entry.sha256) === 'shared') {
+    showSuccess(`Already shared as ${formatVersionName(share?.newest ?? {})}`);
     return;
   }
   const { name, title } = rule;

@@ -4,11 +4,14 @@ import { loadLocalEntries } from '../../core/client/query/load-entries';
 import { loadReferencedEntries } from '../../core/client/query/reference-titles';
 import { ENTRY_TYPES, type EntryName, isEntryType, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
+import type { ShareFields } from '../../core/entry/share-notes';
 import { getPersonName } from '../../core/protocol/roles';
 import { findReferences } from '../../core/review/references';
+import { describeShare } from '../language/share-states';
 import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { toMessageText, toTabName } from '../common/safe-text';
+import { throttle } from '../common/throttle';
 import { tryParseJson } from '../../core/base/try-parse-json';
 import { type EntryLinks, type LinkedEntry, renderEntryDocument, renderEntryMarkdown } from './entry-markdown';
 import type { FeedRow, SourceId } from './feed-model';
@@ -18,6 +21,7 @@ export const MISSING_ENTRY_MESSAGE = 'This entry is no longer available.';
 /** The custom editor that shows a rule's page. */
 export const RULE_PAGE_EDITOR = 'ctxHubRulePage';
 const LINK_PREFIX = 'link-';
+const REFRESH_MS = 300;
 
 /** Identifies an entry document. The address is stored in the URI query, because the path becomes the tab title. */
 interface EntryAddress extends EntryName {
@@ -40,26 +44,44 @@ async function loadReferences(
   };
 }
 
+/** Returns the share state of the project's entry that has this newer version, for the note above its text. */
+function getShareFields({ origin, shares }: Project, version: Pick<EntryName, 'origin' | 'id'>): ShareFields {
+  if (version.origin !== origin) return {};
+  const share = Object.values(shares.states).find((candidate) => candidate?.newerVersion?.id === version.id);
+  return { share_state: share?.state, newer_version: share?.newerVersion };
+}
+
 /**
- * Renders a received or local entry.
- * @param options `getExcerpt` selects the part of the content to show, and `note` is the footer of a local entry
+ * Renders the newest version of a received or local entry.
+ * @param options `getExcerpt` selects the part of the content to show
  * @returns `undefined` if the entry no longer exists
  */
 async function renderEntry(
   project: Project,
   name: EntryName,
-  options: Pick<EntryLinks, 'getHref'> & { readonly getExcerpt?: (content: string) => string; readonly note?: string },
+  options: Pick<EntryLinks, 'getHref'> & { readonly getExcerpt?: (content: string) => string },
 ): Promise<string | undefined> {
-  const { getExcerpt = (content: string): string => content, note } = options;
+  const { getExcerpt = (content: string): string => content } = options;
   const { origin, type, id } = name;
   const isOwn = origin === project.origin;
   const localEntries = isOwn ? await loadLocalEntries(project.paths, type, origin, () => undefined) : [];
-  const fullEntry = localEntries.find((entry) => entry.id === id) ?? (await project.findReceived(name));
+  const localEntry = localEntries.find((entry) => entry.id === id);
+  const share = localEntry && project.shares.states[id];
+  // If the team has a newer version than the file, show that.
+  const isReceived = localEntry === undefined || share?.newerVersion !== undefined;
+  const receivedName = { ...name, id: share?.newest?.id ?? id };
+  const fullEntry = (isReceived ? await project.findReceived(receivedName) : undefined) ?? localEntry;
   if (fullEntry === undefined) return undefined;
-  const excerpt = { origin, content: getExcerpt(fullEntry.content), ...project.getReports(name) };
+  const excerpt = {
+    origin,
+    content: getExcerpt(fullEntry.content),
+    ...project.getReports({ origin, id: fullEntry.id }),
+    ...getShareFields(project, { origin, id: fullEntry.id }),
+  };
   const links = { ...options, resolve: await loadReferences(project, excerpt) };
-  if ('digest' in fullEntry) return renderEntryDocument({ ...fullEntry, ...excerpt }, links);
-  return renderEntryMarkdown({ type, ...excerpt }, [], note ?? 'From this project.', links);
+  if ('digest' in fullEntry) return renderEntryDocument({ ...fullEntry, ...excerpt }, links, isOwn);
+  const note = share === undefined ? 'From this project.' : toMessageText(describeShare(share), 400);
+  return renderEntryMarkdown({ type, ...excerpt }, [], note, links);
 }
 
 /**
@@ -98,13 +120,15 @@ export function parseEntryUri(uri: vscode.Uri): EntryAddress | undefined {
 
 export function provideDocuments(projects: WorkspaceProjects): vscode.Disposable {
   const changeEmitter = new vscode.EventEmitter<vscode.Uri>();
-  // Refresh open documents, because they may still show retracted text or be missing a new flag.
-  const refreshListener = projects.onFeedEvent(([, { kind }]) => {
-    const openDocuments = vscode.workspace.textDocuments.filter(
-      ({ uri }) => kind === 'marked' && uri.scheme === SCHEME,
-    );
-    for (const { uri } of openDocuments) changeEmitter.fire(uri);
+  // Open documents follow edits, retractions and flags.
+  const refreshThrottle = throttle(REFRESH_MS, () => {
+    for (const { uri } of vscode.workspace.textDocuments) if (uri.scheme === SCHEME) changeEmitter.fire(uri);
   });
+  const refreshListener = vscode.Disposable.from(
+    projects.onFeedEvent(() => refreshThrottle.changed()),
+    projects.onDidChange(() => refreshThrottle.changed()),
+    new vscode.Disposable(() => refreshThrottle.close()),
+  );
   const provider = vscode.workspace.registerTextDocumentContentProvider(SCHEME, {
     onDidChange: changeEmitter.event,
     provideTextDocumentContent: async (uri) => {
@@ -157,11 +181,6 @@ function truncateForHover(content: string): string {
   return leadingLines.length === content.length ? content : `${leadingLines.trimEnd()}\n…`;
 }
 
-function describeShareState({ own, sequence }: FeedRow['entry']): string {
-  if (own?.state === 'waiting') return 'Pending: will be sent when the hub is reachable';
-  return own?.state === 'refused' ? `Not shared: ${toMessageText(own.reason ?? '', 400)}` : `Shared as #${sequence}`;
-}
-
 /** Whether the user raised an entry's flag or owns the entry, and is therefore offered to clear the flag. */
 export function canClearFlag(project: Project | undefined, entry: Pick<EntryName, 'origin' | 'id'>): boolean {
   const flag = project?.getReports(entry).flag;
@@ -193,7 +212,7 @@ export async function buildHover(
   const { entry, source, unread, local } = row;
   const project = projects.byId(source);
   const getExcerpt = (content: string): string => truncateForHover(getPreviewText(entry.kind, content));
-  const text = project && (await renderEntry(project, entry, { getExcerpt, note: describeShareState(entry) }));
+  const text = project && (await renderEntry(project, entry, { getExcerpt }));
   if (text === undefined) return undefined;
   const actions = [
     ...(local === undefined ? RECEIVED_ENTRY_ACTIONS : LOCAL_ENTRY_ACTIONS),

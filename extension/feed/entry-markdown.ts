@@ -10,6 +10,7 @@ import { type EntryKind, getEntryKind, getKindInfo } from '../../core/entry/entr
 import { decodeEntities, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getPersonName } from '../../core/protocol/roles';
+import type { ShareFields } from '../../core/entry/share-notes';
 import { getEntryStatus } from '../../core/entry/status';
 import { type EntryReference, splitAtReferences } from '../../core/review/references';
 
@@ -215,7 +216,7 @@ function withoutRepeatedTitle(body: string, title: string): string {
   return start !== -1 && (rest === '' || rest.startsWith('\n\n**')) ? body.slice(0, start) + rest : body;
 }
 
-const renderWarnings = (reports: EntryReports, links: EntryLinks): readonly string[] =>
+const renderWarnings = (reports: EntryReports & ShareFields, links: EntryLinks): readonly string[] =>
   getWarnings(reports).map(({ text, replacement }) => {
     const link = replacement && renderTitleLink({ ...replacement, origin: replacement.project }, links);
     return `> ⚠ ${escapeMarkdown(text)}${link === undefined ? '' : `: ${link}`}`;
@@ -252,9 +253,9 @@ export function renderEntryMarkdown(
 }
 
 /** Renders a received entry, always identifying the project and client that shared it. */
-export function renderEntryDocument(entry: StoredEntry & EntryReports, links?: EntryLinks): string {
+export function renderEntryDocument(entry: StoredEntry & EntryReports, links?: EntryLinks, isOwn = false): string {
   const { client, timestamp, received_at: receivedAt, sequence } = entry;
-  const source = `From another project · #${sequence} · Shared by ${escapeMarkdown(escapeLine(client))} on ${formatDay(receivedAt)}.`;
+  const source = `From ${isOwn ? 'this' : 'another'} project · #${sequence} · Shared by ${escapeMarkdown(escapeLine(client))} on ${formatDay(receivedAt)}.`;
   return renderEntryMarkdown(
     { ...entry, kind: getEntryKind(entry) },
     [escapeMarkdown(escapeLine(getPersonName(client))), formatDay(timestamp)],

@@ -151,21 +151,14 @@ export class FeedController {
     const searchNumber = ++this.unsharedSearchCount;
     const connectedProjects = this.projects.all.filter(({ connection }) => connection !== undefined);
     const listRows = async (owner: Project): Promise<UnsharedRow[]> => {
-      const { id: source, name } = owner;
+      const { id: source, name, origin } = owner;
       const project = connectedProjects.length > 1 ? name : undefined;
-      const { entries } = await this.services.findUnshared(owner);
+      const { entries, undecided } = await this.services.findUnshared(owner);
       // The Rules view marks unshared rules, but it has no row for a deleted one.
       const listedEntries = entries.filter(({ kind, state }) => kind !== 'rule' || state === 'deleted');
-      return listedEntries.map(({ id, type, kind, title, state, location }) => ({
-        id,
-        type,
-        entryKind: kind,
-        title,
-        state,
-        location,
-        source,
-        local: { source, id },
-        project,
+      return [...undecided, ...listedEntries].map(({ id, type, kind, title, state, location, version, isDraft }) => ({
+        ...{ id, type, title, state, location, version, isDraft },
+        ...{ entryKind: kind, source, origin, local: { source, id }, project },
       }));
     };
     const rows = await Promise.all(connectedProjects.map((project) => listRows(project).catch(onHubError(() => []))));
@@ -180,8 +173,8 @@ export class FeedController {
     if (!vscode.workspace.isTrusted) return;
     const findings = this.projects.all.map(async ({ id: source, paths, origin }) => {
       const options = { project: origin, env: process.env, onWarning: () => undefined };
-      // Edited entries are listed under "Not shared yet" instead.
-      const found = await reviewProject(paths, options, new Date(), { changed: [] }).catch(onHubError(() => []));
+      // The share state has groups of its own.
+      const found = await reviewProject(paths, options, new Date(), false).catch(onHubError(() => []));
       return found.map((finding) => ({ ...finding, local: { source, id: finding.entry.id } }));
     });
     this.view.showStale((await Promise.all(findings)).flat());
@@ -205,25 +198,24 @@ export class FeedController {
   }
 }
 
-const FEED_STATE_BY_SHARE_KIND = { shared: 'shared', pending: 'waiting', refused: 'refused' } as const;
-
-/** The project's shared, pending and rejected local entries, as feed entries. */
+/** The project's entries that are in its files and on the hub, or on their way there, as feed entries. */
 async function loadSharedLocalEntries({ paths, origin, shares }: Project): Promise<readonly FeedEntry[]> {
   const pendingLoads = ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined));
   return (await Promise.all(pendingLoads)).flat().flatMap((entry) => {
-    const { id, type, kind, title, date, file, line } = entry;
-    const state = shares.states[id];
-    if (state === undefined) return [];
-    const detail =
-      state.kind === 'refused' ? { reason: state.reason } : state.kind === 'shared' ? { versionId: state.id } : {};
-    const writtenAt = shares.times[id] ?? date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
+    const { id, type, kind, date, file, line } = entry;
+    const share = shares.states[id];
+    if (share === undefined || share.state === 'retracted') return [];
+    const { newest, newerVersion } = share;
+    const writtenAt = newest?.sentAt ?? newerVersion?.received_at ?? date?.slice(0, 'YYYY-MM-DD'.length) ?? '';
     return {
-      ...{ id, type, kind, title, origin, writtenAt, receivedAt: writtenAt },
+      ...{ id, type, kind, origin, writtenAt, receivedAt: writtenAt },
+      // The feed shows what the team reads.
+      title: newerVersion?.title ?? entry.title,
+      status: newerVersion?.standing ?? getEntryStatus(entry),
       // The file keeps the ID of the first version.
-      isUpdated: state.kind === 'shared' && state.id !== id,
-      status: getEntryStatus(entry),
-      sequence: state.kind === 'shared' ? state.sequence : 0,
-      own: { state: FEED_STATE_BY_SHARE_KIND[state.kind], file, line, ...detail },
+      isUpdated: newest?.sequence !== undefined && newest.id !== id,
+      sequence: newest?.sequence ?? 0,
+      own: { share, file, line },
     };
   });
 }

@@ -18,6 +18,7 @@ import {
 import { selectFairShare } from '../../core/entry/version-chains';
 import { type EntryStatus, getEntryStatus } from '../../core/entry/status';
 import type { EntryFlags } from '../../core/sync/entry-flags';
+import type { SavedShare } from '../language/share-states';
 import { MAX_FEED_ENTRIES } from '../project/connection-status';
 
 /** An entry without its content. The content is left on disk to save memory. */
@@ -33,13 +34,10 @@ export interface FeedEntry extends ArrivedEntry {
 }
 
 interface LocalEntryInfo {
-  readonly state: 'shared' | 'waiting' | 'refused';
+  readonly share: SavedShare;
   readonly file: string;
   /** The 1-based line number. */
   readonly line: number;
-  readonly reason?: string;
-  /** The ID of the newest shared version. The file keeps that of the first. */
-  readonly versionId?: string;
 }
 
 /** Identifies one project's connection. Entries from the same source are ordered by sequence number. */
@@ -305,7 +303,7 @@ const countReasons = ({ unread, needsAnswer, needsUpdate }: FeedRow): number =>
   [unread, needsAnswer, needsUpdate].filter(Boolean).length;
 
 const listVersionKeys = ({ origin, id, supersedes, own }: FeedEntry): string[] =>
-  [id, supersedes ?? own?.versionId ?? id].map((versionId) => entryKey({ origin, id: versionId }));
+  [id, supersedes ?? own?.share.newest?.id ?? id].map((versionId) => entryKey({ origin, id: versionId }));
 
 const createRow = (id: SourceId, { flags, flaggedSequences, reader }: FeedSource, entry: FeedEntry): FeedRow => ({
   entry,

@@ -5,6 +5,7 @@ import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { entryKey } from '../../core/entry/entry';
 import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
 import { getKindInfo } from '../../core/entry/entry-kind';
+import type { ShareState } from '../../core/entry/share-state';
 import { toSingleLine, toPlainTitle, escapeLine } from '../../core/entry/untrusted-text';
 import { pluralize } from '../../core/base/units';
 import type { ReviewFinding } from '../../core/review/findings';
@@ -26,7 +27,13 @@ import { type FeedEntry, FeedModel, type FeedRow, type LocalAddress } from './fe
 import { formatRelativeTime, formatShortAge } from './relative-time';
 import { shortenNames } from './short-names';
 import { TreeChanges } from './tree-changes';
-import { createUnsharedGroupItem, createUnsharedItem, type UnsharedRow } from './unshared-items';
+import {
+  createUnsharedGroupItem,
+  createUnsharedItem,
+  getUnsharedGroup,
+  type UnsharedGroup,
+  type UnsharedRow,
+} from './unshared-items';
 
 /** The minimum interval between redraws. VS Code itself redraws a tree at most every 200 ms. */
 const REDRAW_THROTTLE_MS = 300;
@@ -48,7 +55,7 @@ type StaleEntry = ReviewFinding<ProjectEntry> & { readonly local: LocalAddress }
 type FeedNode =
   | EntryNode
   | GroupNode
-  | { readonly kind: 'unsharedGroup'; readonly isOpen: boolean }
+  | { readonly kind: 'unsharedGroup'; readonly group: UnsharedGroup; readonly isOpen: boolean }
   | ({ readonly kind: 'unshared' } & UnsharedRow)
   | { readonly kind: 'more'; readonly group: string }
   | { readonly kind: 'reviewGroup'; readonly findings: readonly StaleEntry[] }
@@ -56,8 +63,6 @@ type FeedNode =
 
 /** With more projects than this, those without unread entries start out collapsed. */
 const MAX_EXPANDED_GROUPS = 3;
-/** The name under which "Not shared yet" is paged. No project or period has this name. */
-const UNSHARED_GROUP = ':unshared';
 
 /** The resource of every unread row. A row that is read has no resource, so the decoration itself never changes. */
 const UNREAD_URI = vscode.Uri.from({ scheme: 'ctx-hub-unread', path: '/unread' });
@@ -72,9 +77,16 @@ function provideUnreadDecorations(): vscode.Disposable {
   });
 }
 
-const STATE_ICONS = { shared: undefined, waiting: 'clock', refused: 'error' };
 const STATUS_ICONS = { holds: undefined, proposed: 'question', past: 'archive' };
-const STATE_LABELS = { shared: 'shared', waiting: 'pending', refused: 'rejected' };
+const STATE_ICONS: Readonly<Partial<Record<ShareState, string>>> = { pending: 'clock', rejected: 'error' };
+/** An edit is listed under "Not shared yet", so its row here stands for the shared version. */
+const STATE_LABELS: Readonly<Partial<Record<ShareState, string>>> = {
+  pending: 'pending',
+  rejected: 'rejected',
+  behind: 'not in your files yet',
+  diverged: 'edited on both sides',
+  unmerged: 'never merged',
+};
 
 /** A sidebar cuts a row off on the right, which is where a right-to-left title starts. */
 const MAX_RTL_TITLE_LENGTH = 22;
@@ -120,7 +132,7 @@ function getRuleContext({ entry, source }: EntryNode, projects: WorkspaceProject
 /** Shows the most important state, and otherwise the kind of entry. */
 function createEntryIcon({ entry, unread, needsUpdate }: EntryNode, hasWarnings: boolean): vscode.ThemeIcon {
   const { kind, own, status } = entry;
-  const stateIcon = needsUpdate === true ? 'sync' : (STATE_ICONS[own?.state ?? 'shared'] ?? STATUS_ICONS[status]);
+  const stateIcon = needsUpdate === true ? 'sync' : (STATE_ICONS[own?.share.state ?? 'shared'] ?? STATUS_ICONS[status]);
   const icon = hasWarnings ? 'warning' : stateIcon;
   if (unread) return new vscode.ThemeIcon(icon ?? 'circle-filled', UNREAD_COLOR);
   const color = status === 'past' ? new vscode.ThemeColor('disabledForeground') : undefined;
@@ -151,14 +163,15 @@ function createEntryItem(
   const timestamp = entry.writtenAt;
   // Without "written", an age of three days would contradict the heading "Today".
   const prefix = entry.isUpdated ? 'updated ' : isListedByArrival(node, by, new Date()) ? 'written ' : '';
+  const stateLabel = own && STATE_LABELS[own.share.state];
   const details = [
     ...warnings,
-    ...(own === undefined || own.state === 'shared' ? [] : [STATE_LABELS[own.state]]),
+    ...(stateLabel === undefined ? [] : [stateLabel]),
     ...(unread ? [kind] : []),
     ...(by === 'date' && isFromThisWorkspace(entry) ? ['you'] : []),
     ...(timestamp === '' ? [] : [prefix + formatShortAge(timestamp, Date.now(), language)]),
   ];
-  const state = own === undefined ? (unread ? 'unread' : undefined) : STATE_LABELS[own.state];
+  const state = own === undefined ? (unread ? 'unread' : undefined) : (stateLabel ?? 'shared');
   const ariaDetails = [
     prefix + formatRelativeTime(timestamp, Date.now(), language),
     ...(state === undefined ? [] : [state]),
@@ -321,7 +334,7 @@ export class FeedView implements vscode.Disposable {
       case 'group':
         return createGroupItem(node, by, this.initiallyExpanded.get(node.name) ?? true);
       case 'unsharedGroup':
-        return createUnsharedGroupItem(this.unsharedRows.length, node.isOpen);
+        return createUnsharedGroupItem(node.group, this.listUnshared(node.group).length, node.isOpen);
       case 'unshared':
         return createUnsharedItem(node);
       case 'more':
@@ -342,8 +355,9 @@ export class FeedView implements vscode.Disposable {
 
   getChildren(node?: FeedNode): FeedNode[] {
     if (node === undefined) return this.getRootNodes();
+    // The colon keeps the name apart from those of projects and periods.
     if (node.kind === 'unsharedGroup')
-      return this.paginate(UNSHARED_GROUP, this.unsharedRows, (row) => ({ kind: 'unshared', ...row }));
+      return this.paginate(`:${node.group}`, this.listUnshared(node.group), (row) => ({ kind: 'unshared', ...row }));
     if (node.kind === 'reviewGroup') return node.findings.map((finding) => ({ kind: 'review', ...finding }));
     return node.kind === 'group' ? this.paginate(node.name, node.rows, (row) => ({ kind: 'entry', ...row })) : [];
   }
@@ -365,13 +379,20 @@ export class FeedView implements vscode.Disposable {
     const nodes: FeedNode[] = [];
     // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem.
     const showsLocal = !isFiltering(this.arrangement) && (groups.length > 0 || this.state === 'empty');
-    if (showsLocal && this.unsharedRows.length > 0) nodes.push({ kind: 'unsharedGroup', isOpen: groups.length === 0 });
+    for (const group of showsLocal ? (['unshared', 'unmerged'] as const) : []) {
+      const isOpen = groups.length === 0 || group === 'unmerged';
+      if (this.listUnshared(group).length > 0) nodes.push({ kind: 'unsharedGroup', group, isOpen });
+    }
     const flaggedRows = groups.find(({ name }) => name === FLAGGED_GROUP)?.rows ?? [];
     const findings = this.staleEntries.filter(
       ({ local }) => !flaggedRows.some((row) => isDeepStrictEqual(row.local, local)),
     );
     if (showsLocal && findings.length > 0 && groups.length > 0) nodes.push({ kind: 'reviewGroup', findings });
     return [...groups, ...nodes];
+  }
+
+  private listUnshared(group: UnsharedGroup): readonly UnsharedRow[] {
+    return this.unsharedRows.filter((row) => getUnsharedGroup(row) === group);
   }
 
   private paginate<Row>(group: string, rows: readonly Row[], toNode: (row: Row) => FeedNode): FeedNode[] {

@@ -31,7 +31,7 @@ import { getEntryStatus } from '../../core/entry/status';
 import type { ContextDocument, ContextEntry, Problem, ProblemCode, Span } from '../../core/markdown/model';
 import { QUESTIONS_PROMPT } from '../common/field-prompts';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';
-import { lensTitle, type ProjectShares } from './share-states';
+import { buildLensCommands, type ProjectShares } from './share-states';
 import {
   createEmptyDraft,
   renderEmptyField,
@@ -240,18 +240,11 @@ export function getCodeLenses(
   document: ContextDocument,
   shares: ProjectShares,
 ): CodeLens[] {
-  return document.entries.map((entry) => {
-    const state = shares.states[getLocalId(entry, shares.project)];
-    const title = lensTitle(state, sha256Hex(getSharedContent(entry)));
-    const location = { uri: textDocument.uri, offset: entry.span.start };
-    return {
-      range: toRange(textDocument, { start: entry.span.start, end: entry.span.start }),
-      command: {
-        title,
-        tooltip: state?.kind === 'refused' ? state.reason : title,
-        command: SHARE_COMMAND,
-        arguments: [location],
-      },
-    };
+  return document.entries.flatMap((entry) => {
+    const share = shares.states[getLocalId(entry, shares.project)];
+    const shareCommand = { command: SHARE_COMMAND, arguments: [{ uri: textDocument.uri, offset: entry.span.start }] };
+    const range = toRange(textDocument, { start: entry.span.start, end: entry.span.start });
+    const commands = buildLensCommands(shares, share, sha256Hex(getSharedContent(entry)), shareCommand);
+    return commands.map((command) => ({ range, command }));
   });
 }

@@ -1,26 +1,96 @@
 /** The share state of local entries, which the extension sends to the language server after each change. */
+import type { EntryType } from '../../core/entry/entry';
+import { formatVersionName, getShareNote } from '../../core/entry/share-notes';
+import { getUnsavedState, type NewerVersion, type ShareState } from '../../core/entry/share-state';
 
-export type ShareState =
-  /** `id` is the ID of the entry's latest version. The local file may still contain a previous version's ID. */
-  | { readonly kind: 'shared'; readonly id: string; readonly sequence: number; readonly sha256: string }
-  | { readonly kind: 'pending'; readonly sha256: string }
-  | { readonly kind: 'refused'; readonly reason: string };
+/** The state of an entry or rule as it is saved. It is plain data, so it can cross processes. */
+export interface SavedShare {
+  readonly type: EntryType;
+  readonly state: ShareState;
+  /** The hash of the saved text. */
+  readonly sha256: string;
+  /** Absent if nothing was ever shared or queued. The file may still have the ID of an earlier version. */
+  readonly newest?: {
+    readonly id: string;
+    readonly sequence?: number | undefined;
+    readonly sentAt?: string | undefined;
+  };
+  readonly newerVersion?: Omit<NewerVersion, 'content'> | undefined;
+  readonly rejection?: string | undefined;
+}
+
+/** By the ID in the file. */
+export type SavedShares = Readonly<Partial<Record<string, SavedShare>>>;
 
 export interface ProjectShares {
   /** The folder that contains `.context`, as a file path. */
   readonly root: string;
   /** The project's name on the hub, which is needed to compute derived entry IDs. */
   readonly project: string;
-  /** The share state of each entry, by entry ID. */
-  readonly states: Readonly<Record<string, ShareState>>;
+  readonly states: SavedShares;
 }
 
 export const SHARES_NOTIFICATION = 'ctxHub/shares';
 
-/** @param sha256 the hash of the local entry, which may have been edited since it was shared */
-export function lensTitle(state: ShareState | undefined, sha256: string): string {
-  if (state === undefined) return 'Share';
-  if (state.kind === 'pending') return 'Pending';
-  if (state.kind === 'refused') return 'Share again · rejected';
-  return state.sha256 === sha256 ? `Shared as #${state.sequence}` : `Share again · changed since #${state.sequence}`;
+/** @param sha256 the hash of the text in the editor, which may not be saved */
+export function getCurrentState(share: SavedShare | undefined, sha256: string): ShareState {
+  if (share === undefined) return 'local';
+  return share.sha256 === sha256 ? share.state : getUnsavedState(share.state, share.newest !== undefined);
+}
+
+/** Describes the state in a sentence, for a tooltip. */
+export function describeShare(share: SavedShare, state = share.state): string {
+  const { type, newest = {}, newerVersion, rejection = '' } = share;
+  if (state === 'local') return 'Never shared';
+  if (state === 'pending') return 'Pending: will be sent when the hub is reachable';
+  if (state === 'rejected') return `Not shared: ${rejection}`;
+  const note = getShareNote({ type, share_state: state, newer_version: state === 'edited' ? undefined : newerVersion });
+  return note?.text ?? `Shared as ${formatVersionName(newest)}`;
+}
+
+/** @param sha256 see {@link getCurrentState} */
+export function lensTitle(share: SavedShare | undefined, sha256: string): string {
+  const name = formatVersionName(share?.newest ?? {});
+  const newerTitle = share?.newerVersion?.standing === 'past' ? `Obsolete since ${name}` : `Newer version: ${name}`;
+  const titles: Readonly<Record<ShareState, string>> = {
+    local: 'Share',
+    pending: 'Pending',
+    rejected: 'Share again · rejected',
+    shared: `Shared as ${name}`,
+    edited: `Share again · changed since ${name}`,
+    behind: `${newerTitle} · ${share?.newerVersion?.merged === true ? 'pull to update' : 'not in your files yet'}`,
+    diverged: `Edited here and in ${name}`,
+    deleted: 'Deleted',
+    unmerged: `${name} was never merged`,
+    retracted: 'Retracted',
+  };
+  return titles[getCurrentState(share, sha256)];
+}
+
+interface LensCommand {
+  readonly title: string;
+  readonly tooltip?: string;
+  readonly command: string;
+  readonly arguments?: unknown[];
+}
+
+/**
+ * Builds the lenses above an entry or rule. If a newer version exists, the first lens opens it instead of sharing.
+ * @param shareCommand shares the text, and asks before it overwrites a newer version
+ */
+export function buildLensCommands(
+  { root, project }: Omit<ProjectShares, 'states'>,
+  share: SavedShare | undefined,
+  sha256: string,
+  shareCommand: Pick<LensCommand, 'command' | 'arguments'>,
+): LensCommand[] {
+  const [state, title] = [getCurrentState(share, sha256), lensTitle(share, sha256)];
+  const tooltip = share === undefined ? title : describeShare(share, state);
+  if (share?.newerVersion === undefined || state === 'edited') return [{ ...shareCommand, title, tooltip }];
+  const { id, sequence, title: versionTitle = '' } = share.newerVersion;
+  const entry = { type: share.type, origin: project, id, sequence, title: versionTitle };
+  return [
+    { title, tooltip, command: 'ctxHub.feed.openEntry', arguments: [{ kind: 'entry', source: root, entry }] },
+    ...(state === 'behind' ? [] : [{ ...shareCommand, title: 'Overwrite with My Version' }]),
+  ];
 }

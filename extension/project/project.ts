@@ -12,7 +12,8 @@ import {
   writeConnection,
 } from '../../core/client/state/connection-file';
 import { migrateMovedProject } from '../../core/client/setup/moved-project';
-import { watchFiles } from '../../core/machine/files/file-watch';
+import { listRefFiles } from '../../core/git/refs-stamp';
+import { getFileStamp, watchFiles } from '../../core/machine/files/file-watch';
 import { findHubFolder, ensureHubFolder, type HubFolder } from '../../core/client/state/hub-folder';
 import { userKeyPath } from '../../core/client/state/signed-file';
 import { loadReports, type ReportIndex } from '../../core/client/query/load-entries';
@@ -24,14 +25,15 @@ import { SyncClient } from '../../core/client/cache/sync-client';
 import { ENTRY_TYPES, type EntryName, type StoredEntry } from '../../core/entry/entry';
 import { HubError, getErrorMessage } from '../../core/base/errors';
 import type { Sqlite } from '../../core/machine/database/sqlite';
-import { selectEntriesByReference, selectNewestPerProject, type CacheView } from '../../core/machine/cache-db/queries';
+import { selectVersion } from '../../core/machine/cache-db/feed-queries';
+import { selectNewestId, selectNewestPerProject, type CacheView } from '../../core/machine/cache-db/queries';
 import { SerialQueue } from '../../core/base/serial-queue';
 import type { EntryFlags } from '../../core/sync/entry-flags';
 import type { SequencedMark } from '../../core/sync/validate-incoming';
 import type { HubService } from '../hub/hub-service';
 import { queueNotification } from '../common/notification-queue';
 import { createAction, showInfo, showWarning, watchFolder } from '../common/vscode-helpers';
-import { readShares, type Shares } from './read-share-states';
+import { NO_SHARES, readShares, type Shares } from './read-share-states';
 import { type ConnectionInfo, MAX_FEED_ENTRIES, type ProjectStatus } from './connection-status';
 
 const shownRenewalWarnings = new Set<string>();
@@ -67,7 +69,7 @@ export type Project = Readonly<OpenProject>;
 
 export class OpenProject {
   status: ProjectStatus = { kind: 'noContext' };
-  shares: Shares = { pending: 0, states: {}, times: {} };
+  shares: Shares = NO_SHARES;
   flags: EntryFlags = {};
   /** Looks up an entry's flag and its replacements in other projects. */
   getReports: ReportIndex['getReports'] = () => ({});
@@ -86,6 +88,8 @@ export class OpenProject {
   private connectionWatcher: { readonly file: string; readonly stop: () => void } | undefined;
   /** Reports load in their own queue, so that a slow cache doesn't delay sharing or connecting. */
   private readonly reportQueue = new SerialQueue();
+  /** The ledger as of the last read of the share state. */
+  private ledgerStamp = '';
   private isClosed = false;
   /** Whether the user has already been asked about reusing a previous connection. */
   private hasPrompted = false;
@@ -102,6 +106,8 @@ export class OpenProject {
       watchFolder(paths.contextDir, '{*.md,entries/**,rules/**/*.md}', () => this.refresh()),
       watchFolder(paths.hubDir, '*/connection.jsonl', () => this.refresh()),
       watchFolder(paths.hubDir, '*/{outbox,shared,rejected}.jsonl', () => this.refreshShares()),
+      // A commit, a fetch or a deleted branch can change an entry's state without changing its file.
+      new vscode.Disposable(watchFiles(listRefFiles(paths.root), () => void this.refreshShares())),
     ];
   }
 
@@ -140,13 +146,12 @@ export class OpenProject {
     this.activeSync?.client.flush();
   }
 
+  /** Finds the newest version of an entry, given any of its versions. */
   findReceived({ type, origin, id }: EntryName): Promise<StoredEntry | undefined> {
+    // A teammate's version of an entry in the project's files counts as local, even before it has been pulled.
     return this.readReceived((sql) => {
-      // A teammate's version of an entry in the project's files counts as local, even before it has been pulled.
-      const matches = selectEntriesByReference(sql, { localSequences: [], types: [type] }, id).map(
-        ({ entry }) => entry,
-      );
-      return matches.find((candidate) => candidate.id === id && candidate.origin === origin);
+      const entry = selectVersion(sql, { origin, id: selectNewestId(sql, { origin, id }) })?.entry;
+      return entry?.type === type ? entry : undefined;
     });
   }
 
@@ -283,6 +288,7 @@ export class OpenProject {
         if (sync.phase === 'live' && sync.cursor?.sequence !== reportedSequence) {
           reportedSequence = sync.cursor?.sequence;
           this.reloadReports();
+          if (getFileStamp(this.folder.ledger.file) !== this.ledgerStamp) void this.refreshShares();
         }
         // Don't rely on the file watcher to notice that entries were sent, because it drops events under load.
         if (sync.outbox < previousOutboxSize) void this.refreshShares();
@@ -327,7 +333,8 @@ export class OpenProject {
       this.connectionWatcher?.stop();
       this.connectionWatcher = { file, stop: watchFiles([file], () => void this.refresh()) };
     }
-    this.shares = folder === undefined ? { pending: 0, states: {}, times: {} } : await readShares(folder);
+    this.ledgerStamp = folder === undefined ? '' : getFileStamp(folder.ledger.file);
+    this.shares = folder === undefined ? NO_SHARES : await readShares(folder);
     if (!this.isClosed) this.services.changedProject(this);
   }
 }

@@ -1,38 +1,47 @@
-/** Reads which local entries are shared, pending or rejected. Does not import `vscode`. */
-import type { HubFolder } from '../../core/client/state/hub-folder';
-import { Outbox } from '../../core/client/outbox/outbox';
+/** Reads the share state of the entries in a project's files. Does not import `vscode`. */
+import { readEntryStates } from '../../core/client/changes/entry-states';
+import type { ItemState } from '../../core/client/changes/state-resolver';
 import { readVersions } from '../../core/client/outbox/entry-versions';
-import type { ShareState } from '../language/share-states';
+import { Outbox } from '../../core/client/outbox/outbox';
+import { loadLocalEntries } from '../../core/client/query/load-entries';
+import { readProjectName } from '../../core/client/state/connection-file';
+import type { HubFolder } from '../../core/client/state/hub-folder';
+import { ENTRY_TYPES } from '../../core/entry/entry';
+import { sha256Hex } from '../../core/machine/files/sha256';
+import type { SavedShare, SavedShares } from '../language/share-states';
 
 export interface Shares {
   readonly pending: number;
-  /** The time at which each entry was shared, by entry ID. */
-  readonly times: Readonly<Record<string, string>>;
-  /** The share state of each entry. An entry can be looked up by the ID of any of its versions. */
-  readonly states: Readonly<Record<string, ShareState>>;
+  /** Leaves out the entries that are only local. */
+  readonly states: SavedShares;
 }
 
+export const NO_SHARES: Shares = { pending: 0, states: {} };
+
+function toSavedShare({ type, state, content = '', versions, newerVersion, rejection }: ItemState): SavedShare {
+  const newest = versions.at(-1);
+  const { content: _content, ...version } = newerVersion ?? { id: '' };
+  return {
+    type,
+    state,
+    sha256: sha256Hex(content),
+    ...(newest && { newest: { id: newest.id, sequence: newest.sequence, sentAt: newest.entry?.timestamp } }),
+    newerVersion: newerVersion && version,
+    rejection,
+  };
+}
+
+export const toSavedShares = (items: readonly ItemState[]): SavedShares =>
+  Object.fromEntries(
+    items
+      .filter(({ state, content }) => state !== 'local' && content !== undefined)
+      .map((item) => [item.id, toSavedShare(item)]),
+  );
+
 export async function readShares(folder: HubFolder): Promise<Shares> {
-  const outbox = new Outbox(folder);
-  const [versions, pending, rejected] = [await readVersions(folder), await outbox.count(), await outbox.listRejected()];
-  const states: Record<string, ShareState> = {};
-  const times: Record<string, string> = {};
-  for (const [entryId, chain] of versions) {
-    const newestVersion = chain.findLast(({ redacted }) => redacted !== true);
-    if (newestVersion === undefined) continue;
-    const { id, sequence, sha256, entry } = newestVersion;
-    states[entryId] = sequence === undefined ? { kind: 'pending', sha256 } : { kind: 'shared', id, sequence, sha256 };
-    if (entry !== undefined) times[entryId] = entry.timestamp;
-  }
-  for (const { entry, error } of rejected) {
-    const { id, supersedes = id, timestamp } = entry;
-    const chain = versions.get(supersedes) ?? [];
-    // Ignore the rejection if another version was shared in place of the rejected one.
-    if (chain.some((version) => version.supersedes === supersedes)) continue;
-    for (const entryId of [id, supersedes, ...chain.map((version) => version.id)]) {
-      states[entryId] = { kind: 'refused', reason: error.message };
-      times[entryId] = timestamp;
-    }
-  }
-  return { pending, states, times };
+  const project = await readProjectName(folder.project, folder.env, () => undefined);
+  const loads = ENTRY_TYPES.map((type) => loadLocalEntries(folder.project, type, project, () => undefined));
+  const [entries, versions] = [(await Promise.all(loads)).flat(), await readVersions(folder)];
+  const items = await readEntryStates({ folder, project, versions, entries, types: ENTRY_TYPES });
+  return { pending: await new Outbox(folder).count(), states: toSavedShares(items) };
 }

@@ -9,6 +9,8 @@ import { ENTRY_TYPES } from '../../core/entry/entry';
 import { getEntryStatus } from '../../core/entry/status';
 import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { getSetting, watchFolder } from '../common/vscode-helpers';
+import type { SavedShares } from '../language/share-states';
+import { NO_SHARES } from '../project/read-share-states';
 import { isNamedByAbout, listAboutPaths } from './about-paths';
 import type { RuleDetails, RulesSnapshot } from './rule-info';
 import type { RuleProject } from './rule-project';
@@ -21,9 +23,12 @@ const hashOwnRules = ({ rules }: RulesSnapshot): string => rules.flatMap(({ entr
 
 export class ProjectRuleState implements vscode.Disposable {
   snapshot = NO_RULES;
+  /** The share state of the project's own rules. */
+  shares: SavedShares = {};
   readonly sources: SourceChecks;
   private entriesAboutFiles: readonly { readonly entry: ProjectEntry; readonly about: readonly string[] }[] = [];
   private readonly loadQueue = new SerialQueue();
+  private readonly shareQueue = new SerialQueue();
   private readonly firstRuleWatcher: vscode.Disposable;
   /** `shares` is replaced whenever an entry file changes. */
   private lastProjectState: { readonly shares: RuleProject['shares']; readonly isLive: boolean } | undefined;
@@ -86,6 +91,7 @@ export class ProjectRuleState implements vscode.Disposable {
     const hasFailedSource = this.snapshot.sources.some(({ name }) => this.sources.getStatus(name).error !== undefined);
     if (isLive && previousState?.isLive === false && hasFailedSource) this.sources.reconnect();
     if (shares === previousState?.shares) return;
+    await this.loadShares(this.snapshot);
     const entriesByType = await Promise.all(
       ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined)),
     );
@@ -126,8 +132,17 @@ export class ProjectRuleState implements vscode.Disposable {
     });
   }
 
+  /** Reads run in order, so that a slow one can't overwrite a later one. */
+  private loadShares(snapshot: RulesSnapshot): Promise<void> {
+    return this.shareQueue.run(async () => {
+      const mayBeShared = this.project.shares !== NO_SHARES && hashOwnRules(snapshot) !== '';
+      this.shares = mayBeShared ? await this.operations.call('readShares', this.project.id).catch(() => ({})) : {};
+    });
+  }
+
   private async load(): Promise<void> {
     const snapshot = await this.readSnapshot();
+    await this.loadShares(snapshot);
     if (this.isDisposed) return;
     if (hashOwnRules(snapshot) !== hashOwnRules(this.snapshot)) this.listeners.ownRulesChanged();
     this.snapshot = snapshot;

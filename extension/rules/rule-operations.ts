@@ -8,7 +8,7 @@ import type { CancellationToken } from 'vscode-languageserver';
 import { formatDraftProcedure } from '../../core/agent/draft-procedure';
 import { HubError } from '../../core/base/errors';
 import { syncRuleIndex } from '../../core/client/agent-files/write-rule-index';
-import { resolveRuleEntry } from '../../core/client/changes/rule-changes';
+import { readRuleStates, resolveRuleEntry } from '../../core/client/changes/rule-states';
 import { removeDeletedRuleExceptions, removeRuleExceptions, removeSource } from '../../core/client/follow/edit-rules';
 import {
   listRuleOffers,
@@ -53,6 +53,8 @@ import { loadReadState } from '../feed/read-state';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import { findRuleMatches, type MatchList } from '../language/rules/rule-matches';
 import type { WatchedProjects } from '../language/rules/watched-projects';
+import type { SavedShares } from '../language/share-states';
+import { toSavedShares } from '../project/read-share-states';
 import { findUnsharedEntries, type UnsharedEntry } from '../share/unshared-entries';
 import type {
   DraftPreview,
@@ -351,8 +353,12 @@ export class RuleOperations {
     const unshared = await findUnsharedEntries(this.getHubFolder(root), project);
     const titles = new Set(this.getRules(root).localRules.map(({ title }) => title));
     const isReplaced = ({ kind, state, title }: UnsharedEntry): boolean =>
-      kind === 'convention' && state === 'new' && titles.has(title);
+      kind === 'convention' && state === 'local' && titles.has(title);
     return { ...unshared, entries: unshared.entries.filter((entry) => !isReplaced(entry)) };
+  }
+
+  async readShares(root: string): Promise<SavedShares> {
+    return toSavedShares((await readRuleStates(this.getHubFolder(root))).items);
   }
 
   loadReadState(root: string): ReturnType<typeof loadReadState> {

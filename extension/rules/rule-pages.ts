@@ -144,7 +144,7 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       }),
       vscode.workspace.onDidGrantWorkspaceTrust(searchAgain),
       this.workspaceRules.onDidChange(draw),
-      this.projects.onFeedEvent(([, { kind }]) => kind === 'marked' && draw()),
+      this.projects.onFeedEvent(([, { kind }]) => kind !== 'gone' && draw()),
       panel.onDidChangeViewState(() => {
         // Other programs may have changed files while the page was hidden.
         if (panel.visible && !wasVisible) searchAgain();

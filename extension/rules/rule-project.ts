@@ -5,6 +5,7 @@ import { projectPaths } from '../../core/client/project/project-directory';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import type { Project } from '../project/project';
+import { NO_SHARES } from '../project/read-share-states';
 
 export type RuleProject = Pick<Project, 'id' | 'name' | 'paths' | 'origin' | 'status' | 'connection' | 'shares'>;
 
@@ -13,7 +14,7 @@ export function createNestedProject(root: string): RuleProject {
   const name = vscode.workspace.asRelativePath(root);
   return {
     ...{ id: root, name, origin: name, paths: projectPaths(root) },
-    ...{ status: { kind: 'notConnected' }, connection: undefined, shares: { pending: 0, states: {}, times: {} } },
+    ...{ status: { kind: 'notConnected' }, connection: undefined, shares: NO_SHARES },
   };
 }
 

@@ -1,6 +1,8 @@
 /** The Rules view: the active file's rules, and each project's pending updates, problems, own rules and followed sources. */
 import path from 'node:path';
 import * as vscode from 'vscode';
+import type { ShareState } from '../../core/entry/share-state';
+import { getCurrentState } from '../language/share-states';
 import { pluralize } from '../../core/base/units';
 import { toSingleLine } from '../../core/entry/untrusted-text';
 import { MAIN_INSTRUCTION_FILE } from '../../core/rules/base/agent-block';
@@ -8,7 +10,6 @@ import type { RuleProblem } from '../../core/rules/formats/model';
 import { setContext } from '../common/vscode-helpers';
 import type { ProjectRuleState } from './project-rule-state';
 import type { PendingUpdate, RuleDetails, SourceInfo } from './rule-info';
-import type { RuleProject } from './rule-project';
 import { UNSHARED_URI } from './row-badges';
 import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow, RuleTree } from './rule-rows';
 import type { ThisFile } from './this-file';
@@ -16,14 +17,23 @@ import type { WorkspaceRules } from './workspace-rules';
 
 const MAX_PROBLEM_LENGTH = 1_000;
 
+const STATE_LABELS: Readonly<Record<ShareState, string | undefined>> = {
+  local: 'not shared',
+  pending: 'pending',
+  rejected: 'rejected',
+  shared: undefined,
+  edited: 'edited since shared',
+  behind: 'newer version shared',
+  diverged: 'edited on both sides',
+  deleted: undefined,
+  unmerged: 'change never merged',
+  retracted: 'retracted',
+};
+
 /** @returns undefined if followers have the rule as it is, or if there is no hub to share it with */
-function describeShareState({ shares, connection }: RuleProject, { entry }: RuleDetails): string | undefined {
-  if (entry === undefined || connection === undefined) return undefined;
-  const state = shares.states[entry.id];
-  if (state === undefined) return 'not shared';
-  if (state.kind === 'refused') return 'rejected';
-  if (state.sha256 !== entry.sha256) return 'edited since shared';
-  return state.kind === 'pending' ? 'pending' : undefined;
+function describeShareState({ shares, project }: ProjectRuleState, { entry }: RuleDetails): string | undefined {
+  if (entry === undefined || project.connection === undefined) return undefined;
+  return STATE_LABELS[getCurrentState(shares[entry.id], entry.sha256)];
 }
 
 const createUpdateRow = (root: string, { source, summary }: PendingUpdate): RuleRow => ({
@@ -77,7 +87,7 @@ function buildProjectRows(state: ProjectRuleState, ownLabel: string, fileRows: r
   const localRows = snapshot.rules
     .filter(({ source }) => source === undefined)
     .map((rule) => {
-      const shareState = describeShareState(project, rule);
+      const shareState = describeShareState(state, rule);
       return {
         ...createRuleRow(rule, false, shareState),
         ...(shareState !== undefined && { resourceUri: UNSHARED_URI }),

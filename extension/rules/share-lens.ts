@@ -1,7 +1,7 @@
 /** Offers to share a rule file: in a CodeLens, like the one above each entry, and in the Command Palette. */
 import * as vscode from 'vscode';
 import { setContext } from '../common/vscode-helpers';
-import { lensTitle } from '../language/share-states';
+import { buildLensCommands } from '../language/share-states';
 import type { WorkspaceRules } from './workspace-rules';
 
 /** Keeps Share Rule out of the Command Palette unless the active editor shows one of the project's rules. */
@@ -21,10 +21,13 @@ export function provideShareLens(workspace: WorkspaceRules): vscode.Disposable {
       provideCodeLenses: ({ uri }) => {
         const rule = workspace.findLocalRule(uri.fsPath);
         if (rule?.entry === undefined || workspace.isNested(rule.root)) return [];
-        const title = lensTitle(workspace.byRoot(rule.root)?.project.shares.states[rule.entry.id], rule.entry.sha256);
+        const state = workspace.byRoot(rule.root);
+        const project = { root: rule.root, project: state?.project.origin ?? '' };
         // VS Code forgets a lens's arguments when the lenses are refreshed, but can keep showing the old lens. Without
         // arguments, the command shares the rule in the editor in which the lens was clicked.
-        return [new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), { title, command: 'ctxHub.shareRule' })];
+        const shareCommand = { command: 'ctxHub.shareRule' };
+        const commands = buildLensCommands(project, state?.shares[rule.entry.id], rule.entry.sha256, shareCommand);
+        return commands.map((command) => new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), command));
       },
     },
   );

@@ -1,7 +1,7 @@
-/** Lists the local entries and rules that were never shared or were edited afterward. Does not import `vscode`. */
+/** Lists the entries and rules on which a project's files and the hub differ. Does not import `vscode`. */
 import path from 'node:path';
-import type { NamedEntry } from '../../core/client/changes/local-changes';
-import { planChecklistShare } from '../../core/client/publish/plan-share';
+import { type ProjectItem, readProjectStates } from '../../core/client/changes/project-states';
+import { isNewAndCurrent, planItemShares } from '../../core/client/publish/plan-share';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
 import type { HubFolder } from '../../core/client/state/hub-folder';
 import { ENTRY_TYPES, type PublishedEntry } from '../../core/entry/entry';
@@ -15,30 +15,36 @@ interface EntryLocation {
   readonly line: number;
 }
 
-export interface UnsharedEntry extends Pick<NamedEntry, 'id' | 'type' | 'title'> {
+export interface ListedItem extends Pick<ProjectItem, 'id' | 'type' | 'title' | 'state'> {
   readonly kind: EntryKind;
-  /** A `draft` still has unfilled fields, so it can't be shared. Sharing a `deleted` rule removes it for followers. */
-  readonly state: 'new' | 'edited' | 'deleted' | 'draft';
-  /** Absent for a deleted rule. */
+  /** Absent if no file has it. */
   readonly location: EntryLocation | undefined;
-  /** The version that sharing would send. */
+  /** The newest shared version. */
+  readonly version: { readonly id: string; readonly sequence: number | undefined } | undefined;
+  /** A draft still has unfilled fields, so it can't be shared. */
+  readonly isDraft: boolean;
+}
+
+export interface UnsharedEntry extends ListedItem {
+  /** The version that sharing would send. For a deleted rule, that removes it for followers. */
   readonly nextVersion: PublishedEntry;
 }
 
 interface UnsharedChanges {
   readonly entries: readonly UnsharedEntry[];
-  /** Edited entries that aren't based on the newest shared version. */
-  readonly contested: readonly NamedEntry[];
+  /** What needs a decision instead of sharing: entries that are deleted, never merged or edited on both sides. */
+  readonly undecided: readonly ListedItem[];
   /** Messages about entries that can't be shared, such as a copy that still has the original's ID. */
   readonly conflicts: readonly string[];
 }
+
+export const isEdit = ({ state }: Pick<ListedItem, 'state'>): boolean => state === 'edited' || state === 'deleted';
 
 /**
  * Whether a checklist starts with the entry selected. Conventions, rules and tasks usually concern only their own
  * repository, so the user has to choose them.
  */
-export const isSuggestedForSharing = ({ type, state }: UnsharedEntry): boolean =>
-  state === 'edited' || state === 'deleted' || hasHeadingEntries(type);
+export const isSuggestedForSharing = (entry: UnsharedEntry): boolean => isEdit(entry) || hasHeadingEntries(entry.type);
 
 /** Finds the entries that the user picked among the current ones, and separates those whose text has since changed. */
 export function matchPickedEntries(
@@ -70,13 +76,28 @@ async function findLocations(
 
 /** Lists edited entries first. Leaves out obsolete entries and finished tasks that were never shared. Runs Git. */
 export async function findUnsharedEntries(folder: HubFolder, project: string): Promise<UnsharedChanges> {
-  const { candidates, contested, conflicts } = await planChecklistShare(folder, project);
-  const hasRules = candidates.some(({ entry }) => getEntryKind(entry) === 'rule');
+  const { items, conflicts } = await readProjectStates(folder, project);
+  const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
+  const additions = items.filter((item) => !item.hasUnsharedEdit && isNewAndCurrent(item));
+  const undecidedItems = items.filter(
+    ({ state, hasUnsharedEdit }) =>
+      state === 'unmerged' || state === 'diverged' || (state === 'deleted' && !hasUnsharedEdit),
+  );
+  const hasRules = [...edits, ...additions, ...undecidedItems].some((item) => getEntryKind(item) === 'rule');
   const locations = await findLocations(folder, project, hasRules);
-  const entries = candidates.map(({ entry: { id, type, title }, nextVersion, state }): UnsharedEntry => {
-    const entry = { id, type, kind: getEntryKind({ id, type }), title, nextVersion, location: locations.get(id) };
-    if (entry.kind === 'rule') return { ...entry, state: entry.location === undefined ? 'deleted' : state };
-    return { ...entry, state: state === 'new' && isDraft(nextVersion) ? 'draft' : state };
-  });
-  return { entries, contested, conflicts };
+  const toListedItem = ({ id, type, title, state, content, versions }: ProjectItem): ListedItem => {
+    const [kind, newest] = [getEntryKind({ id, type }), versions.at(-1)];
+    return {
+      ...{ id, type, kind, title, state },
+      location: locations.get(id),
+      version: newest && { id: newest.id, sequence: newest.sequence },
+      isDraft: state === 'local' && kind !== 'rule' && isDraft({ type, content: content ?? '' }),
+    };
+  };
+  const shares = await planItemShares([...edits, ...additions]);
+  return {
+    entries: shares.map(({ item, nextVersion }) => ({ ...toListedItem(item), nextVersion })),
+    undecided: undecidedItems.map(toListedItem),
+    conflicts,
+  };
 }

@@ -278,7 +278,7 @@ function findEntriesToReview(sql: Sqlite, nowMs: number, reader: ReadFilter): re
       return Date.parse(`${day.slice(0, 10)}T23:59:59`);
     },
     getReplacements: () => [],
-    hasUnsharedEdits: () => false,
+    includesShareStates: false,
     now: new Date(nowMs),
   });
   return findings.map(({ entry, why: reasons }) => ({

@@ -1,19 +1,31 @@
-/** Formats a project's unshared changes for `ctx status` and `ctx share`. */
-import type { LocalChanges, NamedEntry } from '../../../core/client/changes/local-changes';
+/** Formats the share states that need attention, for `ctx status` and `ctx share`. */
+import { shellCommand } from '../../../core/base/shell-quote';
+import {
+  isCorrectedAfterRetraction,
+  type ProjectItem,
+  type ProjectStates,
+} from '../../../core/client/changes/project-states';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
+import { getShareNote } from '../../../core/entry/share-notes';
 import { getStaleNote, getEntryStatus } from '../../../core/entry/status';
 import { formatStaleSource, type StaleSource } from '../../../core/import/stale-source';
 import { pluralize, sanitizeLine } from '../../common/output';
+import { formatUnmergedAnswers } from '../../common/unmerged-answers';
 
 /** The length of a shortened ID. Every command accepts an ID prefix of this length. */
 const SHORT_ID_LENGTH = 13;
 const MAX_LISTED_ENTRIES = 10;
 
-type ListedEntry = NamedEntry & { readonly nextVersion?: PublishedEntry };
+type ListedEntry = Pick<ProjectItem, 'id' | 'type' | 'title'> & {
+  /** Follows the title. */
+  readonly suffix?: string;
+  /** Lines below the title. */
+  readonly details?: readonly string[];
+};
 
 /** Returns a status suffix such as ` (done)`, or an empty string if the entry is current. */
-export function formatEntryState(entry: PublishedEntry): string {
+export function formatEntryState(entry: Pick<PublishedEntry, 'id' | 'type' | 'content'>): string {
   if (getEntryStatus(entry) === 'past') {
     if (getEntryKind(entry) === 'rule') return ' (deleted)';
     const [, state = 'retired'] = /^\*\*Status\*\*: (Done|Skipped)$/m.exec(entry.content) ?? [];
@@ -22,12 +34,22 @@ export function formatEntryState(entry: PublishedEntry): string {
   return getStaleNote(entry.content) === undefined ? '' : ' (not confirmed)';
 }
 
+/** Lists an entry with the status that sharing would give it. */
+export const toEditRow = ({ id, type, title, content }: ProjectItem): ListedEntry => ({
+  id,
+  type,
+  title,
+  suffix: content === undefined ? ' (deleted)' : formatEntryState({ id, type, content }),
+});
+
 export function formatEntryList(entries: readonly ListedEntry[]): string[] {
-  const lines = entries.slice(0, MAX_LISTED_ENTRIES).map(({ type, id, title, nextVersion }) => {
-    const stateSuffix = nextVersion === undefined ? '' : formatEntryState(nextVersion);
+  const lines = entries.slice(0, MAX_LISTED_ENTRIES).flatMap(({ type, id, title, suffix = '', details = [] }) => {
     const kind = getEntryKind({ type, id });
     const shortId = kind === 'rule' ? id : id.slice(0, SHORT_ID_LENGTH);
-    return `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${stateSuffix}`;
+    return [
+      `  ${kind.padEnd(10)}  ${sanitizeLine(shortId)}  ${sanitizeLine(title)}${suffix}`,
+      ...details.map((detail) => `    ${detail}`),
+    ];
   });
   return entries.length > MAX_LISTED_ENTRIES ? [...lines, `  and ${entries.length - MAX_LISTED_ENTRIES} more`] : lines;
 }
@@ -35,37 +57,68 @@ export function formatEntryList(entries: readonly ListedEntry[]): string[] {
 export const formatSection = (heading: string, entries: readonly ListedEntry[] = []): string[] =>
   entries.length === 0 ? [] : ['', heading, ...formatEntryList(entries)];
 
-const OVERWRITE_HINT = 'overwrite: ctx share --id <id> --replace';
-
 export const formatHeading = (title: string, command: string): string => `${title.padEnd(46)}  ${command}`;
 
-/** Formats one section for each kind of change. Each section suggests the command to run next. */
-export function formatChangeLines(changes: Partial<LocalChanges>): string[] {
-  const {
-    changed: changedEntries,
-    contested: contestedEntries,
-    removed: removedEntries,
-    retracted: retractedEntries,
-    behind: behindEntries = [],
-    conflicts = [],
-  } = changes;
-  const unsharedEntries = (changes.unshared ?? []).filter(({ isLocalGuideline }) => isLocalGuideline !== true);
-  const behindSummary = `${pluralize(behindEntries.length, 'entry has', 'entries have')} a newer version on another branch or machine`;
-  const unsharedSummary = `${pluralize(unsharedEntries.length, 'entry was', 'entries were')} never shared`;
+/** Names the only entry of a section, so that the command can be pasted as it is. */
+const formatId = ([item, otherItem]: readonly ProjectItem[]): string =>
+  item === undefined || otherItem !== undefined ? '<id>' : shellCommand`${item.id}`;
+
+function withNewerVersion(item: ProjectItem): ListedEntry {
+  const { type, state, newerVersion } = item;
+  const note = getShareNote({ type, share_state: state, newer_version: newerVersion });
+  if (newerVersion === undefined || note?.summary === undefined) return item;
+  const readHint = newerVersion.sequence === undefined ? '' : ` To read it: ctx show ${newerVersion.sequence}`;
+  return { ...item, details: [`${note.summary}.${readHint}`] };
+}
+
+function withAnswers(item: ProjectItem): ListedEntry {
+  const { details = [] } = withNewerVersion(item);
+  const sequence = item.versions.at(-1)?.sequence;
+  return { ...item, details: [...details, ...formatUnmergedAnswers(item.id, sequence, item.content !== undefined)] };
+}
+
+/** Formats one section for each state. Each section suggests the command to run next. */
+export function formatChangeLines({ items, conflicts }: Pick<ProjectStates, 'items' | 'conflicts'>): string[] {
+  const select = (state: ProjectItem['state']): ProjectItem[] => items.filter((item) => item.state === state);
+  const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
+  const [diverged, corrected] = [select('diverged'), items.filter(isCorrectedAfterRetraction)];
+  const deleted = select('deleted').filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
+  const merged = select('behind').filter(({ newerVersion }) => newerVersion?.merged === true);
+  const unmergedYet = select('behind').filter(({ newerVersion }) => newerVersion?.merged !== true);
+  const neverShared = select('local').filter(({ isLocalGuideline }) => isLocalGuideline !== true);
+  const countNewer = ({ length }: readonly unknown[]): string =>
+    `${pluralize(length, 'entry has', 'entries have')} a newer version`;
   return [
     ...conflicts.flatMap((conflict) => ['', sanitizeLine(conflict)]),
-    ...formatSection(formatHeading('Changed since they were shared:', 'ctx share --changed'), changedEntries),
+    ...formatSection(formatHeading('Changed since they were shared:', 'ctx share --changed'), edits.map(toEditRow)),
     ...formatSection(
-      `Not shared, because a newer version exists. Merge or rebase first, or ${OVERWRITE_HINT}`,
-      contestedEntries,
+      `Not shared, because a newer version exists. Merge or rebase first, or overwrite: ctx share --id ${formatId(diverged)} --replace`,
+      diverged.map(withNewerVersion),
     ),
-    ...formatSection(formatHeading('Deleted locally, but still shared:', 'ctx delete <id> --share'), removedEntries),
     ...formatSection(
-      formatHeading('Retracted. To share a corrected version:', 'ctx share --id <id>'),
-      retractedEntries,
+      formatHeading('Deleted locally, but still shared:', `ctx delete ${formatId(deleted)} --share`),
+      deleted,
     ),
-    ...formatSection(`${behindSummary}. Merge or rebase to update, or ${OVERWRITE_HINT}`, behindEntries),
-    ...formatSection(`${unsharedSummary}. To share one: ctx share --id <id>`, unsharedEntries),
+    ...formatSection(
+      "Shared, but never merged into the default branch, as of this clone's last fetch:",
+      select('unmerged').map(withAnswers),
+    ),
+    ...formatSection(
+      formatHeading('Retracted. To share a corrected version:', `ctx share --id ${formatId(corrected)}`),
+      corrected,
+    ),
+    ...formatSection(
+      `${countNewer(merged)} on the default branch. Run "git pull" there, or merge that branch into yours.`,
+      merged.map(withNewerVersion),
+    ),
+    ...formatSection(
+      `${countNewer(unmergedYet)} on another branch or machine. Your files get it through Git, once it is merged.`,
+      unmergedYet.map(withNewerVersion),
+    ),
+    ...formatSection(
+      `${pluralize(neverShared.length, 'entry was', 'entries were')} never shared. To share one: ctx share --id <id>`,
+      neverShared,
+    ),
   ];
 }
 
@@ -79,16 +132,39 @@ export function formatStaleImports(staleSources: readonly StaleSource[]): string
   return ['', formatHeading('Changed since they were imported:', 'ctx import --changed'), ...lines, ...overflowLines];
 }
 
-const entriesToJson = (entries: readonly NamedEntry[]): object[] =>
-  entries.map(({ id, type, title }) => ({ id, type, title }));
+const toNames = (items: readonly ProjectItem[]): object[] => items.map(({ id, type, title }) => ({ id, type, title }));
 
-export const changesToJson = ({ changed, contested, removed, behind, unshared, retracted }: LocalChanges): object => ({
-  changed: entriesToJson(changed),
-  contested: entriesToJson(contested),
-  removed: entriesToJson(removed),
-  behind: behind.length,
-  unshared: unshared.length,
-  behind_entries: entriesToJson(behind),
-  unshared_entries: entriesToJson(unshared),
-  taken_back: entriesToJson(retracted),
-});
+/**
+ * Builds the released `changes` field, which groups entries by what `ctx share --changed` does with them.
+ * @param sentItems the entries that the command sends
+ */
+export function changesToJson(
+  items: readonly ProjectItem[],
+  sentItems = items.filter(({ hasUnsharedEdit }) => hasUnsharedEdit),
+): object {
+  const otherItems = items.filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
+  const behind = otherItems.filter(({ state, newerVersion }) => newerVersion !== undefined && state !== 'diverged');
+  const unshared = otherItems.filter(({ versions }) => versions.length === 0);
+  return {
+    changed: toNames(sentItems),
+    contested: toNames(otherItems.filter(({ state }) => state === 'diverged')),
+    removed: toNames(otherItems.filter(({ state }) => state === 'deleted')),
+    behind: behind.length,
+    unshared: unshared.length,
+    behind_entries: toNames(behind),
+    unshared_entries: toNames(unshared),
+    taken_back: toNames(otherItems.filter(isCorrectedAfterRetraction)),
+  };
+}
+
+/** Lists every entry and rule that isn't simply shared. */
+export const statesToJson = ({ items, blockedItems }: ProjectStates): object[] =>
+  [...items, ...blockedItems]
+    .filter(({ state }) => state !== 'shared')
+    .map(({ id, type, title, state, newerVersion }) => ({
+      id,
+      type,
+      title,
+      share_state: state,
+      newer_version: newerVersion,
+    }));

@@ -9,16 +9,12 @@ import { v7 as uuid } from 'uuid';
 import { ERROR_CODE_INFO, HubError } from '../../../core/base/errors';
 import { MAX_BATCH_ENTRIES, REQUEST_TIMEOUT_MS } from '../../../core/base/limits';
 import type { ProgramIo } from '../../../core/base/program-io';
-import type { LocalChanges } from '../../../core/client/changes/local-changes';
+import type { ProjectItem, ProjectStates } from '../../../core/client/changes/project-states';
+import { VIA_NO_FILE } from '../../../core/client/history/provenance';
+import { planMergeShare } from '../../../core/client/publish/plan-merge';
 import { startBackfill } from '../../../core/client/outbox/backfill-marker';
 import { Outbox } from '../../../core/client/outbox/outbox';
-import {
-  type PlanContext,
-  planEditShare,
-  planMergeShare,
-  planKindShare,
-  planShareById,
-} from '../../../core/client/publish/plan-share';
+import { type PlanContext, planEditShare, planShareById } from '../../../core/client/publish/plan-share';
 import { share, type ShareResult } from '../../../core/client/publish/share';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
@@ -49,13 +45,13 @@ import {
   sanitizeLine,
 } from '../../common/output';
 import { toShareOptions } from '../../common/share-options';
-import { includeImportChanges, refreshImports } from '../../import/merged-imports';
+import { readImportEvidence, refreshImports } from '../../import/merged-imports';
 import { findStaleSources, listStaleSources } from '../../import/stale-imports';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { stripProjectPrefix } from '../entry-lookup';
 import { resolveLocalId } from '../flag-and-retract';
 import { reportShares, getShareExitCode, shareOutcomeToJson } from '../share-report';
-import { changesToJson, formatChangeLines, formatEntryList, formatEntryState } from './change-report';
+import { changesToJson, formatChangeLines, formatEntryList, formatEntryState, toEditRow } from './change-report';
 import { summarizeUnshared, type UnsharedSummary } from './unshared-summary';
 import { SUMMARIES } from '../summaries';
 
@@ -144,8 +140,8 @@ const parseKinds = (lists: readonly string[]): EntryKind[] =>
   lists.flatMap((list) => list.trim().split(/[\s,]+/)).map(parseKind);
 
 /** A rule that was never committed may be a draft that its author forgot about. */
-async function warnAboutUncommittedRules({ changed }: LocalChanges, { folder, io }: ShareContext): Promise<void> {
-  const ruleIds = changed.map(({ id }) => id).filter(isRuleEntryId);
+async function warnAboutUncommittedRules(items: readonly ProjectItem[], { folder, io }: ShareContext): Promise<void> {
+  const ruleIds = items.map(({ id }) => id).filter(isRuleEntryId);
   if (ruleIds.length === 0) return;
   const { listUncommittedRules } = await import('../../../core/client/changes/uncommitted-rules');
   for (const file of await listUncommittedRules(folder, ruleIds))
@@ -160,18 +156,21 @@ async function warnAboutUncommittedRules({ changed }: LocalChanges, { folder, io
 async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | undefined): Promise<number> {
   const { projectDir, flags, io } = context;
   await trySync(projectDir, io);
-  const changes = await (kinds === undefined ? planEditShare(context) : planKindShare(context, kinds));
-  if (kinds !== undefined) await warnAboutUncommittedRules(changes, context);
-  const entries = changes.changed.map(({ nextVersion }) => nextVersion);
-  const entryList = `${formatEntryList(changes.changed).join('\n')}\n`;
-  const jsonFields = { changes: changesToJson(changes) };
+  const { shares, states } = await planEditShare(context, kinds);
+  const [sentItems, entries] = [shares.map(({ item }) => item), shares.map(({ nextVersion }) => nextVersion)];
+  if (kinds !== undefined) await warnAboutUncommittedRules(sentItems, context);
+  const entryList = `${formatEntryList(sentItems.map(toEditRow)).join('\n')}\n`;
+  const reportedItems = states.items.filter(({ versions }) => kinds === undefined || versions.length > 0);
+  const jsonFields = { changes: changesToJson(reportedItems, sentItems) };
   const shouldSend = flags.dryRun !== true && entries.length > 0;
   if (!shouldSend) {
     const emptyMessage = `No ${kinds?.map((kind) => `${kind}s`).join(' or ') ?? 'changes'} to share\n`;
     const text = entries.length === 0 ? emptyMessage : `Would share:\n${entryList}`;
     printResult(flags, io, 'shared', { entries: [], ...jsonFields }, text);
   }
-  printSkipped({ ...changes, changed: [], behind: [], unshared: [] }, io);
+  const isSkippedChange = ({ state, hasUnsharedEdit }: ProjectItem): boolean =>
+    !hasUnsharedEdit && (state === 'diverged' || state === 'deleted' || state === 'retracted');
+  printSkipped({ ...states, items: states.items.filter(isSkippedChange) }, io);
   if (!shouldSend) return 0;
   if (flags.json !== true) io.stdout(entryList);
   return sendAndPrintOutcomes(entries, context, jsonFields);
@@ -183,13 +182,12 @@ async function shareMergedBranch(context: ShareContext): Promise<number> {
   const { failure } = await trySync(projectDir, io, CI_SYNC_TIMEOUT_MS);
   if (failure !== undefined) throw new HubError('unreachable', failure);
   const importResult = await importChangedSources(context);
-  const { entries, notices, hasConflicts } = await planMergeShare(context, {
-    adjustChanges: importResult && ((changes) => includeImportChanges(context.folder, changes, importResult)),
-    onSkipped: (skippedChanges) => printSkipped(skippedChanges, io),
-  });
+  const imports = importResult && (await readImportEvidence(context.folder, importResult));
+  const { entries, skipped, notices } = await planMergeShare(context, imports);
+  printSkipped(skipped, io);
   for (const notice of notices) createNoticePrinter(io)(notice);
   // Fail the job on conflicts, because people rarely read the log of a passing job.
-  const exitCode = hasConflicts ? ERROR_CODE_INFO.bad_data.exit : 0;
+  const exitCode = skipped.conflicts.length > 0 ? ERROR_CODE_INFO.bad_data.exit : 0;
   if (flags.dryRun !== true) return (await sendAndPrintTotals(entries, context)) || exitCode;
   const jsonEntries = entries.map((entry) => ({ id: entry.id, type: entry.type, standing: getEntryStatus(entry) }));
   const lines = entries.map((entry) => `${formatPreviewLine(entry)}${formatEntryState(entry)}\n`);
@@ -246,6 +244,7 @@ async function createEntry(type: string, content: string | undefined, io: Progra
     type: parseType(type),
     content: normalizeContent(text),
     timestamp: new Date().toISOString(),
+    meta: { via: VIA_NO_FILE },
   };
   checkPublishedEntry(entry);
   return entry;
@@ -327,8 +326,8 @@ async function sendAndPrintTotals(
 const applyAllowSecret = (entries: readonly PublishedEntry[], { allowSecret }: ShareFlags): readonly PublishedEntry[] =>
   allowSecret === true ? entries.map((entry) => ({ ...entry, allow_secret: true })) : entries;
 
-function printSkipped(skippedChanges: Partial<LocalChanges>, io: ProgramIo): void {
-  const lines = formatChangeLines(skippedChanges).slice(1);
+function printSkipped(skipped: Pick<ProjectStates, 'items' | 'conflicts'>, io: ProgramIo): void {
+  const lines = formatChangeLines(skipped).slice(1);
   if (lines.length > 0) io.stderr(`${lines.join('\n')}\n`);
 }
 

@@ -9,8 +9,7 @@ import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { withSession } from '../../../core/client/transport/hub-session';
 import { openProjectSession } from '../../../core/client/transport/address-failover';
 import { Outbox } from '../../../core/client/outbox/outbox';
-import { findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
-import { addRuleChanges, usesRules } from '../../../core/client/changes/project-changes';
+import { type ProjectStates, readProjectStates, usesRules } from '../../../core/client/changes/project-states';
 import { readCursor } from '../../../core/client/cache/project-cache';
 import { requireReadableProject } from '../../../core/client/query/reader-project';
 import { getTitle } from '../../../core/entry/entry';
@@ -32,7 +31,14 @@ import type { StaleSource } from '../../../core/import/stale-source';
 import { fetchWithdrawnRules } from '../../../core/client/follow/withdrawn-rules';
 import { findStaleSources, omitStaleImports } from '../../import/stale-imports';
 import type { CommandContext } from '../command-context';
-import { changesToJson, formatChangeLines, formatHeading, formatSection, formatStaleImports } from './change-report';
+import {
+  changesToJson,
+  formatChangeLines,
+  formatHeading,
+  formatSection,
+  formatStaleImports,
+  statesToJson,
+} from './change-report';
 import { collectNews, formatNews, newsToJson } from './status-news';
 import { formatSubscription } from './subscription';
 import { SUMMARIES } from '../summaries';
@@ -57,10 +63,10 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
   const wasProbeInterrupted =
     'history' in probeResult && probeResult.history instanceof HubError && probeResult.history.code !== 'diverged';
   const hub = wasProbeInterrupted ? (probeResult.history as HubError) : probeResult;
-  const findChanges = async (): Promise<LocalChanges> =>
-    addRuleChanges(folder, await findLocalChanges(folder, connection.project, new Date()));
+  const readStates = (): Promise<ProjectStates> => readProjectStates(folder, connection.project);
   // A teammate or CI job may already have shared these changes, and a new machine has no sharing history yet.
-  const needsFreshHistory = isBrief || (cursor === undefined && (await findChanges()).unshared.length > 0);
+  const needsFreshHistory =
+    isBrief || (cursor === undefined && (await readStates()).items.some(({ state }) => state === 'local'));
   const shouldSync = needsFreshHistory && !(hub instanceof HubError) && !isRestored(hub);
   const syncResult = shouldSync ? await trySync(paths.root, io, SYNC_TIMEOUT_MS, true) : undefined;
   if (syncResult?.failure !== undefined) createNoticePrinter(io)(syncResult.failure);
@@ -77,7 +83,7 @@ async function collectStatus({ io }: CommandContext, isBrief: boolean, staleImpo
     isSyncIncomplete: syncResult?.failure !== undefined && !isHarmlessTimeout,
     pendingEntries: await outbox.listPending(),
     rejections: await outbox.listRejected(),
-    changes: await findChanges(),
+    states: await readStates(),
     staleImports,
     news: await collectNews(paths, !(hub instanceof HubError), io),
     /** The number of outbox lines that weren't signed with this user's key. */
@@ -103,7 +109,7 @@ function statusToJson({
   connection,
   cursor,
   pendingEntries,
-  changes,
+  states,
   staleImports,
   unverifiedCount,
   rejections,
@@ -122,7 +128,8 @@ function statusToJson({
     days,
     cursor: cursor ?? null,
     outbox: pendingEntries.length,
-    changes: changesToJson(changes),
+    changes: changesToJson(states.items),
+    states: statesToJson(states),
     stale_imports: staleImports,
     outbox_unreadable: unverifiedCount,
     rejected: rejections.map(({ entry, error, at: rejectedAt }) => ({
@@ -161,7 +168,7 @@ function formatHubLines({ connection, cursor, hub }: ProjectStatus): string[] {
 }
 
 function formatDetails(status: ProjectStatus): string[] {
-  const { connection, cursor, pendingEntries, changes, unverifiedCount, rejections } = status;
+  const { connection, cursor, pendingEntries, states, unverifiedCount, rejections } = status;
   const unverifiedNote =
     unverifiedCount === 0 ? '' : `, plus ${pluralize(unverifiedCount, 'unverified line')} that ctx won't send`;
   return [
@@ -173,7 +180,7 @@ function formatDetails(status: ProjectStatus): string[] {
     `Outbox:   ${pendingEntries.length === 0 ? 'empty' : `${pendingEntries.length} pending`}${unverifiedNote}`,
     ...rejections.map(({ entry, error }) => `Rejected: ${entry.id} (${error.code}): ${error.message}`),
     ...formatStaleImports(status.staleImports),
-    ...formatChangeLines(changes),
+    ...formatChangeLines(states),
   ];
 }
 
@@ -182,7 +189,7 @@ function formatDetails(status: ProjectStatus): string[] {
  */
 function formatSummary({
   connection,
-  changes,
+  states,
   staleImports,
   pendingEntries,
   rejections,
@@ -192,15 +199,12 @@ function formatSummary({
 }: ProjectStatus): string[] {
   const { project, client, hub_addr } = connection;
   const isOffline = hub instanceof HubError;
-  const { changed, contested, removed, behind, conflicts } = changes;
+  const unsettledItems = states.items.filter(({ state }) => !['shared', 'local', 'retracted'].includes(state));
   const needsAttention = [
     pendingEntries,
     rejections,
-    changed,
-    contested,
-    removed,
-    behind,
-    conflicts,
+    unsettledItems,
+    states.conflicts,
     staleImports,
     news.flags,
     news.outdatedSources,
@@ -220,7 +224,7 @@ function formatSummary({
     ...explanationLines,
     ...(isLeaderless ? [LEADERLESS_WARNING] : []),
     ...formatStaleImports(staleImports),
-    ...formatChangeLines(changes),
+    ...formatChangeLines(states),
     ...formatSection(formatHeading('Pending:', 'ctx sync'), pendingRows),
     ...rejections.flatMap(({ entry, error }) => ['', `Rejected: ${entry.id}: ${error.message}`]),
     ...formatNews(news, project),
@@ -236,7 +240,7 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
     if (json !== true && staleImports.length > 0) printLines(formatStaleImports(staleImports).slice(1));
     throw error;
   });
-  const displayState = { ...status, changes: await omitStaleImports(paths, status.changes, staleImports) };
+  const displayState = { ...status, states: await omitStaleImports(paths, status.states, staleImports) };
   if (json === true) context.io.stdout(formatJsonOutput('connection_status', statusToJson(status)));
   else if (isBrief === true) printLines(formatSummary(displayState));
   else printLines(formatDetails(displayState));
@@ -244,9 +248,10 @@ async function showStatus({ json, brief: isBrief }: JsonFlag & { readonly brief?
 }
 
 const STATUS_HELP = `
-Lists entries that are pending, rejected, edited, never shared or flagged, and
-followed rules that are behind, with the command to run for each. To read what
-is new, run "ctx feed". For connection details, run "ctx connection status".
+Lists entries that are pending, rejected, edited, behind, deleted, never merged,
+never shared or flagged, and followed rules that are behind, with the command to
+run for each. To read what is new, run "ctx feed". For connection details, run
+"ctx connection status".
 
 Example:
   $ ctx status`;

@@ -1,8 +1,8 @@
 /** Tells the user what `ctx sync` or a plain `ctx share` left unshared. */
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { findLocalChanges, type LocalChanges } from '../../../core/client/changes/local-changes';
-import { addRuleChanges } from '../../../core/client/changes/project-changes';
+import { type ProjectStates, readProjectStates } from '../../../core/client/changes/project-states';
+import { isNewAndCurrent } from '../../../core/client/publish/plan-share';
 import { readVersions } from '../../../core/client/outbox/entry-versions';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { requireConnection } from '../../../core/client/state/connection-file';
@@ -16,8 +16,10 @@ export interface UnsharedSummary {
   readonly text: string;
 }
 
-function describeNewEntries({ unshared }: LocalChanges): string[] {
-  const entries = unshared.filter((entry) => entry.versionOnMerge !== undefined && entry.isLocalGuideline !== true);
+function describeNewEntries({ items }: ProjectStates): string[] {
+  const entries = items.filter(
+    (item) => isNewAndCurrent(item) && !item.hasUnsharedEdit && item.isLocalGuideline !== true,
+  );
   if (entries.length === 0) return [];
   const kinds = [...new Set(entries.map(getEntryKind))].join(',');
   return [
@@ -31,19 +33,22 @@ export async function summarizeUnshared(
   io: ProgramIo,
   includesNew: boolean,
 ): Promise<UnsharedSummary> {
-  const findChanges = async (): Promise<LocalChanges | undefined> => {
+  const readStates = async (): Promise<ProjectStates | undefined> => {
     const folder = ensureHubFolder(paths, io.env);
     // Parsing the entry files is most of the cost, and only a shared entry can have an unshared edit.
     if (!includesNew && (await readVersions(folder)).size === 0) return undefined;
     const { project } = await requireConnection(paths, io.env);
-    return addRuleChanges(folder, await findLocalChanges(folder, project, new Date()));
+    return readProjectStates(folder, project);
   };
-  const changes = await findChanges().catch(
+  const states = await readStates().catch(
     onHubError(({ message }) => createNoticePrinter(io)(`Couldn't check for unshared edits. ${message}`)),
   );
-  if (changes === undefined) return { editCount: 0, text: '' };
-  const { changed, contested, removed, conflicts } = changes;
-  const otherCount = contested.length + removed.length;
+  if (states === undefined) return { editCount: 0, text: '' };
+  const { items, conflicts } = states;
+  const changed = items.filter(({ hasUnsharedEdit }) => hasUnsharedEdit);
+  const otherCount = items.filter(
+    ({ state, hasUnsharedEdit }) => !hasUnsharedEdit && (state === 'diverged' || state === 'deleted'),
+  ).length;
   const lines = [
     ...(changed.length === 0
       ? []
@@ -51,7 +56,7 @@ export async function summarizeUnshared(
     ...(otherCount + conflicts.length === 0
       ? []
       : ['Some changes are not shared, and need your decision. To see them: ctx status']),
-    ...(includesNew ? describeNewEntries(changes) : []),
+    ...(includesNew ? describeNewEntries(states) : []),
   ];
   return { editCount: changed.length + otherCount, text: lines.map((line) => `${line}\n`).join('') };
 }

@@ -1,13 +1,13 @@
 /** Shares the new rule for `ctx add rule --share`. */
 import { HubError, onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
-import { resolveRuleEntry } from '../../../core/client/changes/rule-changes';
+import { resolveRuleEntry } from '../../../core/client/changes/rule-states';
 import type { ProjectPaths } from '../../../core/client/project/project-directory';
 import { shareEntry, type ShareOutcome } from '../../../core/client/publish/share';
 import { requireConnection } from '../../../core/client/state/connection-file';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
 import { trySync } from '../../common/hub-operations';
-import { createNoticePrinter } from '../../common/output';
+import { toShareOptions } from '../../common/share-options';
 
 /** @throws HubError `not_shared` if the project isn't connected */
 export async function shareAddedRule(paths: ProjectPaths, name: string, io: ProgramIo): Promise<ShareOutcome> {
@@ -21,5 +21,5 @@ export async function shareAddedRule(paths: ProjectPaths, name: string, io: Prog
   // A teammate may have shared a rule with this name.
   await trySync(paths.root, io);
   const entry = await resolveRuleEntry(ensureHubFolder(paths, io.env), id, false);
-  return shareEntry(paths.root, entry, { env: io.env, signal: io.signal, onNotice: createNoticePrinter(io) });
+  return shareEntry(paths.root, entry, toShareOptions(io));
 }

@@ -19,9 +19,9 @@ import type { HubFolder } from '../state/hub-folder';
 import { openProjectSession } from '../transport/address-failover';
 import { type HubSession, withSession } from '../transport/hub-session';
 import { planAdoption } from './adoption-changes';
-import type { LocalChanges } from './local-changes';
-import { findRuleChanges } from './rule-changes';
+import type { ProjectItem, ProjectStates } from './project-states';
 import { readRuleHistory } from './rule-history';
+import { readRuleStates } from './rule-states';
 import { createRuleVersion, readRuleVersions } from './rule-versions';
 
 export interface MergedRules {
@@ -29,8 +29,8 @@ export interface MergedRules {
   readonly entries: readonly PublishedEntry[];
   /** Messages that explain why an adoption entry isn't sent. */
   readonly notices: readonly string[];
-  /** The rules that aren't sent, grouped by reason. */
-  readonly skipped: Pick<LocalChanges, 'behind' | 'retracted' | 'conflicts'>;
+  /** The rules that aren't sent, and those that were never merged. */
+  readonly skipped: Pick<ProjectStates, 'items' | 'conflicts'>;
 }
 
 interface RuleText {
@@ -74,7 +74,11 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   const head = await readCheckoutCommit(root);
   const lastPublishedCommit = parseCheckoutCommit(log.versions.findLast(isReviewedVersion)?.meta?.via);
   const isOutdated = head !== undefined && (await isOutdatedCheckout(root, head, lastPublishedCommit));
-  const editedRuleIds = new Set(isRepository ? [] : (await findRuleChanges(versions)).changed.map(({ id }) => id));
+  const { items } = await readRuleStates(folder, versions);
+  // Retiring a rule that was never merged is a person's decision.
+  const unmergedRules = items.filter(({ state, content }) => state === 'unmerged' && content === undefined);
+  const editedRules = items.filter((item) => item.hasUnsharedEdit && !unmergedRules.includes(item));
+  const editedRuleIds = new Set(isRepository ? [] : editedRules.map(({ id }) => id));
   const mayOverride = (ruleId: string, newestVersion: StoredEntry | undefined): boolean => {
     if (isRepository) return !isOutdated;
     if (newestVersion === undefined || editedRuleIds.has(ruleId)) return true;
@@ -99,7 +103,7 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
   });
 
   const entries: PublishedEntry[] = [];
-  const [behindRules, retractedRules]: [LocalChanges['behind'][number][], LocalChanges['behind'][number][]] = [[], []];
+  const skippedRules: ProjectItem[] = [];
   for (const ruleId of [...localRules.keys(), ...deletedRuleIds]) {
     const { rule, content = formatDeletedRuleEntry(ruleId) } = localRules.get(ruleId) ?? {};
     const newestVersion = hubChains.get(ruleId)?.at(-1);
@@ -112,15 +116,27 @@ export async function planMergedRules(folder: HubFolder, signal: AbortSignal): P
       (!isRepository ||
         (await withSession(connect(), (session) => isWithdrawnRuleText(session, log, { ruleId, content, chain }))));
     const nextVersion = isBlocked ? undefined : createRuleVersion(ruleId, content, chain);
-    const namedRule = { type: 'convention', id: ruleId, title: rule?.title ?? ruleId } as const;
-    if (nextVersion === undefined) retractedRules.push(namedRule);
-    else if (!mayOverride(ruleId, newestVersion)) behindRules.push(namedRule);
+    const item = items.find(({ id }) => id === ruleId);
+    const skippedRule = {
+      id: ruleId,
+      type: 'convention',
+      title: rule?.title ?? ruleId,
+      content,
+      versions: chain,
+      hasUnsharedEdit: false,
+    } as const;
+    if (nextVersion === undefined) skippedRules.push({ ...skippedRule, state: 'retracted' });
+    // A checkout can be too old for the job even if Git shows no newer version.
+    else if (!mayOverride(ruleId, newestVersion))
+      skippedRules.push(
+        item?.newerVersion === undefined ? { ...skippedRule, state: 'behind' } : { ...item, hasUnsharedEdit: false },
+      );
     else entries.push(head === undefined ? nextVersion : { ...nextVersion, meta: { via: head.via } });
   }
   const adoption = await planAdoption({ root, isRepository, isMerged: true }, log);
   return {
     entries: [...entries, ...adoption.entries],
     notices: adoption.notices,
-    skipped: { behind: behindRules, retracted: retractedRules, conflicts: errors },
+    skipped: { items: [...skippedRules, ...unmergedRules], conflicts: errors },
   };
 }

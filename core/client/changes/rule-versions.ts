@@ -4,10 +4,11 @@ import type { PublishedEntry } from '../../entry/entry';
 import { groupRuleVersions, toRuleEntryId, toRuleVersionId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
 import { type Rule, RULES_DIR } from '../../rules/formats/model';
-import { formatRuleEntry } from '../../rules/formats/rule-entry';
+import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/formats/rule-entry';
 import { type EntryVersion, readVersions, wasRetracted } from '../outbox/entry-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
+import type { TrackedItem } from './state-resolver';
 
 interface ShareableRule {
   readonly rule: Rule;
@@ -70,3 +71,7 @@ export function requireRuleVersion(ruleId: string, content: string, chain: reado
   if (nextVersion !== undefined) return nextVersion;
   throw new HubError('invalid', 'This text was retracted.', { advice: 'Change the rule to share it again.' });
 }
+
+/** Builds the version that sends a rule's text, or if it has no file, its deletion. */
+export const buildRuleVersion = ({ id, content, versions }: TrackedItem): PublishedEntry =>
+  requireRuleVersion(id, content ?? formatDeletedRuleEntry(id), versions);

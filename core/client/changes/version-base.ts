@@ -3,23 +3,21 @@
  * older version would undo a correction for all readers. `outdated-versions.ts` repeats the check against the hub when
  * the text is sent.
  */
-import { removeFormatting } from '../../markdown/formatting';
 import { removeMetadataField } from '../../markdown/metadata-fields';
-import type { EntryType, PublishedEntry } from '../../entry/entry';
-import { HubError, onHubError } from '../../base/errors';
+import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
+import { HubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
-import { selectLines } from '../../machine/cache-db/queries';
-import { parseStoredEntry } from '../../machine/cache-db/entry-cache';
+import { REMOVED_STATUS } from '../../review/verdicts';
 import { countDifferingTerms, includesChange } from '../../sync/text-changes';
 import {
   type BranchHistory,
   type CommittedText,
+  isDeletedInCommits,
   listPreviousTips,
   listStashCommits,
   readBranchHistory,
 } from '../history/entry-history';
 import type { HubFolder } from '../state/hub-folder';
-import { findProjectCache } from '../cache/project-cache';
 import {
   toVersionedEntry,
   formatOverwriteAdvice,
@@ -27,12 +25,13 @@ import {
   type VersionIndex,
   wasRetracted,
 } from '../outbox/entry-versions';
+import { SharedTexts } from './shared-texts';
 
 /**
  * Which shared version the local text is based on. The value is `unknown` if there is no Git history and a text
  * comparison is inconclusive.
  */
-export type VersionBase = 'newest' | 'older' | 'unknown';
+type VersionBase = 'newest' | 'older' | 'unknown';
 
 type LocalText = Pick<PublishedEntry, 'id' | 'type' | 'content'>;
 
@@ -44,7 +43,12 @@ export const isCommittedAfter = ({ received_at: sharedAt }: EntryVersion, commit
   commitMs !== undefined && (sharedAt === undefined || Date.parse(sharedAt) < commitMs + SECOND_MS);
 
 /** Strips the "not confirmed" field. A CI job adds this field without committing it, so it isn't on any branch. */
-const removeStaleWarning = (text: string): string => removeMetadataField(text, 'not confirmed');
+export const removeStaleWarning = (text: string): string => removeMetadataField(text, 'not confirmed');
+
+/** Lists every ID that an entry has had. A derived ID changes with the title. */
+export const listVersionIds = ({ id }: Pick<LocalText, 'id'>, chain: readonly EntryVersion[]): string[] => [
+  ...new Set([id, ...chain.flatMap((version) => [version.id, version.supersedes ?? version.id])]),
+];
 
 /** Whether any of the commits contains the newest version. @param commits the commits to search, newest first */
 export function containsNewestVersion(
@@ -145,12 +149,6 @@ export class VersionHistory {
     return (await this.readVersionTexts(chain, commits)).get(newestVersion.sha256);
   }
 
-  /** Whether the local text differs from the newest version only in ways that a formatter would change. */
-  async isReformatted(localText: LocalText, chain: readonly EntryVersion[]): Promise<boolean> {
-    const text = await this.readNewestText(chain, localText);
-    return text !== undefined && removeFormatting(text) === removeFormatting(localText.content);
-  }
-
   /**
    * Prepares a local entry for the hub. Returns the entry as it was last sent, or a new version if the entry has
    * changed since then.
@@ -192,9 +190,11 @@ export class VersionHistory {
   ): Promise<boolean> {
     const { root } = this.folder.project;
     const stashes = await (this.stashCommits ??= listStashCommits(root));
-    const firstNewerCommit = (await this.listCommits(localText, chain, ['--all', ...stashes, '^HEAD'])).findLast(
-      isNewer,
-    );
+    const otherRefs = ['--all', ...stashes, '^HEAD'];
+    const isRemoval = chain.at(-1)?.entry?.content.includes(REMOVED_STATUS) === true;
+    const localEntry = { ...localText, title: getTitle(localText.content) };
+    if (isRemoval && (await isDeletedInCommits(this.folder.project, localEntry, otherRefs))) return true;
+    const firstNewerCommit = (await this.listCommits(localText, chain, otherRefs)).findLast(isNewer);
     if (firstNewerCommit === undefined) return false;
     if (isOlderVersion) return true;
     // After an amend or a rebase, the original commit is still on the remote branch.
@@ -217,35 +217,26 @@ export class VersionHistory {
     );
   }
 
-  /**
-   * Returns an entry's committed versions, newest first. Looks up every ID that the entry has had, because a derived ID
-   * changes with the title.
-   */
-  private async listCommits(
-    { id, type }: Pick<LocalText, 'id' | 'type'>,
+  /** Returns an entry's committed versions, newest first. */
+  async listCommits(
+    localText: Pick<LocalText, 'id' | 'type'>,
     chain: readonly EntryVersion[],
     refs?: readonly string[],
-  ) {
-    const history = await this.readHistory(type, refs);
-    const ids = new Set([id, ...chain.flatMap((version) => [version.id, version.supersedes ?? version.id])]);
-    return [...ids]
-      .flatMap((versionId) => history?.texts.get(versionId)?.commits ?? [])
+  ): Promise<CommittedText[]> {
+    const history = await this.readHistory(localText.type, refs);
+    return listVersionIds(localText, chain)
+      .flatMap((id) => history?.texts.get(id)?.commits ?? [])
       .sort((a, b) => a.position - b.position);
   }
 
   /** Returns the text of each version that is available locally, keyed by hash. */
   private async readVersionTexts(chain: readonly EntryVersion[], commits: readonly CommittedText[]) {
-    const { project, env } = this.folder;
-    const sequences = chain.flatMap(({ entry, sequence }) => (entry === undefined ? (sequence ?? []) : []));
-    const readCache = async (): Promise<readonly string[] | undefined> =>
-      (await findProjectCache(project, env, () => undefined))?.entries.read((sql) => selectLines(sql, sequences));
-    const cachedLines = sequences.length === 0 ? [] : await readCache().catch(onHubError(() => undefined));
-    const availableVersions = [
-      ...chain.flatMap(({ entry }) => entry ?? []),
-      ...(cachedLines ?? []).map(parseStoredEntry),
-      ...new Set(commits),
-    ];
-    const texts = new Set(availableVersions.map(({ content }) => content));
+    const receivedVersions = chain.filter(({ entry }) => entry === undefined);
+    const sharedTexts = await SharedTexts.load(this.folder, receivedVersions);
+    const texts = new Set([
+      ...chain.flatMap((version) => sharedTexts.getContent(version) ?? []),
+      ...commits.map(({ content }) => content),
+    ]);
     return new Map([...texts].map((text) => [sha256Hex(text), text]));
   }
 }

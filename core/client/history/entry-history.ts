@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { parseContext, getSharedContent } from '../../markdown/parse';
+import { isDerivedId } from '../../markdown/model';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
@@ -86,6 +87,18 @@ const getEntryPaths = ({ files, entryFolders }: ProjectPaths, type: EntryType): 
   entryFolders[type],
 ];
 
+/** @param batchInput an object name and a commit on each line */
+async function readFileVersions(root: string, batchInput: string) {
+  const boundary = `${randomUUID()}:`;
+  const batchOutput = await queryGit(root, ['cat-file', `--batch=${boundary}%(rest)`], batchInput);
+  // For a commit that deletes the file, Git prints one line and no boundary.
+  const versions = batchOutput.replaceAll(/^\w+:\.\/.* missing\n/gm, '').split(boundary);
+  return versions.map((version) => {
+    const [commit = ''] = version.split('\n', 1);
+    return { commit, fileText: version.slice(commit.length + 1) };
+  });
+}
+
 async function readTexts(
   paths: ProjectPaths,
   project: string,
@@ -100,13 +113,8 @@ async function readTexts(
   const lastCommitMs = (await readLastCommit(root, files))?.timeMs ?? 0;
   for (const type of types) {
     const batchInput = await listVersions(paths, type, refs, needsFullHistory);
-    const boundary = `${randomUUID()}:`;
-    const batchOutput = await queryGit(root, ['cat-file', `--batch=${boundary}%(rest)`], batchInput);
-    // For a commit that deletes the file, Git prints one line and no boundary.
-    const versions = batchOutput.replaceAll(/^\w+:\.\/.* missing\n/gm, '').split(boundary);
-    for (const [position, version] of versions.entries()) {
-      const [commit = ''] = version.split('\n', 1);
-      for (const entry of parseContext(type, version.slice(commit.length + 1)).entries) {
+    for (const [position, { commit, fileText }] of (await readFileVersions(root, batchInput)).entries()) {
+      for (const entry of parseContext(type, fileText).entries) {
         const id = getLocalId(entry, project);
         const content = getSharedContent(entry);
         const textHistory = historiesById.get(id) ?? { commits: [], title: entry.title, content };
@@ -141,6 +149,43 @@ export async function readBranchHistory(
     readTexts(paths, project, types, refs, needsFullHistory).catch(onHubError(() => undefined));
   // A partial clone lacks old blobs, so reading the full history may fail or time out.
   return (await tryReadTexts(true)) ?? tryReadTexts(false);
+}
+
+/** Reads the entries of one type in a branch's last commit. @returns their text by ID, or `undefined` if Git fails */
+export function readBranchTip(
+  paths: ProjectPaths,
+  project: string,
+  type: EntryType,
+  ref: string,
+): Promise<ReadonlyMap<string, string> | undefined> {
+  const { root } = paths;
+  const read = async (): Promise<ReadonlyMap<string, string>> => {
+    const pathspecs = getEntryPaths(paths, type).map((file) => toRelativePath(root, file));
+    const listing = await queryGit(root, ['ls-tree', '-rz', ref, '--', ...pathspecs]);
+    const batchLines = [...listing.matchAll(/ blob (\w+)\t([^\0]+)\0/g)].flatMap(([, blob = '', file = '']) =>
+      isEntryFileName(path.posix.basename(file)) ? [`${blob} tip\n`] : [],
+    );
+    const files = await readFileVersions(root, batchLines.join(''));
+    const entries = files.flatMap(({ fileText }) => parseContext(type, fileText).entries);
+    return new Map(entries.map((entry) => [getLocalId(entry, project), getSharedContent(entry)]));
+  };
+  return read().catch(onHubError(() => undefined));
+}
+
+/**
+ * Whether one of the commits deletes an entry. Such a commit has no text of the entry, so its history doesn't show it.
+ * @param refs revisions in `git log` syntax
+ */
+export async function isDeletedInCommits(
+  paths: ProjectPaths,
+  { id, type, title }: { readonly id: string; readonly type: EntryType; readonly title: string },
+  refs: readonly string[],
+): Promise<boolean> {
+  const marker = isDerivedId(id) ? title : id;
+  // A stash is a merge commit, for which Git prints a patch only with `-m`.
+  const args = [...PLAIN_LOG, ...refs, '-m', '--first-parent', '-p', '--unified=0', '--format=', `-S${marker}`];
+  const lines = await readGitLines(paths.root, [...args, '--', ...getEntryPaths(paths, type)]);
+  return lines.some((line) => line.startsWith('-') && line.includes(marker));
 }
 
 const readReflog = (root: string, ref: string): Promise<readonly string[]> =>

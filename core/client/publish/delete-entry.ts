@@ -13,7 +13,7 @@ import { deriveRevisionId } from '../../markdown/model';
 import { removeEntry } from '../../markdown/remove-entry';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { REMOVED_STATUS } from '../../review/verdicts';
-import { resolveRuleEntry } from '../changes/rule-changes';
+import { resolveRuleEntry } from '../changes/rule-states';
 import { VersionHistory } from '../changes/version-base';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { readLedger } from '../outbox/share-ledger';

@@ -1,21 +1,21 @@
 /**
- * Decides what to share, for the CLI, the editor and the CI job. The project's files are compared with the versions in
- * the ledger and the outbox. An edit becomes a new version that supersedes the newest shared one, unless the edit is
- * based on an older version: sharing that would undo a correction for all readers. `share.ts` sends the result.
- * Planning can also add a warning to an entry's file, if a review finds that the entry may be out of date.
+ * Decides what to share, for the CLI, the editor and the CI job. The plans follow from each entry's share state. An
+ * edit becomes a new version that supersedes the newest shared one, unless the edit is based on an older version:
+ * sharing that would undo a correction for all readers. `share.ts` sends the result. Planning can also add a warning to
+ * an entry's file, if a review finds that the entry may be out of date.
  */
 import { HubError } from '../../base/errors';
 import { checkPublishedEntry, type PublishedEntry } from '../../entry/entry';
 import { type EntryKind, getEntryKind } from '../../entry/entry-kind';
+import { toEntryTimestamp } from '../../entry/entry-time';
 import { isRuleEntryId, RULE_ID_PREFIX } from '../../entry/rule-id';
-import { getStaleNote } from '../../entry/status';
+import { getEntryStatus, getStaleNote } from '../../entry/status';
+import { buildVersionChains } from '../../entry/version-chains';
 import { isDerivedId } from '../../markdown/model';
-import { findLocalChanges, type LocalChanges, type NamedEntry } from '../changes/local-changes';
-import { addRuleChanges, usesRules } from '../changes/project-changes';
+import { addRuleStates, type ProjectItem, type ProjectStates, readProjectEntryStates } from '../changes/project-states';
 import { VersionHistory } from '../changes/version-base';
 import { readVersions, toVersionedEntry } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
-import { describeUnreadEntryFiles } from '../project/entry-files';
 import { readLocalEntries, requireShareable, setLocalMetadata, toPublishedEntry } from '../project/local-entries';
 import { readProjectName } from '../state/connection-file';
 import type { HubFolder } from '../state/hub-folder';
@@ -76,7 +76,7 @@ export async function planShareById(
   const isRuleReference = reference.startsWith(RULE_ID_PREFIX);
   const id = isRuleReference ? reference : await resolveId(localIds);
   if ((isRuleReference || isRuleEntryId(id)) && !localIds.includes(id))
-    return (await import('../changes/rule-changes')).resolveRuleEntry(folder, id, shouldReplace);
+    return (await import('../changes/rule-states')).resolveRuleEntry(folder, id, shouldReplace);
 
   // The file stores the first version's ID, but the user may pass the ID of any version.
   const versions = (await readVersions(folder)).get(id) ?? [];
@@ -87,8 +87,8 @@ export async function planShareById(
     const now = new Date();
     // If an entry has no ID comment, changing its title also changes its ID.
     const mayBeRenamed = versions.length === 0 && isDerivedId(id);
-    const changes = mayBeRenamed ? await findLocalChanges(folder, project, now) : undefined;
-    const { supersedes } = changes?.contested.find((entry) => entry.id === id) ?? {};
+    const states = mayBeRenamed ? await readProjectEntryStates(folder, project) : undefined;
+    const supersedes = states?.items.find((item) => item.id === id)?.versions.at(-1)?.id;
     const entry = { ...toPublishedEntry(localEntry, now), ...(supersedes && { supersedes }) };
     return planEntryShare(folder, entry, { shouldReplace, originalText });
   }
@@ -99,122 +99,66 @@ export async function planShareById(
   throw new HubError('bad_data', `This project has no entry with the ID ${id}. Run "ctx list" to see all IDs.`);
 }
 
-/** Plans `ctx share --changed`. The entries and rules in `changed` are the ones to share. */
-export const planEditShare = async (context: PlanContext): Promise<LocalChanges> =>
-  addRuleChanges(context.folder, await findChangesWithWarnings(context));
+/** Whether an entry has never been shared, and is neither obsolete nor a finished task. */
+export const isNewAndCurrent = ({ type, content, versions }: ProjectItem): boolean =>
+  versions.length === 0 && content !== undefined && getEntryStatus({ type, content }) !== 'past';
 
-/** Plans a share with `--type` or `--rules`. An entry or rule that has never been shared counts as changed. */
-export async function planKindShare(context: PlanContext, kinds: readonly EntryKind[]): Promise<LocalChanges> {
-  const findOnlyRuleChanges = async (): Promise<LocalChanges> => {
-    const { readRuleVersions } = await import('../changes/rule-versions');
-    return (await import('../changes/rule-changes')).findRuleChanges(await readRuleVersions(context.folder));
-  };
-  const changes = await (kinds.every((kind) => kind === 'rule') ? findOnlyRuleChanges() : planEditShare(context));
-  const newEntries = changes.unshared.flatMap(({ versionOnMerge, ...entry }) =>
-    versionOnMerge && entry.isLocalGuideline !== true
-      ? [{ ...entry, state: undefined, nextVersion: versionOnMerge }]
-      : [],
-  );
-  const changedEntries = [...changes.changed, ...newEntries].filter((entry) => kinds.includes(getEntryKind(entry)));
-  return { ...changes, changed: changedEntries, unshared: [] };
+/** Builds the version that sends an entry's text, whatever its newest version is. */
+export function buildNextVersion({ id, type, content = '', date, versions }: ProjectItem): PublishedEntry {
+  const entry = { id, type, content, timestamp: toEntryTimestamp({ id, date }, new Date()) };
+  const [index, newest] = [buildVersionChains(versions), versions.at(-1)];
+  // A new title has given the entry a new derived ID.
+  if (newest !== undefined && !index.has(id)) return { ...entry, supersedes: newest.id };
+  return toVersionedEntry(entry, index, true);
 }
 
-interface ShareCandidate {
-  readonly entry: NamedEntry;
+export interface PlannedShare {
+  readonly item: ProjectItem;
   readonly nextVersion: PublishedEntry;
-  readonly state: 'new' | 'edited';
 }
 
-interface ChecklistPlan extends Pick<LocalChanges, 'contested' | 'conflicts'> {
-  /** Edits come first. Obsolete entries and finished tasks that were never shared are left out. */
-  readonly candidates: readonly ShareCandidate[];
-}
-
-/** Plans the editor's checklist, from which the user picks the entries and rules to share. */
-export async function planChecklistShare(folder: HubFolder, project: string): Promise<ChecklistPlan> {
-  const entryChanges = await findLocalChanges(folder, project, new Date());
-  const { changed: changedEntries, unshared: unsharedEntries, contested } = await addRuleChanges(folder, entryChanges);
-  const edits = changedEntries.map((entry): ShareCandidate => ({
-    entry,
-    nextVersion: entry.nextVersion,
-    state: 'edited',
+/** Builds the versions that send these new or edited entries and rules, and these rules' deletions. */
+export async function planItemShares(items: readonly ProjectItem[]): Promise<readonly PlannedShare[]> {
+  const rules = items.some(({ id }) => isRuleEntryId(id)) ? await import('../changes/rule-versions') : undefined;
+  return items.map((item) => ({
+    item,
+    nextVersion: rules !== undefined && isRuleEntryId(item.id) ? rules.buildRuleVersion(item) : buildNextVersion(item),
   }));
-  const additions = unsharedEntries.flatMap((entry): ShareCandidate[] =>
-    entry.versionOnMerge === undefined ? [] : [{ entry, nextVersion: entry.versionOnMerge, state: 'new' }],
-  );
-  return { candidates: [...edits, ...additions], contested, conflicts: entryChanges.conflicts };
 }
 
-interface MergeShareOptions {
-  /** Lets the caller account for imported files, whose history says more than that of `.context`. */
-  readonly adjustChanges?: ((changes: LocalChanges) => Promise<LocalChanges>) | undefined;
-  /** Receives what won't be shared, grouped by reason: first the entries, then the rules. */
-  readonly onSkipped: (skippedChanges: Partial<LocalChanges>) => void;
-}
-
-interface MergePlan {
-  readonly entries: readonly PublishedEntry[];
-  readonly notices: readonly string[];
-  /** Whether a merge conflict, a duplicate ID, a moved entry or an invalid rule keeps something from being shared. */
-  readonly hasConflicts: boolean;
+interface EditPlan {
+  readonly shares: readonly PlannedShare[];
+  readonly states: ProjectStates;
 }
 
 /**
- * Plans `ctx share --merged`, which the CI job runs to make the hub match the branch. Unlike the other plans, this one
- * includes new and deleted entries, and may override a draft that was shared from another branch.
+ * Plans `ctx share --changed`, `--type` or `--rules`.
+ * @param kinds shares only these kinds, including entries that were never shared
  */
-export async function planMergeShare(
-  context: PlanContext,
-  { adjustChanges, onSkipped }: MergeShareOptions,
-): Promise<MergePlan> {
-  const { folder, signal } = context;
-  const localChanges = await findChangesWithWarnings(context);
-  const changes = (await adjustChanges?.(localChanges)) ?? localChanges;
-  const { changed, contested, removed, behind, unshared, retracted, conflicts } = changes;
-  const isSkipped = ({ versionOnMerge }: NamedEntry): boolean => versionOnMerge === undefined;
-  onSkipped({
-    contested: contested.filter(isSkipped),
-    removed: removed.filter(isSkipped),
-    behind: behind.filter(isSkipped),
-    retracted,
-    conflicts,
-  });
-
-  const rulePlan = (await usesRules(folder))
-    ? await (await import('../changes/merged-rules')).planMergedRules(folder, signal)
-    : undefined;
-  if (rulePlan !== undefined) onSkipped(rulePlan.skipped);
-
-  const newEntries = unshared.filter(({ isLocalGuideline }) => isLocalGuideline !== true);
-  return {
-    entries: [
-      ...changed.map(({ nextVersion }) => nextVersion),
-      ...[...contested, ...removed, ...newEntries, ...behind].flatMap(({ versionOnMerge }) => versionOnMerge ?? []),
-      ...(rulePlan?.entries ?? []),
-    ],
-    notices: [...describeUnreadEntryFiles(folder.project), ...(rulePlan?.notices ?? [])],
-    hasConflicts: conflicts.length + (rulePlan?.skipped.conflicts.length ?? 0) > 0,
-  };
+export async function planEditShare(context: PlanContext, kinds: readonly EntryKind[] | undefined): Promise<EditPlan> {
+  const isRulesOnly = kinds?.every((kind) => kind === 'rule') === true;
+  const entryStates = isRulesOnly
+    ? { items: [], blockedItems: [], conflicts: [] }
+    : await readStatesWithWarnings(context);
+  const states = await addRuleStates(context.folder, entryStates);
+  const edits = states.items.filter(({ hasUnsharedEdit }) => hasUnsharedEdit);
+  const additions = states.items.filter(
+    (item) => kinds !== undefined && !item.hasUnsharedEdit && isNewAndCurrent(item) && item.isLocalGuideline !== true,
+  );
+  const items = [...edits, ...additions].filter((item) => kinds?.includes(getEntryKind(item)) !== false);
+  return { states, shares: await planItemShares(items) };
 }
 
-/** Adds a warning for other projects to each shared entry that mentions deleted code, then finds the local changes. */
-async function findChangesWithWarnings({
-  folder,
-  project,
-  signal,
-  previewWarning,
-}: PlanContext): Promise<LocalChanges> {
+/** Adds a warning for other projects to each shared entry that mentions deleted code, then reads the entries' states. */
+export async function readStatesWithWarnings(context: PlanContext): Promise<ProjectStates> {
+  const { folder, project, signal, previewWarning } = context;
   const { project: paths, env } = folder;
-  const changes = await findLocalChanges(folder, project, new Date());
-  const findings = await reviewProject(paths, { project, env, onWarning: () => undefined }, new Date(), changes);
-  let hasEditedFiles = false;
+  const findings = await reviewProject(paths, { project, env, onWarning: () => undefined }, new Date());
   for (const { entry, warning } of findings) {
     if (warning === undefined || getStaleNote(entry.content) !== undefined || entry.shared_as === undefined) continue;
-    if (previewWarning !== undefined) previewWarning(entry.title, warning);
-    else {
+    if (previewWarning === undefined)
       await setLocalMetadata(paths, entry, { 'not confirmed': warning }, { project, signal });
-      hasEditedFiles = true;
-    }
+    else previewWarning(entry.title, warning);
   }
-  return hasEditedFiles ? findLocalChanges(folder, project, new Date()) : changes;
+  return readProjectEntryStates(folder, project);
 }

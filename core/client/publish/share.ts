@@ -11,6 +11,7 @@ import type { BatchOutcome, RejectedResult } from '../../sync/outbox-batches';
 import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
+import { describeFileProvenance } from '../history/provenance';
 import { ensureHubFolder } from '../state/hub-folder';
 import { Outbox } from '../outbox/outbox';
 import { sendOutbox } from '../outbox/send-outbox';
@@ -65,7 +66,8 @@ export async function share(
   { env, tool, timeoutMs = REQUEST_TIMEOUT_MS, signal, onNotice, bulk }: ShareOptions & { readonly bulk?: BulkOptions },
 ): Promise<ShareResult> {
   const outbox = new Outbox(ensureHubFolder(projectPaths(projectDir), env), { onNotice });
-  const stampedEntries = tool === undefined ? entries : entries.map((entry) => ({ meta: { tool }, ...entry }));
+  const meta = tool !== undefined && entries.length > 0 && { tool, via: await describeFileProvenance(outbox.folder) };
+  const stampedEntries = meta ? entries.map((entry) => ({ ...entry, meta: { ...meta, ...entry.meta } })) : entries;
   const { queuedEntries, rejections } = await queueEntries(outbox, stampedEntries);
   const secretCount = rejections.length;
   const totalCount = await outbox.count();

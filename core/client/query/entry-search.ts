@@ -6,14 +6,15 @@ import {
   EMPTY_CORPUS_STATS,
   type CorpusStats,
   type Query,
-  searchInMemory,
   extractTopic,
 } from '../../search/search';
+import { searchWithNewerVersions } from '../../search/newer-versions';
 import { putReplacementsFirst } from '../../search/replacements-first';
 import { selectSearchCandidates } from '../../machine/cache-db/queries';
 import { ENTRY_TYPES } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { queryEntries, type ProjectEntry, type EntryScope } from './load-entries';
+import { addRuleShareFields } from './share-fields';
 import type { ProjectPaths } from '../project/project-directory';
 import { findProjectCache } from '../cache/project-cache';
 
@@ -56,11 +57,19 @@ export async function searchEntries(
   ];
   // Local entries have no origin, and the cache has already applied the filter to the others.
   const entryFilter = filter.project === scope.project ? { ...filter, project: undefined } : filter;
-  const hits = putReplacementsFirst(searchInMemory(query, entries, entryFilter, corpusStats), scope.project);
+  const hits = putReplacementsFirst(searchWithNewerVersions(query, entries, entryFilter, corpusStats), scope.project);
   const wasCacheSearched = corpusStats !== EMPTY_CORPUS_STATS;
   if (hits.length === 0 && scope.includesReceived && !wasCacheSearched)
     await requireUsableCache(scope.reader ?? paths, scope.env);
-  return hits;
+  const hitEntries = await addRuleShareFields(
+    hits.map(({ entry }) => entry),
+    paths,
+    scope,
+  );
+  return hits.map((hit, index) => {
+    const entry = hitEntries[index] ?? hit.entry;
+    return entry === hit.entry ? hit : { ...hit, entry };
+  });
 }
 
 /**

@@ -10,6 +10,7 @@ import { searchEntries, type SearchScope } from './entry-search';
 import { findEntriesByReference, loadEntriesWithReplacements, type ProjectEntry } from './load-entries';
 import { findProject, type ProjectPaths, requireProject } from '../project/project-directory';
 import { resolveTitles } from './reference-titles';
+import { addRuleShareFields } from './share-fields';
 import { readSyncProgress } from '../cache/project-cache';
 
 export interface CacheFreshness {
@@ -88,6 +89,13 @@ export class KnowledgeBase {
     return findEntriesByReference(ids, paths, scope, true);
   }
 
+  /** See {@link addRuleShareFields}. */
+  async addRuleStates(entries: readonly ProjectEntry[], directory?: string): Promise<readonly ProjectEntry[]> {
+    if (entries.every(({ kind }) => kind !== 'rule')) return entries;
+    const { paths, scope } = await this.syncAndResolveScope(directory);
+    return addRuleShareFields(entries, paths, scope);
+  }
+
   /** See {@link resolveTitles}. */
   async addTitles(entries: readonly ProjectEntry[], directory?: string): Promise<readonly ProjectEntry[]> {
     if (entries.every(({ content }) => findUntitledReferences(content).length === 0)) return entries;
@@ -134,7 +142,16 @@ export class KnowledgeBase {
     const project = await readProjectName(paths, env, onWarning);
     return {
       paths,
-      scope: { types: ENTRY_TYPES, project, includesArchived: false, needsLineNumbers: false, reader, env, onWarning },
+      scope: {
+        types: ENTRY_TYPES,
+        project,
+        includesArchived: false,
+        includesUnfiled: true,
+        needsLineNumbers: false,
+        reader,
+        env,
+        onWarning,
+      },
     };
   }
 }

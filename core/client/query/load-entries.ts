@@ -37,8 +37,12 @@ import { readProjectCache } from '../cache/project-cache';
 import { readVersions, type VersionIndex } from '../outbox/entry-versions';
 import { compareNewestFirst, getIdTime } from '../../entry/entry-time';
 import { hasHeadingEntries } from '../../markdown/parse';
+import type { ShareFields } from '../../entry/share-notes';
+import { readEntryStates } from '../changes/entry-states';
+import type { ItemState } from '../changes/state-resolver';
+import { toShareFields } from './share-fields';
 
-export interface ProjectEntry {
+export interface ProjectEntry extends ShareFields {
   readonly source: 'local' | 'hub';
   /**
    * The ID stored in the file, or an ID derived from the project, type and heading. IDs are unique only within a
@@ -152,19 +156,25 @@ function toProjectEntry(
   };
 }
 
-/** Adds hub metadata to local entries: their sequence numbers, and any flag on the newest version. */
+/**
+ * Adds hub metadata to local entries: their share state, their sequence numbers, and any flag on the newest version.
+ * @param states the state of each entry, in order
+ */
 function addHubMetadata(
   localEntries: readonly ProjectEntry[],
   flags: EntryFlags,
   project: string,
-  versions: VersionIndex | undefined,
+  states: readonly ItemState[],
 ): readonly ProjectEntry[] {
-  return localEntries.map((entry) => {
-    const sharedVersions = (versions?.get(entry.id) ?? []).filter(({ sequence = 0 }) => sequence > 0);
+  return localEntries.map((entry, index) => {
+    const state = states[index];
+    if (state === undefined) return { ...entry, share_state: 'local' };
+    const sharedVersions = state.versions.filter(({ sequence = 0 }) => sequence > 0);
     const id = sharedVersions.at(-1)?.id;
     const flag = id === undefined ? undefined : flags[entryKey({ origin: project, id })];
     const sequences = sharedVersions.flatMap(({ sequence = 0 }) => sequence);
-    return { ...entry, ...(id === undefined ? {} : { shared_as: sequences }), ...(flag === undefined ? {} : { flag }) };
+    const hubFields = { ...(id === undefined ? {} : { shared_as: sequences }), ...(flag && { flag }) };
+    return { ...entry, ...hubFields, ...toShareFields(state) };
   });
 }
 
@@ -237,10 +247,19 @@ export async function queryEntries(
   const folder = findHubFolder(paths, env);
   // Ignore unreadable files here, because they are reported when the user shares an entry.
   const versions = folder && (await readVersions(folder).catch(() => undefined));
+  const states =
+    folder && versions && includesLocal
+      ? await readEntryStates({ folder, project, versions, entries: localEntries, types })
+      : [];
+  // An entry that no file has is read from the cache, like another project's.
+  const missingStates = states.slice(localEntries.length).filter(({ state }) => state !== 'pending');
+  const missingById = new Map(missingStates.map((state) => [state.id, state]));
+  const missingSequences = new Set(missingStates.flatMap((state) => state.versions.map(({ sequence }) => sequence)));
   const readReceived = (sql: Sqlite, view: CacheView) => {
     const unfiledSequences = new Set(view.unfiledSequences);
+    const isInFiles = (sequence: number): boolean => !unfiledSequences.has(sequence) && !missingSequences.has(sequence);
     const filteredView = {
-      localSequences: view.localSequences.filter((sequence) => !unfiledSequences.has(sequence)),
+      localSequences: view.localSequences.filter(isInFiles),
       types: view.types.filter((type) => types.includes(type)),
     };
     // An entry that was deleted before it was ever committed has no file either.
@@ -279,9 +298,15 @@ export async function queryEntries(
       cacheResult?.ambiguousIds.has(id) === true ? { ...entry, name: entryKey({ origin, id }) } : entry;
     return replacements.length === 0 ? qualifiedEntry : { ...qualifiedEntry, replaced_for: replacements };
   };
+  const addMissingState = (entry: ProjectEntry): ProjectEntry => {
+    const state = entry.origin === project ? missingById.get(entry.id) : undefined;
+    return state === undefined ? entry : { ...entry, ...toShareFields(state) };
+  };
   return {
-    localEntries: includesLocal ? addHubMetadata(localEntries, flags, project, versions).map(annotate) : [],
-    receivedEntries: dropForkCopies(cacheResult?.entries ?? []).map(annotate),
+    localEntries: includesLocal ? addHubMetadata(localEntries, flags, project, states).map(annotate) : [],
+    receivedEntries: dropForkCopies(cacheResult?.entries ?? [])
+      .map(addMissingState)
+      .map(annotate),
     versions,
     flags,
     findReplacements,

@@ -4,7 +4,9 @@ import { parseContext } from '../../markdown/parse';
 import { ENTRY_TYPES } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
 import { groupBy } from '../../base/group-by';
-import { selectSearchCandidates } from '../../machine/cache-db/queries';
+import { getEntryKind } from '../../entry/entry-kind';
+import { parseStoredEntry } from '../../machine/cache-db/entry-cache';
+import { selectLines, selectSearchCandidates } from '../../machine/cache-db/queries';
 import { toRelativePath } from '../../machine/files/relative-path';
 import { findRelatedEntries, extractDiffTopic } from '../../review/diff-relevance';
 import { extractCodeNames, findMissingFiles, TEXT_FILE_PATTERN } from '../../review/missing-files';
@@ -19,11 +21,13 @@ import {
   type EntryScope,
 } from './load-entries';
 import { findHubFolder } from '../state/hub-folder';
-import { findLocalChanges, type LocalChanges } from '../changes/local-changes';
+import { readProjectStates } from '../changes/project-states';
+import { toShareFields } from './share-fields';
 import { queryGit } from '../../git/query';
 import { buildDiffArgs, listDiffFiles, sampleDiffLines } from '../../git/diff';
 import { readFileHistory, findRemovedFiles, listGitFiles } from '../../git/file-history';
 import type { ProjectPaths } from '../project/project-directory';
+import { getShareNote } from '../../entry/share-notes';
 import { formatFlag } from '../../entry/untrusted-text';
 import { loadOpenFlags } from './open-flags';
 import { readReviewDates } from './review-dates';
@@ -35,12 +39,15 @@ export const isActiveEntry = (entry: ProjectEntry): boolean =>
 /** Ignores Git errors. Without Git, the checks that rely on history are skipped, but the other checks still run. */
 const ignoreGitError = <T>(gitQuery: Promise<T>): Promise<T | undefined> => gitQuery.catch(onHubError(() => undefined));
 
-/** Finds local entries that need review. @param changes the local changes, if the caller already has them */
+/**
+ * Finds local entries that need review.
+ * @param includesShareStates whether an edit that wasn't shared or merged is a reason
+ */
 export async function reviewProject(
   paths: ProjectPaths,
   scope: Omit<EntryScope, 'types' | 'includesArchived'>,
   now: Date,
-  changes?: Pick<LocalChanges, 'changed'>,
+  includesShareStates = true,
 ): Promise<readonly ReviewFinding<ProjectEntry>[]> {
   const { entries, findReplacements } = await loadEntriesWithReplacements(paths, {
     ...scope,
@@ -55,16 +62,42 @@ export async function reviewProject(
     earliestDay === undefined
       ? undefined
       : await ignoreGitError(readFileHistory(paths.root, [`--since=${earliestDay}T00:00:00`, 'HEAD']));
-  const folder = findHubFolder(paths, scope.env);
-  const { changed: changedEntries } = changes ??
-    (folder && (await findLocalChanges(folder, scope.project, now))) ?? { changed: [] };
-  const unsentIds = new Set(changedEntries.map(({ id }) => id));
   return computeFindings(localEntries, {
     history,
     getConfirmedMs: getReviewTimeMs,
     getReplacements: findReplacements,
-    hasUnsharedEdits: ({ id }) => unsentIds.has(id),
+    includesShareStates,
     now,
+  });
+}
+
+/** Finds the entries and rules that were never merged, and that no file here has. Also finds unmerged rule changes. */
+export async function findUnmergedFindings(
+  paths: ProjectPaths,
+  scope: Omit<EntryScope, 'types' | 'includesArchived'>,
+): Promise<readonly ReviewFinding<ProjectEntry>[]> {
+  const folder = findHubFolder(paths, scope.env);
+  const { items = [] } = (folder && (await readProjectStates(folder, scope.project))) ?? {};
+  const unmergedItems = items.filter(
+    (item) => item.state === 'unmerged' && (item.content === undefined || getEntryKind(item) === 'rule'),
+  );
+  if (unmergedItems.length === 0) return [];
+  const itemsBySequence = new Map(unmergedItems.map((item) => [item.versions.at(-1)?.sequence, item]));
+  const fullScope = { ...scope, types: ENTRY_TYPES, includesArchived: true, includesLocal: false };
+  const { receivedEntries } = await queryEntries(paths, fullScope, (sql) =>
+    selectLines(
+      sql,
+      [...itemsBySequence.keys()].flatMap((sequence) => sequence ?? []),
+    ).map((line) => ({
+      entry: parseStoredEntry(line),
+      newestId: undefined,
+      status: undefined,
+    })),
+  );
+  return receivedEntries.flatMap((receivedEntry) => {
+    const item = itemsBySequence.get(receivedEntry.sequence);
+    const entry = { ...receivedEntry, ...(item && toShareFields(item)) };
+    return { entry, why: [getShareNote(entry)?.text ?? ''] };
   });
 }
 

@@ -2,9 +2,8 @@
 import { onHubError } from '../../base/errors';
 import { getSharedContent } from '../../markdown/parse';
 import { getEntryStatus } from '../../entry/status';
-import { sha256Hex } from '../../machine/files/sha256';
+import { readProjectEntryStates } from '../changes/project-states';
 import { type LocalEntry, readLocalEntries, setLocalMetadata, toPublishedEntry } from '../project/local-entries';
-import { readVersions } from '../outbox/entry-versions';
 import { planEntryShare } from '../publish/plan-share';
 import { shareEntry, type ShareOptions } from '../publish/share';
 import { findPreviousStatus, findSuperseded } from '../publish/superseded-entries';
@@ -43,12 +42,13 @@ export async function restoreSuperseded(
   { shouldShare = true, ...options }: ShareOptions & { readonly shouldShare?: boolean },
 ): Promise<readonly RestoredEntry[]> {
   const project = await readProjectName(folder.project, options.env, () => undefined);
-  const versionIndex = await readVersions(folder);
+  const supersededEntries = await findSuperseded(folder.project, project, replacementIds);
+  const items = supersededEntries.length === 0 ? [] : (await readProjectEntryStates(folder, project)).items;
   const restoredEntries: RestoredEntry[] = [];
-  for (const localEntry of await findSuperseded(folder.project, project, replacementIds)) {
+  for (const localEntry of supersededEntries) {
     const { id, entry } = localEntry;
     const { type, title } = entry;
-    const versions = versionIndex.get(id) ?? [];
+    const { versions = [], state } = items.find((item) => item.id === id) ?? {};
     await setLocalMetadata(folder.project, { id, type }, { status: findPreviousStatus(type, versions) }, { project });
     const newestVersion = versions.at(-1);
     // Readers never saw it as superseded if that version was withdrawn from the outbox.
@@ -57,7 +57,7 @@ export async function restoreSuperseded(
     const isSent =
       needsSharing &&
       shouldShare &&
-      newestVersion.sha256 === sha256Hex(getSharedContent(entry)) &&
+      (state === 'shared' || state === 'pending') &&
       (await shareRestoredEntry(folder, project, localEntry, options).catch(onHubError(() => false)));
     restoredEntries.push({ id, title, unshared: needsSharing && !isSent });
   }

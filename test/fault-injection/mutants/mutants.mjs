@@ -612,8 +612,8 @@ export const mutants = [
   },
   {
     name: 'lens: an edited entry counts as shared',
-    tests: EXTENSION,
-    edits: [['lensTitle', 'state.sha256 === sha256', 'true']],
+    tests: ['test/unit/extension/language/share-states.test.ts'],
+    edits: [['getCurrentState', 'share.sha256 === sha256', 'true']],
   },
   {
     name: 'treats an append that lost a race in a shared log as successful',

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
-import { findLocalChanges } from '../../../core/client/changes/local-changes';
+import { readProjectStates } from '../../../core/client/changes/project-states';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { startAgent } from '../../support/agent-client';
 import { clone, commit, edit, git } from '../../support/git';
@@ -277,10 +277,10 @@ describe('everyday Git workflows (needs Git)', () => {
     git(shop, 'pull', '-q', '--ff-only', bob.dir, 'login');
     assert.deepEqual(await learnings(), ['local: Cookies need SameSite']);
     await settled(shop);
-    // A deliberately deleted entry is not restored, and `ctx status` reports that the entry is still shared.
+    // A deliberately deleted entry is not restored. It is listed from the hub, because it is still shared.
     fs.writeFileSync(shop.file('LEARNINGS.md'), '# Learnings\n');
     commit(shop);
-    assert.deepEqual(await learnings(), []);
+    assert.deepEqual(await learnings(), ['hub: Cookies need SameSite']);
     assert.match(await status(shop), /Deleted locally, but still shared.*\n.*Cookies need SameSite/);
   });
 
@@ -340,7 +340,7 @@ describe('everyday Git workflows (needs Git)', () => {
       const project = [shop, tree][turn % 2] ?? shop;
       if (turn % 20 < 2) assert.match(await publish(project), /^No changes to share/);
       const folder = ensureHubFolder(projectPaths(project.dir), project.env);
-      assert.deepEqual((await findLocalChanges(folder, name, new Date())).changed, []);
+      assert.ok((await readProjectStates(folder, name)).items.every(({ hasUnsharedEdit }) => !hasUnsharedEdit));
     }
     assert.equal(logOf(hub).length, before);
     assert.deepEqual(await read(), ['Ports start at 8000', 'Retry twice']);

@@ -257,7 +257,7 @@ describe('local changes to shared entries (needs Git)', () => {
     assert.match(await status(shop), /: up to date$/m);
     edit(shop, 'TASKS.md', /^- \[ \] Keep me.*\n/m.exec(shop.read('TASKS.md'))?.[0] ?? '?', '');
     const said = await status(shop);
-    assert.match(said, /^Deleted locally, but still shared: +ctx delete <id> --share\n.* Keep me$/m);
+    assert.match(said, /^Deleted locally, but still shared: +ctx delete \S+ --share\n.* Keep me$/m);
     assert.doesNotMatch(said, /Only on the branch/);
   });
 

@@ -140,7 +140,7 @@ story('ctx publish --merged (needs Git)', () => {
     git(old.dir, 'checkout', '-q', 'HEAD~1');
     const { stdout, stderr } = succeeded(await old.ctx(['publish', '--merged']));
     assert.match(stdout, /^The outbox is empty$/m, 'an earlier job that runs again changes nothing');
-    assert.match(stderr, /a newer version on another branch[^]*Units stand last/);
+    assert.match(stderr, /a newer version on the default branch[^]*Units stand last/);
     const project = await job();
     fs.appendFileSync(project.file('CONVENTIONS.md'), '<<<<<<< HEAD\n- Tabs\n=======\n- Spaces\n>>>>>>> work\n');
     fs.appendFileSync(project.file('TASKS.md'), '- [ ] In another file\n');

@@ -65,7 +65,7 @@ describe('a retracted entry (needs Git)', () => {
     edit(shop, 'CONVENTIONS.md', 'is 1234', 'is on paper');
     const { stdout, stderr } = succeeded(await shop.ctx(['publish', '--changed']));
     assert.match(stdout, /^No changes to share/);
-    assert.match(stderr, /^Retracted.* ctx share --id <id>\n.* The door code is on paper$/m);
+    assert.match(stderr, /^Retracted.* ctx share --id \S+\n.* The door code is on paper$/m);
     succeeded(await shop.ctx(['publish', '--id', String(door)]));
     commit(shop);
     assert.doesNotMatch((await job()).stderr, /door/);

@@ -20,7 +20,7 @@ const NOTHING_READ: FeedReadState = {
   projectEntries: [],
   flaggedSequences: [],
 };
-const OWN = { state: 'shared', file: 'DECISIONS.md', line: 3 } as const;
+const OWN = { share: { type: 'decision', state: 'shared', sha256: '' }, file: 'DECISIONS.md', line: 3 } as const;
 
 function entry(sequence: number, more: Partial<FeedEntry> = {}): FeedEntry {
   return {
@@ -92,7 +92,7 @@ describe('feed model', () => {
 
   it('lists an edited entry once if another project in the window receives it, and keeps it editable', () => {
     const made = model([]);
-    made.setOwn('b', [entry(3, { id: 'id-1', own: { ...OWN, versionId: 'id-3' } })]);
+    made.setOwn('b', [entry(3, { id: 'id-1', own: { ...OWN, share: { ...OWN.share, newest: { id: 'id-3' } } } })]);
     made.addReceived('a', [entry(3, { supersedes: 'id-2' })]);
     assert.deepEqual(
       made.rows.map(({ local }) => local),

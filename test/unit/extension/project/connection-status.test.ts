@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { HubError } from '../../../../core/base/errors';
 import type { SyncPhase, SyncSnapshot } from '../../../../core/sync/sync-state';
 import { classifyContextFile } from '../../../../extension/language/context-file';
-import { lensTitle } from '../../../../extension/language/share-states';
 import {
   getCachedNotice,
   FEED_STATES,
@@ -121,17 +120,6 @@ describe('a local hub that was stopped', () => {
       assert.deepEqual(formatStatusText(status, true, NOTHING), expected);
     }
     assert.equal(describePhase(shutDown('live')), 'connected');
-  });
-});
-
-describe('state of a local entry', () => {
-  it('distinguishes unshared, shared, edited, pending and rejected entries', () => {
-    const shared = { kind: 'shared', id: 'a', sequence: 12, sha256: 'aa' } as const;
-    assert.equal(lensTitle(undefined, 'aa'), 'Share');
-    assert.equal(lensTitle(shared, 'aa'), 'Shared as #12');
-    assert.equal(lensTitle(shared, 'bb'), 'Share again · changed since #12');
-    assert.equal(lensTitle({ kind: 'pending', sha256: 'aa' }, 'bb'), 'Pending');
-    assert.equal(lensTitle({ kind: 'refused', reason: 'too large' }, 'aa'), 'Share again · rejected');
   });
 });
 

@@ -1,5 +1,6 @@
 /** The share state of local entries that have several versions. */
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import type { PublishedEntry } from '../../../../core/entry/entry';
 import { HubError } from '../../../../core/base/errors';
 import { Outbox } from '../../../../core/client/outbox/outbox';
@@ -29,22 +30,28 @@ describe('local entry share states', () => {
     ] as const;
     /** The entry's state and share date, looked up by its ID in the file. */
     const now = async (): Promise<readonly unknown[]> => {
-      const { states, times } = await readShares(folder);
-      return [states['a']?.kind, times['a']?.slice(0, 10)];
+      const { state, newest } = (await readShares(folder)).states['a'] ?? {};
+      return [state, newest?.sentAt?.slice(0, 10)];
     };
+    const save = ({ content }: PublishedEntry): void =>
+      fs.writeFileSync(folder.project.files.decision, `# Decisions\n\n## ${content}\n<!-- ctx:id=a -->\n`);
     const share = (published: PublishedEntry, sequence: number): Promise<void> =>
       outbox.settle({ sharedResults: [{ entry: published, sequence, duplicate: false }], rejectedResults: [] });
     await share(first, 1);
     await share(second, 2);
+    save(second);
     assert.deepEqual(await now(), ['shared', '2026-01-02']);
+    save(third);
+    assert.deepEqual(await now(), ['edited', '2026-01-02']);
     await outbox.add([third]);
     assert.deepEqual(await now(), ['pending', '2026-01-03']);
     await outbox.settle({
       sharedResults: [],
       rejectedResults: [{ entry: third, error: new HubError('invalid', 'No.') }],
     });
-    assert.deepEqual(await now(), ['refused', '2026-01-03']);
+    assert.deepEqual(await now(), ['rejected', '2026-01-02']);
     // A corrected version replaces the rejected one.
+    save(fourth);
     await share(fourth, 3);
     assert.deepEqual(await now(), ['shared', '2026-01-04']);
   });

@@ -1,0 +1,147 @@
+/** Determines the share state of a project's entries. Edits are only detected here, never shared automatically. */
+import { lazy } from '../../base/lazy';
+import { type EntryType, getTitle } from '../../entry/entry';
+import { getEntryStatus } from '../../entry/status';
+import { removeFormatting } from '../../markdown/formatting';
+import { isDerivedId, type TaskState } from '../../markdown/model';
+import { getSharedContent } from '../../markdown/parse';
+import { REMOVED_STATUS } from '../../review/verdicts';
+import { computeSimilarity } from '../../search/query';
+import { isDeletedInCommits, readBranchIds, readBranchTip } from '../history/entry-history';
+import { getProvenance } from '../history/provenance';
+import { comesFromRuleFiles, toVersionedEntry, type VersionIndex } from '../outbox/entry-versions';
+import { readLocalEntries } from '../project/local-entries';
+import { projectPaths } from '../project/project-directory';
+import type { HubFolder } from '../state/hub-folder';
+import { SharedTexts } from './shared-texts';
+import { isUnchanged, type ItemComparer, type ItemState, StateResolver, type TrackedItem } from './state-resolver';
+import { listVersionIds, VersionHistory } from './version-base';
+
+export interface FileEntry {
+  readonly id: string;
+  readonly type: EntryType;
+  readonly title: string;
+  readonly content: string;
+  readonly date?: string | undefined;
+  readonly state?: TaskState | undefined;
+}
+
+export interface StateQuery {
+  readonly folder: HubFolder;
+  /** The project's name on the hub. */
+  readonly project: string;
+  readonly versions: VersionIndex;
+  /** All of the project's entries of these types. */
+  readonly entries: readonly FileEntry[];
+  readonly types: readonly EntryType[];
+}
+
+function createComparer({ folder, project, versions, entries }: StateQuery): ItemComparer {
+  const history = new VersionHistory(folder, project);
+  const readIds = lazy(() => readBranchIds(folder, [project]));
+  const tips = new Map<EntryType, ReturnType<typeof readBranchTip>>();
+  const checkouts = new Map<string, ReturnType<typeof readLocalEntries>>();
+  const readKnownClients = lazy(async () => {
+    const knownVersions = entries.flatMap(({ id }) => versions.get(id) ?? []);
+    const texts = await SharedTexts.load(folder, knownVersions);
+    return new Set([texts.ownClient, ...knownVersions.map((version) => texts.get(version)?.client)]);
+  });
+  const wasCommitted = async (item: TrackedItem): Promise<boolean> => {
+    const branchIds = await readIds();
+    // A shallow clone has only its last commits.
+    if (branchIds === undefined) return (await history.listCommits(item, item.versions)).length > 0;
+    return listVersionIds(item, item.versions).some((id) => branchIds.has(id));
+  };
+  const wasDeleted = async (item: TrackedItem): Promise<boolean> => {
+    if (await wasCommitted(item)) return true;
+    // Without Git history, the only evidence that an entry was once in a file is that this folder shared it.
+    const sentEntry = item.versions.at(-1)?.entry;
+    const wasInFile = sentEntry !== undefined && getProvenance(sentEntry).source !== 'no file';
+    return wasInFile && (await history.readHistory(item.type)) === undefined;
+  };
+  return {
+    removeFormatting,
+    wasCommitted,
+    isKnownClient: async (client) => (await readKnownClients()).has(client),
+    isBasedOnNewest: async ({ content, ...item }) =>
+      content === undefined
+        ? wasDeleted({ ...item, content })
+        : (await history.findBase({ ...item, content }, item.versions)) !== 'older',
+    isWithheld: ({ id, type, content }) =>
+      versions.has(toVersionedEntry({ id, type, content, timestamp: '' }, versions, true).id),
+    async listTexts(item, refs) {
+      if ((await history.readHistory(item.type, refs)) === undefined) return undefined;
+      return (await history.listCommits(item, item.versions, refs)).map(({ content }) => content);
+    },
+    isDeletedIn: (item, refs) => isDeletedInCommits(folder.project, item, refs),
+    async readTipText(item, ref) {
+      const tip = tips.get(item.type) ?? readBranchTip(folder.project, project, item.type, ref);
+      tips.set(item.type, tip);
+      const texts = await tip;
+      const [text] = listVersionIds(item, item.versions).flatMap((id) => texts?.get(id) ?? []);
+      return texts && (text === undefined ? 'deleted' : { text });
+    },
+    async readFileText(item, root) {
+      const checkout = checkouts.get(root) ?? readLocalEntries(projectPaths(root), project);
+      checkouts.set(root, checkout);
+      const ids = listVersionIds(item, item.versions);
+      const match = (await checkout).find(({ id }) => ids.includes(id));
+      return match && getSharedContent(match.entry);
+    },
+  };
+}
+
+/**
+ * The minimum title similarity that counts as a rename. An entry without an ID comment gets a new ID when its title
+ * changes, which would otherwise look like a deletion.
+ */
+const MIN_RENAME_SIMILARITY = 0.5;
+
+function listMissingItems({ versions, types }: StateQuery, fileItems: readonly TrackedItem[]): TrackedItem[] {
+  const presentChains = new Set(fileItems.map((item) => item.versions));
+  return [...new Set(versions.values())].flatMap((chain) => {
+    const newest = chain.at(-1);
+    if (newest === undefined || presentChains.has(chain) || newest.redacted === true) return [];
+    // `rule-states.ts` and `adoption-changes.ts` handle the other chains.
+    if (!types.includes(newest.type) || chain.some(comesFromRuleFiles)) return [];
+    return [{ id: newest.id, type: newest.type, title: newest.id, content: undefined, versions: chain }];
+  });
+}
+
+/**
+ * @returns the state of each of the given entries, in order, followed by the entries that are in no file and are
+ * deleted, unmerged or pending
+ */
+export async function readEntryStates(query: StateQuery): Promise<readonly ItemState[]> {
+  const fileItems = query.entries.map((entry): TrackedItem => {
+    const { id, type, title, date } = entry;
+    return { id, type, title, date, content: getSharedContent(entry), versions: query.versions.get(id) ?? [] };
+  });
+  const differingItems = new Set(fileItems.filter((item) => !isUnchanged(item)));
+  const missingItems = listMissingItems(query, fileItems);
+  const comparedItems = [...differingItems, ...missingItems];
+  const resolver = await StateResolver.open(query.folder, comparedItems, createComparer(query), 'states.jsonl');
+  const states = new Map<TrackedItem, ItemState>();
+  for (const item of differingItems) states.set(item, await resolver.resolve(item));
+
+  const neverSharedItems = new Set(fileItems.filter(({ versions }) => versions.length === 0));
+  const missingStates: ItemState[] = [];
+  for (const { versions, ...item } of missingItems) {
+    const [content] = versions.slice(-1).map((version) => resolver.texts.getContent(version));
+    const title = content === undefined ? item.title : getTitle(content);
+    const isSuccessor = (candidate: TrackedItem): boolean =>
+      candidate.type === item.type && computeSimilarity(candidate.title, title) >= MIN_RENAME_SIMILARITY;
+    const mayBeRenamed = isDerivedId(versions[0]?.id ?? '') && content?.endsWith(REMOVED_STATUS) !== true;
+    const successor = mayBeRenamed ? [...neverSharedItems].find(isSuccessor) : undefined;
+    // Readers already know that an obsolete entry doesn't apply.
+    const isObsolete = content !== undefined && getEntryStatus({ type: item.type, content }) === 'past';
+    if (isObsolete && successor === undefined) continue;
+    const state = await resolver.resolve({ ...item, title, versions });
+    if (state.state === 'deleted' && successor !== undefined) {
+      neverSharedItems.delete(successor);
+      states.set(successor, await resolver.resolve({ ...successor, versions }));
+    } else if (!isObsolete && state.state !== 'shared') missingStates.push({ ...state, hasUnsharedEdit: false });
+  }
+  await resolver.close();
+  return [...fileItems.map((item) => states.get(item) ?? resolver.resolveUnchanged(item)), ...missingStates];
+}

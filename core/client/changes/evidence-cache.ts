@@ -1,0 +1,58 @@
+/**
+ * Remembers what Git has shown about each entry, until a ref changes. Reading the history takes far longer than a
+ * search, and an entry can differ from its shared version for weeks. The file holds no text of any entry.
+ */
+import path from 'node:path';
+import { onHubError } from '../../base/errors';
+import type { Evidence } from '../../entry/share-state';
+import { readRefsStamp } from '../../git/refs-stamp';
+import { sha256Hex } from '../../machine/files/sha256';
+import type { HubFolder } from '../state/hub-folder';
+import { SignedFile } from '../state/signed-file';
+
+interface CacheRecord {
+  readonly refs: string;
+  /** By entry ID. `inputs` is a hash of everything else that the evidence depends on. */
+  readonly results: Record<string, { readonly inputs: string; readonly evidence: Evidence } | undefined>;
+}
+
+export class EvidenceCache {
+  private readonly file: SignedFile;
+  private record: Promise<CacheRecord> | undefined;
+  private hasChanged = false;
+
+  constructor(
+    private readonly folder: HubFolder,
+    fileName: string,
+  ) {
+    this.file = new SignedFile(path.join(folder.dir, fileName), folder.signer);
+  }
+
+  async get(id: string, inputValues: readonly unknown[], gather: () => Promise<Evidence>): Promise<Evidence> {
+    const { results } = await (this.record ??= this.read());
+    const inputs = sha256Hex(JSON.stringify(inputValues));
+    const cachedResult = results[id];
+    if (cachedResult?.inputs === inputs) return cachedResult.evidence;
+    const evidence = await gather();
+    results[id] = { inputs, evidence };
+    this.hasChanged = true;
+    return evidence;
+  }
+
+  /** Ignores errors, because a read-only checkout must stay readable. */
+  async save(): Promise<void> {
+    const record = await this.record;
+    if (record !== undefined && this.hasChanged) await this.file.replace([record], false).catch(() => undefined);
+  }
+
+  private async read(): Promise<CacheRecord> {
+    const [refs, lines] = await Promise.all([
+      readRefsStamp(this.folder.project.root),
+      this.file.read().catch(onHubError(() => undefined)),
+    ]);
+    const [record] = (lines?.values ?? []) as readonly CacheRecord[];
+    // Without a prototype, no ID is special.
+    const results = Object.create(null) as CacheRecord['results'];
+    return { refs, results: Object.assign(results, record?.refs === refs ? record.results : {}) };
+  }
+}

@@ -1,0 +1,151 @@
+/**
+ * Finds out whether a shared version has reached the default branch. It answers only when Git leaves no doubt, because
+ * the answer can lead a user to retire an entry.
+ */
+import path from 'node:path';
+import { lazy } from '../../base/lazy';
+import { onHubError } from '../../base/errors';
+import type { Evidence } from '../../entry/share-state';
+import { type DefaultBranch, findDefaultBranch, readLastFetchTime } from '../../git/default-branch';
+import { hasShallowHistory, readFolderPrefix } from '../../git/file-history';
+import { findRepositoryRoot } from '../../git/repository';
+import { readGitLines, tryGit } from '../../git/stream';
+import { repositoryClientName } from '../../protocol/roles';
+import { REMOVED_STATUS } from '../../review/verdicts';
+import { listStashCommits } from '../history/entry-history';
+import { getProvenance, readCachedRepositoryId } from '../history/provenance';
+import type { HubFolder } from '../state/hub-folder';
+import type { SharedTexts } from './shared-texts';
+import type { TrackedItem } from './state-resolver';
+import { removeStaleWarning } from './version-base';
+
+/** Reads an entry's or rule's text from Git. Each function returns text in the form that would be shared. */
+export interface ItemHistory {
+  /** @param refs revisions in `git log` syntax @returns the committed texts, or undefined if Git fails */
+  readonly listTexts: (item: TrackedItem, refs: readonly string[]) => Promise<readonly string[] | undefined>;
+  readonly isDeletedIn: (item: TrackedItem, refs: readonly string[]) => Promise<boolean>;
+  /** @returns `deleted` if the branch doesn't have the item, or undefined if Git fails */
+  readonly readTipText: (item: TrackedItem, ref: string) => Promise<{ text: string } | 'deleted' | undefined>;
+  /** Reads the item in another checkout of the project. */
+  readonly readFileText: (item: TrackedItem, root: string) => Promise<string | undefined>;
+  readonly removeFormatting: (text: string) => string;
+  /** Whether a client has shared a version of something that is in this checkout. */
+  readonly isKnownClient: (client: string) => Promise<boolean>;
+}
+
+type Location = Evidence['location'];
+
+export class MergeLocator {
+  private readonly root: string;
+
+  constructor(
+    private readonly folder: HubFolder,
+    private readonly texts: SharedTexts,
+    private readonly history: ItemHistory,
+  ) {
+    this.root = folder.project.root;
+  }
+
+  /** Locates an item that this branch has never had. */
+  async locateEntry(item: TrackedItem): Promise<Location> {
+    const branch = await this.findBranch();
+    const mergedTexts = branch && (await this.history.listTexts(item, [branch.ref, '^HEAD']));
+    if (mergedTexts === undefined) return undefined;
+    if (mergedTexts.length > 0) return 'default branch';
+    const otherTexts = await this.history.listTexts(item, await this.listOtherRefs());
+    if (otherTexts === undefined || !(await this.isFromBranch(item, otherTexts.length > 0))) return undefined;
+    return otherTexts.length > 0 ? 'elsewhere' : 'nowhere';
+  }
+
+  /** Locates the newest version of an item whose file has other text. */
+  async locateEdit(item: TrackedItem): Promise<Location> {
+    const { isNewest, isOlder, isRemoval } = this.createMatchers(item);
+    const branch = await this.findBranch();
+    const tip = branch && (await this.history.readTipText(item, branch.ref));
+    if (branch === undefined || tip === undefined) return undefined;
+    if (tip === 'deleted') return isRemoval ? 'default branch' : undefined;
+    if (isNewest(tip.text)) return 'default branch';
+    if ((await this.history.listTexts(item, [branch.ref, '^HEAD']))?.some(isNewest) === true) return 'default branch';
+    // Text that was never shared may be a later edit of the newest version, as after a squash merge.
+    if (!isOlder(tip.text) || !(await this.isFromBranch(item, true))) return undefined;
+    // This branch has had the newest version, and then reverted it.
+    if ((await this.history.listTexts(item, []))?.some(isNewest) !== false) return undefined;
+    const otherRefs = await this.listOtherRefs();
+    const otherTexts = await this.history.listTexts(item, otherRefs);
+    if (otherTexts === undefined) return undefined;
+    const isElsewhere =
+      otherTexts.some((text) => !isOlder(text)) || (isRemoval && (await this.history.isDeletedIn(item, otherRefs)));
+    return isElsewhere ? 'elsewhere' : 'nowhere';
+  }
+
+  /** Whether another worktree has the newest version, without having committed it. */
+  async isInOtherWorktree(item: TrackedItem): Promise<boolean> {
+    const { isOlder } = this.createMatchers(item);
+    for (const root of await this.listOtherRoots()) {
+      const text = await this.history.readFileText(item, root).catch(onHubError(() => undefined));
+      if (text !== undefined && (item.content === undefined || !isOlder(text))) return true;
+    }
+    return false;
+  }
+
+  /** Returns when this clone last looked at the default branch, in epoch milliseconds. */
+  readonly readCheckTime = lazy(async (): Promise<number> => {
+    const branch = await findDefaultBranch(this.root);
+    return branch === undefined ? 0 : readLastFetchTime(this.root, branch);
+  });
+
+  /** A shallow clone lacks history, and some teams don't commit `.context` at all. */
+  private readonly findBranch = lazy(async (): Promise<DefaultBranch | undefined> => {
+    if (findRepositoryRoot(this.root) === undefined) return undefined;
+    const branch = await findDefaultBranch(this.root);
+    if (branch === undefined || (await hasShallowHistory(this.root).catch(onHubError(() => true)))) return undefined;
+    const hasProject =
+      (await tryGit(this.root, [
+        'cat-file',
+        '-e',
+        `${branch.ref}:./${path.basename(this.folder.project.contextDir)}`,
+      ])) === '';
+    return hasProject ? branch : undefined;
+  });
+
+  /** A stash keeps untracked files in its third parent. */
+  private readonly listOtherRefs = lazy(async (): Promise<readonly string[]> => {
+    const stashes = (await listStashCommits(this.root)).flatMap((commit) => [commit, `${commit}^3`]);
+    return ['--ignore-missing', '--all', ...stashes, '^HEAD'];
+  });
+
+  private readonly listOtherRoots = lazy(async (): Promise<readonly string[]> => {
+    const lines = await readGitLines(this.root, ['worktree', 'list', '--porcelain']);
+    const worktrees = lines.flatMap((line) => /^worktree (.*)$/.exec(line)?.[1] ?? []);
+    if (worktrees.length < 2) return [];
+    const prefix = await readFolderPrefix(this.root).catch(onHubError(() => ''));
+    return worktrees.map((worktree) => path.resolve(worktree, prefix)).filter((root) => root !== this.folder.realRoot);
+  });
+
+  private createMatchers({ versions }: TrackedItem) {
+    const normalize = (text: string): string => this.history.removeFormatting(removeStaleWarning(text));
+    const contents = versions.map((version) => this.texts.getContent(version));
+    const [newestText, ...olderTexts] = contents.map((text) => text && normalize(text)).toReversed();
+    const isNewest = (text: string): boolean => normalize(text) === newestText;
+    return {
+      isNewest,
+      isOlder: (text: string): boolean => !isNewest(text) && olderTexts.includes(normalize(text)),
+      isRemoval: contents.at(-1)?.includes(REMOVED_STATUS) === true,
+    };
+  }
+
+  /**
+   * Whether the newest version was shared from a file in this repository, and not by the job that runs after a merge.
+   * @param isInRepository whether Git has any version of the item
+   */
+  private async isFromBranch({ versions }: TrackedItem, isInRepository: boolean): Promise<boolean> {
+    const [first, newest] = [versions[0], versions.at(-1)].map((version) => version && this.texts.get(version));
+    if (newest?.client === undefined || newest.client === repositoryClientName(newest.origin ?? '')) return false;
+    const { source, repository } = getProvenance(newest);
+    if (source === 'no file') return false;
+    if (isInRepository) return true;
+    if (getProvenance(first ?? newest).source !== 'file') return false;
+    if (repository !== undefined) return repository === (await readCachedRepositoryId(this.folder));
+    return versions.at(-1)?.entry !== undefined || this.history.isKnownClient(newest.client);
+  }
+}

@@ -1,0 +1,158 @@
+/** Determines the share state of a project's rules, by comparing its rule files with the versions that followers get. */
+import { HubError } from '../../base/errors';
+import { getTitle, type PublishedEntry } from '../../entry/entry';
+import { getPreviewText } from '../../entry/entry-kind';
+import { getRuleKey, getRuleEntryId, toRuleEntryId } from '../../entry/rule-id';
+import { toSingleLine } from '../../entry/untrusted-text';
+import { sha256Hex } from '../../machine/files/sha256';
+import { removeFormatting } from '../../markdown/formatting';
+import type { Rule } from '../../rules/formats/model';
+import { formatDeletedRuleEntry, formatRuleEntry, parseRuleEntry } from '../../rules/formats/rule-entry';
+import { parseRuleFile } from '../../rules/formats/rule-file';
+import { isRenameOf } from '../../rules/following/source-update';
+import { listStashCommits } from '../history/entry-history';
+import { type EntryVersion, formatOverwriteAdvice } from '../outbox/entry-versions';
+import { loadLocalRules } from '../rules/rule-files';
+import type { HubFolder } from '../state/hub-folder';
+import type { ProjectStates } from './project-states';
+import { type CommittedRule, readRuleHistory } from './rule-history';
+import { createRuleVersion, readRuleVersions, requireRuleVersion, type RuleVersions } from './rule-versions';
+import { SharedTexts } from './shared-texts';
+import { isUnchanged, type ItemComparer, type ItemState, StateResolver, type TrackedItem } from './state-resolver';
+import { containsNewestVersion } from './version-base';
+
+const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
+  chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
+
+/** The settings stay as they are, because every character of a pattern matters. */
+function removeRuleFormatting(content: string): string {
+  const text = getPreviewText('rule', content);
+  return removeFormatting(text) + content.slice(text.length);
+}
+
+/** @param ruleIds the rules whose history may be needed */
+function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: ReadonlySet<string>): ItemComparer {
+  const { root, folders, localRules, chains } = rules;
+  const histories = new Map<string, ReturnType<typeof readRuleHistory>>();
+  const listCommits = async (id: string, refs: readonly string[]): Promise<readonly CommittedRule[] | undefined> => {
+    const pendingHistory = histories.get(refs.join()) ?? readRuleHistory({ root, folders, ruleIds }, refs);
+    histories.set(refs.join(), pendingHistory);
+    const history = await pendingHistory;
+    return history && (history.get(id) ?? []);
+  };
+  const listTexts: ItemComparer['listTexts'] = async ({ id }, refs) =>
+    (await listCommits(id, refs.length === 0 ? ['HEAD'] : refs))?.map(({ rule }) =>
+      rule === undefined ? formatDeletedRuleEntry(id) : formatRuleEntry(rule),
+    );
+  return {
+    listTexts,
+    removeFormatting: removeRuleFormatting,
+    wasCommitted: async ({ id }) => (await listCommits(id, ['HEAD']))?.length !== 0,
+    isWithheld: ({ id, content, versions }) => createRuleVersion(id, content, versions) === undefined,
+    async isBasedOnNewest({ id, content, versions }, isOlderVersion) {
+      const isEdit = content !== undefined && !isOlderVersion;
+      const newest = versions.at(-1);
+      const branchCommits = await listCommits(id, ['HEAD']);
+      if (branchCommits === undefined) return newest?.entry !== undefined || isEdit;
+      if (containsNewestVersion(branchCommits, dropRepeatedVersions(versions))) return true;
+      if (newest?.entry === undefined) return false;
+      // The newest version was shared from this folder, so the local text is an edit of that version, unless the user
+      // has since switched branches or stashed the file.
+      const isOnOtherBranch = ({ sha256 }: CommittedRule): boolean =>
+        isEdit ? sha256 === newest.sha256 : !branchCommits.some((commit) => commit.sha256 === sha256);
+      const otherCommits = await listCommits(id, ['--all', ...(await listStashCommits(root)), '^HEAD']);
+      return otherCommits?.some(isOnOtherBranch) !== true;
+    },
+    isDeletedIn: async ({ id }, refs) => (await listCommits(id, refs))?.some(({ rule }) => rule === undefined) === true,
+    async readTipText(item, ref) {
+      const [text] = (await listTexts(item, [ref])) ?? [];
+      return text === undefined ? undefined : { text };
+    },
+    readFileText({ id }, otherRoot) {
+      const rule = loadLocalRules(otherRoot).rules.find(({ name }) => toRuleEntryId(name, sha256Hex) === id);
+      return Promise.resolve(rule && formatRuleEntry(rule));
+    },
+    async isKnownClient(client) {
+      const versions = [...localRules.keys()].flatMap((id) => chains.get(id) ?? []);
+      const texts = await SharedTexts.load(folder, versions);
+      return client === texts.ownClient || versions.some((version) => texts.get(version)?.client === client);
+    },
+  };
+}
+
+function listItems({ localRules, chains, errors }: RuleVersions): TrackedItem[] {
+  return [...new Set([...chains.keys(), ...localRules.keys()])].flatMap((id): TrackedItem[] => {
+    const { rule, content } = localRules.get(id) ?? {};
+    const versions = chains.get(id) ?? [];
+    const newest = versions.at(-1);
+    const isGoneFromHub = newest?.redacted === true || newest?.sha256 === sha256Hex(formatDeletedRuleEntry(id));
+    if (rule === undefined && (errors.length > 0 || isGoneFromHub)) return [];
+    return [{ id, type: 'convention', title: rule?.title ?? id, content, versions }];
+  });
+}
+
+function parseSharedRule(content: string): Rule | undefined {
+  const ruleEntry = parseRuleEntry(content);
+  return ruleEntry && parseRuleFile(ruleEntry.text, { file: '', name: ruleEntry.name }).rule;
+}
+
+/** Unlike the deletion of an entry, that of a rule counts as an edit, because followers must stop applying the rule. */
+export async function readRuleStates(folder: HubFolder, knownRules?: RuleVersions): Promise<ProjectStates> {
+  const rules = knownRules ?? (await readRuleVersions(folder));
+  const items = listItems(rules);
+  const differingItems = items.filter((item) => !isUnchanged(item));
+  const comparer = createComparer(folder, rules, new Set(differingItems.map(({ id }) => id)));
+  const resolver = await StateResolver.open(folder, differingItems, comparer, 'rule-states.jsonl');
+  const states = new Map<string, ItemState>();
+  for (const item of items) states.set(item.id, await resolver.resolve(item));
+  await resolver.close();
+
+  for (const item of [...states.values()].filter(({ content }) => content === undefined)) {
+    const { id, state, versions, hasUnsharedEdit } = item;
+    const [sharedText] = versions.slice(-1).map((version) => resolver.texts.getContent(version));
+    const isDeletion = hasUnsharedEdit && createRuleVersion(id, formatDeletedRuleEntry(id), versions) !== undefined;
+    if (state === 'shared') states.delete(id);
+    else states.set(id, { ...item, title: getTitle(sharedText ?? id), hasUnsharedEdit: isDeletion });
+    // If the rule was renamed, also share it under its new name. Otherwise, followers would see only the deletion.
+    const deletedRule = isDeletion ? parseSharedRule(sharedText ?? '') : undefined;
+    const renamedItem = [...states.values()].find((candidate) => {
+      const rule = candidate.state === 'local' ? rules.localRules.get(candidate.id)?.rule : undefined;
+      return deletedRule !== undefined && rule !== undefined && isRenameOf(deletedRule, rule);
+    });
+    if (renamedItem !== undefined)
+      states.set(renamedItem.id, { ...renamedItem, state: 'edited', hasUnsharedEdit: true });
+  }
+  return { items: [...states.values()], blockedItems: [], conflicts: rules.errors };
+}
+
+/**
+ * Prepares one rule, or its deletion, for the hub.
+ * @param reference an entry ID, or `rule:` and the rule's name
+ * @param shouldReplace overwrite a newer version from another branch or machine
+ */
+export async function resolveRuleEntry(
+  folder: HubFolder,
+  reference: string,
+  shouldReplace: boolean,
+): Promise<PublishedEntry> {
+  const ruleId = getRuleEntryId(reference) ?? toRuleEntryId(getRuleKey(reference), sha256Hex);
+  const versions = await readRuleVersions(folder);
+  const { localRules, chains, errors } = versions;
+  const chain = chains.get(ruleId) ?? [];
+  if (!localRules.has(ruleId) && (chain.length === 0 || errors.length > 0)) {
+    const advice = errors[0] ?? 'Run "ctx rules" to list the rules.';
+    throw new HubError('bad_data', `This project has no valid rule with the ID ${toSingleLine(reference)}.`, {
+      advice,
+    });
+  }
+  const entry = requireRuleVersion(ruleId, localRules.get(ruleId)?.content ?? formatDeletedRuleEntry(ruleId), chain);
+  const newestVersion = chain.at(-1);
+  if (shouldReplace || newestVersion === undefined || newestVersion.id === entry.id) return entry;
+  const advice = formatOverwriteAdvice(ruleId);
+  if (newestVersion.sha256 === '')
+    throw new HubError('id_conflict', `${ruleId} was retracted on another machine.`, { advice });
+  const item = (await readRuleStates(folder, versions)).items.find(({ id }) => id === ruleId);
+  if (item !== undefined && (item.hasUnsharedEdit || (item.content !== undefined && !item.newerVersion))) return entry;
+  const problem = `A newer version of ${ruleId} was shared from another branch or machine, and yours isn't based on it.`;
+  throw new HubError('id_conflict', problem, { advice });
+}

@@ -1,0 +1,43 @@
+/** Looks up the text and author of a project's shared versions. The ledger has only a hash of a teammate's text. */
+import { onHubError } from '../../base/errors';
+import type { PublishedEntry, StoredEntry } from '../../entry/entry';
+import { parseStoredEntry } from '../../machine/cache-db/entry-cache';
+import { selectLines } from '../../machine/cache-db/queries';
+import { findProjectCache } from '../cache/project-cache';
+import type { EntryVersion } from '../outbox/entry-versions';
+import type { HubFolder } from '../state/hub-folder';
+
+/** A version that this folder has just sent isn't in the cache yet, so it lacks the hub's fields. */
+export type SharedText = PublishedEntry & Partial<Pick<StoredEntry, 'client' | 'received_at'>>;
+
+export class SharedTexts {
+  private constructor(
+    private readonly entriesById: ReadonlyMap<string, StoredEntry>,
+    /** This folder's name on the hub. */
+    readonly ownClient: string | undefined,
+  ) {}
+
+  /** An unusable cache is ignored here, because it is reported when entries are read. */
+  static async load({ project, env }: HubFolder, versions: readonly EntryVersion[]): Promise<SharedTexts> {
+    const readCache = async (): Promise<SharedTexts | undefined> => {
+      const cache = await findProjectCache(project, env, () => undefined);
+      const sequences = versions.flatMap(({ sequence }) => sequence ?? []);
+      const entries = ((await cache?.entries.read((sql) => selectLines(sql, sequences))) ?? []).map(parseStoredEntry);
+      // After a restore, a sequence number may belong to another entry.
+      const ownEntries = entries.filter(({ origin }) => origin === cache?.connection.project);
+      return new SharedTexts(new Map(ownEntries.map((entry) => [entry.id, entry])), cache?.connection.client);
+    };
+    const texts = versions.length === 0 ? undefined : await readCache().catch(onHubError(() => undefined));
+    return texts ?? new SharedTexts(new Map(), undefined);
+  }
+
+  /** @returns undefined if the version was retracted, or this machine doesn't have it */
+  get({ id, entry, redacted }: EntryVersion): SharedText | undefined {
+    if (redacted === true) return undefined;
+    return this.entriesById.get(id) ?? (entry && { ...entry, ...(this.ownClient && { client: this.ownClient }) });
+  }
+
+  getContent(version: EntryVersion): string | undefined {
+    return this.get(version)?.content;
+  }
+}

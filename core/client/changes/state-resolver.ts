@@ -1,0 +1,180 @@
+/**
+ * Gathers the facts that decide the share state of an entry or rule. Only text that differs from the newest shared
+ * version needs the cache of received entries, or Git.
+ */
+import { onHubError } from '../../base/errors';
+import { type EntryType, getTitle, type PublishedEntry, type StoredEntry } from '../../entry/entry';
+import {
+  type Evidence,
+  getShareState,
+  MERGE_WAIT_MS,
+  type NewerVersion,
+  type ShareState,
+} from '../../entry/share-state';
+import { getEntryStatus } from '../../entry/status';
+import { sha256Hex } from '../../machine/files/sha256';
+import { type EntryVersion, wasRetracted } from '../outbox/entry-versions';
+import { Outbox } from '../outbox/outbox';
+import type { HubFolder } from '../state/hub-folder';
+import { EvidenceCache } from './evidence-cache';
+import { type ItemHistory, MergeLocator } from './merge-location';
+import { SharedTexts } from './shared-texts';
+
+/** An entry or rule, with its shared and queued versions. */
+export interface TrackedItem {
+  /** The ID in the file, or if no file has the entry, that of the newest version. */
+  readonly id: string;
+  readonly type: EntryType;
+  readonly title: string;
+  /** The file's text, in the form that would be shared. Undefined if no file has the item. */
+  readonly content: string | undefined;
+  readonly date?: string | undefined;
+  /** Oldest first. */
+  readonly versions: readonly EntryVersion[];
+}
+
+export interface ItemState extends TrackedItem {
+  readonly state: ShareState;
+  /** Whether the file has an edit that can be shared without overwriting anyone's version. */
+  readonly hasUnsharedEdit: boolean;
+  /** Set if the item is `behind` or `diverged`, or is in a file and `unmerged`. */
+  readonly newerVersion?: NewerVersion | undefined;
+  /** The hub's reason, if the item is `rejected`. */
+  readonly rejection?: string | undefined;
+}
+
+/** The part of the comparison that differs between entries and rules. */
+export interface ItemComparer extends ItemHistory {
+  /** Whether this branch has ever had the item. */
+  readonly wasCommitted: (item: TrackedItem) => Promise<boolean>;
+  /** For an item that is in no file, whether it was deleted here, as opposed to never having been here. */
+  readonly isBasedOnNewest: (item: TrackedItem, isOlderVersion: boolean) => Promise<boolean>;
+  /** Whether the hub already has the version that sharing would create, and withholds it from readers. */
+  readonly isWithheld: (item: TrackedItem & { readonly content: string }) => boolean;
+}
+
+const IDENTICAL: Evidence = { match: 'newest', isBasedOnNewest: true };
+
+/** Whether the item's text is exactly that of its newest version, or there is no such text to compare it with. */
+export function isUnchanged({ content, versions }: Pick<TrackedItem, 'content' | 'versions'>): boolean {
+  const newest = versions.at(-1);
+  if (newest === undefined || newest.redacted === true) return true;
+  return content !== undefined && (newest.entry?.content === content || newest.sha256 === sha256Hex(content));
+}
+
+/** Use one instance per query. */
+export class StateResolver {
+  private readonly cache: EvidenceCache;
+  private readonly locator: MergeLocator;
+
+  private constructor(
+    folder: HubFolder,
+    readonly texts: SharedTexts,
+    private readonly rejections: readonly { readonly entry: PublishedEntry; readonly error: Error }[],
+    private readonly comparer: ItemComparer,
+    cacheName: string,
+  ) {
+    this.cache = new EvidenceCache(folder, cacheName);
+    this.locator = new MergeLocator(folder, texts, comparer);
+  }
+
+  /** @param differingItems the items for which {@link isUnchanged} is false */
+  static async open(
+    folder: HubFolder,
+    differingItems: readonly TrackedItem[],
+    comparer: ItemComparer,
+    cacheName: string,
+  ): Promise<StateResolver> {
+    const versions = differingItems.flatMap((item) => item.versions);
+    const rejections = await new Outbox(folder).listRejected().catch(onHubError(() => []));
+    return new StateResolver(folder, await SharedTexts.load(folder, versions), rejections, comparer, cacheName);
+  }
+
+  /** Returns the state of an item for which {@link isUnchanged} is true. */
+  resolveUnchanged(item: TrackedItem): ItemState {
+    return this.toItemState(item, IDENTICAL, 0);
+  }
+
+  async resolve(item: TrackedItem): Promise<ItemState> {
+    const { id, content, versions } = item;
+    const newest = versions.at(-1);
+    if (newest === undefined || isUnchanged(item)) return this.resolveUnchanged(item);
+    if (content !== undefined && !wasRetracted(versions, sha256Hex(content))) {
+      if (this.comparer.isWithheld({ ...item, content })) return this.toItemState(item, IDENTICAL, 0, true);
+    }
+    const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
+    const mayBeOverdue = newest.entry !== undefined || Date.now() - sharedAtMs >= MERGE_WAIT_MS;
+    const versionKeys = versions.map((version) => [version.id, version.redacted, version.entry !== undefined]);
+    const inputs = [content, versionKeys, sharedAtMs, mayBeOverdue];
+    const evidence = await this.cache.get(id, inputs, () => this.gatherEvidence(item, mayBeOverdue));
+    if (evidence.location === undefined || evidence.location === 'default branch' || !mayBeOverdue)
+      return this.toItemState(item, evidence, 0);
+    // Neither of these can be cached, because they change while all refs stay the same.
+    const isInWorktree = evidence.location === 'nowhere' && (await this.locator.isInOtherWorktree(item));
+    const waitedMs = Date.now() - sharedAtMs < MERGE_WAIT_MS ? 0 : (await this.locator.readCheckTime()) - sharedAtMs;
+    return this.toItemState(item, isInWorktree ? { ...evidence, location: 'elsewhere' } : evidence, waitedMs);
+  }
+
+  /** Saves what Git has shown, for the next query. */
+  close(): Promise<void> {
+    return this.cache.save();
+  }
+
+  private async gatherEvidence(item: TrackedItem, mayBeOverdue: boolean): Promise<Evidence> {
+    const { content, versions } = item;
+    if (content === undefined) {
+      const isBasedOnNewest = await this.comparer.isBasedOnNewest(item, false);
+      const mayBeUnmerged = mayBeOverdue && !(await this.comparer.wasCommitted(item));
+      const location = mayBeUnmerged ? await this.locator.locateEntry(item) : undefined;
+      return { match: 'none', isBasedOnNewest, location };
+    }
+    const [sha256, plainText] = [sha256Hex(content), this.comparer.removeFormatting(content)];
+    const isMatch = (version: EntryVersion): boolean => {
+      const text = this.texts.getContent(version);
+      return version.sha256 === sha256 || (text !== undefined && this.comparer.removeFormatting(text) === plainText);
+    };
+    if (versions.slice(-1).some(isMatch)) return IDENTICAL;
+    const isOlderVersion = versions.some(isMatch);
+    // Retracted text is never sent again, so returning to it isn't an edit.
+    const isBasedOnNewest =
+      !wasRetracted(versions, sha256) && (await this.comparer.isBasedOnNewest(item, isOlderVersion));
+    const location = isOlderVersion || !isBasedOnNewest ? await this.locator.locateEdit(item) : undefined;
+    return { match: isOlderVersion ? 'older' : 'none', isBasedOnNewest, location };
+  }
+
+  private toItemState(item: TrackedItem, evidence: Evidence, waitedMs: number, isWithheld = false): ItemState {
+    const { id, content, versions } = item;
+    const newest = versions.at(-1);
+    const rejection = this.rejections.findLast(
+      ({ entry }) =>
+        entry.content === content && (entry.id === id || versions.some((version) => version.id === entry.supersedes)),
+    );
+    const newestFacts = newest && {
+      isPending: newest.sequence === undefined,
+      isRetracted: newest.redacted === true || isWithheld,
+      isFromThisFolder: newest.entry !== undefined,
+      waitedMs,
+    };
+    const isInFile = content !== undefined;
+    const state = getShareState({ ...evidence, isInFile, isRejected: rejection !== undefined, newest: newestFacts });
+    const hasNewerVersion = state === 'behind' || state === 'diverged' || (state === 'unmerged' && isInFile);
+    return {
+      ...item,
+      state,
+      hasUnsharedEdit: evidence.match !== 'newest' && evidence.isBasedOnNewest,
+      newerVersion: newest && hasNewerVersion ? toNewerVersion(newest, this.texts.get(newest), evidence) : undefined,
+      rejection: state === 'rejected' ? rejection?.error.message : undefined,
+    };
+  }
+}
+
+function toNewerVersion(
+  { id, type, sequence }: EntryVersion,
+  text: Partial<StoredEntry> | undefined,
+  { location }: Evidence,
+): NewerVersion {
+  const { client, received_at, content } = text ?? {};
+  const version = { id, sequence, client, received_at, merged: location && location === 'default branch' };
+  if (content === undefined) return version;
+  return { ...version, standing: getEntryStatus({ type, content }), title: getTitle(content), content };
+}

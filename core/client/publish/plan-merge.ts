@@ -1,0 +1,101 @@
+/**
+ * Plans `ctx share --merged`, which the CI job runs to make the hub match the branch. Unlike the other plans, this one
+ * includes new and deleted entries, and may override a draft that was shared from another branch.
+ */
+import { lazy } from '../../base/lazy';
+import type { PublishedEntry } from '../../entry/entry';
+import { isBehindDefaultBranch } from '../../git/default-branch';
+import { sha256Hex } from '../../machine/files/sha256';
+import { setStatusField } from '../../markdown/metadata-fields';
+import { REMOVED_STATUS } from '../../review/verdicts';
+import { isCorrectedAfterRetraction, type ProjectItem, type ProjectStates, usesRules } from '../changes/project-states';
+import { isCommittedAfter, VersionHistory } from '../changes/version-base';
+import { wasRetracted } from '../outbox/entry-versions';
+import { describeUnreadEntryFiles } from '../project/entry-files';
+import { buildNextVersion, isNewAndCurrent, type PlanContext, readStatesWithWarnings } from './plan-share';
+
+/** What the history of imported files shows. It says more than that of `.context`, to which the job commits nothing. */
+export interface ImportEvidence {
+  /** Whether an entry's source was changed after its newest version was shared. */
+  readonly isSourceNewer: (item: ProjectItem) => Promise<boolean>;
+  /** New guidelines that are meant for other projects too. */
+  readonly sharedGuidelineIds: ReadonlySet<string>;
+}
+
+interface MergePlan {
+  readonly entries: readonly PublishedEntry[];
+  /** What won't be shared and needs a person's attention. */
+  readonly skipped: Pick<ProjectStates, 'items' | 'conflicts'>;
+  readonly notices: readonly string[];
+}
+
+/** Creates a function that returns the version to send for an entry, if any. */
+function createPlanner({ folder, project }: PlanContext, imports: ImportEvidence | undefined) {
+  const history = new VersionHistory(folder, project);
+  const isOldCheckout = lazy(() => isBehindDefaultBranch(folder.project.root));
+  const isBranchNewer = async ({ type, versions }: ProjectItem): Promise<boolean> => {
+    const [newest, branch] = [versions.at(-1), await history.readHistory(type)];
+    return newest !== undefined && isCommittedAfter(newest, branch?.lastCommitMs);
+  };
+  // The default branch may override a draft from another branch, but an old checkout must not override a correction.
+  const mayOverride = async (item: ProjectItem): Promise<boolean> =>
+    (await isBranchNewer(item)) && !(await isOldCheckout());
+
+  const planRemoval = async (item: ProjectItem): Promise<PublishedEntry | undefined> => {
+    const [lastCommit] = await history.listCommits(item, item.versions);
+    if (lastCommit === undefined || wasRetracted(item.versions, lastCommit.sha256)) return undefined;
+    const { content } = lastCommit;
+    const isAllowed =
+      (await history.findBase({ ...item, content }, item.versions)) !== 'older' || (await mayOverride(item));
+    return isAllowed ? buildNextVersion({ ...item, content: setStatusField(content, REMOVED_STATUS) }) : undefined;
+  };
+
+  const shouldOverride = async (item: ProjectItem): Promise<boolean> => {
+    const { state, content = '', versions } = item;
+    if (wasRetracted(versions, sha256Hex(content))) return false;
+    if (state === 'diverged' && (await mayOverride(item))) return true;
+    const wasRestored = versions.at(-1)?.sha256 === sha256Hex(setStatusField(content, REMOVED_STATUS));
+    if (wasRestored && (await isBranchNewer(item))) return true;
+    return (await imports?.isSourceNewer(item)) === true && !(await isOldCheckout());
+  };
+
+  return async (item: ProjectItem): Promise<PublishedEntry | undefined> => {
+    if (item.state === 'deleted') return planRemoval(item);
+    const isMeantForOthers = item.isLocalGuideline !== true || imports?.sharedGuidelineIds.has(item.id) === true;
+    const shouldShare =
+      item.hasUnsharedEdit ||
+      (isNewAndCurrent(item) && isMeantForOthers) ||
+      (item.newerVersion !== undefined && (await shouldOverride(item)));
+    return shouldShare ? buildNextVersion(item) : undefined;
+  };
+}
+
+const needsAttention = (item: ProjectItem): boolean =>
+  item.newerVersion !== undefined ||
+  item.state === 'deleted' ||
+  item.state === 'unmerged' ||
+  isCorrectedAfterRetraction(item);
+
+export async function planMergeShare(context: PlanContext, imports: ImportEvidence | undefined): Promise<MergePlan> {
+  const { folder, signal } = context;
+  const { items, conflicts } = await readStatesWithWarnings(context);
+  const planVersion = createPlanner(context, imports);
+  const entries: PublishedEntry[] = [];
+  const skippedItems: ProjectItem[] = [];
+  for (const item of items) {
+    const version = await planVersion(item);
+    if (version !== undefined) entries.push(version);
+    else if (needsAttention(item)) skippedItems.push(item);
+  }
+  const rulePlan = (await usesRules(folder))
+    ? await (await import('../changes/merged-rules')).planMergedRules(folder, signal)
+    : undefined;
+  return {
+    entries: [...entries, ...(rulePlan?.entries ?? [])],
+    skipped: {
+      items: [...skippedItems, ...(rulePlan?.skipped.items ?? [])],
+      conflicts: [...conflicts, ...(rulePlan?.skipped.conflicts ?? [])],
+    },
+    notices: [...describeUnreadEntryFiles(folder.project), ...(rulePlan?.notices ?? [])],
+  };
+}

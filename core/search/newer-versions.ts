@@ -1,0 +1,27 @@
+/** Finds a local entry by the words of a teammate's newer version too. No I/O. */
+import { searchInMemory } from './in-memory-search';
+import type { Query } from './query';
+import type { CorpusStats, Hit, Searchable, SearchFilter } from './rank';
+
+/** Like {@link searchInMemory}. An entry ranks by whichever of its two texts matches better. */
+export function searchWithNewerVersions<E extends Searchable>(
+  query: Query,
+  entries: readonly E[],
+  filter: SearchFilter = {},
+  corpusStats?: CorpusStats,
+): Hit<E>[] {
+  const originals = new Map<E, E>();
+  for (const entry of entries) {
+    const { content, standing } = entry.newer_version ?? {};
+    if (content !== undefined && content !== entry.content) originals.set({ ...entry, content, standing }, entry);
+  }
+  if (originals.size === 0) return searchInMemory(query, entries, filter, corpusStats);
+  const { limit = Infinity } = filter;
+  const candidates = [...originals.keys(), ...entries];
+  const hitsByEntry = new Map<E, Hit<E>>();
+  for (const hit of searchInMemory(query, candidates, { ...filter, limit: 2 * limit }, corpusStats)) {
+    const entry = originals.get(hit.entry) ?? hit.entry;
+    if (!hitsByEntry.has(entry)) hitsByEntry.set(entry, { ...hit, entry });
+  }
+  return [...hitsByEntry.values()].slice(0, limit);
+}

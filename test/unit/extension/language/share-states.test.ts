@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import type { ShareState } from '../../../../core/entry/share-state';
+import { buildLensCommands, type SavedShare } from '../../../../extension/language/share-states';
+
+const saved = (state: ShareState, fields: Partial<SavedShare> = {}): SavedShare => ({
+  ...{ type: 'decision', state, sha256: 'saved', newest: { id: 'v2', sequence: 12 } },
+  ...fields,
+});
+const newer = (fields = {}): Partial<SavedShare> => ({ newerVersion: { id: 'v2', sequence: 12, ...fields } });
+
+/** Each lens as its title and what it does. */
+const lenses = (share: SavedShare | undefined, sha256 = 'saved'): string[] =>
+  buildLensCommands({ root: '/shop', project: 'shop' }, share, sha256, { command: 'share' }).map(
+    ({ title, command }) => `${title} → ${command === 'share' ? command : 'open'}`,
+  );
+
+describe('the lenses above a local entry', () => {
+  it('offer to share only text that would not overwrite or repeat anything', () => {
+    assert.deepEqual(lenses(undefined), ['Share → share']);
+    assert.deepEqual(lenses(saved('shared')), ['Shared as #12 → share']);
+    assert.deepEqual(lenses(saved('edited')), ['Share again · changed since #12 → share']);
+    assert.deepEqual(lenses(saved('pending')), ['Pending → share']);
+    assert.deepEqual(lenses(saved('rejected')), ['Share again · rejected → share']);
+    assert.deepEqual(lenses(saved('retracted')), ['Retracted → share']);
+  });
+
+  it('open a newer version', () => {
+    assert.deepEqual(lenses(saved('behind', newer())), ['Newer version: #12 · not in your files yet → open']);
+    assert.deepEqual(lenses(saved('behind', newer({ standing: 'past', merged: true }))), [
+      'Obsolete since #12 · pull to update → open',
+    ]);
+    const overwrite = 'Overwrite with My Version → share';
+    assert.deepEqual(lenses(saved('diverged', newer())), ['Edited here and in #12 → open', overwrite]);
+    assert.deepEqual(lenses(saved('unmerged', newer())), ['#12 was never merged → open', overwrite]);
+  });
+
+  it('follow text that is not saved yet', () => {
+    assert.deepEqual(lenses(saved('shared'), 'typed'), ['Share again · changed since #12 → share']);
+    assert.equal(lenses(saved('behind', newer()), 'typed')[0], 'Edited here and in #12 → open');
+    assert.deepEqual(lenses(saved('retracted'), 'typed'), ['Retracted → share']);
+  });
+});
