@@ -93,10 +93,10 @@ export async function resolveOwnItem(
     );
     throw new HubError('usage', `${problem} here.`, { advice });
   }
-  const name = sanitizeLine(reference);
+  const name = sanitizeLine(shellQuote(reference.replace(/^#/, '')));
   const advice =
     entry.kind === 'rule'
       ? `To stop applying it here: ctx rules off ${getRuleKey(entry.id).replace(/:.*/, '')} "<reason>". To tell its owner: ctx flag ${name} wrong "<reason>"`
-      : `To tell its owner: ctx flag ${name.replace(/^#/, '')} outdated "<reason>"`;
+      : `To tell its owner: ctx flag ${name} outdated "<reason>"`;
   throw new HubError('usage', `${problem}.`, { advice });
 }

@@ -31,6 +31,7 @@ import {
   type SharedRecord,
   createWithheldRecord,
 } from './share-ledger';
+import { shellQuote } from '../../base/shell-quote';
 
 /** A line in the outbox file: either an entry or a tombstone for an earlier entry. */
 type OutboxLine = PublishedEntry | { readonly settled: string } | ReplacedVersion;
@@ -401,7 +402,7 @@ export class Outbox {
       const quarantinePath = path.join(quarantineDir, path.basename(signedFile.file));
       await appendLines(quarantinePath, unverifiedLines);
       const problem = `${signedFile.file} contained ${pluralize(unverifiedLines.length, 'line')} without a valid signature for this user`;
-      const advice = `To inspect the ignored content, run: ctx share --dry-run --from ${quarantinePath}`;
+      const advice = `To inspect the ignored content, run: ctx share --dry-run --from ${shellQuote(quarantinePath)}`;
       this.options.onNotice?.(`${problem}. ${advice}`);
     }
     if (newLines !== undefined || unverifiedLines.length > 0) await signedFile.replace(newLines ?? values);
