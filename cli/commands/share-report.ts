@@ -49,7 +49,11 @@ export function getShareExitCode(outcomes: readonly ShareOutcome[]): number {
 
 /** Prints each outcome, with a single warning for all pending entries. @returns the exit code */
 export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, isJson = false): number {
-  const suffix = outcomes.length === 1 ? ': other projects can now see it.' : '';
+  const isPrivate = outcomes.some((outcome) => outcome.kind === 'shared' && outcome.isPrivate === true);
+  const audience = isPrivate
+    ? 'only projects on this machine can see it, because the hub is private'
+    : 'other projects can now see it';
+  const suffix = outcomes.length === 1 ? `: ${audience}.` : '';
   for (const outcome of outcomes) {
     const { id, kind } = outcome;
     if (kind === 'shared' && !isJson)
@@ -57,6 +61,8 @@ export function reportShares(outcomes: readonly ShareOutcome[], io: ProgramIo, i
     if (kind === 'refused')
       io.stderr(`ctx: entry ${id} was rejected (${outcome.error.code}): ${outcome.error.message}\n`);
   }
+  if (isPrivate && !isJson && outcomes.length > 1 && io.stderrIsTty)
+    io.stderr('Only projects on this machine can see these entries, because the hub is private.\n');
   const pendingCount = outcomes.filter(({ kind }) => kind === 'pending').length;
   const firstPending = outcomes.find((outcome) => outcome.kind === 'pending');
   if (firstPending !== undefined) {

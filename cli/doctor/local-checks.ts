@@ -28,6 +28,7 @@ import { findIgnoredFiles } from '../../core/client/project/ignored-files';
 import { loadProjectRules } from '../../core/client/rules/load-rules';
 import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { ABSOLUTE_HOME_ADVICE, describeRelativeHome } from '../../core/machine/files/home-warning';
+import { shellQuote } from '../../core/base/shell-quote';
 
 /** The threshold for the low disk space warning. Below it, a hub or outbox could soon run out of space. */
 const LOW_SPACE_BYTES = 100 * 1024 * 1024;
@@ -59,14 +60,14 @@ export async function checkUserFolder({ env }: ProgramIo): Promise<CheckResult> 
   if (!canWrite(home))
     return failedResult(
       `${displayPath} is not writable by this user`,
-      `Check its owner and mode: ls -ld ${displayPath}`,
+      `Check its owner and mode: ls -ld ${shellQuote(displayPath)}`,
       'cannot_create',
     );
   // Check the file mode separately. Write access proves nothing about the mode, because root can write anywhere.
   if (!isOpenToOthers(stats.mode)) return okResult(`only this user can access ${displayPath}`);
   return warningResult(
     `${displayPath} is accessible to other users on this machine`,
-    `Restrict access: chmod 700 ${displayPath}`,
+    `Restrict access: chmod 700 ${shellQuote(displayPath)}`,
   );
 }
 
@@ -83,7 +84,7 @@ export async function checkKeyFile({ env }: ProgramIo): Promise<CheckResult> {
   if (!isOpenToOthers(stats.mode)) return okResult(displayPath);
   return failedResult(
     `${displayPath} is readable by other users on this machine`,
-    `Restrict access: chmod 600 ${displayPath}`,
+    `Restrict access: chmod 600 ${shellQuote(displayPath)}`,
     'config',
   );
 }
@@ -123,7 +124,8 @@ async function findWriteProblem(file: string): Promise<CheckResult | undefined> 
   const stats = await fsp.lstat(file).catch(() => undefined);
   if (stats === undefined) return undefined;
   if (stats.isSymbolicLink()) return fail('is a symbolic link', 'Replace it with the real file.');
-  if (isMarkedReadOnly(stats.mode)) return fail('is marked read-only', `Make it writable: chmod u+w ${displayPath}`);
+  if (isMarkedReadOnly(stats.mode))
+    return fail('is marked read-only', `Make it writable: chmod u+w ${shellQuote(displayPath)}`);
   return canWrite(file) ? undefined : fail('is not writable by this user', 'Check its owner and mode.');
 }
 

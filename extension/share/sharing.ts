@@ -125,9 +125,10 @@ export class Sharing {
     const sharedOutcomes = outcomes.filter((outcome) => outcome.kind === 'shared');
     const rejections = outcomes.filter((outcome) => outcome.kind === 'refused');
     const [firstShared, firstRejection] = [sharedOutcomes[0], rejections[0]];
-    if (sharedOutcomes.length > 1) showSuccess(`Shared ${sharedOutcomes.length} entries`);
+    const audience = firstShared?.isPrivate === true ? ' (only on this machine)' : '';
+    if (sharedOutcomes.length > 1) showSuccess(`Shared ${sharedOutcomes.length} entries${audience}`);
     else if (firstShared !== undefined)
-      showSuccess(`Shared as #${firstShared.sequence}: ${titles.get(firstShared.id) ?? ''}`);
+      showSuccess(`Shared as #${firstShared.sequence}: ${titles.get(firstShared.id) ?? ''}${audience}`);
     if (firstRejection === undefined) return;
     for (const { id, error } of rejections) this.log.warn(`not shared: ${titles.get(id) ?? id}: ${error.message}`);
     const summary =

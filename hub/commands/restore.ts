@@ -2,6 +2,7 @@
  * `ctx hub restore <dir>`: replaces the data of a stopped hub with a backup. Access changes made after the backup stay
  * in effect.
  */
+import fsp from 'node:fs/promises';
 import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError } from '../../core/base/errors';
@@ -19,6 +20,7 @@ import { planRestore, applyRestore, type RestorePlan } from '../store/restore';
 import { addHubCommand, type HubCommandContext, type CommandFlags, type CommandRun } from './command-helpers';
 import { formatStartCommand } from '../../core/machine/local-hub/control-client';
 import { shellQuote } from '../../core/base/shell-quote';
+import { savedStartPath } from '../../core/machine/local-hub/saved-start';
 
 type RestoreRun = CommandRun<CommandFlags<never, 'force' | 'yes'> & { readonly auditFile?: readonly string[] }>;
 
@@ -97,6 +99,8 @@ async function runRestore(run: RestoreRun, backupDir: string): Promise<void> {
     );
     await requireConsent(plan, run);
     const previousDataDir = await applyRestore(nodeDisk, plan, new Date());
+    // A cluster node has just become a single hub, so its saved options would start the wrong kind.
+    if (flags.force === true) await fsp.rm(savedStartPath(dataDir), { force: true });
     const { sequence } = plan.end;
     const redoItems = [...plan.redoItems, ...(await reapplyWithdrawals(run, plan))];
     const text = `Restored ${pluralize(sequence, 'entry', 'entries')} to ${dataDir}. Start the hub: ${formatStartCommand(dataDir)}\n`;

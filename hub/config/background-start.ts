@@ -12,12 +12,12 @@ import {
   type SavedStart,
   savedStartPath,
   toArguments,
+  ONE_TIME_FLAGS,
 } from '../../core/machine/local-hub/saved-start';
 
 /** These flags say how to run the command, not how the hub behaves. */
 const COMMAND_FLAGS: ReadonlySet<string> = new Set(['--daemon', '--daemon-child', '--data-dir', '--json']);
 const SECRET_FLAG = '--sso-desktop-secret';
-const ONE_TIME_FLAG = '--new-key';
 /** The database URL has a variable but no flag. */
 const DATABASE_URL = '--engine-url';
 
@@ -92,7 +92,7 @@ export async function planBackgroundStart(
     const words = toArguments(reused);
     if (words.length > 0) note(shellCommand`reusing the options of the last start: ${words}`);
     const unsetFlags = previous.not_saved.filter(
-      (flag) => isAbsent(flag) && ![ONE_TIME_FLAG, DATABASE_URL].includes(flag),
+      (flag) => isAbsent(flag) && ![...ONE_TIME_FLAGS, DATABASE_URL].includes(flag),
     );
     if (unsetFlags.length > 0)
       note(`warning: the last start also had ${unsetFlags.map(flagToEnvName).join(', ')}, which this one doesn't.`);
@@ -104,7 +104,7 @@ export async function planBackgroundStart(
         `warning: these options replace those of the last start, so the hub now runs without ${droppedFlags.join(', ')}.`,
       );
   }
-  const isUnsavable = (flag: string): boolean => flag === SECRET_FLAG || flag === ONE_TIME_FLAG;
+  const isUnsavable = (flag: string): boolean => flag === SECRET_FLAG || ONE_TIME_FLAGS.includes(flag);
   const { engine, engineUrlFile } = command.opts<Partial<Record<'engine' | 'engineUrlFile', string>>>();
   const saved = {
     options: { ...(isReusing && previous.options), ...filterOptions(given, (flag) => !isUnsavable(flag)) },

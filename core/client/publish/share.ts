@@ -2,6 +2,7 @@
  * Shares entries: checks them for secrets, adds them to the outbox, and sends the outbox. An entry is on disk before it
  * is sent, so if the hub is unreachable, the next share or sync sends it.
  */
+import path from 'node:path';
 import type { PublishedEntry } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
@@ -12,15 +13,26 @@ import { raceAbort, withTimeout } from '../../machine/deadline';
 import { asHubError } from '../../machine/files/file-errors';
 import type { Env } from '../../machine/files/platform';
 import { describeFileProvenance } from '../history/provenance';
-import { ensureHubFolder } from '../state/hub-folder';
+import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
 import { Outbox } from '../outbox/outbox';
 import { sendOutbox } from '../outbox/send-outbox';
 import { readLedger } from '../outbox/share-ledger';
 import { type ProjectPaths, projectPaths } from '../project/project-directory';
 import { planEntryShare, type VersionOptions } from './plan-share';
+import { readFolderConnection } from '../state/connection-file';
+import { readHubFile } from '../../machine/local-hub/hub-file';
+import { defaultDataDir, localAddress } from '../../machine/local-hub/control-client';
+import { isPrivateHub } from '../../machine/local-hub/private-hub';
 
 export type ShareOutcome =
-  | { readonly kind: 'shared'; readonly id: string; readonly sequence: number; readonly duplicate: boolean }
+  | {
+      readonly kind: 'shared';
+      readonly id: string;
+      readonly sequence: number;
+      readonly duplicate: boolean;
+      /** Set if no other machine can reach the hub. */
+      readonly isPrivate?: true;
+    }
   /**
    * The entry is queued in the outbox, and will be sent later by `ctx connection listen`, the editor or `ctx share`.
    */
@@ -101,13 +113,28 @@ export async function share(
     const sentEntry = sentIds.has(entry.id) ? undefined : sentByText.get(entry.content);
     return sentEntry?.supersedes === undefined ? entry : sentEntry;
   });
+  const outcomes = await listOutcomes(outbox, sentEntries, { sharedResults, rejectedResults: rejections }, sendError);
+  const isPrivate = outcomes.some(({ kind }) => kind === 'shared') && (await usesPrivateHub(outbox.folder, env));
   return {
-    outcomes: await listOutcomes(outbox, sentEntries, { sharedResults, rejectedResults: rejections }, sendError),
+    outcomes: outcomes.map((outcome) => (isPrivate && outcome.kind === 'shared' ? { ...outcome, isPrivate } : outcome)),
     sharedCount: sharedResults.length,
     pendingCount: await outbox.count(),
     rejections,
     sendError,
   };
+}
+
+/** Looks at the hub's own files, because a loopback address may also be a tunnel to a team's hub. */
+async function usesPrivateHub(folder: HubFolder, env: Env): Promise<boolean> {
+  try {
+    const connection = await readFolderConnection(folder);
+    if (connection === undefined) return false;
+    const { admin_token_file: tokenFile, hub_addr: address, trust } = connection;
+    const hub = readHubFile(tokenFile === undefined ? defaultDataDir(env) : path.dirname(tokenFile));
+    return hub?.trust === trust && localAddress(hub) === address && isPrivateHub(hub);
+  } catch (error) {
+    return onHubError(() => false)(error); // The entries are shared either way.
+  }
 }
 
 async function listOutcomes(

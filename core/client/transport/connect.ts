@@ -20,6 +20,7 @@ import { getErrno } from '../../machine/files/file-errors';
 import { DUMMY_SOCKET_PATH, openTls } from '../../machine/tls-pinning';
 import { findProxy, connectThroughProxy } from './http-proxy';
 import { formatPublicAddress } from '../../protocol/public-address';
+import { shellQuote } from '../../base/shell-quote';
 
 interface DialOptions {
   readonly address: HubAddress;
@@ -218,7 +219,7 @@ async function createUpgradeError(options: ConnectOptions, response: IncomingMes
   const { statusCode: status = 0, headers } = response;
   const rejection = [400, 401, 403, 502, 503, 504].includes(status) ? await readRejection(response) : undefined;
   if (rejection?.code === 'sign_in_expired') {
-    const advice = `To sign in again, run: ctx join ${formatPublicAddress({ addresses: [address], trust })}`;
+    const advice = `To sign in again, run: ctx join ${shellQuote(formatPublicAddress({ addresses: [address], trust }))}`;
     return new HubError('sign_in_expired', escapeLine(rejection.message), { step: 'auth', advice });
   }
   if (status === 401 && parseToken(token)?.kind === 'adm') {

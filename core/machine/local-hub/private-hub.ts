@@ -13,6 +13,7 @@ import {
   findMissingFlags,
   isProtection,
   readSavedStart,
+  ONE_TIME_FLAGS,
 } from './saved-start';
 import { loadRemoteUsers, readMembers } from './teammates';
 import { readHubHistory } from './hub-history';
@@ -74,7 +75,7 @@ const hasProtections = ({ options, not_saved }: SavedStart): boolean =>
 /** @param saved undefined if the hub runs in the foreground, or its options are unknown */
 export function formatOpenAdvice(dataDir: string, port: number, saved: SavedStart | undefined): string {
   if (saved === undefined) return 'Restart the hub with its current options and --host 0.0.0.0.';
-  const variables = saved.not_saved.filter((flag) => !['--host', '--port', '--new-key'].includes(flag));
+  const variables = saved.not_saved.filter((flag) => !['--host', '--port', ...ONE_TIME_FLAGS].includes(flag));
   const condition = variables.length === 0 ? '' : ` with ${variables.map(flagToEnvName).join(', ')} set`;
   return (
     `To open it to your network, run "${shellCommand`ctx hub stop --data-dir ${dataDir}`}", ` +

@@ -68,6 +68,9 @@ export const toArguments = (options: SavedStart['options']): readonly string[] =
     value === true ? [flag] : [value].flat().flatMap((item) => [flag, item]),
   );
 
+/** A cluster node needs `--peers` only to form its cluster. */
+export const ONE_TIME_FLAGS: readonly string[] = ['--new-key', '--peers'];
+
 /** Whether a flag limits who can use the hub, or protects their connections. */
 export const isProtection = (flag: string): boolean =>
   /^--(?:approve-registrations|behind-proxy|max-auth-age|tls-.+|sso-.+)$/.test(flag);

@@ -59,7 +59,7 @@ describe("ctx init --share in the team's clone", () => {
     try {
       assert.match(succeeded(await ctx('init', '--share')).stderr, /warning: .*your team probably has a hub/);
       const { stdout } = succeeded(await ctx('add', 'decision', 'Use UTC', '-m', 'Why not.', '--share'));
-      assert.match(stdout, /^Shared as #1/m);
+      assert.match(stdout, /^Shared as #1: only projects on this machine/m);
     } finally {
       await ctx('hub', 'stop');
     }

@@ -72,7 +72,7 @@ story('inviting a teammate (skipped without a network address)', function () {
   it('keeps the hub private unless the owner agrees and names a teammate', async () => {
     await owner.clickWelcome('Share a Decision');
     await writeAndShare(owner, 'Store timestamps in UTC');
-    await owner.connected();
+    await owner.status(/only on this machine/);
     await owner.palette('Invite a Teammate');
     await owner.dialog('Open your hub to the network?').waitFor();
     await owner.screenshotThemes('invite-open');
