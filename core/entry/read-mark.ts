@@ -67,12 +67,13 @@ const isFollowedRule = ({ kind, origin }: ArrivedEntry, { followedProjects }: Fe
 export const isChangedRule = ({ id, origin }: ArrivedEntry, { changedRules }: FeedReader): boolean =>
   changedRules.has(entryKey({ origin, id: getRuleEntryId(id) ?? id }));
 
-/**
- * Whether an entry is news to the reader, whether or not it has been read. What the user shares in one project is still
- * news in their other projects.
- */
+/** Whether the user shared this from the reader's project. What they share in one project is news in the others. */
+export const isOwnShare = (entry: Pick<ArrivedEntry, 'origin' | 'client'>, reader: FeedReader): boolean =>
+  [entry.origin, ''].includes(reader.project) && isWrittenBy(entry, reader);
+
+/** Whether an entry is news to the reader, whether or not it has been read. */
 export function isNews(entry: ArrivedEntry, reader: FeedReader): boolean {
-  if ([entry.origin, ''].includes(reader.project) && isWrittenBy(entry, reader)) return false;
+  if (isOwnShare(entry, reader)) return false;
   // The user saw the pinned version when they followed or updated it.
   return isFollowedRule(entry, reader) ? isChangedRule(entry, reader) : !isBacklog(entry);
 }

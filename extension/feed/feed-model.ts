@@ -10,7 +10,7 @@ import {
   createUnreadTest,
   EVERYTHING_READ,
   type FeedReader,
-  isWrittenBy,
+  isOwnShare,
   isChangedRule,
   mergeReadMarks,
   type ReadMark,
@@ -259,8 +259,7 @@ export class FeedModel {
   private createUnreadTest({ mark, reader }: FeedSource): (entry: FeedEntry) => boolean {
     const isUnread = createUnreadTest(mark, reader);
     const readers = [...this.sources.values()].map((source) => source.reader);
-    return (entry) =>
-      isUnread(entry) && !readers.some((other) => other.project === entry.origin && isWrittenBy(entry, other));
+    return (entry) => isUnread(entry) && !readers.some((other) => isOwnShare(entry, other));
   }
 
   private mergeSources(): readonly FeedRow[] {

@@ -10,7 +10,7 @@ import {
   type FeedReader,
   isChangedRule,
   isNews,
-  isWrittenBy,
+  isOwnShare,
   mergeReadMarks,
 } from '../../entry/read-mark';
 import { type EntryStatus, getEntryStatus } from '../../entry/status';
@@ -75,7 +75,7 @@ export interface FeedPage {
   readonly lastSequence: number;
 }
 
-/** More old entries than this from one user on one day are an import. Fewer are more likely a slow review. */
+/** More old entries than this from one project on one day are an import. Fewer are more likely a slow review. */
 const MAX_LISTED_BACKLOG = 5;
 
 export function toArrivedEntry(entry: StoredEntry): ArrivedEntry {
@@ -160,7 +160,7 @@ export async function loadFeed(
     const writtenSince = startMs > BACKLOG_AGE_MS ? new Date(startMs - BACKLOG_AGE_MS).toISOString() : undefined;
     const since = sinceMs === undefined ? '' : new Date(Math.max(0, sinceMs)).toISOString();
     const backlogs = (reportsBacklog && kind !== 'rule' ? selectBacklogs(sql, range, since) : []).filter(
-      (backlog) => sinceMs !== undefined || !isWrittenBy(backlog, reader),
+      (backlog) => sinceMs !== undefined || !isOwnShare(backlog, reader),
     );
     const imports = backlogs.filter(({ sequences }) => sequences.length > MAX_LISTED_BACKLOG);
     const exceptions = backlogs.flatMap((backlog) => (imports.includes(backlog) ? [] : backlog.sequences));

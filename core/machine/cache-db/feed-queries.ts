@@ -42,7 +42,7 @@ export function* scanNewestFirst(
   }
 }
 
-/** The old entries that one client shared in one project on one day. */
+/** The old entries that one project shared on one day. The client and time are those of the last entry. */
 export interface Backlog {
   readonly origin: string;
   readonly client: string;
@@ -63,21 +63,25 @@ export function selectBacklogs(
   if (lastEntry === undefined || lastEntry.sequence <= afterSequence) return [];
   // Most entries fail this test, which needs no parsing.
   const writtenBefore = new Date(Date.parse(lastEntry.received_at) - BACKLOG_AGE_MS).toISOString();
-  const query = `select origin, json_extract(line, '$.client') as client, max(received) as received,
-      json_group_array(sequence) as sequences
-    from (select origin, line, sequence, written, json_extract(line, '$.received_at') as received from entries
+  // Without "materialized", SQLite would parse each line again for every use of its time.
+  const query = `with old as materialized (
+      select origin, sequence, written, json_extract(line, '$.received_at') as received from entries
       where sequence > ? and +written < ? and newest is null and supersedes is null
         and +type in (select value from json_each(?)) and +origin = coalesce(?, origin))
+    select origin, max(sequence) as last, json_group_array(sequence) as sequences from old
     where received >= ? and (julianday(received) - julianday(written)) * ${DAY_MS} > ${BACKLOG_AGE_MS}
-    group by origin, client, substr(received, 1, 10) order by max(sequence) desc`;
+    group by origin, substr(received, 1, 10) order by last desc`;
   return sql
     .all(query, afterSequence, writtenBefore, JSON.stringify(types), origin ?? null, receivedSince)
-    .map((row) => ({
-      origin: String(row['origin']),
-      client: String(row['client']),
-      receivedAt: String(row['received']),
-      sequences: JSON.parse(String(row['sequences'])) as number[],
-    }));
+    .map((row) => {
+      const { client, received_at: receivedAt } = selectEntryUpTo(sql, Number(row['last'])) ?? lastEntry;
+      return {
+        origin: String(row['origin']),
+        client,
+        receivedAt,
+        sequences: JSON.parse(String(row['sequences'])) as number[],
+      };
+    });
 }
 
 /** Selects the last entry up to a sequence number. */
