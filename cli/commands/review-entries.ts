@@ -35,6 +35,8 @@ import { editLocalEntry, getToday, type LocalEditResult, type TargetProject } fr
 import { parseLimit } from '../common/entry-options';
 import { toEntryJson } from '../common/entry-output';
 import { formatFlagAnswers } from '../common/flag-report';
+import { createPrompter } from '../common/prompts';
+import { offerToRestore } from '../common/restore-offer';
 import { toShareOptions } from '../common/share-options';
 import { syncBeforeRead } from '../common/sync-before-read';
 import { formatUnmergedAnswers } from '../common/unmerged-answers';
@@ -317,4 +319,15 @@ export async function recordVerdicts(
   });
   const entries = editResults.map(({ outcome, ...fields }) => ({ ...fields, shared: outcome?.kind }));
   printResult(flags, context.io, 'reviewed', { entries }, lines.join(''));
+  if (retirement === undefined || replacement !== undefined) return;
+  const { io } = context;
+  const paths = requireCurrentProject(context);
+  const target = { folder: ensureHubFolder(paths, io.env), project: await resolveProjectName(paths, context) };
+  for (const { id, outcome } of editResults)
+    await offerToRestore(
+      target,
+      [id],
+      { prompter: createPrompter(flags, io), shouldShare: outcome?.kind !== 'refused' },
+      io,
+    );
 }

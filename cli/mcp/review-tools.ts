@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { getMetadataField, type MetadataFields, removeQuestions } from '../../core/markdown/metadata-fields';
 import { getSharedContent } from '../../core/markdown/parse';
 import { utf8Length } from '../../core/entry/entry';
+import { findSuperseded, isRetiredWithoutSuccessor } from '../../core/client/publish/superseded-entries';
 import { HubError } from '../../core/base/errors';
 import { wrapInFence, renderFencedEntry, toSingleLine } from '../../core/entry/untrusted-text';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
@@ -183,5 +184,10 @@ export async function describeUpdate(
   const sharingNote =
     outcome?.kind === 'refused' ? ` Not shared: ${describeRejection(outcome.error, newEntry)}` : successNote;
   if (!isChanged) return `${file}:${line} is already up to date.${sharingNote}`;
-  return `Updated: ${file}:${line}, id ${id}.${sharingNote}\n\n${wrapInFence(diff, 'diff')}`;
+  const replacedEntries = isRetiredWithoutSuccessor(newEntry) ? await findSuperseded(paths, project, [id]) : [];
+  const restoreNotes = replacedEntries.map(
+    (replaced) =>
+      `\n\nIt replaced entry ${replaced.id}, which is still superseded. If that applies again, update it with holds = true.`,
+  );
+  return `Updated: ${file}:${line}, id ${id}.${sharingNote}\n\n${wrapInFence(diff, 'diff')}${restoreNotes.join('')}`;
 }

@@ -14,6 +14,7 @@ import { VIA_NO_FILE } from '../../../core/client/history/provenance';
 import { planMergeShare } from '../../../core/client/publish/plan-merge';
 import { startBackfill } from '../../../core/client/outbox/backfill-marker';
 import { Outbox } from '../../../core/client/outbox/outbox';
+import { projectPaths } from '../../../core/client/project/project-directory';
 import { type PlanContext, planEditShare, planShareById } from '../../../core/client/publish/plan-share';
 import { share, type ShareResult } from '../../../core/client/publish/share';
 import { requireConnection } from '../../../core/client/state/connection-file';
@@ -34,7 +35,8 @@ import { formatStaleSource } from '../../../core/import/stale-source';
 import { rethrowFileError } from '../../../core/machine/files/file-errors';
 import { showProgress } from '../../../core/machine/terminal/process-io';
 import { parseKind, parseType } from '../../common/entry-options';
-import { trySync } from '../../common/hub-operations';
+import { offerToClearFlags } from '../../common/flag-offer';
+import { sendFromWorktrees, trySync } from '../../common/hub-operations';
 import {
   addCommand,
   printResult,
@@ -93,7 +95,11 @@ export async function runShare(
   if ((type ?? id ?? sourceFile ?? changed ?? rules ?? merged ?? flags.type) === undefined) {
     // With queued entries, the error also says how many are pending.
     if ((await new Outbox(ensureHubFolder(paths, io.env)).count()) === 0) await requireConnection(paths, io.env);
-    return sendAndPrintTotals([], sendContext, () => summarizeUnshared(paths, io, true));
+    const worktrees = await sendFromWorktrees(paths, io);
+    if (worktrees.sharedCount > 0)
+      io.stderr(`Shared ${pluralize(worktrees.sharedCount, 'entry', 'entries')} from worktrees.\n`);
+    const exitCode = await sendAndPrintTotals([], sendContext, () => summarizeUnshared(paths, io, true));
+    return exitCode === 0 && worktrees.pendingCount > 0 ? ERROR_CODE_INFO.not_shared.exit : exitCode;
   }
 
   const { project } = await requireConnection(paths, io.env);
@@ -155,7 +161,8 @@ async function warnAboutUncommittedRules(items: readonly ProjectItem[], { folder
  */
 async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | undefined): Promise<number> {
   const { projectDir, flags, io } = context;
-  await trySync(projectDir, io);
+  // Only receive, because an edit takes the place of its queued text.
+  await trySync(projectDir, io, undefined, true);
   const { shares, states } = await planEditShare(context, kinds);
   const [sentItems, entries] = [shares.map(({ item }) => item), shares.map(({ nextVersion }) => nextVersion)];
   if (kinds !== undefined) await warnAboutUncommittedRules(sentItems, context);
@@ -171,6 +178,8 @@ async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | u
   const isSkippedChange = ({ state, hasUnsharedEdit }: ProjectItem): boolean =>
     !hasUnsharedEdit && (state === 'diverged' || state === 'deleted' || state === 'retracted');
   printSkipped({ ...states, items: states.items.filter(isSkippedChange) }, io);
+  if (!shouldSend && flags.dryRun !== true && (await new Outbox(context.folder).count()) > 0)
+    await trySync(projectDir, io);
   if (!shouldSend) return 0;
   if (flags.json !== true) io.stdout(entryList);
   return sendAndPrintOutcomes(entries, context, jsonFields);
@@ -286,8 +295,9 @@ async function sendAndPrintOutcomes(
   const { outcomes } = await (entries.length > MAX_BATCH_ENTRIES
     ? sendInBulk(entries, context)
     : share(projectDir, applyAllowSecret(entries, flags), toShareOptions(io)));
-  if (flags.json !== true) return reportShares(outcomes, io);
-  io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...jsonFields }));
+  if (flags.json !== true) reportShares(outcomes, io);
+  else io.stdout(formatJsonOutput('shared', { entries: outcomes.map(shareOutcomeToJson), ...jsonFields }));
+  await offerToClearFlags(projectPaths(projectDir), outcomes, flags, io);
   return getShareExitCode(outcomes);
 }
 

@@ -150,6 +150,7 @@ describe('working across folders (needs Git and a POSIX shell)', () => {
 
   for (const [way, change] of Object.entries({
     'ctx edit --share': (id: string) => runEdit(shop, 'Initech', 'Finance', id, '--share'),
+    'hand, then --changed': () => (edit(shop, 'DECISIONS.md', 'Initech', 'Finance'), shop.ctx(['share', '--changed'])),
     'hand, then --id': (id: string) => (
       edit(shop, 'DECISIONS.md', 'Initech', 'Finance'),
       shop.ctx(['share', '--id', id])
