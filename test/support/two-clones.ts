@@ -26,9 +26,12 @@ export async function output(project: CliProject, ...args: string[]): Promise<st
 export const json = async <T>(project: CliProject, ...args: string[]): Promise<T> =>
   JSON.parse(succeeded(await project.ctx([...args, '--json'])).stdout) as T;
 
-/** Ada has shared the decision "Payment timeout" and pushed it, and Bob has cloned that. */
-export async function createTwoClones(hub: HubProcess, name: string) {
-  const ada = await newProject(name);
+/**
+ * Ada has shared the decision "Payment timeout" and pushed it, and Bob has cloned that.
+ * @param home a home folder for both users, so that one editor can open both clones
+ */
+export async function createTwoClones(hub: HubProcess, name: string, home?: string) {
+  const ada = projectAt((await newProject(name)).dir, home);
   const remote = projectAt(path.join(tempDir(), name));
   git(ada, 'init', '-q');
   git(ada, 'init', '-q', '--bare', remote.dir);
@@ -37,7 +40,7 @@ export async function createTwoClones(hub: HubProcess, name: string) {
   await output(ada, 'add', 'decision', 'Payment timeout', '-m', 'Give up after thirty seconds.', '--share');
   commit(ada);
   git(ada, 'push', '-qu', 'origin', 'main');
-  const bob = clone(remote);
+  const bob = clone(remote, home === undefined ? {} : { home });
   await connect(bob, hub, ['--client', `bob@${name}`]);
 
   const find = async (project: CliProject, title: string, ...command: string[]): Promise<ListedEntry | undefined> =>

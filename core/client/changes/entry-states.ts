@@ -127,10 +127,13 @@ export async function readEntryStates(query: StateQuery): Promise<readonly ItemS
   const neverSharedItems = new Set(fileItems.filter(({ versions }) => versions.length === 0));
   const missingStates: ItemState[] = [];
   for (const { versions, ...item } of missingItems) {
-    const [content] = versions.slice(-1).map((version) => resolver.texts.getContent(version));
+    const contents = versions.map((version) => resolver.texts.getContent(version));
+    const content = contents.at(-1);
     const title = content === undefined ? item.title : getTitle(content);
+    // This branch may have had any of the versions.
     const isSuccessor = (candidate: TrackedItem): boolean =>
-      candidate.type === item.type && computeSimilarity(candidate.title, title) >= MIN_RENAME_SIMILARITY;
+      candidate.type === item.type &&
+      contents.some((text = '') => computeSimilarity(candidate.title, getTitle(text)) >= MIN_RENAME_SIMILARITY);
     const mayBeRenamed = isDerivedId(versions[0]?.id ?? '') && content?.endsWith(REMOVED_STATUS) !== true;
     const successor = mayBeRenamed ? [...neverSharedItems].find(isSuccessor) : undefined;
     // Readers already know that an obsolete entry doesn't apply.
