@@ -4,6 +4,7 @@ import { groupBy } from '../../core/base/group-by';
 import { defuseForHost, quoteForHost } from '../../core/ci/host-markdown';
 import { describeFlagAnswer } from '../../core/client/feed/flag-answer';
 import type { FeedItem, FeedPage } from '../../core/client/feed/load-feed';
+import { CLOCK_SKEW_LABEL } from '../../core/entry/clock-skew';
 import { getTitle } from '../../core/entry/entry';
 import { getKindInfo } from '../../core/entry/entry-kind';
 import { getStatusLabel } from '../../core/entry/entry-warnings';
@@ -33,12 +34,13 @@ function formatDay(time: string, now: Date): string {
   return ['Today', 'Yesterday'][daysAgo] ?? (daysAgo < 7 ? (WEEKDAYS[date.getDay()] ?? day) : day);
 }
 
-function listLabels({ status, type, supersedes, flag, needsUpdate }: FeedItem): string[] {
+function listLabels({ status, type, supersedes, flag, needsUpdate, clock_skew_ms }: FeedItem): string[] {
   const obsoleteLabel = type === 'task' ? 'closed' : getStatusLabel(status);
   const currentLabels = supersedes === undefined || needsUpdate ? [] : ['updated'];
   return [
     ...(status === 'holds' ? currentLabels : [status === 'past' ? obsoleteLabel : status]),
     ...(flag === undefined ? [] : [flag.kind]),
+    ...(clock_skew_ms === undefined ? [] : [CLOCK_SKEW_LABEL]),
   ];
 }
 

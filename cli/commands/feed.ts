@@ -50,6 +50,7 @@ function toItemJson(item: FeedItem): object {
   const { id, type, kind, origin, client, sequence, title, content, supersedes, replaces, flag } = item;
   const state = {
     received_at: item.receivedAt,
+    clock_skew_ms: item.clock_skew_ms,
     standing: item.status,
     unread: item.isUnread,
     needs_update: item.needsUpdate,

@@ -152,7 +152,7 @@ function formatEntry(entry: ProjectEntry, requestedEntry: ProjectEntry, cwd: str
     supersedes,
     superseded_by: newerId,
   } = entry;
-  const note = getWarnings({ replaced_for }).map(formatWarning).join('; ');
+  const note = getWarnings({ replaced_for, clock_skew_ms: entry.clock_skew_ms }).map(formatWarning).join('; ');
   const location = `${path.relative(cwd, entry.file)}:${entry.line}`;
   if (entry.source === 'local') {
     const tagList = tags.map((tag) => `#${tag}`).join(' ') || undefined;

@@ -9,6 +9,7 @@ import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import { escapeLine } from '../../core/entry/untrusted-text';
 import type { CacheFreshness } from '../../core/client/query/knowledge-base';
 import { SyncClient } from '../../core/client/cache/sync-client';
+import { addMoveAdvice } from '../../core/client/transport/connect';
 import type { EntryName, FlagChange } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import { asHubError } from '../../core/machine/files/file-errors';
@@ -66,12 +67,14 @@ export async function trySync(
   isReceiveOnly = false,
 ): Promise<{ readonly snapshot?: SyncSnapshot; readonly failure?: string; readonly isTimeout?: boolean }> {
   const timeoutController = new AbortController();
-  let timeoutMessage = `The hub did not respond within ${formatSeconds(timeoutMs)}.`;
+  const silence = `The hub did not respond within ${formatSeconds(timeoutMs)}.`;
+  let timeoutMessage = addMoveAdvice(new HubError('timeout', silence, { step: 'tcp' }), false).message;
   const stop = (): void => timeoutController.abort(new HubError('timeout', timeoutMessage));
   const totalTimer = setTimeout(stop, TOTAL_TIMEOUT_FACTOR * timeoutMs);
   const idleTimer = setTimeout(stop, timeoutMs);
   const onProgress = ({ cursor, head }: SyncSnapshot): void => {
     idleTimer.refresh();
+    if (head !== undefined) timeoutMessage = silence;
     if (cursor !== undefined && head !== undefined && cursor.sequence < head.sequence)
       timeoutMessage = `Synced only up to #${cursor.sequence} of #${head.sequence}. Run "ctx sync" to get the rest.`;
   };

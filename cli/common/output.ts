@@ -38,7 +38,3 @@ export const createNoticePrinter =
 export function sanitizeTitle(title: string): string {
   return findSecret(title) === undefined ? sanitizeLine(title) : '(a title that contains a secret)';
 }
-
-const MAX_CLOCK_SKEW_MS = 5 * 60 * 1000;
-
-export const isClockSkewed = (differenceMs: number): boolean => Math.abs(differenceMs) > MAX_CLOCK_SKEW_MS;

@@ -17,7 +17,8 @@ import { CONNECT_STEPS, HubError, onHubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
 import { findLocalHub, defaultDataDir, localAddress } from '../../core/machine/local-hub/control-client';
 import type { ProgramIo } from '../../core/base/program-io';
-import { isClockSkewed, sanitizeLine } from '../common/output';
+import { isClockSkewed } from '../../core/entry/clock-skew';
+import { sanitizeLine } from '../common/output';
 import {
   describeFailure,
   failedResult,
@@ -28,6 +29,8 @@ import {
   unreadableResult,
   warningResult,
 } from './check-result';
+import { shellCommand } from '../../core/base/shell-quote';
+import { findDepartedHub } from '../../core/client/state/hub-moves';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { openWithRenewal } from '../../core/client/transport/sign-in-renewal';
 import type { PublicAddress } from '../../core/protocol/public-address';
@@ -79,6 +82,12 @@ export async function checkLocalHub(
   const dataDir = isElsewhere ? path.dirname(tokenFile) : defaultDataDir(env);
   const hub = isElsewhere ? await findLocalHub(dataDir) : defaultHub;
   if (hub.kind === 'stopped') return skippedResult('not running');
+  const departedHub = await findDepartedHub(env, dataDir);
+  if (departedHub !== undefined)
+    return warningResult(
+      sanitizeLine(`${departedHub.notice} It is still running`),
+      sanitizeLine(shellCommand`Stop it: ctx hub stop --data-dir ${dataDir}`),
+    );
   const advice = 'Check "ctx hub status" and the hub log.';
   if (hub.kind !== 'running') return warningResult(`${sanitizeLine(hub.file.address)} is not ready`, advice);
   const { address, engine, database, problems, troubles } = await readLocalStatus(dataDir, hub.file);
@@ -115,12 +124,12 @@ interface ReachedHub {
 
 /** Tries all addresses concurrently, so that their timeouts overlap. */
 async function reachHub(connection: Connection, { env, signal }: ProgramIo): Promise<ReachedHub | HubError> {
-  const { token, trust, hub_id: hubId } = connection;
+  const { token, trust, hub_id: hubId, move } = connection;
   const addressErrors: HubError[] = [];
   const attempts = listAddresses(connection).map((address) =>
-    openWithRenewal({ env, signal }, connection, () => openSession({ address, token, trust, hubId, signal })).catch(
-      onHubError((error) => error),
-    ),
+    openWithRenewal({ env, signal }, connection, () =>
+      openSession({ address, token, trust, hubId, move, signal }),
+    ).catch(onHubError((error) => error)),
   );
   for (const [index, attempt] of attempts.entries()) {
     const session = await attempt;

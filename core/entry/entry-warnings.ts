@@ -1,4 +1,5 @@
 /** The wording of the warnings on an entry, shared by the CLI, the editor and the web UI. No I/O. */
+import { CLOCK_SKEW_LABEL, describeFutureSkew } from './clock-skew';
 import type { EntryType, Flag } from './entry';
 import { getShareNote, type ShareFields } from './share-notes';
 import type { EntryStatus } from './status';
@@ -35,9 +36,11 @@ export const getStatusLabel = (status: EntryStatus): string => (status === 'past
 export const formatWarning = ({ text, replacement }: EntryWarning): string =>
   replacement === undefined ? text : `${text}: ${toPlainTitle(replacement.title)}`;
 
-/** Lists the note on an entry's share state, then its flag, then each project's latest replacement. */
-export function getWarnings(entry: EntryReports & ShareFields): readonly EntryWarning[] {
-  const { flag, replaced_for: replacements = [] } = entry;
+/** Lists the note on an entry's share state, then its flag, each project's latest replacement, and a wrong clock. */
+export function getWarnings(
+  entry: EntryReports & ShareFields & { readonly clock_skew_ms?: number | undefined },
+): readonly EntryWarning[] {
+  const { flag, replaced_for: replacements = [], clock_skew_ms: skewMs } = entry;
   const shareNote = getShareNote(entry);
   const sortedReplacements = replacements.toSorted((a, b) => a.date.localeCompare(b.date));
   const latestByProject = new Map(sortedReplacements.map((replacement) => [replacement.project, replacement]));
@@ -49,5 +52,6 @@ export function getWarnings(entry: EntryReports & ShareFields): readonly EntryWa
       text: formatReplacedBy([replacement]),
       replacement,
     })),
+    ...(skewMs === undefined ? [] : [{ label: CLOCK_SKEW_LABEL, text: describeFutureSkew(skewMs) }]),
   ];
 }

@@ -85,6 +85,8 @@ const helloSchema = () =>
     cluster: z.array(z.string()),
     /** True if this node can't reach a leader. It can't accept entries then, and other nodes may have newer ones. */
     leaderless: z.boolean().optional(),
+    /** The sequence numbers that repairs have dropped from the log. */
+    gaps: z.array(z.object({ first: z.int(), last: z.int() })).optional(),
     /** The owner of the token. */
     identity: z.discriminatedUnion('kind', [
       z.object({ kind: z.literal('client'), project: z.string(), client: z.string(), role: z.enum(ROLES).optional() }),

@@ -16,7 +16,7 @@ import {
   type Registration,
 } from '../../core/client/setup/registration';
 import { isProjectName, getTitle } from '../../core/entry/entry';
-import { HubError, getErrorMessage } from '../../core/base/errors';
+import { HubError, getErrorMessage, onHubError } from '../../core/base/errors';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import { parseInvitation } from '../../core/protocol/invitation';
 import type { Project } from '../project/project';
@@ -26,6 +26,8 @@ import { toMessageText } from '../common/safe-text';
 import { type App, chooseTrustedProject, ensureContextFolder, requireTrust } from './app';
 import { parsePublicAddress } from '../../core/protocol/public-address';
 import { isSignInExpired } from '../project/connection-status';
+import { followMovedHub } from './follow-move';
+import { type DepartedHub, explainDepartedHub } from '../../core/client/state/hub-moves';
 import { signInToHub } from './sign-in';
 import { listAddresses } from '../../core/client/transport/address-failover';
 import { findRenewalFailure } from '../../core/client/transport/sign-in-renewal';
@@ -111,6 +113,9 @@ async function joinHub(text: string): Promise<JoinedHub | undefined> {
   const progress = { location: vscode.ProgressLocation.Window, title: `Joining ${addressList}` };
   const hub = await vscode.window.withProgress(progress, () => joinWithInvitation(invitation, { env }));
   showSuccess(`Joined ${toMessageText(hub.addresses[0] ?? '')} as ${hub.client}`);
+  await followMovedHub(hub).catch(
+    onHubError(({ message }) => void showInfo(toMessageText(`Your existing projects were not moved. ${message}`))),
+  );
   return hub;
 }
 
@@ -151,6 +156,11 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
     showSuccess(`${connection.project} is already connected to ${connection.address}`);
     return;
   }
+  // The hub isn't local anymore, so the user must be told who can read the entries.
+  if ((await app.hub.findDeparted()) !== undefined) {
+    await ensureConnected(app, project);
+    return;
+  }
   const { address } = await app.hub.start();
   const adminToken = await app.hub.adminToken();
   if (adminToken === undefined) {
@@ -158,6 +168,12 @@ export async function connectToLocalHub(app: App, project: Project): Promise<voi
     throw new HubError('config', `${problem} Run "Connect to a Hub…" to enter it manually.`);
   }
   await connectWithAdminToken(app, project, { address, adminToken, ...(await getConnectionNames(project)) });
+}
+
+async function connectToDepartedHub(app: App, project: Project, hub: DepartedHub): Promise<void> {
+  const { address, peers, adminToken } = hub;
+  const registration = { address, peers, adminToken, ...(await getConnectionNames(project)) };
+  await connectWithAdminToken(app, project, registration).catch(explainDepartedHub(hub));
 }
 
 /** A committed project name means that someone has connected this repository to a hub. */
@@ -190,7 +206,8 @@ export async function ensureConnected(
   if (project.connection !== undefined) return true;
   const joinedHubs = await readJoinedHubs(env);
   // The user may have invited teammates to an existing hub.
-  const isLocalHubNew = (await app.hub.localId()) === undefined;
+  const departedHub = await app.hub.findDeparted();
+  const isLocalHubNew = departedHub === undefined && (await app.hub.localId()) === undefined;
   const hasNoHub = isLocalHubNew && joinedHubs.length === 0;
   if (hasNoHub && (await isProjectFileCommitted(project.paths))) {
     await offerTeamHub(app, project);
@@ -201,21 +218,22 @@ export async function ensureConnected(
     return project.status.kind === 'connected';
   }
   const getAddress = ({ addresses }: JoinedHub): string => toMessageText(addresses[0] ?? '');
-  const choices = [
-    ...joinedHubs.map((hub) => ({
-      title: `Connect to ${getAddress(hub)}`,
-      run: () => connectToJoinedHub(app, project, hub),
-    })),
-    {
-      title: joinedHubs.length === 0 ? 'Start Sharing' : 'Use This Machine Only',
-      run: () => connectToLocalHub(app, project),
-    },
-  ];
+  const choices = joinedHubs.map((hub) => ({
+    title: `Connect to ${getAddress(hub)}`,
+    run: () => connectToJoinedHub(app, project, hub),
+  }));
+  if (departedHub === undefined) {
+    const title = joinedHubs.length === 0 ? 'Start Sharing' : 'Use This Machine Only';
+    choices.push({ title, run: () => connectToLocalHub(app, project) });
+  } else if (!joinedHubs.some(({ addresses }) => addresses.includes(departedHub.address))) {
+    const title = `Connect to ${toMessageText(departedHub.address)}`;
+    choices.push({ title, run: () => connectToDepartedHub(app, project, departedHub) });
+  }
   const localDetail = isLocalHubNew
     ? 'This starts a local hub. Nothing leaves your machine.'
     : 'This connects to your local hub. Only you and anyone you have invited to it can read the entries that you share.';
   const [question, detail] =
-    joinedHubs.length === 0
+    joinedHubs.length === 0 && departedHub === undefined
       ? ['your other projects', localDetail]
       : ['your team', 'Everyone on the hub can read the entries that you share.'];
   const choice = await vscode.window.showInformationMessage(
@@ -300,6 +318,12 @@ export async function connectToRemoteHub(app: App, project: Project): Promise<vo
   if (input === undefined) return;
   const address = isInvitation(input) ? '' : parseHubAddress(input).text;
   const joinedHub = joinedHubs.find(({ addresses }) => addresses.includes(address));
+  const { connection } = project;
+  if (connection !== undefined && joinedHub === undefined && address !== '' && address !== connection.address) {
+    // If this isn't the project's hub at a new address, the admin token can still connect to it.
+    const logError = ({ message }: HubError): void => app.log.info(message);
+    if ((await followMovedHub({ addresses: [address] }).catch(onHubError(logError))) === connection.hubId) return;
+  }
   const hub = address === '' ? await joinHub(input) : joinedHub;
   if (hub !== undefined) return connectToJoinedHub(app, project, hub);
   if (address === '') return;

@@ -2,6 +2,7 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { HubError, getErrorMessage } from '../../core/base/errors';
+import { type DepartedHub, findDepartedHub } from '../../core/client/state/hub-moves';
 import { ctxHome, isProcessAlive } from '../../core/machine/files/platform';
 import { getDevContainerWarning } from '../../core/machine/local-hub/dev-container';
 import { readHubFile } from '../../core/machine/local-hub/hub-file';
@@ -133,6 +134,7 @@ export class HubService {
   private async warnAboutLockout(hub: LocalHubInfo): Promise<void> {
     if (!hub.isPrivate || this.checkedNonce === hub.nonce) return;
     this.checkedNonce = hub.nonce;
+    if ((await this.localId()) === undefined) return;
     const status = await readLocalStatus(this.dataDir, hub).catch(() => undefined); // The hub may have just stopped.
     const lockout = status?.troubles?.find(({ name }) => name === LOCKOUT_ALERT);
     if (lockout === undefined) return;
@@ -181,7 +183,7 @@ export class HubService {
     if (!(await hasCrashed(this.dataDir))) return false;
     // A crash leaves `hub.json` behind, so the file watcher doesn't report it.
     setContext('ctxHub.localHubRuns', false);
-    if (!this.canAutoStart) return false;
+    if (!this.canAutoStart || (await this.findDeparted()) !== undefined) return false;
     const recentRestarts = this.restartTimes.filter((time) => time > Date.now() - RESTART_WINDOW_MS);
     if (recentRestarts.length === MAX_RESTARTS) return false;
     this.restartTimes = [...recentRestarts, Date.now()];
@@ -228,8 +230,13 @@ export class HubService {
     });
   }
 
-  localId(): Promise<string | undefined> {
-    return readHubText(this.dataDir, 'hub.id');
+  /** Undefined after the hub has moved away, so that no project uses or starts the old copy. */
+  async localId(): Promise<string | undefined> {
+    return (await this.findDeparted()) === undefined ? readHubText(this.dataDir, 'hub.id') : undefined;
+  }
+
+  findDeparted(): Promise<DepartedHub | undefined> {
+    return findDepartedHub(process.env, this.dataDir);
   }
 
   adminToken(): Promise<string | undefined> {

@@ -2,7 +2,8 @@
 import fs from 'node:fs';
 import type { Command } from 'commander';
 import { addCommand as begin, printResult as print } from '../../core/command-line/program';
-import { HubError } from '../../core/base/errors';
+import { findDepartedHub } from '../../core/client/state/hub-moves';
+import { HubError, onHubError } from '../../core/base/errors';
 import { type ProgressReporter, showProgress } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
 import { assertNotClusterNode } from '../cluster/node-data';
@@ -129,9 +130,21 @@ export function addHubCommand<Flags extends CommandFlags>(
   run: (run: CommandRun<Flags>, ...args: string[]) => Promise<void>,
 ): Command {
   const command = addCommonFlags(begin(parent, usage, description, help));
-  return command.action((...args: unknown[]) => {
+  // These commands go to the hub's new address by themselves, unless they are told to use the old copy.
+  const canFollowMove = (flags: Flags): boolean =>
+    flags.dataDir === undefined && command.options.some(({ long }) => long === '--addr');
+  return command.action(async (...args: unknown[]) => {
     // Commander passes the options and the command after the arguments.
-    return run(new CommandRun(context, args.at(-2) as Flags), ...(args.slice(0, -2) as string[]));
+    const commandRun = new CommandRun(context, args.at(-2) as Flags);
+    const { io, flags, dataDir } = commandRun;
+    const departedHub = canFollowMove(flags) ? undefined : await findDepartedHub(io.env, dataDir);
+    if (departedHub !== undefined) io.stderr(`ctx: warning: ${departedHub.notice}\n`);
+    await run(commandRun, ...(args.slice(0, -2) as string[])).catch(
+      onHubError((error) => {
+        if (departedHub === undefined || error.advice?.includes('ctx hub start') !== true) throw error;
+        throw new HubError(error.code, error.problem, { advice: "Run this command on the hub's new machine." });
+      }),
+    );
   });
 }
 

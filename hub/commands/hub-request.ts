@@ -7,6 +7,8 @@ import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type HubSession, withSession, openSession, type RequestBody } from '../../core/client/transport/hub-session';
 import { openJoinedSession } from '../../core/client/setup/join';
+import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../core/client/state/hub-moves';
+import { parseHubAddress } from '../../core/protocol/hub-address';
 import { findJoinedHub } from '../../core/client/state/joined-hubs';
 import { readSmallFile } from '../../core/machine/files/regular-file';
 import { requestLocalHub, findLocalHub, createNotRunningError } from '../../core/machine/local-hub/control-client';
@@ -35,12 +37,29 @@ export async function readToken(io: ProgramIo, { tokenFile }: HubFlags): Promise
   return envToken === '' ? undefined : envToken;
 }
 
-async function openRemoteSession({ io, flags, dataDir }: CommandRun<HubFlags>): Promise<HubSession> {
+/** Returns the hub that used to run here, if the command is meant for it and not for its old copy. */
+export async function findAddressedDepartedHub({
+  io,
+  flags,
+  dataDir,
+}: CommandRun<HubFlags>): Promise<DepartedHub | undefined> {
+  const hub =
+    flags.dataDir === undefined || flags.addr !== undefined ? await findDepartedHub(io.env, dataDir) : undefined;
+  return flags.addr === undefined || parseHubAddress(flags.addr).text === hub?.address ? hub : undefined;
+}
+
+export async function openRemoteSession(run: CommandRun<HubFlags>): Promise<HubSession> {
+  const { io, flags, dataDir } = run;
   const { addr } = flags;
   const token = addr === undefined ? undefined : await readToken(io, flags);
   if (addr !== undefined && token !== undefined) return openSession({ address: addr, token, signal: io.signal });
-  const joinedHub = await findJoinedHub(io.env, addr);
+  const departedHub = await findAddressedDepartedHub(run);
+  const joinedHub = await findJoinedHub(io.env, addr ?? departedHub?.address);
   if (joinedHub !== undefined) return openJoinedSession(joinedHub, io);
+  if (departedHub !== undefined) {
+    const { address, adminToken } = departedHub;
+    return openSession({ address, token: adminToken, signal: io.signal }).catch(explainDepartedHub(departedHub));
+  }
   if (addr === undefined) throw createNotRunningError(dataDir);
   throw new HubError(
     'usage',
@@ -56,7 +75,8 @@ export async function requestHub<K extends HubResponse['kind']>(
   timeoutMs?: number,
 ): Promise<Extract<HubResponse, { kind: K }>> {
   const { flags, dataDir } = run;
-  if (flags.addr === undefined && (await findLocalHub(dataDir)).kind !== 'stopped') {
+  const isLocal = flags.addr === undefined && (await findAddressedDepartedHub(run)) === undefined;
+  if (isLocal && (await findLocalHub(dataDir)).kind !== 'stopped') {
     const { kind: action, ...parameters } = body;
     const response = await requestLocalHub(dataDir, action, parameters, timeoutMs);
     return parseServerMessage({ ...(response as object), kind, request: 0 }) as Extract<HubResponse, { kind: K }>;

@@ -9,14 +9,15 @@ import { readSavedStart } from '../../core/machine/local-hub/saved-start';
 import { createPrompter } from '../../core/machine/terminal/prompts';
 import { startDaemon } from '../runtime/serve';
 import type { CommandRun } from './command-helpers';
-import type { HubFlags } from './hub-request';
+import { findAddressedDepartedHub, type HubFlags } from './hub-request';
 import { stopHub } from './start';
 
 type InviteRun = CommandRun<HubFlags<'address', 'input'>>;
 
 /** Returns the hub that the command addresses, if it runs on this machine. */
-async function findAddressedHub({ flags, dataDir }: InviteRun) {
-  const hub = flags.addr === undefined ? await findLocalHub(dataDir) : undefined;
+async function findAddressedHub(run: InviteRun) {
+  const isLocal = run.flags.addr === undefined && (await findAddressedDepartedHub(run)) === undefined;
+  const hub = isLocal ? await findLocalHub(run.dataDir) : undefined;
   return hub?.kind === 'running' ? hub.file : undefined;
 }
 

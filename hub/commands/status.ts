@@ -24,7 +24,7 @@ import type { ProgramIo } from '../../core/base/program-io';
 import { CERTIFICATE_AUTHORITY, splitTrust } from '../../core/protocol/token';
 import { parseStatus, type StatusInfo } from '../../core/protocol/responses';
 import type { PeerRow } from '../cluster/member-status';
-import { type HubFlags, readToken, addRemoteFlags } from './hub-request';
+import { findAddressedDepartedHub, type HubFlags, openRemoteSession, readToken, addRemoteFlags } from './hub-request';
 import { addHubCommand, type HubCommandContext, type CommandRun } from './command-helpers';
 import { requestPeers, formatPeerTable } from './peer';
 import { readLocalStatus } from '../../core/machine/local-hub/private-hub';
@@ -69,7 +69,11 @@ const requestReport = (location: string, sessionPromise: Promise<HubSession>): P
     return { state: toHealthState(status.problems.length > 0), location: session.address, status };
   }).catch(onHubError((error) => ({ state: 'stopped', location, error })));
 
-async function getLocalReport({ io, flags, dataDir }: StatusRun): Promise<Report> {
+async function getLocalReport(run: StatusRun): Promise<Report> {
+  const { io, flags, dataDir } = run;
+  const departedHub = await findAddressedDepartedHub(run);
+  if (departedHub !== undefined)
+    return (await getProjectHubReport(io)) ?? requestReport(departedHub.address, openRemoteSession(run));
   const hub = await findLocalHub(dataDir);
   const location = dataDir;
   switch (hub.kind) {

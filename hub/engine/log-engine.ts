@@ -2,7 +2,7 @@
 import { entryKey } from '../../core/entry/entry';
 import type { HubError } from '../../core/base/errors';
 import type { AlertCause } from '../monitoring/alerts';
-import type { Watermark } from '../data-dir/meta-file';
+import type { Gap, Watermark } from '../data-dir/meta-file';
 import type { ClientDirectory } from '../state/client-directory';
 import type { Command, CommandResult } from '../state/commands';
 import type { HubState } from '../state/hub-state';
@@ -53,6 +53,8 @@ export interface LogEngine extends LogReader {
   readonly check: () => Promise<void>;
   /** Returns the end of the log on disk. Data before that point never changes. */
   readonly durableEnd: () => Watermark;
+  /** Returns the sequence numbers that repairs have dropped. Absent if the entries aren't in the data directory. */
+  readonly gaps?: () => readonly Gap[];
   /** Transfers leadership before shutdown, if another node can take over. */
   readonly handOver: () => Promise<unknown>;
   /** Rejects new commands with `going_away`, finishes in-flight commands and closes the store. */
@@ -73,6 +75,7 @@ export const createStoreAccessors = (store: Store, state: HubState) =>
     marks: () => store.marks(),
     check: () => store.checkLogExists(),
     durableEnd: () => store.durableEnd,
+    gaps: () => store.gaps,
   }) satisfies Partial<LogEngine>;
 
 /**

@@ -76,6 +76,9 @@ const SIGN_IN_BURST = 60;
 /** The fraction of the session limit at which the hub raises an alert. */
 const SESSION_ALERT_RATIO = 0.9;
 
+/** Keeps `hello` small even after a badly corrupt log was repaired. */
+const MAX_REPORTED_GAPS = 1_000;
+
 const getTimestamp = (): string => new Date().toISOString();
 
 function toPublicIdentity(identity: SessionIdentity): Hello['identity'] {
@@ -348,6 +351,7 @@ export class RunningHub {
   private buildHello(identity: SessionIdentity): Hello {
     const { engine } = this.deps.openedEngine;
     const { role, isLeaderless } = engine.status();
+    const gaps = (engine.gaps?.() ?? []).slice(-MAX_REPORTED_GAPS).map(({ first, last }) => ({ first, last }));
     const helloFields: Omit<Hello, 'time'> = {
       kind: 'hello',
       versions: [PROTOCOL_VERSION],
@@ -363,6 +367,7 @@ export class RunningHub {
       },
       cluster: engine.addresses(),
       ...(isLeaderless === true && { leaderless: true }),
+      ...(gaps.length > 0 && { gaps }),
       identity: toPublicIdentity(identity),
       access: this.auth.access(identity),
       ...(identity.kind === 'client' ? { sharing: engine.clients.listProjectUsers(identity.project) } : {}),

@@ -4,7 +4,7 @@ import { HubError, onHubError } from '../../core/base/errors';
 import { assertClientsNotEdited, writeClients } from '../data-dir/clients-file';
 import type { DataFiles } from '../data-dir/data-directory';
 import { type Disk, isDiskFull } from '../data-dir/disk';
-import { type Meta, type Watermark, writeMeta } from '../data-dir/meta-file';
+import { type Gap, type Meta, type Watermark, writeMeta } from '../data-dir/meta-file';
 import type { DiskReserve } from '../data-dir/disk-reserve';
 import { removeIfExists, ReplaceError } from '../data-dir/durable-file';
 import type { ClientTable } from '../state/client-table';
@@ -55,6 +55,10 @@ export class Store extends LogRanges {
     this.checkpointLength = checkpoint?.end.length ?? 0;
     this.initialClients = clients;
     this.verification = checkpoint && this.verifyAll();
+  }
+
+  get gaps(): readonly Gap[] {
+    return this.meta.gaps;
   }
 
   /**

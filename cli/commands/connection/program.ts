@@ -16,20 +16,15 @@ import { SyncClient } from '../../../core/client/cache/sync-client';
 import { groupCommands } from '../../../core/command-line/program';
 import { type StoredEntry, getTitle } from '../../../core/entry/entry';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../../core/base/errors';
+import { getClockSkewMs } from '../../../core/entry/clock-skew';
 import { toSingleLine } from '../../../core/entry/untrusted-text';
 import { LEADERLESS_WARNING, type SyncSnapshot } from '../../../core/sync/sync-state';
 import { parseToken } from '../../../core/protocol/token';
-import {
-  addCommand,
-  printResult,
-  isClockSkewed,
-  formatJsonOutput,
-  type JsonFlag,
-  sanitizeLine,
-} from '../../common/output';
+import { addCommand, printResult, formatJsonOutput, type JsonFlag, sanitizeLine } from '../../common/output';
 import { sendFromWorktrees, syncOnce, trySync } from '../../common/hub-operations';
 import { type CommandContext, requireCurrentProject } from '../command-context';
 import { findWaitingFolders, formatWaitingFolders } from './other-folders';
+import { findDroppedEntries, formatDroppedEntries } from './dropped-entries';
 import { addShareCommand } from './share';
 import { addRegisterCommand } from './register';
 import { addConnectionStatusCommand, addStatusCommand } from './status';
@@ -59,16 +54,26 @@ async function runSync(flags: JsonFlag, context: CommandContext): Promise<void> 
   // If entries are still pending, the sync has already printed the reason.
   if (pendingCount > 0) context.exit.code = ERROR_CODE_INFO.not_shared.exit;
   const { editCount, text: unsharedText } = await summarizeUnshared(paths, io, false);
+  const dropped = await findDroppedEntries(paths, io.env);
+  const droppedText = formatDroppedEntries(dropped)
+    .map((line) => `${line}\n`)
+    .join('');
   const mayBeBehind = isLeaderless || outboxError?.code === 'no_leader';
   if (mayBeBehind) io.stderr(`ctx: warning: ${LEADERLESS_WARNING}\n`);
-  const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${unsharedText}`;
+  const text = `${mayBeBehind ? 'Synced to' : 'Up to date at'} #${sequence}: ${receivedCount} received, ${sharedCount} sent\n${unsharedText}${droppedText}`;
   const otherFolders = await findWaitingFolders(paths, io.env);
   const counts = { received: receivedCount, shared: sharedCount, sequence, waiting: pendingCount };
   printResult(
     flags,
     io,
     'synced',
-    { ...counts, unshared_edits: editCount, other_folders: otherFolders, ...(mayBeBehind && { leaderless: true }) },
+    {
+      ...counts,
+      unshared_edits: editCount,
+      ...(dropped.length > 0 && { dropped }),
+      other_folders: otherFolders,
+      ...(mayBeBehind && { leaderless: true }),
+    },
     text + [...formatWaitingFolders(otherFolders), ''].join('\n'),
   );
 }
@@ -129,12 +134,6 @@ function createPhaseReporter(printMessage: (message: string) => void): (snapshot
       printMessage(`${lastError?.message ?? 'The connection was lost.'} Next attempt in ${retryInMs ?? 0} ms.`);
     if (phase === 'live' || phase === 'waiting') liveState = phase === 'live' ? state : undefined;
   };
-}
-
-/** Returns how far the entry's timestamp is ahead of the hub's clock, or 0 if the difference is within tolerance. */
-function getClockSkewMs({ timestamp, received_at }: StoredEntry): number {
-  const skewMs = Date.parse(timestamp) - Date.parse(received_at);
-  return isClockSkewed(skewMs) ? skewMs : 0;
 }
 
 function formatEntryLine(entry: StoredEntry): string {

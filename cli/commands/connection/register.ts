@@ -8,6 +8,7 @@ import type { Command } from 'commander';
 import { buildFolderClientName, type Connection, getDefaultNames } from '../../../core/client/state/connection-file';
 import { findOrphanedOutboxes } from '../../../core/client/setup/moved-project';
 import { ensureHubFolder } from '../../../core/client/state/hub-folder';
+import { type DepartedHub, explainDepartedHub, findDepartedHub } from '../../../core/client/state/hub-moves';
 import { findJoinedHub } from '../../../core/client/state/joined-hubs';
 import { projectPaths } from '../../../core/client/project/project-directory';
 import { findMainWorktreeRoot } from '../../../core/git/repository';
@@ -65,6 +66,14 @@ async function readAdminToken({ token, tokenFile }: RegisterFlags, stdinArgument
   return text === '' ? undefined : { text, sourceLabel: 'The value of CTX_ADMIN_TOKEN' };
 }
 
+interface OperatedHub {
+  readonly address: string;
+  readonly text: string;
+  readonly sourceLabel: string;
+  readonly file: string;
+  readonly departedHub?: DepartedHub;
+}
+
 /**
  * Finds a hub that this user operates: either the default local hub or a hub whose admin token file was used before.
  * Operators can read the token file, so they don't have to pass the token.
@@ -74,9 +83,14 @@ async function findOperatedHub(
   env: Env,
   requestedAddress: string | undefined,
   knownConnection: Connection | undefined,
-) {
+): Promise<OperatedHub | undefined> {
   for (const file of [knownConnection?.admin_token_file ?? '', path.join(defaultDataDir(env), 'admin.token')]) {
-    const hub = fs.existsSync(file) ? await findHubByTokenFile(file, requestedAddress, knownConnection) : undefined;
+    if (!fs.existsSync(file)) continue;
+    const departedHub = await findDepartedHub(env, path.dirname(file));
+    const { address = '', adminToken: text = '' } = departedHub ?? {};
+    if (departedHub !== undefined && parseHubAddress(requestedAddress ?? address).text === address)
+      return { address, text, sourceLabel: `The content of ${file}`, file, departedHub };
+    const hub = await findHubByTokenFile(file, requestedAddress, knownConnection);
     if (hub !== undefined) return hub;
   }
   return undefined;
@@ -162,7 +176,7 @@ async function runRegister(
     const { text, sourceLabel, file } = adminToken ?? operatedHub ?? (await promptForToken(flags, io));
     requireToken(text, 'adm', sourceLabel);
     const peers = (flags.peers ?? '').split(',').filter((peer) => peer.trim() !== '');
-    return registerProject(paths, env, {
+    const registration = registerProject(paths, env, {
       ...registrationOptions,
       client,
       address: hubAddress,
@@ -173,6 +187,9 @@ async function runRegister(
       formerClient:
         flags.client === undefined && previousConnection === undefined ? defaultNames.accountClient : undefined,
     });
+    return operatedHub?.departedHub === undefined
+      ? registration
+      : registration.catch(explainDepartedHub(operatedHub.departedHub));
   };
   const result = await (joinedHub === undefined
     ? registerAsAdmin()

@@ -12,6 +12,7 @@ import { formatOpenFlags, toFlagJson } from '../../common/flag-report';
 import { createNoticePrinter, pluralize } from '../../common/output';
 import { foldReplacedItems } from '../feed-text';
 import { formatHeading } from './change-report';
+import { findDroppedEntries, formatDroppedEntries } from './dropped-entries';
 import { findWaitingFolders, formatWaitingFolders } from './other-folders';
 
 const MAX_COUNTED_ENTRIES = 1_000;
@@ -40,6 +41,7 @@ export async function collectNews(paths: ProjectPaths, isOnline: boolean, io: Pr
     unreadItems: foldReplacedItems(items),
     hasMore,
     flags,
+    dropped: await findDroppedEntries(paths, io.env),
     otherFolders: await findWaitingFolders(paths, io.env),
     ...(await checkSources(paths, isOnline, io)),
   };
@@ -47,10 +49,11 @@ export async function collectNews(paths: ProjectPaths, isOnline: boolean, io: Pr
 
 type News = Awaited<ReturnType<typeof collectNews>>;
 
-export const newsToJson = ({ unreadItems, flags, outdatedSources, otherFolders }: News): object => ({
+export const newsToJson = ({ unreadItems, flags, outdatedSources, otherFolders, dropped }: News): object => ({
   unread: unreadItems.length,
   flags: flags.map(toFlagJson),
   other_folders: otherFolders,
+  ...(dropped.length > 0 && { dropped }),
   rules_behind: outdatedSources.map(({ source, count }) => ({ source, count })),
 });
 
@@ -80,5 +83,6 @@ export function formatNews(news: News, project: string): string[] {
     [formatHeading('Unread:', 'ctx feed'), summarizeUnread(news)],
   ];
   const ownLines = sections.flatMap(([heading, lines]) => (lines.length === 0 ? [] : ['', heading, ...lines]));
-  return [...ownLines, ...formatWaitingFolders(news.otherFolders)];
+  const droppedLines = news.dropped.length === 0 ? [] : ['', ...formatDroppedEntries(news.dropped)];
+  return [...droppedLines, ...ownLines, ...formatWaitingFolders(news.otherFolders)];
 }

@@ -207,6 +207,7 @@ function formatSummary({
     states.conflicts,
     staleImports,
     news.flags,
+    news.dropped,
     news.outdatedSources,
   ].some((items) => items.length > 0);
   const isLeaderless = !isOffline && hub.hello.leaderless === true;

@@ -39,8 +39,18 @@ async function assertNoLostEntries(
   ledger: Ledger,
   { cursor, confirmedSequence }: CacheWriter,
 ): Promise<void> {
-  const { head, cluster } = session.hello;
-  const records = [...ledger.values()].sort((a, b) => a.sequence - b.sequence);
+  const { head, cluster, gaps = [] } = session.hello;
+  const isInGap = (position: number): boolean => gaps.some(({ first, last }) => first <= position && position <= last);
+  // An entry that a repair dropped isn't lost by accident: an operator may have removed it on purpose.
+  if (
+    [...ledger.values()].some(
+      (record) => record.entry !== undefined && (record.dropped === true) !== isInGap(record.sequence),
+    )
+  )
+    await outbox.recordDropped(isInGap);
+  const records = [...ledger.values()]
+    .filter((record) => !isInGap(record.sequence))
+    .sort((a, b) => a.sequence - b.sequence);
   const { sequence = 0 } = records.at(-1) ?? {};
   // In a cluster, the entry may be missing only because this node is lagging behind.
   if (sequence > head.sequence && cluster.length === 0) throw createLostEntryError(sequence);

@@ -1,4 +1,5 @@
 /** Loads the entries that are news to the user, newest first, and marks them as read. */
+import { findFutureSkew } from '../../entry/clock-skew';
 import { ENTRY_TYPES, entryKey, type Flag, getTitle, type StoredEntry } from '../../entry/entry';
 import { type EntryKind, getEntryKind, toEntryType } from '../../entry/entry-kind';
 import {
@@ -40,6 +41,7 @@ export interface FeedItem extends ArrivedEntry, Pick<StoredEntry, 'type' | 'cont
   readonly title: string;
   readonly status: EntryStatus;
   readonly isUnread: boolean;
+  readonly clock_skew_ms?: number;
   /** Whether this is a followed rule that `ctx rules update` would change. */
   readonly needsUpdate: boolean;
   /** The sequence numbers of the newest versions of the entries that this one replaces. */
@@ -144,6 +146,7 @@ export async function loadFeed(
     const flags = selectFlags(sql);
     const toItem = ({ entry, status }: CachedEntry, arrivedEntry: ArrivedEntry): FeedItem => ({
       ...arrivedEntry,
+      ...findFutureSkew(entry),
       type: entry.type,
       client: entry.client,
       content: entry.content,

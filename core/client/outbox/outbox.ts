@@ -355,13 +355,27 @@ export class Outbox {
   refillFromLedger(): Promise<number> {
     return this.withOutboxLock(async ({ pendingById }) => {
       const records = [...(await readLedger(this.folder)).values()];
-      const entriesToResend = records.flatMap(({ id, entry }) =>
-        entry === undefined || pendingById.has(id) ? [] : [entry],
+      const entriesToResend = records.flatMap(({ id, entry, dropped }) =>
+        entry === undefined || dropped === true || pendingById.has(id) ? [] : [entry],
       );
       if (entriesToResend.length > 0) await startBackfill(this.folder);
       await this.folder.outbox.append(entriesToResend);
-      await this.rewriteFile(this.folder.ledger, (lines) => (lines.length === 0 ? undefined : []));
+      await this.rewriteFile(this.folder.ledger, (lines) =>
+        lines.length === 0 ? undefined : records.filter(({ dropped }) => dropped === true),
+      );
       return entriesToResend.length;
+    });
+  }
+
+  /** Records which of the entries that this machine has sent are in the gaps of the hub's log. */
+  recordDropped(isInGap: (sequence: number) => boolean): Promise<void> {
+    return this.withOutboxLock(async () => {
+      const changedRecords = [...(await readLedger(this.folder)).values()].filter(
+        ({ entry, sequence, dropped = false }) => entry !== undefined && dropped !== isInGap(sequence),
+      );
+      await this.folder.ledger.append(
+        changedRecords.map((record) => ({ ...record, dropped: isInGap(record.sequence) })),
+      );
     });
   }
 

@@ -68,8 +68,22 @@ export async function sendOutbox(outbox: Outbox, options: SendOptions): Promise<
   const sendToNode = async (signal: AbortSignal) => {
     // Read it each time, because the first session may have added the other nodes' addresses.
     const connection = await requireConnection(paths, env);
+    // Give up just before the deadline, because the connection's error says which step hung, and what to do.
+    const connectTimeoutMs = getRemainingMs() - DEADLINE_MARGIN_MS;
+    const toTimeout = (error: HubError): never => {
+      const { problem, advice = '' } = error;
+      throw getRemainingMs() > 2 * DEADLINE_MARGIN_MS
+        ? error
+        : new HubError('timeout', problem, { cause: error, advice });
+    };
     return withSession(
-      openProjectSession({ paths, env, warn: options.onNotice }, connection, getRemainingMs(), signal, failedAddress),
+      openProjectSession(
+        { paths, env, warn: options.onNotice },
+        connection,
+        hasTimeout ? connectTimeoutMs : REQUEST_TIMEOUT_MS,
+        signal,
+        failedAddress,
+      ).catch(onHubError(toTimeout, 'unreachable')),
       async (session) => {
         const node = `${session.address} ${session.hello.instance}`;
         // Don't wait for an election twice.

@@ -22,6 +22,8 @@ export interface SharedRecord {
   readonly entry?: PublishedEntry | undefined;
   /** Whether the hub withholds the text from all readers. Reset to false when the text is available again. */
   readonly redacted?: boolean | undefined;
+  /** Whether a repair has dropped this version from the hub. It is resent only if the user asks. */
+  readonly dropped?: boolean | undefined;
 }
 
 export type Ledger = ReadonlyMap<string, SharedRecord>;

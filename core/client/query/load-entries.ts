@@ -1,4 +1,5 @@
 /** Loads a project's entries: local entries from its files, and received entries from the cache. */
+import { findFutureSkew } from '../../entry/clock-skew';
 import { createLineCounter, getLineNumberAt } from '../../markdown/blocks';
 import type { TaskState } from '../../markdown/model';
 import { entryKey, type EntryType, type Flag, type StoredEntry, getTitle } from '../../entry/entry';
@@ -73,6 +74,8 @@ export interface ProjectEntry extends ShareFields {
   readonly client?: string | undefined;
   readonly sequence?: number | undefined;
   readonly received_at?: string | undefined;
+  /** Set if the entry's timestamp was in the future when the hub received it. */
+  readonly clock_skew_ms?: number | undefined;
   readonly supersedes?: string | undefined;
   /** The ID of the entry's newest version. */
   readonly superseded_by?: string | undefined;
@@ -152,6 +155,7 @@ function toProjectEntry(
     file: exportPaths[type],
     line: getLineNumber(entry),
     ...hubFields,
+    ...findFutureSkew(entry),
     flag: flags[entryKey(entry)],
   };
 }

@@ -8,6 +8,7 @@ import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { CERTIFICATE_AUTHORITY, formatToken, requireToken, type Token } from '../../protocol/token';
 import { type Env, userHome } from '../../machine/files/platform';
 import { writeConnection } from '../state/connection-file';
+import { getMoveStamp } from '../state/hub-moves';
 import { startReadMarks } from '../cache/read-marks';
 import { requireProject } from '../project/project-directory';
 import { sha256Hex } from '../../machine/files/sha256';
@@ -44,8 +45,9 @@ export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinCon
     throw new HubError('unauthenticated', problem, { cause, advice });
   }, 'unauthenticated');
   const { token, trust } = hub;
+  const move = await getMoveStamp(env, { ...hub, hub_addr: hub.addresses[0] ?? '' });
   const session = await openWithRenewal({ env, signal }, hub, () =>
-    openFirstReachable(hub.addresses, { token, trust }, REQUEST_TIMEOUT_MS, signal),
+    openFirstReachable(hub.addresses, { token, trust, move }, REQUEST_TIMEOUT_MS, signal),
   ).catch(explainRejection);
   const addresses = [...new Set([...hub.addresses, ...filterUsableAddresses(session.hello.cluster)])];
   // The extra addresses are used only for failover, so don't fail the request if they can't be saved, as on a full

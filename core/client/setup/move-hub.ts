@@ -75,11 +75,12 @@ async function fetchHello(hub: UsedHub, address: string, trust: Trust, timeoutMs
   let rejection: HubError | undefined;
   for (const token of listTokens(hub)) {
     const session = await openSession({ address, token, trust, hubId: hub.hubId, timeoutMs, signal }).catch(
-      onHubError((error) => void (rejection ??= error), 'unauthenticated'),
+      onHubError((error) => void (rejection ??= error), 'unauthenticated', 'sign_in_expired'),
     );
     session?.terminate();
     if (session !== undefined) return session.hello;
   }
+  if (rejection?.code === 'sign_in_expired') throw rejection;
   const problem = `The hub at ${address} doesn't accept this machine's tokens. They were revoked, or are newer than its backup.`;
   const advice = 'Ask a hub operator for a new invitation, then run: ctx join <invitation>';
   throw new HubError('unauthenticated', problem, { cause: rejection, step: 'auth', advice });

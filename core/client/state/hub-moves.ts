@@ -134,10 +134,16 @@ export async function findDepartedHub(env: Env, dataDir: string): Promise<Depart
   return { address, peers, adminToken: withTrust(token, move.trust), notice };
 }
 
-/** A hub that was restored from a backup has a new admin token. */
-export const explainOldAdminToken = ({ address }: DepartedHub) =>
+/** Returns a `catch` handler for requests with the old admin token. The usual advice is about the old copy. */
+export const explainDepartedHub = ({ address }: DepartedHub) =>
   onHubError((cause): never => {
+    if (cause.step === 'tcp') {
+      const advice = 'Check that the hub is running there. If it has moved again, run "ctx join <new-address>".';
+      throw new HubError(cause.code, cause.problem, { cause, step: 'tcp', advice });
+    }
+    if (cause.code !== 'unauthenticated') throw cause;
+    // A hub that was restored from a backup has a new admin token.
     const problem = `The hub has moved to ${address}, and doesn't accept this machine's old admin token.`;
     const advice = `On the hub's machine, run "ctx hub invite <your name> --role operator". Then run "ctx join <invitation>" here.`;
     throw new HubError('unauthenticated', problem, { cause, step: 'auth', advice });
-  }, 'unauthenticated');
+  });

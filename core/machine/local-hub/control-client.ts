@@ -79,10 +79,9 @@ export async function requestLocalHub(
   if (hub.kind === 'silent') throw createNotRespondingError(dataDir, hub.file);
   if (hub.kind === 'stopped') {
     const problem = `No hub is running on ${dataDir}, and this command works only on the hub's machine`;
-    throw new HubError(
-      'unreachable',
-      `${problem}. Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir.`,
-    );
+    throw new HubError('unreachable', `${problem}.`, {
+      advice: `Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir.`,
+    });
   }
   try {
     const { status, body } = await sendControlRequest(hub.file, action, parameters, timeoutMs);
@@ -115,10 +114,9 @@ export function formatStartCommand(dataDir: string): string {
 
 /** Creates the "not running" error for commands that can also target a remote hub. */
 export function createNotRunningError(dataDir: string): HubError {
-  return new HubError(
-    'unreachable',
-    `No hub is running on ${dataDir}. Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir or --addr.`,
-  );
+  return new HubError('unreachable', `No hub is running on ${dataDir}.`, {
+    advice: `Start one with "${formatStartCommand(dataDir)}", or use a different --data-dir or --addr.`,
+  });
 }
 
 /** Returns an address that a local process can use to reach the hub, even if the hub listens on all interfaces. */

@@ -59,6 +59,25 @@ describe('FM-51: clock skew warnings', () => {
     for (const listener of listeners) assert.equal((await listener.finished).code, 0);
   });
 
+  it('labels a timestamp in the future in show, list and feed', async () => {
+    const { token } = await registerClient(hub, 'ahead');
+    const session = await openSession({ address: hub.address, token });
+    for (const [id, minutes] of Object.entries({ 'a-wrong': 180, 'a-right': 4 })) {
+      const timestamp = new Date(Date.now() + minutes * 60_000).toISOString();
+      await session.publish([shared(id, { content: `Title ${id}`, timestamp })]);
+    }
+    await session.close();
+    for (const args of [
+      ['list', '--all'],
+      ['feed', '--since', '1d'],
+    ]) {
+      const { stdout } = await reader.ctx(args);
+      assert.match(stdout, /\[clock skew\] Title a-wrong/);
+      assert.match(stdout, /ahead +Title a-right/);
+    }
+    assert.match((await reader.ctx(['show', 'ahead/a-wrong'])).stdout, /3 hours ahead of the hub's clock/);
+  });
+
   it("doctor measures this machine's clock against the hub's", async () => {
     const ahead = new FakeHub();
     ahead.clockAheadMs = 3_600_000;

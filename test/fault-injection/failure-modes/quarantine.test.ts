@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { followAdvice } from '../../support/advice';
+import { joinTeam, startProject } from '../../support/team';
 import { diskFaults, diskFaultsImpossible } from '../../support/faults/disk-faults';
 import { expectHealthy } from '../../support/hub-health';
 import { startHub } from '../../support/hub-process';
@@ -56,6 +58,61 @@ describe('FM-25: quarantine', () => {
     await hub.stop();
     const verify = await hubCommand(dataDir, 'verify');
     assert.deepEqual([verify.code, verify.stdout.includes('lost sequence numbers: 3.')], [0, true]);
+  });
+
+  it('tells the author how to share dropped entries again, and never resends them unasked', async () => {
+    let hub = await startHub();
+    const shop = await startProject(await joinTeam(hub, 'ada'), 'shop');
+    const web = await startProject(await joinTeam(hub, 'bob'), 'web');
+    const add = (id: string) => shop.print('add', 'convention', `Title of ${id}`, '--id', id, '--share');
+    for (const id of ['first', 'edited', 'kept']) await add(id);
+    const file = path.join(shop.cwd, '.context', 'CONVENTIONS.md');
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace('Title of edited', 'Title of edited, again'));
+    await shop.print('share', '--changed');
+    await shop.print('share', 'learning', 'Title of no file');
+    for (const project of [shop, web]) await project.print('sync');
+    await add('last');
+    await hub.stop();
+    const corrupt = (line: string, index: number): string =>
+      index === 1 || index === 2 ? line : line.replace('Title', 'Tible');
+    saveLog(hub.dataDir, logText(hub.dataDir).map(corrupt));
+    assert.equal((await hubCommand(hub.dataDir, 'repair', '--quarantine')).code, 0);
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+
+    const listAdvice = (output: string): string[] => output.match(/ctx share --id .*/g) ?? [];
+    const commands = listAdvice(await shop.print('sync'));
+    const status = await shop.print('status');
+    assert.deepEqual([commands.length, listAdvice(status)], [4, commands]);
+    assert.doesNotMatch(status, /up to date/);
+    assert.deepEqual(listAdvice(await web.print('sync')), []);
+    assert.deepEqual(sequences(hub.dataDir), [2, 3]);
+    for (const command of commands) await followAdvice(command, 'ctx share', shop);
+    assert.deepEqual(sequences(hub.dataDir), [2, 3, 7, 8, 9, 10]);
+    assert.deepEqual(listAdvice(await shop.print('sync')), []);
+    assert.deepEqual(
+      (await web.print('list')).match(/Title of .*/g)?.sort(),
+      ['edited, again', 'first', 'kept', 'last', 'no file'].map((title) => `Title of ${title}`),
+    );
+    await hub.stop();
+  });
+
+  it('a reader that already has a dropped entry gets it only once when it is shared again', async () => {
+    let hub = await startHub();
+    const shop = await startProject(await joinTeam(hub, 'ada'), 'shop');
+    const web = await startProject(await joinTeam(hub, 'bob'), 'web');
+    for (const name of ['rivers', 'noon']) await shop.print('add', 'convention', `Title of ${name}`, '--share');
+    for (const project of [shop, web]) await project.print('sync');
+    await hub.stop();
+    saveLog(
+      hub.dataDir,
+      logText(hub.dataDir).map((line) => line.replace('rivers', 'rovers')),
+    );
+    assert.equal((await hubCommand(hub.dataDir, 'repair', '--quarantine')).code, 0);
+    hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
+    await followAdvice(await shop.print('status'), 'ctx share', shop);
+    for (const project of [shop, web]) assert.match(await project.print('sync'), /^Up to date at #3: .*\n$/);
+    assert.equal((await web.print('list', '--all')).match(/rivers/g)?.length, 1);
+    await hub.stop();
   });
 
   it('the next start accepts and reports exactly the lines that an operator quarantined manually', async () => {

@@ -1138,4 +1138,15 @@ export const mutants = [
     tests: ['test/integration/cli/fix-property.test.ts'],
     edits: [['findRepeatedFix', '&& isFixable(violation)', '&& false']],
   },
+  {
+    name: 'move: a proof that another server relays is accepted',
+    tests: ['test/security/hub-behind-proxy.test.ts'],
+    grep: 'merely claims',
+    edits: [['identifyServer', 'proof?.addresses.includes(address) === true', 'proof !== undefined']],
+  },
+  {
+    name: 'failover: a client stays on a node that has no leader',
+    tests: ['test/integration/cluster/partitioned-clients.test.ts'],
+    edits: [['openFirstReachable', '!session.isLeaderless', 'true']],
+  },
 ];

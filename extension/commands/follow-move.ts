@@ -1,0 +1,27 @@
+/** The editor's side of following a hub to a new address. */
+import * as vscode from 'vscode';
+import { pluralize } from '../../core/base/units';
+import { followHub, type MoveOptions, type MoveTarget } from '../../core/client/setup/move-hub';
+import { toMessageText } from '../common/safe-text';
+import { showConfirmation, showSuccess, showWarning } from '../common/vscode-helpers';
+
+const confirm: MoveOptions['confirm'] = ({ address, doubt }, projectDirs) => {
+  const detail = `ctx can't verify that this server is your hub: ${doubt}. Moving gives it this machine's tokens, and the entries of these projects:\n${projectDirs.join('\n')}`;
+  return showConfirmation(`Move to ${toMessageText(address)}?`, detail, 'Move');
+};
+
+/** Moves this machine's projects if their hub is now at this address. @returns the hub's ID if it is */
+export async function followMovedHub(target: MoveTarget): Promise<string | undefined> {
+  const progress = { location: vscode.ProgressLocation.Window, title: 'Contacting the hub' };
+  const options = { env: process.env, signal: new AbortController().signal, confirm };
+  const move = await vscode.window.withProgress(progress, () => followHub(target, options));
+  if (move?.hasMoved !== true) return undefined;
+  const { address, projects, oldCopies } = move;
+  showSuccess(`Moved ${pluralize(projects.length, 'project')} to ${toMessageText(address)}`);
+  const problems = [
+    ...projects.flatMap(({ dir, error }) => (error === undefined ? [] : `${dir} has not synced yet. ${error.message}`)),
+    ...oldCopies.slice(0, 1).map((copy) => `An old copy of the hub still runs at ${copy.address}.`),
+  ];
+  if (problems.length > 0) void showWarning(toMessageText(problems.join(' ')));
+  return move.hubId;
+}
