@@ -1,5 +1,5 @@
 /**
- * Checks that every guarantee and failure mode in docs/troubleshooting.md has a test, and that every tested failure
+ * Checks that every guarantee and failure mode in docs/failure-modes.md has a test, and that every tested failure
  * mode is documented. docs/testing.md maps the guarantees to tests.
  */
 import assert from 'node:assert/strict';
@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import ts from 'typescript';
 
-const DOCUMENT = fs.readFileSync('docs/troubleshooting.md', 'utf8');
+const DOCUMENT = fs.readFileSync('docs/failure-modes.md', 'utf8');
 const TESTING = fs.readFileSync('docs/testing.md', 'utf8');
 
 /** The cells of all table rows in a Markdown text, without header rows. */
@@ -60,7 +60,7 @@ function coveredBy(sources: readonly string[]): ReadonlySet<string> {
 
 const shownBy = (): ReadonlySet<string> => coveredBy(testFiles().map((file) => fs.readFileSync(file, 'utf8')));
 
-describe('docs/troubleshooting.md', () => {
+describe('docs/failure-modes.md', () => {
   const scenarios = tableRows(DOCUMENT);
   const rows = scenarios.flatMap(([ids = '']) => ids.split(', '));
 

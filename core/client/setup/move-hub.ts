@@ -39,7 +39,7 @@ export interface MoveTarget {
   readonly hub_id?: string;
 }
 
-export interface MovedProject {
+interface MovedProject {
   readonly dir: string;
   readonly sentCount: number;
   /** Why the project couldn't sync at the new address. */

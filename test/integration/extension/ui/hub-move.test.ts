@@ -34,7 +34,7 @@ story('a local hub that moves to a server', function () {
     await open();
     await window.palette('Start Sharing on This Machine');
     await window.connected();
-    const dataDir = path.join(bench.dir, 'server');
+    const dataDir = path.join(bench.dir, 'moved-hub');
     succeeded(await hubCommand(hubDataDir(bench.home), 'backup', dataDir));
     server = await startHub({ dataDir });
   });
