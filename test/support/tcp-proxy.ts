@@ -23,6 +23,8 @@ export class TcpProxy {
   cuts: number[] = [];
   /** Whether new connections are accepted without being forwarded. */
   mute = false;
+  /** Whether new connections are reset at once. */
+  refuses = false;
   /** Modifies the client's bytes in place. */
   rewrite: (bytes: Buffer) => void = () => undefined;
   private readonly target: number;
@@ -57,6 +59,11 @@ export class TcpProxy {
   private accept(client: net.Socket): void {
     this.accepted++;
     client.on('error', () => undefined);
+    if (this.refuses) {
+      this.faults++;
+      client.resetAndDestroy();
+      return;
+    }
     if (this.mute) {
       this.faults++;
       this.lost.add(client);

@@ -1,0 +1,57 @@
+/** The states that ctx may report for an entry, worked out from the model and from Git instead of by the product. */
+import { FOLDER_NAMES, type FolderName, FOLDERS, type Model, type Version } from './model';
+import type { History } from './repository';
+import { isSameText, isSuperseded, type Text, type Topic } from './texts';
+
+/** A state of `shared` also stands for an entry that `ctx status` has no reason to list. */
+export type State = 'local' | 'pending' | 'rejected' | 'shared' | 'edited' | 'behind' | 'diverged' | 'deleted' | 'unmerged' | 'retracted';
+
+/** Whether the text has the version's wording or a later one, and isn't current if the version is retired. */
+const includes = (model: Model, text: Text, version: Version): boolean =>
+  model.isBasedOn(text.word, version.word) && (text.isRetired || !version.isRetired);
+
+/** Whether this folder shared the version, and the user has since thrown it away. */
+function isAbandoned(model: Model, folder: FolderName, history: History, version: Version): boolean {
+  if (version.wish.folder !== folder) return false;
+  const { user, project } = FOLDERS[folder];
+  const checkouts = FOLDER_NAMES.filter((name) => FOLDERS[name].user === user && FOLDERS[name].project === project);
+  const texts = [
+    ...checkouts.flatMap((name) => model.getFile(name, version.topic) ?? []),
+    ...history.list(version.topic, '--all'),
+  ];
+  return !texts.some((text) => includes(model, text, version));
+}
+
+function listWithoutFile(model: Model, folder: FolderName, history: History, newest: Version): readonly State[] {
+  if (newest.isRetired) return ['shared'];
+  const wasCommitted = history.list(newest.topic, 'HEAD').length > 0;
+  if (isAbandoned(model, folder, history, newest)) return ['unmerged', 'deleted'];
+  if (wasCommitted) return ['deleted'];
+  // Git can't tell an entry that was deleted before its first commit from one that is on another branch.
+  return model.getVersions(newest.topic).some(({ wish }) => wish.folder === folder) ? ['shared', 'deleted'] : ['shared'];
+}
+
+function listWithFile(model: Model, folder: FolderName, history: History, file: Text, newest: Version): readonly State[] {
+  if (isSameText(file, newest)) return ['shared'];
+  const isOwn = newest.wish.folder === folder;
+  const isOlder = model.getVersions(file.topic).some((version) => isSameText(file, version));
+  const staleState = isOlder ? 'behind' : 'diverged';
+  // With the same wording, only the status differs, and the model doesn't know which status came first.
+  const isRestored = file.word === newest.word && (!newest.isRetired || file.isRetired || isSuperseded(newest));
+  if (includes(model, file, newest) && file.word !== newest.word)
+    // A teammate's version that was never committed here leaves no evidence that the text is based on it.
+    return isOwn || history.has(newest, 'HEAD') ? ['edited'] : ['edited', staleState];
+  if (isAbandoned(model, folder, history, newest)) return isOlder && !isRestored ? ['unmerged'] : ['unmerged', 'edited', staleState];
+  // Users may go back on their own edits.
+  return isRestored || (isOwn && !isOlder) ? ['edited', staleState] : [staleState];
+}
+
+/** Lists the states that are right after a sync. There are several if the evidence in the folder allows several. */
+export function listExpectedStates(model: Model, folder: FolderName, history: History, topic: Topic): readonly State[] {
+  const file = model.getFile(folder, topic);
+  const newest = model.getNewest(topic);
+  if (!model.isOwn(folder, topic)) return ['shared'];
+  if (newest === undefined) return [file === undefined ? 'shared' : 'local'];
+  if (newest.isRetracted) return file === undefined ? ['shared', 'retracted'] : ['retracted'];
+  return file === undefined ? listWithoutFile(model, folder, history, newest) : listWithFile(model, folder, history, file, newest);
+}

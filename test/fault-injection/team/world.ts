@@ -1,0 +1,143 @@
+/** The real things that the simulation drives: a hub, three users with their own network links, and Git repositories. */
+import fs from 'node:fs';
+import path from 'node:path';
+import { git } from '../../support/git';
+import { type HubProcess, startHub } from '../../support/hub-process';
+import { operate } from '../../support/people';
+import { freePort } from '../../support/ports';
+import { type Finished, removeTempDirs, tempDir, userEnv } from '../../support/processes';
+import { logOf, succeeded } from '../../support/projects';
+import { unpackReleasedProgram } from '../../support/released';
+import { runCommand } from '../../support/run-command';
+import { TcpProxy } from '../../support/tcp-proxy';
+import { FOLDER_NAMES, type FolderName, FOLDERS, Model, type User } from './model';
+import { readTexts } from './texts';
+import { expectThat } from './violation';
+
+export interface Folder {
+  readonly name: FolderName;
+  readonly dir: string;
+  readonly env: NodeJS.ProcessEnv;
+}
+
+const USERS: readonly User[] = ['ada', 'bob', 'cy'];
+const GIT_CONFIG = `[user]
+name = dev
+email = dev@example.org
+[init]
+defaultBranch = main
+[maintenance]
+auto = false
+[core]
+editor = true
+`;
+/** Stands in for the editor of `ctx edit`. */
+const EDITOR_SCRIPT = '#!/bin/sh\nsed "s/Says w[0-9]*/Says $NEW_WORD/" "$1" > "$1.new" && mv "$1.new" "$1"\n';
+/** Success, and the expected ways to refuse or postpone something. */
+const EXPECTED_EXIT_CODES = new Set<number | null>([0, 65, 69, 75, 77]);
+
+export class World {
+  readonly model: Model;
+  /** The commands that have run, with their output, for a failure's report. */
+  readonly transcript: string[] = [];
+  private readonly root = tempDir('ctx-team');
+  private readonly links = new Map<User, TcpProxy>();
+  private readonly envs = new Map<User, NodeJS.ProcessEnv>();
+  private hub: HubProcess | undefined;
+  private worktreeCount = 0;
+  private branchCount = 0;
+
+  constructor(releasedUser: User | undefined) {
+    this.model = new Model(releasedUser);
+  }
+
+  async start(): Promise<void> {
+    const port = await freePort();
+    const hub = await this.startHub(port);
+    const editor = path.join(this.root, 'set-word');
+    const gitConfig = path.join(this.root, 'gitconfig');
+    fs.writeFileSync(editor, EDITOR_SCRIPT, { mode: 0o755 });
+    fs.writeFileSync(gitConfig, GIT_CONFIG);
+    for (const user of USERS) {
+      const home = path.join(this.root, user);
+      fs.mkdirSync(home);
+      const link = await TcpProxy.listen(port);
+      this.links.set(user, link);
+      this.envs.set(user, userEnv(home, { VISUAL: editor, GIT_CONFIG_GLOBAL: gitConfig, GIT_CONFIG_NOSYSTEM: '1' }));
+      const { line } = await operate<{ line: string }>(hub, 'invite', user, '--address', link.address);
+      succeeded(await this.ctx({ ...this.getFolder(user), dir: home }, ['join', line]));
+    }
+  }
+
+  async stop(): Promise<void> {
+    await this.hub?.kill9();
+    for (const link of this.links.values()) await link.close();
+    removeTempDirs();
+  }
+
+  private async startHub(port: number): Promise<HubProcess> {
+    const dataDir = path.join(this.root, 'hub');
+    this.hub = await startHub({ dataDir, args: ['--port', String(port), '--no-rate-limit'] });
+    return this.hub;
+  }
+
+  async restartHub(how: 'stop' | 'kill9'): Promise<void> {
+    if (this.hub === undefined) return;
+    await this.hub[how]();
+    await this.startHub(this.hub.port);
+  }
+
+  setOffline(user: User, isOffline: boolean): void {
+    const link = this.links.get(user);
+    if (link !== undefined) link.refuses = isOffline;
+    this.model.offlineUsers[isOffline ? 'add' : 'delete'](user);
+  }
+
+  getFolder(name: FolderName): Folder {
+    const { user, project } = FOLDERS[name];
+    const dir = path.join(this.root, user, name === 'task' ? `task-${this.worktreeCount}` : project);
+    return { name, dir, env: this.envs.get(user) ?? {} };
+  }
+
+  createBranchName(): string {
+    return `branch-${++this.branchCount}`;
+  }
+
+  /** Clones the project's repository, which the first clone creates, and connects the clone. */
+  async clone(name: FolderName): Promise<void> {
+    const folder = this.getFolder(name);
+    const remote = path.join(this.root, `${FOLDERS[name].project}.git`);
+    const outside = { dir: this.root, env: folder.env };
+    if (!fs.existsSync(remote)) git(outside, 'init', '-q', '--bare', '--template=', remote);
+    git(outside, 'clone', '-q', '--template=', remote, folder.dir);
+    succeeded(await this.ctx(folder, ['init', '--share']));
+  }
+
+  /** Removes the worktree with all its uncommitted work, and creates a new one without any setup, as an agent does. */
+  replaceWorktree(): void {
+    const clone = this.getFolder('ada');
+    if (this.worktreeCount > 0) {
+      const worktree = this.getFolder('task');
+      const branch = git(worktree, 'branch', '--show-current').trim();
+      git(clone, 'worktree', 'remove', '--force', worktree.dir);
+      git(clone, 'branch', '-qD', branch);
+    }
+    this.worktreeCount++;
+    git(clone, 'worktree', 'add', '-q', '--no-track', '-b', this.createBranchName(), this.getFolder('task').dir, 'origin/main');
+  }
+
+  async ctx({ name, dir, env }: Folder, args: readonly string[], moreEnv: NodeJS.ProcessEnv = {}): Promise<Finished> {
+    const program = this.model.isReleased(name) ? { program: unpackReleasedProgram('43802b8') } : {};
+    const done = await runCommand(args, { cwd: dir, env: { ...env, ...moreEnv }, ...program });
+    const record = `${name}$ ctx ${args.join(' ')}\n${done.stdout}${done.stderr}[exit code ${String(done.code)}]`;
+    this.transcript.push(record);
+    expectThat(EXPECTED_EXIT_CODES.has(done.code), `ctx ${args[0]} failed with exit code ${String(done.code)}`, record);
+    return done;
+  }
+
+  /** Tells the model what is now in the files and in the hub's log. */
+  observe(): void {
+    for (const name of FOLDER_NAMES) this.model.files.set(name, readTexts(this.getFolder(name).dir));
+    if (this.hub !== undefined) this.model.receive(logOf(this.hub));
+  }
+}
