@@ -56,6 +56,11 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       if (branchCommits === undefined) return newest?.entry !== undefined || isEdit;
       if (containsNewestVersion(branchCommits, dropRepeatedVersions(versions))) return true;
       if (newest?.entry === undefined) return false;
+      // A rule can be retired from a folder that never had a teammate's edit of it.
+      const earlierVersions = versions.slice(0, -1);
+      const mayLackEdit =
+        newest.entry.content === formatDeletedRuleEntry(id) && earlierVersions.at(-1)?.entry === undefined;
+      if (mayLackEdit && !containsNewestVersion(branchCommits, dropRepeatedVersions(earlierVersions))) return false;
       // The newest version was shared from this folder, so the local text is an edit of that version, unless the user
       // has since switched branches or stashed the file.
       const isOnOtherBranch = ({ sha256 }: CommittedRule): boolean =>
@@ -111,8 +116,11 @@ export async function readRuleStates(folder: HubFolder, knownRules?: RuleVersion
     const { id, state, versions, hasUnsharedEdit } = item;
     const [sharedText] = versions.slice(-1).map((version) => resolver.texts.getContent(version));
     const isDeletion = hasUnsharedEdit && createRuleVersion(id, formatDeletedRuleEntry(id), versions) !== undefined;
-    if (state === 'shared') states.delete(id);
-    else states.set(id, { ...item, title: getTitle(sharedText ?? id), hasUnsharedEdit: isDeletion });
+    // The rule was deleted here, but sharing that would discard a teammate's newer version.
+    const isContested = state === 'shared' && ((await comparer.listTexts(item, [])) ?? []).length > 0;
+    const title = getTitle(sharedText ?? id);
+    if (state === 'shared' && !isContested) states.delete(id);
+    else states.set(id, { ...item, state: isContested ? 'deleted' : state, title, hasUnsharedEdit: isDeletion });
     // If the rule was renamed, also share it under its new name. Otherwise, followers would see only the deletion.
     const deletedRule = isDeletion ? parseSharedRule(sharedText ?? '') : undefined;
     const renamedItem = [...states.values()].find((candidate) => {

@@ -8,6 +8,7 @@ import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry
 import { HubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
 import { REMOVED_STATUS } from '../../review/verdicts';
+import { REMOVED_STATUS } from '../../review/verdicts';
 import { countDifferingTerms, includesChange } from '../../sync/text-changes';
 import {
   type BranchHistory,
@@ -92,6 +93,9 @@ export class VersionHistory {
       return 'newest';
     const commits = await this.listCommits(localText, chain);
     if (containsNewestVersion(commits, chain)) return 'newest';
+    // Retiring a deleted entry repeats the newest shared text, even if this folder's files never had it.
+    const isOwnRemoval = newestVersion.entry?.content.includes(REMOVED_STATUS) === true;
+    if (isOwnRemoval && (await this.findBase(localText, chain.slice(0, -1), originalText)) === 'older') return 'older';
 
     const rawTextsByHash = [...(await this.readVersionTexts(chain, commits))];
     const textsByHash = new Map(rawTextsByHash.map(([hash, text]) => [hash, removeStaleWarning(text)]));
