@@ -19,7 +19,7 @@ import { type CommittedRule, readRuleHistory } from './rule-history';
 import { createRuleVersion, readRuleVersions, requireRuleVersion, type RuleVersions } from './rule-versions';
 import { SharedTexts } from './shared-texts';
 import { isUnchanged, type ItemComparer, type ItemState, StateResolver, type TrackedItem } from './state-resolver';
-import { containsNewestVersion } from './version-base';
+import { containsNewestVersion, containsReformatted } from './version-base';
 
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
@@ -40,7 +40,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
     const history = await pendingHistory;
     return history && (history.get(id) ?? []);
   };
-  const listTexts: ItemComparer['listTexts'] = async ({ id }, refs) =>
+  const listTexts = async ({ id }: Pick<TrackedItem, 'id'>, refs: readonly string[]): Promise<string[] | undefined> =>
     (await listCommits(id, refs.length === 0 ? ['HEAD'] : refs))?.map(({ rule }) =>
       rule === undefined ? formatDeletedRuleEntry(id) : formatRuleEntry(rule),
     );
@@ -55,6 +55,9 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       const branchCommits = await listCommits(id, ['HEAD']);
       if (branchCommits === undefined) return newest?.entry !== undefined || isEdit;
       if (containsNewestVersion(branchCommits, dropRepeatedVersions(versions))) return true;
+      const texts = ((await listTexts({ id }, [])) ?? []).map((text) => ({ content: text, sha256: sha256Hex(text) }));
+      const newestText = newest && (await SharedTexts.load(folder, [newest])).getContent(newest);
+      if (containsReformatted(texts, dropRepeatedVersions(versions), newestText, removeRuleFormatting)) return true;
       if (newest?.entry === undefined) return false;
       // A rule can be retired from a folder that never had a teammate's edit of it.
       const earlierVersions = versions.slice(0, -1);

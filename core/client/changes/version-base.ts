@@ -3,11 +3,11 @@
  * older version would undo a correction for all readers. `outdated-versions.ts` repeats the check against the hub when
  * the text is sent.
  */
+import { removeFormatting } from '../../markdown/formatting';
 import { removeMetadataField } from '../../markdown/metadata-fields';
 import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
 import { HubError } from '../../base/errors';
 import { sha256Hex } from '../../machine/files/sha256';
-import { REMOVED_STATUS } from '../../review/verdicts';
 import { REMOVED_STATUS } from '../../review/verdicts';
 import { countDifferingTerms, includesChange } from '../../sync/text-changes';
 import {
@@ -64,6 +64,26 @@ export function containsNewestVersion(
   return !isRevert || hashes.indexOf(newestHash) < hashes.lastIndexOf(previousHash);
 }
 
+/**
+ * Like {@link containsNewestVersion}, for text that a formatter changed before it was committed.
+ * @param newestText undefined if this machine doesn't have it
+ */
+export function containsReformatted(
+  commits: readonly Pick<CommittedText, 'sha256' | 'content'>[],
+  chain: readonly EntryVersion[],
+  newestText: string | undefined,
+  normalize: (text: string) => string,
+): boolean {
+  if (newestText === undefined) return false;
+  const [newest, plainText] = [{ sha256: sha256Hex(newestText) }, normalize(newestText)];
+  const texts = [...new Set(commits.map(({ content }) => content))];
+  const matchingTexts = new Set(texts.filter((text) => normalize(text) === plainText));
+  return containsNewestVersion(
+    commits.map((commit) => (matchingTexts.has(commit.content) ? newest : commit)),
+    chain,
+  );
+}
+
 /** Caches Git history so that it can be reused for many entries. Use one instance per command. */
 export class VersionHistory {
   private readonly histories = new Map<string, Promise<BranchHistory | undefined>>();
@@ -100,7 +120,10 @@ export class VersionHistory {
     const rawTextsByHash = [...(await this.readVersionTexts(chain, commits))];
     const textsByHash = new Map(rawTextsByHash.map(([hash, text]) => [hash, removeStaleWarning(text)]));
     const newestText = textsByHash.get(newestVersion.sha256);
-    if (originalText !== undefined && removeStaleWarning(originalText) === newestText) return 'newest';
+    const plainText = newestText && removeFormatting(newestText);
+    if (originalText !== undefined && removeFormatting(removeStaleWarning(originalText)) === plainText) return 'newest';
+    if (containsReformatted(commits, chain, new Map(rawTextsByHash).get(newestVersion.sha256), removeFormatting))
+      return 'newest';
     const earlierVersions = chain.slice(0, -1).filter(({ sha256 }) => sha256 !== newestVersion.sha256);
     const lastCommittedVersion = earlierVersions.findLast(({ sha256 }) =>
       commits.some((commit) => commit.sha256 === sha256),

@@ -1,4 +1,4 @@
-/** A teammate's edit that a clone has never had is neither overwritten nor overlooked. */
+/** A teammate's edit is neither overwritten nor overlooked, and doesn't block a clone that has it. */
 import assert from 'node:assert/strict';
 import { commit, edit, git } from '../../support/git';
 import { type HubProcess, startHub } from '../../support/hub-process';
@@ -7,7 +7,7 @@ import { type CliProject, logOf } from '../../support/projects';
 import { createTwoClones, json, type ListedEntry, output } from '../../support/two-clones';
 
 for (const kind of ['decision', 'rule'] as const)
-  describe(`a ${kind} that a teammate has edited and not merged (needs Git)`, () => {
+  describe(`a ${kind} that a teammate has edited (needs Git)`, () => {
     const file = kind === 'rule' ? 'rules/timeouts.md' : 'DECISIONS.md';
     let hub: HubProcess;
     let [ada, bob] = [] as unknown as [CliProject, CliProject];
@@ -53,6 +53,15 @@ for (const kind of ['decision', 'rule'] as const)
       assert.deepEqual(await readStates(), ['deleted']);
       await bob.ctx(['share', '--changed']);
       assert.match(logOf(hub).at(-1)?.content ?? '', /ninety(?![^]*Retired)/);
+    });
+
+    it('can be edited further once it is pulled, even if a formatter changed it before the commit', async () => {
+      edit(ada, file, 'after ninety', 'after\nninety');
+      commit(ada);
+      git(ada, 'push', '-q');
+      git(bob, 'pull', '-q');
+      edit(bob, file, 'ninety', 'forty');
+      assert.deepEqual(await readStates(), ['edited']);
     });
 
     it("isn't overwritten by old text after a retirement that was undone", async () => {
