@@ -24,6 +24,7 @@ const STAGES = [
     minJobs: 2,
     jobs: [
       tests('promises', 'unit', 'integration/cli', 'integration/agents', 'compat'),
+      tests('team', 'fault-injection/team'),
       tests('failure-modes', 'fault-injection/failure-modes'),
       tests('simulation', 'fault-injection/simulation', 'integration/conformance/engine'),
       node('seeds', 'test/fault-injection/simulation/run.mjs', '--seeds', '50000'),

@@ -129,6 +129,7 @@ export const CI = stages(
     ...folder('packaging/install', 4),
     ...folder('integration/cluster', 5),
     ...folder('integration/postgres', 4),
+    ...folder('fault-injection/team'),
     ...folder('compat', 5),
     ...[
       'fault-injection/failure-modes',

@@ -5,6 +5,7 @@
 
 import { operationsMutants } from './operations.mjs';
 import { signInMutants } from './sign-in.mjs';
+import { teamMutants } from './team.mjs';
 
 /** The Raft unit tests. Exported so that canaries.mjs can select the Raft mutants. */
 export const RAFT = ['test/unit/hub/cluster/raft'];
@@ -22,6 +23,7 @@ const EXTENSION = ['feed/feed-model', 'project/connection-status'].map((name) =>
 export const mutants = [
   ...signInMutants,
   ...operationsMutants,
+  ...teamMutants,
   {
     name: 'commits an entry from an older term by counting replicas',
     tests: RAFT,
@@ -762,7 +764,7 @@ export const mutants = [
   ...[
     ['a copy replaces the original', 'by a copy', 'readLocalEntries', 'blockDuplicates(localEntries)', 'localEntries'],
     ['the editor shares a copy', 'by a copy', 'planEntryShare', 'versions.has(entry.id)', 'false'],
-    ['a moved entry is retired', 'when moved, with an', 'findLocalChanges', '!movedIds.has(id)', 'true'],
+    ['a moved entry is retired', 'when moved, with an', 'readProjectEntryStates', ', ...moveMessages.keys()', ''],
   ].map(([name, grep, ...edit]) => ({
     name: `entry files: ${name}`,
     tests: ['test/integration/cli/copied-and-moved-entries.test.ts'],
@@ -1084,7 +1086,7 @@ export const mutants = [
     name: 'following: a rule file with a typo is shared as deleted',
     tests: ['test/integration/cli/share-rules.test.ts'],
     grep: 'by a typo',
-    edits: [['listDifferences', 'errors.length > 0', 'false']],
+    edits: [['listItems', 'errors.length > 0', 'false']],
   },
   {
     name: 'following: a typo in a Git source deletes the pinned rule',

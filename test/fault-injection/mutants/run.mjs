@@ -59,6 +59,7 @@ function firstFailure(folder, grep, timeoutMs) {
         ...WITHOUT_CERTIFICATES,
         CTX_DIST: path.resolve(folder, 'dist'),
         CTX_CODE_CACHE: path.resolve(folder, 'code-cache'),
+        CTX_TEAM_SHORTEN_SECONDS: '0',
       },
     });
     os.setPriority(child.pid, 10);

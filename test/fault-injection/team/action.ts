@@ -9,5 +9,5 @@ export interface Action {
   /** Whether it is about one entry or rule. Otherwise, `canRun` and `run` ignore their topic. */
   readonly hasTopic?: true;
   readonly canRun?: (model: Model, folder: FolderName, topic: Topic) => boolean;
-  readonly run: (world: World, folder: Folder, topic: Topic) => Promise<void> | void;
+  readonly run: (world: World, folder: Folder, topic: Topic) => unknown;
 }

@@ -1,4 +1,5 @@
 /** The fourth invariant: following the advice of `ctx status` resolves a state. The model checks that no edit is lost. */
+import type { Action } from './action';
 import { getState } from './check-answers';
 import { ENTRY_ACTIONS } from './entry-actions';
 import type { State } from './expected-states';
@@ -12,7 +13,7 @@ import type { Folder, World } from './world';
 interface Remedy {
   /** What `ctx status` must suggest. */
   readonly advice: RegExp;
-  readonly follow: (world: World, folder: Folder, topic: Topic) => Promise<void> | void;
+  readonly follow: Action['run'];
 }
 
 const merge: Remedy = { advice: /\b(?:pull|merge)\b/i, follow: ({ model }, folder) => pull(model, folder, 'merge') };
@@ -23,7 +24,9 @@ function chooseRemedy({ model }: World, folder: Folder, topic: Topic, state: Sta
   if (state !== 'behind' && state !== 'diverged') return undefined;
   const [defaultText] = new History(folder).list(topic, '--max-count=1', 'origin/main');
   if (isSameText(defaultText, model.getNewest(topic))) return merge;
-  return state === 'diverged' ? { advice: /ctx share --id \S+ --replace/, follow: ENTRY_ACTIONS.overwrite.run } : undefined;
+  return state === 'diverged'
+    ? { advice: /ctx share --id \S+ --replace/, follow: ENTRY_ACTIONS.overwrite.run }
+    : undefined;
 }
 
 export async function followAdvice(world: World, folder: Folder): Promise<void> {

@@ -7,7 +7,7 @@ import { listExpectedStates, type State } from './expected-states';
 import type { Model } from './model';
 import { History } from './repository';
 import { type Listed, type Status, Surfaces } from './surfaces';
-import { describeText, findTopic, formatTitle, isSameText, KINDS, parseText, type Topic, TOPICS } from './texts';
+import { describeText, findTopic, isSameText, KINDS, parseText, type Topic, TOPICS } from './texts';
 import { expectThat } from './violation';
 import type { Folder, World } from './world';
 
@@ -59,7 +59,12 @@ class AnswerCheck {
       const state = getState(this.status, topic);
       const expected = listExpectedStates(this.model, this.folder.name, history, topic);
       const isRejected = state === 'rejected' && this.status.rejected.length > 0;
-      this.expect(expected.includes(state) || isRejected, `1: status says ${state} instead of ${expected.join(' or ')}`, topic, state);
+      this.expect(
+        expected.includes(state) || isRejected,
+        `1: status says ${state} instead of ${expected.join(' or ')}`,
+        topic,
+        state,
+      );
     }
   }
 
@@ -68,21 +73,43 @@ class AnswerCheck {
     const newest = this.model.getNewest(topic);
     const text = parseText(entry.content);
     const isFromFile = entry.sequence === undefined;
-    if (isFromFile) this.expect(isSameText(text, this.model.getFile(this.folder.name, topic)), `1: ${surface} differs from the file`, topic, entry);
+    if (isFromFile)
+      this.expect(
+        isSameText(text, this.model.getFile(this.folder.name, topic)),
+        `1: ${surface} differs from the file`,
+        topic,
+        entry,
+      );
     else {
-      this.expect(entry.sequence === newest?.sequence && isSameText(text, newest), `2: ${surface} gives an old version`, topic, entry);
-      this.expect(newest?.isRetracted === false, `2: ${surface} gives retracted text`, topic, entry);
+      const visible = this.model.getVisible(topic);
+      const isVisible = entry.sequence === visible?.sequence && isSameText(text, visible);
+      this.expect(isVisible, `2: ${surface} gives old or retracted text`, topic, entry);
     }
     if (entry.standing !== undefined && entry.newer_version === undefined)
-      this.expect((entry.standing === 'past') === text?.isRetired, `2: ${surface} gives the wrong standing`, topic, entry);
+      this.expect(
+        (entry.standing === 'past') === text?.isRetired,
+        `2: ${surface} gives the wrong standing`,
+        topic,
+        entry,
+      );
     // The feed and a rule's shared copy describe the hub's version, so they needn't have a state.
     const hasState = isFromFile || (surface !== 'feed' && KINDS[topic] !== 'rule') || entry.share_state !== undefined;
     if (hasState)
-      this.expect((entry.share_state ?? 'shared') === getState(this.status, topic), `1: ${surface} and status disagree`, topic, entry);
+      this.expect(
+        (entry.share_state ?? 'shared') === getState(this.status, topic),
+        `1: ${surface} and status disagree`,
+        topic,
+        entry,
+      );
     if (!isFromFile) return;
     const { sequence, content = '' } = entry.newer_version ?? {};
     if (this.needsNote(topic))
-      this.expect(sequence === newest?.sequence && isSameText(parseText(content), newest), `2: ${surface} gives outdated text without a note`, topic, entry);
+      this.expect(
+        sequence === newest?.sequence && isSameText(parseText(content), newest),
+        `2: ${surface} gives outdated text without a note`,
+        topic,
+        entry,
+      );
     else this.expect(sequence === undefined, `1: ${surface} names a newer version wrongly`, topic, entry);
   }
 
@@ -92,7 +119,13 @@ class AnswerCheck {
       const matches = select(entries, topic);
       for (const entry of matches) this.checkListed(surface, topic, entry);
       this.expect(matches.length < 2, `1: ${surface} has an entry twice`, topic, matches);
-      if (isComplete && this.isReadable(topic)) this.expect(matches.length > 0, `1: ${surface} omits an entry`, topic, entries.map(({ title }) => title));
+      if (isComplete && this.isReadable(topic))
+        this.expect(
+          matches.length > 0,
+          `1: ${surface} omits an entry`,
+          topic,
+          entries.map(({ title }) => title),
+        );
     }
   }
 
@@ -109,9 +142,19 @@ class AnswerCheck {
       const has = (word: string | undefined): boolean => new RegExp(`Says ${word},`).test(prose);
       const newest = this.model.getNewest(topic);
       if (this.needsNote(topic) && has(file?.word) && KINDS[topic] !== 'rule')
-        this.expect(new RegExp(`#${newest?.sequence}\\b`).test(prose), `2: ${surface} gives outdated text without a note`, topic, prose);
+        this.expect(
+          new RegExp(`#${newest?.sequence}\\b`).test(prose),
+          `2: ${surface} gives outdated text without a note`,
+          topic,
+          prose,
+        );
       for (const { word } of this.model.getVersions(topic).filter((version) => version.word !== file?.word))
-        this.expect(!has(word) || (word === newest?.word && !newest.isRetracted), `2: ${surface} gives old or retracted text`, topic, prose);
+        this.expect(
+          !has(word) || word === this.model.getVisible(topic)?.word,
+          `2: ${surface} gives old or retracted text`,
+          topic,
+          prose,
+        );
     }
   }
 
@@ -121,7 +164,10 @@ class AnswerCheck {
     this.checkEntries('search', await surfaces.search('topic'), true);
     this.checkEntries('the packet', await surfaces.packet(), false);
     this.checkProse('the packet', await surfaces.print('agent', '--for', 'topic'));
-    this.checkProse('MCP search', await surfaces.callTool('search_team_knowledge', { query: 'says really', limit: 20 }));
+    this.checkProse(
+      'MCP search',
+      await surfaces.callTool('search_team_knowledge', { query: 'says really', limit: 20 }),
+    );
     const feed = await surfaces.feed();
     this.checkEntries('feed', feed.entries, false);
     for (const topic of TOPICS.filter((name) => this.model.isOwn(this.folder.name, name) && this.model.isFlagged(name)))
@@ -133,10 +179,13 @@ class AnswerCheck {
     const { surfaces, model } = this;
     const readable = [...model.projects.keys()].filter((topic) => this.isReadable(topic));
     const getReference = (topic: Topic): string =>
-      String(model.getFile(this.folder.name, topic) === undefined ? model.getNewest(topic)?.sequence : model.ids.get(topic));
+      String(
+        model.getFile(this.folder.name, topic) === undefined ? model.getNewest(topic)?.sequence : model.ids.get(topic),
+      );
     const ids = readable.map(getReference);
     if (ids.length > 0) this.checkProse('MCP', await surfaces.callTool('get_team_entries', { ids }));
-    const rank = (topic: Topic): number => (getState(this.status, topic) === 'shared' ? 0 : 1_000) + (model.getNewest(topic)?.sequence ?? 0);
+    const rank = (topic: Topic): number =>
+      (getState(this.status, topic) === 'shared' ? 0 : 1_000) + (model.getNewest(topic)?.sequence ?? 0);
     for (const topic of readable.toSorted((a, b) => rank(b) - rank(a)).slice(0, MAX_SHOWN)) {
       const id = getReference(topic);
       const newest = model.getNewest(topic);
@@ -144,7 +193,12 @@ class AnswerCheck {
       if (!this.needsNote(topic) || newest === undefined || newest.word === '') continue;
       if (KINDS[topic] !== 'rule') this.checkProse('show', await surfaces.print('show', id));
       const shown = await surfaces.print('show', String(newest.sequence));
-      this.expect(shown.includes(`Says ${newest.word},`), "2: show doesn't print the version with that number", topic, shown);
+      this.expect(
+        shown.includes(`Says ${newest.word},`),
+        "2: show doesn't print the version with that number",
+        topic,
+        shown,
+      );
       const hits = await surfaces.search(newest.word);
       this.expect(select(hits, topic).length > 0, "2: search doesn't match the newer version", topic, hits);
     }
@@ -157,11 +211,21 @@ class AnswerCheck {
       const lens = lenses.get(topic);
       if (lens !== undefined) {
         this.expect(lens.state === state, '1: the editor and status disagree', topic, lens);
-        this.expect(/^Share\b/.test(lens.title) === SHAREABLE_STATES.includes(state), `1: the lens offers the wrong action for ${state}`, topic, lens);
+        this.expect(
+          /^Share\b/.test(lens.title) === SHAREABLE_STATES.includes(state),
+          `1: the lens offers the wrong action for ${state}`,
+          topic,
+          lens,
+        );
       }
       // The checklist also offers to remove a deleted rule for its followers.
       const mayBeOffered = SHAREABLE_STATES.includes(state) || (state === 'deleted' && KINDS[topic] === 'rule');
-      this.expect(offered.has(topic) ? mayBeOffered : state !== 'edited', `1: the editor's checklist is wrong for ${state}`, topic, [...offered]);
+      this.expect(
+        offered.has(topic) ? mayBeOffered : state !== 'edited',
+        `1: the editor's checklist is wrong for ${state}`,
+        topic,
+        [...offered],
+      );
     }
   }
 }

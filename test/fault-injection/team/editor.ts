@@ -24,10 +24,15 @@ export async function readEditor({ name, dir, env }: Folder): Promise<EditorView
   const entries = await readLocalEntries(folder.project, project);
   const unshared = await findUnsharedEntries(folder, project);
   return {
-    lenses: new Map(entries.map(({ id, entry }) => {
-      const sha256 = sha256Hex(getSharedContent(entry));
-      return [findTopic(entry.title), { state: getCurrentState(states[id], sha256), title: lensTitle(states[id], sha256) }];
-    })),
+    lenses: new Map(
+      entries.map(({ id, entry }) => {
+        const sha256 = sha256Hex(getSharedContent(entry));
+        return [
+          findTopic(entry.title),
+          { state: getCurrentState(states[id], sha256), title: lensTitle(states[id], sha256) },
+        ];
+      }),
+    ),
     offered: new Set(unshared.entries.map(({ title }) => findTopic(title))),
   };
 }

@@ -4,7 +4,17 @@ import path from 'node:path';
 import type { Finished } from '../../support/processes';
 import type { Action } from './action';
 import { type FolderName, FOLDERS, type Model, type Wish } from './model';
-import { describeText, formatBody, formatTitle, getFile, KINDS, readTexts, reformat, type Topic, TOPICS } from './texts';
+import {
+  describeText,
+  formatBody,
+  formatTitle,
+  getFile,
+  KINDS,
+  readTexts,
+  reformat,
+  type Topic,
+  TOPICS,
+} from './texts';
 import { expectThat } from './violation';
 import type { Folder, World } from './world';
 
@@ -20,7 +30,8 @@ interface Choice {
 }
 
 const getId = (model: Model, topic: Topic): string => model.ids.get(topic) ?? topic;
-const isInFile = (model: Model, folder: FolderName, topic: Topic): boolean => model.getFile(folder, topic) !== undefined;
+const isInFile = (model: Model, folder: FolderName, topic: Topic): boolean =>
+  model.getFile(folder, topic) !== undefined;
 const isCurrentEntry = (model: Model, folder: FolderName, topic: Topic): boolean =>
   KINDS[topic] !== 'rule' && model.getFile(folder, topic)?.isRetired === false;
 const isOnHub = (model: Model, topic: Topic): boolean => model.getNewest(topic)?.isRetracted === false;
@@ -44,14 +55,21 @@ async function runSharing(
 ): Promise<Finished> {
   const { model } = world;
   const done = await world.ctx(folder, args, env);
+  const isAccepted = done.code === 0 || done.code === PENDING_EXIT_CODE;
   const texts = readTexts(folder.dir);
   const wishes = choices.flatMap(({ topic, what, isRequired = false, isOverwrite = false }): Wish[] => {
     const text = what === 'file' ? texts.get(topic) : { word: undefined, isRetired: what === 'retirement' };
     if (text === undefined) return [];
-    const isPromised = isRequired && (done.code === 0 || done.code === PENDING_EXIT_CODE);
+    const isPromised = isRequired && isAccepted;
     const { word, isRetired } = text;
     return [{ folder: folder.name, user: FOLDERS[folder.name].user, topic, word, isRetired, isOverwrite, isPromised }];
   });
+  // Pending text may give way to a later choice about the same entry.
+  for (const wish of isAccepted ? wishes : [])
+    for (const earlier of model.getWishes(folder.name, wish.topic).filter(({ isPromised }) => isPromised)) {
+      wish.isPromised ||= earlier.word === wish.word && model.isOffline(folder.name);
+      earlier.isPromised = false;
+    }
   model.wishes.push(...wishes);
   world.observe();
   if (model.isOffline(folder.name)) return done;
@@ -96,16 +114,34 @@ async function editWithCtx(world: World, folder: Folder, topic: Topic, shouldSha
   const args = ['edit', getId(model, topic), ...(shouldShare ? ['--share'] : [])];
   const choices: Choice[] = shouldShare ? [{ topic, what: 'file', isRequired: true }] : [];
   const wasFlagged = model.isFlagged(topic);
-  const { code, stdout, stderr } = await runSharing(world, folder, args, choices, { NEW_WORD: model.createWord(oldWord) });
-  if (shouldShare && code === 0 && wasFlagged && model.isFlagged(topic) && KINDS[topic] !== 'rule' && !model.isReleased(folder.name))
+  const { code, stdout, stderr } = await runSharing(world, folder, args, choices, {
+    NEW_WORD: model.createWord(oldWord),
+  });
+  if (
+    shouldShare &&
+    code === 0 &&
+    wasFlagged &&
+    model.isFlagged(topic) &&
+    KINDS[topic] !== 'rule' &&
+    !model.isReleased(folder.name)
+  )
     expectThat(/flag/i.test(stdout + stderr), '2: a correction silently stays flagged', stdout + stderr);
 }
 
 /** Runs a command that ends an entry, which must not silently leave the entry that it replaced obsolete. */
-async function endEntry(world: World, folder: Folder, topic: Topic, args: readonly string[], choices: readonly Choice[]) {
+async function endEntry(
+  world: World,
+  folder: Folder,
+  topic: Topic,
+  args: readonly string[],
+  choices: readonly Choice[],
+) {
   const { model } = world;
   const wasCurrent = model.getFile(folder.name, topic)?.isRetired === false;
-  const { code, stdout, stderr } = await runSharing(world, folder, args, [...choices, ...allowRestoration(model, topic)]);
+  const { code, stdout, stderr } = await runSharing(world, folder, args, [
+    ...choices,
+    ...allowRestoration(model, topic),
+  ]);
   const oldTopic = model.replaced.get(topic);
   if (oldTopic === undefined || !wasCurrent || code !== 0 || model.isReleased(folder.name)) return;
   const isLeftObsolete = model.getFile(folder.name, oldTopic)?.verdict.includes(getId(model, topic)) === true;
@@ -136,7 +172,12 @@ const findUnusedDecision = (model: Model): Topic | undefined =>
   TOPICS.find((topic) => KINDS[topic] === 'decision' && !model.projects.has(topic));
 
 export const ENTRY_ACTIONS = {
-  add: { weight: 2, hasTopic: true, canRun: isUnused, run: (world, folder, topic) => add(world, folder, topic, [], []) },
+  add: {
+    weight: 2,
+    hasTopic: true,
+    canRun: isUnused,
+    run: (world, folder, topic) => add(world, folder, topic, [], []),
+  },
   'add-share': {
     weight: 5,
     hasTopic: true,
@@ -164,8 +205,18 @@ export const ENTRY_ACTIONS = {
       rewrite(folder, topic, (markdown) => markdown.replace(`Says ${word},`, `Says ${model.createWord(word)},`));
     },
   },
-  reformat: { weight: 2, hasTopic: true, canRun: isInFile, run: (_, folder, topic) => rewrite(folder, topic, reformat) },
-  edit: { weight: 3, hasTopic: true, canRun: isInFile, run: (world, folder, topic) => editWithCtx(world, folder, topic, false) },
+  reformat: {
+    weight: 2,
+    hasTopic: true,
+    canRun: isInFile,
+    run: (_, folder, topic) => rewrite(folder, topic, reformat),
+  },
+  edit: {
+    weight: 3,
+    hasTopic: true,
+    canRun: isInFile,
+    run: (world, folder, topic) => editWithCtx(world, folder, topic, false),
+  },
   'edit-share': {
     weight: 10,
     hasTopic: true,
@@ -176,20 +227,22 @@ export const ENTRY_ACTIONS = {
     weight: 3,
     hasTopic: true,
     canRun: isInFile,
-    run: async (world, folder, topic) => void (await share(world, folder, topic, false)),
+    run: (world, folder, topic) => share(world, folder, topic, false),
   },
   overwrite: {
     weight: 1,
     hasTopic: true,
     canRun: isInFile,
-    run: async (world, folder, topic) => void (await share(world, folder, topic, true)),
+    run: (world, folder, topic) => share(world, folder, topic, true),
   },
   'share-changed': {
     weight: 4,
     run: async (world, folder) => {
       // Deleting a rule counts as changing it.
       const choices = TOPICS.flatMap((topic): Choice[] =>
-        KINDS[topic] === 'rule' && !isInFile(world.model, folder.name, topic) ? [{ topic, what: 'retirement' }] : ifShared(world.model, folder.name, topic),
+        KINDS[topic] === 'rule' && !isInFile(world.model, folder.name, topic)
+          ? [{ topic, what: 'retirement' }]
+          : ifShared(world.model, folder.name, topic),
       );
       await runSharing(world, folder, ['share', '--changed'], choices);
     },
@@ -199,13 +252,25 @@ export const ENTRY_ACTIONS = {
     hasTopic: true,
     canRun: isCurrentEntry,
     run: (world, folder, topic) =>
-      endEntry(world, folder, topic, ['review', 'retire', getId(world.model, topic), 'No longer true'], ifShared(world.model, folder.name, topic)),
+      endEntry(
+        world,
+        folder,
+        topic,
+        ['review', 'retire', getId(world.model, topic), 'No longer true'],
+        ifShared(world.model, folder.name, topic),
+      ),
   },
-  delete: { weight: 2, hasTopic: true, canRun: isInFile, run: (world, folder, topic) => deleteEntry(world, folder, topic, false) },
+  delete: {
+    weight: 2,
+    hasTopic: true,
+    canRun: isInFile,
+    run: (world, folder, topic) => deleteEntry(world, folder, topic, false),
+  },
   'delete-share': {
     weight: 2,
     hasTopic: true,
-    canRun: (model, folder, topic) => isInFile(model, folder, topic) || (model.isOwn(folder, topic) && isOnHub(model, topic)),
+    canRun: (model, folder, topic) =>
+      isInFile(model, folder, topic) || (model.isOwn(folder, topic) && isOnHub(model, topic)),
     run: (world, folder, topic) => deleteEntry(world, folder, topic, true),
   },
   retract: {
@@ -218,14 +283,19 @@ export const ENTRY_ACTIONS = {
     weight: 2,
     hasTopic: true,
     canRun: (model, folder, topic) => isOnHub(model, topic) && !model.isOffline(folder),
-    run: async (world, folder, topic) =>
-      void (await world.ctx(folder, ['flag', String(world.model.getNewest(topic)?.sequence), 'outdated', 'Times change'])),
+    run: (world, folder, topic) =>
+      world.ctx(folder, ['flag', String(world.model.getNewest(topic)?.sequence), 'outdated', 'Times change']),
   },
   confirm: {
     weight: 2,
     hasTopic: true,
     canRun: (model, folder, topic) => isCurrentEntry(model, folder, topic) && model.isFlagged(topic),
-    run: async (world, folder, topic) =>
-      void (await runSharing(world, folder, ['review', 'confirm', getId(world.model, topic)], ifShared(world.model, folder.name, topic))),
+    run: (world, folder, topic) =>
+      runSharing(
+        world,
+        folder,
+        ['review', 'confirm', getId(world.model, topic)],
+        ifShared(world.model, folder.name, topic),
+      ),
   },
 } satisfies Record<string, Action>;

@@ -4,7 +4,17 @@ import type { History } from './repository';
 import { isSameText, isSuperseded, type Text, type Topic } from './texts';
 
 /** A state of `shared` also stands for an entry that `ctx status` has no reason to list. */
-export type State = 'local' | 'pending' | 'rejected' | 'shared' | 'edited' | 'behind' | 'diverged' | 'deleted' | 'unmerged' | 'retracted';
+export type State =
+  | 'local'
+  | 'pending'
+  | 'rejected'
+  | 'shared'
+  | 'edited'
+  | 'behind'
+  | 'diverged'
+  | 'deleted'
+  | 'unmerged'
+  | 'retracted';
 
 /** Whether the text has the version's wording or a later one, and isn't current if the version is retired. */
 const includes = (model: Model, text: Text, version: Version): boolean =>
@@ -28,10 +38,18 @@ function listWithoutFile(model: Model, folder: FolderName, history: History, new
   if (isAbandoned(model, folder, history, newest)) return ['unmerged', 'deleted'];
   if (wasCommitted) return ['deleted'];
   // Git can't tell an entry that was deleted before its first commit from one that is on another branch.
-  return model.getVersions(newest.topic).some(({ wish }) => wish.folder === folder) ? ['shared', 'deleted'] : ['shared'];
+  return model.getVersions(newest.topic).some(({ wish }) => wish.folder === folder)
+    ? ['shared', 'deleted']
+    : ['shared'];
 }
 
-function listWithFile(model: Model, folder: FolderName, history: History, file: Text, newest: Version): readonly State[] {
+function listWithFile(
+  model: Model,
+  folder: FolderName,
+  history: History,
+  file: Text,
+  newest: Version,
+): readonly State[] {
   if (isSameText(file, newest)) return ['shared'];
   const isOwn = newest.wish.folder === folder;
   const isOlder = model.getVersions(file.topic).some((version) => isSameText(file, version));
@@ -41,7 +59,8 @@ function listWithFile(model: Model, folder: FolderName, history: History, file: 
   if (includes(model, file, newest) && file.word !== newest.word)
     // A teammate's version that was never committed here leaves no evidence that the text is based on it.
     return isOwn || history.has(newest, 'HEAD') ? ['edited'] : ['edited', staleState];
-  if (isAbandoned(model, folder, history, newest)) return isOlder && !isRestored ? ['unmerged'] : ['unmerged', 'edited', staleState];
+  if (isAbandoned(model, folder, history, newest))
+    return isOlder && !isRestored ? ['unmerged'] : ['unmerged', 'edited', staleState];
   // Users may go back on their own edits.
   return isRestored || (isOwn && !isOlder) ? ['edited', staleState] : [staleState];
 }
@@ -53,5 +72,7 @@ export function listExpectedStates(model: Model, folder: FolderName, history: Hi
   if (!model.isOwn(folder, topic)) return ['shared'];
   if (newest === undefined) return [file === undefined ? 'shared' : 'local'];
   if (newest.isRetracted) return file === undefined ? ['shared', 'retracted'] : ['retracted'];
-  return file === undefined ? listWithoutFile(model, folder, history, newest) : listWithFile(model, folder, history, file, newest);
+  return file === undefined
+    ? listWithoutFile(model, folder, history, newest)
+    : listWithFile(model, folder, history, file, newest);
 }

@@ -31,7 +31,7 @@ export const GIT_ACTIONS = {
   branch: {
     weight: 5,
     canRun: (_, folder) => folder !== 'task',
-    run: (world, folder) => void git(folder, 'switch', '-qc', world.createBranchName()),
+    run: (world, folder) => git(folder, 'switch', '-qc', world.createBranchName()),
   },
   /** Goes from a branch to `main`, or back to the last branch. */
   switch: {
@@ -46,7 +46,7 @@ export const GIT_ACTIONS = {
   },
   pull: { weight: 4, run: ({ model }, folder) => pull(model, folder, 'merge') },
   'pull-rebase': { weight: 2, run: ({ model }, folder) => pull(model, folder, 'rebase') },
-  fetch: { weight: 1, run: (_, folder) => void git(folder, 'fetch', '-q') },
+  fetch: { weight: 1, run: (_, folder) => git(folder, 'fetch', '-q') },
   merge: { weight: 2, run: (world, folder) => mergePullRequest(world, folder, 'merge') },
   rebase: { weight: 2, run: (world, folder) => mergePullRequest(world, folder, 'rebase') },
   squash: { weight: 3, run: (world, folder) => mergePullRequest(world, folder, 'squash') },

@@ -22,7 +22,7 @@ export interface LogLine {
   readonly sequence: number;
   readonly client: string;
   readonly content: string;
-  readonly mark?: { readonly kind: string; readonly sequences: readonly number[] };
+  readonly mark?: { readonly kind: string; readonly sequences?: readonly number[] | undefined } | undefined;
 }
 
 /** A user's choice to share something. Nothing may reach the hub without one. */
@@ -74,6 +74,11 @@ export class Model {
     return this.getVersions(topic).at(-1);
   }
 
+  /** Returns the version that readers get. Users can retract only their own versions, which uncovers an earlier one. */
+  getVisible(topic: Topic): Version | undefined {
+    return this.getVersions(topic).findLast(({ isRetracted }) => !isRetracted);
+  }
+
   getWishes(folder: FolderName, topic?: Topic): readonly Wish[] {
     return this.wishes.filter((wish) => wish.folder === folder && (topic ?? wish.topic) === wish.topic);
   }
@@ -97,7 +102,9 @@ export class Model {
 
   /** Whether the hub has what the user wanted to share, so that there was nothing to send. */
   isFulfilled({ topic, word, isRetired }: Wish): boolean {
-    return this.getVersions(topic).some((version) => version.isRetired === isRetired && (word ?? version.word) === version.word);
+    return this.getVersions(topic).some(
+      (version) => version.isRetired === isRetired && (word ?? version.word) === version.word,
+    );
   }
 
   /** @param parents the words that the author saw and replaced */
@@ -126,7 +133,7 @@ export class Model {
   receive(lines: readonly LogLine[]): void {
     for (const { sequence, client, content, mark } of lines.filter((line) => line.sequence > this.lastSequence)) {
       this.lastSequence = sequence;
-      for (const version of this.log.filter((old) => mark?.sequences.includes(old.sequence) === true)) {
+      for (const version of this.log.filter((old) => mark?.sequences?.includes(old.sequence) === true)) {
         version.isRetracted ||= mark?.kind === 'redacted';
         this.flaggedTopics[mark?.kind === 'outdated' ? 'add' : 'delete'](version.topic);
       }
@@ -150,7 +157,8 @@ export class Model {
     if (wish === undefined) return;
     const isErased = this.getVersions(topic).some((old) => old.isRetracted && isSameText(old, text));
     expectThat(!isErased || word === '', '3: retracted text arrived again', arrival);
-    const lost = wish.isOverwrite === true || wish.user === this.releasedUser ? undefined : this.findLostEdit(text, wish);
+    const lost =
+      wish.isOverwrite === true || wish.user === this.releasedUser ? undefined : this.findLostEdit(text, wish);
     expectThat(lost === undefined, "4: a teammate's edit was lost", `${arrival}, over ${describeText(lost)}`);
     this.withdraw([wish]);
     if (KINDS[topic] === 'rule' || text.verdict !== this.getNewest(topic)?.verdict) this.flaggedTopics.delete(topic);
@@ -160,9 +168,13 @@ export class Model {
   /** Returns the last version from another folder, if the text's author hasn't seen it. */
   private findLostEdit(text: Text, wish: Wish): Version | undefined {
     const last = this.getVersions(text.topic).findLast(
-      (version) => version.wish.folder !== wish.folder || version.wish.isOverwrite === true || version.wish.user === this.releasedUser,
+      (version) =>
+        version.wish.folder !== wish.folder ||
+        version.wish.isOverwrite === true ||
+        version.wish.user === this.releasedUser,
     );
-    if (last === undefined || last.isRetracted || last.wish.folder === wish.folder || text.word === '') return undefined;
+    if (last === undefined || last.isRetracted || last.wish.folder === wish.folder || text.word === '')
+      return undefined;
     if (last.word !== '' && !this.isBasedOn(text.word, last.word)) return last;
     const undoesRetirement = last === this.getNewest(text.topic) && last.isRetired && !text.isRetired;
     return undoesRetirement && !isSuperseded(last) ? last : undefined;

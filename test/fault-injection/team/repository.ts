@@ -5,7 +5,18 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { git } from '../../support/git';
 import type { Model } from './model';
-import { ENTRY_FILES, findTopic, isSameText, parseText, parseTexts, RULES_FOLDER, splitAtHeadings, type Text, type Texts, WORD } from './texts';
+import {
+  ENTRY_FILES,
+  findTopic,
+  isSameText,
+  parseText,
+  parseTexts,
+  RULES_FOLDER,
+  splitAtHeadings,
+  type Text,
+  type Texts,
+  WORD,
+} from './texts';
 import type { Folder } from './world';
 
 /** @returns the output, or undefined if Git failed */

@@ -39,7 +39,10 @@ async function runTeam(hasReleasedUser: boolean, act: (player: Player) => Promis
   const player = new Player(world);
   const error = await setUp(world)
     .then(() => act(player))
-    .then(() => undefined, (reason: unknown) => (reason instanceof Error ? reason : new Error(String(reason))));
+    .then(
+      () => undefined,
+      (reason: unknown) => (reason instanceof Error ? reason : new Error(String(reason))),
+    );
   await world.stop();
   return { trace: [...(hasReleasedUser ? [RELEASED_STEP] : []), ...player.trace], transcript: world.transcript, error };
 }
@@ -47,8 +50,12 @@ async function runTeam(hasReleasedUser: boolean, act: (player: Player) => Promis
 /** Runs random steps. Then everyone goes online and syncs, so that every folder is checked at least once. */
 export const simulate = (seed: number, stepCount: number, hasReleasedUser: boolean): Promise<Outcome> =>
   runTeam(hasReleasedUser, async (player) => {
-    await fc.asyncModelRun(() => ({ model: player.world.model, real: player }), generateCommands(seed, () => player.trace.length >= stepCount));
-    for (const action of ['online', 'sync']) for (const folder of FOLDER_NAMES) await player.play(`${folder} ${action}`);
+    // Some commands aren't possible when their turn comes, so there are more commands than steps.
+    for (const command of generateCommands(seed, 3 * stepCount))
+      if (player.trace.length < stepCount)
+        await fc.asyncModelRun(() => ({ model: player.world.model, real: player }), [command]);
+    for (const action of ['online', 'sync'])
+      for (const folder of FOLDER_NAMES) await player.play(`${folder} ${action}`);
   });
 
 export const replay = (trace: readonly string[]): Promise<Outcome> =>
@@ -67,13 +74,15 @@ export async function shorten(failure: Outcome, maxMs: number): Promise<Outcome>
   const endMs = performance.now() + maxMs;
   let shortest = failure;
   const tryWithout = async (isRemoved: (step: string, index: number) => boolean): Promise<void> => {
-    const trace = shortest.trace.filter((step, index) => index === shortest.trace.length - 1 || !isRemoved(step, index));
+    const trace = shortest.trace.filter(
+      (step, index) => index === shortest.trace.length - 1 || !isRemoved(step, index),
+    );
     if (trace.length === shortest.trace.length || performance.now() > endMs) return;
     const outcome = await replay(trace);
     if (getFault(outcome) === getFault(failure)) shortest = outcome;
   };
   const topic = TOPICS.find((name) => failure.error?.message.includes(name));
-  await tryWithout((step) => ![undefined, topic].includes(step.split(' ')[2]));
+  await tryWithout((step) => (step.split(' ')[2] ?? topic) !== topic);
   await tryWithout((step) => / (?:sync|follow-advice|\w+-hub)$/.test(step));
   for (const folder of FOLDER_NAMES) await tryWithout((step) => step.startsWith(`${folder} `));
   for (const size of [8, 3, 1])

@@ -24,7 +24,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   },
   'restart-hub': { weight: 1, canRun: (_, folder) => folder === 'ada', run: (world) => world.restartHub('stop') },
   'kill-hub': { weight: 1, canRun: (_, folder) => folder === 'ada', run: (world) => world.restartHub('kill9') },
-  sync: { weight: 6, run: async (world, folder) => void (await syncAndCheck(world, folder)) },
+  sync: { weight: 6, run: (world, folder) => syncAndCheck(world, folder) },
   'follow-advice': {
     weight: 3,
     canRun: (model, folder) => !model.isOffline(folder) && !model.isReleased(folder),
@@ -56,7 +56,6 @@ export class Player {
 }
 
 const CHOICES = 1_000;
-const MAX_TURNS = 1_000;
 
 class StepCommand implements fc.AsyncCommand<Model, Player> {
   /** @param choice selects one of the topics that the action can be about at that point */
@@ -78,7 +77,9 @@ class StepCommand implements fc.AsyncCommand<Model, Player> {
     const topics = ACTIONS[this.name]?.hasTopic ? this.listTopics(model) : [];
     // Faults need several steps on one entry, so half the steps stay with the last one.
     const lastTopic = topics.find((topic) => topic === player.lastTopic && this.choice < CHOICES / 2);
-    return player.play([this.folder, this.name, lastTopic ?? topics[this.choice % topics.length] ?? ''].join(' ').trim());
+    return player.play(
+      [this.folder, this.name, lastTopic ?? topics[this.choice % topics.length] ?? ''].join(' ').trim(),
+    );
   }
 }
 
@@ -86,13 +87,15 @@ class StepCommand implements fc.AsyncCommand<Model, Player> {
 const BUSY_FOLDERS = FOLDER_NAMES.flatMap((name) => (name === 'billing' ? [name] : [name, name]));
 
 /** The users tend to do a few things in one folder before someone else acts. */
-export function* generateCommands(seed: number, isDone: () => boolean): Iterable<fc.AsyncCommand<Model, Player>> {
-  const actionName = fc.oneof(...Object.entries(ACTIONS).map(([name, { weight }]) => ({ weight, arbitrary: fc.constant(name) })));
+export function generateCommands(seed: number, count: number): fc.AsyncCommand<Model, Player>[] {
+  const actionName = fc.oneof(
+    ...Object.entries(ACTIONS).map(([name, { weight }]) => ({ weight, arbitrary: fc.constant(name) })),
+  );
   const turn = fc
-    .tuple(fc.constantFrom(...BUSY_FOLDERS), fc.array(fc.tuple(actionName, fc.nat(CHOICES - 1)), { minLength: 1, maxLength: 6 }))
+    .tuple(
+      fc.constantFrom(...BUSY_FOLDERS),
+      fc.array(fc.tuple(actionName, fc.nat(CHOICES - 1)), { minLength: 1, maxLength: 6 }),
+    )
     .map(([folder, actions]) => actions.map(([name, choice]) => new StepCommand(folder, name, choice)));
-  for (const command of fc.sample(turn, { seed, numRuns: MAX_TURNS, unbiased: true }).flat()) {
-    if (isDone()) return;
-    yield command;
-  }
+  return fc.sample(fc.noBias(turn), { seed, numRuns: count }).flat().slice(0, count);
 }

@@ -1,24 +1,26 @@
 /** A sync, followed by the checks. The third invariant is here: what a user chose to share has arrived or is reported. */
 import { checkAnswers, getState } from './check-answers';
-import { FOLDER_NAMES, FOLDERS, type Wish } from './model';
+import { FOLDER_NAMES, FOLDERS, type Model, type Wish } from './model';
 import { type Status, Surfaces } from './surfaces';
 import { expectThat } from './violation';
 import type { Folder, World } from './world';
 
-const describeWishes = (wishes: readonly Wish[]): string => wishes.map(({ topic, word = 'status' }) => `${topic} ${word}`).join(', ');
+const describeWishes = (wishes: readonly Wish[]): string =>
+  wishes.map(({ topic, word = 'status' }) => `${topic} ${word}`).join(', ');
 
-/** Whether the wish is still promised, and isn't outdated by a later one. */
-const isOpen = (wish: Wish, index: number, wishes: readonly Wish[]): boolean =>
-  wish.isPromised === true && index === wishes.findLastIndex(({ topic }) => topic === wish.topic);
+const selectOpen = (model: Model, wishes: readonly Wish[]): Wish[] =>
+  wishes.filter((wish) => wish.isPromised === true && !model.isFulfilled(wish));
 
 /** Entries that wait in the user's other project must be mentioned here too. */
 async function checkOtherProjects(world: World, folder: Folder): Promise<void> {
   const { user, project } = FOLDERS[folder.name];
   for (const other of FOLDER_NAMES.filter((name) => FOLDERS[name].user === user && FOLDERS[name].project !== project)) {
-    const waiting = world.model.getWishes(other).filter(isOpen).filter((wish) => !world.model.isFulfilled(wish));
+    const waiting = selectOpen(world.model, world.model.getWishes(other));
     if (waiting.length === 0) continue;
     const text = await new Surfaces(world, folder).print('status');
-    const isMentioned = text.includes(world.getFolder(other).dir) || new RegExp(`${FOLDERS[other].project}.*pending|pending.*${FOLDERS[other].project}`, 'i').test(text);
+    const isMentioned =
+      text.includes(world.getFolder(other).dir) ||
+      new RegExp(`${FOLDERS[other].project}.*pending|pending.*${FOLDERS[other].project}`, 'i').test(text);
     expectThat(isMentioned, '3: an entry waits unnoticed in another project', `${describeWishes(waiting)}\n${text}`);
   }
 }
@@ -30,17 +32,22 @@ export async function syncAndCheck(world: World, folder: Folder): Promise<Status
   world.observe();
   const isOffline = model.isOffline(folder.name);
   expectThat(isOffline || code === 0, 'a sync failed', stderr);
-  // The main checkout sends what a removed worktree has left behind.
-  const wishes = model.wishes.filter((wish) => (wish.folder ?? 'ada') === folder.name);
+  // The main checkout also sends the outbox of its worktree, even after that has been removed.
+  const sendsWorktree = folder.name === 'ada' && !isOffline;
+  const wishes = model.wishes.filter((wish) => wish.folder === folder.name || (sendsWorktree && wish.user === 'ada'));
   if (!isOffline) model.withdraw(wishes);
   if (model.isReleased(folder.name)) return undefined;
 
   const { stdout } = await world.ctx(folder, ['status', '--json']);
   const status = JSON.parse(stdout) as Status;
-  const missing = wishes.filter(isOpen).filter((wish) => !model.isFulfilled(wish) && (!isOffline || wish.folder !== undefined));
+  const missing = selectOpen(model, wishes);
   const unlisted = missing.filter(({ topic }) => isOffline || getState(status, topic) === 'shared');
   const reportedCount = isOffline ? status.outbox : status.rejected.length + stderr.split('was rejected').length - 1;
-  expectThat(unlisted.length <= reportedCount, '3: an entry has neither arrived nor been reported', describeWishes(unlisted));
+  expectThat(
+    unlisted.length <= reportedCount,
+    '3: an entry has neither arrived nor been reported',
+    describeWishes(unlisted),
+  );
   if (isOffline) return undefined;
   expectThat(status.outbox === 0, '3: a sync left entries pending', stdout);
   await checkOtherProjects(world, folder);

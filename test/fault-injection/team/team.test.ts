@@ -9,8 +9,8 @@ import { hasGit } from '../../support/processes';
 import { scaled } from '../../support/scale';
 import { type Outcome, replay, shorten, simulate } from './simulate';
 
-const RUNS = scaled(2, 40);
-const STEPS_PER_RUN = scaled(45, 125);
+const RUNS = scaled(1, 40);
+const STEPS_PER_RUN = scaled(60, 125);
 /** How long a failure's trace is shortened. */
 const SHORTEN_MS = 1_000 * Number(process.env['CTX_TEAM_SHORTEN_SECONDS'] ?? scaled(30, 120));
 const TRANSCRIPT_FOLDER = 'test-output/team';

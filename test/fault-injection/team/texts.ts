@@ -55,14 +55,25 @@ export function findTopic(text: string): Topic | undefined {
 export function parseText(content: string): Text | undefined {
   const topic = findTopic(content);
   const verdict = content.match(/^\*\*(?:Status|Confirmed)\*\*: .*/gm)?.join(' ') ?? '';
-  return topic && { topic, word: WORD.exec(content)?.[0] ?? '', verdict, isRetired: /\*\*: (?:Retired|Superseded|Removed)/.test(verdict) };
+  return (
+    topic && {
+      topic,
+      word: WORD.exec(content)?.[0] ?? '',
+      verdict,
+      isRetired: /\*\*: (?:Retired|Superseded|Removed)/.test(verdict),
+    }
+  );
 }
 
 /** Splits Markdown before each heading. Joining the parts gives the original. */
 export const splitAtHeadings = (markdown: string): string[] => markdown.split(/^(?=##? )/m);
 
 export const parseTexts = (markdown: string): Texts =>
-  new Map(splitAtHeadings(markdown).flatMap((part) => parseText(part) ?? []).map((text) => [text.topic, text]));
+  new Map(
+    splitAtHeadings(markdown)
+      .flatMap((part) => parseText(part) ?? [])
+      .map((text) => [text.topic, text]),
+  );
 
 export function readTexts(root: string): Texts {
   const files = [...new Set(TOPICS.map((topic) => path.join(root, getFile(topic))))];

@@ -123,7 +123,17 @@ export class World {
       git(clone, 'branch', '-qD', branch);
     }
     this.worktreeCount++;
-    git(clone, 'worktree', 'add', '-q', '--no-track', '-b', this.createBranchName(), this.getFolder('task').dir, 'origin/main');
+    git(
+      clone,
+      'worktree',
+      'add',
+      '-q',
+      '--no-track',
+      '-b',
+      this.createBranchName(),
+      this.getFolder('task').dir,
+      'origin/main',
+    );
   }
 
   async ctx({ name, dir, env }: Folder, args: readonly string[], moreEnv: NodeJS.ProcessEnv = {}): Promise<Finished> {
