@@ -17,7 +17,7 @@ import { SharedTexts } from './shared-texts';
 import { isUnchanged, type ItemComparer, type ItemState, StateResolver, type TrackedItem } from './state-resolver';
 import { listVersionIds, VersionHistory } from './version-base';
 
-export interface FileEntry {
+interface FileEntry {
   readonly id: string;
   readonly type: EntryType;
   readonly title: string;

@@ -16,7 +16,7 @@ import { listStashCommits } from '../history/entry-history';
 import { getProvenance, readCachedRepositoryId } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import type { SharedTexts } from './shared-texts';
-import type { TrackedItem } from './state-resolver';
+import type { TrackedItem } from './tracked-item';
 import { removeStaleWarning } from './version-base';
 
 /** Reads an entry's or rule's text from Git. Each function returns text in the form that would be shared. */

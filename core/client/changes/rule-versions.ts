@@ -8,7 +8,7 @@ import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/formats/rul
 import { type EntryVersion, readVersions, wasRetracted } from '../outbox/entry-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
-import type { TrackedItem } from './state-resolver';
+import type { TrackedItem } from './tracked-item';
 
 interface ShareableRule {
   readonly rule: Rule;

@@ -3,7 +3,7 @@
  * version needs the cache of received entries, or Git.
  */
 import { onHubError } from '../../base/errors';
-import { type EntryType, getTitle, type PublishedEntry, type StoredEntry } from '../../entry/entry';
+import { getTitle, type PublishedEntry, type StoredEntry } from '../../entry/entry';
 import {
   type Evidence,
   getShareState,
@@ -19,19 +19,9 @@ import type { HubFolder } from '../state/hub-folder';
 import { EvidenceCache } from './evidence-cache';
 import { type ItemHistory, MergeLocator } from './merge-location';
 import { SharedTexts } from './shared-texts';
+import type { TrackedItem } from './tracked-item';
 
-/** An entry or rule, with its shared and queued versions. */
-export interface TrackedItem {
-  /** The ID in the file, or if no file has the entry, that of the newest version. */
-  readonly id: string;
-  readonly type: EntryType;
-  readonly title: string;
-  /** The file's text, in the form that would be shared. Undefined if no file has the item. */
-  readonly content: string | undefined;
-  readonly date?: string | undefined;
-  /** Oldest first. */
-  readonly versions: readonly EntryVersion[];
-}
+export type { TrackedItem };
 
 export interface ItemState extends TrackedItem {
   readonly state: ShareState;

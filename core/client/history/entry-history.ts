@@ -31,7 +31,7 @@ export interface CommittedText {
   readonly sha256: string;
 }
 
-export interface TextHistory {
+interface TextHistory {
   /** The entry's committed versions, newest first. */
   readonly commits: readonly CommittedText[];
   /** The entry's title as of the newest commit. */

@@ -96,7 +96,7 @@ story('two clones', function () {
     await adaWindow.contextMenu(row, 'Resolve');
     await adaWindow.dialog('was never merged').waitFor();
     await adaWindow.screenshot('62-never-merged');
-    await adaWindow.clickDialog('Retire');
+    await adaWindow.dialog('was never merged').getByRole('button', { name: 'Retire' }).click();
     await adaWindow.dialog('Share with the hub').waitFor();
     await adaWindow.clickDialog('Share');
     await adaWindow.row('Never merged').waitFor({ state: 'detached' });
