@@ -3,13 +3,13 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { readItemState } from '../../core/client/changes/project-states';
 import { saveLocalItem } from '../../core/client/publish/edit-item';
-import { findLocalItem, type ItemLookup, type LocalItem } from '../../core/client/publish/local-item';
+import { findLocalItem, type LocalItem } from '../../core/client/publish/local-item';
 import { planShareById } from '../../core/client/publish/plan-share';
 import { shareEntry, type ShareOutcome } from '../../core/client/publish/share';
-import { withdrawQueued } from '../../core/client/publish/withdraw-queued';
+import { isQueuedFromElsewhere, withdrawQueued } from '../../core/client/publish/withdraw-queued';
 import { requireConnection } from '../../core/client/state/connection-file';
-import { sha256Hex } from '../../core/machine/files/sha256';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { refreshRuleIndex } from '../agent-setup/rule-index';
 import { editText } from '../common/draft-file';
@@ -31,15 +31,15 @@ const formatRetracted = (id: string): string =>
 
 /** Asks only if readers have an older version, or are about to get one. @returns `undefined` if there is nothing to ask */
 async function askToShare(
-  { item, versions }: ItemLookup,
+  { folder, project }: OwnItem,
+  id: string,
   io: ProgramIo,
   prompter: Prompter | undefined,
 ): Promise<boolean | undefined> {
-  const newestVersion = versions.at(-1);
-  if (item === undefined || newestVersion === undefined || newestVersion.sha256 === sha256Hex(item.content ?? ''))
-    return undefined;
-  if (newestVersion.redacted !== true) return (await prompter?.confirm('Share the new version?')) === true;
-  io.stderr(`${formatRetracted(item.id)}\n`);
+  const { state, versions = [] } = (await readItemState(folder, project, id)) ?? {};
+  if (versions.length === 0 || state === 'shared' || state === 'pending') return undefined;
+  if (state !== 'retracted') return (await prompter?.confirm('Share the new version?')) === true;
+  io.stderr(`${formatRetracted(id)}\n`);
   return undefined;
 }
 
@@ -50,6 +50,8 @@ async function withdrawPreviousText({ folder, project }: OwnItem, id: string, io
   const isShared = (await findLocalItem(folder, project, id)).versions.length > 0;
   const state = isShared ? 'Other projects keep the version before it.' : "The entry isn't shared.";
   io.stderr(`The previous text was waiting in the outbox, and will not be sent. ${state}\n`);
+  // Only the hub's response may have been lost, and no record of the attempt is kept.
+  io.stderr('If sharing it timed out, the hub may have it anyway. "ctx status" then lists the entry.\n');
   return true;
 }
 
@@ -83,6 +85,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   const { id, kind, file, line } = item;
   const location = sanitizeLine(`${path.relative(io.cwd, file)}:${line}`);
   const prompter = createPrompter(flags, io);
+  const keepsQueued = await isQueuedFromElsewhere(folder, project, id);
   const warnings = await editText(
     {
       fileName: kind === 'rule' ? path.basename(file) : `${kind}.md`,
@@ -107,7 +110,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
     ...(updatedFiles.length === 0 ? [] : [`Updated ${sanitizeLine(updatedFiles.join(', '))}`]),
   ];
   if (flags.json !== true) io.stdout(`${lines.join('\n')}\n`);
-  const shouldShare = isChanged ? (flags.share ?? (await askToShare(saved, io, prompter))) : undefined;
+  const shouldShare = isChanged ? (flags.share ?? (await askToShare(ownItem, id, io, prompter))) : undefined;
   const outcome =
     shouldShare === true
       ? await shareEdit(ownItem, item, io).catch(onHubError((error): ShareOutcome => ({ kind: 'refused', id, error })))
@@ -115,7 +118,7 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
   if (outcome !== undefined) context.exit.code = reportShares([outcome], io, flags.json);
   // A conflict means that the queued text is another branch's, and not the text that was just edited.
   const isHeldBack = shouldShare === false || (outcome?.kind === 'refused' && outcome.error.code !== 'id_conflict');
-  const withdrawn = isHeldBack && (await withdrawPreviousText(ownItem, id, io));
+  const withdrawn = isHeldBack && !keepsQueued && (await withdrawPreviousText(ownItem, id, io));
   if (shouldShare === false)
     io.stderr(
       `${withdrawn ? '' : 'Other projects still have the previous version. '}To share yours: ctx share --id ${id}\n`,

@@ -133,8 +133,9 @@ async function reconcileStatus(
     content.includes('**Status**: Retired on ') ||
     (await hasLostReplacement(target.paths, target.project, content))
   ) {
-    const versions = (await readVersions(ensureHubFolder(target.paths, io.env))).get(id) ?? [];
-    return { ...metadata, status: findPreviousStatus(type, versions) };
+    const folder = ensureHubFolder(target.paths, io.env);
+    const versions = (await readVersions(folder)).get(id) ?? [];
+    return { ...metadata, status: await findPreviousStatus(folder, type, versions) };
   }
   throw new HubError(
     'bad_data',

@@ -5,7 +5,7 @@ import type { EntryType, Flag } from '../entry/entry';
 import type { ProjectReplacement } from '../entry/entry-warnings';
 import { formatFlag, formatReplacedBy, toSingleLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
-import { getShareNote, type ShareFields } from '../entry/share-notes';
+import { getShareNote, isLeftBehind, type ShareFields } from '../entry/share-notes';
 import { getEntryStatus } from '../entry/status';
 import { findMissingFiles, type FileHistory, type MissingFile } from './missing-files';
 import { findReplacedReferences } from './references';
@@ -115,10 +115,7 @@ export function computeFindings<E extends ReviewedEntry>(
   return entries
     .map((entry) => {
       const isInactive =
-        getEntryStatus(entry) === 'past' ||
-        entry.state === 'done' ||
-        entry.state === 'skipped' ||
-        entry.share_state === 'behind';
+        getEntryStatus(entry) === 'past' || entry.state === 'done' || entry.state === 'skipped' || isLeftBehind(entry);
       const reasons = [
         ...(isInactive ? [] : listReasons(entry, context)),
         ...(context.includesShareStates ? listShareReasons(entry) : []),

@@ -5,6 +5,7 @@ import { loadReferencedEntries } from '../../core/client/query/reference-titles'
 import { ENTRY_TYPES, type EntryName, isEntryType, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
 import type { ShareFields } from '../../core/entry/share-notes';
+import { escapeInvisible } from '../../core/entry/untrusted-text';
 import { getPersonName } from '../../core/protocol/roles';
 import { findReferences } from '../../core/review/references';
 import { describeShare } from '../language/share-states';
@@ -13,7 +14,13 @@ import type { WorkspaceProjects } from '../project/projects';
 import { toMessageText, toTabName } from '../common/safe-text';
 import { throttle } from '../common/throttle';
 import { tryParseJson } from '../../core/base/try-parse-json';
-import { type EntryLinks, type LinkedEntry, renderEntryDocument, renderEntryMarkdown } from './entry-markdown';
+import {
+  type EntryLinks,
+  type LinkedEntry,
+  renderEntryDocument,
+  renderEntryMarkdown,
+  sanitizeMarkdown,
+} from './entry-markdown';
 import type { FeedRow, SourceId } from './feed-model';
 
 const SCHEME = 'ctx-hub-entry';
@@ -67,7 +74,7 @@ async function renderEntry(
   const localEntries = isOwn ? await loadLocalEntries(project.paths, type, origin, () => undefined) : [];
   const localEntry = localEntries.find((entry) => entry.id === id);
   const share = localEntry && project.shares.states[id];
-  // If the team has a newer version than the file, show that.
+  // If the team has a newer version than the file, show both.
   const isReceived = localEntry === undefined || share?.newerVersion !== undefined;
   const receivedName = { ...name, id: share?.newest?.id ?? id };
   const fullEntry = (isReceived ? await project.findReceived(receivedName) : undefined) ?? localEntry;
@@ -79,7 +86,11 @@ async function renderEntry(
     ...getShareFields(project, { origin, id: fullEntry.id }),
   };
   const links = { ...options, resolve: await loadReferences(project, excerpt) };
-  if ('digest' in fullEntry) return renderEntryDocument({ ...fullEntry, ...excerpt }, links, isOwn);
+  if ('digest' in fullEntry) {
+    const text = renderEntryDocument({ ...fullEntry, ...excerpt }, links, isOwn);
+    const fileText = localEntry && sanitizeMarkdown(escapeInvisible(getExcerpt(localEntry.content)));
+    return fileText === undefined ? text : `${text}\n### In your file\n\n${fileText}\n`;
+  }
   const note = share === undefined ? 'From this project.' : toMessageText(describeShare(share), 400);
   return renderEntryMarkdown({ type, ...excerpt }, [], note, links);
 }

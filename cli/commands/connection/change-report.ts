@@ -5,6 +5,7 @@ import {
   type ProjectItem,
   type ProjectStates,
 } from '../../../core/client/changes/project-states';
+import { removeStaleWarning } from '../../../core/client/changes/version-base';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
 import { getShareNote } from '../../../core/entry/share-notes';
@@ -74,8 +75,14 @@ function withNewerVersion(item: ProjectItem): ListedEntry {
 function withAnswers(item: ProjectItem): ListedEntry {
   const { details = [] } = withNewerVersion(item);
   const sequence = item.versions.at(-1)?.sequence;
-  return { ...item, details: [...details, ...formatUnmergedAnswers(item.id, sequence, item.content !== undefined)] };
+  const answers = formatUnmergedAnswers(item.id, sequence, item.content !== undefined);
+  const warnings = item.hasUnsharedEdit ? ['"ctx share --changed" also undoes it.'] : [];
+  return { ...item, details: [...details, ...answers, ...warnings] };
 }
+
+/** The after-merge job warns readers about deleted code, without committing the warning. */
+const lacksOnlyWarning = ({ content, newerVersion }: ProjectItem): boolean =>
+  removeStaleWarning(newerVersion?.content ?? '') === content;
 
 /** Formats one section for each state. Each section suggests the command to run next. */
 export function formatChangeLines({ items, conflicts }: Pick<ProjectStates, 'items' | 'conflicts'>): string[] {
@@ -83,8 +90,10 @@ export function formatChangeLines({ items, conflicts }: Pick<ProjectStates, 'ite
   const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
   const [diverged, corrected] = [select('diverged'), items.filter(isCorrectedAfterRetraction)];
   const deleted = select('deleted').filter(({ hasUnsharedEdit }) => !hasUnsharedEdit);
-  const merged = select('behind').filter(({ newerVersion }) => newerVersion?.merged === true);
-  const unmergedYet = select('behind').filter(({ newerVersion }) => newerVersion?.merged !== true);
+  const unconfirmed = select('behind').filter(lacksOnlyWarning);
+  const behind = select('behind').filter((item) => !lacksOnlyWarning(item));
+  const merged = behind.filter(({ newerVersion }) => newerVersion?.merged === true);
+  const unmergedYet = behind.filter(({ newerVersion }) => newerVersion?.merged !== true);
   const neverShared = select('local').filter(({ isLocalGuideline }) => isLocalGuideline !== true);
   const countNewer = ({ length }: readonly unknown[]): string =>
     `${pluralize(length, 'entry has', 'entries have')} a newer version`;
@@ -107,6 +116,7 @@ export function formatChangeLines({ items, conflicts }: Pick<ProjectStates, 'ite
       formatHeading('Retracted. To share a corrected version:', `ctx share --id ${formatId(corrected)}`),
       corrected,
     ),
+    ...formatSection(formatHeading('Marked as not confirmed for readers:', 'ctx review'), unconfirmed),
     ...formatSection(
       `${countNewer(merged)} on the default branch. Run "git pull" there, or merge that branch into yours.`,
       merged.map(withNewerVersion),

@@ -73,6 +73,7 @@ function createComparer({ folder, project, versions, entries }: StateQuery): Ite
       if ((await history.readHistory(item.type, refs)) === undefined) return undefined;
       return (await history.listCommits(item, item.versions, refs)).map(({ content }) => content);
     },
+    isTruncated: async ({ type }, refs) => (await history.readHistory(type, refs))?.isTruncated === true,
     isDeletedIn: (item, refs) => isDeletedInCommits(folder.project, item, refs),
     async readTipText(item, ref) {
       const tip = tips.get(item.type) ?? readBranchTip(folder.project, project, item.type, ref);
@@ -134,13 +135,14 @@ export async function readEntryStates(query: StateQuery): Promise<readonly ItemS
     const isSuccessor = (candidate: TrackedItem): boolean =>
       candidate.type === item.type &&
       contents.some((text = '') => computeSimilarity(candidate.title, getTitle(text)) >= MIN_RENAME_SIMILARITY);
-    const mayBeRenamed = isDerivedId(versions[0]?.id ?? '') && content?.endsWith(REMOVED_STATUS) !== true;
-    const successor = mayBeRenamed ? [...neverSharedItems].find(isSuccessor) : undefined;
+    const mayBeRenamed =
+      neverSharedItems.size > 0 && isDerivedId(versions[0]?.id ?? '') && content?.endsWith(REMOVED_STATUS) !== true;
     // Readers already know that an obsolete entry doesn't apply.
     const isObsolete = content !== undefined && getEntryStatus({ type: item.type, content }) === 'past';
-    if (isObsolete && successor === undefined) continue;
+    if (isObsolete && !mayBeRenamed) continue;
     const state = await resolver.resolve({ ...item, title, versions });
-    if (state.state === 'deleted' && successor !== undefined) {
+    const successor = mayBeRenamed && state.state === 'deleted' ? [...neverSharedItems].find(isSuccessor) : undefined;
+    if (successor !== undefined) {
       neverSharedItems.delete(successor);
       states.set(successor, await resolver.resolve({ ...successor, versions }));
     } else if (!isObsolete && state.state !== 'shared') missingStates.push({ ...state, hasUnsharedEdit: false });

@@ -23,6 +23,8 @@ import { removeStaleWarning } from './version-base';
 export interface ItemHistory {
   /** @param refs revisions in `git log` syntax @returns the committed texts, or undefined if Git fails */
   readonly listTexts: (item: TrackedItem, refs: readonly string[]) => Promise<readonly string[] | undefined>;
+  /** Whether `listTexts` may have left out older commits. */
+  readonly isTruncated?: (item: TrackedItem, refs: readonly string[]) => Promise<boolean>;
   readonly isDeletedIn: (item: TrackedItem, refs: readonly string[]) => Promise<boolean>;
   /** @returns `deleted` if the branch doesn't have the item, or undefined if Git fails */
   readonly readTipText: (item: TrackedItem, ref: string) => Promise<{ text: string } | 'deleted' | undefined>;
@@ -52,9 +54,11 @@ export class MergeLocator {
     const mergedTexts = branch && (await this.history.listTexts(item, [branch.ref, '^HEAD']));
     if (mergedTexts === undefined) return undefined;
     if (mergedTexts.length > 0) return 'default branch';
+    if (branch === undefined || (await this.history.isTruncated?.(item, [branch.ref, '^HEAD'])) === true)
+      return undefined;
     const otherTexts = await this.history.listTexts(item, await this.listOtherRefs());
     if (otherTexts === undefined || !(await this.isFromBranch(item, otherTexts.length > 0))) return undefined;
-    return otherTexts.length > 0 ? 'elsewhere' : 'nowhere';
+    return otherTexts.length > 0 ? 'elsewhere' : this.locateUnseen(item);
   }
 
   /** Locates the newest version of an item whose file has other text. */
@@ -75,7 +79,12 @@ export class MergeLocator {
     if (otherTexts === undefined) return undefined;
     const isElsewhere =
       otherTexts.some((text) => !isOlder(text)) || (isRemoval && (await this.history.isDeletedIn(item, otherRefs)));
-    return isElsewhere ? 'elsewhere' : 'nowhere';
+    return isElsewhere ? 'elsewhere' : this.locateUnseen(item);
+  }
+
+  /** A version that wasn't found on any other branch may be in a commit that was too old to read. */
+  private async locateUnseen(item: TrackedItem): Promise<Location> {
+    return (await this.history.isTruncated?.(item, await this.listOtherRefs())) === true ? 'elsewhere' : 'nowhere';
   }
 
   /** Whether another worktree has the newest version, without having committed it. */

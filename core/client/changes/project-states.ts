@@ -3,6 +3,7 @@
  * rule engine is loaded only if the project uses rules.
  */
 import { ENTRY_TYPES } from '../../entry/entry';
+import { isRuleEntryId } from '../../entry/rule-id';
 import { sha256Hex } from '../../machine/files/sha256';
 import { comesFromRuleFiles, readVersions, wasRetracted } from '../outbox/entry-versions';
 import { readImportHistory } from '../project/import-history';
@@ -77,3 +78,11 @@ export async function addRuleStates(folder: HubFolder, entryStates: ProjectState
 
 export const readProjectStates = async (folder: HubFolder, project: string): Promise<ProjectStates> =>
   addRuleStates(folder, await readProjectEntryStates(folder, project));
+
+/** @param id the ID in the file */
+export async function readItemState(folder: HubFolder, project: string, id: string): Promise<ItemState | undefined> {
+  const { items, blockedItems } = isRuleEntryId(id)
+    ? await addRuleStates(folder, { items: [], blockedItems: [], conflicts: [] })
+    : await readProjectEntryStates(folder, project);
+  return [...items, ...blockedItems].find((item) => item.id === id);
+}

@@ -20,12 +20,16 @@ import { EvidenceCache } from './evidence-cache';
 import { type ItemHistory, MergeLocator } from './merge-location';
 import { SharedTexts } from './shared-texts';
 import type { TrackedItem } from './tracked-item';
+import { removeStaleWarning } from './version-base';
 
 export type { TrackedItem };
 
 export interface ItemState extends TrackedItem {
   readonly state: ShareState;
-  /** Whether the file has an edit that can be shared without overwriting anyone's version. */
+  /**
+   * Whether `ctx share --changed` sends it, which overwrites nobody else's version. That is true if it is `edited`, and
+   * also for a rejected edit, a deleted rule, and text that undoes this folder's own unmerged change.
+   */
   readonly hasUnsharedEdit: boolean;
   /** Set if the item is `behind` or `diverged`, or is in a file and `unmerged`. */
   readonly newerVersion?: NewerVersion | undefined;
@@ -128,7 +132,10 @@ export class StateResolver {
     // Retracted text is never sent again, so returning to it isn't an edit.
     const isBasedOnNewest =
       !wasRetracted(versions, sha256) && (await this.comparer.isBasedOnNewest(item, isOlderVersion));
-    const location = isOlderVersion || !isBasedOnNewest ? await this.locator.locateEdit(item) : undefined;
+    // The after-merge job's warning is never committed, so no pull can bring it.
+    const [newestText = ''] = versions.slice(-1).map((version) => this.texts.getContent(version));
+    const mayBeMerged = (isOlderVersion || !isBasedOnNewest) && removeStaleWarning(newestText) !== content;
+    const location = mayBeMerged ? await this.locator.locateEdit(item) : undefined;
     return { match: isOlderVersion ? 'older' : 'none', isBasedOnNewest, location };
   }
 

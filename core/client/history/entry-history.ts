@@ -46,24 +46,27 @@ export interface BranchHistory {
   readonly lastCommitMs: number;
   /** Same as `lastCommitMs`, but set only when the history is unavailable, as in a shallow clone. */
   readonly shallowCommitMs?: number | undefined;
+  /** Whether older commits may have been left unread. */
+  readonly isTruncated: boolean;
 }
 
 /**
  * Lists the committed versions of a type's files, newest first.
- * @returns input for `git cat-file --batch`: an object name and a commit on each line
+ * @returns input for `git cat-file --batch`, with an object name and a commit on each line
  */
 async function listVersions(
   paths: ProjectPaths,
   type: EntryType,
   refs: readonly string[],
   needsFullHistory: boolean,
-): Promise<string> {
+): Promise<{ readonly batchInput: string; readonly isTruncated: boolean }> {
   const relativePath = toRelativePath(paths.root, paths.files[type]);
   const fileBytes = fs.statSync(paths.files[type], { throwIfNoEntry: false })?.size ?? 0;
+  const maxCount = Math.min(MAX_COMMITS, Math.ceil(MAX_HISTORY_BYTES / fileBytes));
   const logArgs = [
     ...PLAIN_LOG,
     ...refs,
-    `--max-count=${Math.min(MAX_COMMITS, Math.ceil(MAX_HISTORY_BYTES / fileBytes))}`,
+    `--max-count=${maxCount}`,
     `--format=%H:./${relativePath} %H`,
     '--',
     relativePath,
@@ -79,7 +82,10 @@ async function listVersions(
   const selectedVersions = entryFileVersions.filter(
     (version) => recentVersions.has(version) && isEntryFileName(path.basename(version.file)),
   );
-  return selectedVersions.map(({ blob, commit }) => `${blob} ${commit}\n`).join('') + mainFileVersions;
+  return {
+    batchInput: selectedVersions.map(({ blob, commit }) => `${blob} ${commit}\n`).join('') + mainFileVersions,
+    isTruncated: mainFileVersions.split('\n').length > maxCount,
+  };
 }
 
 const getEntryPaths = ({ files, entryFolders }: ProjectPaths, type: EntryType): readonly string[] => [
@@ -111,8 +117,10 @@ async function readTexts(
   const isShallow = await hasShallowHistory(root);
   const files = types.flatMap((type) => getEntryPaths(paths, type));
   const lastCommitMs = (await readLastCommit(root, files))?.timeMs ?? 0;
+  let isTruncated = false;
   for (const type of types) {
-    const batchInput = await listVersions(paths, type, refs, needsFullHistory);
+    const { batchInput, ...listing } = await listVersions(paths, type, refs, needsFullHistory);
+    isTruncated ||= listing.isTruncated;
     for (const [position, { commit, fileText }] of (await readFileVersions(root, batchInput)).entries()) {
       for (const entry of parseContext(type, fileText).entries) {
         const id = getLocalId(entry, project);
@@ -128,6 +136,7 @@ async function readTexts(
   }
   return {
     texts: historiesById,
+    isTruncated,
     lastCommitMs,
     shallowCommitMs: needsFullHistory && !isShallow ? undefined : lastCommitMs,
   };
@@ -148,7 +157,7 @@ export async function readBranchHistory(
   const tryReadTexts = (needsFullHistory: boolean): Promise<BranchHistory | undefined> =>
     readTexts(paths, project, types, refs, needsFullHistory).catch(onHubError(() => undefined));
   // A partial clone lacks old blobs, so reading the full history may fail or time out.
-  return (await tryReadTexts(true)) ?? tryReadTexts(false);
+  return (await tryReadTexts(true)) ?? (refs.length === 0 ? tryReadTexts(false) : undefined);
 }
 
 /** Reads the entries of one type in a branch's last commit. @returns their text by ID, or `undefined` if Git fails */

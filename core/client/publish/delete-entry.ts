@@ -22,7 +22,7 @@ import { updateLocalEntry } from '../project/local-entries';
 import type { HubFolder } from '../state/hub-folder';
 import { assertRuleUnchanged, findLocalItem, type LocalItem, selectUnchangedEntry } from './local-item';
 import { isSuperseded } from './superseded-entries';
-import { withdrawDeleted } from './withdraw-queued';
+import { isQueuedFromElsewhere, withdrawDeleted } from './withdraw-queued';
 
 export interface Deletion {
   /** Undefined if the text is already gone from the files, so that only retiring it is left. */
@@ -93,6 +93,7 @@ export async function planDeletion(folder: HubFolder, project: string, id: strin
  */
 export async function deleteLocalItem(folder: HubFolder, project: string, item: LocalItem): Promise<void> {
   const { id, kind, file } = item;
+  const keepsQueued = await isQueuedFromElsewhere(folder, project, id);
   if (kind === 'rule') {
     await assertRuleUnchanged(folder, item);
     await fsp.unlink(file).catch(rethrowFileError('delete', file));
@@ -102,7 +103,7 @@ export async function deleteLocalItem(folder: HubFolder, project: string, item: 
       return { ...match, newText: removeEntry(match.source, match.entry) };
     });
   }
-  await withdrawDeleted(folder, id);
+  if (!keepsQueued) await withdrawDeleted(folder, id);
 }
 
 /**

@@ -3,9 +3,11 @@ import type { EntryType } from '../../entry/entry';
 import { getEntryStatus } from '../../entry/status';
 import { getMetadataField } from '../../markdown/metadata-fields';
 import { findUntitledReferences, isSupersededBy } from '../../review/references';
+import { SharedTexts } from '../changes/shared-texts';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { type LocalEntry, readLocalEntries } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
+import type { HubFolder } from '../state/hub-folder';
 
 /** @param ids the IDs of the replacement's versions */
 export async function findSuperseded(
@@ -32,11 +34,16 @@ export const isSuperseded = (content: string): boolean =>
   getMetadataField(content, 'status')?.startsWith('Superseded') === true;
 
 /** Returns the status that an entry had before it became obsolete. An empty status removes the field. */
-export function findPreviousStatus(type: EntryType, versions: readonly EntryVersion[]): string {
-  const lastCurrentVersion = versions.findLast(
-    ({ entry }) => entry !== undefined && getEntryStatus(entry) !== 'past',
-  )?.entry;
-  const status = lastCurrentVersion && getMetadataField(lastCurrentVersion.content, 'status');
+export async function findPreviousStatus(
+  folder: HubFolder,
+  type: EntryType,
+  versions: readonly EntryVersion[],
+): Promise<string> {
+  const texts = await SharedTexts.load(folder, versions);
+  const lastCurrentText = versions
+    .flatMap((version) => texts.getContent(version) ?? [])
+    .findLast((content) => getEntryStatus({ type, content }) !== 'past');
+  const status = lastCurrentText && getMetadataField(lastCurrentText, 'status');
   if (status !== undefined && !status.includes('\n')) return status;
   return type === 'decision' ? 'Accepted' : '';
 }

@@ -8,6 +8,7 @@ import { withLock } from '../../machine/files/file-lock';
 import { sha256Hex } from '../../machine/files/sha256';
 import { removeMetadataField } from '../../markdown/metadata-fields';
 import { isSupersededBy } from '../../review/references';
+import { readItemState } from '../changes/project-states';
 import { readVersions, toVersionedEntry, type VersionIndex } from '../outbox/entry-versions';
 import { Outbox } from '../outbox/outbox';
 import type { HubFolder } from '../state/hub-folder';
@@ -27,6 +28,13 @@ async function withUnsent<T>(
 
 const selectVersionsOf = (id: string, entries: readonly PublishedEntry[], versions: VersionIndex): PublishedEntry[] =>
   entries.filter((entry) => versions.get(entry.id) === versions.get(id));
+
+/** Whether the queued version isn't the one in the file, because it came from another branch or a stash. */
+export async function isQueuedFromElsewhere(folder: HubFolder, project: string, id: string): Promise<boolean> {
+  if ((await new Outbox(folder).count()) === 0) return false;
+  const { newerVersion } = (await readItemState(folder, project, id)) ?? {};
+  return newerVersion !== undefined && newerVersion.sequence === undefined;
+}
 
 /** Drops the queued versions of an entry or rule. @returns whether there were any */
 export async function withdrawQueued(folder: HubFolder, id: string): Promise<boolean> {
@@ -53,7 +61,7 @@ export async function withdrawDeleted(folder: HubFolder, id: string): Promise<vo
     for (const retirement of unsentEntries.filter(({ content }) => isSupersededBy(content, ids))) {
       const { id: retiredId, type, supersedes } = retirement;
       const retiredVersions = versions.get(retiredId) ?? [];
-      const status = findPreviousStatus(type, retiredVersions);
+      const status = await findPreviousStatus(folder, type, retiredVersions);
       const bareContent = removeMetadataField(retirement.content, 'status');
       const content =
         status === '' ? bareContent : retirement.content.replace(/(?<=\*\*Status\*\*: )Superseded by .*/, () => status);

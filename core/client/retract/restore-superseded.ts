@@ -49,7 +49,8 @@ export async function restoreSuperseded(
     const { id, entry } = localEntry;
     const { type, title } = entry;
     const { versions = [], state } = items.find((item) => item.id === id) ?? {};
-    await setLocalMetadata(folder.project, { id, type }, { status: findPreviousStatus(type, versions) }, { project });
+    const status = await findPreviousStatus(folder, type, versions);
+    await setLocalMetadata(folder.project, { id, type }, { status }, { project });
     const newestVersion = versions.at(-1);
     // Readers never saw it as superseded if that version was withdrawn from the outbox.
     const isStillCurrent = newestVersion?.entry !== undefined && getEntryStatus(newestVersion.entry) !== 'past';

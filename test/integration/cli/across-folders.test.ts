@@ -225,6 +225,35 @@ describe('working across folders (needs Git and a POSIX shell)', () => {
     assert.doesNotMatch(listShared().join(), /redis|Initech/);
   });
 
+  it("keeps another branch's queued text through a plain edit and a delete", async () => {
+    git(shop, 'checkout', '-qb', 'feature');
+    await offline(() => runEdit(shop, 'Globex', 'Initech', 'stripe', '--share'));
+    commit(shop);
+    git(shop, 'checkout', '-q', 'main');
+    await offline(() => runEdit(shop, 'asked', 'insisted', 'stripe'));
+    await offline(() => shop.ctx(['delete', 'stripe', '--yes']));
+    await print(shop, 'sync');
+    assert.match(listShared().at(-1) ?? '', /Initech asked/);
+  });
+
+  it('restores the status that a teammate had given to a replaced entry', async () => {
+    edit(
+      shop,
+      'DECISIONS.md',
+      '**Status**: Accepted\n\n**Decision**: Use stripe',
+      '**Status**: Proposed\n\n**Decision**: Use stripe',
+    );
+    await print(shop, 'share', '--changed');
+    commit(shop);
+    const bob = clone(shop);
+    await connectAs(bob, 'bob@laptop');
+    await print(bob, 'sync');
+    await queue(bob, 'adyen', '--replaces', 'stripe');
+    await offline(() => bob.ctx(['delete', 'adyen', '--yes']));
+    await print(bob, 'sync');
+    assert.match(listShared().at(-1) ?? '', /Proposed/);
+  });
+
   it('drops the retirement that a deleted replacement queued, and keeps the replaced entry queued', async () => {
     await queue(shop, 'redis');
     await queue(shop, 'adyen', '--replaces', 'stripe');
