@@ -14,7 +14,8 @@ import { readLocalEntries } from '../project/local-entries';
 import { projectPaths } from '../project/project-directory';
 import type { HubFolder } from '../state/hub-folder';
 import { SharedTexts } from './shared-texts';
-import { isUnchanged, type ItemComparer, type ItemState, StateResolver, type TrackedItem } from './state-resolver';
+import { isUnchanged, type ItemComparer, type ItemState, StateResolver } from './state-resolver';
+import type { TrackedItem } from './tracked-item';
 import { listVersionIds, VersionHistory } from './version-base';
 
 interface FileEntry {

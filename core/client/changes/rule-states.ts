@@ -14,12 +14,12 @@ import { listStashCommits } from '../history/entry-history';
 import { type EntryVersion, formatOverwriteAdvice } from '../outbox/entry-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
-import type { ProjectStates } from './project-states';
 import { type CommittedRule, readRuleHistory } from './rule-history';
 import { createRuleVersion, readRuleVersions, requireRuleVersion, type RuleVersions } from './rule-versions';
 import { SharedTexts } from './shared-texts';
-import { isUnchanged, type ItemComparer, type ItemState, StateResolver, type TrackedItem } from './state-resolver';
-import { containsNewestVersion, containsReformatted } from './version-base';
+import { isUnchanged, type ItemComparer, type ItemState, StateResolver } from './state-resolver';
+import type { TrackedItem } from './tracked-item';
+import { containsNewestVersion, containsReformatted, isFromOwnFile } from './version-base';
 
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
@@ -58,7 +58,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       const texts = ((await listTexts({ id }, [])) ?? []).map((text) => ({ content: text, sha256: sha256Hex(text) }));
       const newestText = newest && (await SharedTexts.load(folder, [newest])).getContent(newest);
       if (containsReformatted(texts, dropRepeatedVersions(versions), newestText, removeRuleFormatting)) return true;
-      if (newest?.entry === undefined) return false;
+      if (newest?.entry === undefined || !isFromOwnFile(newest)) return false;
       // A rule can be retired from a folder that never had a teammate's edit of it.
       const earlierVersions = versions.slice(0, -1);
       const mayLackEdit =
@@ -88,7 +88,7 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
   };
 }
 
-function listItems({ localRules, chains, errors }: RuleVersions): TrackedItem[] {
+function listRuleItems({ localRules, chains, errors }: RuleVersions): TrackedItem[] {
   return [...new Set([...chains.keys(), ...localRules.keys()])].flatMap((id): TrackedItem[] => {
     const { rule, content } = localRules.get(id) ?? {};
     const versions = chains.get(id) ?? [];
@@ -105,9 +105,12 @@ function parseSharedRule(content: string): Rule | undefined {
 }
 
 /** Unlike the deletion of an entry, that of a rule counts as an edit, because followers must stop applying the rule. */
-export async function readRuleStates(folder: HubFolder, knownRules?: RuleVersions): Promise<ProjectStates> {
+export async function readRuleStates(
+  folder: HubFolder,
+  knownRules?: RuleVersions,
+): Promise<{ readonly items: readonly ItemState[]; readonly conflicts: readonly string[] }> {
   const rules = knownRules ?? (await readRuleVersions(folder));
-  const items = listItems(rules);
+  const items = listRuleItems(rules);
   const differingItems = items.filter((item) => !isUnchanged(item));
   const comparer = createComparer(folder, rules, new Set(differingItems.map(({ id }) => id)));
   const resolver = await StateResolver.open(folder, differingItems, comparer, 'rule-states.jsonl');
@@ -133,7 +136,7 @@ export async function readRuleStates(folder: HubFolder, knownRules?: RuleVersion
     if (renamedItem !== undefined)
       states.set(renamedItem.id, { ...renamedItem, state: 'edited', hasUnsharedEdit: true });
   }
-  return { items: [...states.values()], blockedItems: [], conflicts: rules.errors };
+  return { items: [...states.values()], conflicts: rules.errors };
 }
 
 /**

@@ -20,9 +20,7 @@ import { EvidenceCache } from './evidence-cache';
 import { type ItemHistory, MergeLocator } from './merge-location';
 import { SharedTexts } from './shared-texts';
 import type { TrackedItem } from './tracked-item';
-import { removeStaleWarning } from './version-base';
-
-export type { TrackedItem };
+import { isFromOwnFile, removeStaleWarning } from './version-base';
 
 export interface ItemState extends TrackedItem {
   readonly state: ShareState;
@@ -149,7 +147,7 @@ export class StateResolver {
     const newestFacts = newest && {
       isPending: newest.sequence === undefined,
       isRetracted: newest.redacted === true || isWithheld,
-      isFromThisFolder: newest.entry !== undefined,
+      isFromThisFolder: isFromOwnFile(newest),
       waitedMs,
     };
     const isInFile = content !== undefined;

@@ -18,6 +18,7 @@ import {
   listStashCommits,
   readBranchHistory,
 } from '../history/entry-history';
+import { VIA_NO_FILE } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import {
   toVersionedEntry,
@@ -45,6 +46,10 @@ export const isCommittedAfter = ({ received_at: sharedAt }: EntryVersion, commit
 
 /** Strips the "not confirmed" field. A CI job adds this field without committing it, so it isn't on any branch. */
 export const removeStaleWarning = (text: string): string => removeMetadataField(text, 'not confirmed');
+
+/** Whether this folder shared the version from its file. A version that it only kept may be a teammate's text. */
+export const isFromOwnFile = ({ entry }: EntryVersion): boolean =>
+  entry !== undefined && entry.meta?.via !== VIA_NO_FILE;
 
 /** Lists every ID that an entry has had. A derived ID changes with the title. */
 export const listVersionIds = ({ id }: Pick<LocalText, 'id'>, chain: readonly EntryVersion[]): string[] => [
@@ -141,7 +146,7 @@ export class VersionHistory {
     if (!isOlderVersion && includesNewestChange(localText.content)) return 'newest';
 
     const branch = await this.readHistory(localText.type);
-    if (newestVersion.entry !== undefined) {
+    if (isFromOwnFile(newestVersion)) {
       // The newest version was shared from this folder, so the local text is an edit of that version, unless the user
       // has since switched branches or stashed the file.
       if (branch === undefined) return 'newest';

@@ -248,7 +248,7 @@ describe('working across folders (needs Git and a POSIX shell)', () => {
     const bob = clone(shop);
     await connectAs(bob, 'bob@laptop');
     await print(bob, 'sync');
-    await queue(bob, 'adyen', '--replaces', 'stripe');
+    await queue(bob, 'adyen', '--replaces', `shop${count}/stripe`);
     await offline(() => bob.ctx(['delete', 'adyen', '--yes']));
     await print(bob, 'sync');
     assert.match(listShared().at(-1) ?? '', /Proposed/);
