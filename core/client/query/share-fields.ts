@@ -1,12 +1,19 @@
 /** Adds the share state to the entries that a query returns. */
 import { onHubError } from '../../base/errors';
+import type { EntryKind } from '../../entry/entry-kind';
 import { getRuleEntryId } from '../../entry/rule-id';
 import type { ShareFields } from '../../entry/share-notes';
 import type { Env } from '../../machine/files/platform';
 import type { ItemState } from '../changes/state-resolver';
 import type { ProjectPaths } from '../project/project-directory';
 import { findHubFolder } from '../state/hub-folder';
-import type { ProjectEntry } from './load-entries';
+
+interface LoadedEntry {
+  readonly id: string;
+  readonly kind: EntryKind;
+  readonly origin?: string | undefined;
+  readonly superseded_by?: string | undefined;
+}
 
 export const toShareFields = ({ state, newerVersion }: ItemState): ShareFields =>
   newerVersion === undefined ? { share_state: state } : { share_state: state, newer_version: newerVersion };
@@ -15,7 +22,7 @@ export const toShareFields = ({ state, newerVersion }: ItemState): ShareFields =
  * Adds the share state to the project's own rules, whether they come from their files or from the hub. This is a step
  * of its own, because the rule engine is slow to load and most results have no such rule.
  */
-export async function addRuleShareFields<E extends ProjectEntry>(
+export async function addRuleShareFields<E extends LoadedEntry>(
   entries: readonly E[],
   paths: ProjectPaths,
   { project, env }: { readonly project: string; readonly env: Env },

@@ -1086,7 +1086,7 @@ export const mutants = [
     name: 'following: a rule file with a typo is shared as deleted',
     tests: ['test/integration/cli/share-rules.test.ts'],
     grep: 'by a typo',
-    edits: [['listItems', 'errors.length > 0', 'false']],
+    edits: [['listRuleItems', 'errors.length > 0', 'false']],
   },
   {
     name: 'following: a typo in a Git source deletes the pinned rule',

@@ -18,7 +18,7 @@ const MUTANTS = [
   },
   {
     name: 'an edit is shared without asking',
-    edits: [['runEdit', 'flags.share ?? (await askToShare(saved, io, prompter))', 'true']],
+    edits: [['runEdit', 'flags.share ?? (await askToShare(ownItem, id, io, prompter))', 'true']],
   },
   {
     name: "an edit overwrites a teammate's newer version",
