@@ -3,6 +3,9 @@ import path from 'node:path';
 import type { Command } from 'commander';
 import { ERROR_CODE_INFO, HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { readItemState } from '../../core/client/changes/project-states';
+import { toShareFields } from '../../core/client/query/share-fields';
+import { getShareNote } from '../../core/entry/share-notes';
 import { removeDeletedRuleExceptions } from '../../core/client/follow/edit-rules';
 import { withRulesLock } from '../../core/client/follow/update-sources';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
@@ -42,6 +45,14 @@ async function forgetRule(paths: ProjectPaths, { id }: LocalItem, io: ProgramIo)
   return [...(hadExceptions === true ? [RULES_CONFIG_FILE] : []), ...(await refreshRuleIndex(paths.root, io))];
 }
 
+/** Retiring applies to the newest version, which the user may not have seen. */
+async function warnAboutNewerVersion({ folder, project }: OwnItem, { id }: LocalItem, io: ProgramIo): Promise<void> {
+  const item = await readItemState(folder, project, id);
+  const { summary } = (item && getShareNote({ type: item.type, ...toShareFields(item) })) ?? {};
+  if (summary !== undefined)
+    createNoticePrinter(io)(`${summary}. Your file doesn't have it, but retiring the entry retires that version too.`);
+}
+
 async function retire({ folder, project, id }: OwnItem, io: ProgramIo): Promise<ShareOutcome | undefined> {
   const retirement = await planRetirement(folder, project, id);
   return retirement && shareEntry(folder.project.root, retirement, toShareOptions(io));
@@ -59,6 +70,7 @@ async function runDelete(reference: string, flags: DeleteFlags, context: Command
   const id = item?.id ?? ownItem.id;
   const prompter = createPrompter(flags, io);
   const print = (line: string): void => (flags.json === true ? undefined : io.stdout(`${line}\n`));
+  if (item !== undefined && canRetire) await warnAboutNewerVersion(ownItem, item, io);
   if (item === undefined) {
     print("It isn't in this folder's files.");
     if (isQueued || flags.share === true) await withdrawDeleted(folder, id);

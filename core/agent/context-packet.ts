@@ -57,7 +57,7 @@ function fenceIfUnclosed(text: string): string {
 }
 
 /** Keeps a long newer version from pushing its entry out of the packet. */
-const MAX_NEWER_VERSION_BYTES = 2_000;
+const MAX_NEWER_VERSION_BYTES = 800;
 
 function renderLocalEntry(entry: PacketEntry): string {
   const body = escapeInvisible(entry.content.slice(entry.title.length)).trim();

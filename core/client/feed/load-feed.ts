@@ -180,9 +180,10 @@ export async function loadFeed(
       hasMore: items.length > limit,
       imports,
       flags: selectOpenFlags(sql, reader, flags),
-      answers: selectFlagAnswers(sql, reader.client, flags).filter(({ sequence, at }) =>
-        sinceMs === undefined ? sequence > mark.upTo : at >= since,
-      ),
+      answers: selectFlagAnswers(sql, reader.client, flags)
+        .filter(({ sequence, at }) => (sinceMs === undefined ? sequence > mark.upTo : at >= since))
+        .filter(({ entry }) => (project ?? entry.origin) === entry.origin)
+        .filter(({ entry }) => (kind ?? getEntryKind(entry)) === getEntryKind(entry)),
       reader,
       lookedAt: storedMark?.lookedAt,
       lastSequence: selectSyncProgress(sql)?.cursor?.sequence ?? 0,

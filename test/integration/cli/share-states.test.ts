@@ -109,6 +109,11 @@ describe('share states in two clones (needs Git)', () => {
     assert.equal(await team.stateOf(ada), 'behind');
   });
 
+  it('deleting an older text names the version that gets retired', async () => {
+    const number = await correct();
+    assert.match(await output(bob, 'delete', team.id, '--share'), new RegExp(`newer version, #${number}`));
+  });
+
   it('an entry that was retired and then deleted needs no action', async () => {
     await output(ada, 'review', 'retire', team.id);
     fs.writeFileSync(ada.file('DECISIONS.md'), '# Decisions\n');
