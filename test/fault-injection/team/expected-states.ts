@@ -22,14 +22,17 @@ const includes = (model: Model, text: Text, version: Version): boolean =>
 
 /** Whether this folder shared the version, and the user has since thrown it away. */
 function isAbandoned(model: Model, folder: FolderName, history: History, version: Version): boolean {
-  if (version.wish.folder !== folder) return false;
+  return (
+    version.wish.folder === folder &&
+    !listTexts(model, folder, history, version.topic).some((text) => includes(model, text, version))
+  );
+}
+
+/** Lists an entry's texts in all commits and checkouts of the folder's repository. */
+function listTexts(model: Model, folder: FolderName, history: History, topic: Topic): Text[] {
   const { user, project } = FOLDERS[folder];
   const checkouts = FOLDER_NAMES.filter((name) => FOLDERS[name].user === user && FOLDERS[name].project === project);
-  const texts = [
-    ...checkouts.flatMap((name) => model.getFile(name, version.topic) ?? []),
-    ...history.list(version.topic, '--all'),
-  ];
-  return !texts.some((text) => includes(model, text, version));
+  return [...checkouts.flatMap((name) => model.getFile(name, topic) ?? []), ...history.list(topic, '--all')];
 }
 
 function listWithoutFile(model: Model, folder: FolderName, history: History, newest: Version): readonly State[] {
@@ -59,8 +62,14 @@ function listWithFile(
   if (includes(model, file, newest) && file.word !== newest.word)
     // A teammate's version that was never committed here leaves no evidence that the text is based on it.
     return isOwn || history.has(newest, 'HEAD') ? ['edited'] : ['edited', staleState];
-  if (isAbandoned(model, folder, history, newest))
-    return isOlder && !isRestored ? ['unmerged'] : ['unmerged', 'edited', staleState];
+  if (isAbandoned(model, folder, history, newest)) {
+    if (!isOlder || isRestored) return ['unmerged', 'edited', staleState];
+    // For all that Git shows, text that was never shared may be a later edit of the newest version.
+    const isCertain = listTexts(model, folder, history, file.topic).every((text) =>
+      model.getVersions(file.topic).some((version) => isSameText(text, version)),
+    );
+    return isCertain ? ['unmerged'] : ['unmerged', 'behind'];
+  }
   // Users may go back on their own edits.
   return isRestored || (isOwn && !isOlder) ? ['edited', staleState] : [staleState];
 }

@@ -53,6 +53,8 @@ export class Model {
   /** The entry that each replacement replaced. */
   readonly replaced = new Map<Topic, Topic>();
   readonly offlineUsers = new Set<User>();
+  /** The words that a user kept in a merge conflict, although the other side had deleted the entry. */
+  readonly keptWords: string[] = [];
   wishes: Wish[] = [];
   private readonly log: Version[] = [];
   private readonly parents = new Map<string, readonly string[]>();
@@ -177,6 +179,7 @@ export class Model {
       return undefined;
     if (last.word !== '' && !this.isBasedOn(text.word, last.word)) return last;
     const undoesRetirement = last === this.getNewest(text.topic) && last.isRetired && !text.isRetired;
-    return undoesRetirement && !isSuperseded(last) ? last : undefined;
+    const wasKept = last.word === '' && this.keptWords.some((word) => this.isBasedOn(text.word, word));
+    return undoesRetirement && !isSuperseded(last) && !wasKept ? last : undefined;
   }
 }

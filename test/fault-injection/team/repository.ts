@@ -37,7 +37,10 @@ export function commitAll(folder: Folder): void {
 function mergeEntry(model: Model, base: string | undefined, ours: string | undefined, theirs: string | undefined) {
   if (ours === base) return theirs;
   if (theirs === base) return ours;
-  if (ours === undefined || theirs === undefined) return ours ?? theirs;
+  if (ours === undefined || theirs === undefined) {
+    model.keptWords.push(parseText(ours ?? theirs ?? '')?.word ?? '');
+    return ours ?? theirs;
+  }
   const [ourText, theirText] = [parseText(ours), parseText(theirs)];
   const kept = theirText?.isRetired === true ? theirs : ours;
   if (ourText === undefined || theirText === undefined || ourText.word === theirText.word) return kept;
