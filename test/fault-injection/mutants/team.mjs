@@ -17,8 +17,8 @@ const MUTANTS = [
     ],
   },
   {
-    name: 'an edit is shared without asking',
-    edits: [['runEdit', 'flags.share ?? (await askToShare(ownItem, id, io, prompter))', 'true']],
+    name: 'a deletion is shared without asking',
+    edits: [['runDelete', 'canRetire && (flags.share === true ||', 'canRetire && (true ||']],
   },
   {
     name: "an edit overwrites a teammate's newer version",

@@ -57,6 +57,9 @@ function listWithFile(
   const isOwn = newest.wish.folder === folder;
   const isOlder = model.getVersions(file.topic).some((version) => isSameText(file, version));
   const staleState = isOlder ? 'behind' : 'diverged';
+  // Retracted text can never be shared again, so it isn't an edit.
+  if (model.getVersions(file.topic).some((version) => version.isRetracted && isSameText(file, version)))
+    return ['behind', 'diverged'];
   // With the same wording, only the status differs, and the model doesn't know which status came first.
   const isRestored = file.word === newest.word && (!newest.isRetired || file.isRetired || isSuperseded(newest));
   if (includes(model, file, newest) && file.word !== newest.word)
