@@ -63,7 +63,7 @@ export const replay = (trace: readonly string[]): Promise<Outcome> =>
     for (const step of trace) if (step !== RELEASED_STEP) await player.play(step);
   });
 
-export const getFault = ({ error }: Outcome): string | undefined =>
+const getFault = ({ error }: Outcome): string | undefined =>
   error instanceof Violation ? error.kind : error?.message.split('\n', 1)[0];
 
 /**
