@@ -2,7 +2,13 @@
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { shellCommand } from '../../core/base/shell-quote';
-import { followHub, type MoveOptions, type MoveResult, type MoveTarget } from '../../core/client/setup/move-hub';
+import {
+  describeLeftBehind,
+  followHub,
+  type MoveOptions,
+  type MoveResult,
+  type MoveTarget,
+} from '../../core/client/setup/move-hub';
 import { formatPublicAddress } from '../../core/protocol/public-address';
 import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
 import { createNoticePrinter, pluralize, sanitizeLine } from '../common/output';
@@ -36,6 +42,7 @@ export async function moveProjects(target: MoveTarget, flags: MoveFlags, io: Pro
     return false;
   };
   const move = await followHub(target, { ...io, confirm });
+  for (const dir of move?.leftBehind ?? []) createNoticePrinter(io)(describeLeftBehind(dir));
   return { move, refusal };
 }
 

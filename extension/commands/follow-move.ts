@@ -1,7 +1,7 @@
 /** The editor's side of following a hub to a new address. */
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
-import { followHub, type MoveOptions, type MoveTarget } from '../../core/client/setup/move-hub';
+import { describeLeftBehind, followHub, type MoveOptions, type MoveTarget } from '../../core/client/setup/move-hub';
 import { toMessageText } from '../common/safe-text';
 import { showConfirmation, showSuccess, showWarning } from '../common/vscode-helpers';
 
@@ -15,6 +15,8 @@ export async function followMovedHub(target: MoveTarget): Promise<string | undef
   const progress = { location: vscode.ProgressLocation.Window, title: 'Contacting the hub' };
   const options = { env: process.env, signal: new AbortController().signal, confirm };
   const move = await vscode.window.withProgress(progress, () => followHub(target, options));
+  if (move !== undefined && move.leftBehind.length > 0)
+    void showWarning(toMessageText(move.leftBehind.map(describeLeftBehind).join(' ')));
   if (move?.hasMoved !== true) return undefined;
   const { address, projects, oldCopies } = move;
   showSuccess(`Moved ${pluralize(projects.length, 'project')} to ${toMessageText(address)}`);

@@ -5,10 +5,15 @@
 import assert from 'node:assert/strict';
 import { createPublicKey, sign } from 'node:crypto';
 import fs from 'node:fs';
+import type { IncomingMessage } from 'node:http';
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { json } from 'node:stream/consumers';
+import { WebSocketServer } from 'ws';
+import { readJoinedHubs } from '../../core/client/state/joined-hubs';
+import { withSession, openSession } from '../../core/client/transport/hub-session';
+import { formatInvitation } from '../../core/protocol/invitation';
 import { formatIdentityStatement, type IdentityProof } from '../../core/protocol/hub-identity';
 import { generateHubKey } from '../../hub/network/tls-certificate';
 import { followAdvice } from '../support/advice';
@@ -29,7 +34,7 @@ story('a hub that moves behind a proxy', () => {
   let pair: Pair;
   let caFile: string;
   let port: number;
-  let [ada, bob, cy] = [] as unknown as [Folder, Folder, Folder];
+  let [ada, bob, cy, dee] = [] as unknown as [Folder, Folder, Folder, Folder];
   let stopNginx: (() => Promise<unknown>) | undefined;
 
   /** Node reads the extra certificate authority only at startup, so each command needs its own process. */
@@ -57,7 +62,7 @@ story('a hub that moves behind a proxy', () => {
     [caFile, pair, port] = [authority.file, await makePair(folder, 'proxy', { authority }), await freePort()];
     hub = await startHub();
     const join = async (name: string): Promise<Folder> => startProject(await joinTeam(hub, name), `${name}-shop`);
-    [ada, bob, cy] = [await join('ada'), await join('bob'), await join('cy')];
+    [ada, bob, cy, dee] = [await join('ada'), await join('bob'), await join('cy'), await join('dee')];
     await ada.print('add', 'convention', 'Confidential', '--share');
   });
   after(removeTempDirs);
@@ -171,6 +176,49 @@ story('a hub that moves behind a proxy', () => {
     await restartHub('--behind-proxy', '127.0.0.1', '--public-address', `localhost:${port}`);
     succeeded(await run(ada, 'join', `localhost:${port}`));
     await assertShares(ada, 'moved-again');
+  });
+
+  it('keeps a server apart that invites the user, and lists the hub as its node (needs nginx)', async function () {
+    if (!hasNginx()) this.skip();
+    succeeded(await run(dee, 'join', `localhost:${port}`));
+    const [{ token: realToken, hub_id } = assert.fail()] = await readJoinedHubs(dee.env);
+    const adminToken = fs.readFileSync(hub.adminTokenFile, 'utf8').trim();
+    const hello = await withSession(openSession({ address: hub.address, token: adminToken }), (session) =>
+      Promise.resolve({ ...session.hello, kind: 'hello', hub: hub_id, cluster: [`localhost:${port}`] }),
+    );
+    const tokens = new Set<string>();
+    const mock = https.createServer(
+      { cert: fs.readFileSync(pair.certFile), key: fs.readFileSync(pair.keyFile) },
+      (_request, response) => response.writeHead(500).end(),
+    );
+    const verifyClient = ({ req }: { req: IncomingMessage }): boolean => {
+      tokens.add(req.headers.authorization?.replace('Bearer ', '') ?? '');
+      return tokens.size === 1;
+    };
+    new WebSocketServer({ server: mock, verifyClient }).on('connection', (socket) => {
+      socket.send(JSON.stringify(hello));
+      socket.on('message', (data: Buffer) => {
+        const { request } = JSON.parse(data.toString('utf8')) as { request: number };
+        socket.send(JSON.stringify({ kind: 'joined', request, role: 'writer', client: 'dee@other' }));
+      });
+    });
+    await new Promise<void>((resolve) => mock.listen(0, '127.0.0.1', resolve));
+    const address = `localhost:${(mock.address() as AddressInfo).port}`;
+    try {
+      const invitation = formatInvitation({ addresses: [address], code: 'a'.repeat(22), trust: 'ca' });
+      for (const argument of [invitation, `localhost:${port}`]) {
+        succeeded(await run(dee, 'join', argument, '--yes'));
+        const joins = await readJoinedHubs(dee.env);
+        const ownToken = joins.find(({ addresses }) => addresses[0] === address)?.token;
+        // The first token is the invitation's.
+        assert.equal([...tokens].slice(1).filter((token) => token !== ownToken).length, 0, 'tokens were disclosed');
+        assert.equal(joins.find(({ token }) => token === realToken)?.addresses.includes(address), false);
+        assert.ok(!readState(dee, 'moves.json').includes(address));
+      }
+      await assertShares(dee, 'kept-apart');
+    } finally {
+      mock.close();
+    }
   });
 
   it('names a proxy that drops WebSocket upgrades, or has no backend (needs nginx)', async function () {

@@ -28,6 +28,16 @@ export interface IdentifiedServer {
 
 const listKeys = ({ names }: UsedHub): readonly Trust[] => names.filter(isTrust);
 
+/** The server used one of the hub's keys, in the TLS handshake or to sign the challenge and its address. */
+const isProvenByKey = (hub: UsedHub, key: Trust | undefined): boolean => listKeys(hub).includes(key ?? '');
+
+/**
+ * A certificate authority vouched for the address at which this machine joined the hub. A route's other addresses prove
+ * nothing, because any hub can list any address as one of its nodes.
+ */
+const isProvenByCertificate = ({ routes }: UsedHub, address: string): boolean =>
+  routes.some(({ trust, addresses }) => trust === CERTIFICATE_AUTHORITY && addresses[0] === address);
+
 /** @returns the pin of the key that signed the challenge, if the signature is valid */
 function findSigner(proof: IdentityProof, challenge: string): Trust | undefined {
   try {
@@ -94,14 +104,8 @@ export async function identifyServer(
     }, 'wrong_hub'),
   );
   const provenKey = isPinned ? trust : proof?.addresses.includes(address) === true ? proof.signer : undefined;
-  // Any hub can list this address as one of its nodes. That must not make its key count as the key of the hub here.
-  const usesAddress = (hub: UsedHub): boolean =>
-    hub.routes.some(({ trust: routeTrust, addresses }) => {
-      const index = routeTrust === trust ? addresses.indexOf(address) : -1;
-      return index === 0 || (index > 0 && listKeys(hub).length === 0);
-    });
   const isProven = (hub: UsedHub): boolean =>
-    listKeys(hub).includes(provenKey ?? '') || (!isPinned && usesAddress(hub));
+    isProvenByKey(hub, provenKey) || (!isPinned && isProvenByCertificate(hub, address));
   const candidates = hubs.filter(({ hubId }) => proof === undefined || hubId === proof.hub);
   const unprovenHubs = candidates.filter((hub) => !isProven(hub) && (!isPinned || listKeys(hub).length === 0));
   // An older hub doesn't tell its ID without a token, so there is a candidate only if this machine uses a single hub.

@@ -53,10 +53,24 @@ export interface MoveResult {
   /** False if this machine already used this hub, and nothing was changed. */
   readonly hasMoved: boolean;
   readonly projects: readonly MovedProject[];
+  /** The directories of projects that were not moved, because they may belong to another hub with the same ID. */
+  readonly leftBehind: readonly string[];
   /** The addresses at which an old copy of the hub still accepts entries, with its data directory if it is local. */
   readonly oldCopies: readonly { readonly address: string; readonly dataDir: string | undefined }[];
   /** Whether this machine has a sign-in that the hub still accepts. */
   readonly isSignedIn: boolean;
+}
+
+export const describeLeftBehind = (dir: string): string =>
+  `${dir} was not moved, because the hub doesn't accept its token. If it belongs there, connect it again.`;
+
+/** A server, and the tokens that it may be given. */
+interface Place {
+  readonly address: string;
+  readonly trust: Trust;
+  readonly tokens: readonly string[];
+  /** Set for a hub on this machine. */
+  readonly dataDir?: string;
 }
 
 const listTokens = ({ joins, projects }: UsedHub): readonly string[] => [
@@ -70,20 +84,24 @@ const listNamedProjects = ({ projects }: UsedHub): readonly ConnectedProject[] =
 const listFolders = (hub: UsedHub): readonly HubFolder[] =>
   listNamedProjects(hub).flatMap(({ folder }) => folder ?? []);
 
+function createRejectionError(address: string, cause?: HubError): HubError {
+  const problem = `The hub at ${address} doesn't accept this machine's tokens. They were revoked, or are newer than its backup.`;
+  const advice = 'Ask a hub operator for a new invitation, then run: ctx join <invitation>';
+  return new HubError('unauthenticated', problem, { cause, step: 'auth', advice });
+}
+
 /** Tries each token, because a hub that was restored from a backup doesn't know the newest ones. */
-async function fetchHello(hub: UsedHub, address: string, trust: Trust, timeoutMs: number, signal: AbortSignal) {
+async function fetchHello(hubId: string, { address, trust, tokens }: Place, timeoutMs: number, signal: AbortSignal) {
   let rejection: HubError | undefined;
-  for (const token of listTokens(hub)) {
-    const session = await openSession({ address, token, trust, hubId: hub.hubId, timeoutMs, signal }).catch(
+  for (const token of tokens) {
+    const session = await openSession({ address, token, trust, hubId, timeoutMs, signal }).catch(
       onHubError((error) => void (rejection ??= error), 'unauthenticated', 'sign_in_expired'),
     );
     session?.terminate();
     if (session !== undefined) return session.hello;
   }
   if (rejection?.code === 'sign_in_expired') throw rejection;
-  const problem = `The hub at ${address} doesn't accept this machine's tokens. They were revoked, or are newer than its backup.`;
-  const advice = 'Ask a hub operator for a new invitation, then run: ctx join <invitation>';
-  throw new HubError('unauthenticated', problem, { cause: rejection, step: 'auth', advice });
+  throw createRejectionError(address, rejection);
 }
 
 const isSameDeployment = (a: Hello, b: Hello): boolean =>
@@ -99,17 +117,22 @@ const listDataDirs = ({ projects }: UsedHub, env: Env): readonly string[] => {
 
 /** Asks the addresses that this machine has used so far, and its own hubs, who is there now. */
 async function probeOldAddresses(hub: UsedHub, { env, signal }: MoveOptions) {
-  const places = new Map<string, { readonly trust: Trust; readonly dataDir?: string }>(
-    hub.routes.flatMap(({ addresses, trust }) => addresses.map((address) => [address, { trust }] as const)),
-  );
+  const places = new Map<string, Place>();
+  // A route's addresses are its own server's claims, so they get only the tokens that were stored with them.
+  for (const { addresses, trust, token } of hub.routes)
+    for (const address of addresses) {
+      const key = `${address}/${trust}`;
+      places.set(key, { address, trust, tokens: [...new Set([token, ...(places.get(key)?.tokens ?? [])])] });
+    }
   for (const dataDir of listDataDirs(hub, env)) {
     const localHub = await findLocalHub(dataDir).catch(onHubError(() => undefined));
-    if (localHub?.kind === 'running' && hub.names.includes(localHub.file.trust))
-      places.set(localAddress(localHub.file), { trust: localHub.file.trust, dataDir });
+    if (localHub?.kind !== 'running' || !hub.names.includes(localHub.file.trust)) continue;
+    const [address, { trust }] = [localAddress(localHub.file), localHub.file];
+    places.set(`${address}/${trust}`, { address, trust, tokens: listTokens(hub), dataDir });
   }
-  const probes = [...places].map(([address, { trust, dataDir }]) =>
-    fetchHello(hub, address, trust, OLD_ADDRESS_TIMEOUT_MS, signal).then(
-      (hello) => [{ address, trust, dataDir, hello }],
+  const probes = [...places.values()].map((place) =>
+    fetchHello(hub.hubId, place, OLD_ADDRESS_TIMEOUT_MS, signal).then(
+      (hello) => [{ address: place.address, trust: place.trust, dataDir: place.dataDir, hello }],
       onHubError(() => []),
     ),
   );
@@ -150,7 +173,8 @@ async function moveTo(
   const { env, signal } = options;
   const [address = ''] = target.addresses;
   // An expired sign-in shows that the hub knows this machine, and can be renewed only at the new address.
-  const hello = await fetchHello(hub, address, target.trust, REQUEST_TIMEOUT_MS, signal).catch(
+  const place = { address, trust: target.trust, tokens: listTokens(hub) };
+  const hello = await fetchHello(hub.hubId, place, REQUEST_TIMEOUT_MS, signal).catch(
     onHubError(() => undefined, 'sign_in_expired'),
   );
   const responders = hello === undefined ? [] : await probeOldAddresses(hub, options);
@@ -161,6 +185,7 @@ async function moveTo(
     hubId: hub.hubId,
     client: (latestJoin ?? hub.projects[0]?.connection)?.client ?? '',
     isSignedIn: hello !== undefined && latestJoin?.sign_in !== undefined,
+    leftBehind: [],
     oldCopies: responders.filter((responder) => !current.includes(responder)),
   };
   // An owner who accepts an invitation keeps using loopback, which survives a change of network.
@@ -199,8 +224,10 @@ async function moveTo(
 async function identifyFirst({ addresses, trust, hub_id: joinedId }: MoveTarget, { env, signal }: MoveOptions) {
   const hubs = (await listUsedHubs(env)).filter(({ hubId }) => hubId === (joinedId ?? hubId));
   const isFirstUse = joinedId !== undefined && hubs.length === 1 && hubs.flatMap(listNamedProjects).length === 0;
+  // Without a pinned key, the other addresses of a hub that was just joined may be a stranger's.
+  const candidates = joinedId !== undefined && trust === CERTIFICATE_AUTHORITY ? addresses.slice(0, 1) : addresses;
   let failure: unknown;
-  for (const address of hubs.length === 0 || isFirstUse ? [] : addresses) {
+  for (const address of hubs.length === 0 || isFirstUse ? [] : candidates) {
     const server = await identifyServer(address, trust, hubs, signal).catch(
       onHubError((error) => void (failure ??= error)),
     );
@@ -208,6 +235,35 @@ async function identifyFirst({ addresses, trust, hub_id: joinedId }: MoveTarget,
   }
   if (failure instanceof HubError) throw failure;
   return undefined;
+}
+
+/**
+ * The user vouches for the server, not for every record with its ID. A stranger's record must not be merged with the
+ * hub's, because its key or address would then count as proof.
+ */
+async function listRejectedHubs(hubs: readonly UsedHub[], { address, trust }: IdentifiedServer, signal: AbortSignal) {
+  const results = hubs.map((hub) =>
+    fetchHello(hub.hubId, { address, trust, tokens: listTokens(hub) }, REQUEST_TIMEOUT_MS, signal).then(
+      () => [],
+      onHubError(({ code }) => (code === 'sign_in_expired' ? [] : [hub]), 'unauthenticated', 'sign_in_expired'),
+    ),
+  );
+  return (await Promise.all(results)).flat();
+}
+
+/** Moves the records that have one hub ID. */
+async function moveRecords(
+  records: readonly UsedHub[],
+  server: IdentifiedServer,
+  move: (hub: UsedHub) => Promise<MoveResult>,
+  signal: AbortSignal,
+): Promise<MoveResult> {
+  const unproven = records.length > 1 ? records.filter((hub) => !server.provenHubs.includes(hub)) : [];
+  const rejected = await listRejectedHubs(unproven, server, signal);
+  const accepted = records.filter((hub) => !rejected.includes(hub));
+  if (accepted.length === 0) throw createRejectionError(server.address);
+  const result = await move(accepted.reduce(mergeHubs));
+  return { ...result, leftBehind: rejected.flatMap(listFolders).map(({ project }) => project.root) };
 }
 
 /**
@@ -225,11 +281,12 @@ export async function followHub(request: MoveTarget, options: MoveOptions): Prom
   // A pinned key is checked at every address, but a certificate authority would also vouch for a stranger's.
   const otherAddresses = server.trust === CERTIFICATE_AUTHORITY ? [] : request.addresses;
   const target = { addresses: [...new Set([server.address, ...otherAddresses])], trust: server.trust };
+  const move = (hub: UsedHub): Promise<MoveResult> => moveTo(hub, target, request.trust !== undefined, options);
   let failure: HubError | undefined;
   // Several hubs can share a key, and only a session tells an older hub's ID.
   for (const hubId of new Set(hubs.map((hub) => hub.hubId))) {
-    const hub = hubs.filter((candidate) => candidate.hubId === hubId).reduce(mergeHubs);
-    const result = await moveTo(hub, target, request.trust !== undefined, options).catch(
+    const records = hubs.filter((hub) => hub.hubId === hubId);
+    const result = await moveRecords(records, server, move, options.signal).catch(
       onHubError((error) => void (failure ??= error)),
     );
     if (result !== undefined) return result;

@@ -6,12 +6,17 @@ import { isMoveOf, listHubNames, readHubMoves } from '../state/hub-moves';
 import { type JoinedHub, readJoinedHubs } from '../state/joined-hubs';
 import { listAddresses } from '../transport/address-failover';
 
+/** The addresses that a token is already sent to. */
+interface Route extends PublicAddress {
+  readonly token: string;
+}
+
 export interface UsedHub {
   readonly hubId: string;
   /** The hub's keys and certified addresses, past and present. */
   readonly names: readonly string[];
   /** How each of the following reaches the hub today. */
-  readonly routes: readonly PublicAddress[];
+  readonly routes: readonly Route[];
   readonly joins: readonly JoinedHub[];
   readonly projects: readonly ConnectedProject[];
 }
@@ -27,7 +32,7 @@ export const mergeHubs = (first: UsedHub, second: UsedHub): UsedHub => ({
 export async function listUsedHubs(env: Env): Promise<readonly UsedHub[]> {
   const moves = await readHubMoves(env);
   let hubs: readonly UsedHub[] = [];
-  const add = (hubId: string, route: PublicAddress, users: Pick<UsedHub, 'joins' | 'projects'>): void => {
+  const add = (hubId: string, route: Route, users: Pick<UsedHub, 'joins' | 'projects'>): void => {
     // The other addresses are only the hub's own claims, so they can't vouch for it.
     const ownNames = listHubNames({ trust: route.trust, addresses: route.addresses.slice(0, 1) });
     const names = moves.find((move) => isMoveOf(move, hubId, ownNames))?.names ?? ownNames;
@@ -38,7 +43,7 @@ export async function listUsedHubs(env: Env): Promise<readonly UsedHub[]> {
   for (const join of await readJoinedHubs(env)) add(join.hub_id, join, { joins: [join], projects: [] });
   for (const project of await listConnectedProjects(env)) {
     const { connection } = project;
-    const route = { trust: connection.trust, addresses: listAddresses(connection) };
+    const route = { trust: connection.trust, addresses: listAddresses(connection), token: connection.token };
     add(connection.hub_id, route, { joins: [], projects: [project] });
   }
   return hubs;
