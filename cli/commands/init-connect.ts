@@ -8,6 +8,8 @@ import { projectPaths } from '../../core/client/project/project-directory';
 import { isProjectFileCommitted, PROJECT_FILE } from '../../core/client/project/project-file';
 import { readJoinedHubs } from '../../core/client/state/joined-hubs';
 import { defaultDataDir } from '../../core/machine/local-hub/control-client';
+import { mayInheritHost } from '../../core/machine/local-hub/private-hub';
+import { isLoopbackHost } from '../../core/protocol/hub-address';
 import { sanitizeLine } from '../common/output';
 import { createPrompter, type InputFlags } from '../common/prompts';
 
@@ -45,6 +47,13 @@ async function askForInvitation(flags: InputFlags, io: ProgramIo): Promise<strin
   return answer === '' ? undefined : answer;
 }
 
+async function startOwnHub(run: Program, io: ProgramIo): Promise<number> {
+  const { CTX_HUB_HOST: host = '', ...otherVariables } = io.env;
+  const isIgnored = host.trim() !== '' && !isLoopbackHost(host) && !(await mayInheritHost(defaultDataDir(io.env)));
+  if (isIgnored) io.stderr('ctx: warning: ignoring CTX_HUB_HOST. To open a private hub, run: ctx hub invite <name>\n');
+  return run(['hub', 'start', '--daemon'], isIgnored ? { ...io, env: otherVariables } : io);
+}
+
 /** @param io with the project's root as its working directory @returns the exit code */
 export async function connectToHub(
   run: Program,
@@ -77,7 +86,7 @@ export async function connectToHub(
   const invitation = await askForInvitation(flags, io);
   // With --json, `ctx join` doesn't go on to suggest this very command.
   const setupExitCode = await (invitation === undefined
-    ? run(['hub', 'start', '--daemon'], io)
+    ? startOwnHub(run, io)
     : run(['join', '--json', '--', invitation], { ...io, stdout: () => undefined }));
   return setupExitCode === 0 ? register(io) : setupExitCode;
 }

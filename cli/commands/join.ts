@@ -64,6 +64,14 @@ async function followIfKnown(target: MoveTarget, flags: JoinFlags, io: ProgramIo
   return move;
 }
 
+/** The machine has joined either way, so a failure is only a warning. */
+const followJoinedHub = (target: MoveTarget, flags: JoinFlags, io: ProgramIo): Promise<MoveResult | undefined> =>
+  followIfKnown(target, flags, io).catch(
+    onHubError(({ message }): undefined => {
+      createNoticePrinter(io)(`Your existing projects were not moved. ${message}`);
+    }),
+  );
+
 export async function runJoin(words: readonly string[], flags: JoinFlags, io: ProgramIo): Promise<void> {
   const text = (await readInvitationText(words, flags, io)).trim();
   // An invitation has a slash between the addresses and the code.
@@ -75,11 +83,7 @@ export async function runJoin(words: readonly string[], flags: JoinFlags, io: Pr
   if (accessString !== undefined) hub = await joinWithToken(accessString, io);
   else if (publicAddress === undefined) {
     hub = await joinWithInvitation(parseInvitation(text), io);
-    move = await followIfKnown(hub, flags, io).catch(
-      onHubError(({ message }): undefined => {
-        createNoticePrinter(io)(`Your existing projects were not moved. ${message}`);
-      }),
-    );
+    move = await followJoinedHub(hub, flags, io);
   } else {
     // Signing in replaces a token that the hub has rejected.
     move = await followIfKnown(publicAddress, flags, io).catch(onHubError(() => undefined, 'unauthenticated'));
@@ -91,6 +95,7 @@ export async function runJoin(words: readonly string[], flags: JoinFlags, io: Pr
       return;
     }
     hub = await joinWithBrowser(publicAddress, { browser: true, ...flags }, io);
+    if (move?.isExpired === true) move = await followJoinedHub(publicAddress, flags, io);
   }
   const { addresses, client, hub_id } = hub;
   const [address = ''] = addresses;

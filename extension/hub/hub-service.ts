@@ -28,11 +28,11 @@ import {
   runCtx,
   type LocalHubInfo,
   stopLocalHub,
-  isTeamHub,
   openLocalHub,
 } from './local-hub';
 import { findStandaloneNode, isWindowsEditor, MIN_NODE_VERSION } from './standalone-node';
 import {
+  isTeamHub,
   LOCKOUT_ALERT,
   type OpeningPlan,
   planOpening,

@@ -14,9 +14,8 @@ import { type HubFile, readHubFile } from '../../core/machine/local-hub/hub-file
 import { findLocalHub, localAddress } from '../../core/machine/local-hub/control-client';
 import { copyBundles, recordStartedHub } from './bundle-copy';
 import { findStandaloneNode } from './standalone-node';
-import { isPrivateHub, type OpeningPlan } from '../../core/machine/local-hub/private-hub';
+import { isPrivateHub, isTeamHub, mayInheritHost, type OpeningPlan } from '../../core/machine/local-hub/private-hub';
 import { readSavedStart, type SavedStart } from '../../core/machine/local-hub/saved-start';
-import { hasTeammates, readMembers } from '../../core/machine/local-hub/teammates';
 import { findLastStart } from '../../core/machine/local-hub/hub-history';
 import { parseHubAddress } from '../../core/protocol/hub-address';
 import { shellCommand } from '../../core/base/shell-quote';
@@ -97,16 +96,6 @@ async function startOnce(
   );
 }
 
-/** Whether others rely on the hub, and therefore on its address. */
-export async function isTeamHub(dataDir: string): Promise<boolean> {
-  const { options = {}, not_saved = [] } = (await readSavedStart(dataDir)) ?? {};
-  // A cluster needs each node at its address, and a database keeps the members where the editor can't see them.
-  const isOneOfSeveral = ['--engine', '--cluster-secret-file'].some(
-    (flag) => flag in options || not_saved.includes(flag),
-  );
-  return isOneOfSeveral || hasTeammates(await readMembers(dataDir));
-}
-
 /** Returns the port that teammates know. A hub that an older version stopped has left it only in the audit log. */
 async function findTeamPort(dataDir: string, saved: SavedStart | undefined): Promise<number | undefined> {
   const savedPort = saved?.options['--port'];
@@ -121,9 +110,7 @@ export async function ensureLocalHub(options: LocalHubOptions): Promise<LocalHub
   const runningHub = await findRunningHub(dataDir);
   if (runningHub !== undefined) return runningHub;
   const [saved, isShared] = [await readSavedStart(dataDir), await isTeamHub(dataDir)];
-  // The editor promises a private hub, so a variable that may be meant for another hub must not open it.
-  const hadHost = saved === undefined || '--host' in saved.options || saved.not_saved.includes('--host');
-  const env = isShared && hadHost ? {} : { CTX_HUB_HOST: undefined };
+  const env = (await mayInheritHost(dataDir)) ? {} : { CTX_HUB_HOST: undefined };
   const startOn = async (port: number): Promise<LocalHubInfo | undefined> => {
     const args = ['hub', 'start', '--daemon', '--port', String(port), '--data-dir', dataDir];
     return port <= 65_535 && (await isPortFree(port)) ? startOnce(args, port, options, env) : undefined;

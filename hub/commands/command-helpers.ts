@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import type { Command } from 'commander';
 import { addCommand as begin, printResult as print } from '../../core/command-line/program';
-import { findDepartedHub } from '../../core/client/state/hub-moves';
+import { type DepartedHub, findDepartedHub } from '../../core/client/state/hub-moves';
 import { HubError, onHubError } from '../../core/base/errors';
 import { type ProgressReporter, showProgress } from '../../core/machine/terminal/process-io';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -116,6 +116,14 @@ export const DATA_DIR_FLAG = ['--data-dir <dir>', 'Data directory (default: ~/.c
 export const addCommonFlags = (command: Command): Command =>
   command.option(...DATA_DIR_FLAG).option('--json', 'Print the result as JSON');
 
+/** For a command that only warns about an old copy, and so must work even if the record of moves is unreadable. */
+export const checkForOldCopy = (io: HubCommandContext['io'], dataDir: string): Promise<DepartedHub | undefined> =>
+  findDepartedHub(io.env, dataDir).catch(
+    onHubError(({ message }): undefined => {
+      io.stderr(`ctx: warning: can't tell whether this hub has moved. ${message}\n`);
+    }),
+  );
+
 /**
  * Adds a command with the common options.
  * @param usage the command's name and arguments
@@ -137,7 +145,7 @@ export function addHubCommand<Flags extends CommandFlags>(
     // Commander passes the options and the command after the arguments.
     const commandRun = new CommandRun(context, args.at(-2) as Flags);
     const { io, flags, dataDir } = commandRun;
-    const departedHub = canFollowMove(flags) ? undefined : await findDepartedHub(io.env, dataDir);
+    const departedHub = canFollowMove(flags) ? undefined : await checkForOldCopy(io, dataDir);
     if (departedHub !== undefined) io.stderr(`ctx: warning: ${departedHub.notice}\n`);
     await run(commandRun, ...(args.slice(0, -2) as string[])).catch(
       onHubError((error) => {

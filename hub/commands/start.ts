@@ -10,11 +10,16 @@ import { type HubFile, hubLockPath } from '../../core/machine/local-hub/hub-file
 import { sendControlRequest, findLocalHub } from '../../core/machine/local-hub/control-client';
 import { getDevContainerWarning } from '../../core/machine/local-hub/dev-container';
 import type { ProgramIo } from '../../core/base/program-io';
-import { findDepartedHub } from '../../core/client/state/hub-moves';
 import { getUnreachableHint } from '../config/cluster-config';
 import { resolveDataDir, parseHubConfig, type HubConfig, type StartFlags } from '../config/config';
 import { serveHub, type ServeFlags, startDaemon } from '../runtime/serve';
-import { DATA_DIR_FLAG, ENGINE_URL_FLAG, type HubCommandContext, addCommonFlags } from './command-helpers';
+import {
+  DATA_DIR_FLAG,
+  ENGINE_URL_FLAG,
+  type HubCommandContext,
+  addCommonFlags,
+  checkForOldCopy,
+} from './command-helpers';
 import { shellCommand, shellQuote } from '../../core/base/shell-quote';
 import { planBackgroundStart } from '../config/background-start';
 
@@ -107,7 +112,7 @@ async function runStart(command: Command, context: HubCommandContext): Promise<n
   // The daemon's child process inherits the environment, which may also set `--daemon`.
   const isParent = daemon === true && daemonChild !== true;
   const note = (message: string): void => io.stderr(`ctx: ${message}\n`);
-  const departedHub = daemonChild === true ? undefined : await findDepartedHub(io.env, dataDir);
+  const departedHub = daemonChild === true ? undefined : await checkForOldCopy(io, dataDir);
   if (departedHub !== undefined)
     note(`warning: ${departedHub.notice} To move back to this copy, run "ctx join" with its address.`);
   // The parent plans the start to report problems, and its child arrives at the same plan.

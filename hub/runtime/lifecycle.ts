@@ -161,18 +161,19 @@ async function openHub(options: StartOptions, addCleanup: (step: CleanupStep) =>
   const { dataDir } = config;
   // Import lazily, because the module is large and other commands don't need it.
   const { RunningHub } = await import('./running-hub');
-  const hub = new RunningHub(deps);
+  const host = chooseHost(deps, options);
+  const only_here = isOnlyHere(deps, host);
+  const hub = new RunningHub(deps, only_here);
   // Closing the hub closes its server and engine, in the right order.
   addCleanup(() => hub.close());
   if (config.certificate !== undefined) {
     const report = alerts.report.bind(alerts, 'certificate');
     addCleanup(watchCertificate(config.certificate, report, (certificate) => hub.useCertificate(certificate)));
   }
-  const port = await hub.listen(chooseHost(deps, options), config.port);
+  const port = await hub.listen(host, config.port);
   const { address } = hub;
   audit.note('hub_start', { version, address });
   const savedStart = await recordStart(deps, port, options);
-  const only_here = isOnlyHere(deps, address);
   if (only_here) await watchLockout(deps, port, savedStart, options);
   await saveEndpoint({ address, port, only_here });
   // `watchDisk` also restores the disk space reserve, which startup may have used.

@@ -28,10 +28,15 @@ export function chooseHost(
 }
 
 /** Whether no other machine can reach the hub, directly or through a proxy or tunnel. */
-export const isOnlyHere = ({ config, openedEngine }: RunningHubDeps, address: string): boolean =>
-  !config.behindProxy &&
-  config.publicAddresses === undefined &&
-  isLoopbackOnly([address, ...openedEngine.engine.addresses()]);
+export function isOnlyHere({ config, openedEngine }: RunningHubDeps, host: string): boolean {
+  if (!isLoopbackHost(host)) return false;
+  // Only a proxy on this machine can connect to loopback.
+  const { proxies } = config.guard;
+  if (config.behindProxy) return !proxies.check('127.0.0.1', 'ipv4') && !proxies.check('::1', 'ipv6');
+  // If the owner chose loopback, another address is a tunnel's. If `chooseHost` did, that address leads nowhere.
+  if (host !== config.host) return true;
+  return config.publicAddresses === undefined && isLoopbackOnly(openedEngine.engine.addresses());
+}
 
 /** @returns the options that were saved */
 export async function recordStart(

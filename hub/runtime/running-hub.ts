@@ -118,7 +118,10 @@ export class RunningHub {
   /** The `host:port` address, set once the server is listening. */
   address = '';
 
-  constructor(private readonly deps: RunningHubDeps) {
+  constructor(
+    private readonly deps: RunningHubDeps,
+    private readonly isOnlyHere: boolean,
+  ) {
     const { log, config, crash, key, alerts, openedEngine } = deps;
     const { engine, hiddenEntries } = openedEngine;
     this.instanceId = deriveInstanceId(deps.nonce);
@@ -172,6 +175,7 @@ export class RunningHub {
     const peopleAdmin = new PeopleAdmin({
       ...context,
       clientAdmin,
+      isOnlyHere: this.isOnlyHere,
       getConnectionInfo: () => ({ ...this.getPublicAddress(), certificate: this.certificate?.cert }),
     });
     const signIn = new WebUiSignIn(auth, engine.hubId, () => this.getSigningKey());

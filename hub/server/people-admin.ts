@@ -46,6 +46,8 @@ const MAX_LISTED_USERS = 4;
 
 interface PeopleAdminDeps extends HubContext {
   readonly clientAdmin: ClientAdmin;
+  /** Whether no other machine can reach the hub, whatever its addresses say. */
+  readonly isOnlyHere: boolean;
   /** Returns the addresses and trust information for invitations, and the operator's certificate in PEM format. */
   readonly getConnectionInfo: () => Pick<Invitation, 'addresses' | 'trust'> & {
     readonly certificate: string | undefined;
@@ -164,7 +166,7 @@ export class PeopleAdmin {
       role: person.role,
       line: formatInvitation({ addresses: inviteAddresses, code, trust }),
       expires_at,
-      only_here: requestedAddresses.length === 0 && isLoopbackOnly(addresses),
+      only_here: requestedAddresses.length === 0 && this.worksOnlyHere(addresses),
       adopted: adoptedClients.map(({ client, project }) => `${client} (${project})`),
       ...(joinResult && { client: joinResult.client }),
       agent_address:
@@ -196,8 +198,13 @@ export class PeopleAdmin {
     const { addresses, trust } = getConnectionInfo();
     const { token } = await clientAdmin.registerRepository(project, getAuditName(caller));
     const accessString = formatAccessString(addresses, token, trust);
-    const only_here = isLoopbackOnly(addresses);
+    const only_here = this.worksOnlyHere(addresses);
     return { kind: 'invited', name, role: 'writer', line: accessString, expires_at: '', only_here, adopted: [] };
+  }
+
+  /** A hub behind a local proxy is reachable, but not with an invitation that names only loopback addresses. */
+  private worksOnlyHere(addresses: readonly string[]): boolean {
+    return this.deps.isOnlyHere || isLoopbackOnly(addresses);
   }
 
   /** Returns a user's effective read access, including the projects they have connected. */

@@ -1,6 +1,6 @@
 /** Builds the default client name, `<user>@<host>`, using only the allowed characters. */
 import os from 'node:os';
-import { isClientName, isProjectName, sanitizeName } from '../../entry/entry';
+import { isClientName, sanitizeName } from '../../entry/entry';
 import { transliterate } from './project-directory';
 
 const FALLBACK_NAME = 'client';
@@ -16,12 +16,6 @@ function readUserName(env: Readonly<Record<string, string | undefined>>): string
 }
 
 const sanitizePart = (text: string): string => sanitizeName(text, 60);
-
-/** Returns the name that distinguishes this machine from the user's other machines. */
-export function getMachineName(host = os.hostname()): string {
-  const name = sanitizePart(host.split('.')[0] ?? '');
-  return isProjectName(name) ? name : 'machine';
-}
 
 /** @param gitName Git's `user.name`, which teammates know better than the operating system account */
 export function getDefaultClientName(

@@ -17,7 +17,7 @@ import { deriveNonce, formatPublicAddress, type PublicAddress } from '../../prot
 import { type ProviderSettings, SIGN_IN_PATH, signedInSchema, type SignInSettings } from '../../protocol/sign-in';
 import { CERTIFICATE_AUTHORITY, parseToken } from '../../protocol/token';
 import { startReadMarks } from '../cache/read-marks';
-import { getMachineName } from '../project/client-name';
+import { getMachineName } from '../../machine/machine-name';
 import { type JoinedHub, type KnownHub, readJoinedHubs, updateKnownHubs } from '../state/joined-hubs';
 import { filterUsableAddresses, openFirstReachable } from '../transport/address-failover';
 import { withSession } from '../transport/hub-session';

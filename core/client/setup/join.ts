@@ -3,6 +3,7 @@
  * digest of the secret.
  */
 import { HubError, onHubError } from '../../base/errors';
+import { shellQuote } from '../../base/shell-quote';
 import { type AccessString, type Invitation, deriveInvitationToken } from '../../protocol/invitation';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { CERTIFICATE_AUTHORITY, formatToken, requireToken, type Token } from '../../protocol/token';
@@ -13,7 +14,7 @@ import { startReadMarks } from '../cache/read-marks';
 import { requireProject } from '../project/project-directory';
 import { sha256Hex } from '../../machine/files/sha256';
 import { mintToken } from '../../machine/mint-token';
-import { getMachineName } from '../project/client-name';
+import { getMachineName } from '../../machine/machine-name';
 import { type HubSession, withSession } from '../transport/hub-session';
 import { type JoinedHub, readJoinedHubs, type KnownHub, updateKnownHubs } from '../state/joined-hubs';
 import { openFirstReachable, filterUsableAddresses } from '../transport/address-failover';
@@ -41,7 +42,7 @@ export async function openJoinedSession(hub: JoinedHub, { env, signal }: JoinCon
     const advice =
       hub.sign_in === undefined
         ? 'Ask a hub operator for a new invitation, then run: ctx join <invitation>.'
-        : `To sign in again, run: ctx join ${formatPublicAddress(hub)}`;
+        : `To sign in again, run: ctx join ${shellQuote(formatPublicAddress(hub))}`;
     throw new HubError('unauthenticated', problem, { cause, advice });
   }, 'unauthenticated');
   const { token, trust } = hub;

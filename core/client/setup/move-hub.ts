@@ -13,7 +13,7 @@ import { pruneCaches } from '../cache/cache-lifecycle';
 import { catchUp } from '../cache/catch-up';
 import type { ConnectedProject } from '../state/connected-projects';
 import { readFolderConnection, writeConnection } from '../state/connection-file';
-import { listHubNames, saveHubMove } from '../state/hub-moves';
+import { isMoveOf, listHubNames, readHubMoves, saveHubMove } from '../state/hub-moves';
 import type { HubFolder } from '../state/hub-folder';
 import { updateKnownHubs } from '../state/joined-hubs';
 import { filterUsableAddresses } from '../transport/address-failover';
@@ -59,6 +59,8 @@ export interface MoveResult {
   readonly oldCopies: readonly { readonly address: string; readonly dataDir: string | undefined }[];
   /** Whether this machine has a sign-in that the hub still accepts. */
   readonly isSignedIn: boolean;
+  /** Whether the sign-in has expired. If so, follow the hub again after signing in, to finish any move. */
+  readonly isExpired: boolean;
 }
 
 export const describeLeftBehind = (dir: string): string =>
@@ -163,6 +165,10 @@ async function moveProject(folder: HubFolder, { env, signal }: MoveOptions): Pro
   }
 }
 
+/** A move that was saved while the sign-in had expired hasn't met the hub yet, or resent any entries. */
+const hasUnfinishedMove = async ({ hubId, names }: UsedHub, env: Env): Promise<boolean> =>
+  (await readHubMoves(env)).some((move) => isMoveOf(move, hubId, names) && move.instance === undefined);
+
 /** @param keepsWorkingRoutes whether to change nothing if every project already reaches this hub, there or locally */
 async function moveTo(
   hub: UsedHub,
@@ -174,8 +180,13 @@ async function moveTo(
   const [address = ''] = target.addresses;
   // An expired sign-in shows that the hub knows this machine, and can be renewed only at the new address.
   const place = { address, trust: target.trust, tokens: listTokens(hub) };
+  const isAtTarget = hub.routes.every((route) => route.trust === target.trust && route.addresses.includes(address));
   const hello = await fetchHello(hub.hubId, place, REQUEST_TIMEOUT_MS, signal).catch(
-    onHubError(() => undefined, 'sign_in_expired'),
+    onHubError((error) => {
+      // There is nothing to move, and a plain address isn't enough to sign in with.
+      if (isAtTarget && !keepsWorkingRoutes) throw error;
+      return undefined;
+    }, 'sign_in_expired'),
   );
   const responders = hello === undefined ? [] : await probeOldAddresses(hub, options);
   const current = responders.filter((responder) => hello !== undefined && isSameDeployment(responder.hello, hello));
@@ -185,6 +196,7 @@ async function moveTo(
     hubId: hub.hubId,
     client: (latestJoin ?? hub.projects[0]?.connection)?.client ?? '',
     isSignedIn: hello !== undefined && latestJoin?.sign_in !== undefined,
+    isExpired: hello === undefined,
     leftBehind: [],
     oldCopies: responders.filter((responder) => !current.includes(responder)),
   };
@@ -194,8 +206,11 @@ async function moveTo(
   );
   const isKept = (route: PublicAddress): boolean =>
     keptRoutes.some((kept) => kept.trust === route.trust && route.addresses.includes(kept.address));
-  if (keepsWorkingRoutes && result.oldCopies.length === 0 && hub.routes.every(isKept))
-    return { ...result, hasMoved: false, projects: [] };
+  const isSettled =
+    hello === undefined
+      ? isAtTarget
+      : result.oldCopies.length === 0 && hub.routes.every(isKept) && !(await hasUnfinishedMove(hub, env));
+  if (keepsWorkingRoutes && isSettled) return { ...result, hasMoved: false, projects: [] };
 
   const addresses = [...new Set([...target.addresses, ...filterUsableAddresses(hello?.cluster ?? [])])];
   await saveHubMove(env, {

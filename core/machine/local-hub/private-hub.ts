@@ -15,7 +15,7 @@ import {
   readSavedStart,
   ONE_TIME_FLAGS,
 } from './saved-start';
-import { loadRemoteUsers, readMembers } from './teammates';
+import { hasTeammates, loadRemoteUsers, readMembers } from './teammates';
 import { readHubHistory } from './hub-history';
 import { type Env } from '../files/platform';
 
@@ -24,6 +24,23 @@ export const LOCKOUT_ALERT = 'loopback_only';
 const isLoopbackAddress = (address: string): boolean => isLoopbackHost(parseHubAddress(address).host);
 
 export const isPrivateHub = (file: HubFile): boolean => file.only_here ?? isLoopbackAddress(file.address);
+
+/** Whether others rely on the hub, and therefore on its address. */
+export async function isTeamHub(dataDir: string): Promise<boolean> {
+  const { options = {}, not_saved = [] } = (await readSavedStart(dataDir)) ?? {};
+  // A cluster needs each node at its address, and a database keeps the members where the editor can't see them.
+  const isOneOfSeveral = ['--engine', '--cluster-secret-file'].some(
+    (flag) => flag in options || not_saved.includes(flag),
+  );
+  return isOneOfSeveral || hasTeammates(await readMembers(dataDir));
+}
+
+/**
+ * Whether a hub that the editor or `ctx init` starts may use `CTX_HUB_HOST`. Both promise a private hub, and the variable
+ * may be meant for another one. Without saved options, a team's hub could also reopen without its protections.
+ */
+export const mayInheritHost = async (dataDir: string): Promise<boolean> =>
+  (await readSavedStart(dataDir))?.not_saved.includes('--host') === true && (await isTeamHub(dataDir));
 
 const buildStartArguments = (dataDir: string, port: number, options: SavedStart['options']): readonly string[] => [
   ...['hub', 'start', '--daemon'],

@@ -1,13 +1,13 @@
 /** Finds out who else relies on the hub on this machine. */
-import os from 'node:os';
 import path from 'node:path';
 import * as z from 'zod';
 import { tryParseJson } from '../../base/try-parse-json';
-import { sanitizeName, toUserAndMachine } from '../../entry/entry';
+import { toUserAndMachine } from '../../entry/entry';
 import { isLoopbackHost, parseHubAddress } from '../../protocol/hub-address';
 import type { DeepReadonly } from '../../protocol/responses';
 import { getPersonName, parseRepositoryInvitee } from '../../protocol/roles';
 import { readRegularFile } from '../files/regular-file';
+import { getMachineName } from '../machine-name';
 import { readHubHistory } from './hub-history';
 
 const recordSchema = z.object({
@@ -37,7 +37,7 @@ export async function readMembers(dataDir: string): Promise<Members> {
 
 /** Lists the active clients that belong to no user, and are named after another machine or a repository's CI job. */
 function listOutsideClients({ records }: Members): Members['records'] {
-  const thisMachine = sanitizeName(os.hostname().split('.')[0] ?? '', 60);
+  const thisMachine = getMachineName();
   const isOutside = (client: string): boolean =>
     client.includes('@') && !toUserAndMachine(client).endsWith(`@${thisMachine}`);
   return records.filter(({ client, person, revoked_at }) => (person ?? revoked_at) === undefined && isOutside(client));

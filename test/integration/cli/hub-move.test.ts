@@ -2,12 +2,15 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import path from 'node:path';
+import { DAY_MS } from '../../../core/base/units';
 import { followAdvice } from '../../support/advice';
 import { hubCommand, logEntries } from '../../support/hub-log';
 import { type HubProcess, startHub } from '../../support/hub-process';
 import { invited } from '../../support/people';
 import { removeTempDirs, start, tempDir, userEnv } from '../../support/processes';
 import { succeeded } from '../../support/projects';
+import { CompanyProvider } from '../../support/sign-in/company-provider';
+import { joinByPasting, MovableClock } from '../../support/sign-in/joining';
 import { story } from '../../support/story';
 import { type Folder, joinTeam, openFolder, startProject } from '../../support/team';
 
@@ -118,5 +121,62 @@ story('a hub that moves from a laptop to a server', () => {
     await web.print('sync');
     assert.equal(idsOn(laptop).filter((id) => id === 'web-3').length, 1);
     await laptop.stop();
+  });
+});
+
+story('a user whose sign-in has expired', () => {
+  let provider: CompanyProvider;
+  let clock: MovableClock;
+  let restoreClock: () => void;
+  let hub: HubProcess;
+  let shop: Folder;
+  let home: string;
+
+  const signIn = async () => succeeded(await joinByPasting(hub, { ...shop.env, ...clock.env }, 'ada'));
+  async function expireSignIn(): Promise<void> {
+    provider.disabledUsers.add('ada');
+    await clock.move(hub, 8 * DAY_MS);
+    assert.match((await shop.run('sync')).stderr, /sign-in expired/);
+    provider.disabledUsers.delete('ada');
+  }
+
+  before(async () => {
+    clock = new MovableClock();
+    restoreClock = clock.includeThisProcess();
+    provider = await CompanyProvider.start();
+    hub = await startHub({ args: provider.hubFlags, env: clock.env });
+    home = tempDir('ctx-user');
+    shop = openFolder(path.join(home, 'shop'), userEnv(home));
+    await signIn();
+    await shop.print('init', '--share');
+  });
+  after(async () => {
+    restoreClock();
+    await hub.stop();
+    provider.close();
+    removeTempDirs();
+  });
+
+  it('signs in again without a move', async () => {
+    await expireSignIn();
+    assert.match((await shop.run('join', hub.address)).stderr, /sign-in expired.*ctx join /);
+    const { stdout, stderr } = await signIn();
+    assert.doesNotMatch(stdout + stderr, /new address|not synced/);
+    assert.ok(!fs.existsSync(path.join(home, '.ctx', 'moves.json')));
+  });
+
+  it('follows a move to their own machine, and resends what the copy lacks', async () => {
+    const dataDir = path.join(home, '.ctx', 'hub-data');
+    succeeded(await hubCommand(hub.dataDir, 'backup', dataDir));
+    fs.copyFileSync(hub.adminTokenFile, path.join(dataDir, 'admin.token'));
+    await share(shop, 'late');
+    await expireSignIn();
+    await hub.stop();
+    hub = await startHub({ dataDir, args: provider.hubFlags, env: clock.env });
+    const { stdout, stderr } = await signIn();
+    assert.deepEqual(idsOn(hub), ['late']);
+    assert.ok(stdout.includes(shop.cwd), stdout);
+    assert.doesNotMatch(stderr, /not synced/);
+    assert.doesNotMatch((await shop.run('hub', 'status', '--data-dir', dataDir)).stderr, /old copy/);
   });
 });

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { readHubFile } from '../../../core/machine/local-hub/hub-file';
 import { formatInvitationMessage } from '../../../core/protocol/invitation-link';
 import { followAdvice } from '../../support/advice';
 import { type HubProcess, startHub } from '../../support/hub-process';
@@ -60,6 +61,18 @@ describe("ctx init --share in the team's clone", () => {
       assert.match(succeeded(await ctx('init', '--share')).stderr, /warning: .*your team probably has a hub/);
       const { stdout } = succeeded(await ctx('add', 'decision', 'Use UTC', '-m', 'Why not.', '--share'));
       assert.match(stdout, /^Shared as #1: only projects on this machine/m);
+    } finally {
+      await ctx('hub', 'stop');
+    }
+  });
+
+  it('starts a private hub even if CTX_HUB_HOST is set', async () => {
+    const { at, ctx } = await newHire();
+    try {
+      const env = { ...at.env, CTX_HUB_HOST: '0.0.0.0' };
+      const { stderr } = succeeded(await runCommand(['init', '--share'], { ...at, env }));
+      assert.match(readHubFile(path.join(at.cwd, '../.ctx/hub-data'))?.address ?? '', /^127\.0\.0\.1:/);
+      assert.match(stderr, /ignoring CTX_HUB_HOST/);
     } finally {
       await ctx('hub', 'stop');
     }

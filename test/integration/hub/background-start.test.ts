@@ -91,6 +91,31 @@ describe('a background hub', () => {
     assert.equal(address(), `127.0.0.1:${port}`);
   });
 
+  it('knows that it fell back to loopback, unless a proxy on this machine still reaches it', async () => {
+    for (const [flags, isPrivate] of [
+      [['--public-address', `hub.example.org:${port}`], true],
+      [['--behind-proxy', '192.0.2.5'], true],
+      [['--behind-proxy', '127.0.0.1', '--public-address', 'hub.example.org:443'], false],
+    ] as const) {
+      dataDir = path.join(tempDir('ctx-owner'), 'data');
+      await startOpen(flags);
+      await hub(['stop']);
+      await start();
+      assert.equal(readHubFile(dataDir)?.only_here, isPrivate, flags.join(' '));
+      const { stderr } = await hub(['invite', 'ada']);
+      assert.equal(stderr.includes("won't work from other machines"), isPrivate, stderr);
+      await hub(['stop']);
+    }
+  });
+
+  it('starts and stops although the record of moves is corrupt', async () => {
+    fs.mkdirSync(path.join(home, '.ctx'), { mode: 0o700 });
+    fs.writeFileSync(path.join(home, '.ctx', 'moves.json'), '{');
+    for (const { stderr } of [await start(['--port', port]), await hub(['invite', 'ada'])])
+      assert.match(stderr, /warning: .*moves\.json/);
+    await hub(['stop']);
+  });
+
   it('saves no secret or variable, and refuses to start without one that protects it', async () => {
     const signIn = ['--sso-issuer', 'https://127.0.0.1:1', '--sso-client-id', 'ctx', '--sso-allow-everyone'];
     const env = { CTX_HUB_APPROVE_REGISTRATIONS: '1', CTX_HUB_MAX_SESSIONS: '4321' };

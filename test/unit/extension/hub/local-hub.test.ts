@@ -73,6 +73,10 @@ describe('the local hub', function () {
       await invite(here);
       await stopLocalHub(here);
       assert.equal((await ensureLocalHub(here)).isPrivate, true);
+      await stopLocalHub(here);
+      // Without saved options, the hub may have had protections that the editor can't know about.
+      fs.rmSync(path.join(here.dataDir, 'hub.start.json'));
+      assert.equal((await ensureLocalHub(here)).isPrivate, true);
     } finally {
       delete process.env['CTX_HUB_HOST'];
     }
