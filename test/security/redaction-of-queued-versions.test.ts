@@ -97,7 +97,8 @@ describe('T16: a queued newer version', () => {
     const before = versions();
     await restart();
     const { stderr } = await shop.ctx(['connection', 'publish']);
-    assert.equal(stderr.match(/previous version \S+ was retracted/g)?.length, 2, stderr);
+    // The second edit has replaced the first one in the outbox.
+    assert.equal(stderr.match(/previous version \S+ was retracted/g)?.length, 1, stderr);
     assert.equal(versions(), before);
   });
 

@@ -9,7 +9,8 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import { isDerivedId } from '../../markdown/model';
 import { hasHeadingEntries, parseContext } from '../../markdown/parse';
 import { runGit } from '../../git/query';
-import { hasGitSucceeded } from '../../git/process';
+import { findGit, hasGitSucceeded } from '../../git/process';
+import { findRepositoryRoot } from '../../git/repository';
 import { getLocalId } from '../project/local-entries';
 import type { ProjectPaths } from '../project/project-directory';
 
@@ -56,7 +57,9 @@ export async function findMovedEntries<E extends MissingEntry>(
   missingEntries: readonly E[],
 ): Promise<ReadonlyMap<E, string>> {
   const moveMessages = new Map<E, string>();
-  if (missingEntries.length === 0) return moveMessages;
+  // Only Git knows which files belong to the project.
+  if (missingEntries.length === 0 || findRepositoryRoot(paths.root) === undefined || findGit() === undefined)
+    return moveMessages;
   const missingById = new Map(missingEntries.flatMap((entry) => entry.ids.map((id) => [id, entry] as const)));
   const types = new Set(missingEntries.map(({ type }) => type));
   // An entry without an ID comment can be found only by its title.

@@ -384,7 +384,10 @@ async function isToldEverywhere(name: AlertName, made: Made, project: CliProject
     `the log does not say what to do: ${said.join('\n')}`,
   );
   const client = await project.ctx(['connection', 'status']);
-  assert.ok(client.stdout.includes(trouble.next), `the next client is not told: ${client.stdout}`);
+  // A removed node has no leader, so its clients move to the other nodes.
+  if (name === 'membership')
+    assert.match(client.stdout, new RegExp(`^Hub: +(?!${hub.address},)\\S+, (leader|follower)`, 'm'));
+  else assert.ok(client.stdout.includes(trouble.next), `the next client is not told: ${client.stdout}`);
 }
 
 describe('FM-67: a hub reports alerts on every channel', () => {

@@ -115,17 +115,14 @@ describe('changed entries', () => {
     assert.match(ada.read('DECISIONS.md'), /ctx:id=first-id/);
   });
 
-  it('queues both versions while the hub is offline, and delivers them in order', async () => {
+  it('replaces the queued version with its edit while the hub is offline', async () => {
     await hub.kill9();
     assert.equal((await ada.ctx(['add', 'decision', 'Before', ...DECISION_FIELDS, '--id', 'x', '--share'])).code, 75);
     edit(ada, 'Before', 'After');
     assert.equal((await publish(ada, 'x')).code, 75);
     hub = await startHub({ dataDir: hub.dataDir, args: ['--port', String(hub.port)] });
     succeeded(await ada.ctx(['connection', 'publish']));
-    assert.deepEqual(chain(), [
-      ['Before', undefined],
-      ['After', 'x'],
-    ]);
+    assert.deepEqual(chain(), [['After', undefined]]);
   });
 
   it('shares an edit when the entry is added again with --share, and explains what to do if the text differs', async () => {

@@ -160,7 +160,7 @@ story('the rollout guide on GitHub, without hub secrets (needs Git, curl and a P
     const address = succeeded(await shop.ctx(['hub', 'address'])).stdout;
     const setup = ['ci', 'setup', '--host', 'github', '--from', 'acme/ctx-hub@v1', '--connect', folder];
     const { stdout, stderr } = succeeded(await shop.ctx([...setup, '--hub', address]));
-    assert.ok(stderr.includes(String.raw`| ctx hub link api --from - --folder 'team'\''s services/API'`), stderr);
+    assert.ok(stderr.includes(`| ctx hub link api --from - --folder "team's services/API"`), stderr);
     assert.match(succeeded(await shop.ctx(setup)).stdout, /CI configuration is up to date/);
     shop.push(Object.fromEntries(Object.entries(STANDARDS).map(([file, text]) => [`${folder}/${file}`, text])));
     const workflow = /^Wrote \.github\/workflows\/(\S+)/m.exec(stdout)?.[1] ?? assert.fail(stdout);

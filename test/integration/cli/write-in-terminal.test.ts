@@ -78,7 +78,7 @@ describe('writing in a terminal (needs a pseudoterminal)', () => {
     await clock.advance(60_000);
     const { code, stdout } = await answer(running, [/Fees rose/, '\r'], [/Rationale \(/, '\u0003']);
     assert.equal(code, 130, stdout);
-    const [, draft = ''] = /--file "(.*)"/.exec(stdout) ?? [];
+    const [, draft = ''] = /--file "?([^"\s]+)/.exec(stdout) ?? [];
     succeeded(await project.ctx(['add', 'decision', '--file', draft]));
     assert.match(project.read('DECISIONS.md'), /Interrupted\n.*Fees rose/s);
     assert.doesNotMatch(project.read('DECISIONS.md'), /ctx:help/);

@@ -46,7 +46,10 @@ story('capturing and sharing entries', () => {
       const group = feedTree.getChildren().find(({ kind }) => kind === 'unsharedGroup');
       const all = group === undefined ? [] : feedTree.getChildren(group);
       const rows = all.filter((node) => node.kind === 'unshared').filter(({ source }) => source === paths.root);
-      return rows.map(({ state, title }) => `${state}: ${title}`).join('\n') === expected.join('\n') && rows;
+      return (
+        rows.map(({ state, isDraft, title }) => `${isDraft ? 'draft' : state}: ${title}`).join('\n') ===
+          expected.join('\n') && rows
+      );
     });
   }
 
@@ -92,7 +95,7 @@ story('capturing and sharing entries', () => {
   it("ends an import by sharing the decisions but not the repository's guidelines", async () => {
     await runAndAnswer('acceptSelectedQuickOpenItem', 'importEntries', paths.root);
     assert.deepEqual(sharedTitles().sort(), ['Book in cents', 'Close books monthly']);
-    await unsharedRows('new: Run make before you push');
+    await unsharedRows('local: Run make before you push');
   });
 
   it("doesn't mark the old decisions unread for readers, and shows their project and age", async () => {
@@ -107,7 +110,7 @@ story('capturing and sharing entries', () => {
   });
 
   it('shares one row after showing it, and only if the user confirms', async () => {
-    const [row] = await unsharedRows('new: Run make before you push');
+    const [row] = await unsharedRows('local: Run make before you push');
     await runAndAnswer('closeQuickOpen', 'feed.shareEntry', row);
     assert.equal(vscode.window.activeTextEditor?.document.uri.fsPath, paths.files.convention);
     assert.equal(sharedTitles().length, 2);

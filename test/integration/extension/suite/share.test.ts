@@ -86,7 +86,7 @@ const nodeOf = (row: FeedRow): unknown => ({ kind: 'entry', ...row });
 story('sharing', () => {
   before(connectBoth);
 
-  it('writes the local file first, then the entry arrives in the other project, unread', async () => {
+  it('writes the local file first, then the entry arrives in the other project, already read', async () => {
     await show(project('alpha').files.decision);
     const { id, sequence } = shared(await run('newDecision', DECISION));
     const text = fs.readFileSync(project('alpha').files.decision, 'utf8');
@@ -96,7 +96,7 @@ story('sharing', () => {
     assert.equal(row.entry.origin, 'alpha');
     assert.equal(row.entry.sequence, sequence);
     assert.equal(row.source, project('beta').root);
-    await until('it is unread', async () => (await rowOf(DECISION.title)).unread);
+    assert.equal(row.unread, false, "the user's own share isn't news in the same window");
   });
 
   it('rejects a placeholder and writes nothing', async () => {

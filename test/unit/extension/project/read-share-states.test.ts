@@ -34,7 +34,10 @@ describe('local entry share states', () => {
       return [state, newest?.sentAt?.slice(0, 10)];
     };
     const save = ({ content }: PublishedEntry): void =>
-      fs.writeFileSync(folder.project.files.decision, `# Decisions\n\n## ${content}\n<!-- ctx:id=a -->\n`);
+      fs.writeFileSync(
+        folder.project.files.decision,
+        `# Decisions\n\n## [2026-01-01-120000] ${content}\n<!-- ctx:id=a -->\n`,
+      );
     const share = (published: PublishedEntry, sequence: number): Promise<void> =>
       outbox.settle({ sharedResults: [{ entry: published, sequence, duplicate: false }], rejectedResults: [] });
     await share(first, 1);

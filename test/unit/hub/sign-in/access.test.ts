@@ -234,7 +234,7 @@ describe('access after signing in', () => {
       await join('ada');
       await register('shop', 'grace@desk');
       await assert.rejects(enroll('ada'), /ctx hub identity ada id-of-ada/);
-      await assert.rejects(enroll('grace', { sub: "auth0|it's" }), /ctx hub identity grace -- 'auth0\|it'\\''s'/);
+      await assert.rejects(enroll('grace', { sub: "auth0|it's" }), /ctx hub identity grace -- "auth0\|it's"/);
     });
 
     it("gets an expiry on every token once an operator links the person's account", async () => {
