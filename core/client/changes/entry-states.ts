@@ -48,10 +48,11 @@ function createComparer({ folder, project, versions, entries }: StateQuery): Ite
     return new Set([texts.ownClient, ...knownVersions.map((version) => texts.get(version)?.client)]);
   });
   const wasCommitted = async (item: TrackedItem): Promise<boolean> => {
-    const branchIds = await readIds();
-    // A shallow clone has only its last commits.
-    if (branchIds === undefined) return (await history.listCommits(item, item.versions)).length > 0;
-    return listVersionIds(item, item.versions).some((id) => branchIds.has(id));
+    const [branchIds, ids] = [await readIds(), listVersionIds(item, item.versions)];
+    if (ids.some((id) => branchIds?.has(id) === true)) return true;
+    // A shallow clone has no such list, and it comes from patches, which may show only part of a derived ID's heading.
+    const mayBeUnlisted = branchIds === undefined || ids.some(isDerivedId);
+    return mayBeUnlisted && (await history.listCommits(item, item.versions)).length > 0;
   };
   const wasDeleted = async (item: TrackedItem): Promise<boolean> => {
     if (await wasCommitted(item)) return true;
