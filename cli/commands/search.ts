@@ -9,7 +9,7 @@ import { ENTRY_TYPES, getTitle } from '../../core/entry/entry';
 import { ENTRY_KINDS, toEntryType } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
-import { parseAllWordsQuery, parseQuery } from '../../core/search/search';
+import { type Hit, parseAllWordsQuery, parseQuery } from '../../core/search/search';
 import {
   addFilterOptions,
   addSourceOptions,
@@ -43,6 +43,22 @@ function formatMatch(line: string, content: string, style: TerminalStyle): strin
   return line === '' || line === `**Decision**: ${getTitle(content)}`
     ? ''
     : formatRow([[`    ${toSingleLine(line)}`, 'dim']], style);
+}
+
+/** Keeps `entries` to the keyword matches and their scores, which is what released versions put there. */
+function toSearchJson(hits: readonly Hit<ProjectEntry>[]) {
+  const toJson = ({ entry, line }: Hit<ProjectEntry>, score: number) => ({
+    ...toEntryJson(entry),
+    score: Number(score.toFixed(3)),
+    match: line,
+  });
+  const entries = hits.filter(({ via }) => via === undefined).map((hit) => toJson(hit, hit.keywordScore ?? hit.score));
+  if (hits.some(({ keywordScore }) => keywordScore !== undefined)) entries.sort((a, b) => b.score - a.score);
+  return {
+    entries,
+    related: hits.filter(({ via }) => via !== undefined).map((hit) => ({ ...toJson(hit, hit.score), via: hit.via })),
+    order: hits.map(({ entry }) => entry.name ?? entry.id),
+  };
 }
 
 async function runSearch(text: string, options: SearchOptions, context: CommandContext): Promise<void> {
@@ -94,10 +110,7 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   if (includesReceived && projectFilter !== project && (hits.length === 0 || !scope.includesLocal))
     await warnIfNeverConnected(paths, io);
   if (options.json === true) {
-    const entries = hits.map(({ entry, score, line }) => {
-      return { ...toEntryJson(entry), score: Number(score.toFixed(3)), match: line };
-    });
-    io.stdout(formatJsonOutput('entries', { entries }));
+    io.stdout(formatJsonOutput('entries', toSearchJson(hits)));
     return;
   }
   const hitEntries = hits.map(({ entry }) => entry);

@@ -51,6 +51,10 @@ export interface Hit<E> {
   readonly entry: E;
   /** The relevance score. Scores are comparable only within one result set. */
   readonly score: number;
+  /** The part of `score` that comes from the words as they were typed. Absent if that is the whole score. */
+  readonly keywordScore?: number | undefined;
+  /** How the entry was found, if it contains none of the words as they were typed. */
+  readonly via?: 'prefix' | 'spelling' | undefined;
   /** The line that best matches the query. */
   readonly line: string;
 }

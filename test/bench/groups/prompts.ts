@@ -13,8 +13,9 @@ import { EVERYDAY } from '../everyday-prompts';
 import { CTX } from '../hub';
 import { atLeast, atMost, figureRow, missingRow, type Goal, type Row } from '../report';
 import { runNode, type RunIn } from '../run-node';
+import { lengthenPrompt } from '../short-entries';
 import { median } from '../statistics';
-import { readDevelopers } from './recall';
+import { type Known, readDevelopers } from './recall';
 
 const GROUP = 'prompts';
 const BATCH = 1_000;
@@ -46,10 +47,18 @@ interface Answer {
   readonly hookSpecificOutput: { readonly additionalContext: string };
 }
 
-async function projectWith(bench: Bench): Promise<RunIn> {
+/** Creates a project that has received the entries. An entry's sequence number is its position, starting at 1. */
+async function projectWith(bench: Bench, entries: readonly Known[]): Promise<RunIn> {
   const cwd = bench.place.dir('project');
   const place = { cwd, env: { ...process.env, HOME: cwd, CTX_HOME: path.join(cwd, 'home') } };
   await runNode([CTX, 'init'], place);
+  const timestamp = '2026-01-31T09:30:00Z';
+  const stored = entries.map(({ id, type, content, origin }, at) => ({
+    ...{ id, type, content, origin, client: 'ada@laptop', timestamp, sequence: at + 1 },
+  }));
+  for (let at = 0; at < stored.length; at += BATCH) {
+    await mirrorEntries(place.cwd, place.env, stored.slice(at, at + BATCH) satisfies readonly Partial<StoredEntry>[]);
+  }
   return place;
 }
 
@@ -66,15 +75,8 @@ const rate = (told: readonly Told[]): number =>
   told.filter(({ sequences }) => sequences.length > 0).length / told.length;
 
 async function qualityRows(dir: string, bench: Bench): Promise<readonly Row[]> {
-  const place = await projectWith(bench);
-  const { withQuestions, asked } = readDevelopers(dir);
-  const timestamp = '2026-01-31T09:30:00Z';
-  const stored = withQuestions.map(({ id, type, content, origin }, at) => ({
-    ...{ id, type, content, origin, client: 'ada@laptop', timestamp, sequence: at + 1 },
-  }));
-  for (let at = 0; at < stored.length; at += BATCH) {
-    await mirrorEntries(place.cwd, place.env, stored.slice(at, at + BATCH) satisfies readonly Partial<StoredEntry>[]);
-  }
+  const { withQuestions: stored, asked } = readDevelopers(dir);
+  const place = await projectWith(bench, stored);
   bench.say(`${asked.length} prompts with a relevant entry, and ${EVERYDAY.length} without`);
   const told = await askAll(
     asked.map(({ question }) => question),
@@ -103,10 +105,31 @@ async function qualityRows(dir: string, bench: Bench): Promise<readonly Row[]> {
   ];
 }
 
+/** Measures the hook on short entries without search questions, with each prompt alone and among two more sentences. */
+async function shortEntryRows(dir: string, bench: Bench): Promise<readonly Row[]> {
+  const { short, asked } = readDevelopers(dir);
+  const place = await projectWith(bench, short);
+  const questions = asked.map(({ question }) => question);
+  const lengthen = (prompts: readonly string[]): string[] =>
+    prompts.map((prompt, index) => lengthenPrompt(prompt, index, EVERYDAY));
+  const measureHitRate = async (prompts: readonly string[]): Promise<number> => {
+    const hits = (await askAll(prompts, place)).filter(({ sequences }, index) =>
+      sequences.some((sequence) => asked[index]?.answers.has(short[sequence - 1]?.id ?? '') === true),
+    );
+    return hits.length / prompts.length;
+  };
+  return [
+    row(`${short.length} short entries, hit rate`, await measureHitRate(questions), '', atLeast(0.2)),
+    row('… in a longer prompt', await measureHitRate(lengthen(questions)), '', atLeast(0.2)),
+    row('… false positive rate', rate(await askAll(EVERYDAY, place)), '', atMost(0.1)),
+    row('… in a longer prompt', rate(await askAll(lengthen(EVERYDAY), place)), '', atMost(0.1)),
+  ];
+}
+
 export async function promptsGroup(bench: Bench): Promise<readonly Row[]> {
   const dir = path.join(process.env['CTX_SAMPLES'] ?? '', 'retrieval-dev');
   const hasData = process.env['CTX_SAMPLES'] !== undefined && fs.existsSync(dir);
   return hasData
-    ? await qualityRows(dir, bench)
+    ? [...(await qualityRows(dir, bench)), ...(await shortEntryRows(dir, bench))]
     : [missingRow({ group: GROUP, name: 'retrieval-dev', note: 'data set not found in $CTX_SAMPLES' })];
 }

@@ -11,6 +11,7 @@ import { EntryCache } from '../../../core/machine/cache-db/entry-cache';
 import { parseQuery, searchInMemory } from '../../../core/search/search';
 import type { Bench } from '../bench';
 import { atLeast, figureRow, missingRow, type Row } from '../report';
+import { getTitleOf, listTitleWords, mistype, selectShortEntries } from '../short-entries';
 
 const GROUP = 'recall';
 const FIRST = 5;
@@ -21,7 +22,7 @@ interface Asked {
   readonly answers: ReadonlySet<string>;
 }
 
-interface Known {
+export interface Known {
   readonly id: string;
   readonly origin: string;
   readonly type: EntryType;
@@ -75,6 +76,8 @@ interface Developers {
   readonly entries: readonly Known[];
   /** The same entries, each with two search questions added. */
   readonly withQuestions: readonly Known[];
+  /** 300 of the entries, including all answers, cut to a title and one sentence. */
+  readonly short: readonly Known[];
   readonly asked: readonly {
     readonly question: string;
     readonly words: string;
@@ -96,11 +99,43 @@ export function readDevelopers(dir: string): Developers {
     .map((line) => JSON.parse(line) as { id: string; question: string; answers: readonly string[] })
     .filter(({ answers }) => answers.length > 0)
     .map(({ id, question, answers }) => ({ question, words: words.get(id) ?? question, answers: new Set(answers) }));
-  return { entries, withQuestions, asked };
+  const short = selectShortEntries(entries, new Set(asked.flatMap(({ answers }) => [...answers])));
+  return { entries, withQuestions, short, asked };
+}
+
+/** Measures how well each short entry is found by the words of its own title. */
+async function titleRows(short: readonly Known[], bench: Bench): Promise<readonly Row[]> {
+  const measure = async (name: string, toQuery: (entry: Known) => string | undefined, goal?: number): Promise<Row> => {
+    const queries = short.flatMap((entry) => {
+      const text = toQuery(entry);
+      return text === undefined ? [] : [{ text, answers: new Set([entry.id]) }];
+    });
+    return row(`… ${name} (${queries.length})`, (await score(bench, short, queries, false)).recall, goal);
+  };
+  const withLongestWord = (change: (word: string, seed: string) => string) => (entry: Known) => {
+    const [word] = listTitleWords(entry);
+    return word === undefined ? undefined : change(word, entry.id);
+  };
+  const findTechnicalName = (entry: Known): string | undefined =>
+    /[a-z]+[A-Z]\w+|[A-Za-z]\w*[._]\w+/.exec(getTitleOf(entry))?.[0];
+  return [
+    await measure('exact title', getTitleOf),
+    await measure('quoted title', (entry) => `"${getTitleOf(entry).replace(/["“„«»].*/, '')}"`),
+    await measure('technical name in the title', findTechnicalName),
+    await measure(
+      'longest word of the title',
+      withLongestWord((word) => word),
+    ),
+    await measure('that word mistyped', withLongestWord(mistype), 0.85),
+    await measure(
+      'that word unfinished',
+      withLongestWord((word) => word.slice(0, Math.ceil(0.6 * word.length))),
+    ),
+  ];
 }
 
 async function developers(dir: string, bench: Bench): Promise<readonly Row[]> {
-  const { entries, withQuestions, asked } = readDevelopers(dir);
+  const { entries, withQuestions, short, asked } = readDevelopers(dir);
   const people = asked.map(({ question: text, answers }) => ({ text, answers }));
   const agents = asked.map(({ words: text, answers }) => ({ text, answers }));
   return [
@@ -108,6 +143,9 @@ async function developers(dir: string, bench: Bench): Promise<readonly Row[]> {
     row('… entries with search questions', (await score(bench, withQuestions, people, false)).recall, 0.82),
     row('agent keywords, recall@5', (await score(bench, entries, agents, false)).recall),
     row('… entries with search questions', (await score(bench, withQuestions, agents, false)).recall, 0.96),
+    row(`${short.length} short entries, user questions, recall@5`, (await score(bench, short, people, false)).recall),
+    row('… agent keywords', (await score(bench, short, agents, false)).recall),
+    ...(await titleRows(short, bench)),
   ];
 }
 
