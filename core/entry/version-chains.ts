@@ -3,6 +3,7 @@
  * the old one. The log retains every version, but only the newest is displayed. A project can supersede only its own
  * entries, so it can't hide another project's entries. No I/O.
  */
+import { entryKey, type StoredEntry } from './entry';
 
 interface Version {
   readonly id: string;
@@ -33,6 +34,25 @@ export function buildVersionChains<V extends Version>(versions: Iterable<V>): Re
     chains.set(supersedes, chain).set(id, chain);
   }
   return chains;
+}
+
+/** A hidden or redacted version that a later one supersedes. */
+export interface WithheldVersion extends Pick<StoredEntry, 'origin' | 'type' | 'id' | 'sequence'> {
+  /** The nearest earlier version that readers receive, or else the first version. */
+  readonly supersedes: string;
+}
+
+/** Links each entry that supersedes a withheld version to the version before that one. */
+export function skipWithheldVersions(
+  entries: readonly StoredEntry[],
+  withheldVersions: readonly WithheldVersion[],
+): StoredEntry[] {
+  const earlierIds = new Map(withheldVersions.map((version) => [entryKey(version), version.supersedes]));
+  return entries.map((entry) => {
+    const { origin, supersedes: id } = entry;
+    const supersedes = id === undefined ? undefined : earlierIds.get(entryKey({ origin, id }));
+    return supersedes === undefined ? entry : { ...entry, supersedes };
+  });
 }
 
 /**

@@ -6,7 +6,8 @@
 import * as z from 'zod';
 import { cursorSchema, parseWithSchema, reportedAccessSchema } from './schemas';
 import { ROLES } from './roles';
-import { ENTRY_TYPES, isTimestamp, META_KEYS, type PublishedEntry, type StoredEntry } from '../entry/entry';
+import type { WithheldVersion } from '../entry/version-chains';
+import { ENTRY_TYPES, isEntryId, isTimestamp, META_KEYS, type PublishedEntry, type StoredEntry } from '../entry/entry';
 import { HubError, isWireCode, type ErrorCode, type WireCode } from '../base/errors';
 import { escapeLine } from '../entry/untrusted-text';
 import { DAY_MS } from '../base/units';
@@ -127,6 +128,13 @@ const storedEntrySchema = () =>
     mark: z.unknown().optional(),
     digest: z.string(),
   }) as unknown as z.ZodType<StoredEntry>;
+
+/** The hidden or redacted versions that a message's entries supersede. Hubs before 0.5.0 don't send them. */
+function withheldSchema() {
+  const id = z.string().refine(isEntryId);
+  const version = z.object({ origin: z.string(), type: z.string(), id, sequence: z.int().min(1), supersedes: id });
+  return z.array(version as z.ZodType<WithheldVersion>).optional();
+}
 
 const publishResultSchema = () =>
   z.union([
@@ -257,6 +265,7 @@ const responseSchemas = {
       entries: z.array(storedEntrySchema()),
       cursor: cursorSchema,
       more: z.boolean(),
+      withheld: withheldSchema(),
     }),
   marked: () => markReportSchema().extend(envelopeFields('marked')),
   status: () => z.object({ ...envelopeFields('status'), status: statusInfoSchema() }),
@@ -334,7 +343,13 @@ const messageSchemas = {
    * may be later than the last entry sent. Every listener with the same filter gets the same frame, so the frame has no
    * request number.
    */
-  entries: () => z.object({ kind: z.literal('entries'), cursor: cursorSchema, entries: z.array(storedEntrySchema()) }),
+  entries: () =>
+    z.object({
+      kind: z.literal('entries'),
+      cursor: cursorSchema,
+      entries: z.array(storedEntrySchema()),
+      withheld: withheldSchema(),
+    }),
   /** Updates `leaderless` of the `hello`. Sent only to listeners that asked for it. */
   leader: () => z.object({ kind: z.literal('leader'), leaderless: z.boolean() }),
   /**

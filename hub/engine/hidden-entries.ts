@@ -17,6 +17,9 @@ const MAX_REJECTED_VERSIONS = 10_000;
 export class HiddenEntries {
   private readonly hiddenSequences = new Set<number>();
   readonly sequences: ReadonlySet<number> = this.hiddenSequences;
+  private readonly hiddenKeys = new Set<string>();
+  /** The same entries as {@link sequences}, by entry key. */
+  readonly keys: ReadonlySet<string> = this.hiddenKeys;
   /** The sequence numbers of redacted entries. Redacted entries can never be unhidden. */
   private readonly redactedSequences = new Set<number>();
   /** Redaction times in milliseconds, by entry key. */
@@ -80,6 +83,10 @@ export class HiddenEntries {
         for (const id of ids) this.redactedAt.set(entryKey({ origin, id }), redactedAtMs);
         if (redactedAtMs > Date.now() - HOUR_MS)
           this.recentRedactions.push({ client, redactedAtMs, entryCount: ids.length });
+      }
+      for (const id of ids) {
+        if (kind === 'hidden' || kind === 'redacted') this.hiddenKeys.add(entryKey({ origin, id }));
+        if (kind === 'shown' && !this.isRedacted({ origin, id })) this.hiddenKeys.delete(entryKey({ origin, id }));
       }
       for (const sequence of sequences) {
         if (kind === 'redacted') this.redactedSequences.add(sequence);

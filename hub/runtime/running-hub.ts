@@ -132,7 +132,7 @@ export class RunningHub {
       deps.controlToken,
       () => deriveNodeToken(this.getSigningKey()),
     );
-    this.feed = new Feed(engine, hiddenEntries.sequences);
+    this.feed = new Feed(engine, hiddenEntries);
     const sessions = (this.sessions = new SessionTable(log, () => this.feed.sendCursors()));
     engine.onClients(() => sessions.recheck());
     const stats = new HubStats(
@@ -144,6 +144,7 @@ export class RunningHub {
       file: dataFiles(config.dataDir).searchIndex,
       log: engine,
       hiddenSequences: hiddenEntries.sequences,
+      hiddenKeys: hiddenEntries.keys,
       warn: (err) => log.error({ err }, 'the search index worker failed; it will restart on the next query'),
       report: (cause) => alerts.report('search index', cause),
     });

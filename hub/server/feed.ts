@@ -12,14 +12,9 @@ import {
   MAX_UNSENT_FEED_BYTES_TOTAL,
   MIN_UNSENT_FEED_BYTES,
 } from '../config/limits';
+import type { HiddenEntries } from '../engine/hidden-entries';
 import type { LogLine, LogReader } from '../store/log-reader';
-import {
-  type HiddenSequences,
-  matchesEverything,
-  type LineFilter,
-  getPartialFilter,
-  toReaderCursor,
-} from './line-filter';
+import { matchesEverything, type LineFilter, getPartialFilter, toReaderCursor } from './line-filter';
 import { LineReader } from './line-reader';
 import { encodeEntriesFrame, type SessionSocket } from './session-socket';
 
@@ -69,8 +64,8 @@ export class Feed {
   private pendingLines: LogLine[] = [];
   private frameCount = 0;
 
-  constructor(log: LogReader, hiddenSequences: HiddenSequences) {
-    this.lineReader = new LineReader(log, hiddenSequences);
+  constructor(log: LogReader, hiddenEntries: Pick<HiddenEntries, 'sequences' | 'keys'>) {
+    this.lineReader = new LineReader(log, hiddenEntries);
     this.flushedCursor = log.head();
     this.close = log.onCommit((lines) => {
       // Send this batch's acknowledgments first. Batches committed in the meantime share a frame.
@@ -187,6 +182,7 @@ export class Feed {
       const { position, owner } = listener;
       if (position === this.flushedCursor.sequence) break;
       const range = await this.lineReader.read(owner, position, Math.min(maxUnsentBytes / 2, MAX_FEED_FRAME_BYTES));
+      const withheld = await this.lineReader.findWithheldParents(listener.filter, range.lines);
       if (!isLagging()) return;
       if (range.lastSequence === position) {
         throw new HubError('store_failed', `The log after sequence ${position} could not be read.`);
@@ -195,11 +191,8 @@ export class Feed {
       const { filter } = listener;
       const lastLine = range.lines.at(-1);
       if (lastLine !== undefined) {
-        this.write(
-          listener,
-          encodeEntriesFrame(this.lineReader.filterVisible(filter, range.lines), toReaderCursor(filter, lastLine)),
-          lastLine,
-        );
+        const lines = this.lineReader.filterVisible(filter, range.lines);
+        this.write(listener, encodeEntriesFrame(lines, toReaderCursor(filter, lastLine), withheld), lastLine);
       }
       listener.position = range.lastSequence;
     }

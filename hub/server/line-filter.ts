@@ -76,7 +76,7 @@ export const isVersionOrListed = (line: LogLine, ids: ReadonlySet<string>): bool
   line.type === 'mark' || ids.has(line.id) || parseLineTail(line).supersedes !== undefined;
 
 /** The sequence numbers of the entries that are withheld from all readers. */
-export type HiddenSequences = ReadonlySet<number>;
+type HiddenSequences = ReadonlySet<number>;
 
 export function filterLines(
   filter: LineFilter,

@@ -1,11 +1,13 @@
 /** Reads the log in bounded ranges for listeners and `sync`, skipping corrupt parts. */
 import { HubError } from '../../core/base/errors';
 import type { Cursor } from '../../core/protocol/log-line';
+import type { WithheldVersion } from '../../core/entry/version-chains';
+import type { HiddenEntries } from '../engine/hidden-entries';
+import { findWithheldParents } from '../engine/withheld-parents';
 import { PerUserQueue } from './per-user-queue';
 import type { LogLine, LogReader } from '../store/log-reader';
 import {
   filterLines,
-  type HiddenSequences,
   isVersionOrListed,
   type LineFilter,
   getPartialFilter,
@@ -34,11 +36,15 @@ export class LineReader {
 
   constructor(
     private readonly log: LogReader,
-    private readonly hiddenSequences: HiddenSequences,
+    private readonly hiddenEntries: Pick<HiddenEntries, 'sequences' | 'keys'>,
   ) {}
 
   filterVisible(filter: LineFilter, lines: readonly LogLine[]): readonly LogLine[] {
-    return filterLines(filter, lines, this.hiddenSequences);
+    return filterLines(filter, lines, this.hiddenEntries.sequences);
+  }
+
+  findWithheldParents(filter: LineFilter, lines: readonly LogLine[]): Promise<readonly WithheldVersion[]> {
+    return findWithheldParents(this.log, this.hiddenEntries.keys, this.filterVisible(filter, lines));
   }
 
   /**
@@ -112,8 +118,11 @@ export class LineReader {
       const lastLine = scannedLines.at(-1);
       if (lastLine !== undefined) endCursor = toReaderCursor(filter, lastLine);
     }
+    const withheld = await this.findWithheldParents(filter, lines);
     return {
-      lines,
+      // An entry may have been hidden in the meantime.
+      lines: this.filterVisible(filter, lines),
+      withheld,
       cursor: endCursor ?? to ?? toReaderCursor(filter, this.log.head()),
       hasMore: position < lastSequence,
     };

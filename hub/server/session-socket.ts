@@ -5,6 +5,7 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
+import type { WithheldVersion } from '../../core/entry/version-chains';
 import { COMMA, type Cursor } from '../../core/protocol/log-line';
 import { HEARTBEAT_TIMEOUT_MS } from '../../core/base/limits';
 import { STALLED_LISTENER_MS } from '../config/limits';
@@ -169,12 +170,23 @@ function encodeLinesFrame(
   return frame;
 }
 
-export const encodeEntriesFrame = (lines: readonly LogLine[], cursor: Cursor): Buffer =>
-  encodeLinesFrame('{"kind":"entries",', cursor, '', lines);
+/** IDs and project names are ASCII. */
+const formatWithheldField = (withheld: readonly WithheldVersion[]): string =>
+  withheld.length === 0 ? '' : `,"withheld":${JSON.stringify(withheld)}`;
 
-export const encodePageFrame = (
+export const encodeEntriesFrame = (
+  lines: readonly LogLine[],
+  cursor: Cursor,
+  withheld: readonly WithheldVersion[] = [],
+): Buffer => encodeLinesFrame('{"kind":"entries",', cursor, formatWithheldField(withheld), lines);
+
+export function encodePageFrame(
   requestNumber: number,
   lines: readonly LogLine[],
   cursor: Cursor,
   hasMore: boolean,
-): Buffer => encodeLinesFrame(`{"kind":"page","request":${requestNumber},`, cursor, `,"more":${hasMore}`, lines);
+  withheld: readonly WithheldVersion[] = [],
+): Buffer {
+  const trailingFields = `,"more":${hasMore}${formatWithheldField(withheld)}`;
+  return encodeLinesFrame(`{"kind":"page","request":${requestNumber},`, cursor, trailingFields, lines);
+}

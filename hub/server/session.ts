@@ -357,7 +357,7 @@ export class Session {
         await this.findStartCursor(request),
         request,
       );
-      this.socket.send(encodePageFrame(request.request, page.lines, page.cursor, page.hasMore));
+      this.socket.send(encodePageFrame(request.request, page.lines, page.cursor, page.hasMore, page.withheld));
     } catch (error) {
       this.fail(request.request, error);
     }

@@ -41,6 +41,7 @@ import { createTermFinder } from '../../core/search/query';
 import { putReplacementsFirst } from '../../core/search/replacements-first';
 import { type Hit, highlightTerms, parseQuery, type Query, searchInMemory } from '../../core/search/search';
 import { getEntryStatus } from '../../core/entry/status';
+import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
 import { createReportLookup, type ReportLookup, toLinkedParts, toWarningRows } from './entry-reports';
 import { extractSummary, parseEntryFields, extractPassage } from './excerpts';
@@ -222,13 +223,19 @@ export class EntryIndex {
   }
 
   /** Indexes the next log lines. @returns `behind` if the index must be rebuilt */
-  indexLines(afterSequence: number, cursor: Cursor, lines: Uint8Array): Promise<'taken' | 'behind'> {
-    const { receivedEntries: entries, marks } = parseLogLines(lines);
+  indexLines(
+    afterSequence: number,
+    cursor: Cursor,
+    lines: Uint8Array,
+    withheld: readonly WithheldVersion[] = [],
+  ): Promise<'taken' | 'behind'> {
+    const { receivedEntries, marks } = parseLogLines(lines);
+    const entries = skipWithheldVersions(receivedEntries, withheld);
     return this.cache.applyBatch({ afterSequence, entries, marks, cursor });
   }
 
-  backfill(lines: Uint8Array): Promise<void> {
-    return this.cache.backfill(parseLogLines(lines).receivedEntries);
+  backfill(lines: Uint8Array, withheld: readonly WithheldVersion[] = []): Promise<void> {
+    return this.cache.backfill(skipWithheldVersions(parseLogLines(lines).receivedEntries, withheld));
   }
 
   list(query: EntryQuery, reader: ReadFilter): Promise<Omit<EntryList, 'incomplete' | 'partial'>> {

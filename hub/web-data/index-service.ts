@@ -14,6 +14,7 @@ import type { EntryList, EntryQuery, Overview, ProjectRow, EntryDetail } from '.
 import { isValidEntry } from '../../core/sync/validate-incoming';
 import type { AlertCause } from '../monitoring/alerts';
 import { readFreeBytes } from '../data-dir/disk';
+import { findWithheldParents } from '../engine/withheld-parents';
 import { concatLines, type LogLine, type LogReader } from '../store/log-reader';
 import type { AgentSearch } from './entry-index';
 import { IndexWorker } from './worker-client';
@@ -44,6 +45,7 @@ interface IndexServiceDeps {
   readonly file: string;
   readonly log: LogReader;
   readonly hiddenSequences: ReadonlySet<number>;
+  readonly hiddenKeys: ReadonlySet<string>;
   /** Reports a non-fatal error that leaves the web UI's results incomplete. */
   readonly warn: (error: unknown) => void;
   /** Raises the health alert for an unusable index, or clears it. */
@@ -210,8 +212,9 @@ export class IndexService {
       const lastLine = lines.at(-1);
       if (lastLine === undefined) return;
       const nextCursor = { sequence: lastLine.sequence, digest: lastLine.digest };
+      const withheld = await findWithheldParents(log, this.deps.hiddenKeys, lines);
       const outcome = await this.alertOnFailure(
-        this.worker.call('indexLines', cursor.sequence, nextCursor, this.concatVisibleLines(lines)),
+        this.worker.call('indexLines', cursor.sequence, nextCursor, this.concatVisibleLines(lines), withheld),
       );
       this.cursor = outcome === 'taken' ? nextCursor : undefined;
       cursor = this.cursor ??= await this.open();
@@ -252,9 +255,9 @@ export class IndexService {
       this.batchSize = Math.ceil(batchSize / 2);
       return this.backfillBatch();
     }
-    await this.alertOnFailure(
-      this.worker.call('backfill', this.concatVisibleLines(lines.filter(({ sequence }) => sequence < firstSequence))),
-    );
+    const olderLines = lines.filter(({ sequence }) => sequence < firstSequence);
+    const withheld = await findWithheldParents(this.deps.log, this.deps.hiddenKeys, olderLines);
+    await this.alertOnFailure(this.worker.call('backfill', this.concatVisibleLines(olderLines), withheld));
     if (this.firstSequence === firstSequence) this.firstSequence = afterSequence + 1;
     this.batchSize = Math.min(BACKFILL_BATCH_SIZE, 2 * batchSize);
   }

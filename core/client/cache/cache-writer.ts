@@ -18,6 +18,7 @@ import type { Env } from '../../machine/files/platform';
 import type { Cursor } from '../../protocol/log-line';
 import { accessKey } from '../../protocol/read-access';
 import type { EntriesPush, Hello } from '../../protocol/responses';
+import { skipWithheldVersions } from '../../entry/version-chains';
 import { type IncomingFilter, type SequencedMark, classifyIncoming } from '../../sync/validate-incoming';
 import type { Outbox } from '../outbox/outbox';
 import type { Connection } from '../state/connection-file';
@@ -134,7 +135,7 @@ export class CacheWriter {
    * @returns `rebased` if the caller must listen again from {@link cursor}
    * @throws HubError, in which case no cursor has moved
    */
-  async apply({ entries, cursor }: EntriesPush): Promise<'applied' | 'rebased'> {
+  async apply({ entries, cursor, withheld = [] }: EntriesPush): Promise<'applied' | 'rebased'> {
     const { journal, connection, log, onEntries, onMarks } = this.options;
     const startSequence = getSequence(this.appliedCursor);
     const isAhead = cursor.sequence > startSequence;
@@ -144,7 +145,12 @@ export class CacheWriter {
     );
     if (isAhead) {
       const sortedEntries = [...receivedEntries, ...localEntries].sort((a, b) => a.sequence - b.sequence);
-      const batch = { afterSequence: startSequence, entries: sortedEntries, marks, cursor };
+      const batch = {
+        afterSequence: startSequence,
+        entries: skipWithheldVersions(sortedEntries, withheld),
+        marks,
+        cursor,
+      };
       if ((await this.cache.entries.applyBatch(batch)) === 'behind') {
         await this.reloadProgress();
         return 'rebased';
@@ -152,6 +158,7 @@ export class CacheWriter {
     }
     if (marks.some(({ kind }) => kind === 'redacted')) this.exporter.requestSweep();
     await journal?.append(entries, cursor);
+    await this.ledger.recordWithheldVersions(withheld.filter(({ origin }) => origin === connection.project));
     await this.ledger.recordEntries([
       ...localEntries,
       ...adoptions.filter(({ origin }) => origin === connection.project),
@@ -228,7 +235,10 @@ export class CacheWriter {
       if (origin === project || endCursor === undefined) continue;
       for await (const page of readSyncPages(session, { ...this.filter, origins: [origin], to: endCursor })) {
         const { receivedEntries } = classifyIncoming(page.entries, { ...this.incomingFilter, origins: [origin] });
-        await this.cache.entries.backfill(receivedEntries, page.more ? undefined : origin);
+        await this.cache.entries.backfill(
+          skipWithheldVersions(receivedEntries, page.withheld ?? []),
+          page.more ? undefined : origin,
+        );
         this.options.onEntries(receivedEntries);
       }
       this.exporter.schedule(ENTRY_TYPES);

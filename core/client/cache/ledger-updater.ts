@@ -1,8 +1,10 @@
 /** Keeps the ledger in step with the project's entries on the hub, including those that other machines shared. */
 import type { StoredEntry } from '../../entry/entry';
+import type { WithheldVersion } from '../../entry/version-chains';
 import type { Retraction } from '../../machine/cache-db/entry-cache';
 import type { SequencedMark } from '../../sync/validate-incoming';
 import type { Outbox } from '../outbox/outbox';
+import { createWithheldRecord } from '../outbox/share-ledger';
 
 export class LedgerUpdater {
   /** The IDs of the entries that are already in the ledger. */
@@ -23,6 +25,14 @@ export class LedgerUpdater {
     const newEntries = projectEntries.filter(({ id }) => !this.recordedIds.has(id));
     await this.outbox.recordSeen(newEntries);
     for (const { id } of newEntries) this.recordedIds.add(id);
+  }
+
+  /** Records versions that this folder never received, so that the versions around them form one chain. */
+  async recordWithheldVersions(projectVersions: readonly WithheldVersion[]): Promise<void> {
+    const records = projectVersions
+      .filter(({ id }) => !this.recordedIds.has(id))
+      .map(({ id, type, sequence, supersedes }) => ({ ...createWithheldRecord(id), type, sequence, supersedes }));
+    await this.outbox.recordRetracted(records);
   }
 
   /** Applies marks that have just arrived for the project's entries. */

@@ -307,7 +307,7 @@ export class Outbox {
     });
   }
 
-  /** Records entries that were retracted under the project's previous name. */
+  /** Records retracted versions that this folder never received, such as those under the project's previous name. */
   async recordRetracted(records: readonly SharedRecord[]): Promise<void> {
     if (records.length > 0) await this.withOutboxLock(() => this.folder.ledger.append(records));
   }

@@ -187,8 +187,11 @@ function trimExportSet(sql: Sqlite): void {
  * @returns whether the entry existed
  */
 function removeEntry(sql: Sqlite, origin: string, id: string): boolean {
-  const rows = sql.all('select line from entries where id = ? and origin = ?', id, origin);
-  for (const { line } of rows) {
+  const rows = sql.all('select line, supersedes from entries where id = ? and origin = ?', id, origin);
+  for (const { line, supersedes } of rows) {
+    // The versions before and after it remain one entry.
+    if (typeof supersedes === 'string')
+      sql.run('update entries set supersedes = ? where origin = ? and supersedes = ?', supersedes, origin, id);
     const entry = parseStoredEntry(line);
     removeFromIndex(sql, entry);
     sql.run('delete from entries where sequence = ?', entry.sequence);

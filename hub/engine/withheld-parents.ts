@@ -1,0 +1,39 @@
+/**
+ * A reader links an entry's versions through `supersedes`, and never receives a hidden or redacted version. If a later
+ * version supersedes that one, the reader would take the versions before and after the gap for two entries.
+ */
+import { entryKey, isEntryType } from '../../core/entry/entry';
+import type { WithheldVersion } from '../../core/entry/version-chains';
+import { type LogLine, type LogReader, parseLineTail } from '../store/log-reader';
+
+/**
+ * Finds the withheld versions that these lines supersede.
+ * @param withheldKeys the keys of all hidden and redacted entries
+ */
+export async function findWithheldParents(
+  log: Pick<LogReader, 'find'>,
+  withheldKeys: ReadonlySet<string>,
+  lines: readonly LogLine[],
+): Promise<readonly WithheldVersion[]> {
+  if (withheldKeys.size === 0) return [];
+  const findIfWithheld = async (origin: string, id: string | undefined): Promise<LogLine | undefined> =>
+    id !== undefined && withheldKeys.has(entryKey({ origin, id })) ? log.find({ origin, id }) : undefined;
+  const parents: WithheldVersion[] = [];
+  for (const line of lines) {
+    const { origin, type } = line;
+    if (!isEntryType(type)) continue;
+    const parent = await findIfWithheld(origin, parseLineTail(line).supersedes);
+    const ancestorIds = new Set<string>();
+    for (let version = parent; version !== undefined;) {
+      const { supersedes } = parseLineTail(version);
+      // Clients choose the IDs, so they can form a cycle.
+      if (supersedes === undefined || ancestorIds.has(supersedes)) break;
+      ancestorIds.add(supersedes);
+      version = await findIfWithheld(origin, supersedes);
+    }
+    const supersedes = [...ancestorIds].at(-1);
+    if (parent !== undefined && supersedes !== undefined)
+      parents.push({ origin, type, id: parent.id, sequence: parent.sequence, supersedes });
+  }
+  return parents;
+}
