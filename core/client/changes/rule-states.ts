@@ -19,7 +19,7 @@ import { createRuleVersion, readRuleVersions, requireRuleVersion, type RuleVersi
 import { SharedTexts } from './shared-texts';
 import { isUnchanged, type ItemComparer, type ItemState, StateResolver } from './state-resolver';
 import type { TrackedItem } from './tracked-item';
-import { containsNewestVersion, containsReformatted, isFromOwnFile } from './version-base';
+import { containsNewestVersion, containsReformatted, isFromOwnFile, listThroughUndoneVersion } from './version-base';
 
 const dropRepeatedVersions = (chain: readonly EntryVersion[]): EntryVersion[] =>
   chain.filter(({ sha256 }, index) => sha256 !== chain[index - 1]?.sha256);
@@ -56,7 +56,8 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       if (branchCommits === undefined) return newest?.entry !== undefined || isEdit;
       if (containsNewestVersion(branchCommits, dropRepeatedVersions(versions))) return true;
       const texts = ((await listTexts({ id }, [])) ?? []).map((text) => ({ content: text, sha256: sha256Hex(text) }));
-      const newestText = newest && (await SharedTexts.load(folder, [newest])).getContent(newest);
+      const sharedTexts = await SharedTexts.load(folder, versions);
+      const newestText = newest && sharedTexts.getContent(newest);
       if (containsReformatted(texts, dropRepeatedVersions(versions), newestText, removeRuleFormatting)) return true;
       if (newest?.entry === undefined || !isFromOwnFile(newest)) return false;
       // A rule can be retired from a folder that never had a teammate's edit of it.
@@ -64,6 +65,14 @@ function createComparer(folder: HubFolder, rules: RuleVersions, ruleIds: Readonl
       const mayLackEdit =
         newest.entry.content === formatDeletedRuleEntry(id) && earlierVersions.at(-1)?.entry === undefined;
       if (mayLackEdit && !containsNewestVersion(branchCommits, dropRepeatedVersions(earlierVersions))) return false;
+      const undoneChain =
+        isOlderVersion &&
+        listThroughUndoneVersion(
+          versions,
+          (version) =>
+            removeRuleFormatting(sharedTexts.getContent(version) ?? '') === removeRuleFormatting(content ?? ''),
+        );
+      if (undoneChain && !containsNewestVersion(branchCommits, dropRepeatedVersions(undoneChain))) return false;
       // The newest version was shared from this folder, so the local text is an edit of that version, unless the user
       // has since switched branches or stashed the file.
       const isOnOtherBranch = ({ sha256 }: CommittedRule): boolean =>

@@ -51,6 +51,20 @@ export const removeStaleWarning = (text: string): string => removeMetadataField(
 export const isFromOwnFile = ({ entry }: EntryVersion): boolean =>
   entry !== undefined && entry.meta?.via !== VIA_NO_FILE;
 
+/**
+ * Going back to an earlier text undoes every version since. If one of those came from another folder, the branch must
+ * have had it, even though the newest version is this folder's own.
+ * @returns the versions up to that one, or undefined if only this folder's versions would be undone
+ */
+export function listThroughUndoneVersion(
+  chain: readonly EntryVersion[],
+  hasLocalText: (version: EntryVersion) => boolean,
+): readonly EntryVersion[] | undefined {
+  const undoneIndex = chain.findLastIndex(({ entry, redacted }) => entry === undefined && redacted !== true);
+  const localIndex = chain.findLastIndex(hasLocalText);
+  return localIndex >= 0 && localIndex < undoneIndex ? chain.slice(0, undoneIndex + 1) : undefined;
+}
+
 /** Lists every ID that an entry has had. A derived ID changes with the title. */
 export const listVersionIds = ({ id }: Pick<LocalText, 'id'>, chain: readonly EntryVersion[]): string[] => [
   ...new Set([id, ...chain.flatMap((version) => [version.id, version.supersedes ?? version.id])]),
@@ -150,6 +164,11 @@ export class VersionHistory {
       // The newest version was shared from this folder, so the local text is an edit of that version, unless the user
       // has since switched branches or stashed the file.
       if (branch === undefined) return 'newest';
+      const plainLocalText = removeFormatting(localText.content);
+      const hasLocalText = (version: EntryVersion): boolean =>
+        version.sha256 === sha256 || removeFormatting(textsByHash.get(version.sha256) ?? '') === plainLocalText;
+      const undoneChain = listThroughUndoneVersion(chain, hasLocalText);
+      if (undoneChain !== undefined && (await this.findBase(localText, undoneChain)) === 'older') return 'older';
       const isNewer = (text: CommittedText): boolean =>
         text.sha256 === newestVersion.sha256 ||
         (!commits.some((commit) => commit.sha256 === text.sha256) &&

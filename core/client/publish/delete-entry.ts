@@ -13,8 +13,10 @@ import { deriveRevisionId } from '../../markdown/model';
 import { removeEntry } from '../../markdown/remove-entry';
 import { formatDeletedRuleEntry } from '../../rules/formats/rule-entry';
 import { REMOVED_STATUS } from '../../review/verdicts';
+import { readItemState } from '../changes/project-states';
 import { resolveRuleEntry } from '../changes/rule-states';
-import { VersionHistory } from '../changes/version-base';
+import { isFromOwnFile, VersionHistory } from '../changes/version-base';
+import { VIA_NO_FILE } from '../history/provenance';
 import type { EntryVersion } from '../outbox/entry-versions';
 import { readLedger } from '../outbox/share-ledger';
 import { queryGit } from '../../git/query';
@@ -118,13 +120,19 @@ export async function planRetirement(
   id: string,
   status = REMOVED_STATUS,
 ): Promise<PublishedEntry | undefined> {
-  const { versions } = await findLocalItem(folder, project, id);
+  const { item, versions } = await findLocalItem(folder, project, id);
   const history = new VersionHistory(folder, project);
   const newestVersion = versions.at(-1);
   if (newestVersion === undefined || !(await isCurrentOnHub(history, versions))) return undefined;
   const ruleId = getRuleId(versions);
+  const wasInFile =
+    item !== undefined ||
+    versions.some(isFromOwnFile) ||
+    (await readItemState(folder, project, ruleId ?? newestVersion.id))?.state === 'deleted';
+  // Otherwise, pulling the entry later would look like restoring it.
+  const provenance = wasInFile ? {} : { meta: { via: VIA_NO_FILE } };
   // A rule's deletion has no text, so it can't undo a correction from another branch.
-  if (ruleId !== undefined) return resolveRuleEntry(folder, ruleId, true);
+  if (ruleId !== undefined) return { ...(await resolveRuleEntry(folder, ruleId, true)), ...provenance };
   const sharedText = await history.readNewestText(versions);
   if (sharedText === undefined) {
     const advice = 'Run "ctx sync", then try again.';
@@ -134,5 +142,5 @@ export async function planRetirement(
   const revision = { supersedes, type, content: setStatusField(sharedText, status) };
   // Keep the text's own time. The hub then rejects it if the entry was retracted since this machine last synced.
   const timestamp = entry?.timestamp ?? receivedAt ?? new Date().toISOString();
-  return { ...revision, id: deriveRevisionId(revision, sha256), timestamp };
+  return { ...revision, id: deriveRevisionId(revision, sha256), timestamp, ...provenance };
 }

@@ -72,4 +72,32 @@ for (const kind of ['decision', 'rule'] as const)
       assert.equal((await bob.ctx(['share', '--id', id])).code, 65);
       assert.match(logOf(hub).at(-1)?.content ?? '', /Retired/);
     });
+
+    it("isn't overwritten by going back to the text before it, after an edit of one's own", async () => {
+      git(ada, 'switch', '-qc', 'longer');
+      commit(ada);
+      git(ada, 'push', '-q', 'origin', 'longer');
+      git(bob, 'fetch', '-q');
+      git(bob, 'switch', '-q', 'longer');
+      edit(bob, file, 'Give up', 'Stop');
+      await output(bob, 'share', '--changed');
+      git(bob, 'switch', '-qf', 'main');
+      git(bob, 'branch', '-qrD', 'origin/longer');
+      git(bob, 'branch', '-qD', 'longer');
+      await bob.ctx(['share', '--changed']);
+      assert.match(logOf(hub).at(-1)?.content ?? '', /ninety/);
+    });
+
+    it('stays retired if it is retired before it is pulled', async () => {
+      const name = kind === 'rule' ? ['retries', 'Retry once', '--body'] : ['Retry once', '-m'];
+      const added = await json<{ id: string }>(ada, 'add', kind, ...name, 'Then give up.', '--share');
+      commit(ada);
+      git(ada, 'push', '-q');
+      await output(bob, 'sync');
+      await output(bob, 'delete', kind === 'rule' ? 'rule:retries' : added.id, '--share');
+      git(bob, 'pull', '-q');
+      assert.deepEqual(await readStates(), ['behind']);
+      await bob.ctx(['share', '--changed']);
+      assert.match(logOf(hub).at(-1)?.content ?? '', /Retired/);
+    });
   });
