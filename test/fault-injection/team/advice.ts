@@ -6,7 +6,7 @@ import type { State } from './expected-states';
 import { History, pull } from './repository';
 import { Surfaces } from './surfaces';
 import { syncAndCheck } from './sync';
-import { isSameText, type Topic } from './texts';
+import { isSameText, KINDS, type Topic } from './texts';
 import { expectThat } from './violation';
 import type { Folder, World } from './world';
 
@@ -20,7 +20,10 @@ const merge: Remedy = { advice: /\b(?:pull|merge)\b/i, follow: ({ model }, folde
 
 function chooseRemedy({ model }: World, folder: Folder, topic: Topic, state: State): Remedy | undefined {
   if (state === 'edited') return { advice: /ctx share --changed/, follow: ENTRY_ACTIONS['share-changed'].run };
-  if (state === 'deleted') return { advice: /ctx delete \S+ --share/, follow: ENTRY_ACTIONS['delete-share'].run };
+  // Deleting a rule counts as changing it, unless a teammate has a newer version.
+  const deletionAdvice =
+    KINDS[topic] === 'rule' ? /ctx delete \S+ --share|ctx share --changed/ : /ctx delete \S+ --share/;
+  if (state === 'deleted') return { advice: deletionAdvice, follow: ENTRY_ACTIONS['delete-share'].run };
   if (state !== 'behind' && state !== 'diverged') return undefined;
   const [defaultText] = new History(folder).list(topic, '--max-count=1', 'origin/main');
   if (isSameText(defaultText, model.getNewest(topic))) return merge;

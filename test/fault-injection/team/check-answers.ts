@@ -50,7 +50,9 @@ class AnswerCheck {
   }
 
   private needsNote(topic: Topic): boolean {
-    return ['behind', 'diverged'].includes(getState(this.status, topic));
+    const state = getState(this.status, topic);
+    if (state === 'unmerged') return this.model.getFile(this.folder.name, topic) !== undefined;
+    return state === 'behind' || state === 'diverged';
   }
 
   checkStatus(): void {

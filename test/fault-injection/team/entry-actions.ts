@@ -68,6 +68,7 @@ async function runSharing(
   for (const wish of isAccepted ? wishes : [])
     for (const earlier of model.getWishes(folder.name, wish.topic).filter(({ isPromised }) => isPromised)) {
       wish.isPromised ||= earlier.word === wish.word && model.isOffline(folder.name);
+      wish.isOverwrite ||= earlier.isOverwrite === true;
       earlier.isPromised = false;
     }
   model.wishes.push(...wishes);

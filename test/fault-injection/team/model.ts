@@ -35,7 +35,7 @@ export interface Wish {
   readonly word: string | undefined;
   readonly isRetired: boolean;
   /** Whether the user chose to discard the newest version. */
-  readonly isOverwrite?: boolean;
+  isOverwrite?: boolean;
   /** Whether ctx has said that it is pending. */
   isPromised?: boolean;
 }
@@ -56,6 +56,8 @@ export class Model {
   /** The words that a user kept in a merge conflict, although the other side had deleted the entry. */
   readonly keptWords: string[] = [];
   wishes: Wish[] = [];
+  /** Where ctx ran last. A worktree and its main checkout have the same name in the hub's log. */
+  activeFolder: FolderName | undefined;
   private readonly log: Version[] = [];
   private readonly parents = new Map<string, readonly string[]>();
   private readonly flaggedTopics = new Set<Topic>();
@@ -147,13 +149,14 @@ export class Model {
   private addVersion(text: Text, sequence: number, client: string): void {
     const { topic, word, isRetired } = text;
     const isKnownWord = word === '' || this.getVersions(topic).some((old) => old.word === word);
-    const wish = this.wishes.find(
+    const matchingWishes = this.wishes.filter(
       (candidate) =>
         client.startsWith(`${candidate.user}@`) &&
         candidate.topic === topic &&
         candidate.isRetired === isRetired &&
         (candidate.word === undefined ? isKnownWord : candidate.word === word),
     );
+    const wish = matchingWishes.findLast(({ folder }) => folder === this.activeFolder) ?? matchingWishes.at(-1);
     const arrival = `${client} sent ${topic} ${describeText(text)} as #${sequence}`;
     expectThat(wish !== undefined, '3: something arrived that nobody chose to share', arrival);
     if (wish === undefined) return;

@@ -138,6 +138,7 @@ export class World {
 
   async ctx({ name, dir, env }: Folder, args: readonly string[], moreEnv: NodeJS.ProcessEnv = {}): Promise<Finished> {
     const program = this.model.isReleased(name) ? { program: unpackReleasedProgram('43802b8') } : {};
+    this.model.activeFolder = name;
     const done = await runCommand(args, { cwd: dir, env: { ...env, ...moreEnv }, ...program });
     const record = `${name}$ ctx ${args.join(' ')}\n${done.stdout}${done.stderr}[exit code ${String(done.code)}]`;
     this.transcript.push(record);
