@@ -4,9 +4,11 @@ import { readProjectName as registeredName } from '../../core/client/state/conne
 import { lookUpEntry, type FoundEntry, parseIdentifier } from '../../core/client/query/find-entry';
 import { loadEntriesWithReplacements, type ProjectEntry } from '../../core/client/query/load-entries';
 import { addRuleShareFields } from '../../core/client/query/share-fields';
-import type { ProjectPaths } from '../../core/client/project/project-directory';
+import { findProject, type ProjectPaths } from '../../core/client/project/project-directory';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
+import { userHome } from '../../core/machine/files/platform';
 import type { ListFilter } from '../../core/machine/cache-db/queries';
+import { parseEntryLink } from '../../core/protocol/entry-link';
 import { HubError } from '../../core/base/errors';
 import type { BrowseOptions } from '../common/entry-options';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
@@ -93,6 +95,24 @@ export async function resolveEntryVersions(reference: string, { io }: IoContext,
   const newestMatch = newerId === undefined ? match : (await requireEntry(`${origin}/${newerId}`)).entry;
   const [newestEntry = newestMatch] = await addRuleShareFields([newestMatch], paths, scope);
   return { requestedEntry: newerId === undefined ? newestEntry : match, newestEntry, ruleFile, paths, scope };
+}
+
+/** Like {@link resolveEntryVersions}, but also accepts a link, which may be for the hub of another project. */
+export async function resolveEntryOrLink(reference: string, { io }: IoContext) {
+  const link = parseEntryLink(reference);
+  if (link === undefined) return resolveEntryVersions(reference, { io });
+  const { findLinkedProject } = await import('../../core/client/query/entry-links');
+  const currentProject = findProject(io.cwd, userHome(io.env));
+  const { root } = await findLinkedProject(link, currentProject ? [currentProject] : [], io.env);
+  return resolveEntryVersions(String(link.sequence), { io: { ...io, cwd: root } });
+}
+
+/** Returns the number that a link to an entry uses. @throws HubError `bad_data` if the entry isn't on the hub */
+export function requireEntryNumber({ sequence, shared_as, id, share_state: state }: ProjectEntry): number {
+  const number = state === 'retracted' ? undefined : (sequence ?? shared_as?.at(-1));
+  if (number !== undefined) return number;
+  const advice = state === 'pending' ? 'It is queued. To send it, run: ctx sync' : `To share it, run: ctx share --id ${id}`;
+  throw new HubError('bad_data', `This entry isn't on the hub, so it has no link. ${sanitizeLine(advice)}`);
 }
 
 /** Resolves an identifier to the entry's newest version. See {@link resolveEntryVersions}. */

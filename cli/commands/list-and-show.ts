@@ -16,7 +16,8 @@ import { onHubError } from '../../core/base/errors';
 import { ENTRY_TYPES, isEntryType } from '../../core/entry/entry';
 import { ENTRY_KINDS, type EntryKind, toEntryType } from '../../core/entry/entry-kind';
 import { formatWarning, getWarnings } from '../../core/entry/entry-warnings';
-import { formatFlag, renderUntrustedEntry } from '../../core/entry/untrusted-text';
+import { formatFlag, renderUntrustedEntry, toPlainTitle } from '../../core/entry/untrusted-text';
+import { buildEntryLink, formatEntryLink } from '../../core/protocol/entry-link';
 import {
   addFilterOptions,
   addSourceOptions,
@@ -40,7 +41,7 @@ import {
   sanitizeBlock,
 } from '../common/output';
 import type { CommandContext } from './command-context';
-import { collectListing, resolveEntryVersions } from './entry-lookup';
+import { collectListing, requireEntryNumber, resolveEntryOrLink } from './entry-lookup';
 import { warnIfNeverConnected } from '../common/sync-before-read';
 import { warnAboutThemes } from '../import/unimported-themes';
 import { SUMMARIES } from './summaries';
@@ -203,15 +204,30 @@ function addShareDetails(text: string, entry: ProjectEntry, reference: string): 
 const showsNewestVersion = ({ source, share_state: state, newer_version: newerVersion }: ProjectEntry): boolean =>
   source === 'hub' || state === 'shared' || newerVersion?.content !== undefined;
 
+async function runShowLink(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
+  const { newestEntry, scope } = await resolveEntryOrLink(id, { io });
+  const sequence = requireEntryNumber(newestEntry);
+  const { loadLinkedHub } = await import('../../core/client/query/entry-links');
+  const hub = await loadLinkedHub(scope.reader, io.env);
+  const text = formatEntryLink(hub, sequence, toPlainTitle(newestEntry.newer_version?.title ?? newestEntry.title));
+  printResult(options, io, 'entry_link', { sequence, link: buildEntryLink(hub, sequence), text }, `${text}\n`);
+}
+
 async function runShow(id: string, options: JsonFlag, { io }: IoContext): Promise<void> {
-  const { requestedEntry, newestEntry, paths, scope } = await resolveEntryVersions(id, { io });
+  const { requestedEntry, newestEntry, paths, scope } = await resolveEntryOrLink(id, { io });
   const fields = {
     entry: toEntryJson(newestEntry),
     ...(requestedEntry === newestEntry ? {} : { asked: toEntryJson(requestedEntry) }),
   };
   const titledEntries = await resolveTitles([...new Set([newestEntry, requestedEntry])], paths, scope);
-  const texts = titledEntries.map((entry) => formatEntry(entry, requestedEntry, io.cwd));
-  printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id));
+  if (io.stdoutIsTty && options.json !== true) {
+    const [entry = newestEntry, olderVersion] = titledEntries;
+    const { formatForTerminal } = await import('./show-in-terminal');
+    io.stdout(await formatForTerminal(entry, olderVersion, { ...scope, paths }, io));
+  } else {
+    const texts = titledEntries.map((entry) => formatEntry(entry, requestedEntry, io.cwd));
+    printResult(options, io, 'entry', fields, addShareDetails(texts.join('\n'), newestEntry, id));
+  }
   if (options.json === true) return;
   const { kind, flag, origin = scope.project, id: newestId, sequence, shared_as } = newestEntry;
   const number = sequence ?? shared_as?.at(-1);
@@ -237,9 +253,12 @@ export function addTo(program: Command, context: CommandContext): void {
     const listCommand = addCommand(typeCommand, 'list', `List ${type}s`, `\nExample:\n  $ ctx ${type} list --json`);
     addFilterOptions(addSourceOptions(listCommand)).action((options: ListOptions) => runList(type, options, context));
   }
-  const examples = '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/0198a2c4\n  $ ctx show web/no-console';
+  const examples = '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/0198a2c4\n  $ ctx show web/no-console\n  $ ctx show 12 --link';
   addCommand(program, 'show', SUMMARIES.show, examples)
     .argument('<id>', IDENTIFIER_HELP)
+    .option('--link', 'Print a link to send to a teammate')
     .option('--json', 'Print the result as JSON')
-    .action((id: string, options: JsonFlag) => runShow(id, options, context));
+    .action((id: string, options: JsonFlag & { readonly link?: boolean }) =>
+      (options.link === true ? runShowLink : runShow)(id, options, context),
+    );
 }

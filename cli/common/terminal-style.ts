@@ -18,14 +18,14 @@ export function fitToWidth(text: string, width: number): string {
   return `${fittedText.trimEnd()}…`;
 }
 
-const COLOR_CODES = { plain: '', bold: '1', dim: '2', yellow: '33', cyan: '36' } as const;
-type Color = keyof typeof COLOR_CODES;
+const COLOR_CODES = { bold: '1', dim: '2', italic: '3', yellow: '33', cyan: '36' } as const;
+export type Color = keyof typeof COLOR_CODES;
 const DEFAULT_WIDTH = 80;
 
 /** The number of rows after which a list in a terminal stops: a screenful or two. */
 export const TERMINAL_ROWS = 40;
 
-export type RowPart = readonly [text: string, color?: Color];
+export type RowPart = readonly [text: string, color?: Color | undefined];
 
 export interface TerminalStyle {
   readonly width: number;
@@ -41,13 +41,16 @@ export function getTerminalStyle(io: Pick<ProgramIo, 'env' | 'stdoutIsTty' | 'st
   return { width, useColor: NO_COLOR === '' && TERM !== 'dumb' };
 }
 
+export const paint = (text: string, color: Color | undefined, { useColor }: TerminalStyle): string =>
+  useColor && color !== undefined && text !== '' ? `\u001B[${COLOR_CODES[color]}m${text}\u001B[0m` : text;
+
 /** Joins escaped parts into a line, and cuts off what doesn't fit. */
-export function formatRow(parts: readonly RowPart[], { width, useColor }: TerminalStyle): string {
-  let rest = fitToWidth(parts.map(([text]) => text).join(''), width);
-  const coloredParts = parts.map(([{ length }, color = 'plain']) => {
+export function formatRow(parts: readonly RowPart[], style: TerminalStyle): string {
+  let rest = fitToWidth(parts.map(([text]) => text).join(''), style.width);
+  const coloredParts = parts.map(([{ length }, color]) => {
     const text = rest.slice(0, length);
     rest = rest.slice(length);
-    return useColor && color !== 'plain' && text !== '' ? `\u001B[${COLOR_CODES[color]}m${text}\u001B[0m` : text;
+    return paint(text, color, style);
   });
   return `${coloredParts.join('')}\n`;
 }

@@ -1,4 +1,5 @@
-/** Helpers for rendering untrusted Markdown, shared by the web UI and the extension. No I/O. */
+/** Helpers for rendering untrusted Markdown, shared by the web UI, the extension and the CLI. No I/O. */
+import { escapeInvisible } from './untrusted-text';
 
 /**
  * The maximum nesting depth to render. Tokens nested more deeply are shown as source text, since real documents never
@@ -15,11 +16,11 @@ const HTML_ENTITIES: Readonly<Record<string, string>> = {
   nbsp: ' ',
 };
 /**
- * Decodes HTML character references, which the lexer leaves unchanged. References to characters that could be invisible
- * stay encoded.
+ * Decodes named character references, which the lexer leaves unchanged. The lexer does decode numeric ones, so its text
+ * can have invisible characters that the source didn't.
  */
 export const decodeEntities = (text: string): string =>
-  text.replaceAll(/&(amp|lt|gt|quot|#39|nbsp);/g, (entity, name: string) => HTML_ENTITIES[name] ?? entity);
+  escapeInvisible(text.replaceAll(/&(amp|lt|gt|quot|#39|nbsp);/g, (entity, name: string) => HTML_ENTITIES[name] ?? entity));
 
 /**
  * Validates a link. Relative links are rejected because they point to files in the project that shared the entry.
@@ -27,5 +28,5 @@ export const decodeEntities = (text: string): string =>
  */
 export function toSafeLink(href: string): URL | undefined {
   const url = URL.canParse(href) ? new URL(href) : undefined;
-  return url?.protocol === 'https:' && url.username === '' ? url : undefined;
+  return url?.protocol === 'https:' && url.username + url.password === '' ? url : undefined;
 }

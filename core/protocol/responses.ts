@@ -86,6 +86,8 @@ const helloSchema = () =>
     cluster: z.array(z.string()),
     /** True if this node can't reach a leader. It can't accept entries then, and other nodes may have newer ones. */
     leaderless: z.boolean().optional(),
+    /** The origin of the web UI, if browsers on other machines can open it. */
+    web_address: z.string().optional(),
     /** The sequence numbers that repairs have dropped from the log. */
     gaps: z.array(z.object({ first: z.int(), last: z.int() })).optional(),
     /** The owner of the token. */

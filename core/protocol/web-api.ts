@@ -104,6 +104,8 @@ export interface EntryDetail extends EntryLink {
   /** A decision's status field, such as `Accepted`. */
   readonly status?: string | undefined;
   readonly fields: readonly EntryField[];
+  /** Where the paths in the text lead: to another entry, or to a page on the project's code host. */
+  readonly paths: readonly (readonly [text: string, target: EntryLink | string])[];
   /** Present for a rule whose settings are valid. */
   readonly rule?: SharedRule | undefined;
   /** The marks that users have set on the entry. */
@@ -192,6 +194,9 @@ export interface Overview {
 export const OVERVIEW_WEEKS = 52;
 
 export interface SignedIn {
+  /** The hub's ID and public address, for links to entries. */
+  readonly hub: string;
+  readonly web_address?: string | undefined;
   /** The signed-in identity, such as `ada@laptop` or `operator`. */
   readonly name: string;
   /** The project whose hub connection was used to sign in. */

@@ -11,7 +11,7 @@ import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { getSetting, watchFolder } from '../common/vscode-helpers';
 import type { SavedShares } from '../language/share-states';
 import { NO_SHARES } from '../project/read-share-states';
-import { isNamedByAbout, listAboutPaths } from './about-paths';
+import { isNamedByAbout, listAboutPaths } from '../../core/markdown/about-paths';
 import type { RuleDetails, RulesSnapshot } from './rule-info';
 import type { RuleProject } from './rule-project';
 import type { RuleOperationsClient } from './operations-client';

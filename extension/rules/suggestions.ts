@@ -7,7 +7,7 @@ import { removeMetadataField } from '../../core/markdown/metadata-fields';
 import type { RuleDefinition } from '../../core/rules/formats/format-rule';
 import { MAX_RULE_TITLE_LENGTH } from '../../core/rules/base/limits';
 import { toRuleName } from '../../core/rules/formats/model';
-import { listAboutPaths } from './about-paths';
+import { listAboutPaths } from '../../core/markdown/about-paths';
 
 const MAX_NAME_WORDS = 5;
 const MAX_NAME_LENGTH = 40;

@@ -2,6 +2,8 @@
 import { X509Certificate } from 'node:crypto';
 import os from 'node:os';
 import { createHubAddress, isLoopbackHost, parseHubAddress } from '../../core/protocol/hub-address';
+import type { PublicAddress } from '../../core/protocol/public-address';
+import { CERTIFICATE_AUTHORITY } from '../../core/protocol/token';
 
 /** Matches container and VM interfaces, whose addresses aren't reachable from other machines. */
 const VIRTUAL_INTERFACE = /^(?:docker|br-|veth|virbr|cni|flannel|lxc|podman|vEthernet)/;
@@ -49,4 +51,10 @@ export function findCertifiedAddress(addresses: readonly string[], cert: string)
   const name = names.find((hostName) => isLoopbackHost(hostName) === isLoopbackOnly(addresses)) ?? names[0];
   const { port, text } = parseHubAddress(addresses[0] ?? '');
   return certifiedAddress ?? (name === undefined ? text : createHubAddress(name, port));
+}
+
+/** Returns the origin at which browsers on other machines can open the web UI. They can't verify a hub key. */
+export function findWebAddress({ addresses, trust }: PublicAddress, cert: string | undefined): string | undefined {
+  const address = trust === CERTIFICATE_AUTHORITY ? addresses[0] : cert && findCertifiedAddress(addresses, cert);
+  return address === undefined || isLoopbackOnly([address]) ? undefined : new URL(`https://${address}`).origin;
 }

@@ -14,7 +14,7 @@ import type { AuditLog } from '../monitoring/audit-log';
 import type { HubKey, OperatorCertificate } from '../network/tls-certificate';
 import type { HubConfig } from '../config/config';
 import { type AlertCause, type Alerts, formatAlert } from '../monitoring/alerts';
-import { findAdvertisedAddresses } from '../network/advertised-addresses';
+import { findAdvertisedAddresses, findWebAddress } from '../network/advertised-addresses';
 import { dataFiles } from '../data-dir/data-directory';
 import { readFreeBytes } from '../data-dir/disk';
 import { LogSummary } from '../engine/log-summary';
@@ -96,6 +96,7 @@ function toPublicIdentity(identity: SessionIdentity): Hello['identity'] {
 
 export class RunningHub {
   private readonly metrics = new Metrics();
+  private webAddress: Readonly<Record<'cert' | 'origin', string | undefined>> | undefined;
   private readonly providerKeys = new ProviderKeys(() => performance.now());
   private readonly startedAt = getTimestamp();
   private readonly instanceId: string;
@@ -191,6 +192,7 @@ export class RunningHub {
       auditReader: new AuditReader(context, key.trust, () => this.getSigningKey()),
       keys: this.providerKeys,
       getAddress: () => this.getPublicAddress(),
+      getWebAddress: () => this.getWebAddress(),
       signIn,
       gate: new RequestGate(config.guard, auth, audit, log, signIn, engine.refreshClients),
       rateLimiter: new RateLimiter(publishBurst, publishPerSecond),
@@ -220,6 +222,14 @@ export class RunningHub {
       // Behind a proxy, clients see the proxy's certificate instead of the hub key.
       trust: config.behindProxy ? CERTIFICATE_AUTHORITY : key.trust,
     };
+  }
+
+  private getWebAddress(): string | undefined {
+    const cert = this.certificate?.cert;
+    // Every session asks, so don't list the network interfaces or parse the certificate each time.
+    if (this.webAddress === undefined || this.webAddress.cert !== cert)
+      this.webAddress = { cert, origin: findWebAddress(this.getPublicAddress(), cert) };
+    return this.webAddress.origin;
   }
 
   private async getOverview({ engine, peopleAdmin }: SessionContext, stats: HubStats): Promise<HubOverview> {
@@ -371,6 +381,7 @@ export class RunningHub {
         heartbeat_ms: HEARTBEAT_INTERVAL_MS,
       },
       cluster: engine.addresses(),
+      web_address: this.getWebAddress(),
       ...(isLeaderless === true && { leaderless: true }),
       ...(gaps.length > 0 && { gaps }),
       identity: toPublicIdentity(identity),

@@ -7,6 +7,7 @@ import type { Hello, StatusInfo } from '../../core/protocol/responses';
 import { MAX_CONTROL_BODY_BYTES } from '../config/limits';
 import { isFromThisMachine } from '../network/origin-guard';
 import type { Identity, SessionIdentity } from './authenticator';
+import { isFromBrowser, sendGuardPage } from './guard-page';
 import type { RequestGate } from './request-gate';
 import { allowOnly, sendJson, sendText, readJsonBody, rejectRequest, type Reply, sendReply } from './http-responses';
 import { rejectUnknownUrl, type WebUiRoutes } from './web-ui-routes';
@@ -102,7 +103,9 @@ export function createHttpHandler(routes: Routes): (request: IncomingMessage, re
     request.on('error', () => response.destroy());
     if (isReadinessProbe(request)) return sendReadiness(routes, response);
     if (!routes.gate.passesGuard(request))
-      return rejectRequest(response, 403, routes.gate.describeGuardViolation(request));
+      return isFromBrowser(request) && request.headers.origin === undefined
+        ? sendGuardPage(request, response)
+        : rejectRequest(response, 403, routes.gate.describeGuardViolation(request));
     if (request.url === '/healthz') {
       const health = routes.health();
       return request.method === 'GET'

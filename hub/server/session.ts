@@ -33,6 +33,7 @@ export interface SessionContext extends AdminContext {
   /** The daily publishing quota. Undefined if rate limiting is disabled. */
   readonly quota: DailyQuota | undefined;
   readonly clock: Clock;
+  readonly getWebAddress: () => string | undefined;
   readonly hello: (identity: SessionIdentity) => Hello;
   readonly status: (identity: SessionIdentity) => StatusInfo;
   readonly isStopping: () => boolean;

@@ -29,6 +29,7 @@ import {
   sendReply,
   sendText,
 } from './http-responses';
+import { isFromBrowser } from './guard-page';
 import { PerUserQueue } from './per-user-queue';
 import { ADMIN_REQUESTS, handleAdminRequest, isAdminRequest } from './admin-requests';
 import { getRequestCost, hasPermission, requirePermission } from './permissions';
@@ -99,9 +100,7 @@ function serveFile(path: string, request: IncomingMessage, response: ServerRespo
 
 /** Rejects an unknown URL with a page for a browser, and with JSON for any other client. */
 export function rejectUnknownUrl(request: IncomingMessage, response: ServerResponse): void {
-  const { method, url = '', headers } = request;
-  const isBrowser = method === 'GET' && !url.startsWith('/v1/') && headers.accept?.includes('text/html') === true;
-  if (!isBrowser) return rejectRequest(response, 404);
+  if (!isFromBrowser(request)) return rejectRequest(response, 404);
   for (const [name, value] of Object.entries(SECURITY_HEADERS)) response.setHeader(name, value);
   sendText(response, 404, 'text/html; charset=utf-8', renderNotFoundPage(CTX_PAGE['/']?.text ?? ''));
 }
@@ -240,10 +239,11 @@ export class WebUiRoutes {
   }
 
   private toSignedIn(identity: SessionIdentity): SignedIn {
-    if (identity.kind === 'machine') return { name: identity.client, operator: identity.role === 'operator' };
+    const hub = { hub: this.context.engine.hubId, web_address: this.context.getWebAddress() };
+    if (identity.kind === 'machine') return { ...hub, name: identity.client, operator: identity.role === 'operator' };
     return identity.kind === 'client'
-      ? { name: identity.client, project: identity.project, operator: identity.role === 'operator' }
-      : { name: 'operator', operator: true };
+      ? { ...hub, name: identity.client, project: identity.project, operator: identity.role === 'operator' }
+      : { ...hub, name: 'operator', operator: true };
   }
 
   private async signInOrOut(request: IncomingMessage, response: ServerResponse): Promise<Reply> {

@@ -43,7 +43,7 @@ import { type Hit, highlightTerms, parseQuery, type Query, searchInMemory } from
 import { getEntryStatus } from '../../core/entry/status';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
-import { createReportLookup, type ReportLookup, toLinkedParts, toWarningRows } from './entry-reports';
+import { createReportLookup, type ReportLookup, toLinkedParts, toPathLinks, toWarningRows } from './entry-reports';
 import { extractSummary, parseEntryFields, extractPassage } from './excerpts';
 import {
   sumByKind,
@@ -363,6 +363,7 @@ export class EntryIndex {
           ? { ...field, parts: toLinkedParts(sql, originalField, origin, reader) }
           : field;
       }),
+      paths: toPathLinks(sql, entry, reader),
       warnings: toWarningRows(sql, reports, reader),
       last: selectSyncProgress(sql)?.cursor?.sequence ?? sequence,
       standing: getEntryStatus(entry),

@@ -4,10 +4,11 @@ import { ENTRY_TYPES, entryKey, getTitle, type StoredEntry } from '../../core/en
 import { type EntryReports, getWarnings } from '../../core/entry/entry-warnings';
 import { getUtcTimestamp } from '../../core/machine/cache-db/entry-cache';
 import { selectFlags } from '../../core/machine/cache-db/flag-queries';
+import { resolvePathTargets } from '../../core/machine/cache-db/path-targets';
 import { selectNewestId, selectReplacingEntries } from '../../core/machine/cache-db/queries';
 import type { Sqlite } from '../../core/machine/database/sqlite';
 import { canRead, type ReadFilter } from '../../core/protocol/read-access';
-import type { EntryField, WarningRow } from '../../core/protocol/web-api';
+import type { EntryDetail, EntryField, WarningRow } from '../../core/protocol/web-api';
 import { indexReplacements, toProjectReplacements } from '../../core/review/findings';
 import { splitAtReferences } from '../../core/review/references';
 import { selectReferencedEntry, toEntryLink } from './index-queries';
@@ -54,4 +55,10 @@ export const toLinkedParts = (
       reader,
     );
     return referencedEntry && toEntryLink(referencedEntry);
+  });
+
+export const toPathLinks = (sql: Sqlite, entry: StoredEntry, reader: ReadFilter): EntryDetail['paths'] =>
+  [...resolvePathTargets(sql, entry)].flatMap(([text, { record, url }]) => {
+    const target = record !== undefined && canRead(reader, record) ? toEntryLink(record) : url;
+    return target === undefined ? [] : [[text, target] as const];
   });

@@ -49,6 +49,7 @@ interface LinkProps {
   readonly class?: string;
   readonly current?: boolean;
   readonly label?: string;
+  readonly title?: string;
   readonly tabIndex?: number;
 }
 

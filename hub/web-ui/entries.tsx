@@ -11,6 +11,7 @@ import {
   type EntryDetail,
   type EntryField,
 } from '../../core/protocol/web-api';
+import { buildEntryLink, formatEntryLink, type LinkedHub } from '../../core/protocol/entry-link';
 import { getPersonName } from '../../core/protocol/roles';
 import { OperatorActions } from './dialogs';
 import { FacetMenu } from './facets';
@@ -192,7 +193,7 @@ const markdownComponent = signal<typeof Markdown | undefined>(undefined);
 
 const MAX_COLLAPSED_LENGTH = 16 * 1024;
 
-function MarkdownText({ text }: { readonly text: string }): JSX.Element {
+function MarkdownText({ text, entry }: { readonly text: string; readonly entry: EntryDetail }): JSX.Element {
   const isExpanded = useSignal(false);
   const View = markdownComponent.value;
   useEffect(() => {
@@ -202,7 +203,7 @@ function MarkdownText({ text }: { readonly text: string }): JSX.Element {
   const visibleText = isExpanded.value ? text : text.slice(0, MAX_COLLAPSED_LENGTH);
   return (
     <div class="text">
-      {View === undefined ? <p>{visibleText}</p> : <View text={visibleText} />}
+      {View === undefined ? <p>{visibleText}</p> : <View text={visibleText} entry={entry} />}
       {visibleText.length < text.length ? (
         <button type="button" onClick={() => (isExpanded.value = true)}>
           Show all ({Math.ceil(text.length / 1024)} KiB)
@@ -222,11 +223,16 @@ async function copy(buttonId: string, text: string): Promise<void> {
   setTimeout(() => (copiedButtonId.value = ''), COPIED_MS);
 }
 
-const getPermalink = ({ sequence }: EntryLink): string => `${location.origin}/e/${sequence}`;
+/** This page's own address is of no use to a teammate if it is local, as it is behind the relay of `ctx open`. */
+function getLinkedHub(): LinkedHub {
+  const { hub: hubId = '', web_address: webAddress } = state.currentUser.peek() ?? {};
+  const isPublic = location.protocol === 'https:' && !/^(?:127\.|\[::1\])|(?:^|\.)localhost$/.test(location.hostname);
+  return { hubId, webAddress: webAddress ?? (isPublic ? location.origin : undefined) };
+}
 
 export function copyLink(): void {
   const entry = state.selectedEntry.peek();
-  if (entry) void copy('link', getPermalink(entry));
+  if (entry) void copy('link', formatEntryLink(getLinkedHub(), entry.sequence, entry.title));
 }
 
 function toMarkdown(entry: EntryDetail): string {
@@ -234,7 +240,7 @@ function toMarkdown(entry: EntryDetail): string {
   const allFields = [...(status === undefined ? [] : [{ name: 'Status', text: status }]), ...fields];
   const body = allFields.map(({ name, text }) => (name === '' ? text : `**${name}**: ${text}`));
   const source = `${origin} #${sequence} (${getPersonName(client)}, ${written_at.slice(0, 10)})`;
-  return `${[`## ${title}`, ...body, `**Source**: ${source}, ${getPermalink(entry)}`].join('\n\n')}\n`;
+  return `${[`## ${title}`, ...body, `**Source**: ${source}, ${buildEntryLink(getLinkedHub(), sequence)}`].join('\n\n')}\n`;
 }
 
 /**
@@ -305,9 +311,9 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   );
 }
 
-const FieldValue = ({ field: { text, parts } }: { readonly field: EntryField }): JSX.Element =>
+const FieldValue = ({ field: { text, parts }, entry }: { readonly field: EntryField; readonly entry: EntryDetail }): JSX.Element =>
   parts === undefined ? (
-    <MarkdownText text={text} />
+    <MarkdownText text={text} entry={entry} />
   ) : (
     <div class="text">
       <p>{parts.map((part, index) => (typeof part === 'string' ? part : <TitleLink key={index} entry={part} />))}</p>
@@ -340,14 +346,14 @@ function EntryArticle({ entry }: { readonly entry: EntryDetail }): JSX.Element {
         </p>
       )}
       {rule === undefined ? null : (
-        <RuleFields entry={entry} rule={rule} renderMarkdown={(text) => <MarkdownText text={text} />} />
+        <RuleFields entry={entry} rule={rule} renderMarkdown={(text) => <MarkdownText text={text} entry={entry} />} />
       )}
       {rule !== undefined || fields.length === 0 ? null : (
         <div class="fields">
           {fields.map((field, index) => (
             <section key={index} class={field.name === '' ? 'unnamed' : undefined}>
               {field.name === '' ? <h2 class="unseen">Text</h2> : <h2>{field.name}</h2>}
-              <FieldValue field={field} />
+              <FieldValue field={field} entry={entry} />
             </section>
           ))}
         </div>

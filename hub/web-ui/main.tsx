@@ -55,10 +55,14 @@ function Sidebar(): JSX.Element {
           {offlineSince === undefined ? 'Live' : `Offline since ${formatTime(offlineSince.getTime())}`}
         </span>
         {user ? (
-          <button type="button" onClick={() => void state.signOut()} title={`Signed in as ${user.name}. Sign out`}>
-            {getPersonName(user.name)}
-            <span class="unseen">: sign out</span>
-          </button>
+          <>
+            <span class="user" title={`Signed in as ${user.name}`}>
+              {getPersonName(user.name)}
+            </span>
+            <button type="button" onClick={() => void state.signOut()}>
+              Sign out
+            </button>
+          </>
         ) : null}
       </div>
     </nav>

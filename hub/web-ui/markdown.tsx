@@ -4,45 +4,82 @@
  */
 import { Lexer, type Token, type Tokens } from 'marked';
 import type { ComponentChildren, JSX } from 'preact';
+import { splitAtPaths } from '../../core/entry/path-words';
 import { decodeEntities, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
+import type { EntryDetail, EntryLink } from '../../core/protocol/web-api';
+import { Link } from './components';
+import { entryHref } from './state';
+
+interface Scope {
+  readonly depth: number;
+  readonly isInLink: boolean;
+  readonly paths: ReadonlyMap<string, EntryLink | string>;
+}
+
+const NO_PATHS: Scope['paths'] = new Map();
 
 /** Shows the URL and title of a link or image, which would otherwise be visible only in the Markdown source. */
-const renderDestination = ({ href, title }: Tokens.Link | Tokens.Image): JSX.Element => (
-  <span class="host"> ({[href, ...(title ? [`"${title}"`] : [])].join(' ')})</span>
+const renderDestination = ({ href, title }: Tokens.Link | Tokens.Image, suffix = ''): JSX.Element => (
+  <span class="host"> ({[href + suffix, ...(title ? [`"${title}"`] : [])].join(' ')})</span>
 );
 
-function renderLink(link: Tokens.Link, children: ComponentChildren): JSX.Element {
-  const url = toSafeLink(link.href);
-  const isBare = link.text === link.href && !link.title;
+const renderExternalLink = (href: string, children: ComponentChildren): JSX.Element => (
+  <a href={href} target="_blank" rel="noopener noreferrer">
+    {children}
+  </a>
+);
+
+/** Links a path. The entry's author names the code host, so the reader must see which one it is. */
+function renderPath(
+  children: ComponentChildren,
+  target: EntryLink | string | undefined,
+  link?: Tokens.Link | Tokens.Image,
+): JSX.Element {
+  const host = typeof target === 'string' ? ` on ${new URL(target).host}` : '';
   return (
     <>
-      {url === undefined ? (
+      {target === undefined ? (
         children
+      ) : typeof target === 'string' ? (
+        renderExternalLink(target, children)
       ) : (
-        <a href={url.href} target="_blank" rel="noopener noreferrer">
+        <Link href={entryHref(target.sequence)} title={target.title}>
           {children}
-        </a>
+        </Link>
       )}
-      {!isBare ? renderDestination(link) : url === undefined ? null : <span class="host"> ({url.host})</span>}
+      {link ? renderDestination(link, host) : host && <span class="host">{host}</span>}
     </>
   );
 }
 
-function renderList({ ordered, start, items }: Tokens.List, depth: number): JSX.Element {
+/** An image is a link too, because loading it would tell its host who is reading. */
+function renderLink(link: Tokens.Link | Tokens.Image, children: ComponentChildren, { paths }: Scope): JSX.Element {
+  const url = toSafeLink(link.href);
+  const isBare = link.text === link.href && !link.title;
+  if (url === undefined) return renderPath(children, paths.get(link.href), isBare ? undefined : link);
+  return (
+    <>
+      {renderExternalLink(url.href, children)}
+      {isBare ? <span class="host"> ({url.host})</span> : renderDestination(link)}
+    </>
+  );
+}
+
+function renderList({ ordered, start, items }: Tokens.List, scope: Scope): JSX.Element {
   const children = items.map((item, index) => (
     <li key={index} class={item.task ? 'task' : undefined}>
       {item.task ? <span class="box">{item.checked === true ? '☑ ' : '☐ '}</span> : null}
-      {renderTokens(item.tokens, depth)}
+      {renderTokens(item.tokens, scope)}
     </li>
   ));
   return ordered ? <ol start={start === '' ? 1 : start}>{children}</ol> : <ul>{children}</ul>;
 }
 
-function renderTable({ header, rows }: Tokens.Table, depth: number): JSX.Element {
+function renderTable({ header, rows }: Tokens.Table, scope: Scope): JSX.Element {
   const renderRow = (cells: readonly Tokens.TableCell[], Cell: 'th' | 'td', key?: number): JSX.Element => (
     <tr key={key}>
       {cells.map((cell, index) => (
-        <Cell key={index}>{renderTokens(cell.tokens, depth)}</Cell>
+        <Cell key={index}>{renderTokens(cell.tokens, scope)}</Cell>
       ))}
     </tr>
   );
@@ -66,10 +103,13 @@ const CONTAINER_TAGS: Readonly<Partial<Record<string, 'p' | 'h3' | 'strong' | 'e
   blockquote: 'blockquote',
 };
 
-function renderToken(token: Token, depth: number): ComponentChildren {
-  if (depth > MAX_MARKDOWN_DEPTH) return token.raw;
+function renderToken(token: Token, scope: Scope): ComponentChildren {
+  if (scope.depth > MAX_MARKDOWN_DEPTH) return token.raw;
   const { type, tokens, text, lang } = token as Tokens.Generic & { readonly text: string; readonly lang?: string };
-  const inner = renderTokens(tokens ?? [], depth + 1);
+  const isLink = type === 'link' || type === 'image';
+  const innerScope = { ...scope, depth: scope.depth + 1, isInLink: scope.isInLink || isLink };
+  const paths = scope.isInLink ? NO_PATHS : scope.paths;
+  const inner = renderTokens(tokens ?? [], innerScope);
   const Tag = CONTAINER_TAGS[type];
   if (Tag !== undefined) return <Tag>{inner}</Tag>;
   switch (type) {
@@ -81,9 +121,9 @@ function renderToken(token: Token, depth: number): ComponentChildren {
       return <p class="host">{token.raw.trim()}</p>;
     case 'text':
     case 'escape':
-      return tokens === undefined ? decodeEntities(text) : inner;
+      return tokens === undefined ? splitAtPaths(decodeEntities(text), paths).map(([part, target]) => renderPath(part, target)) : inner;
     case 'codespan':
-      return <code>{decodeEntities(text)}</code>;
+      return renderPath(<code>{text}</code>, paths.get(text));
     case 'code':
       return (
         <pre tabIndex={0}>
@@ -96,30 +136,41 @@ function renderToken(token: Token, depth: number): ComponentChildren {
     case 'hr':
       return <hr />;
     case 'list':
-      return renderList(token as Tokens.List, depth + 1);
+      return renderList(token as Tokens.List, innerScope);
     case 'table':
-      return renderTable(token as Tokens.Table, depth + 1);
+      return renderTable(token as Tokens.Table, innerScope);
     case 'link':
-      return renderLink(token as Tokens.Link, inner);
-    case 'image':
-      return (
-        <>
-          <span class="picture">{decodeEntities(text)}</span>
-          {renderDestination(token as Tokens.Image)}
-        </>
-      );
+      return renderLink(token as Tokens.Link, inner, scope);
+    case 'image': {
+      const label = text === '' ? 'Image' : `Image: ${decodeEntities(text)}`;
+      const image = token as Tokens.Image;
+      return scope.isInLink ? [label, renderDestination(image)] : renderLink(image, label, scope);
+    }
     default:
       return token.raw;
   }
 }
 
-const renderTokens = (tokens: readonly Token[], depth: number): JSX.Element => (
-  <>{tokens.map((token) => renderToken(token, depth))}</>
+const renderTokens = (tokens: readonly Token[], scope: Scope): JSX.Element => (
+  <>{tokens.map((token) => renderToken(token, scope))}</>
 );
 
-export function Markdown({ text }: { readonly text: string }): JSX.Element {
+const DEFINITION = /^ {0,3}\[[^[\]\n]+\]:\s*\S.*/gm;
+const MAX_DEFINITIONS = 500;
+
+/** Reads one field. Its links may be defined in another, usually the last. */
+function lexField(text: string, { fields }: EntryDetail): readonly Token[] {
+  const lexer = new Lexer();
+  const tokens = lexer.blockTokens(text, []);
+  const definitions = text.includes('[') ? fields.flatMap((field) => field.text.match(DEFINITION) ?? []) : [];
+  // This also reads the inline text of the blocks above.
+  lexer.lex(definitions.slice(0, MAX_DEFINITIONS).join('\n\n'));
+  return tokens;
+}
+
+export function Markdown({ text, entry }: { readonly text: string; readonly entry: EntryDetail }): JSX.Element {
   try {
-    return renderTokens(Lexer.lex(text), 0);
+    return renderTokens(lexField(text, entry), { depth: 0, isInLink: false, paths: new Map(entry.paths) });
   } catch {
     // The lexer throws on some input, such as a thousand nested block quotes.
     return <pre tabIndex={0}>{text}</pre>;

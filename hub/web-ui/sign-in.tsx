@@ -25,7 +25,7 @@ export function SignIn(): JSX.Element {
       <h1>Sign in to {location.hostname}</h1>
       {state.signOutReason.value !== '' && <p role="status">{state.signOutReason.value}</p>}
       <p>In a project connected to this hub, run:</p>
-      <pre tabIndex={0}>ctx open</pre>
+      <pre tabIndex={0}>ctx open{state.selectedSequence.value > 0 ? ` ${state.selectedSequence.value}` : ''}</pre>
       <form
         onSubmit={(event) => {
           event.preventDefault();

@@ -5,6 +5,7 @@ import { ENTRY_KINDS, type EntryKind } from '../../core/entry/entry-kind';
 import type { AdoptionReport, SourceAdoption } from '../../core/protocol/adoption-api';
 import type * as page from '../../core/protocol/web-api';
 import { TAB_SESSION_HEADER, TAB_SESSION_PROTOCOL } from '../../core/protocol/web-api';
+import { LATEST_PARAM } from '../../core/protocol/entry-link';
 import type { Request } from '../../core/protocol/requests';
 import type { HubResponse } from '../../core/protocol/responses';
 
@@ -234,6 +235,10 @@ export async function startApp(): Promise<void> {
   ).subscribe(refresh);
   selectedSequence.subscribe((sequence) => {
     if (sequence > 0 && !responses.peek().has(getEntryPath(sequence))) void loadResource(getEntryPath(sequence));
+  });
+  selectedEntry.subscribe((entry) => {
+    if (entry && currentUrl.peek().searchParams.has(LATEST_PARAM))
+      navigate(entryHref((entry.replaced_by ?? entry).sequence), true);
   });
   if (currentUser.peek() !== undefined) return;
   const signedInUser = await getJson<page.SignedIn>(SIGN_IN_PATH);

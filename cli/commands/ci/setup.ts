@@ -15,6 +15,7 @@ import {
   type WorkflowOptions,
 } from '../../../core/ci/workflow-files';
 import { requireValidConfig } from '../../../core/client/follow/update-sources';
+import { guessHostKind } from '../../../core/git/code-host';
 import { findDefaultBranch, findMainRemote, readCurrentBranch } from '../../../core/git/default-branch';
 import { readHeadCommit } from '../../../core/git/recent-commits';
 import { requireCheckedOut } from '../../../core/git/sparse-checkout';
@@ -71,12 +72,8 @@ async function detectHostKind(repositoryRoot: string): Promise<HostKind> {
   const remote = await findMainRemote(repositoryRoot);
   const remoteUrl = (remote && (await tryGit(repositoryRoot, ['remote', 'get-url', '--', remote]))) ?? '';
   const hostname = /^(?:\w+:\/\/)?(?:[^@/]*@)?([^/:]*)/.exec(remoteUrl)?.[1]?.toLowerCase() ?? '';
-  if (hostname.includes('github')) return 'github';
-  if (hostname.includes('gitlab')) return 'gitlab';
-  const hasPath = (name: string): boolean => fs.existsSync(path.join(repositoryRoot, name));
-  if (/gitea|forgejo|^codeberg\.org$/.test(hostname) || hasPath('.gitea') || hasPath('.forgejo')) return 'gitea';
-  if (hasPath(GITLAB_PIPELINE)) return 'gitlab';
-  if (hasPath('.github')) return 'github';
+  const kind = guessHostKind(hostname, repositoryRoot);
+  if (kind !== undefined) return kind;
   throw new HubError('usage', "Can't tell where this repository is hosted. Add --host github, gitea or gitlab.");
 }
 

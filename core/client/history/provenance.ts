@@ -5,7 +5,9 @@
 import path from 'node:path';
 import { onHubError } from '../../base/errors';
 import type { PublishedEntry } from '../../entry/entry';
+import { formatFileVia, parseFileVia } from '../../entry/file-via';
 import { isRuleEntryId } from '../../entry/rule-id';
+import { findFilesUrl } from '../../git/code-host';
 import { readRepositoryId } from '../../git/file-history';
 import { findRepositoryRoot } from '../../git/repository';
 import { isDerivedId } from '../../markdown/model';
@@ -13,7 +15,6 @@ import type { HubFolder } from '../state/hub-folder';
 import { SignedFile } from '../state/signed-file';
 
 export const VIA_NO_FILE = 'no file';
-const VIA_FILE = /^file(?: in repository ([\da-f]+))?$/;
 
 /** The ID is saved, because finding it means walking the whole history. */
 export async function readCachedRepositoryId({ project, dir, signer }: HubFolder): Promise<string | undefined> {
@@ -28,8 +29,8 @@ export async function readCachedRepositoryId({ project, dir, signer }: HubFolder
 
 /** Returns the `meta.via` for versions that are shared from this folder's files. */
 export async function describeFileProvenance(folder: HubFolder): Promise<string> {
-  const id = await readCachedRepositoryId(folder);
-  return id === undefined ? 'file' : `file in repository ${id}`;
+  const [repository, filesUrl] = await Promise.all([readCachedRepositoryId(folder), findFilesUrl(folder.project.root)]);
+  return formatFileVia({ repository, filesUrl });
 }
 
 interface Provenance {
@@ -39,8 +40,8 @@ interface Provenance {
 
 export function getProvenance({ id, content, meta: { via = '', tool } = {} }: PublishedEntry): Provenance {
   if (via === VIA_NO_FILE) return { source: 'no file' };
-  const [match, repository] = VIA_FILE.exec(via) ?? [];
-  if (match !== undefined) return { source: 'file', repository };
+  const fileVia = parseFileVia(via);
+  if (fileVia !== undefined) return { source: 'file', repository: fileVia.repository };
   // Before 0.5.0, only the command line could share without a file, and it added no fields to such an entry.
   const hasFields = tool === 'ctx' && /^\*\*\w+\*\*: /m.test(content);
   const isFromFile = hasFields || tool === 'vscode' || tool === 'mcp' || isDerivedId(id) || isRuleEntryId(id);

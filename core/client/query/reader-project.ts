@@ -11,7 +11,7 @@ import {
 import { readJoinedHubs } from '../state/joined-hubs';
 import { findProject, projectPaths, type ProjectPaths } from '../project/project-directory';
 
-async function ensureReadOnlyProject(env: Env): Promise<ProjectPaths | undefined> {
+export async function ensureReadOnlyProject(env: Env): Promise<ProjectPaths | undefined> {
   // Ignore errors here, because commands that need the list of joined hubs report any problems with that file.
   const hub = (await readJoinedHubs(env).catch(() => [])).at(-1);
   if (hub === undefined) return undefined;

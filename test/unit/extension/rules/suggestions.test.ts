@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { compileGlobs, splitGlobList } from '../../../../core/rules/patterns/globs';
 import { isRuleName } from '../../../../core/rules/formats/model';
 import { compilePattern } from '../../../../core/rules/patterns/patterns';
-import { isNamedByAbout, listAboutPaths } from '../../../../extension/rules/about-paths';
+import { isNamedByAbout, listAboutPaths } from '../../../../core/markdown/about-paths';
 import {
   draftRuleFromEntry,
   suggestGlob,

@@ -1,0 +1,110 @@
+/**
+ * Formats `ctx show` for a person. An entry's text is indented, so that it can't imitate the lines that say where it
+ * comes from.
+ */
+import path from 'node:path';
+import type { ProgramIo } from '../../core/base/program-io';
+import type { ProjectEntry } from '../../core/client/query/load-entries';
+import { loadPathTargets, type PathReader } from '../../core/client/query/local-paths';
+import { getTitle } from '../../core/entry/entry';
+import { getKindInfo } from '../../core/entry/entry-kind';
+import { getDisplayedBody } from '../../core/entry/entry-tokens';
+import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
+import { formatVersionName } from '../../core/entry/share-notes';
+import { getEntryStatus } from '../../core/entry/status';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { sanitizeLine } from '../common/output';
+import { indentLines, renderTerminalMarkdown, renderTerminalTitle, wrapParts } from '../common/terminal-markdown';
+import { getTerminalStyle, paint, type TerminalStyle } from '../common/terminal-style';
+
+/** Longer lines are hard to read. */
+const MAX_WIDTH = 100;
+const INDENT = '  ';
+
+const joinDetails = (details: readonly (string | false | undefined)[]): string =>
+  sanitizeLine(details.filter((detail) => typeof detail === 'string' && detail !== '').join(' · '));
+
+function renderVersion(content: string, header: string, notes: readonly string[], style: TerminalStyle): string[] {
+  const title = getTitle(content);
+  const innerStyle = { ...style, width: style.width - INDENT.length };
+  const body = renderTerminalMarkdown(getDisplayedBody(content, title), innerStyle);
+  return [
+    ...wrapParts([[header, 'dim']], style),
+    ...notes.flatMap((note) => indentLines(wrapParts([[sanitizeLine(note), 'yellow']], innerStyle), '! ', INDENT)),
+    '',
+    ...indentLines([...renderTerminalTitle(title, innerStyle), ...(body.length === 0 ? [] : ['', ...body])], INDENT),
+    '',
+  ];
+}
+
+const getNumber = ({ sequence, shared_as, newer_version }: ProjectEntry): number | undefined =>
+  sequence ?? (newer_version === undefined ? shared_as?.at(-1) : undefined);
+
+function formatHeader(entry: ProjectEntry, project: string): string {
+  const { kind, origin = project, client, date, state, section, tags } = entry;
+  const [number, status] = [getNumber(entry), getEntryStatus(entry)];
+  return joinDetails([
+    `${getKindInfo(kind).name}${number === undefined ? '' : ` #${number}`} from ${origin}`,
+    client,
+    date?.slice(0, 'YYYY-MM-DD'.length),
+    section,
+    state ?? (status !== 'holds' && getStatusLabel(status)),
+    tags.map((tag) => `#${tag}`).join(' '),
+  ]);
+}
+
+/** Says how to open each path in an entry that leads somewhere. */
+async function renderLinks(entry: ProjectEntry, reader: PathReader, cwd: string, style: TerminalStyle) {
+  const { origin = reader.project, id, content, newer_version: newerVersion } = entry;
+  const texts = [content, newerVersion?.content ?? ''];
+  const targets = await loadPathTargets(reader, { origin, id, content: texts.join('\n\n') });
+  const destinations = new Map(
+    [...targets.values()].flatMap(({ path: name, line, record, file, url }) => {
+      const location = file && path.relative(cwd, file) + (line === undefined ? '' : `:${line}`);
+      const command = record && `ctx show ${record.sequence}  # ${toPlainTitle(getTitle(record.content), 60)}`;
+      const destination = command ?? location ?? url;
+      return destination === undefined || destination === name ? [] : [[name, destination] as const];
+    }),
+  );
+  const lines = [...destinations].flatMap(([name, destination]) => [
+    INDENT + paint(sanitizeLine(name), 'dim', style),
+    INDENT + INDENT + sanitizeLine(destination),
+  ]);
+  return lines.length === 0 ? [] : [paint('Links', 'bold', style), ...lines, ''];
+}
+
+/** The newest text comes last, next to the prompt, because a long entry scrolls the rest out of view. */
+export async function formatForTerminal(
+  entry: ProjectEntry,
+  olderVersion: ProjectEntry | undefined,
+  reader: PathReader,
+  io: ProgramIo,
+): Promise<string> {
+  const terminalStyle = getTerminalStyle(io);
+  const style = { ...terminalStyle, width: Math.min(terminalStyle.width, MAX_WIDTH) };
+  const { source, id, file, line, newer_version: newerVersion } = entry;
+  const render = (version: ProjectEntry, notes: readonly string[]): string[] =>
+    renderVersion(version.content, formatHeader(version, reader.project), notes, style);
+  const number = getNumber(entry) ?? newerVersion?.sequence;
+  const footer = joinDetails([
+    source === 'local' ? `${path.relative(io.cwd, file)}:${line}` : undefined,
+    `ID ${id}`,
+    number !== undefined && `Link: ctx show ${number} --link`,
+  ]);
+  const lines = [
+    ...(olderVersion === undefined ? [] : render(olderVersion, ['This is an older version. The current one follows.'])),
+    ...render(entry, getWarnings(entry).map(formatWarning)),
+    // A rule is shown from the hub, so it is the newer version itself.
+    ...(source === 'local' && newerVersion?.content !== undefined
+      ? renderVersion(
+          newerVersion.content,
+          joinDetails(['Newer version', formatVersionName(newerVersion), newerVersion.client]),
+          [],
+          style,
+        )
+      : []),
+    ...(await renderLinks(entry, reader, io.cwd, style)),
+    paint(footer, 'dim', style),
+  ];
+  return `${lines.join('\n')}\n`;
+}

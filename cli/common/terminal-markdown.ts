@@ -1,0 +1,173 @@
+/** Renders untrusted Markdown for a terminal. No text is left out, and none can control the terminal. */
+import { Lexer, type Token, type Tokens } from 'marked';
+import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
+import { decodeEntities, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
+import { escapeInvisible } from '../../core/entry/untrusted-text';
+import { type Color, measureWidth, paint, type RowPart, type TerminalStyle } from './terminal-style';
+
+/** Deeply nested text overflows instead of shrinking to one word per line. */
+const MIN_WIDTH = 20;
+/** A longer title is shown as it is written. */
+const MAX_TITLE_LENGTH = 1_000;
+const COLUMN_GAP = '  ';
+
+/** Fills lines with escaped text, breaking at spaces. A long word, such as a URL, stays whole so that it can be copied. */
+export function wrapParts(parts: readonly RowPart[], style: TerminalStyle): string[] {
+  const lines: string[] = [];
+  let line = { text: '', width: 0 };
+  let word = { text: '', width: 0 };
+  const endLine = (): void => {
+    lines.push(line.text);
+    line = { text: '', width: 0 };
+  };
+  const endWord = (): void => {
+    if (word.text === '') return;
+    if (line.text !== '' && line.width + 1 + word.width > style.width) endLine();
+    line = line.text === '' ? word : { text: `${line.text} ${word.text}`, width: line.width + 1 + word.width };
+    word = { text: '', width: 0 };
+  };
+  for (const [text, color] of parts) {
+    // Chinese and Japanese have no spaces to break at.
+    for (const [piece] of text.matchAll(/[ \t\n]|[\u3000-\u9FFF]|[^ \t\n\u3000-\u9FFF]+/g)) {
+      const isSpace = ' \t\n'.includes(piece);
+      const isFull = /^[\u3041-\u9FFF]/.test(piece) && line.width + word.width + 3 > style.width;
+      if (isSpace || isFull) endWord();
+      if (piece === '\n' || isFull) endLine();
+      if (!isSpace) word = { text: word.text + paint(piece, color, style), width: word.width + measureWidth(piece) };
+    }
+  }
+  endWord();
+  return line.text === '' ? lines : [...lines, line.text];
+}
+
+const INLINE_COLORS: Readonly<Partial<Record<string, Color>>> = { strong: 'bold', em: 'italic' };
+
+function toParts(tokens: readonly Token[], style: TerminalStyle, depth: number, color?: Color): RowPart[] {
+  return tokens.flatMap((token): RowPart[] => {
+    if (depth > MAX_MARKDOWN_DEPTH) return [[token.raw, color]];
+    const { type, tokens: children, text } = token as Tokens.Generic & { readonly text: string };
+    const innerParts = children && toParts(children, style, depth + 1, INLINE_COLORS[type] ?? color);
+    switch (type) {
+      case 'text':
+      case 'escape':
+      case 'strong':
+      case 'em':
+        return innerParts ?? [[decodeEntities(text.replaceAll('\n', ' ')), color]];
+      // Not every terminal can strike text through, and the meaning depends on it.
+      case 'del':
+        return [['~~'], ...(innerParts ?? []), ['~~']];
+      case 'codespan':
+        return [[style.useColor ? text : token.raw, 'cyan']];
+      case 'br':
+        return [['\n']];
+      case 'checkbox':
+        return [];
+      case 'link':
+      case 'image': {
+        const { href, title } = token as Tokens.Link;
+        const destination = escapeInvisible([href, ...(title ? [`"${title}"`] : [])].join(' '));
+        if (type === 'link' && text === destination) return [[destination, color]];
+        return [[type === 'image' ? 'Image: ' : '', 'dim'], ...(innerParts ?? []), [` (${destination})`, 'dim']];
+      }
+      default:
+        return [[token.raw, color]];
+    }
+  });
+}
+
+const narrow = (style: TerminalStyle, columns: number): TerminalStyle => ({
+  ...style,
+  width: Math.max(MIN_WIDTH, style.width - columns),
+});
+
+export const indentLines = (lines: readonly string[], firstPrefix: string, prefix = firstPrefix): string[] =>
+  lines.map((line, index) => ((index === 0 ? firstPrefix : prefix) + line).trimEnd());
+
+const joinWithBlankLines = (blocks: readonly (readonly string[])[]): string[] =>
+  blocks.filter(({ length }) => length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
+
+/** A table that doesn't fit becomes one list of `header: value` lines for each row. */
+function renderTable({ header, rows }: Tokens.Table, style: TerminalStyle, depth: number): string[] {
+  const headings = header.map(({ tokens }) => toParts(tokens, style, depth, 'bold'));
+  const cellRows = rows.map((row) => row.map(({ tokens }) => toParts(tokens, style, depth)));
+  const measure = (parts: readonly RowPart[] = []): number => measureWidth(parts.map(([text]) => text).join(''));
+  const widths = headings.map((heading, column) =>
+    cellRows.reduce((width, row) => Math.max(width, measure(row[column])), measure(heading)),
+  );
+  if (rows.length > 0 && widths.reduce((sum, width) => sum + COLUMN_GAP.length + width) > style.width) {
+    const renderCell = (cell: readonly RowPart[], column: number): string[] => {
+      const heading = headings[column] ?? [];
+      const parts: RowPart[] = [...heading, [measure(heading) === 0 ? '' : ': '], ...cell];
+      return indentLines(wrapParts(parts, narrow(style, 2)), '', '  ');
+    };
+    return joinWithBlankLines(cellRows.map((row) => row.flatMap(renderCell)));
+  }
+  const renderRow = (row: readonly (readonly RowPart[])[]): string =>
+    row
+      .map((cell, column) => {
+        const text = cell.map(([part, color]) => paint(part.replaceAll(/[\n\t]/g, ' '), color, style)).join('');
+        return text + ' '.repeat((widths[column] ?? 0) - measure(cell));
+      })
+      .join(COLUMN_GAP);
+  return [headings, widths.map((width): RowPart[] => [['─'.repeat(width), 'dim']]), ...cellRows].map(renderRow);
+}
+
+function renderList({ ordered, start, items, loose }: Tokens.List, style: TerminalStyle, depth: number): string[] {
+  const renderedItems = items.map(({ task, checked, tokens }, index) => {
+    const bullet = ordered ? `${(start === '' ? 1 : start) + index}. ` : '• ';
+    const marker = bullet + (task ? `[${checked === true ? 'x' : ' '}] ` : '');
+    const blocks = tokens.map((token) => renderBlock(token, narrow(style, marker.length), depth));
+    const lines = loose ? joinWithBlankLines(blocks) : blocks.flat();
+    return indentLines(lines.length === 0 ? [''] : lines, marker, ' '.repeat(marker.length));
+  });
+  return loose ? joinWithBlankLines(renderedItems) : renderedItems.flat();
+}
+
+const renderVerbatim = (text: string, color: Color, style: TerminalStyle): string[] =>
+  text.split('\n').map((line) => paint(line, color, style));
+
+function renderBlock(token: Token, style: TerminalStyle, depth: number): string[] {
+  if (depth > MAX_MARKDOWN_DEPTH) return token.raw.trim().split('\n');
+  const { type, tokens = [], text, lang } = token as Tokens.Generic & { readonly text: string; readonly lang?: string };
+  switch (type) {
+    case 'space':
+    case 'checkbox':
+      return [];
+    case 'heading':
+      return wrapParts([['## ', 'dim'], ...toParts(tokens, style, depth + 1, 'bold')], style);
+    case 'paragraph':
+    case 'text':
+      return wrapParts(toParts(tokens, style, depth + 1), style);
+    case 'code':
+      return indentLines([...(lang ? [paint(lang, 'dim', style)] : []), ...renderVerbatim(text, 'cyan', style)], '    ');
+    case 'hr':
+      return [paint('─'.repeat(MIN_WIDTH), 'dim', style)];
+    case 'blockquote':
+      return indentLines(renderBlocks(tokens, narrow(style, 2), depth + 1), `${paint('│', 'dim', style)} `);
+    case 'list':
+      return renderList(token as Tokens.List, style, depth + 1);
+    case 'table':
+      return renderTable(token as Tokens.Table, style, depth + 1);
+    default:
+      return renderVerbatim(token.raw.trim(), 'dim', style);
+  }
+}
+
+const renderBlocks = (tokens: readonly Token[], style: TerminalStyle, depth: number): string[] =>
+  joinWithBlankLines(tokens.map((token) => renderBlock(token, style, depth)));
+
+export function renderTerminalTitle(title: string, style: TerminalStyle): string[] {
+  const text = escapeInvisible(title);
+  return wrapParts(text.length > MAX_TITLE_LENGTH ? [[text]] : toParts(Lexer.lexInline(text), style, 0, 'bold'), style);
+}
+
+export function renderTerminalMarkdown(markdown: string, style: TerminalStyle): string[] {
+  const text = escapeInvisible(markdown);
+  if (text.length > MAX_RENDERED_LENGTH) return text.split('\n');
+  try {
+    return renderBlocks(lexEntry(text), style, 0);
+  } catch {
+    // The lexer throws on some input, such as a thousand nested block quotes.
+    return text.split('\n');
+  }
+}

@@ -1,0 +1,65 @@
+/** Resolves the paths in an entry to other shared records and to pages on the project's code host. */
+import type { StoredEntry } from '../../entry/entry';
+import { parseFileVia } from '../../entry/file-via';
+import { isImportable } from '../../import/source-locations';
+import {
+  findLinkedPaths,
+  getSourcePath,
+  type LinkedPath,
+  SOURCE_LABEL,
+  toCodeHostUrl,
+} from '../../markdown/linked-paths';
+import type { Sqlite } from '../database/sqlite';
+import { parseStoredEntry } from './entry-cache';
+
+export interface PathTarget extends LinkedPath {
+  /** The newest version of the decision that was imported from this file. */
+  readonly record?: StoredEntry | undefined;
+  /** The file's page on the code host. */
+  readonly url?: string | undefined;
+}
+
+/** Selects a project's decisions by their source. A file that holds several decisions stands for none of them. */
+function selectRecords(sql: Sqlite, origin: string, files: readonly string[]): ReadonlyMap<string, StoredEntry> {
+  if (files.length === 0) return new Map();
+  // Reads only the text after each label, because a project can have thousands of long records.
+  const sources = sql.all(
+    `select sequence, substr(line, instr(line, ?), 500) source from entries
+     where origin = ? and +type = 'decision' and newest is null and instr(line, ?)`,
+    SOURCE_LABEL,
+    origin,
+    SOURCE_LABEL,
+  );
+  return new Map(
+    files.flatMap((file) => {
+      const prefix = JSON.stringify(SOURCE_LABEL + file).slice(1, -1);
+      const records = sources
+        .filter(({ source }) => String(source).startsWith(prefix))
+        .slice(0, 2)
+        .flatMap(({ sequence = null }) => sql.all('select line from entries where sequence = ?', sequence))
+        .map(({ line }) => parseStoredEntry(line))
+        .filter(({ content }) => getSourcePath(content) === file);
+      return records.length === 1 ? records.map((record) => [file, record] as const) : [];
+    }),
+  );
+}
+
+/**
+ * @param sql `undefined` if the reader has no cache, or may not read decisions
+ * @returns the targets by the text that stands for them
+ */
+export function resolvePathTargets(
+  sql: Sqlite | undefined,
+  { origin, content, meta }: Pick<StoredEntry, 'origin' | 'content' | 'meta'>,
+): ReadonlyMap<string, PathTarget> {
+  const paths = [...findLinkedPaths(content)];
+  const [source, filesUrl] = [getSourcePath(content), parseFileVia(meta?.via)?.filesUrl];
+  const documents = paths.map(([, { path }]) => path).filter((path) => isImportable(path) && path !== source);
+  const records = sql && selectRecords(sql, origin, documents);
+  return new Map(
+    paths.map(([text, linkedPath]) => [
+      text,
+      { ...linkedPath, record: records?.get(linkedPath.path), url: filesUrl && toCodeHostUrl(filesUrl, linkedPath) },
+    ]),
+  );
+}

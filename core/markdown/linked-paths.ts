@@ -1,0 +1,78 @@
+/** Finds the files that an entry points to: its source, its `About` paths, relative links and paths in prose. No I/O. */
+import { PATH_WORD } from '../entry/path-words';
+import { listAboutItems, LINE_SUFFIX } from './about-paths';
+
+export interface LinkedPath {
+  /** Relative to the entry's project, with `/` separators, and without `.` or `..` segments. */
+  readonly path: string;
+  /** The 1-based line that the entry points to. */
+  readonly line?: number | undefined;
+}
+
+/** Each path costs a lookup, and the entry's text is untrusted. */
+const MAX_LINKED_PATHS = 200;
+const MAX_SCANNED_LENGTH = 200_000;
+
+export const SOURCE_LABEL = '**Source**: ';
+
+/** Returns the file that an entry was imported from. */
+export const getSourcePath = (content: string): string | undefined =>
+  content.match(/(?<=^\*\*Source\*\*: ).+/gm)?.at(-1)?.trim();
+
+/** @returns `undefined` for a URL, a glob, or a path that leaves the project */
+function toLinkedPath(text: string): LinkedPath | undefined {
+  const [suffix = ''] = LINE_SUFFIX.exec(text) ?? [];
+  const path = text
+    .slice(0, text.length - suffix.length)
+    .replaceAll('\\', '/')
+    .replace(/^\.?\//, '')
+    .replace(/\/$/, '');
+  const isInside = path.split('/').every((segment) => !/^[. ]*$/.test(segment));
+  if (!isInside || /^~|[:*?\p{Cc}\p{Cs}]/u.test(path)) return undefined;
+  return { path, line: Number(/\d{1,9}/.exec(suffix)?.[0]) || undefined };
+}
+
+/** A link in an entry's file starts at `.context/`, or at `.context/entries/<type>/`. */
+function parseHref(href: string): LinkedPath | undefined {
+  const text = href.replace(/^(?:\.\.\/(?:\.\.\/\.\.\/)?)/, '').replace(/\?.*|#(?!L\d).*/, '');
+  try {
+    return toLinkedPath(decodeURIComponent(text));
+  } catch {
+    return toLinkedPath(text); // A percent sign that isn't an escape.
+  }
+}
+
+const HREF = /(?:\]\(|^ {0,3}\[[^[\]\n]{1,200}\]:[ \t]{0,9})(?:<([^<>\n]{1,400})>|([^\s()<>]{1,400}))/gm;
+/** Rules out `and/or`, `Node.js/React.js` and `example.org/index.html`. */
+const FILE_IN_FOLDER = /^(?:\.\/)?\.?[^./]+\/.*[^/]\.[a-z][a-z\d]{0,7}$/;
+const DOCUMENT = /^[^/]+\.(?:md|adoc|rst|png|svg|jpe?g|gif|pdf)$/;
+/** How a captured selection names its place. */
+const CODE_LOCATION = /`([^`\n]{1,400})`, lines? (\d{1,9})/g;
+
+const withoutCode = (content: string): string => content.replaceAll(/^ *(```|~~~)[^]*?(?:\1|$(?![^]))|`[^`\n]*`/gm, ' ');
+
+/** @returns the paths by the text that stands for them: a word, the text of a code span, or a link's destination */
+export function findLinkedPaths(content: string): ReadonlyMap<string, LinkedPath> {
+  const paths = new Map<string, LinkedPath>();
+  const add = (text: string, parse = toLinkedPath): void => {
+    const linkedPath = paths.size < MAX_LINKED_PATHS && !paths.has(text) ? parse(text) : undefined;
+    if (linkedPath !== undefined) paths.set(text, linkedPath);
+  };
+  const source = getSourcePath(content) ?? '';
+  if (/\.\w+$/.test(source)) add(source);
+  const text = content.slice(0, MAX_SCANNED_LENGTH);
+  for (const [, file = '', line = ''] of text.matchAll(CODE_LOCATION)) add(file, () => toLinkedPath(`${file}:${line}`));
+  // People also separate paths with spaces alone.
+  for (const item of listAboutItems(text)) for (const part of /\.\w+ /.test(item) ? item.split(' ') : [item]) add(part);
+  const prose = withoutCode(text);
+  for (const [, bracketedHref, href = bracketedHref ?? ''] of prose.matchAll(HREF)) add(href, parseHref);
+  for (const { 0: word, index } of prose.matchAll(PATH_WORD)) {
+    const file = word.replace(LINE_SUFFIX, '');
+    if (FILE_IN_FOLDER.test(file) || (prose[index - 1] === '(' && DOCUMENT.test(file))) add(word);
+  }
+  return paths;
+}
+
+/** @param filesUrl see `FileVia` */
+export const toCodeHostUrl = (filesUrl: string, { path, line }: LinkedPath): string =>
+  `${filesUrl}${path.split('/').map(encodeURIComponent).join('/')}${line === undefined ? '' : `#L${line}`}`;
