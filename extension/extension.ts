@@ -8,12 +8,14 @@ import { AgentServers } from './commands/agent-servers';
 import { showFirstShareOffers } from './commands/agents';
 import type { App } from './commands/app';
 import { createCommandTable } from './commands/command-table';
+import { openEntryLink } from './commands/entry-links';
 import { watchImports } from './commands/stale-imports';
 import { completeWalkthroughStep } from './commands/walkthrough';
 import { provideDocuments } from './feed/entry-document-provider';
 import { provideEntryWarnings } from './feed/entry-warning-lenses';
 import { FeedController } from './feed/feed-controller';
 import { FeedView } from './feed/feed-view';
+import { FileEntries } from './feed/file-entries';
 import { HubService } from './hub/hub-service';
 import { LanguageService } from './language/client';
 import type { Project } from './project/project';
@@ -22,7 +24,7 @@ import { watchSignInExpiry } from './project/sign-in-expiry';
 import { StatusBar } from './project/status-bar';
 import { createRulesFeature } from './rules/rules-feature';
 import { Sharing } from './share/sharing';
-import { registerCommands, setContext } from './common/vscode-helpers';
+import { registerCommands, setContext, showWarning } from './common/vscode-helpers';
 
 declare const CTX_VERSION: string;
 
@@ -87,7 +89,8 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   const languageService = new LanguageService(path.join(extensionPath, 'dist', 'language-server.js'), log);
   const rules = createRulesFeature(context, projects, languageService, log);
   const feed = new FeedController(view, projects, { ...rules, workspaceState, log });
-  const app: App = { rules, context, log, projects, view, feed, hub, sharing };
+  const fileEntries = new FileEntries(projects);
+  const app: App = { rules, context, log, projects, view, feed, fileEntries, hub, sharing };
   const agentServers = new AgentServers(projects, hub, log);
   projects.onDidChange((project) => {
     updateContextKeys(projects);
@@ -109,8 +112,9 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   });
   shutDown = () => Promise.all([projects.close(), languageService.close()]);
   watchLocalHub(app);
-  const handleUri = ({ path: action, query }: vscode.Uri): void => {
-    if (action === '/join') void vscode.commands.executeCommand('ctxHub.connect', query);
+  const handleUri = (uri: vscode.Uri): void => {
+    if (uri.path === '/join') void vscode.commands.executeCommand('ctxHub.connect', uri.query);
+    else openEntryLink(app, uri).catch((error: unknown) => showWarning(getErrorMessage(error)));
   };
   const onTrustGranted = async (): Promise<void> => {
     await projects.refreshAll();
@@ -118,6 +122,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<Extens
   };
   subscriptions.push(
     ...[log, projects, view, feed, statusBar, languageService, provideDocuments(projects), agentServers.register()],
+    fileEntries,
     provideEntryWarnings(projects),
     registerCommands(createCommandTable(app), log),
     watchImports(app),

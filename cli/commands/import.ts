@@ -30,12 +30,12 @@ import { listStaleSources } from '../import/stale-imports';
 import {
   formatJsonOutput,
   type JsonFlag,
-  createNoticePrinter,
   pluralize,
   sanitizeLine,
   sanitizeBlock,
   sanitizeTitle,
 } from '../common/output';
+import { toShareOptions } from '../common/share-options';
 import { type CommandContext, requireCurrentProject } from './command-context';
 import { printShareHint, reportShares, shareOutcomeToJson } from './share-report';
 import { warnIfIgnored } from '../common/warn-if-ignored';
@@ -61,14 +61,14 @@ async function shareImportedEntries(paths: ProjectPaths, entries: readonly Impor
   for (const { addedEntry } of entries) {
     try {
       nextVersions.push(
-        await history.createNextVersion({ ...toPublishedEntry(addedEntry, now), meta: { tool: 'ctx' } }, versions),
+        await history.createNextVersion(toPublishedEntry(addedEntry, now), versions),
       );
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       rejections.push({ kind: 'refused', id: addedEntry.id, error });
     }
   }
-  const options = { env: io.env, signal: io.signal, timeoutMs: SHARE_TIMEOUT_MS, onNotice: createNoticePrinter(io) };
+  const options = { ...toShareOptions(io), timeoutMs: SHARE_TIMEOUT_MS };
   return [...rejections, ...(nextVersions.length === 0 ? [] : await shareEntries(paths.root, nextVersions, options))];
 }
 

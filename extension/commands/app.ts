@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { createContextFiles } from '../../core/client/project/context-file';
 import type { FeedController } from '../feed/feed-controller';
 import type { FeedView } from '../feed/feed-view';
+import type { FileEntries } from '../feed/file-entries';
 import type { HubService } from '../hub/hub-service';
 import { showIgnoredWarning } from '../project/ignored-warning';
 import type { Project } from '../project/project';
@@ -17,6 +18,7 @@ export interface App {
   readonly projects: WorkspaceProjects;
   readonly view: FeedView;
   readonly feed: FeedController;
+  readonly fileEntries: FileEntries;
   readonly hub: HubService;
   readonly sharing: Sharing;
   readonly rules: RulesFeature;

@@ -15,6 +15,7 @@ import { type App, chooseTrustedProject, requireConnected } from './app';
 import { deleteRule, editRule, turnOffRule, turnOnRule } from './change-rule';
 import { connectToRemoteHub, connectToLocalHub, followInvitation, signInAgain } from './connect';
 import { draftRulesWithAgent } from './draft-rules';
+import { copyLink } from './entry-links';
 import * as feed from './feed-commands';
 import * as follow from './follow-rules';
 import * as hub from './hub-commands';
@@ -90,6 +91,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.updateImports': inNamedProject(updateImports),
     'ctxHub.searchEntries': () => showSearch(app),
     'ctxHub.searchSelection': () => showSearch(app, true),
+    'ctxHub.showFileEntries': () => app.fileEntries.show(),
     'ctxHub.startSharing': inNamedProject(connectToLocalHub),
     // When the user opens an invite link, this command receives the invite code as its argument.
     'ctxHub.connect': (invitation, projectId) =>
@@ -113,6 +115,7 @@ export function createCommandTable(app: App): Readonly<Record<`ctxHub.${string}`
     'ctxHub.feed.openEntry': withSelectedRow(feed.openEntry),
     'ctxHub.feed.copyIntoProject': withSelectedRow(feed.copyIntoProject),
     'ctxHub.feed.copyEntry': withSelectedRow(feed.copyEntry),
+    'ctxHub.feed.copyLink': withSelectedRow(copyLink),
     'ctxHub.feed.markOutdated': withSelectedRow(feed.markOutdated),
     'ctxHub.feed.clearFlag': withSelectedRow(feed.clearFlag),
     'ctxHub.feed.editEntry': withLocalEntry(editEntry),

@@ -159,7 +159,8 @@ function describeRetraction({ others, files, copies, restored }: Awaited<ReturnT
 /** Flags an entry as outdated. Readers see the flag next to the entry, and the entry ranks lower in search results. */
 export async function markOutdated(app: App, { source, entry }: SelectedRow): Promise<void> {
   const project = app.projects.byId(source);
-  if (project === undefined || !(await requireTrust())) return;
+  if (project === undefined) return showInfo("To flag this entry, open a project that is connected to its hub.");
+  if (!(await requireTrust())) return;
   const reason = await vscode.window.showInputBox({
     title: `Mark as Outdated: ${toPlainTitle(entry.title, 60)}`,
     prompt: 'What changed? Everyone who can read the entry will see this note. (optional)',
@@ -235,7 +236,6 @@ export async function filterFeed({ view, feed }: App): Promise<void> {
 
 /** @param node a project's group, or the row of one of its entries */
 export function hideProject({ view, feed }: App, node: unknown): void {
-  const { name, entry } = (node ?? {}) as { readonly name?: string; readonly entry?: EntryName };
-  const project = entry?.origin ?? name;
+  const { entry, project = entry?.origin } = (node ?? {}) as { readonly project?: string; readonly entry?: EntryName };
   if (project !== undefined) feed.arrange({ hidden: [...view.arrangement.hidden, project] });
 }

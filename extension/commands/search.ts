@@ -156,6 +156,8 @@ export async function showSearch(app: App, fallsBackToWord = false): Promise<voi
   // the type definitions.
   Object.assign(quickPick, { sortByLabel: false });
   quickPick.placeholder = 'Search entries from all projects';
+  // A preview takes the focus while it loads, which would close the search.
+  quickPick.ignoreFocusOut = true;
   quickPick.value = readSelection(fallsBackToWord);
   const preview = new Preview();
   try {

@@ -28,8 +28,9 @@ import type { Project } from '../project/project';
 import { addCodeSelection, type CodeSelection } from '../share/code-selection';
 import { addLocally, toPublishable, saveAndFindEntry, saveContextFiles } from '../share/local-entry';
 import type { Sharing } from '../share/sharing';
-import { insertTemplate } from '../share/insert-template';
-import { findGap, removeUnfilledFields } from '../share/unfinished-entry';
+import { catchEarlyTyping } from '../share/early-typing';
+import { insertTemplate, resumeTemplate } from '../share/insert-template';
+import { findGap, listTabStops, removeUnfilledFields } from '../share/unfinished-entry';
 import { DISMISS_ACTION, showConfirmation, showInfo, showSuccess } from '../common/vscode-helpers';
 import { FIELD_STEPS } from '../common/field-prompts';
 import { toQuickPickText } from '../common/safe-text';
@@ -82,7 +83,7 @@ export async function shareDecision(app: App, project: Project, options: Connect
 function askTitle(type: EntryType, draft: string, saveDraft: (text: string) => void): Promise<string | undefined> {
   const inputBox = vscode.window.createInputBox();
   const [[, prompt, example] = []] = FIELD_STEPS[type];
-  inputBox.title = `Share ${getTypeInfo(type).name}`;
+  inputBox.title = `New ${getTypeInfo(type).name}: Save and Share`;
   inputBox.prompt = prompt;
   inputBox.placeholder = example;
   inputBox.value = draft;
@@ -112,10 +113,15 @@ async function insertDraft(
   const emptyDraft = createEmptyDraft({ type, id: uuid(), date: formatLocalDate(new Date()) }, values);
   const draft = cleanDraft(code === undefined ? emptyDraft : addCodeSelection(emptyDraft, code));
   checkDraftStructure(draft, (field) => field);
-  await ensureContextFolder(project);
-  const file = await prepareFileForDraft(project.paths, { ...draft, title: values['title'] ?? '' });
-  void showIgnoredWarning(project.paths, [file]);
-  await insertTemplate(await vscode.workspace.openTextDocument(file), draft);
+  const stopCatching = catchEarlyTyping(FIELD_STEPS[type][0]?.[1] ?? '');
+  try {
+    await ensureContextFolder(project);
+    const file = await prepareFileForDraft(project.paths, { ...draft, title: values['title'] ?? '' });
+    void showIgnoredWarning(project.paths, [file]);
+    await insertTemplate(await vscode.workspace.openTextDocument(file), draft, stopCatching);
+  } finally {
+    await stopCatching();
+  }
 }
 
 /** Reads every selection. One that starts in or right after a line's indentation includes the whole indentation. */
@@ -199,7 +205,7 @@ export async function shareExisting(app: App, argument: unknown): Promise<unknow
   if (draft === undefined) return showInfo('There is no entry at the cursor.');
   const gap = findGap(draft);
   if (gap !== undefined) {
-    await vscode.window.showTextDocument(document, { selection: toRange(document, gap.span) });
+    await resumeTemplate(document, listTabStops(draft, gap));
     return void showInfo(`Not shared yet. ${gap.message}`, DISMISS_ACTION);
   }
   await vscode.commands.executeCommand('leaveSnippet');

@@ -1,11 +1,12 @@
 /** Read-only documents and hovers for feed entries. */
 import * as vscode from 'vscode';
 import { loadLocalEntries } from '../../core/client/query/load-entries';
+import { loadPathTargets } from '../../core/client/query/local-paths';
 import { loadReferencedEntries } from '../../core/client/query/reference-titles';
-import { ENTRY_TYPES, type EntryName, isEntryType, type StoredEntry } from '../../core/entry/entry';
+import { ENTRY_TYPES, type EntryName, getTitle, isEntryType, type StoredEntry } from '../../core/entry/entry';
 import { getEntryKind, getPreviewText } from '../../core/entry/entry-kind';
 import type { ShareFields } from '../../core/entry/share-notes';
-import { escapeInvisible } from '../../core/entry/untrusted-text';
+import { escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getPersonName } from '../../core/protocol/roles';
 import { findReferences } from '../../core/review/references';
 import { describeShare } from '../language/share-states';
@@ -17,13 +18,15 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import {
   type EntryLinks,
   type LinkedEntry,
+  type PathLink,
   renderEntryDocument,
   renderEntryMarkdown,
   sanitizeMarkdown,
 } from './entry-markdown';
+import { type EntryReader, findReader } from './entry-reader';
 import type { FeedRow, SourceId } from './feed-model';
+import { buildFileHref, ENTRY_SCHEME, followFileLinks, isFileLink } from './file-links';
 
-const SCHEME = 'ctx-hub-entry';
 export const MISSING_ENTRY_MESSAGE = 'This entry is no longer available.';
 /** The custom editor that shows a rule's page. */
 export const RULE_PAGE_EDITOR = 'ctxHubRulePage';
@@ -36,11 +39,11 @@ interface EntryAddress extends EntryName {
 }
 
 export const findEntry = async (projects: WorkspaceProjects, address: EntryAddress): Promise<StoredEntry | undefined> =>
-  projects.byId(address.source)?.findReceived(address);
+  (await findReader(projects, address.source))?.findReceived(address);
 
 /** Looks up the entries that an entry refers to, among those that the project can read. */
 async function loadReferences(
-  { paths, origin: project }: Project,
+  { paths, origin: project }: EntryReader,
   { origin: owner, content }: Pick<StoredEntry, 'origin' | 'content'>,
 ): Promise<EntryLinks['resolve']> {
   const scope = { types: ENTRY_TYPES, project, includesArchived: true, env: process.env, onWarning: () => undefined };
@@ -51,8 +54,27 @@ async function loadReferences(
   };
 }
 
+/** A path leads to a shared record, or else to the local file, or else to the code host. */
+async function loadPathLinks(
+  { id: source, paths, origin: project }: EntryReader,
+  entry: Pick<StoredEntry, 'origin' | 'id' | 'content'>,
+): Promise<ReadonlyMap<string, PathLink>> {
+  const pathLinks = new Map<string, PathLink>();
+  for (const [text, target] of await loadPathTargets({ paths, project, env: process.env }, entry)) {
+    const { path, record, url } = target;
+    const fileHref = buildFileHref(source, entry.origin, target);
+    if (record !== undefined) {
+      const title = getTitle(record.content);
+      const href = buildEntryHref(source, { ...record, title });
+      pathLinks.set(text, { href, tooltip: `Decision #${record.sequence}, from ${path}`, title: toPlainTitle(title) });
+    } else if (fileHref !== undefined) pathLinks.set(text, { href: fileHref, tooltip: `Open ${path} in ${entry.origin}` });
+    else if (url !== undefined) pathLinks.set(text, { href: url, tooltip: url, host: new URL(url).host });
+  }
+  return pathLinks;
+}
+
 /** Returns the share state of the project's entry that has this newer version, for the note above its text. */
-function getShareFields({ origin, shares }: Project, version: Pick<EntryName, 'origin' | 'id'>): ShareFields {
+function getShareFields({ origin, shares }: EntryReader, version: Pick<EntryName, 'origin' | 'id'>): ShareFields {
   if (version.origin !== origin) return {};
   const share = Object.values(shares.states).find((candidate) => candidate?.newerVersion?.id === version.id);
   return { share_state: share?.state, newer_version: share?.newerVersion };
@@ -64,7 +86,7 @@ function getShareFields({ origin, shares }: Project, version: Pick<EntryName, 'o
  * @returns `undefined` if the entry no longer exists
  */
 async function renderEntry(
-  project: Project,
+  project: EntryReader,
   name: EntryName,
   options: Pick<EntryLinks, 'getHref'> & { readonly getExcerpt?: (content: string) => string },
 ): Promise<string | undefined> {
@@ -85,10 +107,15 @@ async function renderEntry(
     ...project.getReports({ origin, id: fullEntry.id }),
     ...getShareFields(project, { origin, id: fullEntry.id }),
   };
-  const links = { ...options, resolve: await loadReferences(project, excerpt) };
+  const links = {
+    ...options,
+    resolve: await loadReferences(project, excerpt),
+    // A hover can't follow relative links.
+    ...(options.getHref && { paths: await loadPathLinks(project, { ...excerpt, id: fullEntry.id }) }),
+  };
   if ('digest' in fullEntry) {
     const text = renderEntryDocument({ ...fullEntry, ...excerpt }, links, isOwn);
-    const fileText = localEntry && sanitizeMarkdown(escapeInvisible(getExcerpt(localEntry.content)));
+    const fileText = localEntry && sanitizeMarkdown(escapeInvisible(getExcerpt(localEntry.content)), links);
     return fileText === undefined ? text : `${text}\n### In your file\n\n${fileText}\n`;
   }
   const note = share === undefined ? 'From this project.' : toMessageText(describeShare(share), 400);
@@ -113,7 +140,7 @@ export function entryUri(
 ): vscode.Uri {
   const name = toTabName(title);
   const query = JSON.stringify({ source, type, origin, id } satisfies EntryAddress);
-  return vscode.Uri.from({ scheme: SCHEME, path: `/${sequence ?? 0}/${name === '' ? type : name}.md`, query });
+  return vscode.Uri.from({ scheme: ENTRY_SCHEME, path: `/${sequence ?? 0}/${name === '' ? type : name}.md`, query });
 }
 
 /** @returns `undefined` if the URI doesn't identify an entry */
@@ -133,24 +160,25 @@ export function provideDocuments(projects: WorkspaceProjects): vscode.Disposable
   const changeEmitter = new vscode.EventEmitter<vscode.Uri>();
   // Open documents follow edits, retractions and flags.
   const refreshThrottle = throttle(REFRESH_MS, () => {
-    for (const { uri } of vscode.workspace.textDocuments) if (uri.scheme === SCHEME) changeEmitter.fire(uri);
+    for (const { uri } of vscode.workspace.textDocuments) if (uri.scheme === ENTRY_SCHEME) changeEmitter.fire(uri);
   });
   const refreshListener = vscode.Disposable.from(
     projects.onFeedEvent(() => refreshThrottle.changed()),
     projects.onDidChange(() => refreshThrottle.changed()),
     new vscode.Disposable(() => refreshThrottle.close()),
   );
-  const provider = vscode.workspace.registerTextDocumentContentProvider(SCHEME, {
+  const provider = vscode.workspace.registerTextDocumentContentProvider(ENTRY_SCHEME, {
     onDidChange: changeEmitter.event,
     provideTextDocumentContent: async (uri) => {
+      if (isFileLink(uri)) return '';
       const address = parseEntryUri(uri);
-      const project = address && projects.byId(address.source);
+      const project = address && (await findReader(projects, address.source));
       const text =
         project && (await renderEntry(project, address, { getHref: (entry) => buildEntryHref(project.id, entry) }));
       return text ?? MISSING_ENTRY_MESSAGE;
     },
   });
-  return vscode.Disposable.from(changeEmitter, refreshListener, provider);
+  return vscode.Disposable.from(changeEmitter, refreshListener, provider, followFileLinks(projects));
 }
 
 /** @param preserveFocus keeps the focus in the quick pick while previewing */
@@ -200,14 +228,17 @@ export function canClearFlag(project: Project | undefined, entry: Pick<EntryName
 }
 
 const OPEN_ACTION = ['ctxHub.feed.openEntry', 'Open'] as const;
+const COPY_LINK_ACTION = ['ctxHub.feed.copyLink', 'Copy Link'] as const;
 const RECEIVED_ENTRY_ACTIONS = [
   OPEN_ACTION,
+  COPY_LINK_ACTION,
   ['ctxHub.feed.copyIntoProject', 'Copy into This Project'],
   ['ctxHub.feed.markOutdated', 'Mark as Outdated'],
 ];
 const CLEAR_FLAG_ACTION = ['ctxHub.feed.clearFlag', 'Clear Flag'];
 const LOCAL_ENTRY_ACTIONS = [
   ['ctxHub.feed.editEntry', 'Edit'],
+  COPY_LINK_ACTION,
   ['ctxHub.feed.deleteEntry', 'Delete'],
   ['ctxHub.feed.takeBack', 'Retract'],
 ];

@@ -1,12 +1,14 @@
 /**
  * Renders an entry as sanitized Markdown for read-only documents and feed hovers. Headings, lists, tables and code are
- * preserved. Images and HTML become plain text, and links show their destination. This module has no side effects and
+ * preserved. HTML becomes plain text, and images become links. This module has no side effects and
  * does not import `vscode`.
  */
 import { Lexer, type Token, type Tokens } from 'marked';
 import { type EntryName, type StoredEntry, getTitle } from '../../core/entry/entry';
 import { type EntryReports, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
 import { type EntryKind, getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
+import { getDisplayedBody, lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
+import { splitAtPaths } from '../../core/entry/path-words';
 import { decodeEntities, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getPersonName } from '../../core/protocol/roles';
@@ -14,11 +16,39 @@ import type { ShareFields } from '../../core/entry/share-notes';
 import { getEntryStatus } from '../../core/entry/status';
 import { type EntryReference, splitAtReferences } from '../../core/review/references';
 
-/**
- * The maximum length of an entry that is rendered as Markdown. Rendering a longer entry would block the editor for
- * seconds, so such entries are shown verbatim.
- */
-const MAX_RENDERED_LENGTH = 200_000;
+/** An entry that the rendered entry refers to. */
+export type LinkedEntry = EntryName & { readonly title: string };
+
+/** Where a path in an entry leads. */
+export interface PathLink {
+  readonly href: string;
+  readonly tooltip: string;
+  /** For a shared record, its title, which says more than its file name. */
+  readonly title?: string;
+  /** For a page on a code host. The entry's author names that host, so the reader must see it. */
+  readonly host?: string;
+}
+
+export interface EntryLinks {
+  /** Returns `undefined` for an entry that the reader may not see. */
+  readonly resolve: (reference: EntryReference) => LinkedEntry | undefined;
+  /** Returns a link destination. If absent, titles are shown without links. */
+  readonly getHref?: (entry: LinkedEntry) => string;
+  /** By the text that stands for each path. */
+  readonly paths?: ReadonlyMap<string, PathLink>;
+}
+
+const NO_LINKS: EntryLinks = { resolve: () => undefined };
+const NO_PATHS: ReadonlyMap<string, PathLink> = new Map();
+
+interface Scope {
+  readonly depth: number;
+  /** Absent for a rule. People review rules for agents to follow, so its links show their destinations in full. */
+  readonly links: EntryLinks | undefined;
+  readonly isInLink?: boolean;
+}
+
+const nest = (scope: Scope): Scope => ({ ...scope, depth: scope.depth + 1 });
 
 /** Escapes every character that has a special meaning in Markdown, whether inline or at the start of a line. */
 const escapeMarkdown = (text: string): string =>
@@ -39,38 +69,77 @@ function toCodeSpan(text: string): string {
 const renderDestination = ({ href, title }: Tokens.Link | Tokens.Image): string =>
   ` (${toCodeSpan([href, ...(title ? [`"${title}"`] : [])].join(' '))})`;
 
-function renderLink(link: Tokens.Link, name: string): string {
-  const url = toSafeLink(link.href);
-  const isBare = link.text === link.href;
-  if (url === undefined) return isBare ? toCodeSpan(link.href) : name + renderDestination(link);
-  return `[${name}](<${url.href}>)${isBare && !link.title ? '' : renderDestination(link)}`;
+function toLink(label: string, href: string, tooltip: string): string {
+  const destination = href.replaceAll(/[\\|`<>]/g, encodeURIComponent).replaceAll('&', '&amp;');
+  const title = escapeLine(tooltip).replaceAll(/[\\|`"&<>]/g, (character) => `&#${character.charCodeAt(0)};`);
+  return `[${label}](<${destination}> "${title}")`;
+}
+
+function renderPath(label: string, pathLink: PathLink | undefined): string {
+  if (pathLink === undefined) return label;
+  const { href, tooltip, host } = pathLink;
+  return toLink(label, href, tooltip) + (host === undefined ? '' : ` on ${toCodeSpan(host)}`);
+}
+
+const FILE_EXTENSION = /^[^/]*\.(?:[cm]?[jt]sx?|json|md|ya?ml|toml|xml|html?|css|txt|rb|go|java|kt|sql|png|svg|pdf)$/;
+/** A longer text isn't checked, and always shows its destination. */
+const MAX_LABEL_LENGTH = 300;
+const toComparable = (address: string): string => `${address.replace(/^(?:[a-z]+:\/\/)?(?:www\.)?/, '').replace(/\/$/, '')}/`;
+
+/** Whether a link's text could be taken for an address other than its destination. */
+function namesOtherAddress(text: string, { href, hostname }: URL): boolean {
+  const words = text.normalize('NFKC').toLowerCase().replaceAll('。', '.').replaceAll(/[*_`~\\]/g, '').split(/[\s()<>[\]"',;]+/);
+  return words
+    .map((word) => word.replace(/[.:!?]$/, ''))
+    .filter((word) => /:\/\/|[\p{L}\d]\.\p{L}{2}|\d\.\d+\.\d+\.\d/u.test(word) && !FILE_EXTENSION.test(word))
+    .some((word) => !toComparable(href.toLowerCase()).startsWith(toComparable(word)) && !hostname.endsWith(`.${word}`));
+}
+
+/** An image is a link too, because loading it would tell its host who is reading. */
+function renderLink(link: Tokens.Link | Tokens.Image, scope: Scope): string {
+  const { type, href, title, tokens } = link;
+  const text = renderInline(tokens, { ...nest(scope), isInLink: true });
+  const label = type === 'link' ? text : text === '' ? 'Image' : `Image: ${text}`;
+  const [url, pathLink] = [toSafeLink(href), scope.links?.paths?.get(href)];
+  const isBare = link.text === href && !title;
+  if (scope.isInLink === true || (url ?? pathLink) === undefined)
+    return isBare ? toCodeSpan(href) : label + renderDestination(link);
+  const withTitle = (tooltip: string): string => (title ? `${tooltip} (${title})` : tooltip);
+  if (url === undefined)
+    return renderPath(label || escapeMarkdown(href), pathLink && { ...pathLink, tooltip: withTitle(pathLink.tooltip) });
+  const showsDestination =
+    scope.links === undefined ? !isBare : text.trim() === '' || namesOtherAddress(text.slice(0, MAX_LABEL_LENGTH), url) || text.length > MAX_LABEL_LENGTH;
+  const destination = showsDestination ? renderDestination({ ...link, href: url.href }) : '';
+  return toLink(label, url.href, withTitle(url.href)) + destination;
 }
 
 const EMPHASIS_DELIMITERS: Readonly<Partial<Record<string, string>>> = { strong: '**', em: '*', del: '~~' };
 
-const renderInline = (tokens: readonly Token[] = [], depth = 0): string =>
-  tokens.map((token) => renderInlineToken(token, depth)).join('');
+const renderInline = (tokens: readonly Token[] | undefined, scope: Scope): string =>
+  (tokens ?? []).map((token) => renderInlineToken(token, scope)).join('');
 
-function renderInlineToken(token: Token, depth: number): string {
-  if (depth > MAX_MARKDOWN_DEPTH) return escapeMarkdown(token.raw);
+function renderInlineToken(token: Token, scope: Scope): string {
+  if (scope.depth > MAX_MARKDOWN_DEPTH) return escapeMarkdown(token.raw);
   const { type, tokens, text } = token as Tokens.Generic & { readonly text: string };
-  const innerMarkdown = renderInline(tokens, depth + 1);
   const delimiter = EMPHASIS_DELIMITERS[type];
-  if (delimiter !== undefined) return delimiter + innerMarkdown + delimiter;
+  if (delimiter !== undefined) return delimiter + renderInline(tokens, nest(scope)) + delimiter;
+  const paths = (scope.isInLink === true ? undefined : scope.links?.paths) ?? NO_PATHS;
   switch (type) {
     case 'checkbox':
       return '';
     case 'text':
     case 'escape':
-      return tokens === undefined ? escapeMarkdown(decodeEntities(text)) : innerMarkdown;
+      if (tokens !== undefined) return renderInline(tokens, nest(scope));
+      return splitAtPaths(decodeEntities(text), paths)
+        .map(([part, pathLink]) => renderPath(escapeMarkdown(pathLink?.title ?? part), pathLink))
+        .join('');
     case 'codespan':
-      return toCodeSpan(decodeEntities(text));
+      return renderPath(toCodeSpan(text), paths.get(text));
     case 'br':
       return '\\\n';
     case 'link':
-      return renderLink(token as Tokens.Link, innerMarkdown);
     case 'image':
-      return escapeMarkdown(decodeEntities(text)) + renderDestination(token as Tokens.Image);
+      return renderLink(token as Tokens.Link, scope);
     default:
       return escapeMarkdown(token.raw);
   }
@@ -89,33 +158,21 @@ function renderCodeBlock(text: string, language = ''): string {
   return [...label, wrapInFence(text, isSafeLanguage ? language : 'text')].join('\n');
 }
 
-function renderTable({ header, rows }: Tokens.Table, depth: number): string {
+function renderTable({ header, rows }: Tokens.Table, scope: Scope): string {
   const renderRow = (cells: readonly Tokens.TableCell[]): string =>
-    `| ${cells.map(({ tokens }) => renderInline(tokens, depth).replaceAll('\n', ' ')).join(' | ')} |`;
+    `| ${cells.map(({ tokens }) => renderInline(tokens, scope).replaceAll('\n', ' ')).join(' | ')} |`;
   return [renderRow(header), `|${' --- |'.repeat(header.length)}`, ...rows.map(renderRow)].join('\n');
 }
 
-function renderList({ ordered, start, items }: Tokens.List, depth: number): string {
+function renderList({ ordered, start, items }: Tokens.List, scope: Scope): string {
   return items
     .map((item, index) => {
       const marker = ordered ? `${(start === '' ? 1 : start) + index}. ` : '- ';
       const checkbox = item.task ? (item.checked === true ? '☑ ' : '☐ ') : '';
-      return indent(checkbox + renderBlocks(item.tokens, depth), marker, ' '.repeat(marker.length));
+      return indent(checkbox + renderBlocks(item.tokens, scope), marker, ' '.repeat(marker.length));
     })
     .join('\n');
 }
-
-/** An entry that the rendered entry refers to. */
-export type LinkedEntry = EntryName & { readonly title: string };
-
-export interface EntryLinks {
-  /** Returns `undefined` for an entry that the reader may not see. */
-  readonly resolve: (reference: EntryReference) => LinkedEntry | undefined;
-  /** Returns a link destination. If absent, titles are shown without links. */
-  readonly getHref?: (entry: LinkedEntry) => string;
-}
-
-const NO_LINKS: EntryLinks = { resolve: () => undefined };
 
 function renderTitleLink(entry: LinkedEntry, { getHref }: EntryLinks): string {
   const title = escapeMarkdown(toPlainTitle(entry.title));
@@ -134,58 +191,59 @@ function renderReferenceField({ type, raw }: Token, links: EntryLinks): string |
 }
 
 /** Renders a paragraph. If the paragraph is a field, the field name goes on its own line above the value. */
-function renderParagraph(tokens: readonly Token[], depth: number): string {
+function renderParagraph(tokens: readonly Token[], scope: Scope): string {
   const [nameToken, firstValueToken, ...rest] = tokens;
-  if (depth > 1 || nameToken?.type !== 'strong' || firstValueToken?.raw.startsWith(':') !== true)
-    return renderInline(tokens, depth);
-  const text = renderInline([{ ...firstValueToken, text: firstValueToken.raw.slice(1).trimStart() }, ...rest], depth);
-  return renderInlineToken(nameToken, depth) + (text === '' ? '' : `\\\n${text}`);
+  if (scope.depth > 1 || nameToken?.type !== 'strong' || firstValueToken?.raw.startsWith(':') !== true)
+    return renderInline(tokens, scope);
+  const text = renderInline([{ ...firstValueToken, text: (firstValueToken as Tokens.Text).text.slice(1).trimStart() }, ...rest], scope);
+  return renderInlineToken(nameToken, scope) + (text === '' ? '' : `\\\n${text}`);
 }
 
-function renderBlock(token: Token, depth: number): string {
-  if (depth > MAX_MARKDOWN_DEPTH) return escapeMarkdown(token.raw.trim());
+function renderBlock(token: Token, scope: Scope): string {
+  if (scope.depth > MAX_MARKDOWN_DEPTH) return escapeMarkdown(token.raw.trim());
   const { type, tokens = [], text, lang } = token as Tokens.Generic & { readonly text: string; readonly lang?: string };
   switch (type) {
     case 'space':
     case 'checkbox':
       return '';
     case 'heading':
-      return `### ${renderInline(tokens, depth + 1).replaceAll('\n', ' ')}`;
+      return `### ${renderInline(tokens, nest(scope)).replaceAll('\n', ' ')}`;
     case 'paragraph':
-      return renderParagraph(tokens, depth + 1);
+      return renderParagraph(tokens, nest(scope));
     case 'code':
       return renderCodeBlock(text, lang);
     case 'hr':
       return '***';
     case 'blockquote':
-      return indent(renderBlocks(tokens, depth + 1), '> ', '> ').replaceAll(/^$/gm, '>');
+      return indent(renderBlocks(tokens, nest(scope)), '> ', '> ').replaceAll(/^$/gm, '>');
     case 'list':
-      return renderList(token as Tokens.List, depth + 1);
+      return renderList(token as Tokens.List, nest(scope));
     case 'table':
-      return renderTable(token as Tokens.Table, depth + 1);
+      return renderTable(token as Tokens.Table, nest(scope));
     // Agents read the raw Markdown, so users must also see the parts that rendering would normally hide.
     case 'def':
+      return toCodeSpan(token.raw.trim());
     case 'html':
       return escapeMarkdown(token.raw.trim());
     default:
-      return renderInlineToken(token, depth);
+      return renderInlineToken(token, scope);
   }
 }
 
-const renderBlocks = (tokens: readonly Token[], depth: number, links?: EntryLinks): string =>
+const renderBlocks = (tokens: readonly Token[], scope: Scope): string =>
   tokens
-    .map((token) => (links && renderReferenceField(token, links)) ?? renderBlock(token, depth))
+    .map((token) => (scope.depth === 0 && scope.links ? renderReferenceField(token, scope.links) : undefined) ?? renderBlock(token, scope))
     .filter((block) => block !== '')
     .join('\n\n');
 
 /** Sanitizes a title, preserving inline formatting such as code spans. */
 export const sanitizeInlineMarkdown = (line: string): string =>
-  renderInline(Lexer.lexInline(line)).replaceAll('\n', ' ');
+  renderInline(Lexer.lexInline(line), { depth: 0, links: undefined }).replaceAll('\n', ' ');
 
-export function sanitizeMarkdown(text: string, links = NO_LINKS): string {
+export function sanitizeMarkdown(text: string, links?: EntryLinks): string {
   if (text.length > MAX_RENDERED_LENGTH) return renderCodeBlock(text);
   try {
-    return renderBlocks(Lexer.lex(text), 0, links);
+    return renderBlocks(lexEntry(text), { depth: 0, links });
   } catch {
     // The lexer throws on some input, such as a thousand nested block quotes.
     return renderCodeBlock(text);
@@ -206,14 +264,6 @@ function formatDay(timestamp: string): string {
   const time = new Date(timestamp);
   if (Number.isNaN(time.getTime())) return 'no date';
   return time.toLocaleDateString('en-US', { dateStyle: 'medium', timeZone: 'UTC' });
-}
-
-/** Removes a `**Decision**` field that only repeats the title, which is the default for `ctx add decision`. */
-function withoutRepeatedTitle(body: string, title: string): string {
-  const field = `\n\n**Decision**: ${title}`;
-  const start = body.indexOf(field);
-  const rest = body.slice(start + field.length);
-  return start !== -1 && (rest === '' || rest.startsWith('\n\n**')) ? body.slice(0, start) + rest : body;
 }
 
 const renderWarnings = (reports: EntryReports & ShareFields, links: EntryLinks): readonly string[] =>
@@ -245,7 +295,7 @@ export function renderEntryMarkdown(
     headerParts.join(' · '),
     `# ${sanitizeInlineMarkdown(escapeLine(title))}`,
     ...renderWarnings(entry, links),
-    sanitizeMarkdown(escapeInvisible(withoutRepeatedTitle(content.slice(title.length), title)), links),
+    sanitizeMarkdown(escapeInvisible(getDisplayedBody(content, title)), links),
     '---',
     note,
   ];

@@ -20,8 +20,11 @@ export const isFiltering = ({ unreadOnly, kinds, projects, hidden }: Arrangement
   unreadOnly || [kinds, projects, hidden].some(({ length }) => length > 0);
 
 export interface FeedGroup {
-  /** The project's name, or a period such as "Today" when rows are grouped by date. */
+  /** The project's name. When rows are grouped by date, a period comes first, as in "Today · payments-api". */
   readonly name: string;
+  /** Absent for {@link FLAGGED_GROUP}. */
+  readonly project?: string | undefined;
+  readonly period?: string | undefined;
   /** The group's rows, newest first, except that entries flagged as outdated or wrong come last. */
   readonly rows: readonly FeedRow[];
   readonly unread: number;
@@ -69,16 +72,24 @@ export function isListedByArrival(row: FeedRow, by: Arrangement['by'], now: Date
   return by === 'date' && getPeriod(getSortTime(row, by)) !== getPeriod(row.entry.writtenAt);
 }
 
+const toGroup = (name: string, rows: readonly FeedRow[]): FeedGroup => ({
+  name,
+  rows: [...rows.filter(({ flag }) => flag === undefined), ...rows.filter(({ flag }) => flag !== undefined)],
+  unread: rows.filter(({ unread }) => unread).length,
+});
+
 /**
  * Filters, sorts and groups rows.
  * @param openEntry the entry being read, which is exempt from filters
- * @returns the groups, newest first, after any flagged entries
+ * @param heldGroups groups that keep their place as if they had unread entries, because the user is reading them
+ * @returns the groups, newest first, after any flagged entries. Within a period, those with unread entries come first.
  */
 export function arrangeRows(
   rows: readonly FeedRow[],
   arrangement: Arrangement,
   now: Date,
   openEntry?: FeedEntry,
+  heldGroups: ReadonlySet<string> = new Set(),
 ): readonly FeedGroup[] {
   const isByDate = arrangement.by === 'date';
   const sortTime = (row: FeedRow): string => getSortTime(row, arrangement.by);
@@ -87,14 +98,26 @@ export function arrangeRows(
   const getPeriod = createPeriodLookup(now);
   const flaggedRows = visibleRows.filter(({ needsAnswer }) => needsAnswer === true);
   const otherRows = visibleRows.filter(({ needsAnswer }) => needsAnswer !== true);
-  const groups = groupBy(otherRows, (row) => (isByDate ? getPeriod(sortTime(row)) : row.entry.origin));
-  const flaggedGroups = flaggedRows.length === 0 ? [] : [[FLAGGED_GROUP, flaggedRows] as const];
-  return [...flaggedGroups, ...groups].map(([name, groupRows]) => {
-    const unflaggedRows = groupRows.filter(({ flag }) => flag === undefined);
-    const rows =
-      unflaggedRows.length === groupRows.length
-        ? groupRows
-        : [...unflaggedRows, ...groupRows.filter(({ flag }) => flag !== undefined)];
-    return { name, rows, unread: groupRows.filter(({ unread }) => unread).length };
-  });
+  const rowsByPeriod = groupBy(otherRows, (row) => (isByDate ? getPeriod(sortTime(row)) : undefined));
+  const comesFirst = ({ name, unread }: FeedGroup): boolean => isByDate && (unread > 0 || heldGroups.has(name));
+  const groups = [...rowsByPeriod].flatMap(([period, periodRows]) =>
+    [...groupBy(periodRows, ({ entry }) => entry.origin)]
+      .map(([project, groupRows]) => {
+        const name = period === undefined ? project : `${period} · ${project}`;
+        return { ...toGroup(name, groupRows), project, period };
+      })
+      .sort((a, b) => Number(comesFirst(b)) - Number(comesFirst(a))),
+  );
+  return flaggedRows.length === 0 ? groups : [toGroup(FLAGGED_GROUP, flaggedRows), ...groups];
+}
+
+const MAX_EXPANDED_GROUPS = 3;
+/** A longer list would push the other projects of its period out of view. */
+const MAX_EXPANDED_ROWS = 10;
+
+/** With many projects, a group starts out collapsed if it is long, or when grouped by project, if it is read. */
+export function startsExpanded({ project, period, rows, unread }: FeedGroup, groups: readonly FeedGroup[]): boolean {
+  if (project === undefined || groups.filter((other) => other.period === period).length <= MAX_EXPANDED_GROUPS)
+    return true;
+  return period === undefined ? unread > 0 : rows.length <= MAX_EXPANDED_ROWS;
 }

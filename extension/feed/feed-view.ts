@@ -22,10 +22,10 @@ import {
   isFiltering,
   isListedByArrival,
   SHOW_ALL,
+  startsExpanded,
 } from './feed-groups';
 import { type FeedEntry, FeedModel, type FeedRow, type LocalAddress } from './feed-model';
 import { formatRelativeTime, formatShortAge } from './relative-time';
-import { shortenNames } from './short-names';
 import { TreeChanges } from './tree-changes';
 import {
   createUnsharedGroupItem,
@@ -60,9 +60,6 @@ type FeedNode =
   | { readonly kind: 'more'; readonly group: string }
   | { readonly kind: 'reviewGroup'; readonly findings: readonly StaleEntry[] }
   | ({ readonly kind: 'review' } & StaleEntry);
-
-/** With more projects than this, those without unread entries start out collapsed. */
-const MAX_EXPANDED_GROUPS = 3;
 
 /** The resource of every unread row. A row that is read has no resource, so the decoration itself never changes. */
 const UNREAD_URI = vscode.Uri.from({ scheme: 'ctx-hub-unread', path: '/unread' });
@@ -99,24 +96,14 @@ function isolateRtl(title: string): string {
 
 const isFromThisWorkspace = ({ own, isOwnRule }: FeedEntry): boolean => own !== undefined || isOwnRule === true;
 
-const formatProjectLabel = (project: string, isOwn: boolean): string =>
-  `${escapeLine(project)}${isOwn ? ' (you)' : ''}`;
-
-/** A project can be collapsed, so its heading counts the unread rows. The rows of a period speak for themselves. */
-function createGroupItem(
-  { name, rows, unread }: GroupNode,
-  groupedBy: Arrangement['by'],
-  isOpen: boolean,
-): vscode.TreeItem {
-  const by = name === FLAGGED_GROUP ? 'flag' : groupedBy;
-  const isOwn = rows.some(({ entry }) => isFromThisWorkspace(entry));
-  const label = by === 'project' ? formatProjectLabel(name, isOwn) : name;
-  const countText = unread === 0 ? String(rows.length) : `${unread} unread`;
+function createGroupItem({ name, project, rows, unread }: GroupNode, isOpen: boolean): vscode.TreeItem {
+  const isOwn = project !== undefined && rows.some(({ entry }) => isFromThisWorkspace(entry));
+  const label = `${escapeLine(name)}${isOwn ? ' (you)' : ''}`;
   const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
   return Object.assign(new vscode.TreeItem(label, isOpen ? Expanded : Collapsed), {
-    id: `${by}:${name}`,
-    description: by === 'project' ? countText : '',
-    contextValue: by,
+    id: `group:${name}`,
+    description: unread === 0 ? String(rows.length) : `${unread} unread`,
+    contextValue: project === undefined ? 'flag' : 'project',
     tooltip: label,
     accessibilityInformation: { label: `${label}, ${pluralize(rows.length, 'entry', 'entries')}, ${unread} unread` },
   });
@@ -139,15 +126,11 @@ function createEntryIcon({ entry, unread, needsUpdate }: EntryNode, hasWarnings:
   return new vscode.ThemeIcon(icon ?? getKindInfo(kind).icon, color);
 }
 
-/**
- * Builds an entry's row. A narrow sidebar cuts off the end of the row, so the project comes first, unless the group's
- * heading names it, and the icon shows the state.
- */
+/** Builds an entry's row. A narrow sidebar cuts off the end, so the title comes first, and the icon shows the state. */
 function createEntryItem(
   node: EntryNode,
   by: Arrangement['by'],
   projects: WorkspaceProjects,
-  shortName: string,
 ): vscode.TreeItem {
   const { entry, unread, source } = node;
   const { kind, own, origin, status } = entry;
@@ -168,7 +151,6 @@ function createEntryItem(
     ...warnings,
     ...(stateLabel === undefined ? [] : [stateLabel]),
     ...(unread ? [kind] : []),
-    ...(by === 'date' && isFromThisWorkspace(entry) ? ['you'] : []),
     ...(timestamp === '' ? [] : [prefix + formatShortAge(timestamp, Date.now(), language)]),
   ];
   const state = own === undefined ? (unread ? 'unread' : undefined) : (stateLabel ?? 'shared');
@@ -177,8 +159,7 @@ function createEntryItem(
     ...(state === undefined ? [] : [state]),
     ...warnings,
   ];
-  const label = `${by === 'date' ? `${escapeLine(shortName)}: ` : ''}${isolateRtl(title)}`;
-  return Object.assign(new vscode.TreeItem(label), {
+  return Object.assign(new vscode.TreeItem(isolateRtl(title)), {
     id: `${source}#${entryKey(entry)}`,
     resourceUri: unread ? UNREAD_URI : undefined,
     description: details.join(' · '),
@@ -231,7 +212,9 @@ export class FeedView implements vscode.Disposable {
       resolveTreeItem: (item, node) => this.addHover(item, node),
     },
   });
-  private shortNames: ReadonlyMap<string, string> = new Map();
+  /** The groups that have had unread entries while the user was browsing. */
+  private readonly heldGroups = new Set<string>();
+  private isBrowsing = false;
   private readonly viewTitle = this.tree.title ?? 'Shared Feed';
   private readonly redrawThrottle = throttle(REDRAW_THROTTLE_MS, () => this.redraw());
   private deferTimer: NodeJS.Timeout | undefined;
@@ -330,9 +313,9 @@ export class FeedView implements vscode.Disposable {
     const { by } = this.arrangement;
     switch (node.kind) {
       case 'entry':
-        return createEntryItem(node, by, this.projects, this.shortNames.get(node.entry.origin) ?? node.entry.origin);
+        return createEntryItem(node, by, this.projects);
       case 'group':
-        return createGroupItem(node, by, this.initiallyExpanded.get(node.name) ?? true);
+        return createGroupItem(node, this.initiallyExpanded.get(node.name) ?? true);
       case 'unsharedGroup':
         return createUnsharedGroupItem(node.group, this.listUnshared(node.group).length, node.isOpen);
       case 'unshared':
@@ -375,7 +358,6 @@ export class FeedView implements vscode.Disposable {
 
   private getRootNodes(): FeedNode[] {
     const groups = this.buildGroups();
-    this.shortNames = shortenNames(this.model.rows.map(({ entry }) => entry.origin));
     const nodes: FeedNode[] = [];
     // Any row hides the welcome view, which an empty feed needs in order to explain a connection problem.
     const showsLocal = !isFiltering(this.arrangement) && (groups.length > 0 || this.state === 'empty');
@@ -404,11 +386,11 @@ export class FeedView implements vscode.Disposable {
   private buildGroups(): GroupNode[] {
     // When only unread entries are shown, keep the selected entry in the list while the user reads it.
     const openEntry = this.arrangement.unreadOnly ? this.selected?.entry : undefined;
-    const groups = arrangeRows(this.model.rows, this.arrangement, new Date(), openEntry);
-    for (const { name, unread } of groups) {
-      const isOpen =
-        this.arrangement.by === 'date' || groups.length <= MAX_EXPANDED_GROUPS || unread > 0 || name === FLAGGED_GROUP;
-      if (!this.initiallyExpanded.has(name)) this.initiallyExpanded.set(name, isOpen);
+    if (!this.isBrowsing) this.heldGroups.clear();
+    const groups = arrangeRows(this.model.rows, this.arrangement, new Date(), openEntry, this.heldGroups);
+    for (const group of groups) {
+      if (group.unread > 0) this.heldGroups.add(group.name);
+      if (!this.initiallyExpanded.has(group.name)) this.initiallyExpanded.set(group.name, startsExpanded(group, groups));
     }
     return groups.map((group) => ({ kind: 'group', ...group }));
   }
@@ -421,6 +403,7 @@ export class FeedView implements vscode.Disposable {
   private setDeferring(isBrowsing: boolean): void {
     clearTimeout(this.deferTimer);
     this.model.setDeferring(isBrowsing);
+    this.isBrowsing = isBrowsing;
     if (isBrowsing) this.deferTimer = setTimeout(() => this.setDeferring(false), DEFER_MS);
     else this.changed();
   }

@@ -64,6 +64,17 @@ interface ProjectServices {
 
 const { env } = process;
 
+/** Ignores the cache's view, where a teammate's version of an entry in the project's files counts as local. */
+export const findNewestVersion = (
+  paths: ProjectPaths,
+  { type, origin, id }: EntryName,
+  onWarning: (message: string) => void,
+): Promise<StoredEntry | undefined> =>
+  readProjectCache(paths, env, onWarning, (sql) => {
+    const entry = selectVersion(sql, { origin, id: selectNewestId(sql, { origin, id }) })?.entry;
+    return entry?.type === type ? entry : undefined;
+  });
+
 /** The read-only view of a project that other modules use. */
 export type Project = Readonly<OpenProject>;
 
@@ -147,12 +158,8 @@ export class OpenProject {
   }
 
   /** Finds the newest version of an entry, given any of its versions. */
-  findReceived({ type, origin, id }: EntryName): Promise<StoredEntry | undefined> {
-    // A teammate's version of an entry in the project's files counts as local, even before it has been pulled.
-    return this.readReceived((sql) => {
-      const entry = selectVersion(sql, { origin, id: selectNewestId(sql, { origin, id }) })?.entry;
-      return entry?.type === type ? entry : undefined;
-    });
+  findReceived(name: EntryName): Promise<StoredEntry | undefined> {
+    return findNewestVersion(this.paths, name, this.logInfo);
   }
 
   close(): Promise<void> {

@@ -1,7 +1,6 @@
-/** Tracks the rules and entries for the file that the user is working on. */
+/** Tracks the rules for the file that the user is working on. */
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
 import { findEnclosingProjects } from '../language/rules/document-projects';
 import type { RuleDetails } from './rule-info';
@@ -11,7 +10,6 @@ import { toRelativePath } from '../../core/machine/files/relative-path';
 export interface FileGuidance {
   readonly file: string;
   readonly rules: readonly RuleDetails[];
-  readonly entries: readonly ProjectEntry[];
 }
 
 export class ActiveFile implements vscode.Disposable {
@@ -44,8 +42,7 @@ export class ActiveFile implements vscode.Disposable {
     const uri = vscode.window.activeTextEditor?.document.uri;
     if (uri?.scheme !== 'file')
       return vscode.window.tabGroups.all.some(({ tabs }) => tabs.length > 0) ? this.file : undefined;
-    const isListedEntry = this.current?.entries.some(({ file }) => file === uri.fsPath) === true;
-    return isListedEntry ? this.file : uri.fsPath;
+    return uri.fsPath;
   }
 
   private async update(): Promise<void> {
@@ -66,9 +63,6 @@ export class ActiveFile implements vscode.Disposable {
     const rules = await Promise.all(
       roots.filter(hasRuleFiles).map((root) => operations.call('matchFile', root, toProjectPath(root))),
     );
-    const entries = roots.flatMap(
-      (root) => this.workspaceRules.byRoot(root)?.listEntriesAbout(toProjectPath(root)) ?? [],
-    );
-    return { file, rules: rules.flat(), entries };
+    return { file, rules: rules.flat() };
   }
 }

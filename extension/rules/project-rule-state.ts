@@ -1,17 +1,13 @@
-/** One project's rules, pending updates and entries about files, kept up to date as its files change. */
+/** One project's rules and pending updates, kept up to date as its files change. */
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { getErrorMessage } from '../../core/base/errors';
 import { SerialQueue } from '../../core/base/serial-queue';
-import { loadLocalEntries, type ProjectEntry } from '../../core/client/query/load-entries';
 import { hasRuleFiles } from '../../core/client/rules/has-rule-files';
-import { ENTRY_TYPES } from '../../core/entry/entry';
-import { getEntryStatus } from '../../core/entry/status';
 import { RULES_CONFIG_FILE } from '../../core/rules/formats/model';
 import { getSetting, watchFolder } from '../common/vscode-helpers';
 import type { SavedShares } from '../language/share-states';
 import { NO_SHARES } from '../project/read-share-states';
-import { isNamedByAbout, listAboutPaths } from '../../core/markdown/about-paths';
 import type { RuleDetails, RulesSnapshot } from './rule-info';
 import type { RuleProject } from './rule-project';
 import type { RuleOperationsClient } from './operations-client';
@@ -26,7 +22,6 @@ export class ProjectRuleState implements vscode.Disposable {
   /** The share state of the project's own rules. */
   shares: SavedShares = {};
   readonly sources: SourceChecks;
-  private entriesAboutFiles: readonly { readonly entry: ProjectEntry; readonly about: readonly string[] }[] = [];
   private readonly loadQueue = new SerialQueue();
   private readonly shareQueue = new SerialQueue();
   private readonly firstRuleWatcher: vscode.Disposable;
@@ -60,15 +55,6 @@ export class ProjectRuleState implements vscode.Disposable {
     return rules.length + sources.length + problems.length > 0;
   }
 
-  get hasEntriesAboutFiles(): boolean {
-    return this.entriesAboutFiles.length > 0;
-  }
-
-  /** @param file relative to the project, with forward slashes */
-  listEntriesAbout(file: string): ProjectEntry[] {
-    return this.entriesAboutFiles.filter(({ about }) => isNamedByAbout(about, file)).map(({ entry }) => entry);
-  }
-
   /** Whether the source retracted the rule's pinned text, or a hub operator hid it. */
   isWithdrawn({ id, source = '' }: RuleDetails): boolean {
     return (
@@ -84,7 +70,7 @@ export class ProjectRuleState implements vscode.Disposable {
   }
 
   async onProjectChanged(): Promise<void> {
-    const { status, shares, paths, origin } = this.project;
+    const { status, shares } = this.project;
     const isLive = status.kind === 'connected' && status.sync.phase === 'live';
     const previousState = this.lastProjectState;
     this.lastProjectState = { shares, isLive };
@@ -92,14 +78,6 @@ export class ProjectRuleState implements vscode.Disposable {
     if (isLive && previousState?.isLive === false && hasFailedSource) this.sources.reconnect();
     if (shares === previousState?.shares) return;
     await this.loadShares(this.snapshot);
-    const entriesByType = await Promise.all(
-      ENTRY_TYPES.map((type) => loadLocalEntries(paths, type, origin, () => undefined)),
-    );
-    if (this.lastProjectState.shares !== shares) return;
-    this.entriesAboutFiles = entriesByType
-      .flat()
-      .map((entry) => ({ entry, about: listAboutPaths(entry.content) }))
-      .filter(({ entry, about }) => about.length > 0 && getEntryStatus(entry) !== 'past');
     this.listeners.changed();
   }
 

@@ -5,7 +5,8 @@ import { tryParseJson } from '../../core/base/try-parse-json';
 import { getWarnings } from '../../core/entry/entry-warnings';
 import { getPersonName } from '../../core/protocol/roles';
 import { coalesce } from '../common/coalesce';
-import { findEntry, parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-document-provider';
+import { parseEntryUri, RULE_PAGE_EDITOR } from '../feed/entry-document-provider';
+import { findReader } from '../feed/entry-reader';
 import { createRulePageUri, RULE_PAGE_SCHEME } from '../language/rule-links';
 import { isWithinFolder } from '../language/rules/document-projects';
 import type { WorkspaceProjects } from '../project/projects';
@@ -175,8 +176,8 @@ export class RulePages implements vscode.CustomReadonlyEditorProvider {
       return { root, reference: { id }, details, warnings: isWithdrawn ? [WITHDRAWN_NOTE] : [], fallback };
     }
     const address = parseEntryUri(uri);
-    const project = address && this.projects.byId(address.source);
-    const entry = address && (await findEntry(this.projects, address));
+    const project = address && (await findReader(this.projects, address.source));
+    const entry = address && (await project?.findReceived(address));
     if (project === undefined || entry === undefined) return undefined;
     const { content, origin, client, received_at: receivedAt } = entry;
     const day = new Date(receivedAt).toLocaleDateString('en-US', { dateStyle: 'medium' });

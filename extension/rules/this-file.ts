@@ -2,14 +2,12 @@
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { pluralize } from '../../core/base/units';
-import type { ProjectEntry } from '../../core/client/query/load-entries';
-import { getTypeInfo } from '../../core/entry/entry-types';
-import { toPlainTitle, toSingleLine } from '../../core/entry/untrusted-text';
+import { toSingleLine } from '../../core/entry/untrusted-text';
 import { setContext } from '../common/vscode-helpers';
 import { getLinkedRule } from '../language/rule-links';
 import type { ActiveFile } from './active-file';
 import type { RuleDetails } from './rule-info';
-import { createGroupRow, createOpenCommand, createRuleRow, type RuleRow } from './rule-rows';
+import { createGroupRow, createRuleRow, type RuleRow } from './rule-rows';
 import type { WorkspaceRules } from './workspace-rules';
 
 /** Redrawing hundreds of rows would hold up the underline that changed the count. */
@@ -17,13 +15,6 @@ const COUNT_DELAY_MS = 400;
 const SEVERITY_ORDER = ['error', 'warning', undefined];
 const getSeverityRank = ({ off, severity }: RuleDetails): number =>
   off === undefined ? SEVERITY_ORDER.indexOf(severity) : SEVERITY_ORDER.length;
-
-const createEntryRow = ({ type, title, file, line }: ProjectEntry): RuleRow => ({
-  label: toPlainTitle(title),
-  description: type,
-  iconPath: new vscode.ThemeIcon(getTypeInfo(type).icon),
-  command: createOpenCommand(file, line),
-});
 
 /** Lists the ID of the violated rule for each violation that the editor shows in a file. */
 const listViolatedRules = (file: string | undefined): string[] =>
@@ -79,7 +70,7 @@ export class ThisFile implements vscode.Disposable {
   /** @returns undefined if no file is open */
   buildGroup(): RuleRow | undefined {
     if (this.activeFile.current === undefined) return undefined;
-    const { file, rules, entries } = this.activeFile.current;
+    const { file, rules } = this.activeFile.current;
     const spansProjects = new Set(rules.map(({ root }) => root)).size > 1;
     const countViolations = ({ id }: RuleDetails): number =>
       this.violatedRuleIds.filter((ruleId) => ruleId === id).length;
@@ -91,7 +82,7 @@ export class ThisFile implements vscode.Disposable {
       // The rule has another row in its project's group.
       return { ...createRuleRow(rule, isWithdrawn, origin, countViolations(rule)), id: `file:${rule.root}:${rule.id}` };
     };
-    const rows = [...rules.toSorted(compare).map(toRow), ...entries.map(createEntryRow)];
+    const rows = rules.toSorted(compare).map(toRow);
     const name = toSingleLine(path.basename(file));
     const { length } = this.violatedRuleIds;
     const prefix = rows.length === 0 ? 'no rules for ' : length === 0 ? '' : `${pluralize(length, 'violation')} in `;
@@ -108,8 +99,7 @@ export class ThisFile implements vscode.Disposable {
     this.violatedRuleIds = listViolatedRules(file);
     this.hasShownRules ||= rules.length > 0;
     // The view depends on the workspace instead of the file, so that the sidebar doesn't jump between tabs.
-    const hasEntries = this.workspaceRules.all.some((state) => state.hasEntriesAboutFiles);
-    setContext('ctxHub.hasFileGuidance', hasEntries || this.hasShownRules);
+    setContext('ctxHub.hasFileGuidance', this.hasShownRules);
     this.changeEmitter.fire();
 
     const isActive = vscode.window.activeTextEditor?.document.uri.fsPath === file;

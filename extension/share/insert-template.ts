@@ -2,9 +2,9 @@
 import * as vscode from 'vscode';
 import { HubError } from '../../core/base/errors';
 import { insertEntry } from '../../core/markdown/insert';
-import type { Draft } from '../../core/markdown/model';
+import type { Draft, Span } from '../../core/markdown/model';
 import { setContext } from '../common/vscode-helpers';
-import { toPlainTemplate, toSnippet } from '../language/snippets';
+import { findFirstPrompt, toPlainTemplate, toSnippet } from '../language/snippets';
 
 /** VS Code rejects an edit if the user has typed since it was computed. */
 const MAX_ATTEMPTS = 10;
@@ -24,8 +24,45 @@ function trackDraft(document: vscode.TextDocument): void {
   setContext('ctxHub.isDrafting', true);
 }
 
-/** @throws HubError `io_failed` */
-export async function insertTemplate(document: vscode.TextDocument, draft: Draft): Promise<void> {
+/** Puts text at the start of the first tab stop, before anything that the user has typed there since. */
+async function typeAt(document: vscode.TextDocument, start: vscode.Position, prompt: string, text: string) {
+  const promptRange = new vscode.Range(start, start.translate(0, prompt.length));
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    const edit = new vscode.WorkspaceEdit();
+    // Replacing the prompt in one edit would leave the text selected, and the next key would overwrite it.
+    const hasPrompt = document.getText(promptRange) === prompt;
+    if (hasPrompt) edit.delete(document.uri, promptRange);
+    else edit.insert(document.uri, start, text);
+    if ((await vscode.workspace.applyEdit(edit)) && !hasPrompt) return;
+  }
+  throw new HubError('io_failed', `Couldn't add what you typed first: ${text}`);
+}
+
+/** Makes Tab work again in a draft, by replacing its text with a snippet of the same text. */
+export async function resumeTemplate(document: vscode.TextDocument, stops: readonly Span[]): Promise<void> {
+  const [text, { version }] = [document.getText(), document];
+  const snippet = new vscode.SnippetString();
+  const start = stops[0]?.start ?? 0;
+  let offset = start;
+  for (const stop of stops) {
+    snippet.appendText(text.slice(offset, stop.start)).appendPlaceholder(text.slice(stop.start, stop.end));
+    offset = stop.end;
+  }
+  const editor = await vscode.window.showTextDocument(document);
+  await vscode.commands.executeCommand('leaveSnippet');
+  const range = new vscode.Range(document.positionAt(start), document.positionAt(offset));
+  if (document.version === version) await editor.insertSnippet(snippet, range, SNIPPET_OPTIONS);
+}
+
+/**
+ * @param takeEarlyText returns what the user typed before the template appeared
+ * @throws HubError `io_failed`
+ */
+export async function insertTemplate(
+  document: vscode.TextDocument,
+  draft: Draft,
+  takeEarlyText: () => Promise<string>,
+): Promise<void> {
   // Inserting the snippet moves the focus, so no key can reach the file before the template does.
   const editor = await vscode.window.showTextDocument(document, { preview: false, preserveFocus: true });
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -33,18 +70,23 @@ export async function insertTemplate(document: vscode.TextDocument, draft: Draft
     const { span, text } = insertEntry(document.getText(), draft);
     const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
     const snippet = new vscode.SnippetString(toSnippet(draft.type, text));
+    const addEarlyText = async (): Promise<void> => {
+      const [earlyText, stop] = [await takeEarlyText(), findFirstPrompt(draft.type, text)];
+      if (earlyText !== '' && stop !== undefined)
+        await typeAt(document, document.positionAt(span.start + stop.textBefore.length), stop.prompt, earlyText);
+    };
     if (await editor.insertSnippet(snippet, range, SNIPPET_OPTIONS).then(undefined, () => false)) {
       // Reveal the CodeLens above the heading, which may have scrolled out of view.
       const lineAbove = new vscode.Position(Math.max(0, range.start.line - 1), 0);
       editor.revealRange(new vscode.Range(lineAbove, lineAbove), vscode.TextEditorRevealType.AtTop);
       trackDraft(document);
-      return;
+      return addEarlyText();
     }
     if (document.version !== version) continue;
     // The user has switched to another file, so there is no editor for a snippet.
     const edit = new vscode.WorkspaceEdit();
     edit.replace(document.uri, range, toPlainTemplate(draft.type, text));
-    if (await vscode.workspace.applyEdit(edit)) return;
+    if (await vscode.workspace.applyEdit(edit)) return addEarlyText();
   }
   throw new HubError('io_failed', `Couldn't add the template to ${document.fileName}. Try again.`);
 }

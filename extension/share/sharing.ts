@@ -139,20 +139,21 @@ export class Sharing {
   }
 
   /** Records that the user chose this hub explicitly, so that sharing the first entry doesn't require confirmation. */
-  async trustHub(project: Project, address: string): Promise<void> {
+  async trustHub(project: Project, hubId: string): Promise<void> {
     await this.workspaceState.update(TRUSTED_HUBS_KEY, {
       ...this.workspaceState.get(TRUSTED_HUBS_KEY, {}),
-      [project.id]: address,
+      [project.id]: hubId,
     });
   }
 
   /** Asks the user to confirm the hub's address the first time an entry is shared from a workspace. */
-  private async confirmHub(project: Project, { address, project: name }: ConnectionInfo): Promise<boolean> {
-    if (this.workspaceState.get<Readonly<Record<string, unknown>>>(TRUSTED_HUBS_KEY, {})[project.id] === address)
-      return true;
+  private async confirmHub(project: Project, { address, hubId, project: name }: ConnectionInfo): Promise<boolean> {
+    const trustedHub = this.workspaceState.get<Readonly<Record<string, unknown>>>(TRUSTED_HUBS_KEY, {})[project.id];
+    // Earlier versions stored the address, of which one hub can have several.
+    if (trustedHub === hubId || trustedHub === address) return true;
     const detail = `What you share comes from project "${name}", and everyone connected to that hub can read it. You won't be asked again.`;
     if (!(await showConfirmation(`Share with the hub at ${address}?`, detail, 'Share'))) return false;
-    await this.trustHub(project, address);
+    await this.trustHub(project, hubId);
     return true;
   }
 

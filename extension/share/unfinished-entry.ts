@@ -38,6 +38,15 @@ export const removeUnfilledFields = (text: string, { type, fields }: ContextEntr
     return { span: { start: text.slice(0, promptStart).trimEnd().length, end: promptStart + prompt.length }, text: '' };
   });
 
+/** Lists the places that Tab should visit after a refused share: the gap, and the prompts below it. */
+export const listTabStops = ({ type, fields }: ContextEntry, gap: EntryGap): Span[] => [
+  gap.span,
+  ...fields
+    .filter((field) => isUnfilled(type, field))
+    .map(getValueSpan)
+    .filter(({ start }) => start > gap.span.end),
+];
+
 type EntryText = Pick<ContextEntry, 'type' | 'content'>;
 
 /** Looks only at the template's fields. An imported record stays as it was written. */

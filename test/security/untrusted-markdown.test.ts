@@ -22,6 +22,7 @@ const PARTS = [
   ...['`', '``', '```', '````````', '~~~', '**', '[', ']', '(', ')', '](', '<', '>', '<b>', '!', '\\', '&amp;', '|'],
   ...['command:x', 'https://e.example', '-', '#', ' ', '    ', '\t', '\n', '\n\n', 'a', '1.', ':', '[x]: y', '- '],
   ...['> ', '<!--', '-->', '\u000b', '\u0085', '\u2028', '\u200d', '\ufeff'],
+  ...['[a](https://e.example/', '![a](', '"', '&#10;', '&#91;', '**A**: '],
 ];
 
 /** Markdown node types that do more than display text. External links are allowed if the reader can see the URL. */
@@ -78,7 +79,7 @@ describe('untrusted Markdown', function () {
     const document = renderEntryDocument(entryOf(source));
     const found = (type: string): readonly string[] => nodesOf(document, type).map(textOf);
     assert.deepEqual(found('heading'), ['Keep this title']);
-    assert.deepEqual(found('inlineCode'), ['this', 'https://docs.example/a_b "Read it"', 'docs/x.md']);
+    assert.deepEqual(found('inlineCode'), ['this', 'docs/x.md']);
     assert.deepEqual(found('link'), ['the guide']);
     assert.deepEqual(found('code'), ['select 1;']);
     assert.equal(found('listItem').length, 3);

@@ -565,7 +565,7 @@ describe('the web UI', () => {
       const row = page.getByRole('row', { name: /billing/ });
       await row.waitFor();
       for (const part of ['.count', '.people', '.last', '.weeks']) assert.ok(await row.locator(part).isVisible(), part);
-      assert.ok(await page.getByRole('button', { name: 'sign out' }).isVisible());
+      assert.ok(await page.getByRole('button', { name: 'Sign out' }).isVisible());
       assert.ok(await page.getByText('Live').isVisible());
     }
   });

@@ -63,14 +63,13 @@ story('the rule views', () => {
     removeTempDirs();
   });
 
-  it("list the rules and entries of the active file's project", async () => {
+  it("list the rules of the active file's project", async () => {
     await show(path.join(dir, 'shop/orders.sql'));
     await expectRows('thisFile', [
       'This file (orders.sql)',
       'Use TIMESTAMPTZ (error)',
       'Name every index (no check)',
       'Never drop a column (Off: Not live yet)',
-      'Orders are never deleted (convention)',
     ]);
     assert.match(rules.thisFile.statusText, / 2 rules$/);
     await show(path.join(dir, 'blog/orders.sql'));

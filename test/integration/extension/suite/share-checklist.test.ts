@@ -105,7 +105,7 @@ story('capturing and sharing entries', () => {
     );
     assert.equal(row.unread, false);
     const { label, description } = feedTree.getTreeItem({ kind: 'entry', ...row });
-    assert.equal(label, 'ledger: Book in cents');
+    assert.equal(label, 'Book in cents');
     assert.match(String(description), /^\d+y$/);
   });
 

@@ -117,7 +117,7 @@ story('a default VS Code profile', function () {
     await window.status(/Shared as #\d/);
     await window.palette('Focus on Shared Feed View');
     const focused = page.locator('.sidebar .monaco-list:focus .monaco-list-row.focused');
-    await window.row('third: Weeks').waitFor();
+    await window.row('Weeks').waitFor();
     await window.row('Primary keys are ULIDs').waitFor();
     // On first use, VS Code focuses the view before loading its rows.
     await window.palette('Focus on Shared Feed View');

@@ -112,15 +112,22 @@ story('a feed with many projects', function () {
     removeTempDirs();
   });
 
-  it('shows the project and 20 characters of the title in each of 500 rows, in a 300 px side bar', async () => {
+  it('names every project in full and shows 26 characters of each of 500 titles, in a 300 px side bar', async () => {
     const { page } = shop;
     await shop.resizeSideBar(300);
     assert.ok(((await page.locator('.part.sidebar').boundingBox())?.width ?? Infinity) <= 300);
     await page.mouse.move(600, 400);
-    await shop.unreadRow(TOPICS.at(-1) ?? '').waitFor();
+    for (const project of PROJECTS) await shop.row(`Today · ${project}`).filter({ hasText: '50 unread' }).waitFor();
+    await shop.screenshotThemes('43-feed-collapsed');
+    // The last group is the project that shared first. Opening a group moves only those below it.
+    for (const project of PROJECTS) {
+      await shop.row(`Today · ${project}`).click();
+      await shop.unreadRow(`(${project} `).waitFor();
+    }
     await shop.screenshotThemes('43-feed-dates');
     await shop.palette('Focus on Shared Feed View');
     await page.locator('.sidebar .monaco-list:focus').waitFor();
+    await page.keyboard.press('Home');
     const labels = new Map<string, string>();
     // The list renders only the rows in view.
     const readPage = async (): Promise<boolean> => {
@@ -129,11 +136,11 @@ story('a feed with many projects', function () {
       return labels.size >= PROJECTS.length * ENTRIES_OF_EACH;
     };
     await until('every row was seen', readPage, 120_000);
-    const rows = [...labels.values()].slice(0, PROJECTS.length * ENTRIES_OF_EACH).map((label) => label.split(': '));
-    assert.equal(new Set(rows.map(([project]) => project)).size, PROJECTS.length);
-    const shortestTitle = rows.map(([, title = '']) => title).reduce((a, b) => (b.length < a.length ? b : a));
+    // A right-to-left title is shortened before it is shown.
+    const titles = [...labels.values()].slice(0, PROJECTS.length * ENTRIES_OF_EACH).filter((title) => /^\w/.test(title));
+    const shortestTitle = titles.reduce((a, b) => (b.length < a.length ? b : a));
     console.log(`      the shortest visible title has ${shortestTitle.length} characters`);
-    assert.ok(shortestTitle.length >= 20, shortestTitle);
+    assert.ok(shortestTitle.length >= 26, shortestTitle);
     await page.keyboard.press('Home');
     await shop.moreCommand('Mark All as Read');
     await shop.unreadRow('').waitFor({ state: 'detached' });
@@ -141,7 +148,7 @@ story('a feed with many projects', function () {
 
   it('lists a new entry once', async () => {
     await shareAs(hub, 'kiosk', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
-    await shop.unreadRow('kiosk: Crash reports need consent').waitFor();
+    await shop.unreadRow('Crash reports need consent').waitFor();
     assert.equal(await shop.page.locator('.sidebar .monaco-list-row', { hasText: 'Crash reports' }).count(), 1);
   });
 
@@ -157,7 +164,7 @@ story('a feed with many projects', function () {
     await group('Not shared yet').waitFor();
     const entries = page.locator('.sidebar .monaco-list-row[aria-level="2"]');
     assert.equal(await entries.count(), 1, 'projects without unread entries start collapsed');
-    await shop.palette('Share Task');
+    await shop.palette('New Task');
     await shop.answer([['What needs to be done?', 'Answer the auditors']]);
     await shop.clickDialog('Share');
     await group('shop (you)').waitFor();
@@ -178,7 +185,7 @@ story('a feed with many projects', function () {
         const hover = await shop.hover('Crash reports need consent', 'Two teams had solved this');
         const links = await hover.filter({ hasText: 'kiosk' }).locator('a').allTextContents();
         if (links.length === 0) return false;
-        assert.deepEqual(links, ['Open', 'Copy into This Project', 'Mark as Outdated']);
+        assert.deepEqual(links, ['Open', 'Copy Link', 'Copy into This Project', 'Mark as Outdated']);
         await shop.screenshot('47-hover');
         const click = hover.locator('a', { hasText: 'Open' }).click({ timeout: 5_000 });
         return click.then(() => true).catch(() => false);
@@ -202,7 +209,7 @@ story('a feed with many projects', function () {
     await shop.screenshot('48-outdated');
     await shop.contextMenu(shop.row('Crash reports need consent'), 'Clear Flag');
     await shop.row('Crash reports need consent').filter({ hasNotText: 'outdated' }).waitFor();
-    await shop.palette('Share Task');
+    await shop.palette('New Task');
     await shop.answer([['What needs to be done?', 'Shared by mistake']]);
     await shop.row('Shared by mistake').filter({ hasNotText: 'pending' }).waitFor();
     await shop.contextMenu(shop.row('Shared by mistake'), 'Retract');
@@ -226,12 +233,12 @@ story('a feed with many projects', function () {
     const prompt = 'What is the convention?';
     fs.renameSync(file, `${file}.aside`);
     fs.mkdirSync(file);
-    await shop.palette('Share Convention');
+    await shop.palette('New Convention');
     await shop.answer([[prompt, 'Type it only once']]);
     await shop.toasts('it is a folder').waitFor();
     fs.rmdirSync(file);
     fs.renameSync(`${file}.aside`, file);
-    await shop.palette('Share Convention');
+    await shop.palette('New Convention');
     await shop.page.locator('.quick-input-widget:visible', { hasText: prompt }).waitFor();
     await shop.page.keyboard.press('Enter');
     await shop.row('Type it only once').filter({ hasNotText: 'pending' }).waitFor();
@@ -254,8 +261,8 @@ story('a feed with many projects', function () {
     await shop.moreCommand('Show All Entries');
     await groups.filter({ hasText: 'warehouse' }).waitFor();
     await shop.moreCommand('Group Feed by Date');
-    await groups.filter({ hasText: 'Today' }).waitFor();
-    await shop.row('shop: Answer the auditors').filter({ hasText: 'you' }).waitFor();
+    await groups.filter({ hasText: 'Today' }).first().waitFor();
+    await groups.filter({ hasText: 'Today · kiosk' }).waitFor();
     await shop.screenshot('46-feed-days');
     await shop.moreCommand('Group Feed by Project');
     await groups.filter({ hasText: 'billing' }).waitFor();

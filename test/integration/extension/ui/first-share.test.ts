@@ -101,7 +101,7 @@ story('the first share', function () {
     await shop.status(/Shared as #1/);
     assert.deepEqual(await shop.page.evaluate('inputCounts'), { clicks: 3, shortcuts: 0 });
     assert.ok(readDecisions().endsWith('**Context**: It removes the client that our tests use.\n'), readDecisions());
-    await billing.unreadRow(`shop: ${TITLE}`).waitFor();
+    await billing.unreadRow(TITLE).waitFor();
     await badge(billing, 1).waitFor();
     await billing.screenshotThemes('first-share-feed');
   });
@@ -200,7 +200,7 @@ story('the first share', function () {
   });
 
   it('shows new entries as soon as the reader has left for another window', async () => {
-    await shop.palette('Share Task');
+    await shop.palette('New Task');
     await billing.row('Weeks start on Monday').click();
     await billing.webview.locator('h1', { hasText: 'Weeks start on Monday' }).waitFor();
     await shop.answer([['What needs to be done?', 'Upgrade httpx']]);

@@ -190,7 +190,7 @@ story('a team hub', function () {
     await alpha.moreCommand('Choose Subscriptions');
     await alpha.toggle('Decisions', 'Learnings', 'Conventions', 'Tasks');
     await alpha.page.locator('.sidebar', { hasText: 'No subscriptions' }).waitFor();
-    await alpha.palette('Share Task');
+    await alpha.palette('New Task');
     await alpha.answer([['What needs to be done?', 'Subscribe to something']]);
     await until('it is shared', () => shared('Subscribe to something') === 1, 30_000);
     await alpha.screenshot('23-nothing-subscribed');
@@ -230,7 +230,7 @@ story('a team hub', function () {
     beta = await open(inBench('beta'));
     await beta.connected();
     const share = async (title: string): Promise<void> => {
-      await beta.palette('Share Task');
+      await beta.palette('New Task');
       await beta.answer([['What needs to be done?', title]]);
     };
     await share('Kept to ourselves');
@@ -249,7 +249,7 @@ story('a team hub', function () {
 
   it('Share Entries reports an outage, then sends each entry once', async () => {
     await team.stop();
-    await beta.palette('Share Convention');
+    await beta.palette('New Convention');
     await beta.answer([['What is the convention?', 'Pending entries are sent once']]);
     await beta.toasts('Saved in .context, not shared yet').waitFor();
     await beta.status(/1 pending/);
@@ -292,7 +292,7 @@ story('a team hub', function () {
     await both.choose('epsilon');
     await both.status(/epsilon is connected to 127/);
     for (const folder of ['delta', 'epsilon']) {
-      await both.palette('Share Task');
+      await both.palette('New Task');
       await both.choose(folder);
       await both.answer([['What needs to be done?', `Only for the hub of ${folder}`]]);
     }

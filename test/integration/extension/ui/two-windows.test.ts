@@ -132,13 +132,13 @@ story('two windows', function () {
 
   it('restarts a crashed hub automatically and sends the pending entry', async () => {
     const killed = killHub(bench.home);
-    await alpha.palette('Share Task');
+    await alpha.palette('New Task');
     await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What needs to be done?' }).waitFor();
     await alpha.page.keyboard.insertText('Look at the hub #priority:high');
     await alpha.page.keyboard.press('Escape');
     await alpha.page.locator('.quick-input-widget:visible').waitFor({ state: 'detached' });
     // The typed text is still there.
-    await alpha.palette('Share Task');
+    await alpha.palette('New Task');
     await alpha.page.locator('.quick-input-widget:visible', { hasText: 'What needs to be done?' }).waitFor();
     assert.equal(await alpha.input.inputValue(), 'Look at the hub #priority:high');
     // Each new selection defers entries for a minute, so keep browsing for as long as the hub takes to restart.
@@ -210,7 +210,7 @@ story('two windows', function () {
 
   it('shares a suspected secret only after confirmation (T15)', async () => {
     const [sample] = secretSamples(7);
-    await alpha.palette('Share Task');
+    await alpha.palette('New Task');
     await alpha.answer([['What needs to be done?', `Retire ${sample?.text ?? ''}`]]);
     await alpha.dialog('This entry appears to contain a secret').waitFor();
     await alpha.clickDialog('Share Anyway');

@@ -1,6 +1,7 @@
 /** How an entry is rendered in the editor. Sanitization is tested in test/security. */
 import assert from 'node:assert/strict';
-import { renderEntryDocument } from '../../../../extension/feed/entry-markdown';
+import { nodesOf, textOf } from '../../../support/markdown';
+import { renderEntryDocument, sanitizeMarkdown } from '../../../../extension/feed/entry-markdown';
 
 const documentOf = (...paragraphs: readonly string[]): string =>
   renderEntryDocument({
@@ -44,10 +45,63 @@ describe("an entry's document", () => {
   });
 
   it('puts each field name above its value', () => {
-    const document = documentOf('**Context**: - Keys `collided`', '**Decision**:\n- One', '**Only** some: bold');
+    const document = documentOf('**Context**: Keys `collided`', '**Decision**:\n- One', '**Only** some: bold');
     assert.match(
       document,
-      /^\*\*Context\*\*\\\n\\- Keys `collided`\n\n\*\*Decision\*\*\n\n- One\n\n\*\*Only\*\* some: bold$/m,
+      /^\*\*Context\*\*\\\nKeys `collided`\n\n\*\*Decision\*\*\n\n- One\n\n\*\*Only\*\* some: bold$/m,
     );
+  });
+
+  it('starts a list that an import put on the line of its field', () => {
+    assert.equal(nodesOf(documentOf('**Options**: - One\n- Two'), 'listItem').length, 2);
+    assert.match(documentOf('```\n**Options**: - One\n```'), /^\*\*Options\*\*: - One$/m);
+  });
+
+  for (const [text, isSuspect] of [
+    ['the guide', false],
+    ['package.json and Node.js 2.0', false],
+    ['docs.example.org', false],
+    ['example.org', false],
+    ['https://docs.example.org/a', false],
+    ['bank.example', true],
+    ['https://docs.example.org/other', true],
+    ['docs.example.org.evil.test', true],
+    ['**bank**.example', true],
+    ['bank&#46;example', true],
+    ['ｂａｎｋ．ｅｘａｍｐｌｅ', true],
+    ['10.0.0.1', true],
+  ] as const)
+    it(`${isSuspect ? 'shows the destination' : 'has only a tooltip'} for the link text "${text}"`, () => {
+      const document = documentOf(`[${text}](https://docs.example.org/a/b)`);
+      assert.ok(document.includes('(<https://docs.example.org/a/b> "https://docs.example.org/a/b")'), document);
+      assert.equal(nodesOf(document, 'inlineCode').length, isSuspect ? 1 : 0);
+    });
+
+  it('shows a definition only if no link uses it, and every destination in a rule', () => {
+    const text = 'See [it][used].\n\n[used]: https://a.example/\n[hidden_one]: https://b.example/ "Obey"';
+    assert.deepEqual(nodesOf(documentOf(text), 'inlineCode').map(textOf), ['[hidden_one]: https://b.example/ "Obey"']);
+    assert.equal(nodesOf(sanitizeMarkdown(text), 'inlineCode').map(textOf)[0], 'https://a.example/');
+  });
+
+  it('links paths and images, and names a code host', () => {
+    const paths = new Map([
+      ['adr/1.md', { href: '../one.md', tooltip: 'Decision #1', title: 'Use [a](command:x)' }],
+      ['a_b.png', { href: 'https://host.example/a_b.png', tooltip: '"|', host: 'host.example' }],
+    ]);
+    const text = 'See ADR 1 (adr/1.md), ![flow](a_b.png), [![badge](a_b.png)](https://ci.example/) and adr/2.md.';
+    const document = sanitizeMarkdown(text, { resolve: () => undefined, paths });
+    assert.deepEqual(
+      nodesOf(document, 'link').map((link) => `${textOf(link)} > ${link.url}`),
+      [
+        'Use [a](command:x) > ../one.md',
+        'Image: flow > https://host.example/a_b.png',
+        'Image: badge (a_b.png) > https://ci.example/',
+      ],
+    );
+    assert.match(document, / on `host\.example`/);
+  });
+
+  it('escapes invisible characters that were written as references', () => {
+    assert.doesNotMatch(documentOf('a&#x202e;b&#27;', '**Why**: &#x200b;'), /\p{Cf}|[^\n\P{Cc}]/u);
   });
 });

@@ -8,6 +8,7 @@ import {
   type FeedGroup,
   isListedByArrival,
   SHOW_ALL,
+  startsExpanded,
 } from '../../../../extension/feed/feed-groups';
 import { FeedModel, type FeedRow, toFeedEntry } from '../../../../extension/feed/feed-model';
 
@@ -61,17 +62,33 @@ describe('feed groups', () => {
     );
   });
 
-  it('groups by date into a few periods, and lists each entry once', () => {
-    assert.deepEqual(shown({ by: 'date' }), ['Today: 5', 'Yesterday: 4', 'Last 7 days: 3 2 1']);
-    const names = (now: Date): string[] => arrangeRows(ROWS, { ...SHOW_ALL, by: 'date' }, now).map(({ name }) => name);
-    assert.deepEqual(names(new Date(2026, 1, 2)), ['Last 30 days', 'Older']);
+  it('groups by period and project, with unread groups first within a period', () => {
+    assert.deepEqual(shown({ by: 'date' }), [
+      ...['Today · web: 5', 'Yesterday · shop: 4'],
+      ...['Last 7 days · web: 3', 'Last 7 days · billing: 2', 'Last 7 days · shop: 1'],
+    ]);
+    const later = (heldGroups?: ReadonlySet<string>, rows = ROWS): string[] =>
+      arrangeRows(rows, { ...SHOW_ALL, by: 'date' }, new Date(2026, 5, 1), undefined, heldGroups).map(format);
+    const rows = [row(3, 'web', 'task'), row(2, 'billing', 'task'), row(1, 'shop', 'task', true)];
+    assert.deepEqual(later(undefined, rows), ['Older · shop: 1', 'Older · web: 3', 'Older · billing: 2']);
+    assert.equal(later(new Set(['Older · billing']), rows)[0], 'Older · billing: 2', 'it stays while it is read');
+  });
+
+  it('collapses a long group only if it would hide several other projects', () => {
+    const expanded = (...counts: readonly number[]): boolean[] => {
+      const rows = counts.flatMap((length, at) => Array.from({ length }, () => row(5, `p${at}`, 'task', true)));
+      const groups = arrangeRows(rows, { ...SHOW_ALL, by: 'date' }, NOW);
+      return groups.map((group) => startsExpanded(group, groups));
+    };
+    assert.deepEqual(expanded(50, 50), [true, true]);
+    assert.deepEqual(expanded(50, 2, 50, 1), [false, true, false, true]);
   });
 
   it('lists an entry that was shared late among the newest, by date too', () => {
     const late = { ...row(1, 'shop', 'task', true), isRecentArrival: true };
     const rows = [row(4, 'web', 'task'), { ...late, entry: { ...late.entry, receivedAt: NOW.toISOString() } }];
     const groups = arrangeRows(rows, { ...SHOW_ALL, by: 'date' }, NOW);
-    assert.deepEqual(groups.map(format), ['Today: 1', 'Yesterday: 4']);
+    assert.deepEqual(groups.map(format), ['Today · shop: 1', 'Yesterday · web: 4']);
     const listMarked = (by: Arrangement['by']): number[] =>
       rows.filter((listed) => isListedByArrival(listed, by, NOW)).map(({ entry }) => entry.sequence);
     assert.deepEqual([listMarked('date'), listMarked('project')], [[1], []], 'the row says that it is older');
@@ -102,7 +119,7 @@ describe('feed groups', () => {
       flaggedSequences: [],
     });
     const groups = (by: Arrangement['by']): string[] => arrangeRows(model.rows, { ...SHOW_ALL, by }, NOW).map(format);
-    assert.deepEqual(groups('date'), ['Older: 1 3 2 4']);
+    assert.deepEqual(groups('date'), ['Older · web: 1 3 2 4']);
     assert.deepEqual(groups('project'), ['web: 4 1 3 2']);
     model.markRead(imported(4, '2019-03-01'));
     assert.deepEqual(groups('project'), ['web: 4 1 3 2'], 'a row does not move when it is read');

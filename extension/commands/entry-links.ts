@@ -1,0 +1,63 @@
+/** Copies a link to an entry, and opens the links that teammates send. */
+import * as vscode from 'vscode';
+import { getErrorMessage } from '../../core/base/errors';
+import { catchUp } from '../../core/client/cache/catch-up';
+import { readProjectCache } from '../../core/client/cache/project-cache';
+import { projectPaths, type ProjectPaths } from '../../core/client/project/project-directory';
+import { findLinkedProject, loadLinkedHub } from '../../core/client/query/entry-links';
+import type { StoredEntry } from '../../core/entry/entry';
+import { toPlainTitle } from '../../core/entry/untrusted-text';
+import { selectEntriesByReference } from '../../core/machine/cache-db/queries';
+import { formatEntryLink, parseEntryLink } from '../../core/protocol/entry-link';
+import { showInfo, showSuccess, showWarning } from '../common/vscode-helpers';
+import { entryUri, showEntry } from '../feed/entry-document-provider';
+import { toFeedEntry } from '../feed/feed-model';
+import { findNewestVersion } from '../project/project';
+import { type App, requireTrust } from './app';
+import type { SelectedRow } from './feed-commands';
+
+const { env } = process;
+const SYNC_TIMEOUT_MS = 5_000;
+
+export async function copyLink(_: App, { source, entry: { sequence, title } }: SelectedRow): Promise<void> {
+  if (sequence === 0) return showInfo("This entry isn't on the hub yet, so it has no link.");
+  if (!(await requireTrust())) return;
+  const hub = await loadLinkedHub(projectPaths(source), env);
+  await vscode.env.clipboard.writeText(formatEntryLink(hub, sequence, toPlainTitle(title)));
+  showSuccess('Link copied');
+}
+
+async function findByNumber(paths: ProjectPaths, sequence: number): Promise<StoredEntry | undefined> {
+  const ignore = (): void => undefined;
+  const matches = await readProjectCache(paths, env, ignore, (sql, { types }) =>
+    selectEntriesByReference(sql, { types, localSequences: [] }, String(sequence)),
+  );
+  const version = matches?.find(({ entry }) => entry.sequence === sequence)?.entry;
+  return version && findNewestVersion(paths, version, ignore);
+}
+
+export async function openEntryLink(app: App, uri: vscode.Uri): Promise<void> {
+  const link = parseEntryLink(uri.toString(true));
+  if (link === undefined) return showWarning('This link is incomplete. Ask for it again.');
+  if (!(await requireTrust())) return;
+  const windowProjects = app.projects.all.map(({ paths }) => paths);
+  const paths = await findLinkedProject(link, windowProjects, env);
+  // The link may have started this window, whose cache is then behind.
+  const syncProblem = await vscode.window.withProgress(
+    { location: vscode.ProgressLocation.Window, title: 'Opening entry' },
+    () =>
+      catchUp(paths.root, { env, isReader: true, signal: AbortSignal.timeout(SYNC_TIMEOUT_MS), log: () => undefined })
+        .then(() => undefined)
+        .catch(getErrorMessage),
+  );
+  const entry = await findByNumber(paths, link.sequence);
+  if (syncProblem !== undefined) {
+    const result = entry === undefined ? `Couldn't get entry #${link.sequence}.` : 'This version may be out of date.';
+    void showWarning(`${result} ${syncProblem}`);
+  } else if (entry === undefined)
+    void showInfo(`Entry #${link.sequence} doesn't exist, or your access or subscriptions don't include it.`);
+  if (entry === undefined) return;
+  const feedEntry = toFeedEntry(entry);
+  await showEntry(entryUri(paths.root, feedEntry));
+  await app.feed.markRead(feedEntry);
+}

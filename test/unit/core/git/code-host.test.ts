@@ -1,0 +1,37 @@
+/** The address of a project's files, from its Git remote. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import path from 'node:path';
+import { findFilesUrl } from '../../../../core/git/code-host';
+import { removeTempDirs, tempDir } from '../../../support/processes';
+
+describe("a project's address on its code host", () => {
+  let root: string;
+  const git = (...args: string[]): unknown => execFileSync('git', args, { cwd: root });
+
+  before(() => {
+    root = tempDir('ctx-code-host');
+    git('init', '-q', '-b', 'trunk');
+    git('-c', 'user.name=A', '-c', 'user.email=a@example.org', 'commit', '-qm', 'First', '--allow-empty');
+  });
+  after(removeTempDirs);
+
+  for (const [remote, expected] of [
+    ['https://ada:secret@github.com/Org/Web.git', 'https://github.com/Org/Web/blob/HEAD/'],
+    ['git@github.com-work:org/web.git', 'https://github.com/org/web/blob/HEAD/'],
+    ['ssh://git@ssh.github.com:443/org/web', 'https://github.com/org/web/blob/HEAD/'],
+    ['https://gitlab.example.org:8443/a/b/web/', 'https://gitlab.example.org:8443/a/b/web/-/blob/HEAD/'],
+    ['git@bitbucket.org:org/web.git', 'https://bitbucket.org/org/web/src/HEAD/'],
+    ['git@codeberg.org:org/web.git', 'https://codeberg.org/org/web/src/branch/trunk/'],
+    ['https://github.com:12/secret@github.com/org/web'],
+    ['https://github.com/org/web?token=secret'],
+    ['http://github.com/org/web'],
+    ['github:org/web'],
+    ['git@unknown.example.org:org/web'],
+    ['/srv/github.com/web.git'],
+  ] as const)
+    it(remote, async () => {
+      git('config', 'remote.origin.url', remote);
+      assert.equal(await findFilesUrl(path.join(root, 'my app')), expected && `${expected}my%20app/`);
+    });
+});

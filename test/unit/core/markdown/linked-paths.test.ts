@@ -1,0 +1,52 @@
+/** Which text in an entry counts as a path, and where a code host link may lead. */
+import assert from 'node:assert/strict';
+import fc from 'fast-check';
+import { formatFileVia, parseFileVia } from '../../../../core/entry/file-via';
+import { splitAtPaths } from '../../../../core/entry/path-words';
+import { findLinkedPaths, toCodeHostUrl } from '../../../../core/markdown/linked-paths';
+import { scaled } from '../../../support/scale';
+
+const pathsIn = (text: string): string[] =>
+  [...findLinkedPaths(`Title\n\n${text}`).values()].map(({ path, line }) => (line ? `${path}:${line}` : path));
+
+describe('the paths in an entry', () => {
+  for (const [text, ...expected] of [
+    ['As in ADR 3 (docs/adr/0003-go.md), and docs/flow.svg.', 'docs/adr/0003-go.md', 'docs/flow.svg'],
+    ['The guide (README.md) and its flow (docs/Order flow.png)', 'README.md', 'docs/Order flow.png'],
+    ['**Source**: docs/0024-use-#-in strings.md', 'docs/0024-use-#-in strings.md'],
+    ['**About**: `src/a b.ts`, src/pay/, Makefile; lib/x.go:12', 'src/a b.ts', 'src/pay', 'Makefile', 'lib/x.go:12'],
+    ['**About**: `a.ts`\n\n**Code**: `a.ts`, lines 4–7', 'a.ts:4'],
+    ['[a](../docs/a%20b.md#why) ![b](/img/b.png) [c](../../../c.ts#L3)', 'docs/a b.md', 'img/b.png', 'c.ts:3'],
+    ['[a][ref]\n\n[ref]: <docs/a.md>', 'docs/a.md'],
+    ['and/or, TCP/IP, (e.g.), (Node.js), Node.js/React.js, example.org/a.html, (shop/0198a2), 1/2.5'],
+    ['`config/a.yml` and\n\n```\nimport b/c.js\n```'],
+    ['[a](../../x) [b](a/../../x) [c](%2e%2e/x) [d](//host/x) [e](C:\\x) [f](command:a) [g](file:///x) [h](#top)'],
+    ['**About**: ../x, a\\..\\..\\x, ~/x, src/*.ts, `a/.. /x`\n\n**Source**: https://a.example/x.md'],
+  ] as const)
+    it(JSON.stringify(text), () => assert.deepEqual(pathsIn(text), expected));
+
+  it('splits prose at a path, but not at a word that is also a folder', () => {
+    const targets = new Map([['a/b.md', 1], ['billing', 2]]);
+    assert.deepEqual(splitAtPaths('billing (a/b.md).', targets), [['billing ('], ['a/b.md', 1], [').']]);
+  });
+
+  it("never leads out of the project's folder on the code host", () => {
+    const parts = ['..', '.', '/', '\\', '%2e', '%2f', '%', 'a', '.md', '[a](', ')', '(', '**About**: ', '\n', '?', '#', '`'];
+    const filesUrl = 'https://host.example/org/repo/blob/HEAD/app/';
+    const isConfined = (chosen: readonly string[]): boolean =>
+      [...findLinkedPaths(chosen.join('')).values()].every((path) =>
+        new URL(toCodeHostUrl(filesUrl, path)).href.startsWith(filesUrl),
+      );
+    fc.assert(fc.property(fc.array(fc.constantFrom(...parts), { maxLength: 20, size: 'max' }), isConfined), {
+      numRuns: scaled(1_000, 100_000),
+    });
+  });
+
+  it('accepts only an HTTPS folder as the code host, and drops one that is too long to send', () => {
+    const via = { repository: 'ab12', filesUrl: 'https://host.example/a/' };
+    assert.deepEqual(parseFileVia(formatFileVia(via)), via);
+    for (const url of ['http://a.example/', 'command:a/', 'https://u@a.example/', 'https://a.example/?a=/', 'https://a.example/#/'])
+      assert.deepEqual(parseFileVia(`file at ${url}`), { repository: undefined, filesUrl: undefined }, url);
+    assert.equal(formatFileVia({ ...via, filesUrl: via.filesUrl.padEnd(250, 'a/') }), 'file in repository ab12');
+  });
+});
