@@ -111,7 +111,8 @@ export async function resolveEntryOrLink(reference: string, { io }: IoContext) {
 export function requireEntryNumber({ sequence, shared_as, id, share_state: state }: ProjectEntry): number {
   const number = state === 'retracted' ? undefined : (sequence ?? shared_as?.at(-1));
   if (number !== undefined) return number;
-  const advice = state === 'pending' ? 'It is queued. To send it, run: ctx sync' : `To share it, run: ctx share --id ${id}`;
+  const advice =
+    state === 'pending' ? 'It is queued. To send it, run: ctx sync' : `To share it, run: ctx share --id ${id}`;
   throw new HubError('bad_data', `This entry isn't on the hub, so it has no link. ${sanitizeLine(advice)}`);
 }
 

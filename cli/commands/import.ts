@@ -60,9 +60,7 @@ async function shareImportedEntries(paths: ProjectPaths, entries: readonly Impor
   const nextVersions: PublishedEntry[] = [];
   for (const { addedEntry } of entries) {
     try {
-      nextVersions.push(
-        await history.createNextVersion(toPublishedEntry(addedEntry, now), versions),
-      );
+      nextVersions.push(await history.createNextVersion(toPublishedEntry(addedEntry, now), versions));
     } catch (error) {
       if (!(error instanceof HubError)) throw error;
       rejections.push({ kind: 'refused', id: addedEntry.id, error });

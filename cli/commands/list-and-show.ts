@@ -253,7 +253,8 @@ export function addTo(program: Command, context: CommandContext): void {
     const listCommand = addCommand(typeCommand, 'list', `List ${type}s`, `\nExample:\n  $ ctx ${type} list --json`);
     addFilterOptions(addSourceOptions(listCommand)).action((options: ListOptions) => runList(type, options, context));
   }
-  const examples = '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/0198a2c4\n  $ ctx show web/no-console\n  $ ctx show 12 --link';
+  const examples =
+    '\nExamples:\n  $ ctx show 12\n  $ ctx show shop/0198a2c4\n  $ ctx show web/no-console\n  $ ctx show 12 --link';
   addCommand(program, 'show', SUMMARIES.show, examples)
     .argument('<id>', IDENTIFIER_HELP)
     .option('--link', 'Print a link to send to a teammate')

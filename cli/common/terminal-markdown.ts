@@ -139,7 +139,10 @@ function renderBlock(token: Token, style: TerminalStyle, depth: number): string[
     case 'text':
       return wrapParts(toParts(tokens, style, depth + 1), style);
     case 'code':
-      return indentLines([...(lang ? [paint(lang, 'dim', style)] : []), ...renderVerbatim(text, 'cyan', style)], '    ');
+      return indentLines(
+        [...(lang ? [paint(lang, 'dim', style)] : []), ...renderVerbatim(text, 'cyan', style)],
+        '    ',
+      );
     case 'hr':
       return [paint('─'.repeat(MIN_WIDTH), 'dim', style)];
     case 'blockquote':

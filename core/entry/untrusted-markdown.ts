@@ -20,7 +20,9 @@ const HTML_ENTITIES: Readonly<Record<string, string>> = {
  * can have invisible characters that the source didn't.
  */
 export const decodeEntities = (text: string): string =>
-  escapeInvisible(text.replaceAll(/&(amp|lt|gt|quot|#39|nbsp);/g, (entity, name: string) => HTML_ENTITIES[name] ?? entity));
+  escapeInvisible(
+    text.replaceAll(/&(amp|lt|gt|quot|#39|nbsp);/g, (entity, name: string) => HTML_ENTITIES[name] ?? entity),
+  );
 
 /**
  * Validates a link. Relative links are rejected because they point to files in the project that shared the entry.

@@ -17,7 +17,10 @@ export const SOURCE_LABEL = '**Source**: ';
 
 /** Returns the file that an entry was imported from. */
 export const getSourcePath = (content: string): string | undefined =>
-  content.match(/(?<=^\*\*Source\*\*: ).+/gm)?.at(-1)?.trim();
+  content
+    .match(/(?<=^\*\*Source\*\*: ).+/gm)
+    ?.at(-1)
+    ?.trim();
 
 /** @returns `undefined` for a URL, a glob, or a path that leaves the project */
 function toLinkedPath(text: string): LinkedPath | undefined {
@@ -49,7 +52,8 @@ const DOCUMENT = /^[^/]+\.(?:md|adoc|rst|png|svg|jpe?g|gif|pdf)$/;
 /** How a captured selection names its place. */
 const CODE_LOCATION = /`([^`\n]{1,400})`, lines? (\d{1,9})/g;
 
-const withoutCode = (content: string): string => content.replaceAll(/^ *(```|~~~)[^]*?(?:\1|$(?![^]))|`[^`\n]*`/gm, ' ');
+const withoutCode = (content: string): string =>
+  content.replaceAll(/^ *(```|~~~)[^]*?(?:\1|$(?![^]))|`[^`\n]*`/gm, ' ');
 
 /** @returns the paths by the text that stands for them: a word, the text of a code span, or a link's destination */
 export function findLinkedPaths(content: string): ReadonlyMap<string, LinkedPath> {

@@ -159,7 +159,7 @@ function describeRetraction({ others, files, copies, restored }: Awaited<ReturnT
 /** Flags an entry as outdated. Readers see the flag next to the entry, and the entry ranks lower in search results. */
 export async function markOutdated(app: App, { source, entry }: SelectedRow): Promise<void> {
   const project = app.projects.byId(source);
-  if (project === undefined) return showInfo("To flag this entry, open a project that is connected to its hub.");
+  if (project === undefined) return showInfo('To flag this entry, open a project that is connected to its hub.');
   if (!(await requireTrust())) return;
   const reason = await vscode.window.showInputBox({
     title: `Mark as Outdated: ${toPlainTitle(entry.title, 60)}`,

@@ -67,7 +67,8 @@ async function loadPathLinks(
       const title = getTitle(record.content);
       const href = buildEntryHref(source, { ...record, title });
       pathLinks.set(text, { href, tooltip: `Decision #${record.sequence}, from ${path}`, title: toPlainTitle(title) });
-    } else if (fileHref !== undefined) pathLinks.set(text, { href: fileHref, tooltip: `Open ${path} in ${entry.origin}` });
+    } else if (fileHref !== undefined)
+      pathLinks.set(text, { href: fileHref, tooltip: `Open ${path} in ${entry.origin}` });
     else if (url !== undefined) pathLinks.set(text, { href: url, tooltip: url, host: new URL(url).host });
   }
   return pathLinks;

@@ -84,11 +84,17 @@ function renderPath(label: string, pathLink: PathLink | undefined): string {
 const FILE_EXTENSION = /^[^/]*\.(?:[cm]?[jt]sx?|json|md|ya?ml|toml|xml|html?|css|txt|rb|go|java|kt|sql|png|svg|pdf)$/;
 /** A longer text isn't checked, and always shows its destination. */
 const MAX_LABEL_LENGTH = 300;
-const toComparable = (address: string): string => `${address.replace(/^(?:[a-z]+:\/\/)?(?:www\.)?/, '').replace(/\/$/, '')}/`;
+const toComparable = (address: string): string =>
+  `${address.replace(/^(?:[a-z]+:\/\/)?(?:www\.)?/, '').replace(/\/$/, '')}/`;
 
 /** Whether a link's text could be taken for an address other than its destination. */
 function namesOtherAddress(text: string, { href, hostname }: URL): boolean {
-  const words = text.normalize('NFKC').toLowerCase().replaceAll('。', '.').replaceAll(/[*_`~\\]/g, '').split(/[\s()<>[\]"',;]+/);
+  const words = text
+    .normalize('NFKC')
+    .toLowerCase()
+    .replaceAll('。', '.')
+    .replaceAll(/[*_`~\\]/g, '')
+    .split(/[\s()<>[\]"',;]+/);
   return words
     .map((word) => word.replace(/[.:!?]$/, ''))
     .filter((word) => /:\/\/|[\p{L}\d]\.\p{L}{2}|\d\.\d+\.\d+\.\d/u.test(word) && !FILE_EXTENSION.test(word))
@@ -102,13 +108,16 @@ function renderLink(link: Tokens.Link | Tokens.Image, scope: Scope): string {
   const label = type === 'link' ? text : text === '' ? 'Image' : `Image: ${text}`;
   const [url, pathLink] = [toSafeLink(href), scope.links?.paths?.get(href)];
   const isBare = link.text === href && !title;
-  if (scope.isInLink === true || (url ?? pathLink) === undefined)
+  const isRuleImage = type === 'image' && scope.links === undefined;
+  if (scope.isInLink === true || isRuleImage || (url ?? pathLink) === undefined)
     return isBare ? toCodeSpan(href) : label + renderDestination(link);
   const withTitle = (tooltip: string): string => (title ? `${tooltip} (${title})` : tooltip);
   if (url === undefined)
     return renderPath(label || escapeMarkdown(href), pathLink && { ...pathLink, tooltip: withTitle(pathLink.tooltip) });
   const showsDestination =
-    scope.links === undefined ? !isBare : text.trim() === '' || namesOtherAddress(text.slice(0, MAX_LABEL_LENGTH), url) || text.length > MAX_LABEL_LENGTH;
+    scope.links === undefined
+      ? !isBare
+      : text.trim() === '' || namesOtherAddress(text.slice(0, MAX_LABEL_LENGTH), url) || text.length > MAX_LABEL_LENGTH;
   const destination = showsDestination ? renderDestination({ ...link, href: url.href }) : '';
   return toLink(label, url.href, withTitle(url.href)) + destination;
 }
@@ -195,7 +204,10 @@ function renderParagraph(tokens: readonly Token[], scope: Scope): string {
   const [nameToken, firstValueToken, ...rest] = tokens;
   if (scope.depth > 1 || nameToken?.type !== 'strong' || firstValueToken?.raw.startsWith(':') !== true)
     return renderInline(tokens, scope);
-  const text = renderInline([{ ...firstValueToken, text: (firstValueToken as Tokens.Text).text.slice(1).trimStart() }, ...rest], scope);
+  const text = renderInline(
+    [{ ...firstValueToken, text: (firstValueToken as Tokens.Text).text.slice(1).trimStart() }, ...rest],
+    scope,
+  );
   return renderInlineToken(nameToken, scope) + (text === '' ? '' : `\\\n${text}`);
 }
 
@@ -232,7 +244,11 @@ function renderBlock(token: Token, scope: Scope): string {
 
 const renderBlocks = (tokens: readonly Token[], scope: Scope): string =>
   tokens
-    .map((token) => (scope.depth === 0 && scope.links ? renderReferenceField(token, scope.links) : undefined) ?? renderBlock(token, scope))
+    .map(
+      (token) =>
+        (scope.depth === 0 && scope.links ? renderReferenceField(token, scope.links) : undefined) ??
+        renderBlock(token, scope),
+    )
     .filter((block) => block !== '')
     .join('\n\n');
 

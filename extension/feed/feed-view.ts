@@ -127,11 +127,7 @@ function createEntryIcon({ entry, unread, needsUpdate }: EntryNode, hasWarnings:
 }
 
 /** Builds an entry's row. A narrow sidebar cuts off the end, so the title comes first, and the icon shows the state. */
-function createEntryItem(
-  node: EntryNode,
-  by: Arrangement['by'],
-  projects: WorkspaceProjects,
-): vscode.TreeItem {
+function createEntryItem(node: EntryNode, by: Arrangement['by'], projects: WorkspaceProjects): vscode.TreeItem {
   const { entry, unread, source } = node;
   const { kind, own, origin, status } = entry;
   const project = projects.byId(source);
@@ -390,7 +386,8 @@ export class FeedView implements vscode.Disposable {
     const groups = arrangeRows(this.model.rows, this.arrangement, new Date(), openEntry, this.heldGroups);
     for (const group of groups) {
       if (group.unread > 0) this.heldGroups.add(group.name);
-      if (!this.initiallyExpanded.has(group.name)) this.initiallyExpanded.set(group.name, startsExpanded(group, groups));
+      if (!this.initiallyExpanded.has(group.name))
+        this.initiallyExpanded.set(group.name, startsExpanded(group, groups));
     }
     return groups.map((group) => ({ kind: 'group', ...group }));
   }

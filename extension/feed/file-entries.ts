@@ -19,7 +19,6 @@ import type { Project } from '../project/project';
 import type { WorkspaceProjects } from '../project/projects';
 import { entryUri, showEntry } from './entry-document-provider';
 
-const SETTING = 'ctxHub.editor.showFileEntries';
 const REFRESH_MS = 500;
 const MAX_TOOLTIP_TITLES = 10;
 
@@ -73,7 +72,9 @@ export class FileEntries implements vscode.Disposable {
       projects.onFeedEvent(([project, event]) => {
         if (event.kind !== 'received' || event.entries.some(({ origin }) => origin === project.origin)) forget(project);
       }),
-      vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration(SETTING) && changeEmitter.fire()),
+      vscode.workspace.onDidChangeConfiguration(
+        (event) => event.affectsConfiguration('ctxHub.editor') && changeEmitter.fire(),
+      ),
       vscode.languages.registerCodeLensProvider(
         { scheme: 'file' },
         { onDidChangeCodeLenses: changeEmitter.event, provideCodeLenses: ({ uri }) => this.buildLenses(uri) },
@@ -113,7 +114,7 @@ export class FileEntries implements vscode.Disposable {
   }
 
   private async buildLenses(uri: vscode.Uri): Promise<vscode.CodeLens[]> {
-    const entries = getSetting(SETTING) ? await this.listAbout(uri) : [];
+    const entries = getSetting('ctxHub.editor.showFileEntries') ? await this.listAbout(uri) : [];
     if (entries.length === 0) return [];
     const counts = [...groupBy(entries, ({ type }) => type)].map(([type, { length }]) => pluralize(length, type));
     const titles = entries.slice(0, MAX_TOOLTIP_TITLES).map(({ title }) => toPlainTitle(title));

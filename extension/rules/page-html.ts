@@ -19,7 +19,7 @@ const marked = new Marked({
 export const titleToHtml = (title: string): string =>
   marked.parseInline(sanitizeInlineMarkdown(escapeLine(title)), { async: false });
 
-/** Renders untrusted Markdown. HTML becomes text, and links and images show their destination. */
+/** Renders untrusted Markdown. Images and HTML become text, and links show their destination. */
 export const markdownToHtml = (markdown: string): string =>
   marked.parse(sanitizeMarkdown(escapeInvisible(markdown)), { async: false });
 

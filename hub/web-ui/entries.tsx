@@ -311,7 +311,13 @@ function Notices({ entry }: { readonly entry: EntryDetail }): JSX.Element {
   );
 }
 
-const FieldValue = ({ field: { text, parts }, entry }: { readonly field: EntryField; readonly entry: EntryDetail }): JSX.Element =>
+const FieldValue = ({
+  field: { text, parts },
+  entry,
+}: {
+  readonly field: EntryField;
+  readonly entry: EntryDetail;
+}): JSX.Element =>
   parts === undefined ? (
     <MarkdownText text={text} entry={entry} />
   ) : (

@@ -121,7 +121,9 @@ function renderToken(token: Token, scope: Scope): ComponentChildren {
       return <p class="host">{token.raw.trim()}</p>;
     case 'text':
     case 'escape':
-      return tokens === undefined ? splitAtPaths(decodeEntities(text), paths).map(([part, target]) => renderPath(part, target)) : inner;
+      return tokens === undefined
+        ? splitAtPaths(decodeEntities(text), paths).map(([part, target]) => renderPath(part, target))
+        : inner;
     case 'codespan':
       return renderPath(<code>{text}</code>, paths.get(text));
     case 'code':

@@ -41,6 +41,20 @@ describe('one port for TLS and plain HTTP', () => {
     assert.equal(await get('127.0.0.1', '/v1/status', splitTrust(token).token), 403);
   });
 
+  it('a browser that is refused gets instructions, and a program gets JSON', async () => {
+    const request = (accept: string): Promise<string> =>
+      new Promise((resolve, reject) => {
+        const headers = { accept, host: 'hub.example.org' };
+        http
+          .get({ host: '127.0.0.1', port: hub.port, path: '/e/12?latest', headers }, (response) => {
+            void text(response).then((body) => resolve(`${response.statusCode} ${body}`), reject);
+          })
+          .on('error', reject);
+      });
+    assert.match(await request('text/html'), /^403 <!doctype html>[^]*<pre>ctx open 12</);
+    assert.match(await request('*/*'), /^403 \{"error"/);
+  });
+
   it('remote clients must use TLS', async function () {
     if (own === undefined) return this.skip();
     assert.equal(await get(own, '/healthz'), 403);

@@ -19,8 +19,10 @@ import type { ProjectPaths } from '../project/project-directory';
 const DIRECT_HOSTS: readonly string[] = ['localhost', '127.0.0.1', '::1'];
 
 /** Builds the sign-in link. The code is in the URL fragment, which browsers don't send to the server. */
-export const buildSignInLink = ({ address, code }: Readonly<Record<'address' | 'code', string>>, page = '/join'): string =>
-  `${address}${page}#${code}`;
+export const buildSignInLink = (
+  { address, code }: Readonly<Record<'address' | 'code', string>>,
+  page = '/join',
+): string => `${address}${page}#${code}`;
 
 /** Forwards each connection to the hub unchanged. Browsers that use the relay still need a sign-in code or a cookie. */
 async function startRelay(address: HubAddress, trust: Trust) {

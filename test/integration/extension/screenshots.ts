@@ -18,8 +18,8 @@ import type { UiSetup } from './support/ui-setup';
 import { openWorkbench } from './support/workbench';
 
 const WINDOW_HEIGHT = 540;
-/** Wide enough for each row's project and age. */
-const FEED_WIDTH = 370;
+/** Wide enough for each row's age. */
+const FEED_WIDTH = 330;
 /** Wide enough for each rule's severity. */
 const RULES_WIDTH = 380;
 const SIDE_BAR_WIDTH = 300;
@@ -38,8 +38,7 @@ const price = money(1999, 'USD');
 type Sample = readonly [project: string, type: EntryType, hoursAgo: number, title: string, body: string];
 
 const SAMPLES: readonly Sample[] = [
-  ['billing', 'decision', 200, 'Rotate signing keys quarterly', 'Old keys stay valid for one week.'],
-  ['mobile-app', 'decision', 180, 'Make crash reports opt-in', 'Ask once, after onboarding.'],
+  ['mobile-app', 'decision', 100, 'Make crash reports opt-in', 'Ask once, after onboarding.'],
   ['mobile-app', 'learning', 75, 'Device clocks are often wrong', 'Check token expiry on the server.'],
   ['mobile-app', 'task', 50, 'Evaluate the new push API', 'The legacy API shuts down in June.'],
   ['billing', 'convention', 24.2, 'Always include the currency', 'Never assume US dollars.'],

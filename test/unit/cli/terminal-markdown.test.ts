@@ -10,8 +10,14 @@ const render = (text: string, useColor = false): string =>
 describe('Markdown in a terminal', () => {
   for (const [text, expected] of [
     ['**Status**: *Very* `new`, ~~old~~', 'Status: Very `new`, ~~old~~'],
-    ['**Options**: - One two three four five six seven\n- [x] Done', 'Options:\n\n• One two three four five six\n  seven\n• [x] Done'],
-    ['[It][a] ![Flow](f.png)\n\n[a]: https://a.example\n[b]: unused', 'It (https://a.example) Image:\nFlow (f.png)\n\n[b]: unused'],
+    [
+      '**Options**: - One two three four five six seven\n- [x] Done',
+      'Options:\n\n• One two three four five six\n  seven\n• [x] Done',
+    ],
+    [
+      '[It][a] ![Flow](f.png)\n\n[a]: https://a.example\n[b]: unused',
+      'It (https://a.example) Image:\nFlow (f.png)\n\n[b]: unused',
+    ],
     ['| a | 名前 |\n|-|-|\n| 123 | b |', 'a    名前\n───  ────\n123  b   '],
     ['| a | b |\n|-|-|\n| a rather long first cell | and another |', 'a: a rather long first cell\nb: and another'],
     ['```sql\nselect *\n\n  from a\n```\n\n> Quote', '    sql\n    select *\n\n      from a\n\n│ Quote'],

@@ -137,7 +137,9 @@ story('a feed with many projects', function () {
     };
     await until('every row was seen', readPage, 120_000);
     // A right-to-left title is shortened before it is shown.
-    const titles = [...labels.values()].slice(0, PROJECTS.length * ENTRIES_OF_EACH).filter((title) => /^\w/.test(title));
+    const titles = [...labels.values()]
+      .slice(0, PROJECTS.length * ENTRIES_OF_EACH)
+      .filter((title) => /^\w/.test(title));
     const shortestTitle = titles.reduce((a, b) => (b.length < a.length ? b : a));
     console.log(`      the shortest visible title has ${shortestTitle.length} characters`);
     assert.ok(shortestTitle.length >= 26, shortestTitle);

@@ -26,12 +26,33 @@ describe('the paths in an entry', () => {
     it(JSON.stringify(text), () => assert.deepEqual(pathsIn(text), expected));
 
   it('splits prose at a path, but not at a word that is also a folder', () => {
-    const targets = new Map([['a/b.md', 1], ['billing', 2]]);
+    const targets = new Map([
+      ['a/b.md', 1],
+      ['billing', 2],
+    ]);
     assert.deepEqual(splitAtPaths('billing (a/b.md).', targets), [['billing ('], ['a/b.md', 1], [').']]);
   });
 
   it("never leads out of the project's folder on the code host", () => {
-    const parts = ['..', '.', '/', '\\', '%2e', '%2f', '%', 'a', '.md', '[a](', ')', '(', '**About**: ', '\n', '?', '#', '`'];
+    const parts = [
+      '..',
+      '.',
+      '/',
+      '\\',
+      '%2e',
+      '%2f',
+      '%',
+      'a',
+      '.md',
+      '[a](',
+      ')',
+      '(',
+      '**About**: ',
+      '\n',
+      '?',
+      '#',
+      '`',
+    ];
     const filesUrl = 'https://host.example/org/repo/blob/HEAD/app/';
     const isConfined = (chosen: readonly string[]): boolean =>
       [...findLinkedPaths(chosen.join('')).values()].every((path) =>
@@ -45,7 +66,13 @@ describe('the paths in an entry', () => {
   it('accepts only an HTTPS folder as the code host, and drops one that is too long to send', () => {
     const via = { repository: 'ab12', filesUrl: 'https://host.example/a/' };
     assert.deepEqual(parseFileVia(formatFileVia(via)), via);
-    for (const url of ['http://a.example/', 'command:a/', 'https://u@a.example/', 'https://a.example/?a=/', 'https://a.example/#/'])
+    for (const url of [
+      'http://a.example/',
+      'command:a/',
+      'https://u@a.example/',
+      'https://a.example/?a=/',
+      'https://a.example/#/',
+    ])
       assert.deepEqual(parseFileVia(`file at ${url}`), { repository: undefined, filesUrl: undefined }, url);
     assert.equal(formatFileVia({ ...via, filesUrl: via.filesUrl.padEnd(250, 'a/') }), 'file in repository ab12');
   });

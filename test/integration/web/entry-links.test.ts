@@ -1,0 +1,149 @@
+/** Links to an entry and links in an entry, for a second user, in a terminal and in a real browser. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import type { Browser, Page } from 'playwright-core';
+import { changeAccess, listedClients } from '../../support/access';
+import { CHROME, launchChrome } from '../../support/chrome';
+import { type HubProcess, startHub } from '../../support/hub-process';
+import { FILES_URL, shareEdit, shareLinkedRecords } from '../../support/linked-records';
+import { removeTempDirs } from '../../support/processes';
+import { type CliProject, connect, logOf, newProject, projectAt, succeeded } from '../../support/projects';
+import { hasTerminal, onTerminal } from '../../support/terminal';
+
+describe('links to and in an entry', () => {
+  let hub: HubProcess;
+  let browser: Browser | undefined;
+  let [author, reader, outsider] = [] as unknown as [CliProject, CliProject, CliProject];
+  /** Copied before the entry was edited twice. */
+  let message: string;
+
+  const output = async (project: CliProject, ...args: string[]): Promise<string> =>
+    succeeded(await project.ctx(args)).stdout;
+
+  /** Opens a page, and signs in with a code of the project. */
+  async function visit(project: CliProject, pagePath: string, requests: string[] = []): Promise<Page> {
+    const page = await (browser ??= await launchChrome()).newPage({
+      permissions: ['clipboard-read', 'clipboard-write'],
+    });
+    page.on('request', (request) => requests.push(request.url()));
+    await page.goto(`http://localhost:${hub.port}${pagePath}`);
+    await page.getByText('ctx open 2').waitFor();
+    assert.doesNotMatch(await page.content(), /Retry|orders/);
+    const { stderr } = succeeded(await project.ctx(['open', '--no-browser']));
+    await page.getByRole('textbox').fill(/\w{5}-\w{5}$/m.exec(stderr)?.[0] ?? '');
+    await page.keyboard.press('Enter');
+    return page;
+  }
+
+  before(async () => {
+    hub = await startHub();
+    [author, reader, outsider] = await Promise.all([newProject('orders'), newProject('shop'), newProject('kiosk')]);
+    await shareLinkedRecords(author, hub);
+    message = await output(author, 'show', '2', '--link');
+    await shareEdit(author, 'three times', 'four times');
+    await shareEdit(author, 'four times', 'five times');
+    for (const project of [reader, outsider]) await connect(project, hub);
+    const client = (await listedClients(hub)).find(({ project }) => project === 'kiosk');
+    await changeAccess(hub, 'grant', client?.client_id ?? '', '--origins', 'kiosk');
+  });
+  after(async () => {
+    await browser?.close();
+    await (hub as HubProcess | undefined)?.kill9();
+    removeTempDirs();
+  });
+
+  it('sends the code host without credentials, and copies a link without an address', () => {
+    assert.deepEqual(new Set(logOf(hub).map(({ meta }) => meta?.via)), new Set([`file at ${FILES_URL}`]));
+    assert.match(message, /^Retry failed orders\nvscode:\/\/ctx-hub\.ctx-hub\/entry\/[\w-]{36}\/2\nctx show 2\n$/);
+  });
+
+  it("shows and opens the current version, even from a project that isn't on the link's hub", async () => {
+    const elsewhere = projectAt((await newProject('blog')).dir, reader.env['HOME']);
+    assert.match(await output(elsewhere, 'show', message), /five times/);
+    assert.equal(await output(reader, 'open', '2', '--no-browser'), `http://localhost:${hub.port}/e/4?latest\n`);
+  });
+
+  it('tells a user without access nothing, and connects to no other hub', async () => {
+    const [hidden, missing] = [await outsider.ctx(['show', message]), await outsider.ctx(['show', '9'])];
+    assert.deepEqual([hidden.code, hidden.stderr], [missing.code, missing.stderr.replace('9', '2')]);
+    for (const link of ['vscode://ctx-hub.ctx-hub/entry/another-hub/2', 'https://hub.invalid/e/2?latest'])
+      assert.equal((await reader.ctx(['show', link])).code, 78);
+  });
+
+  it("says that an entry that isn't shared has no link", async () => {
+    const { id } = JSON.parse(await output(reader, 'add', 'task', 'Ours alone', '--json')) as { id: string };
+    const { code, stderr } = await reader.ctx(['show', id, '--link']);
+    assert.deepEqual([code, stderr.includes(`ctx share --id ${id}`)], [65, true]);
+  });
+
+  it("uses the hub's public address, even on its own machine", async () => {
+    const proxied = await startHub({ args: ['--behind-proxy', '192.0.2.5', '--public-address', 'hub.invalid:443'] });
+    try {
+      const owner = await newProject('docs');
+      await connect(owner, proxied);
+      await output(owner, 'add', 'task', 'Write the manual', '--share');
+      const link = await output(owner, 'show', '1', '--link');
+      assert.equal(link, 'https://hub.invalid/e/1?latest\n');
+      assert.match(await output(owner, 'show', link), /Write the manual/);
+    } finally {
+      await proxied.kill9();
+    }
+  });
+
+  it('renders the entry in a terminal, and lists where its paths lead', async function () {
+    if (!hasTerminal) return this.skip();
+    const show = async ({ dir, env }: CliProject): Promise<string> =>
+      succeeded(await onTerminal(['show', '4'], { cwd: dir, env: { ...env, NO_COLOR: '1' } })).stdout;
+    const text = await show(reader);
+    assert.doesNotMatch(text, /```|\*\*|received/);
+    for (const part of [
+      'Decision #4 from orders',
+      '  Status: Accepted',
+      'ctx show 1  # Queue every order',
+      `${FILES_URL}docs/adr/flow.svg`,
+    ])
+      assert.ok(text.includes(part), `${part} in ${text}`);
+    const neighbor = projectAt((await newProject('depot')).dir, author.env['HOME']);
+    await connect(neighbor, hub);
+    const localText = await show(neighbor);
+    assert.ok(localText.includes(path.join('orders', 'src', 'worker.go')), localText);
+    assert.ok(localText.includes(`${FILES_URL}src/key.txt`), 'a symbolic link out of the project is not followed');
+  });
+
+  describe('in a browser', () => {
+    before(function () {
+      if (CHROME === undefined) this.skip();
+    });
+
+    it('opens the current version, links its record and files, and loads nothing from other hosts', async () => {
+      const requests: string[] = [];
+      const page = await visit(reader, '/e/2?latest', requests);
+      await page.locator('article', { hasText: 'five times' }).getByRole('link', { name: 'a backoff' }).waitFor();
+      const links = page.locator('article .fields a');
+      assert.deepEqual(await links.evaluateAll((all) => all.map((link) => link.getAttribute('href'))), [
+        ...['/e/1', 'https://docs.example.org/backoff'],
+        ...['docs/adr/flow.svg', 'src/worker.go', 'src/key.txt'].map((file) => FILES_URL + file),
+        ...['https://tracker.example/pixel.png', `${FILES_URL}docs/adr/0002-retry.md`],
+      ]);
+      await page.getByRole('button', { name: 'Copy link' }).click();
+      await page.getByRole('button', { name: 'Copied' }).waitFor();
+      assert.equal(await page.evaluate('navigator.clipboard.readText()'), message.trim().replaceAll(/2$/gm, '4'));
+      await page.getByRole('link', { name: 'Previous version' }).click();
+      await page.locator('article', { hasText: 'four times' }).getByRole('link', { name: '0001-queue.md' }).click();
+      await page.getByRole('heading', { name: 'Queue every order' }).waitFor();
+      assert.deepEqual(
+        requests.filter((url) => !new URL(url).hostname.endsWith('localhost')),
+        [],
+      );
+      await page.locator('.state .user').click();
+      await page.getByRole('button', { name: 'Sign out' }).click();
+      await page.getByRole('heading', { name: /^Sign in/ }).waitFor();
+    });
+
+    it('shows a user without access the same page as for a missing entry', async () => {
+      const page = await visit(outsider, '/e/2?latest');
+      await page.getByText('Entry #2 doesn’t exist, or you don’t have access to it.').waitFor();
+      assert.doesNotMatch((await page.content()) + page.url(), /Retry|orders|e\/4/);
+    });
+  });
+});
