@@ -3,6 +3,8 @@
  * operator's proxies.
  */
 import assert from 'node:assert/strict';
+import http from 'node:http';
+import { text } from 'node:stream/consumers';
 import os from 'node:os';
 import { WebSocket } from 'ws';
 import { openSession } from '../../core/client/transport/hub-session';

@@ -150,6 +150,9 @@ story('a feed with many projects', function () {
 
   it('lists a new entry once', async () => {
     await shareAs(hub, 'kiosk', [{ type: 'decision', content: bodyOf('Crash reports need consent') }]);
+    // The feed holds new entries back while the user is browsing it.
+    await shop.title(/1 new/i).hover();
+    await shop.page.locator('.sidebar .action-label[aria-label^="Show New Entries"]').first().click();
     await shop.unreadRow('Crash reports need consent').waitFor();
     assert.equal(await shop.page.locator('.sidebar .monaco-list-row', { hasText: 'Crash reports' }).count(), 1);
   });
