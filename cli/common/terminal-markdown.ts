@@ -1,7 +1,7 @@
 /** Renders untrusted Markdown for a terminal. No text is left out, and none can control the terminal. */
 import { Lexer, type Token, type Tokens } from 'marked';
 import { lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
-import { decodeEntities, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
+import { decodeText, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { escapeInvisible } from '../../core/entry/untrusted-text';
 import { type Color, measureWidth, paint, type RowPart, type TerminalStyle } from './terminal-style';
 
@@ -52,7 +52,7 @@ function toParts(tokens: readonly Token[], style: TerminalStyle, depth: number, 
       case 'escape':
       case 'strong':
       case 'em':
-        return innerParts ?? [[decodeEntities(text.replaceAll('\n', ' ')), color]];
+        return innerParts ?? [[decodeText(token as Tokens.Text).replaceAll('\n', ' '), color]];
       // Not every terminal can strike text through, and the meaning depends on it.
       case 'del':
         return [['~~'], ...(innerParts ?? []), ['~~']];

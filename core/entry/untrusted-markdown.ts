@@ -1,5 +1,4 @@
 /** Helpers for rendering untrusted Markdown, shared by the web UI, the extension and the CLI. No I/O. */
-import { escapeInvisible } from './untrusted-text';
 
 /**
  * The maximum nesting depth to render. Tokens nested more deeply are shown as source text, since real documents never
@@ -15,14 +14,19 @@ const HTML_ENTITIES: Readonly<Record<string, string>> = {
   '#39': "'",
   nbsp: ' ',
 };
+const INVISIBLE_CHARACTER = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]/u;
+
 /**
- * Decodes named character references, which the lexer leaves unchanged. The lexer does decode numeric ones, so its text
- * can have invisible characters that the source didn't.
+ * Returns a text token's text, with named character references decoded. The lexer has decoded the numeric ones, which is
+ * undone if one of them stands for an invisible character.
  */
-export const decodeEntities = (text: string): string =>
-  escapeInvisible(
-    text.replaceAll(/&(amp|lt|gt|quot|#39|nbsp);/g, (entity, name: string) => HTML_ENTITIES[name] ?? entity),
+export function decodeText({ raw, text }: { readonly raw: string; readonly text: string }): string {
+  const visibleText = raw.includes('&#') && INVISIBLE_CHARACTER.test(text) ? raw : text;
+  return visibleText.replaceAll(
+    /&(amp|lt|gt|quot|#39|nbsp);/g,
+    (entity, name: string) => HTML_ENTITIES[name] ?? entity,
   );
+}
 
 /**
  * Validates a link. Relative links are rejected because they point to files in the project that shared the entry.

@@ -9,7 +9,7 @@ import { type EntryReports, getStatusLabel, getWarnings } from '../../core/entry
 import { type EntryKind, getEntryKind, getKindInfo } from '../../core/entry/entry-kind';
 import { getDisplayedBody, lexEntry, MAX_RENDERED_LENGTH } from '../../core/entry/entry-tokens';
 import { splitAtPaths } from '../../core/entry/path-words';
-import { decodeEntities, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
+import { decodeText, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import { wrapInFence, escapeLine, escapeInvisible, toPlainTitle } from '../../core/entry/untrusted-text';
 import { getPersonName } from '../../core/protocol/roles';
 import type { ShareFields } from '../../core/entry/share-notes';
@@ -139,7 +139,7 @@ function renderInlineToken(token: Token, scope: Scope): string {
     case 'text':
     case 'escape':
       if (tokens !== undefined) return renderInline(tokens, nest(scope));
-      return splitAtPaths(decodeEntities(text), paths)
+      return splitAtPaths(decodeText(token as Tokens.Text), paths)
         .map(([part, pathLink]) => renderPath(escapeMarkdown(pathLink?.title ?? part), pathLink))
         .join('');
     case 'codespan':
@@ -205,7 +205,14 @@ function renderParagraph(tokens: readonly Token[], scope: Scope): string {
   if (scope.depth > 1 || nameToken?.type !== 'strong' || firstValueToken?.raw.startsWith(':') !== true)
     return renderInline(tokens, scope);
   const text = renderInline(
-    [{ ...firstValueToken, text: (firstValueToken as Tokens.Text).text.slice(1).trimStart() }, ...rest],
+    [
+      {
+        ...firstValueToken,
+        raw: firstValueToken.raw.slice(1).trimStart(),
+        text: (firstValueToken as Tokens.Text).text.slice(1).trimStart(),
+      },
+      ...rest,
+    ],
     scope,
   );
   return renderInlineToken(nameToken, scope) + (text === '' ? '' : `\\\n${text}`);

@@ -86,7 +86,7 @@ const STATE_LABELS: Readonly<Partial<Record<ShareState, string>>> = {
 };
 
 /** A sidebar cuts a row off on the right, which is where a right-to-left title starts. */
-const MAX_RTL_TITLE_LENGTH = 22;
+const MAX_RTL_TITLE_LENGTH = 30;
 
 /** Wraps right-to-left titles in bidi isolates, so the age appears next to the title instead of inside it. */
 function isolateRtl(title: string): string {

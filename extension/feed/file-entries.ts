@@ -73,7 +73,7 @@ export class FileEntries implements vscode.Disposable {
         if (event.kind !== 'received' || event.entries.some(({ origin }) => origin === project.origin)) forget(project);
       }),
       vscode.workspace.onDidChangeConfiguration(
-        (event) => event.affectsConfiguration('ctxHub.editor') && changeEmitter.fire(),
+        (event) => event.affectsConfiguration('ctxHub.editor.showFileEntries') && changeEmitter.fire(),
       ),
       vscode.languages.registerCodeLensProvider(
         { scheme: 'file' },

@@ -5,7 +5,7 @@
 import { Lexer, type Token, type Tokens } from 'marked';
 import type { ComponentChildren, JSX } from 'preact';
 import { splitAtPaths } from '../../core/entry/path-words';
-import { decodeEntities, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
+import { decodeText, toSafeLink, MAX_MARKDOWN_DEPTH } from '../../core/entry/untrusted-markdown';
 import type { EntryDetail, EntryLink } from '../../core/protocol/web-api';
 import { Link } from './components';
 import { entryHref } from './state';
@@ -122,7 +122,7 @@ function renderToken(token: Token, scope: Scope): ComponentChildren {
     case 'text':
     case 'escape':
       return tokens === undefined
-        ? splitAtPaths(decodeEntities(text), paths).map(([part, target]) => renderPath(part, target))
+        ? splitAtPaths(decodeText(token as Tokens.Text), paths).map(([part, target]) => renderPath(part, target))
         : inner;
     case 'codespan':
       return renderPath(<code>{text}</code>, paths.get(text));
@@ -144,7 +144,7 @@ function renderToken(token: Token, scope: Scope): ComponentChildren {
     case 'link':
       return renderLink(token as Tokens.Link, inner, scope);
     case 'image': {
-      const label = text === '' ? 'Image' : `Image: ${decodeEntities(text)}`;
+      const label = text === '' ? 'Image' : ['Image: ', inner];
       const image = token as Tokens.Image;
       return scope.isInLink ? [label, renderDestination(image)] : renderLink(image, label, scope);
     }

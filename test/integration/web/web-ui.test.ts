@@ -497,6 +497,7 @@ describe('the web UI', () => {
       '[seen-label]: https://a.example/seen-definition "seen-definition-title"',
       '```seen-fence more-of-it\ncode\n```',
       '<!-- seen-comment -->',
+      'A reference, &#x202e;seen-reference',
       '<div title="seen-attribute">text</div>',
       'Go to [the site](https://a.example/seen-path?q=seen-query#seen-hash).',
     ];
@@ -508,6 +509,7 @@ describe('the web UI', () => {
     await open(page, `/e/${rows[0]?.sequence ?? 0}`);
     await page.locator('article', { hasText: 'seen-hash' }).waitFor();
     const text = (await page.locator('article').innerText()).toLowerCase();
+    assert.ok(text.includes('&#x202e;'));
     const wanted =
       parts
         .join(' ')

@@ -23,7 +23,7 @@ describe('Markdown in a terminal', () => {
     ['```sql\nselect *\n\n  from a\n```\n\n> Quote', '    sql\n    select *\n\n      from a\n\n│ Quote'],
     ['<!-- For agents -->', '<!-- For agents -->'],
     ['日本語'.repeat(6), `${'日本語'.repeat(4)}日本\n語日本語`],
-    ['&#27;[2J &#x202e;', '\\u{1b}[2J \\u{202e}'],
+    ['&#27;[2J &#x202e;', '&#27;[2J &#x202e;'],
   ] as const)
     it(JSON.stringify(text), () => assert.equal(render(text), expected));
 

@@ -180,7 +180,7 @@ describe('manifest and code', () => {
   it('declare and read the same settings', () => {
     assert.deepEqual(
       sorted(settings.map(([name]) => name)),
-      inCode(/'(ctxHub\.(?:localHub|connection|feed|rules)\.[a-z]\w*)'/g).filter(
+      inCode(/'(ctxHub\.(?:localHub|connection|feed|editor|rules)\.[a-z]\w*)'/g).filter(
         (name) => !known.includes(name) && !name.endsWith('.focus'),
       ),
     );
