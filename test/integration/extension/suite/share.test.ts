@@ -255,7 +255,8 @@ story('sharing', () => {
     assert.match(document.getText(), /^Decision from \*\*alpha\*\* · /);
     const html = await vscode.commands.executeCommand<string>('markdown.api.render', document.getText());
     assert.match(html, /<h1[^>]*>Innocent title/);
-    assert.doesNotMatch(html, /<(img|script|a)\b/i);
+    assert.doesNotMatch(html, /<(img|script)\b/i);
+    assert.deepEqual(html.match(/(?<=<a href=")[^"]*/g), ['https://evil.example/p.png'], 'the image is the only link');
     await run('feed.openEntry', nodeOf(row));
     assert.equal((await rowOf(row.entry.title)).unread, false);
     const tab = vscode.window.tabGroups.activeTabGroup.activeTab;

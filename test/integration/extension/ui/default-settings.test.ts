@@ -123,7 +123,7 @@ story('a default VS Code profile', function () {
     await window.palette('Focus on Shared Feed View');
     await page.locator('.sidebar .monaco-list:focus').waitFor();
     // Typing in the list jumps to a row.
-    await page.keyboard.type('first');
+    await page.keyboard.type('Primary');
     await focused.filter({ hasText: 'Primary keys are ULIDs' }).waitFor();
     await page.keyboard.press('Enter');
     await page.locator('.tab.active', { hasText: 'Primary keys are ULIDs' }).waitFor();
