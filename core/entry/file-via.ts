@@ -21,6 +21,6 @@ export function parseFileVia(via = ''): FileVia | undefined {
   const [match, repository, urlText = ''] = FILE_VIA.exec(via) ?? [];
   if (match === undefined) return undefined;
   const url = toSafeLink(urlText);
-  const isFolder = url !== undefined && url.href === url.origin + url.pathname && url.pathname.endsWith('/');
+  const isFolder = url?.pathname.endsWith('/') === true && url.href === url.origin + url.pathname;
   return { repository, filesUrl: isFolder ? url.href : undefined };
 }
