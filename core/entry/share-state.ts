@@ -76,6 +76,8 @@ export function getShareState(facts: StateFacts): ShareState {
   if (match === 'newest') return sentState;
   if ((!isInFile || match === 'older') && isNeverMerged(facts)) return 'unmerged';
   if (!isInFile) return isBasedOnNewest ? 'deleted' : sentState;
+  // This branch has never had the newest version, and another one may be about to merge it.
+  if (match === 'older' && facts.location === 'elsewhere') return 'behind';
   if (isBasedOnNewest) return isRejected ? 'rejected' : 'edited';
   return match === 'older' ? 'behind' : 'diverged';
 }

@@ -67,7 +67,10 @@ export class MergeLocator {
     const branch = await this.findBranch();
     const tip = branch && (await this.history.readTipText(item, branch.ref));
     if (branch === undefined || tip === undefined) return undefined;
-    if (tip === 'deleted') return isRemoval ? 'default branch' : undefined;
+    if (tip === 'deleted') {
+      const wasRemoved = isRemoval && ((await this.history.listTexts(item, [branch.ref])) ?? []).length > 0;
+      return wasRemoved ? 'default branch' : undefined;
+    }
     if (isNewest(tip.text)) return 'default branch';
     if ((await this.history.listTexts(item, [branch.ref, '^HEAD']))?.some(isNewest) === true) return 'default branch';
     // Text that was never shared may be a later edit of the newest version, as after a squash merge.

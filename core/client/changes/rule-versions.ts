@@ -5,7 +5,7 @@ import { groupRuleVersions, toRuleEntryId, toRuleVersionId } from '../../entry/r
 import { sha256Hex } from '../../machine/files/sha256';
 import { type Rule, RULES_DIR } from '../../rules/formats/model';
 import { formatDeletedRuleEntry, formatRuleEntry } from '../../rules/formats/rule-entry';
-import { type EntryVersion, readVersions, wasRetracted } from '../outbox/entry-versions';
+import { type EntryVersion, readVersions, repeatVersion, wasRetracted } from '../outbox/entry-versions';
 import { loadLocalRules } from '../rules/rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import type { TrackedItem } from './tracked-item';
@@ -62,11 +62,13 @@ export function createRuleVersion(ruleId: string, content: string, chain: readon
 /** Like {@link createRuleVersion}, but returns the newest version exactly as it was sent if the text is unchanged. */
 export function requireRuleVersion(ruleId: string, content: string, chain: readonly EntryVersion[]): PublishedEntry {
   const newestVersion = chain.at(-1);
-  if (newestVersion !== undefined && newestVersion.redacted !== true && newestVersion.sha256 === sha256Hex(content)) {
-    const { id, supersedes, entry } = newestVersion;
-    const timestamp = new Date().toISOString();
-    return entry ?? { id, type: 'convention', content, timestamp, ...(supersedes === undefined ? {} : { supersedes }) };
-  }
+  if (newestVersion !== undefined && newestVersion.redacted !== true && newestVersion.sha256 === sha256Hex(content))
+    return repeatVersion(newestVersion, {
+      id: ruleId,
+      type: 'convention',
+      content,
+      timestamp: new Date().toISOString(),
+    });
   const nextVersion = createRuleVersion(ruleId, content, chain);
   if (nextVersion !== undefined) return nextVersion;
   throw new HubError('invalid', 'This text was retracted.', { advice: 'Change the rule to share it again.' });

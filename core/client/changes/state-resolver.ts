@@ -91,14 +91,19 @@ export class StateResolver {
     const { id, content, versions } = item;
     const newest = versions.at(-1);
     if (newest === undefined || isUnchanged(item)) return this.resolveUnchanged(item);
-    if (content !== undefined && !wasRetracted(versions, sha256Hex(content))) {
-      if (this.comparer.isWithheld({ ...item, content })) return this.toItemState(item, IDENTICAL, 0, true);
-    }
+    const isRetractedText = content !== undefined && wasRetracted(versions, sha256Hex(content));
+    if (content !== undefined && !isRetractedText && this.comparer.isWithheld({ ...item, content }))
+      return this.toItemState(item, IDENTICAL, 0, true);
     const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
     const mayBeOverdue = newest.entry !== undefined || Date.now() - sharedAtMs >= MERGE_WAIT_MS;
     const versionKeys = versions.map((version) => [version.id, version.redacted, version.entry !== undefined]);
     const inputs = [content, versionKeys, sharedAtMs, mayBeOverdue];
-    const evidence = await this.cache.get(id, inputs, () => this.gatherEvidence(item, mayBeOverdue));
+    let evidence = await this.cache.get(id, inputs, () => this.gatherEvidence(item, mayBeOverdue));
+    // Retracted text is never sent again, so it isn't an edit, even if there is nothing left to pull.
+    if (isRetractedText && evidence.isBasedOnNewest) {
+      if (evidence.location === 'default branch') return this.toItemState(item, IDENTICAL, 0, true);
+      evidence = { ...evidence, isBasedOnNewest: false };
+    }
     if (evidence.location === undefined || evidence.location === 'default branch' || !mayBeOverdue)
       return this.toItemState(item, evidence, 0);
     // Neither of these can be cached, because they change while all refs stay the same.
@@ -127,9 +132,7 @@ export class StateResolver {
     };
     if (versions.slice(-1).some(isMatch)) return IDENTICAL;
     const isOlderVersion = versions.some(isMatch);
-    // Retracted text is never sent again, so returning to it isn't an edit.
-    const isBasedOnNewest =
-      !wasRetracted(versions, sha256) && (await this.comparer.isBasedOnNewest(item, isOlderVersion));
+    const isBasedOnNewest = await this.comparer.isBasedOnNewest(item, isOlderVersion);
     // The after-merge job's warning is never committed, so no pull can bring it.
     const [newestText = ''] = versions.slice(-1).map((version) => this.texts.getContent(version));
     const mayBeMerged = (isOlderVersion || !isBasedOnNewest) && removeStaleWarning(newestText) !== content;
@@ -156,7 +159,7 @@ export class StateResolver {
     return {
       ...item,
       state,
-      hasUnsharedEdit: evidence.match !== 'newest' && evidence.isBasedOnNewest,
+      hasUnsharedEdit: evidence.match !== 'newest' && evidence.isBasedOnNewest && state !== 'behind',
       newerVersion: newest && hasNewerVersion ? toNewerVersion(newest, this.texts.get(newest), evidence) : undefined,
       rejection: state === 'rejected' ? rejection?.error.message : undefined,
     };

@@ -47,7 +47,7 @@ export const isCommittedAfter = ({ received_at: sharedAt }: EntryVersion, commit
 /** Strips the "not confirmed" field. A CI job adds this field without committing it, so it isn't on any branch. */
 export const removeStaleWarning = (text: string): string => removeMetadataField(text, 'not confirmed');
 
-/** Whether this folder shared the version from its file. A version that it only kept may be a teammate's text. */
+/** Whether this folder shared the version from its file. A version that it kept or repeated may be a teammate's text. */
 export const isFromOwnFile = ({ entry }: EntryVersion): boolean =>
   entry !== undefined && entry.meta?.via !== VIA_NO_FILE;
 
@@ -60,7 +60,7 @@ export function listThroughUndoneVersion(
   chain: readonly EntryVersion[],
   hasLocalText: (version: EntryVersion) => boolean,
 ): readonly EntryVersion[] | undefined {
-  const undoneIndex = chain.findLastIndex(({ entry, redacted }) => entry === undefined && redacted !== true);
+  const undoneIndex = chain.findLastIndex((version) => !isFromOwnFile(version) && version.redacted !== true);
   const localIndex = chain.findLastIndex(hasLocalText);
   return localIndex >= 0 && localIndex < undoneIndex ? chain.slice(0, undoneIndex + 1) : undefined;
 }

@@ -63,9 +63,11 @@ async function listVersions(
   const relativePath = toRelativePath(paths.root, paths.files[type]);
   const fileBytes = fs.statSync(paths.files[type], { throwIfNoEntry: false })?.size ?? 0;
   const maxCount = Math.min(MAX_COMMITS, Math.ceil(MAX_HISTORY_BYTES / fileBytes));
+  // By default, Git leaves out the side of a merge whose changes were all discarded. The user has seen that text.
+  const revisions = needsFullHistory ? ['--simplify-merges', ...refs] : [];
   const logArgs = [
     ...PLAIN_LOG,
-    ...refs,
+    ...revisions,
     `--max-count=${maxCount}`,
     `--format=%H:./${relativePath} %H`,
     '--',
@@ -73,7 +75,7 @@ async function listVersions(
   ];
   const [mainFileVersions, entryFileVersions] = await Promise.all([
     needsFullHistory ? queryGit(paths.root, logArgs) : `HEAD:./${relativePath} HEAD`,
-    listFileVersions(paths.root, toRelativePath(paths.root, paths.entryFolders[type]), needsFullHistory ? refs : []),
+    listFileVersions(paths.root, toRelativePath(paths.root, paths.entryFolders[type]), revisions),
   ]);
   const versionsByFile = groupBy(entryFileVersions, ({ file }) => file);
   const recentVersions = new Set(

@@ -4,6 +4,7 @@ import type { PublishedEntry } from '../../entry/entry';
 import { isAdoptionEntry } from '../../entry/adoption-id';
 import { isRuleEntryId } from '../../entry/rule-id';
 import { HubError } from '../../base/errors';
+import { VIA_NO_FILE } from '../history/provenance';
 import type { HubFolder } from '../state/hub-folder';
 import { Outbox } from './outbox';
 import { sha256Hex, sha256 } from '../../machine/files/sha256';
@@ -48,6 +49,18 @@ export const formatOverwriteAdvice = (id: string): string =>
   `Merge or rebase to get the newer version, then run "ctx share --changed". To overwrite it for all readers: ctx share --id ${id} --replace`;
 
 /**
+ * Returns a version unchanged, so that the hub recognizes it as a duplicate. Another folder's version is marked, or this
+ * folder would take it for its own and might undo it.
+ */
+export const repeatVersion = ({ id, supersedes, entry }: EntryVersion, sameText: PublishedEntry): PublishedEntry =>
+  entry ?? {
+    ...sameText,
+    id,
+    ...(supersedes === undefined ? {} : { supersedes }),
+    meta: { ...sameText.meta, via: VIA_NO_FILE },
+  };
+
+/**
  * Returns the entry as it was last sent, or a new version if the entry has changed.
  * @param shouldReplace whether to overwrite a version shared by another machine
  */
@@ -59,7 +72,6 @@ export function toVersionedEntry(
   const chain = versions.get(entry.id) ?? [];
   const newestVersion = chain.at(-1);
   if (newestVersion === undefined) return entry;
-  const { id, supersedes } = newestVersion;
   const contentHash = sha256Hex(entry.content);
   if (wasRetracted(chain, contentHash))
     throw new HubError('invalid', 'This text was retracted.', { advice: 'Edit the entry before sharing it again.' });
@@ -67,10 +79,8 @@ export function toVersionedEntry(
     const advice = `If your text is different, run "ctx share --id ${entry.id} --replace".`;
     throw new HubError('id_conflict', `A version of entry ${entry.id} was retracted, so yours was not sent. ${advice}`);
   }
-  if (newestVersion.sha256 === contentHash && newestVersion.type === entry.type) {
-    // Resend the entry unchanged, so that the hub recognizes it as a duplicate.
-    return newestVersion.entry ?? { ...entry, id, ...(supersedes === undefined ? {} : { supersedes }) };
-  }
+  if (newestVersion.sha256 === contentHash && newestVersion.type === entry.type)
+    return repeatVersion(newestVersion, entry);
   if (!shouldReplace && mayOverwriteTeammate(newestVersion, entry)) {
     // The local text differs from a version that another machine shared, so the user must decide which one to keep.
     const problem = `Another machine has shared entry ${entry.id} with different text, so yours was not sent.`;
@@ -78,7 +88,7 @@ export function toVersionedEntry(
   }
   const { type, content } = entry;
   // A fresh clone never receives retracted versions, so refer to the ID stored in the file, which every clone knows.
-  const baseId = newestVersion.redacted === true ? entry.id : id;
+  const baseId = newestVersion.redacted === true ? entry.id : newestVersion.id;
   const revisionId = deriveRevisionId({ supersedes: baseId, type, content }, sha256);
   // Use the current time, because the hub rejects text that predates a retraction, and there may be a retraction that
   // we haven't received yet.

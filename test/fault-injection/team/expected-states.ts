@@ -20,6 +20,8 @@ export type State =
 const includes = (model: Model, text: Text, version: Version): boolean =>
   model.isBasedOn(text.word, version.word) && (text.isRetired || !version.isRetired);
 
+const isRemoval = ({ verdict }: Text): boolean => verdict.includes('has removed it');
+
 /** Whether this folder shared the version, and the user has since thrown it away. */
 function isAbandoned(model: Model, folder: FolderName, history: History, version: Version): boolean {
   return (
@@ -59,19 +61,23 @@ function listWithFile(
   const staleState = isOlder ? 'behind' : 'diverged';
   // Retracted text can never be shared again, so it isn't an edit.
   if (model.getVersions(file.topic).some((version) => version.isRetracted && isSameText(file, version)))
-    return ['behind', 'diverged'];
+    return history.has(newest, 'HEAD') ? ['retracted', 'behind'] : ['behind', 'diverged', 'unmerged'];
+  if (newest.word === '' && model.wasKept(file)) return ['edited', staleState];
+  // A commit with this text may predate the edit that the newest version undid.
+  const isRevert = model.getVersions(file.topic).some((version) => version !== newest && isSameText(version, newest));
   // With the same wording, only the status differs, and the model doesn't know which status came first.
   const isRestored = file.word === newest.word && (!newest.isRetired || file.isRetired || isSuperseded(newest));
   if (includes(model, file, newest) && file.word !== newest.word)
     // A teammate's version that was never committed here leaves no evidence that the text is based on it.
-    return isOwn || history.has(newest, 'HEAD') ? ['edited'] : ['edited', staleState];
+    return !isRevert && (isOwn || history.has(newest, 'HEAD')) ? ['edited'] : ['edited', staleState];
   if (isAbandoned(model, folder, history, newest)) {
     if (!isOlder || isRestored) return ['unmerged', 'edited', staleState];
     // For all that Git shows, text that was never shared may be a later edit of the newest version.
     const isCertain = listTexts(model, folder, history, file.topic).every((text) =>
       model.getVersions(file.topic).some((version) => isSameText(text, version)),
     );
-    return isCertain ? ['unmerged'] : ['unmerged', 'behind'];
+    // The deletion may be waiting on another branch.
+    return isCertain && !(isRemoval(newest) && history.hasDeletion(file.topic)) ? ['unmerged'] : ['unmerged', 'behind'];
   }
   // Users may go back on their own edits.
   return isRestored || (isOwn && !isOlder) ? ['edited', staleState] : [staleState];
@@ -83,8 +89,12 @@ export function listExpectedStates(model: Model, folder: FolderName, history: Hi
   const newest = model.getNewest(topic);
   if (!model.isOwn(folder, topic)) return ['shared'];
   if (newest === undefined) return [file === undefined ? 'shared' : 'local'];
-  if (newest.isRetracted) return file === undefined ? ['shared', 'retracted'] : ['retracted'];
-  return file === undefined
-    ? listWithoutFile(model, folder, history, newest)
-    : listWithFile(model, folder, history, file, newest);
+  const compare = (version: Version): readonly State[] =>
+    file === undefined
+      ? listWithoutFile(model, folder, history, version)
+      : listWithFile(model, folder, history, file, version);
+  if (!newest.isRetracted) return compare(newest);
+  // A folder that never received the retracted version compares its file with the one that readers get.
+  const visible = newest.wish.folder === folder ? undefined : model.getVisible(topic);
+  return ['retracted', ...(file === undefined ? (['shared'] as const) : []), ...(visible ? compare(visible) : [])];
 }

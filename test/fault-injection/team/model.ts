@@ -123,6 +123,11 @@ export class Model {
     return word === base || (this.parents.get(word) ?? []).some((parent) => this.isBasedOn(parent, base));
   }
 
+  /** Whether the text comes from one that a user kept in a merge conflict with its deletion. */
+  wasKept({ word }: Text): boolean {
+    return this.keptWords.some((keptWord) => this.isBasedOn(word, keptWord));
+  }
+
   withdraw(wishes: readonly Wish[]): void {
     this.wishes = this.wishes.filter((wish) => !wishes.includes(wish));
   }
@@ -156,14 +161,16 @@ export class Model {
         candidate.isRetired === isRetired &&
         (candidate.word === undefined ? isKnownWord : candidate.word === word),
     );
-    const wish = matchingWishes.findLast(({ folder }) => folder === this.activeFolder) ?? matchingWishes.at(-1);
+    // If several of a user's folders wanted to share this text, the log doesn't say whose it is.
+    const harmlessWishes = matchingWishes.filter((candidate) => this.findLostEdit(text, candidate) === undefined);
+    const candidates = harmlessWishes.length > 0 ? harmlessWishes : matchingWishes;
+    const wish = candidates.findLast(({ folder }) => folder === this.activeFolder) ?? candidates.at(-1);
     const arrival = `${client} sent ${topic} ${describeText(text)} as #${sequence}`;
     expectThat(wish !== undefined, '3: something arrived that nobody chose to share', arrival);
     if (wish === undefined) return;
     const isErased = this.getVersions(topic).some((old) => old.isRetracted && isSameText(old, text));
     expectThat(!isErased || word === '', '3: retracted text arrived again', arrival);
-    const lost =
-      wish.isOverwrite === true || wish.user === this.releasedUser ? undefined : this.findLostEdit(text, wish);
+    const lost = this.findLostEdit(text, wish);
     expectThat(lost === undefined, "4: a teammate's edit was lost", `${arrival}, over ${describeText(lost)}`);
     this.withdraw([wish]);
     if (KINDS[topic] === 'rule' || text.verdict !== this.getNewest(topic)?.verdict) this.flaggedTopics.delete(topic);
@@ -172,6 +179,7 @@ export class Model {
 
   /** Returns the last version from another folder, if the text's author hasn't seen it. */
   private findLostEdit(text: Text, wish: Wish): Version | undefined {
+    if (wish.isOverwrite === true || wish.user === this.releasedUser) return undefined;
     const last = this.getVersions(text.topic).findLast(
       (version) =>
         version.wish.folder !== wish.folder ||
@@ -182,7 +190,7 @@ export class Model {
       return undefined;
     if (last.word !== '' && !this.isBasedOn(text.word, last.word)) return last;
     const undoesRetirement = last === this.getNewest(text.topic) && last.isRetired && !text.isRetired;
-    const wasKept = last.word === '' && this.keptWords.some((word) => this.isBasedOn(text.word, word));
+    const wasKept = last.word === '' && this.wasKept(text);
     return undoesRetirement && !isSuperseded(last) && !wasKept ? last : undefined;
   }
 }

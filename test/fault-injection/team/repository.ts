@@ -105,6 +105,15 @@ export class History {
     return commits.flatMap((texts) => texts.get(topic) ?? []);
   }
 
+  /** Whether a commit that the current branch lacks removes the entry. */
+  hasDeletion(topic: Text['topic']): boolean {
+    const lines = git(this.folder, 'rev-list', '--parents', '--all', '^HEAD').split('\n').slice(0, -1);
+    return lines.some((line) => {
+      const [isInCommit, ...areInParents] = line.split(' ').map((commit) => readCommit(this.folder, commit).has(topic));
+      return isInCommit === false && areInParents.includes(true);
+    });
+  }
+
   has(text: Text, ...revisions: readonly string[]): boolean {
     return this.list(text.topic, ...revisions).some((committed) => isSameText(committed, text));
   }

@@ -60,6 +60,16 @@ describe('entries that were never merged (needs Git)', () => {
   });
   afterEach(() => void (Date.now = realNow));
 
+  it("doesn't count a retirement as merged if the default branch never had the entry", async () => {
+    await onBranch(addSpike);
+    git(ada, 'checkout', '-qb', 'cleanup', 'spike');
+    await output(ada, 'delete', (await team.find(ada, SPIKE, 'list'))?.id ?? '', '--share');
+    commit(ada);
+    git(ada, 'checkout', '-q', 'spike');
+    assert.equal(await team.stateOf(ada, SPIKE), 'behind');
+    assert.doesNotMatch(await output(ada, 'status'), /git pull/);
+  });
+
   it("is reported to its author once no branch has it, and isn't retired until they say so", async () => {
     await onBranch(addSpike);
     assert.equal(await team.stateOf(ada, SPIKE), 'shared');

@@ -88,6 +88,42 @@ for (const kind of ['decision', 'rule'] as const)
       assert.match(logOf(hub).at(-1)?.content ?? '', /ninety/);
     });
 
+    it("doesn't become one's own by sharing the same text again", async () => {
+      edit(bob, file, 'thirty', 'ninety');
+      await output(bob, 'share', '--id', id);
+      git(bob, 'restore', '.');
+      assert.deepEqual(await readStates(), ['behind']);
+      await bob.ctx(['share', '--changed']);
+      assert.match(logOf(hub).at(-1)?.content ?? '', /ninety/);
+    });
+
+    it('can be replaced after a merge that kept the other side', async () => {
+      commit(ada);
+      git(ada, 'push', '-q');
+      edit(bob, file, 'thirty', 'forty');
+      commit(bob);
+      git(bob, 'pull', '-q', '--no-rebase', '--no-edit', '-Xours');
+      assert.deepEqual(await readStates(), ['edited']);
+    });
+
+    it("isn't offered for pulling to a branch that has it, and whose later text was retracted", async () => {
+      commit(ada);
+      git(ada, 'push', '-q');
+      git(bob, 'pull', '-q');
+      edit(bob, file, 'Give up', 'Stop');
+      await output(bob, 'share', '--changed');
+      await bob.ctx(['retract', id]);
+      edit(ada, file, 'ninety', 'sixty');
+      await output(ada, 'sync');
+      await output(ada, 'share', '--id', id, '--replace');
+      commit(ada);
+      git(ada, 'push', '-q');
+      commit(bob);
+      git(bob, 'pull', '-q', '--no-rebase', '--no-edit', '-Xours');
+      await output(bob, 'sync');
+      assert.deepEqual(await readStates(), ['retracted']);
+    });
+
     it('stays retired if it is retired before it is pulled', async () => {
       const name = kind === 'rule' ? ['retries', 'Retry once', '--body'] : ['Retry once', '-m'];
       const added = await json<{ id: string }>(ada, 'add', kind, ...name, 'Then give up.', '--share');

@@ -18,6 +18,7 @@ describe('share state', () => {
     assert.equal(stateOf({ match: 'newest' }, { isPending: true }), 'pending');
     assert.equal(stateOf({ isBasedOnNewest: true }), 'edited');
     assert.equal(stateOf({ isBasedOnNewest: true, match: 'older' }), 'edited', 'a revert');
+    assert.equal(stateOf({ isBasedOnNewest: true, match: 'older', location: 'elsewhere' }), 'behind');
     assert.equal(stateOf({ isBasedOnNewest: true, isRejected: true }), 'rejected');
     assert.equal(stateOf({ match: 'older' }), 'behind');
     assert.equal(stateOf({ isRejected: true }), 'diverged');
