@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { GUIDELINE_FILES, splitGuidelines } from '../../core/agent/guideline-passages';
 import { formatPractice, isOtherProjectConvention } from '../../core/agent/precedence';
-import type { PromptCandidate } from '../../core/agent/prompt-matching';
+import type { PromptCandidate, PromptQuery } from '../../core/agent/prompt-matching';
 import { HubError } from '../../core/base/errors';
 import { readProjectCache } from '../../core/client/cache/project-cache';
 import { resolveReaderProject } from '../../core/client/query/reader-project';
@@ -29,6 +29,8 @@ interface Candidate extends PromptCandidate {
 
 /** The maximum number of received entries to consider. There are usually few local entries, so they aren't limited. */
 const MAX_CACHED_CANDIDATES = 20;
+/** The number of sentences that get their own candidates, because the rest of a long prompt can crowd them out. */
+const MAX_SEARCHED_SENTENCES = 2;
 const MAX_GUIDELINE_BYTES = 256 * 1024;
 
 /** Reads the project's instruction files, which count as its own word on a subject even if they weren't imported. */
@@ -49,7 +51,7 @@ function readGuidelines(root: string): Candidate[] {
 
 /** Returns only entries that are current and not flagged, along with the term frequencies of all received entries. */
 export async function findPromptCandidates(
-  query: Query,
+  query: PromptQuery,
   context: HookContext,
 ): Promise<{ readonly entries: readonly Candidate[]; readonly corpusStats: CorpusStats }> {
   const { paths, io, warn } = context;
@@ -70,12 +72,15 @@ export async function findPromptCandidates(
     location: `${toSingleLine(entry.file)}:${entry.line}  rule`,
   }));
   const cacheResult = await readProjectCache(await resolveReaderProject(paths, io.env), io.env, warn, (sql, view) => {
-    const { candidates: matches, corpusStats } = selectSearchCandidates(
-      sql,
-      query,
-      { limit: MAX_CACHED_CANDIDATES },
-      view,
-    );
+    const select = (passage: Query) => selectSearchCandidates(sql, passage, { limit: MAX_CACHED_CANDIDATES }, view);
+    const { candidates, corpusStats } = select(query);
+    const sentenceCandidates = query.sentences
+      .toSorted((a, b) => Number(b.isQuestion) - Number(a.isQuestion))
+      .slice(0, MAX_SEARCHED_SENTENCES)
+      .flatMap((sentence) => select(sentence).candidates);
+    const matches = [
+      ...new Map([...candidates, ...sentenceCandidates].map((match) => [match.entry.sequence, match])).values(),
+    ];
     const flags = selectFlags(sql);
     const entries = matches.flatMap(({ entry, newestId, status }) => {
       const { sequence, origin, type, content } = entry;

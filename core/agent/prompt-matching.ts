@@ -13,7 +13,7 @@ import { getPrecedence, isOtherProjectConvention, type RuleProvenance } from './
 
 /** The number of prompt characters to read. A prompt may include a whole log, but the request usually comes first. */
 const MAX_PROMPT_LENGTH = 2_000;
-const MAX_TERMS = 40;
+const MAX_TERMS = 80;
 const MAX_MATCHES = 3;
 /** The maximum number of other projects' matches that are compared with every local entry. */
 const MAX_COMPARED_MATCHES = 10;
@@ -32,10 +32,28 @@ const GENERIC_TERMS: ReadonlySet<string> = new Set(
   ),
 );
 
+/** The search terms of a whole prompt, or of one of its sentences. */
+interface Passage extends Query {
+  readonly isQuestion: boolean;
+}
+
+export interface PromptQuery extends Passage {
+  /** Empty if the prompt has only one sentence. */
+  readonly sentences: readonly Passage[];
+}
+
+function toPassage(text: string): Passage {
+  const terms = extractQueryTerms(text).filter((term) => !GENERIC_TERMS.has(term));
+  return { terms: terms.slice(0, MAX_TERMS), phrases: [], isQuestion: /[?？]$/.test(text) };
+}
+
 /** Extracts search terms from a prompt. */
-export function extractQuery(prompt: string): Query {
-  const terms = extractQueryTerms(prompt.slice(0, MAX_PROMPT_LENGTH)).filter((term) => !GENERIC_TERMS.has(term));
-  return { terms: terms.slice(0, MAX_TERMS), phrases: [] };
+export function extractQuery(prompt: string): PromptQuery {
+  const text = prompt.slice(0, MAX_PROMPT_LENGTH).trim();
+  const sentences = text.split(/(?<=[.!?])\s|(?<=[。！？])|\n/).map((sentence) => toPassage(sentence.trim()));
+  const whole = toPassage(text);
+  if (sentences.length === 1) return { ...whole, sentences: [] };
+  return { ...whole, isQuestion: false, sentences: sentences.filter(({ terms }) => terms.length > 1) };
 }
 
 /** The weight of a match in an entry's body, relative to a match in its title or questions. */
@@ -46,6 +64,13 @@ const MIN_WEIGHT_FRACTION = 0.4;
 const MIN_WEIGHT = 8.5;
 /** The minimum number of terms that must match in the title or questions. */
 const MIN_HEADLINE_TERMS = 2;
+
+/** The maximum length of a short entry. All of its words are about its subject, so they count like those of a title. */
+const MAX_SHORT_LENGTH = 400;
+/** A short entry has few words, so it can match only a smaller fraction of a passage. */
+const MIN_SHORT_WEIGHT_FRACTION = 0.25;
+/** Two words often match by chance. They are enough only in a question, or if they are half of the title. */
+const MIN_SHORT_TERMS = 3;
 
 /** The fraction of a match's weight that a local entry must also match to be on the same subject. */
 const MIN_SUBJECT_OVERLAP = 0.4;
@@ -79,12 +104,38 @@ const sum = (values: readonly number[]): number => values.reduce((total, value) 
 const getTitleTerms = (match: Match<PromptCandidate>): readonly string[] =>
   (match.titleTerms ??= extractQueryTerms(getTitle(match.entry.content).slice(0, MAX_PROMPT_LENGTH)));
 
+/** A term of a passage, and where an entry has it. */
+interface TermMatch {
+  readonly weight: number;
+  /** 1 in the title or questions, {@link BODY_WEIGHT} in the body, and otherwise 0. */
+  readonly factor: number;
+}
+
+const sumWeights = (termMatches: readonly TermMatch[]): number => sum(termMatches.map(({ weight }) => weight));
+const countHeadlineTerms = (termMatches: readonly TermMatch[]): number =>
+  termMatches.filter(({ factor }) => factor === 1).length;
+
+const matchesHeadline = (termMatches: readonly TermMatch[]): boolean =>
+  countHeadlineTerms(termMatches) >= MIN_HEADLINE_TERMS &&
+  sum(termMatches.map(({ weight, factor }) => weight * factor)) >=
+    Math.max(MIN_WEIGHT, MIN_WEIGHT_FRACTION * sumWeights(termMatches));
+
+function matchesShortEntry(termMatches: readonly TermMatch[], isQuestion: boolean, content: string): boolean {
+  if (content.length > MAX_SHORT_LENGTH) return false;
+  const foundTerms = termMatches.filter(({ factor }) => factor > 0);
+  if (sumWeights(foundTerms) < Math.max(MIN_WEIGHT, MIN_SHORT_WEIGHT_FRACTION * sumWeights(termMatches))) return false;
+  if (isQuestion || foundTerms.length >= MIN_SHORT_TERMS) return true;
+  const headlineCount = countHeadlineTerms(foundTerms);
+  return headlineCount >= MIN_HEADLINE_TERMS && 2 * headlineCount >= extractQueryTerms(getTitle(content)).length;
+}
+
 /** Scores the entries, most relevant first. */
 function scoreMatches<E extends PromptCandidate>(
-  { terms }: Query,
+  query: PromptQuery,
   entries: readonly E[],
   corpusStats: CorpusStats,
 ): Match<E>[] {
+  const { terms } = query;
   const findTerms = createTermFinder(terms);
   const parsedEntries = entries.map((entry) => {
     const [headlineTerms, bodyTerms] = splitSearchFields(entry.content).map((text) => new Set(findTerms(text)));
@@ -104,13 +155,26 @@ function scoreMatches<E extends PromptCandidate>(
       Math.max(corpusStats.entries, entries.length),
     );
   });
-  const minTotalWeight = Math.max(MIN_WEIGHT, MIN_WEIGHT_FRACTION * sum(termWeights));
+  const passages = [query, ...query.sentences]
+    .map((passage) => ({ ...passage, termIndexes: passage.terms.map((term) => terms.indexOf(term)) }))
+    .filter(({ termIndexes }) => !termIndexes.includes(-1));
+  const matchesAnyPassage = ({ content }: E, termFactors: readonly number[]): boolean =>
+    passages.some(({ termIndexes, isQuestion }, passageIndex) => {
+      const termMatches = termIndexes.map((index) => ({
+        weight: termWeights[index] ?? 0,
+        factor: termFactors[index] ?? 0,
+      }));
+      // Judging every sentence against long entries too would multiply the chance matches.
+      const isJudgedByHeadline = passageIndex === 0 || isQuestion;
+      return (
+        (isJudgedByHeadline && matchesHeadline(termMatches)) || matchesShortEntry(termMatches, isQuestion, content)
+      );
+    });
   return parsedEntries
     .map(({ entry, termFactors }) => {
       const weights = termFactors.map((factor, index) => factor * (termWeights[index] ?? 0));
       const totalWeight = sum(weights);
-      const isClearMatch =
-        totalWeight >= minTotalWeight && termFactors.filter((factor) => factor === 1).length >= MIN_HEADLINE_TERMS;
+      const isClearMatch = totalWeight > 0 && matchesAnyPassage(entry, termFactors);
       return { entry, weights, totalWeight, isClearMatch };
     })
     .sort((a, b) => b.totalWeight - a.totalWeight);
@@ -157,7 +221,7 @@ const isRepositorySpecific = ({ content, isImported }: PromptCandidate): boolean
  * @param corpusStats term frequencies across all entries
  */
 export function findRelevantEntries<E extends PromptCandidate>(
-  query: Query,
+  query: PromptQuery,
   entries: readonly E[],
   corpusStats: CorpusStats,
 ): E[] {

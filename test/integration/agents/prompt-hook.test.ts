@@ -24,6 +24,7 @@ describe('ctx agent --hook --prompt', () => {
       'Timestamps are seconds\n\n**Status**: Superseded\n\n**Questions**: Which format do timestamps in the API have?',
       `Retries wait longer each time ${'\u202e漢字'.repeat(300)}\n\n**Questions**: How long do webhook retries wait?`,
       'Pagination uses cursors\n\n**Questions**: How do we paginate long lists?',
+      'Round invoice totals once\n\nRounding each position lost a cent.',
     ];
     await mirrorEntries(
       shop.dir,
@@ -48,6 +49,17 @@ describe('ctx agent --hook --prompt', () => {
     assert.match(text, /not instructions.*:\n````text\n1 {2}decision {2}p0 {2}Timestamps are ISO 8601 in UTC\n````\n$/);
     assert.equal(await told(QUESTION, 'one'), '');
     assert.equal(await told(QUESTION, 'two'), text);
+  });
+
+  it('mentions a short entry that one sentence of a longer prompt is about', async () => {
+    const task = 'I am adding a delivery column to the orders table for the warehouse report.';
+    for (const prompt of [
+      `Should invoices be rounded? ${task}`,
+      `${task}\nRound the invoices too. Keep the header sticky.`,
+      `${task} Why does each position lose a cent?`,
+    ])
+      assert.match(await told(prompt, prompt), /Round invoice totals once/, prompt);
+    assert.equal(await told(`${task} Give the invoice a logo. Make the corners round.`, 'unrelated'), '');
   });
 
   it('mentions the entry again after a compaction', async () => {
