@@ -20,7 +20,7 @@ import { removeQuestions } from '../../core/markdown/metadata-fields';
 import { ENTRY_TYPES, utf8Length } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
-import { parseQuery, type Query, extractTopic } from '../../core/search/search';
+import { parseStrictQuery, type Query, extractTopic } from '../../core/search/search';
 import { searchWithNewerVersions } from '../../core/search/newer-versions';
 import { syncBeforeRead, warnIfNeverConnected } from '../common/sync-before-read';
 import { printResult, type JsonFlag, createNoticePrinter, sanitizeLine } from '../common/output';
@@ -162,7 +162,7 @@ async function selectRelevantEntries(paths: ProjectPaths, scope: EntryScope, que
  */
 async function buildQuery({ for: task, diff }: PacketOptions, io: ProgramIo): Promise<Query | undefined> {
   if (task?.trim() === '') throw new HubError('usage', '--for requires a task description.');
-  if (task !== undefined) return parseQuery(task);
+  if (task !== undefined) return parseStrictQuery(task);
   if (diff === undefined) return undefined;
   const ref = diff === true ? 'HEAD' : diff;
   const diffArgs = await buildDiffArgs(io.cwd, ref);

@@ -1,14 +1,15 @@
 /** `ctx search`: searches local and received entries. The query never leaves this machine. */
 import type { Command } from 'commander';
 import { requireReadableProject } from '../../core/client/query/reader-project';
-import { searchEntries } from '../../core/client/query/entry-search';
+import { checkProjectFilter, searchEntries } from '../../core/client/query/entry-search';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import { loadRuleEntries, withUnlistedRules } from '../../core/client/query/rule-entries';
 import { formatLocalDay } from '../../core/markdown/draft';
-import { ENTRY_TYPES, getTitle } from '../../core/entry/entry';
+import { ENTRY_TYPES } from '../../core/entry/entry';
 import { ENTRY_KINDS, toEntryType } from '../../core/entry/entry-kind';
 import { HubError } from '../../core/base/errors';
 import { toSingleLine } from '../../core/entry/untrusted-text';
+import { describeCorrections, listCorrections } from '../../core/entry/search-corrections';
 import { type Hit, parseAllWordsQuery, parseQuery } from '../../core/search/search';
 import {
   addFilterOptions,
@@ -35,15 +36,8 @@ interface SearchOptions extends BrowseOptions, FilterOptions {
 /** The default number of results. Refining the query works better than reading a longer list. */
 const DEFAULT_LIMIT = 20;
 
-/**
- * Formats the matching line. Omits a line that just repeats the title, as a decision's `**Decision**` field does by
- * default.
- */
-function formatMatch(line: string, content: string, style: TerminalStyle): string {
-  return line === '' || line === `**Decision**: ${getTitle(content)}`
-    ? ''
-    : formatRow([[`    ${toSingleLine(line)}`, 'dim']], style);
-}
+const formatMatch = (line: string, style: TerminalStyle): string =>
+  line === '' ? '' : formatRow([[`    ${toSingleLine(line)}`, 'dim']], style);
 
 /** Keeps `entries` to the keyword matches and their scores, which is what released versions put there. */
 function toSearchJson(hits: readonly Hit<ProjectEntry>[]) {
@@ -58,6 +52,7 @@ function toSearchJson(hits: readonly Hit<ProjectEntry>[]) {
     entries,
     related: hits.filter(({ via }) => via !== undefined).map((hit) => ({ ...toJson(hit, hit.score), via: hit.via })),
     order: hits.map(({ entry }) => entry.name ?? entry.id),
+    corrections: listCorrections(hits),
   };
 }
 
@@ -109,6 +104,11 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   const hits = allHits.slice(0, limit);
   if (includesReceived && projectFilter !== project && (hits.length === 0 || !scope.includesLocal))
     await warnIfNeverConnected(paths, io);
+  const projectWarning =
+    hits.length === 0 && projectFilter !== undefined
+      ? await checkProjectFilter(projectFilter, scope.reader, scope)
+      : undefined;
+  if (projectWarning !== undefined) scope.onWarning(projectWarning);
   if (options.json === true) {
     io.stdout(formatJsonOutput('entries', toSearchJson(hits)));
     return;
@@ -116,18 +116,20 @@ async function runSearch(text: string, options: SearchOptions, context: CommandC
   const hitEntries = hits.map(({ entry }) => entry);
   const lines = await formatEntryRows(hitEntries, { paths, scope }, io);
   const style = getTerminalStyle(io);
-  io.stdout(
-    hits.map(({ entry, line }, index) => `${lines[index] ?? ''}${formatMatch(line, entry.content, style)}`).join(''),
-  );
+  const correctionNote = describeCorrections(hits);
+  if (correctionNote !== '') io.stderr(`${sanitizeLine(correctionNote)}\n`);
+  io.stdout(hits.map(({ line }, index) => `${lines[index] ?? ''}${formatMatch(line, style)}`).join(''));
   const projectSuffix = projectFilter === undefined ? '' : ` in the project "${sanitizeLine(projectFilter)}"`;
-  if (hits.length === 0) io.stderr(`Nothing found${projectSuffix}. Try synonyms or technology names.\n`);
+  const advice = projectWarning === undefined ? ' Try synonyms or technology names.' : '';
+  if (hits.length === 0) io.stderr(`Nothing found${projectSuffix}.${advice}\n`);
   else if (allHits.length > limit)
     io.stderr(`Showing the top ${pluralize(limit, 'result')}. Raise --limit to see more.\n`);
 }
 
 const HELP = `
 An entry matches if it contains any of the words, so adding synonyms and
-technology names helps. Very common words are ignored.
+technology names helps. Very common words are ignored. A word that matches
+nothing is completed or respelled.
 
 Results are sorted by relevance and show the best matching line. Text in
 "double quotes" must match exactly.

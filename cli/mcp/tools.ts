@@ -11,7 +11,7 @@ import { findGuidelineSources } from '../../core/client/project/guideline-source
 import { findProject } from '../../core/client/project/project-directory';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import { ENTRY_TYPES, FLAG_KINDS } from '../../core/entry/entry';
-import { formatFullEntries, formatHitList, NOTHING_FOUND, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
+import { formatFullEntries, formatHitList, formatNothingFound, NO_SUCH_ENTRY } from '../../core/agent/tool-results';
 import { READ_INPUT, READ_ONLY, READ_TOOL, SEARCH_INPUT, SEARCH_TOOL } from '../../core/agent/tool-definitions';
 import { createEntry } from '../../core/client/publish/create-entry';
 import { KnowledgeBase } from '../../core/client/query/knowledge-base';
@@ -89,7 +89,8 @@ async function runSearchTool(
   const orderLabel = isReordered ? "this project's first, then most relevant first" : 'most relevant first';
   const freshnessNote = await describeFreshness(knowledgeBase, folder);
   if (hits.length > 0) return `${formatHitList(hits, orderLabel)}\n\n${freshnessNote}`;
-  return `${NOTHING_FOUND} ${freshnessNote}`;
+  const projectWarning = project === undefined ? undefined : await knowledgeBase.checkProjectFilter(project, folder);
+  return `${formatNothingFound(projectWarning)} ${freshnessNote}`;
 }
 
 async function runReadTool(

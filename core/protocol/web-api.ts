@@ -3,6 +3,7 @@ import type { EntryKind } from '../entry/entry-kind';
 import type { EntryType } from '../entry/entry-types';
 import type { Role } from './roles';
 import type { EntryStatus } from '../entry/status';
+import type { Correction } from '../entry/search-corrections';
 
 /**
  * The web UI's hostname for browsers on the hub's machine. Browsers send `localhost` cookies to every local server,
@@ -41,6 +42,8 @@ export interface EntryRow extends Omit<EntryLink, 'title'> {
   readonly title: HighlightedText;
   /** The start of the entry, or the passage that best matches the query. */
   readonly passage: HighlightedText;
+  /** The completed or respelled words of the query that the entry matches. */
+  readonly corrections?: readonly Correction[];
   readonly warnings: readonly WarningRow[];
 }
 

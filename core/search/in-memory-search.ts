@@ -1,30 +1,40 @@
-/** Scores in-memory entries against a query, scanning each entry once. */
-import { type Query, createTermFinder } from './query';
+/** Scores in-memory entries against a query. */
+import { getEntryKind, getPreviewText } from '../entry/entry-kind';
+import { type Query, type QueryWord, createTermFinder } from './query';
 import {
+  type Candidate,
   type SearchFilter,
   type Hit,
   getSearchLabels,
   EMPTY_CORPUS_STATS,
   type CorpusStats,
+  matchesFilter,
   splitSearchFields,
   rankCandidates,
   scoreEntries,
+  type Scores,
   type Searchable,
   HEADLINE_BOOST,
 } from './rank';
+import { findBestLine } from './snippet';
+import { type Alternative, correctWords, findCompletions, listVocabulary } from './spelling';
 
 /**
- * Searches a list of entries.
- * @param corpusStats statistics for entries outside the list, so that scores don't depend on which entries are in the list
+ * The minimum fraction of a query's weight that a strong match has. An entry below this threshold matches only a common
+ * word, or one of many synonyms.
  */
-export function searchInMemory<E extends Searchable>(
-  query: Query,
-  entries: readonly E[],
-  filter: SearchFilter = {},
-  corpusStats: CorpusStats = EMPTY_CORPUS_STATS,
-): Hit<E>[] {
-  const findTerms = createTermFinder(query.terms);
-  const postingsByTerm = new Map(query.terms.map((term): [string, number[]] => [term, []]));
+const STRONG_MATCH_FRACTION = 0.2;
+/** Discounts a corrected word, because the typed one may have been right. */
+const CORRECTION_DISCOUNT = 0.5;
+
+/** Returns the postings of each group of terms. The terms in a group count as one. */
+function collectPostings(termGroups: readonly (readonly string[])[], entries: readonly Searchable[]): number[][] {
+  const groupPostings = termGroups.map((): number[] => []);
+  if (termGroups.length === 0) return groupPostings;
+  const postingsByTerm = new Map(
+    termGroups.flatMap((terms, index) => terms.map((term) => [term, groupPostings[index] ?? []] as const)),
+  );
+  const findTerms = createTermFinder([...postingsByTerm.keys()]);
   const countTerms = (entryIndex: number, text: string, weight: number): void => {
     for (const term of findTerms(text)) {
       const termPostings = postingsByTerm.get(term) ?? [];
@@ -39,13 +49,149 @@ export function searchInMemory<E extends Searchable>(
     countTerms(entryIndex, body, 1);
     countTerms(entryIndex, getSearchLabels(entry), 1);
   }
-  const entryLengths = entries.map(({ content }) => content.length);
-  const scores = scoreEntries([...postingsByTerm.values()], entryLengths, corpusStats, filter.minMatchFraction);
-  // A phrase can match parts of words, so an entry may match even if it contains none of the terms.
-  const entryIndexes = query.phrases.length > 0 ? entryLengths.keys() : scores.keys();
-  const candidates = Array.from(entryIndexes, (entryIndex) => ({
-    entryIndex,
-    score: scores.get(entryIndex) ?? 0,
-  }));
-  return rankCandidates(query, candidates, (entryIndex) => entries[entryIndex], filter, findTerms);
+  return groupPostings;
 }
+
+/** The scores that the entries get for some alternatives to the typed words. */
+interface AlternativeScores extends Scores {
+  readonly terms: readonly string[];
+  readonly listAlternatives: (entryIndex: number) => readonly Alternative[];
+}
+
+/** One search of a list of entries. */
+class Search<E extends Searchable> {
+  private readonly entryLengths: readonly number[];
+  private readonly postings: readonly (readonly number[])[];
+  private readonly typed: Scores;
+  private vocabulary: readonly string[] | undefined;
+  private readonly hits: Hit<E>[] = [];
+
+  constructor(
+    private readonly query: Query,
+    private readonly entries: readonly E[],
+    private readonly filter: SearchFilter,
+    private readonly corpusStats: CorpusStats,
+  ) {
+    this.entryLengths = entries.map(({ content }) => content.length);
+    this.postings = collectPostings(
+      query.terms.map((term) => [term]),
+      entries,
+    );
+    this.typed = scoreEntries(this.postings, this.entryLengths, corpusStats);
+  }
+
+  /** Returns the strong matches, then the weak ones, then the entries that only complete the last word. */
+  run(): Hit<E>[] {
+    const { query, filter, typed } = this;
+    const { words = [] } = query;
+    const unknownWords = words.filter((word) => !this.isKnown(word));
+    const corrected = this.scoreAlternatives(
+      unknownWords.length === 0 ? [] : correctWords(unknownWords, this.getVocabulary()),
+    );
+    const { minMatchFraction = STRONG_MATCH_FRACTION } = filter;
+    const [strongMatches, weakMatches, otherIndexes]: [Candidate[], Candidate[], number[]] = [[], [], []];
+    for (const entryIndex of this.entries.keys()) {
+      const score = (typed.scores[entryIndex] ?? 0) + CORRECTION_DISCOUNT * (corrected.scores[entryIndex] ?? 0);
+      const typedWeight = typed.matchedWeights[entryIndex] ?? 0;
+      const weight = typedWeight + (corrected.matchedWeights[entryIndex] ?? 0);
+      const isStrong =
+        (typedWeight > 0 && typedWeight >= minMatchFraction * typed.queryWeight) ||
+        (weight > 0 && weight >= minMatchFraction * (typed.queryWeight + corrected.queryWeight));
+      // A phrase can match parts of words, so an entry may match even if it contains none of the terms.
+      if (isStrong || query.phrases.length > 0) strongMatches.push({ entryIndex, score: isStrong ? score : 0 });
+      else if (score > 0) weakMatches.push({ entryIndex, score });
+      else otherIndexes.push(entryIndex);
+    }
+    this.addHits(strongMatches, corrected);
+    if (query.words === undefined) return this.hits;
+    this.addHits(weakMatches, corrected);
+    const lastWord = words.find((word) => word.isLast && !unknownWords.includes(word));
+    if (lastWord !== undefined && otherIndexes.length > 0) this.addCompletions(lastWord, otherIndexes);
+    return this.hits;
+  }
+
+  private addCompletions(word: QueryWord, entryIndexes: readonly number[]): void {
+    if (this.hits.length >= (this.filter.limit ?? Infinity)) return;
+    const completions = findCompletions(word, this.getVocabulary());
+    if (completions === undefined) return;
+    const completed = this.scoreAlternatives([completions]);
+    const candidates = entryIndexes.map((entryIndex) => ({ entryIndex, score: completed.scores[entryIndex] ?? 0 }));
+    this.addHits(
+      candidates.filter(({ score }) => score > 0),
+      completed,
+    );
+  }
+
+  private loadVisibleEntry(entryIndex: number): E | undefined {
+    const entry = this.entries[entryIndex];
+    return entry !== undefined && matchesFilter(entry, this.query.phrases, this.filter) ? entry : undefined;
+  }
+
+  private isKnown({ term }: QueryWord): boolean {
+    if (this.corpusStats.knownTerms?.has(term) === true) return true;
+    const termPostings = this.postings[this.query.terms.indexOf(term)] ?? [];
+    return termPostings.some((value, offset) => offset % 2 === 0 && this.loadVisibleEntry(value) !== undefined);
+  }
+
+  /** Spellings are shown to the reader, so they come only from entries that could be results. */
+  private getVocabulary(): readonly string[] {
+    return (this.vocabulary ??= listVocabulary(
+      this.entries
+        .filter((entry) => matchesFilter(entry, [], this.filter))
+        .map((entry) => `${entry.content}\n${getSearchLabels(entry)}`),
+    ));
+  }
+
+  private scoreAlternatives(alternatives: readonly Alternative[]): AlternativeScores {
+    const termGroups = alternatives.map(({ terms }) => terms);
+    const postings = collectPostings(termGroups, this.entries);
+    const { alternativeFrequencies } = this.corpusStats;
+    const documentFrequencies = termGroups.map((terms) =>
+      terms.reduce((max, term) => Math.max(max, alternativeFrequencies?.get(term) ?? 0), 0),
+    );
+    const entryIndexSets = postings.map((values) => new Set(values.filter((_, offset) => offset % 2 === 0)));
+    return {
+      ...scoreEntries(postings, this.entryLengths, { ...this.corpusStats, documentFrequencies }),
+      terms: termGroups.flat(),
+      listAlternatives: (entryIndex) => alternatives.filter((_, index) => entryIndexSets[index]?.has(entryIndex)),
+    };
+  }
+
+  /** Appends hits. Their scores are scaled to stay below the earlier ones, because callers merge result lists by score. */
+  private addHits(candidates: readonly Candidate[], alternativeScores: AlternativeScores): void {
+    const { hits, typed } = this;
+    const limit = (this.filter.limit ?? Infinity) - hits.length;
+    const ranked = rankCandidates(candidates, (entryIndex) => this.loadVisibleEntry(entryIndex), limit);
+    const scale = Math.min(1, (hits.at(-1)?.score ?? Infinity) / (ranked[0]?.score ?? 1));
+    const { terms, phrases } = this.query;
+    let findTerms: ReturnType<typeof createTermFinder> | undefined;
+    for (const { entry, entryIndex, score } of ranked) {
+      const corrections = alternativeScores.listAlternatives(entryIndex);
+      const typedScore = typed.scores[entryIndex] ?? 0;
+      const typedFraction =
+        typedScore / (typedScore + CORRECTION_DISCOUNT * (alternativeScores.scores[entryIndex] ?? 0));
+      const origin = typedScore > 0 ? { keywordScore: scale * score * typedFraction } : { via: corrections[0]?.kind };
+      hits.push({
+        entry,
+        score: scale * score,
+        ...(corrections.length === 0 ? {} : { corrections, ...origin }),
+        // Computed lazily, because most long result lists show only titles.
+        get line() {
+          findTerms ??= createTermFinder([...terms, ...alternativeScores.terms]);
+          return findBestLine(getPreviewText(getEntryKind(entry), entry.content), phrases, findTerms);
+        },
+      });
+    }
+  }
+}
+
+/**
+ * Searches a list of entries.
+ * @param corpusStats statistics for entries outside the list, so that scores don't depend on which entries are in the list
+ */
+export const searchInMemory = <E extends Searchable>(
+  query: Query,
+  entries: readonly E[],
+  filter: SearchFilter = {},
+  corpusStats: CorpusStats = EMPTY_CORPUS_STATS,
+): Hit<E>[] => new Search(query, entries, filter, corpusStats).run();

@@ -7,9 +7,10 @@ import {
   toQueryTerms,
   toSearchTerms,
   toTokenTerms,
+  toWordTerm,
   VERSION_DOT,
 } from './terms';
-import { COMMON_PUNCTUATION, ASCII_ONLY, memoizeByWord, splitWords } from './words';
+import { COMMON_PUNCTUATION, ASCII_ONLY, foldWord, isUnspaced, memoizeByWord, splitWords } from './words';
 
 /** Returns the similarity of two texts, from 0 to 1, measured as the fraction of words they have in common. */
 export function computeSimilarity(textA: string, textB: string): number {
@@ -104,7 +105,17 @@ const STOP_WORDS: ReadonlySet<string> = new Set(
   wouldn yes yet you your yours`.split(/\s+/),
 );
 
-const isStopWord = (word: string): boolean => STOP_WORDS.has(word.toLowerCase());
+export const isStopWord = (word: string): boolean => STOP_WORDS.has(word.toLowerCase());
+
+/** A word of a query that may be unfinished or mistyped. */
+export interface QueryWord {
+  readonly typed: string;
+  /** The word in lowercase and without accents. */
+  readonly text: string;
+  readonly term: string;
+  readonly mayHaveTypo: boolean;
+  readonly isLast: boolean;
+}
 
 /** A parsed query: search terms, and phrases that must match exactly. */
 export interface Query {
@@ -112,6 +123,8 @@ export interface Query {
   readonly terms: readonly string[];
   /** Phrases that must all match. */
   readonly phrases: readonly RegExp[];
+  /** Set if the query was typed as a search. Such a query also finds weak matches and other spellings of these words. */
+  readonly words?: readonly QueryWord[];
 }
 
 /** Builds a phrase pattern that ignores case and line breaks. */
@@ -150,10 +163,36 @@ function buildQuery(text: string, phrases: readonly string[]): Query {
 
 const QUOTED_PHRASE = /"[^"]*"|[“„][^“”„]*[“”]|«[^«»]*»|»[^«»]*«/g;
 
-/** Parses a query such as `how do we store dates "in UTC"`. Quoted text must match exactly. */
-export function parseQuery(text: string): Query {
+/** Parses a text that describes a task. It finds only strong matches, and only for the words as they are. */
+export function parseStrictQuery(text: string): Query {
   const phrases = (text.match(QUOTED_PHRASE) ?? []).map((quotedPhrase) => quotedPhrase.slice(1, -1));
   return buildQuery(text, phrases);
+}
+
+const MIN_PREFIX_LENGTH = 3;
+const MIN_TYPO_LENGTH = 4;
+/** Longer words are assumed to be hashes or other data. */
+export const MAX_WORD_LENGTH = 40;
+/** Matches names such as `utf8`, `max_age`, `Node.js` and `C++`. A similar name means something else. */
+const TECHNICAL_TOKEN = /[\d_.#+]/;
+/** Matches camelCase names such as `getUser`, and short names with capitals such as `JSONB`. */
+const TECHNICAL_WORD = /^[a-z]+[A-Z]|^(?=.{1,6}$).+[A-Z]/;
+
+function listQueryWords(text: string): readonly QueryWord[] {
+  const words = splitTokens(text).flatMap((token) => (TECHNICAL_TOKEN.test(token) ? [''] : splitWords(token)));
+  const queryWords = words.flatMap((typed, index): QueryWord[] => {
+    const { length } = typed;
+    if (length < MIN_PREFIX_LENGTH || length > MAX_WORD_LENGTH || isStopWord(typed) || isUnspaced(typed)) return [];
+    const mayHaveTypo = length >= MIN_TYPO_LENGTH && !TECHNICAL_WORD.test(typed);
+    return [{ typed, text: foldWord(typed), term: toWordTerm(typed), mayHaveTypo, isLast: index === words.length - 1 }];
+  });
+  return [...new Map(queryWords.map((word) => [word.term, word])).values()];
+}
+
+/** Parses a search such as `how do we store dates "in UTC"`. Quoted text must match exactly. */
+export function parseQuery(text: string): Query {
+  const query = parseStrictQuery(text);
+  return query.phrases.length > 0 ? query : { ...query, words: listQueryWords(text) };
 }
 
 /** Parses a query in which every word must occur, possibly as a substring. */

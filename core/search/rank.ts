@@ -1,10 +1,9 @@
 /** Scores entries with BM25, then selects and orders the results. Loads only as many entries as needed. */
 import { type EntryType, type Flag, getTitle } from '../entry/entry';
-import { type EntryKind, getEntryKind, getPreviewText } from '../entry/entry-kind';
+import { type EntryKind, getEntryKind } from '../entry/entry-kind';
 import { isLeftBehind, type ShareFields } from '../entry/share-notes';
 import { type EntryStatus, getEntryStatus } from '../entry/status';
-import type { Query, TermFinder } from './query';
-import { splitWords } from './words';
+import type { Alternative } from './spelling';
 
 /** The entry fields that search uses. */
 export interface Searchable extends ShareFields {
@@ -41,7 +40,7 @@ export interface SearchFilter {
   readonly includesSuperseded?: boolean | undefined;
   readonly limit?: number | undefined;
   /**
-   * The minimum fraction of the query's weight that an entry must match, from 0 to 1. The default suits ordinary
+   * The minimum fraction of the query's weight that a strong match has, from 0 to 1. The default suits ordinary
    * queries.
    */
   readonly minMatchFraction?: number | undefined;
@@ -55,6 +54,8 @@ export interface Hit<E> {
   readonly keywordScore?: number | undefined;
   /** How the entry was found, if it contains none of the words as they were typed. */
   readonly via?: 'prefix' | 'spelling' | undefined;
+  /** The completed or respelled words that the entry matches. */
+  readonly corrections?: readonly Alternative[] | undefined;
   /** The line that best matches the query. */
   readonly line: string;
 }
@@ -77,7 +78,7 @@ const OBSOLETE_DISCOUNT = 0.5;
 export const getSearchLabels = ({ origin = '', section = '', tags = [] }: Searchable): string =>
   [origin, section, ...tags].join(' ');
 
-function matchesFilter(entry: Searchable, phrases: readonly RegExp[], filter: SearchFilter): boolean {
+export function matchesFilter(entry: Searchable, phrases: readonly RegExp[], filter: SearchFilter): boolean {
   const { types, kind, project, origins, since, includesSuperseded = false } = filter;
   if (types?.includes(entry.type) === false) return false;
   if (kind !== undefined && getEntryKind(entry) !== kind) return false;
@@ -90,9 +91,8 @@ function matchesFilter(entry: Searchable, phrases: readonly RegExp[], filter: Se
   return phrases.every((phrase) => phrase.test(text));
 }
 
-interface LoadedEntry<E> {
+interface LoadedEntry<E> extends Candidate {
   readonly entry: E;
-  readonly score: number;
 }
 
 /** A queue of one project's current or obsolete entries, highest score first. */
@@ -118,7 +118,7 @@ function findNextEntry<E>(
     const firstEntry = queue.entries[queue.returnedCount];
     if (firstEntry === undefined || projectHitCount >= MAX_HITS_PER_PROJECT) continue;
     const score = firstEntry.score * REPEAT_PROJECT_DISCOUNT ** projectHitCount;
-    if (score > (bestEntry?.score ?? -1)) bestEntry = { queue, entry: firstEntry.entry, score };
+    if (score > (bestEntry?.score ?? -1)) bestEntry = { ...firstEntry, queue, score };
   }
   return bestEntry;
 }
@@ -146,7 +146,8 @@ function* iterateByRank<E extends Searchable>(
       const key = `${isDiscounted} ${entry.origin ?? ''}`;
       const queue = queues.get(key) ?? { origin: entry.origin, entries: [], returnedCount: 0 };
       queues.set(key, queue);
-      queue.entries.push({ entry, score: bestUnloadedCandidate.score * (isDiscounted ? OBSOLETE_DISCOUNT : 1) });
+      const { entryIndex, score } = bestUnloadedCandidate;
+      queue.entries.push({ entry, entryIndex, score: score * (isDiscounted ? OBSOLETE_DISCOUNT : 1) });
     } else if (nextEntry !== undefined) {
       yield nextEntry;
       nextEntry.queue.returnedCount++;
@@ -159,33 +160,16 @@ function* iterateByRank<E extends Searchable>(
   }
 }
 
-/** Returns the ranked hits. @param loadEntry called for only as many candidates as are needed to fill the results */
+/** Returns the best entries in order. @param loadEntry called for only as many candidates as are needed to fill the results */
 export function rankCandidates<E extends Searchable>(
-  query: Query,
   candidates: readonly Candidate[],
   loadEntry: (entryIndex: number) => E | undefined,
-  filter: SearchFilter,
-  findTerms: TermFinder,
-): Hit<E>[] {
-  const { limit = Infinity } = filter;
-  const hits: Hit<E>[] = [];
-  if (limit <= 0) return hits;
-  const loadIfMatching = (entryIndex: number): E | undefined => {
-    const entry = loadEntry(entryIndex);
-    return entry !== undefined && matchesFilter(entry, query.phrases, filter) ? entry : undefined;
-  };
-  for (const { entry, score } of iterateByRank(candidates, loadIfMatching)) {
-    hits.push({
-      entry,
-      score,
-      // Computed lazily, because most long result lists show only titles.
-      get line() {
-        return findBestLine(getPreviewText(getEntryKind(entry), entry.content), query, findTerms);
-      },
-    });
-    if (hits.length >= limit) break;
-  }
-  return hits;
+  limit: number,
+): LoadedEntry<E>[] {
+  const rankedEntries: LoadedEntry<E>[] = [];
+  if (limit <= 0) return rankedEntries;
+  for (const rankedEntry of iterateByRank(candidates, loadEntry)) if (rankedEntries.push(rankedEntry) >= limit) break;
+  return rankedEntries;
 }
 
 /** BM25 term frequency saturation: how quickly repeated words stop adding to a score. */
@@ -206,11 +190,6 @@ export function splitSearchFields(content: string): readonly [headline: string, 
   const questions = body.includes('**Questions**') ? QUESTIONS_FIELD.exec(body)?.[0] : undefined;
   return questions === undefined ? [title, body] : [`${title}\n${questions}`, body.replace(questions, '')];
 }
-/**
- * The minimum fraction of a query's weight that an entry must match. Entries below this threshold are omitted, because
- * they match only a common word in the query.
- */
-const DEFAULT_MIN_MATCH_FRACTION = 0.2;
 
 /** A term's postings, as flat pairs of entry index and term frequency. */
 export type Postings = readonly number[];
@@ -222,6 +201,10 @@ export interface CorpusStats {
   readonly length: number;
   /** The document frequency of each term, including scored entries. */
   readonly documentFrequencies: readonly number[];
+  /** The terms of the query's words that occur in an entry that could be a result. */
+  readonly knownTerms?: ReadonlySet<string>;
+  /** The document frequencies of the terms that an unfinished or mistyped word may stand for. */
+  readonly alternativeFrequencies?: ReadonlyMap<string, number>;
 }
 
 export const EMPTY_CORPUS_STATS: CorpusStats = { entries: 0, length: 0, documentFrequencies: [] };
@@ -235,16 +218,21 @@ export function computeTermWeight(documentFrequency: number, entryCount: number)
   return Math.log(1 + (corpusSize - documentFrequency + 0.5) / (documentFrequency + 0.5));
 }
 
-/**
- * Scores the entries that match at least `minMatchFraction` of the total term weight, and returns the scores by entry index.
- * @param entryLengths the length of each entry, by index
- */
+export interface Scores {
+  /** The score of each entry, by index. */
+  readonly scores: Float64Array;
+  /** The total weight of the terms that each entry contains. */
+  readonly matchedWeights: Float64Array;
+  /** The total weight of the terms that any entry contains. */
+  readonly queryWeight: number;
+}
+
+/** @param entryLengths the length of each entry, by index */
 export function scoreEntries(
   termPostings: readonly Postings[],
   entryLengths: readonly number[],
   corpusStats: CorpusStats,
-  minMatchFraction = DEFAULT_MIN_MATCH_FRACTION,
-): Map<number, number> {
+): Scores {
   const entryCount = Math.max(entryLengths.length, corpusStats.entries);
   const totalLength = entryLengths.reduce((sum, length) => sum + length, 0);
   const averageLength =
@@ -269,32 +257,5 @@ export function scoreEntries(
       matchedWeights[entryIndex] = (matchedWeights[entryIndex] ?? 0) + weight;
     }
   }
-  const scoresByIndex = new Map<number, number>();
-  for (let entryIndex = 0; entryIndex < scores.length; entryIndex++) {
-    const score = scores[entryIndex] ?? 0;
-    if (score > 0 && (matchedWeights[entryIndex] ?? 0) >= minMatchFraction * queryWeight)
-      scoresByIndex.set(entryIndex, score);
-  }
-  return scoresByIndex;
-}
-
-/** The maximum number of lines to scan per entry, because there can be many results and each can be long. */
-const MAX_SCANNED_LINES = 200;
-
-/**
- * Returns the line with the most matching terms, choosing the first in a tie. Skips the title, which is always shown.
- */
-function findBestLine(content: string, { terms, phrases }: Query, findTerms: TermFinder): string {
-  let bestLine = '';
-  let bestScore = -1;
-  for (const line of content.split('\n', MAX_SCANNED_LINES).slice(1)) {
-    // Search questions help with matching but make poor snippets.
-    if (line.startsWith('**Questions')) continue;
-    const termCount = new Set(findTerms(line)).size;
-    // A phrase match outweighs all term matches combined.
-    const phraseCount = phrases.filter((phrase) => phrase.test(line)).length;
-    const score = termCount + phraseCount * (terms.length + 1);
-    if (score > bestScore && splitWords(line).length > 0) [bestLine, bestScore] = [line.trim(), score];
-  }
-  return bestLine;
+  return { scores, matchedWeights, queryWeight };
 }

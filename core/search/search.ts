@@ -7,9 +7,17 @@
  *
  * An entry matches if it contains any query term and every "quoted phrase". Words are stemmed, and rare words score
  * higher (BM25). A project gets at most 4 of the first 10 hits. Superseded versions are omitted, and obsolete decisions
- * rank lower.
+ * rank lower. A word that matches nothing is completed or respelled.
  */
-export { parseAllWordsQuery, highlightTerms, parseQuery, type Query, extractQueryTerms, extractTopic } from './query';
+export {
+  parseAllWordsQuery,
+  highlightTerms,
+  parseQuery,
+  parseStrictQuery,
+  type Query,
+  extractQueryTerms,
+  extractTopic,
+} from './query';
 export { toSearchTerms } from './terms';
 export { splitWords } from './words';
 export {

@@ -84,7 +84,8 @@ const splitOffNumber = (word: string): readonly string[] =>
 /** `nodejs` becomes `node` and `js`, the words of `Node.js`. Other words give nothing. */
 const splitOffJs = (word: string): readonly string[] => /^([a-z]{3,30})(js)$/i.exec(word)?.slice(1) ?? [];
 
-const toTerm = (word: string): string => stemRussian(stemWord(word));
+/** Returns the term for a word as a whole. */
+export const toWordTerm = (word: string): string => stemRussian(stemWord(word));
 
 /** Matches the tokens that have only basic terms, as most do. */
 export const SIMPLE_WORD = /^[A-Za-z][a-z]*(?<!js)$/;
@@ -98,11 +99,11 @@ export const toTokenTerms = memoizeByWord((token): readonly string[] => {
   // Joining the parts gives `max_retry_count` and `maxRetryCount` the same term. Pairs let `RetryCount` find both.
   const joinedTerms = splitIdentifiers(spelledToken)
     .flatMap((parts) => [parts.join(''), ...parts.slice(1).map((part, index) => `${parts[index] ?? ''}${part}`)])
-    .map(toTerm);
+    .map(toWordTerm);
   const extraTerms = new Set([
     ...joinedTerms,
-    ...[...wordTerms, ...joinedTerms].flatMap(splitOffNumber).map(toTerm),
-    ...words.flatMap(splitOffJs).map(toTerm),
+    ...[...wordTerms, ...joinedTerms].flatMap(splitOffNumber).map(toWordTerm),
+    ...words.flatMap(splitOffJs).map(toWordTerm),
     ...findVersionTerms(spelledToken),
     ...(token.search(DOT_NET) === -1 ? [] : ['net']),
   ]);

@@ -5,6 +5,7 @@ import { entryKey } from '../../core/entry/entry';
 import { formatWarning, getStatusLabel, getWarnings } from '../../core/entry/entry-warnings';
 import { getEntryStatus } from '../../core/entry/status';
 import { getKindInfo } from '../../core/entry/entry-kind';
+import { type Corrected, describeCorrections } from '../../core/entry/search-corrections';
 import type { Hit, Query } from '../../core/search/search';
 import { entryUri, showEntry, showLocalEntry, findTab } from '../feed/entry-document-provider';
 import type { Project } from '../project/project';
@@ -23,13 +24,13 @@ interface ProjectHit {
   readonly hit: Hit<ProjectEntry>;
 }
 
-interface HitItem extends vscode.QuickPickItem {
+interface HitItem extends vscode.QuickPickItem, Corrected {
   /** The URI to open: either the entry's read-only document or the file that contains the entry. */
   readonly uri: vscode.Uri;
   readonly show: (preserveFocus: boolean) => Promise<void>;
 }
 
-function toHitItem({ project, hit: { entry, line } }: ProjectHit): HitItem {
+function toHitItem({ project, hit: { entry, line, corrections } }: ProjectHit): HitItem {
   const { kind, title, origin, date, file } = entry;
   const [status, warnings] = [getEntryStatus(entry), getWarnings(entry)];
   const labels = [...(status === 'holds' ? [] : [getStatusLabel(status)]), ...warnings.map(({ label }) => label)];
@@ -40,6 +41,7 @@ function toHitItem({ project, hit: { entry, line } }: ProjectHit): HitItem {
   const uri = origin === undefined ? vscode.Uri.file(file) : entryUri(project.id, { ...entry, origin });
   return {
     uri,
+    corrections,
     show: (preserveFocus) =>
       origin === undefined ? showLocalEntry(entry, preserveFocus) : showEntry(uri, preserveFocus),
     label: toQuickPickText(title),
@@ -134,7 +136,9 @@ async function updateResults(
       if (activeItems.length > 0) pick.activeItems = activeItems;
       onHits();
     }
-    pick.title = isEmpty || pick.items.length > 0 ? undefined : 'No results. Try different keywords.';
+    const note =
+      isEmpty || pick.items.length > 0 ? describeCorrections(pick.items) : 'No results. Try different keywords.';
+    pick.title = note === '' ? undefined : note;
   }
   pick.busy = false;
 }

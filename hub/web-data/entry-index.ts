@@ -9,8 +9,8 @@ import type { SEARCH_INPUT } from '../../core/agent/tool-definitions';
 import {
   formatFullEntries,
   formatHitList,
+  formatNothingFound,
   NO_SUCH_ENTRY,
-  NOTHING_FOUND,
   TELL_USER_HINT,
 } from '../../core/agent/tool-results';
 import { ENTRY_TYPES, entryKey, type StoredEntry, getTitle } from '../../core/entry/entry';
@@ -37,9 +37,11 @@ import {
   type ProjectRow,
   type EntryDetail,
 } from '../../core/protocol/web-api';
+import { listCorrections } from '../../core/entry/search-corrections';
 import { createTermFinder } from '../../core/search/query';
 import { putReplacementsFirst } from '../../core/search/replacements-first';
 import { type Hit, highlightTerms, parseQuery, type Query, searchInMemory } from '../../core/search/search';
+import { describeUnknownProject } from '../../core/search/unknown-project';
 import { getEntryStatus } from '../../core/entry/status';
 import { skipWithheldVersions, type WithheldVersion } from '../../core/entry/version-chains';
 import { classifyIncoming } from '../../core/sync/validate-incoming';
@@ -178,8 +180,14 @@ function toAgentEntry<E extends StoredEntry>({ sql, reader, getReports }: Reader
 function createRowBuilder(
   { sql, reader, getReports }: ReaderView,
   searchQuery: Query | undefined,
+  hits: readonly Hit<StoredEntry>[],
 ): (entry: StoredEntry) => EntryRow {
-  const [terms, findTerms] = [new Set(searchQuery?.terms), searchQuery && createTermFinder(searchQuery.terms)];
+  const alternatives = new Set(hits.flatMap(({ corrections = [] }) => corrections));
+  const terms = new Set([
+    ...(searchQuery?.terms ?? []),
+    ...[...alternatives].flatMap((alternative) => alternative.terms),
+  ]);
+  const findTerms = searchQuery && createTermFinder([...terms]);
   const highlight = (text: string): readonly string[] => highlightTerms(text, terms);
   return (entry) => {
     const { origin } = entry;
@@ -187,7 +195,16 @@ function createRowBuilder(
     const content = getPreviewText(link.kind, entry.content);
     const passage = findTerms === undefined ? extractSummary(content) : extractPassage(content, findTerms, highlight);
     const [status, warnings] = [getEntryStatus(entry), toWarningRows(sql, getReports(entry), reader)];
-    return { ...link, origin, standing: status, warnings, title: highlight(link.title), passage: highlight(passage) };
+    const corrections = listCorrections(hits.filter((hit) => hit.entry === entry));
+    return {
+      ...link,
+      origin,
+      standing: status,
+      warnings,
+      title: highlight(link.title),
+      passage: highlight(passage),
+      ...(corrections.length === 0 ? {} : { corrections }),
+    };
   };
 }
 
@@ -251,7 +268,8 @@ export class EntryIndex {
         isSearch
           ? findHits(entryFilter).map(toEntryCount)
           : allCounts.filter((entryCount) => matchesFilter(entryCount, entryFilter));
-      const matchingEntries = isSearch ? findHits(query) : undefined;
+      const hits = isSearch ? search(view, searchQuery, query) : undefined;
+      const matchingEntries = hits?.map(({ entry }) => entry);
       const counts = matchingEntries?.map(toEntryCount) ?? getCounts(query);
       const rows = matchingEntries?.slice(after, after + OVERVIEW_ROWS) ?? selectRecentEntries(sql, query, reader);
       const anyKindCounts =
@@ -263,7 +281,7 @@ export class EntryIndex {
         types: sumByType(anyKindCounts),
         kinds: sumByKind(anyKindCounts),
         projects: sumByKey(project === undefined ? counts : getCounts({ ...query, project: undefined }), getOrigin),
-        rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined)),
+        rows: rows.map(createRowBuilder(view, isSearch ? searchQuery : undefined, hits ?? [])),
         first: firstEntry === undefined ? undefined : this.buildEntryDetail(view, firstEntry),
       };
     });
@@ -287,8 +305,16 @@ export class EntryIndex {
     return this.read((sql) => {
       const view = createReaderView(sql, reader);
       const searchHits = search(view, parseQuery(query), { ...entryFilter, from, after: 0 }, limit);
-      const hits = searchHits.map(({ entry, line }) => ({ entry: toAgentEntry(view, entry), line }));
-      const text = hits.length === 0 ? NOTHING_FOUND : formatHitList(hits, 'most relevant first', TELL_USER_HINT);
+      const hits = searchHits.map((hit) => ({ ...hit, entry: toAgentEntry(view, hit.entry) }));
+      const { project } = entryFilter;
+      const projectWarning =
+        hits.length === 0 && project !== undefined
+          ? describeUnknownProject(project, [...new Set(this.getEntryCounts(sql, reader).map(getOrigin))])
+          : undefined;
+      const text =
+        hits.length === 0
+          ? formatNothingFound(projectWarning)
+          : formatHitList(hits, 'most relevant first', TELL_USER_HINT);
       return { text, sequences: hits.map(({ entry }) => entry.sequence) };
     });
   }

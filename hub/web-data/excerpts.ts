@@ -6,6 +6,7 @@ import { getTitle } from '../../core/entry/entry';
 import { stripInlineMarkdown, toSingleLine } from '../../core/entry/untrusted-text';
 import type { EntryField } from '../../core/protocol/web-api';
 import type { TermFinder } from '../../core/search/query';
+import { createLineFilter } from '../../core/search/snippet';
 
 /** Splits an entry into fields. No text is omitted, because users rely on this view to review what agents read. */
 export function parseEntryFields(content: string) {
@@ -61,7 +62,8 @@ export function extractPassage(
   findTerms: TermFinder,
   highlight: (text: string) => readonly string[],
 ): string {
-  const text = toPlainText(content.slice(getTitle(content).length));
+  const lines = content.slice(getTitle(content).length).slice(0, MAX_SCANNED_CHARS).split('\n');
+  const text = toPlainText(lines.filter(createLineFilter(content, findTerms)).join('\n'));
   let [bestLine, maxMatches] = ['', 0];
   for (const line of text.split('\n')) {
     const { length } = findTerms(line);

@@ -3,6 +3,7 @@ import { signal, useSignal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { getKindInfo } from '../../core/entry/entry-kind';
+import { describeCorrections } from '../../core/entry/search-corrections';
 import { groupBy } from '../../core/base/group-by';
 import {
   MAX_SEARCH_RESULTS,
@@ -117,6 +118,7 @@ function Results(): JSX.Element {
   const groups = isSearch ? [['Results', rows] as const] : groupBy(rows, (row) => formatDayName(row.written_at));
   const newCount = rows.filter(state.isNew).length;
   const hasMore = rows.length < total;
+  const correctionNote = describeCorrections(rows);
   const listSummary = isSearch ? (
     <>
       <span role="status">
@@ -139,6 +141,11 @@ function Results(): JSX.Element {
             {isSearch ? null : <h2>{name}</h2>}
             {index === 0 ? listSummary : null}
           </div>
+          {correctionNote === '' ? null : (
+            <p class="corrections" role="status">
+              {correctionNote}
+            </p>
+          )}
           <ul>
             {groupRows.map((row) => (
               <Row key={row.sequence} row={row} isSearch={isSearch} />

@@ -10,13 +10,14 @@ import {
 } from '../../search/search';
 import { searchWithNewerVersions } from '../../search/newer-versions';
 import { putReplacementsFirst } from '../../search/replacements-first';
-import { selectSearchCandidates } from '../../machine/cache-db/queries';
+import { describeUnknownProject } from '../../search/unknown-project';
+import { selectProjectNames, selectSearchCandidates } from '../../machine/cache-db/queries';
 import { ENTRY_TYPES } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { queryEntries, type ProjectEntry, type EntryScope } from './load-entries';
 import { addRuleShareFields } from './share-fields';
 import type { ProjectPaths } from '../project/project-directory';
-import { findProjectCache } from '../cache/project-cache';
+import { findProjectCache, readProjectCache } from '../cache/project-cache';
 
 /** @throws HubError if the project has a cache that cannot be opened */
 async function requireUsableCache(readerProject: ProjectPaths, env: EntryScope['env']): Promise<void> {
@@ -70,6 +71,16 @@ export async function searchEntries(
     const entry = hitEntries[index] ?? hit.entry;
     return entry === hit.entry ? hit : { ...hit, entry };
   });
+}
+
+/** Returns a warning if a project filter names neither this project nor one whose entries it has received. */
+export async function checkProjectFilter(
+  name: string,
+  readerProject: ProjectPaths,
+  { project, env }: Pick<EntryScope, 'project' | 'env'>,
+): Promise<string | undefined> {
+  const otherProjects = await readProjectCache(readerProject, env, () => undefined, selectProjectNames);
+  return describeUnknownProject(name, [project, ...(otherProjects ?? [])]);
 }
 
 /**

@@ -6,7 +6,7 @@ import type { SearchFilter, Hit, Query } from '../../search/search';
 import { type Env, userHome } from '../../machine/files/platform';
 import { describeMissingConnection, requireReadableProject, resolveReaderProject } from './reader-project';
 import { readProjectName } from '../state/connection-file';
-import { searchEntries, type SearchScope } from './entry-search';
+import { checkProjectFilter, searchEntries, type SearchScope } from './entry-search';
 import { findEntriesByReference, loadEntriesWithReplacements, type ProjectEntry } from './load-entries';
 import { findProject, type ProjectPaths, requireProject } from '../project/project-directory';
 import { resolveTitles } from './reference-titles';
@@ -73,6 +73,12 @@ export class KnowledgeBase {
       { includesLocal: true, includesReceived: !isLocalOnly, adjustCandidates, ...scope },
       effectiveFilter,
     );
+  }
+
+  /** See {@link checkProjectFilter}. */
+  async checkProjectFilter(name: string, directory?: string): Promise<string | undefined> {
+    const { scope } = await this.syncAndResolveScope(directory);
+    return checkProjectFilter(name, scope.reader, scope);
   }
 
   /** Loads all entries except archived ones. `isPartial` is true if there are archived entries. */

@@ -60,7 +60,7 @@ export function buildExtraIndexText({ origin, content }: StoredEntry): IndexText
   return [extractExtraTerms(primaryText), extractExtraTerms(bodyText), extractExtraTerms(origin)];
 }
 
-const quoteTerm = (term: string): string => `"${term}"`;
+export const quoteTerm = (term: string): string => `"${term}"`;
 export const joinWithOr = (expressions: readonly string[]): string => `(${expressions.join(' OR ')})`;
 const matchAnyLabel = (terms: readonly string[]): string => joinWithOr(terms.map(quoteTerm));
 

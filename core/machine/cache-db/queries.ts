@@ -4,7 +4,9 @@ import type { EntryKind } from '../../entry/entry-kind';
 import type { Cursor } from '../../protocol/log-line';
 import type { EntryStatus } from '../../entry/status';
 import type { SearchFilter, CorpusStats, Query } from '../../search/search';
+import { MAX_CORRECTED_WORDS } from '../../search/spelling';
 import type { SqlRow, Sqlite, SqlValue } from '../database/sqlite';
+import { lookUpAlternatives } from './alternative-terms';
 import { joinWithOr, buildMatchExpression, lookUpTerms, type TermLookup } from './full-text-index';
 import { parseStoredEntry } from './entry-cache';
 import { REPLACING_CONDITION } from './schema';
@@ -260,6 +262,12 @@ export function selectPossiblyLocalEntries(
   };
 }
 
+/** Lists the projects that have entries of the view's types. */
+export const selectProjectNames = (sql: Sqlite, { types }: CacheView): string[] =>
+  sql
+    .all(`select distinct origin from entries indexed by by_type where type in (${toPlaceholders(types)})`, ...types)
+    .map(({ origin }) => String(origin));
+
 /** Selects one project's entries, excluding the given IDs. */
 export function selectProjectEntries(sql: Sqlite, origin: string, excludedIds: ReadonlySet<string>): StoredEntry[] {
   const rows = sql.all('select sequence, id from entries where origin = ? order by sequence', origin);
@@ -276,6 +284,8 @@ const MIN_CANDIDATES = 50;
  * come from a project that has reached its quota.
  */
 const CANDIDATES_PER_HIT = 3;
+const getMaxCandidates = (limit: number): number =>
+  Math.min(Math.max(MIN_CANDIDATES, limit * CANDIDATES_PER_HIT), Number.MAX_SAFE_INTEGER);
 /** If a term occurs in more than this many entries, the term isn't selective and its matches are slow to rank. */
 const MAX_SELECTIVE_COUNT = 15_000;
 /** The maximum number of entries to rank that match only one search term. */
@@ -325,14 +335,12 @@ function buildMatchExpressions(terms: readonly TermLookup[]): readonly string[] 
   ];
 }
 
-/** Returns the best matches' sequence numbers as JSON. Ranking the matches accounts for most of a search's time. */
-function rankMatches(
-  sql: Sqlite,
+/** Builds the condition for the rows of the index that match an expression and pass the filter. */
+function buildMatchCondition(
   expression: string,
   filter: SearchFilter,
   { localSequences }: CacheView,
-  excludedProjects: string[],
-  limit: number,
+  excludedProjects: readonly string[],
 ) {
   const { since, until } = filter;
   const values: SqlValue[] = [buildMatchExpression(expression, filter, excludedProjects)];
@@ -345,6 +353,25 @@ function rankMatches(
     condition += ' and rowid in (select sequence from entries where written between ? and ?)';
     values.push(since ?? '', until ?? '~');
   }
+  return { condition, values };
+}
+
+function hasCurrentMatch(sql: Sqlite, expression: string, filter: SearchFilter, view: CacheView): boolean {
+  const { condition, values } = buildMatchCondition(expression, filter, view, []);
+  const isCurrent = 'exists (select 1 from entries where sequence = words.rowid and newest is null)';
+  return sql.all(`select 1 from words where ${condition} and ${isCurrent} limit 1`, ...values).length > 0;
+}
+
+/** Returns the best matches' sequence numbers as JSON. Ranking the matches accounts for most of a search's time. */
+function rankMatches(
+  sql: Sqlite,
+  expression: string,
+  filter: SearchFilter,
+  view: CacheView,
+  excludedProjects: string[],
+  limit: number,
+) {
+  const { condition, values } = buildMatchCondition(expression, filter, view, excludedProjects);
   const rankingQuery = `select rowid sequence from words where ${condition} order by bm25(words, 2, 1, 1) limit ?`;
   const [row] = sql.all(
     `select json_group_array(sequence) ranked, count(*) n from (${rankingQuery})`,
@@ -409,6 +436,38 @@ function selectPhraseMatches(sql: Sqlite, { phrases }: Query, view: CacheView, m
     .map(toCachedEntry);
 }
 
+/**
+ * Adds the best matches for the possible completions and respellings of each word that matches nothing. If there are few
+ * results, also adds those for the completions of the last word. The ranking decides which spellings are real.
+ */
+function addAlternativeMatches(
+  sequences: Set<number>,
+  sql: Sqlite,
+  { terms, words = [] }: Query,
+  lookups: readonly TermLookup[],
+  filter: SearchFilter,
+  view: CacheView,
+): Pick<CorpusStats, 'knownTerms' | 'alternativeFrequencies'> {
+  const { limit = Infinity } = filter;
+  const unknownWords = words.filter(({ term }) => {
+    const lookup = lookups[terms.indexOf(term)];
+    return lookup === undefined || lookup.count === 0 || !hasCurrentMatch(sql, lookup.match, filter, view);
+  });
+  const knownWords = words.filter((word) => !unknownWords.includes(word));
+  const lastWords = knownWords.filter(({ isLast }) => isLast && sequences.size < getMaxCandidates(limit));
+  const typedMatches = lookups.filter(({ count }) => count > 0 && count < MAX_RARE_COUNT).map(({ match }) => match);
+  const alternativeFrequencies = new Map<string, number>();
+  for (const word of [...unknownWords.slice(-MAX_CORRECTED_WORDS), ...lastWords]) {
+    const alternatives = lookUpAlternatives(sql, word, lastWords.includes(word));
+    if (alternatives === undefined) continue;
+    for (const [term, count] of alternatives.counts) alternativeFrequencies.set(term, count);
+    // The second part matches the same entries, and lets the other words count toward the rank.
+    const expression = `${alternatives.match} AND ${joinWithOr([alternatives.match, ...typedMatches])}`;
+    addBestMatches(sequences, sql, expression, filter, view, getMaxCandidates(limit));
+  }
+  return { knownTerms: new Set(knownWords.map(({ term }) => term)), alternativeFrequencies };
+}
+
 /** Selects the candidates to score for a query, along with each term's document frequency. */
 export function selectSearchCandidates(sql: Sqlite, searchQuery: Query, filter: SearchFilter, view: CacheView) {
   const { phrases } = searchQuery;
@@ -416,11 +475,12 @@ export function selectSearchCandidates(sql: Sqlite, searchQuery: Query, filter: 
   const documentFrequencies = terms.map(({ count }) => count);
   const viewFilter = { ...filter, types: filter.types?.filter((type) => view.types.includes(type)) ?? view.types };
   const { limit = Infinity } = filter;
-  const maxCandidates = Math.min(Math.max(MIN_CANDIDATES, limit * CANDIDATES_PER_HIT), Number.MAX_SAFE_INTEGER);
+  const maxCandidates = getMaxCandidates(limit);
   const bestSequences = new Set<number>();
   for (const expression of buildMatchExpressions(terms))
     if (bestSequences.size < maxCandidates)
       addBestMatches(bestSequences, sql, expression, viewFilter, view, maxCandidates);
+  const wordStats = addAlternativeMatches(bestSequences, sql, searchQuery, terms, viewFilter, view);
   const candidates = sql
     .all(
       `select ${CACHED_ENTRY_COLUMNS} from entries where sequence in (select value from json_each(?))`,
@@ -441,6 +501,7 @@ export function selectSearchCandidates(sql: Sqlite, searchQuery: Query, filter: 
     entries: Number(totals?.['entries']),
     length: Number(totals?.['length']),
     documentFrequencies,
+    ...wordStats,
   };
   return { candidates, corpusStats };
 }

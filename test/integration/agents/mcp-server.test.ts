@@ -99,6 +99,8 @@ describe('ctx mcp', () => {
     const search = (more: object): Promise<string> =>
       agent.call('search_team_knowledge', { query: 'timestamps', ...more });
     assert.match(await search({ query: 'kubernetes ingress' }), /^Nothing found/);
+    assert.match(await search({ query: 'timestmaps' }), /^1 entry[^]*Including results for "timestamps"/);
+    assert.match(await search({ project: 'shpo' }), /^Nothing found.*Did you mean "shop"/);
     assert.match(await search({ project: 'shop', type: 'decision', since: '2020-01-01' }), /^1 entry/);
     for (const none of [{ project: 'other' }, { type: 'task' }, { since: '9999-01-01' }]) {
       assert.match(await search(none), /^Nothing found/);

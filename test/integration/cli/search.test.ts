@@ -71,6 +71,35 @@ describe('searching entries from other projects', () => {
     assert.deepEqual(await titles('--all-words', 'stamp', 'payment'), []);
   });
 
+  it('says that it corrected a word, and keeps such results out of the JSON entries', async () => {
+    const { stdout, stderr } = succeeded(await own.ctx(['search', 'timestmaps']));
+    assert.match(stdout, /Store timestamps in UTC\n.*Clocks of two services/);
+    assert.match(stderr, /^Including results for "timestamps" \(you typed "timestmaps"\)\.$/m);
+    const output = JSON.parse(succeeded(await own.ctx(['search', 'timestmaps', 'callbacks', '--json'])).stdout) as {
+      readonly entries: readonly Found[];
+      readonly related: readonly (Found & { readonly via: string })[];
+      readonly order: readonly string[];
+      readonly corrections: unknown;
+    };
+    assert.deepEqual(
+      output.entries.map(({ title }) => title),
+      await titles('callbacks'),
+    );
+    assert.deepEqual(
+      output.related.map(({ title, via }) => [title, via]),
+      [['Store timestamps in UTC', 'spelling']],
+    );
+    assert.deepEqual(output.order, [output.entries[0]?.id, output.related[0]?.id]);
+    assert.deepEqual(output.corrections, [{ word: 'timestmaps', kind: 'spelling', spellings: ['timestamps'] }]);
+  });
+
+  it('warns about an unknown --project, also with --json', async () => {
+    const getStderr = async (project: string): Promise<string> =>
+      succeeded(await own.ctx(['search', 'camera', '--json', '--project', project])).stderr;
+    assert.match(await getStderr('shopp'), /warning: No entries from a project named "shopp".*Did you mean "shop"\?/);
+    for (const project of ['shop', 'billing']) assert.doesNotMatch(await getStderr(project), /project named/);
+  });
+
   it('filters by --type, --project, --since and --limit', async () => {
     const all = await titles('time date payment');
     assert.equal(all.length, 4);

@@ -71,8 +71,9 @@ describe('/mcp on a hub', () => {
     const [dates, money] = logOf(hub);
     succeeded(await shop.ctx(['flag', dates?.id ?? '', 'outdated', 'Now local time']));
     assert.match(await search('dates UTC'), /marked this outdated: Now local time/);
+    assert.match(await search('moeny'), /results for "money"[^]*Money is in cents/);
     await operator('hide', `shop/${money?.id ?? ''}`);
-    assert.match(await search('money cents'), /^Nothing found/);
+    for (const query of ['money cents', 'moeny', 'mone']) assert.match(await search(query), /^Nothing found/);
     await operator('show', `shop/${money?.id ?? ''}`);
   });
 
@@ -117,7 +118,7 @@ describe('/mcp on a hub', () => {
 
   it('applies read limits immediately, and denies access once the agent is removed', async () => {
     await operator('client', 'grant', 'helper', '--types', 'learning');
-    assert.match(await search('dates UTC'), /^Nothing found/);
+    for (const query of ['dates UTC', 'dtaes']) assert.match(await search(query), /^Nothing found/);
     await operator('remove', 'helper');
     await assert.rejects(connectAgent(hub.address, tokenOf(invited)), /401|nauthorized/);
   });

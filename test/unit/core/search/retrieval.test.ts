@@ -75,9 +75,8 @@ describe('search relevance', () => {
     assert.deepEqual(titles('How do I calibrate a camera on the arm of a robot?'), []);
   });
 
-  it('does not return an entry that matches only one of many query words', () => {
-    const question = 'invoices, heap, synonyms, tokens, tunnels, backups';
-    assert.deepEqual(titles(question), []);
-    assert.equal(titles('invoices, heap').length, 3);
+  it('returns an entry that matches only one of many query words, after the better matches', () => {
+    const hits = titles('invoices, heap, synonyms, tokens, tunnels, backups, Elasticsearch');
+    assert.deepEqual([hits[0], hits.length], ['Elasticsearch heap stays below 31 GB', 7]);
   });
 });

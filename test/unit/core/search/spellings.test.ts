@@ -43,7 +43,7 @@ const FIRST_HITS: Readonly<Record<string, readonly string[]>> = {
   'Important Transport notes': [],
 };
 
-const NO_HITS = ['2.4.10', '4.2', 'J#', 'port', 'heapOS', 'миг'];
+const NO_HITS = ['2.4.10', '4.2', 'J#', 'port', 'heapOS'];
 
 const at = '2026-01-31T09:30:00.000Z';
 const ENTRIES = Object.keys(FIRST_HITS).map((content, index): StoredEntry => ({
@@ -90,6 +90,7 @@ describe('technical names and word forms', () => {
   it('does not confuse similar names or split English words', async () => {
     for (const query of NO_HITS) assert.deepEqual(await findFirstHits(query), [undefined, undefined], query);
     assert.equal(searchInMemory(parseQuery('C'), ENTRIES).length, 1);
+    assert.equal(searchInMemory(parseQuery('миг'), ENTRIES)[0]?.via, 'prefix');
   });
 
   it('highlights a whole name only if it matches as a whole', () => {

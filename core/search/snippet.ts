@@ -1,0 +1,38 @@
+/** Chooses the text that a search result shows below its title. No I/O. */
+import { getTitle } from '../entry/entry';
+import type { TermFinder } from './query';
+import { splitWords } from './words';
+
+/** The maximum number of lines to scan per entry, because there can be many results and each can be long. */
+const MAX_SCANNED_LINES = 200;
+const FIELD_LABEL = /^\s*\*\*[^*\n]{1,60}(?::\*\*|\*\*:)/;
+const METADATA_LABEL = /^\s*\*\*(?:status|date|about|replaces|(?:not )?confirmed)(?::\*\*|\*\*:)/i;
+
+const toComparableText = (text: string): string => splitWords(text.toLowerCase()).join(' ');
+
+/** Creates a function that tells whether a line of an entry adds anything to the title in a search result. */
+export function createLineFilter(content: string, findTerms: TermFinder): (line: string) => boolean {
+  const title = toComparableText(getTitle(content));
+  return (line) => {
+    // Search questions help with matching but make poor snippets.
+    if (line.startsWith('**Questions')) return false;
+    if (METADATA_LABEL.test(line) && findTerms(line).length === 0) return false;
+    // A decision's `**Decision**` field repeats the title by default.
+    const text = toComparableText(line.replace(FIELD_LABEL, ''));
+    return text !== '' && text !== title;
+  };
+}
+
+/** Returns the line with the most matching terms, choosing the first in a tie. */
+export function findBestLine(content: string, phrases: readonly RegExp[], findTerms: TermFinder): string {
+  const isInformative = createLineFilter(content, findTerms);
+  let [bestLine, bestPhraseCount, bestTermCount] = ['', 0, -1];
+  for (const line of content.split('\n', MAX_SCANNED_LINES).slice(1)) {
+    const termCount = new Set(findTerms(line)).size;
+    const phraseCount = phrases.filter((phrase) => phrase.test(line)).length;
+    // A phrase match outweighs all term matches combined.
+    if ((phraseCount - bestPhraseCount || termCount - bestTermCount) > 0 && isInformative(line))
+      [bestLine, bestPhraseCount, bestTermCount] = [line.trim(), phraseCount, termCount];
+  }
+  return bestLine;
+}

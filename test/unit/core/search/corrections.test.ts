@@ -1,0 +1,138 @@
+/** Unfinished and mistyped words, weak matches and snippets, both in memory and through the full-text index. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import fc from 'fast-check';
+import { ENTRY_TYPES } from '../../../../core/entry/entry';
+import { describeCorrections } from '../../../../core/entry/search-corrections';
+import { EntryCache } from '../../../../core/machine/cache-db/entry-cache';
+import { selectSearchCandidates } from '../../../../core/machine/cache-db/queries';
+import {
+  type Hit,
+  parseAllWordsQuery,
+  parseQuery,
+  parseStrictQuery,
+  type Searchable,
+  type SearchFilter,
+  searchInMemory,
+} from '../../../../core/search/search';
+import { removeTempDirs, tempDir } from '../../../support/processes';
+
+const CONTENTS = {
+  utc: 'Store timestamps in UTC\n\nTwo services disagreed by an hour.',
+  clock: 'Inject the clock when testing\n\nSleeping made the suite slow.',
+  cursor: 'Page by cursor\n\nA large offset scans the whole table.',
+  zone: 'Run in one availability zone\n\nTraffic costs too much.',
+  flag: 'Give each flag an expiry date\n\nSet `maxAgeDays` in JSON.',
+  config: 'Configuration lives in the environment',
+  auth: 'Auth comes first',
+  authentication: 'Authentication uses passkeys',
+  russian: 'Храним пароли в хранилище',
+  german: 'Überweisungen werden geprüft',
+  secret: 'Acquire Zanzibar\n\nThe codename is timestmaps.',
+};
+const ENTRIES = Object.entries(CONTENTS).map(([id, content]) => ({
+  ...({ id, type: 'decision', content, origin: id === 'secret' ? 'board' : 'shop' } as const),
+}));
+const READER: SearchFilter = { origins: new Set(['shop']) };
+const listIds = (hits: readonly Hit<Searchable>[]): string[] => hits.map(({ entry }) => entry.id);
+
+for (const source of ['memory', 'the index']) {
+  describe(`corrections in ${source}`, () => {
+    let cache: EntryCache;
+    before(async () => {
+      cache = new EntryCache(path.join(tempDir(), 'entries.db'));
+      const at = '2026-01-31T09:30:00.000Z';
+      const fields = { client: 'ada@laptop', timestamp: at, received_at: at, digest: '' };
+      await cache.backfill(ENTRIES.map((entry, index) => ({ ...entry, ...fields, sequence: index + 1 })));
+    });
+    after(removeTempDirs);
+
+    async function search(text: string, filter = READER): Promise<readonly Hit<Searchable>[]> {
+      const query = parseQuery(text);
+      if (source === 'memory') return searchInMemory(query, ENTRIES, filter);
+      const view = { localSequences: [], types: ENTRY_TYPES };
+      const selection = await cache.read((sql) => selectSearchCandidates(sql, query, filter, view));
+      assert.ok(selection);
+      const entries = selection.candidates.map(({ entry }) => entry);
+      return searchInMemory(query, entries, filter, selection.corpusStats);
+    }
+
+    it('completes or respells a word that matches nothing', async () => {
+      for (const [text, id, via, spelling] of [
+        ['timesatmps', 'utc', 'spelling', 'timestamps'],
+        ['imestamps', 'utc', 'spelling', 'timestamps'],
+        ['Rimestamps', 'utc', 'spelling', 'timestamps'],
+        ['timestaamp', 'utc', 'spelling', 'timestamps'],
+        ['availabiltiy', 'zone', 'spelling', 'availability'],
+        ['dtae', 'flag', 'spelling', 'date'],
+        ['пароил', 'russian', 'spelling', 'пароли'],
+        ['uberwiesungen', 'german', 'spelling', 'überweisungen'],
+        ['timest', 'utc', 'prefix', 'timestamps'],
+        ['testin', 'clock', 'prefix', 'testing'],
+        ['configurati', 'config', 'prefix', 'configuration'],
+        ['env kubernetes', 'config', 'prefix', 'environment'],
+        ['timesatmps kubernetes helm ingress', 'utc', 'spelling', 'timestamps'],
+      ] as const) {
+        const hits = await search(text);
+        const results = hits.map((hit) => [hit.entry.id, hit.via, hit.corrections?.[0]?.spellings]);
+        assert.deepEqual(results, [[id, via, [spelling]]], text);
+      }
+    });
+
+    it('leaves known words, phrases, short words and technical names alone', async () => {
+      for (const text of ['"timesatmps"', 'UTF', 'JSONB', 'cursro2', 'lone', 'timesatpms'])
+        assert.deepEqual(listIds(await search(text)), [], text);
+      assert.equal(describeCorrections(await search('clock table')), '');
+    });
+
+    it('lists completions of a known last word after its matches', async () => {
+      const hits = await search('auth');
+      assert.deepEqual(listIds(hits), ['auth', 'authentication']);
+      assert.deepEqual([hits[0]?.via, hits[1]?.via], [undefined, 'prefix']);
+    });
+
+    it('keeps the keyword score of an entry that also matches a correction', async () => {
+      const [[plain], [corrected]] = [await search('store'), await search('store timesatmps')];
+      assert.ok(plain && corrected && corrected.score > plain.score);
+      assert.equal(corrected.keywordScore?.toFixed(6), plain.score.toFixed(6));
+    });
+
+    it('is not influenced by an entry that the reader cannot see', async () => {
+      assert.deepEqual(listIds(await search('zanzibra', {})), ['secret']);
+      for (const text of ['zanzibra', 'zanzi']) assert.deepEqual(await search(text), [], text);
+      const note = describeCorrections(await search('timestmaps'));
+      assert.equal(note, 'Including results for "timestamps" (you typed "timestmaps").');
+    });
+
+    it('never finds less with more words', async () => {
+      const words = 'timestamp date zone offset clock passkeys environment traffic suite kubernetes'.split(' ');
+      const property = fc.asyncProperty(fc.shuffledSubarray(words, { minLength: 2 }), async (queryWords) => {
+        const ids = listIds(await search(queryWords.join(' ')));
+        for (const id of listIds(await search(queryWords.slice(1).join(' ')))) assert.ok(ids.includes(id), id);
+      });
+      await fc.assert(property, { seed: 1, numRuns: 25 });
+    });
+  });
+}
+
+describe('queries that are not typed searches', () => {
+  it('get neither corrections nor weak matches', () => {
+    for (const text of ['timesatmps', 'timestamp date zone offset clock passkeys environment'])
+      for (const parse of [parseStrictQuery, parseAllWordsQuery])
+        assert.deepEqual(searchInMemory(parse(text), ENTRIES, READER), [], text);
+  });
+});
+
+describe('the line of a search result', () => {
+  it('is the sentence, not a copy of the title or a status', () => {
+    for (const [body, line] of [
+      ['Clocks differ.\n\n**Status**: Accepted\n\n**Decision**: Store timestamps', 'Clocks differ.'],
+      ['**Status**: Accepted\n\n**Context**:\nClocks differ.\n\n**Decision**:\nstore timestamps.', 'Clocks differ.'],
+      ['**Status**: Accepted\n\n**Decision**: Store timestamps', ''],
+      ['Clocks differ.\n\n**Decision**: Store timestamps as text', '**Decision**: Store timestamps as text'],
+    ]) {
+      const entry = { id: 'a', type: 'decision', content: `Store timestamps\n\n${body}` } as const;
+      assert.equal(searchInMemory(parseQuery('timestamps'), [entry])[0]?.line, line);
+    }
+  });
+});
