@@ -40,8 +40,7 @@ function skipFor(feature) {
   current.skip();
 }
 
-/** Only tests start these by name. ctx looks up Git's full path, so its handling of a missing Git is still tested. */
-const MISSING_PROGRAMS = new Set(['git', 'tar']);
+const MISSING_PROGRAMS = new Set(['tar']);
 for (const name of ['spawnSync', 'execFileSync']) {
   const real = childProcess[name];
   childProcess[name] = (program, ...rest) =>
