@@ -68,8 +68,8 @@ function listWithFile(
   // With the same wording, only the status differs, and the model doesn't know which status came first.
   const isRestored = file.word === newest.word && (!newest.isRetired || file.isRetired || isSuperseded(newest));
   if (includes(model, file, newest) && file.word !== newest.word)
-    // A teammate's version that was never committed here leaves no evidence that the text is based on it.
-    return !isRevert && (isOwn || history.has(newest, 'HEAD')) ? ['edited'] : ['edited', staleState];
+    // A removal, or a teammate's version that was never committed here, leaves no evidence that the text is based on it.
+    return !isRevert && !isRemoval(newest) && (isOwn || history.has(newest, 'HEAD')) ? ['edited'] : ['edited', staleState];
   if (isAbandoned(model, folder, history, newest)) {
     if (!isOlder || isRestored) return ['unmerged', 'edited', staleState];
     // For all that Git shows, text that was never shared may be a later edit of the newest version.
