@@ -44,7 +44,9 @@ function compile(source) {
   // Unlike on Windows, the names of header files are case-sensitive here.
   for (const name of ['wrapper.c', 'compat/win32/trace2_win32_process_info.c']) {
     const file = path.join(source, name);
-    const text = fs.readFileSync(file, 'utf8').replaceAll(/^# *include <\w+\.h>|"Psapi.h"|"tlHelp32.h"/gm, (line) => line.toLowerCase());
+    const text = fs
+      .readFileSync(file, 'utf8')
+      .replaceAll(/^# *include <\w+\.h>|"Psapi.h"|"tlHelp32.h"/gm, (line) => line.toLowerCase());
     fs.writeFileSync(file, text);
   }
   run(source, 'make', `--jobs=${os.availableParallelism()}`, ...MAKE_VARIABLES, 'git.exe');

@@ -14,7 +14,7 @@ jobs:
     timeout-minutes: 45
     # `.ci/run` needs root on Debian, and namespaces to isolate the AI agents.
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       options: --privileged --init --shm-size 8g
     steps:
       - uses: actions/checkout@v6
@@ -32,7 +32,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [20, 22, 24]
+        node: [20, 24, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -54,7 +54,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 24
       - run: xvfb-run -a npm run test:extension
         if: runner.os == 'Linux'
         env:
@@ -63,9 +63,38 @@ jobs:
         if: runner.os != 'Linux'
         env:
           VSCODE_VERSION: ${{ matrix.vscode }}
+  conformance:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          path: ctx-hub
+      - uses: actions/checkout@v6
+        with:
+          repository: etcd-io/raft
+          ref: cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2
+          path: raft
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm run test:conformance
+        working-directory: ctx-hub
+        env:
+          RAFT_TESTDATA: ${{ github.workspace }}/raft
+  # The bundled libraries are development dependencies, which a user's own audit doesn't see.
+  audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm audit --audit-level=high
   # Require this job in the branch protection rules. GitHub counts a skipped job as passed, but this one fails instead.
   passed:
-    needs: [full, test, desktop]
+    needs: [full, test, desktop, conformance, audit]
     if: always()
     runs-on: ubuntu-latest
     timeout-minutes: 5

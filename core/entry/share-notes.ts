@@ -28,7 +28,8 @@ function describeChange(version: NewerVersion, type: EntryType | undefined): Sha
     return { label, text: `${author} ${label.replace(' in ', ' this in ')}` };
   }
   const statusSuffix = version.standing === 'proposed' ? ' (proposed)' : '';
-  return { label: 'newer version', text: `${author} shared a newer version, ${name}${statusSuffix}` };
+  const change = version.sequence === undefined ? 'queued a newer version' : `shared a newer version, ${name}`;
+  return { label: 'newer version', text: `${author} ${change}${statusSuffix}` };
 }
 
 const NOTES_BY_STATE: Readonly<Partial<Record<ShareState, ShareNote>>> = {

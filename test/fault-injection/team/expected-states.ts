@@ -69,7 +69,9 @@ function listWithFile(
   const isRestored = file.word === newest.word && (!newest.isRetired || file.isRetired || isSuperseded(newest));
   if (includes(model, file, newest) && file.word !== newest.word)
     // A removal, or a teammate's version that was never committed here, leaves no evidence that the text is based on it.
-    return !isRevert && !isRemoval(newest) && (isOwn || history.has(newest, 'HEAD')) ? ['edited'] : ['edited', staleState];
+    return !isRevert && !isRemoval(newest) && (isOwn || history.has(newest, 'HEAD'))
+      ? ['edited']
+      : ['edited', staleState];
   if (isAbandoned(model, folder, history, newest)) {
     if (!isOlder || isRestored) return ['unmerged', 'edited', staleState];
     // For all that Git shows, text that was never shared may be a later edit of the newest version.

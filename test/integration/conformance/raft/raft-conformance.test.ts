@@ -1,7 +1,6 @@
 /**
- * Runs a public Raft implementation's data-driven test cases against our implementation (gate G1). The cases are not in
- * this repository. Set `RAFT_TESTDATA` to the folder that contains them (default: `shared/raft-conformance` next to the
- * repository).
+ * Runs the data-driven test cases of etcd-io/raft (Apache-2.0) against our implementation. They aren't in this
+ * repository. Set `RAFT_TESTDATA` to a checkout of the commit that the `conformance` job in ci.yml pins.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -23,9 +22,13 @@ function runnerFor(kind: string): (one: Case) => string[] {
 
 const KINDS = ['quorum', 'confchange', 'interaction'] as const;
 
+/** A checkout has the interaction cases in `testdata`. A folder that has only the cases may name it after the kind. */
+const folderOf = (kind: string): string =>
+  path.join(folder, kind === 'interaction' && !fs.existsSync(path.join(folder, kind)) ? 'testdata' : kind);
+
 /** Lists all files in a directory, recursively. */
 function filesOf(kind: string): string[] {
-  const under = path.join(folder, kind);
+  const under = folderOf(kind);
   if (!fs.existsSync(under)) return [];
   return fs
     .readdirSync(under, { recursive: true, encoding: 'utf8' })
@@ -34,7 +37,7 @@ function filesOf(kind: string): string[] {
 }
 
 function declare(kind: string, file: string): void {
-  const cases = parseCases(fs.readFileSync(path.join(folder, kind, file), 'utf8'));
+  const cases = parseCases(fs.readFileSync(path.join(folderOf(kind), file), 'utf8'));
   describe(`${kind}/${file}`, () => {
     const run = runnerFor(kind);
     for (const one of cases) {
@@ -60,6 +63,6 @@ describe('raft conformance', () => {
   });
 
   const found = KINDS.flatMap((kind) => filesOf(kind).map((file): [string, string] => [kind, file]));
-  if (found.length === 0) it.skip(`NOT RUN: no cases in ${folder}; set RAFT_TESTDATA to their folder`);
+  if (found.length === 0) it.skip(`NOT RUN: no cases in ${folder}; set RAFT_TESTDATA to a checkout of etcd-io/raft`);
   for (const [kind, file] of found) declare(kind, file);
 });
