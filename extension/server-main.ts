@@ -32,6 +32,7 @@ import {
   getFoldingRanges,
   getCodeLenses,
   getReviewActions,
+  getFooterDiagnostics,
   getSecretDiagnostics,
   getShareActions,
   getDocumentSymbols,
@@ -96,7 +97,11 @@ function parseEditableFile(uri: string): ParsedFile | undefined {
 function getEntryDiagnostics(text: TextDocument): Diagnostic[] {
   const { document } = parseEditableFile(text.uri) ?? {};
   if (document === undefined) return [];
-  return [...getDiagnostics(text, diagnose(document, text.getText())), ...getSecretDiagnostics(text, document)];
+  return [
+    ...getDiagnostics(text, diagnose(document, text.getText())),
+    ...getFooterDiagnostics(text, document),
+    ...getSecretDiagnostics(text, document),
+  ];
 }
 
 async function publishDiagnostics(uri: string): Promise<void> {

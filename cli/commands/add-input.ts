@@ -1,7 +1,8 @@
 /** Reads the text of a new entry from flags, a Markdown file, a JSON file or standard input. Flags take precedence. */
 import fsp from 'node:fs/promises';
 import path from 'node:path';
-import { parseContent } from '../../core/markdown/draft';
+import { removeEmptyFields } from '../../core/markdown/body-fields';
+import { splitContent } from '../../core/markdown/draft';
 import type { Draft } from '../../core/markdown/model';
 import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
@@ -97,15 +98,22 @@ function parseJsonInput(type: EntryType, text: string, source: string): Partial<
 
 /** Starts the instructions in the template for `--edit`. */
 export const HELP_COMMENT_START = '<!-- ctx:help';
-const HELP_COMMENT = new RegExp(`^${HELP_COMMENT_START}[^<>]*-->`, 'm');
+const HELP_COMMENT = new RegExp(`^${HELP_COMMENT_START}[^<>]*-->(?:\\r?\\n){0,2}`, 'm');
 
-/** Parses a title, which is often a heading, and the text below it. */
-export function parseMarkdownInput(type: EntryType, text: string): ReturnType<typeof parseContent> {
+type WholeText = Pick<Draft, 'title' | 'fields' | 'body' | 'isWholeText'>;
+
+function toWholeText(type: EntryType, content: string): WholeText {
+  const { title, body = '' } = splitContent(content);
+  return { title, fields: {}, body: removeEmptyFields(type, body), isWholeText: true };
+}
+
+/** Parses a title, which is often a heading, and keeps the text below it as written. */
+export function parseMarkdownInput(type: EntryType, text: string): WholeText {
   const markdown = text.replace(HELP_COMMENT, '').trimStart();
   // Don't take the first sentence or field for a title that was left empty.
   const [emptyTitle] = /^#{1,6}[ \t]*(?=[\r\n]|$)|^(?=\*\*(?:Context|Rationale|Lesson)\*\*:)/.exec(markdown) ?? [];
-  if (emptyTitle === undefined) return parseContent(type, markdown.replace(/^#{1,6}[ \t]+/, ''));
-  return { ...parseContent(type, `Untitled\n\n${markdown.slice(emptyTitle.length)}`), title: '' };
+  if (emptyTitle === undefined) return toWholeText(type, markdown.replace(/^#{1,6}[ \t]+/, ''));
+  return { ...toWholeText(type, `Untitled\n\n${markdown.slice(emptyTitle.length)}`), title: '' };
 }
 
 async function readInputFile(
@@ -125,7 +133,7 @@ async function readInputFile(
   const text = await readFileOrStdin(markdownSource, io);
   if (title === undefined || title === '-') return parseMarkdownInput(type, text);
   // The title came from the command line, so the whole file is the body.
-  return parseContent(type, `${title}\n\n${text}`);
+  return toWholeText(type, `Untitled\n\n${text}`);
 }
 
 export async function readEntryInput(
@@ -151,6 +159,7 @@ export async function readEntryInput(
     title: title ?? '',
     fields,
     body: options.message === undefined ? fileInput.body : [...options.message, fileInput.body ?? ''].join('\n\n'),
+    isWholeText: fileInput.isWholeText,
     section: options.section ?? fileInput.section,
     priority: options.priority ?? fileInput.priority,
     id: options.id ?? fileInput.id,

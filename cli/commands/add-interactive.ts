@@ -3,14 +3,17 @@ import { HubError, onHubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
 import { getTypeInfo } from '../../core/entry/entry-types';
 import type { Prompter } from '../../core/machine/terminal/prompter';
-import { capitalize, isPlaceholder } from '../../core/markdown/fields';
+import { overrideBodyFields, readBodyFields } from '../../core/markdown/body-fields';
+import { hasExplanation } from '../../core/markdown/completeness';
+import { readDraftParts } from '../../core/markdown/draft';
+import { capitalize, isPlaceholder, renderField, toFieldKey } from '../../core/markdown/fields';
 import type { Draft } from '../../core/markdown/model';
 import { editText, writeDraftFile } from '../common/draft-file';
 import { sanitizeLine } from '../common/output';
 import { type AddFlags, HELP_COMMENT_START, parseMarkdownInput } from './add-input';
 import { shellQuote } from '../../core/base/shell-quote';
 
-export type EntryText = Pick<Draft, 'type' | 'title' | 'fields' | 'body'>;
+export type EntryText = Pick<Draft, 'type' | 'title' | 'fields' | 'body' | 'isWholeText'>;
 
 const QUESTIONS: Readonly<Record<string, string>> = {
   context: 'what led to this?',
@@ -21,20 +24,19 @@ const QUESTIONS: Readonly<Record<string, string>> = {
 };
 
 /** Renders the text in the form that `--file` reads, with an empty field for each missing one. */
-function renderTemplate({ type, title, fields, body }: EntryText): string {
+function renderTemplate(entry: EntryText): string {
+  const { type, title, fields, body } = overrideBodyFields(entry);
   const { fields: standardNames, requiredFields } = getTypeInfo(type);
-  const names = new Set([...standardNames, ...Object.keys(fields)]);
-  const paragraphs = [...names]
-    .filter((name) => name in fields || requiredFields.includes(name))
-    .map(
-      (name) => `**${capitalize(name)}**:${fields[name]?.includes('\n') === true ? '\n' : ' '}${fields[name] ?? ''}`,
-    );
+  const bodyKeys = readBodyFields(type, body).map(({ name }) => toFieldKey(name));
+  const paragraphs = [...new Set([...standardNames, ...Object.keys(fields)])]
+    .filter((name) => name in fields || (requiredFields.includes(name) && !bodyKeys.includes(name)))
+    .map((name) => renderField(name, fields[name] ?? ''));
   const advice =
     requiredFields.length === 0
       ? 'Any text below is optional.'
       : 'One sentence below, or in any field, is enough. Empty fields are dropped.';
-  const help = `${HELP_COMMENT_START} The first line is the title.\n${advice}\nAn empty or unchanged file cancels. -->`;
-  return `${[`# ${title}`, help, body ?? '', ...paragraphs].join('\n\n').trimEnd()}${paragraphs.length > 0 ? ' ' : '\n'}\n`;
+  const help = `${HELP_COMMENT_START} The first line is the title.\n${advice}\nTo cancel, empty the file, or close it without saving. -->`;
+  return `${[`# ${title}`, help, body?.trimEnd() ?? '', ...paragraphs].join('\n\n').trimEnd()}${paragraphs.length > 0 ? ' ' : '\n'}\n`;
 }
 
 const describeDraft = ({ type }: EntryText, file: string): string =>
@@ -49,10 +51,12 @@ export async function addInEditor<T>(
   prompter: Prompter | undefined,
 ): Promise<T> {
   const { type } = entry;
+  const isComplete = !isPlaceholder(entry.title) && hasExplanation(readDraftParts(entry));
   const result = await editText(
     {
       fileName: `${type}.md`,
       text: renderTemplate(entry),
+      acceptsUnchanged: isComplete,
       alternative: 'Pass the text with -m or --file instead.',
       describeDraft: (file) => describeDraft(entry, file),
       save: (text) => save({ type, ...parseMarkdownInput(type, text) }),
@@ -61,9 +65,13 @@ export async function addInEditor<T>(
     io,
     prompter,
   );
-  if (result === undefined)
-    throw new HubError('invalid', 'Nothing was added, because the file was empty or unchanged.');
-  return result;
+  if (result !== undefined) return result;
+  const advice = isComplete ? 'To add the text as it is, save the file before you close it.' : undefined;
+  throw new HubError(
+    'invalid',
+    'Nothing was added, because the file was empty or unchanged.',
+    advice ? { advice } : {},
+  );
 }
 
 /** Asks for the fields. Without any answer, saving fails as it does outside a terminal. */

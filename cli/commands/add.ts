@@ -8,6 +8,7 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { readConnection } from '../../core/client/state/connection-file';
 import type { Prompter } from '../../core/machine/terminal/prompter';
 import { hasExplanation } from '../../core/markdown/completeness';
+import { readDraftParts } from '../../core/markdown/draft';
 import { capitalize, isPlaceholder } from '../../core/markdown/fields';
 import { hasHeadingEntries } from '../../core/markdown/parse';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
@@ -89,7 +90,7 @@ async function createFromInput(input: NewEntry & EntryText, paths: ProjectPaths,
   const formatLabel = options.edit === true ? formatTemplateField : formatOption;
   const save = (text: EntryText): Promise<CreatedEntry> =>
     createEntry(paths, { ...input, ...text }, { signal: io.signal, formatLabel });
-  const isTitleOnly = !isPlaceholder(input.title) && !hasExplanation(input);
+  const isTitleOnly = !isPlaceholder(input.title) && !hasExplanation(readDraftParts(input));
   const prompter = options.edit === true || isTitleOnly ? createPrompter(options, io) : undefined;
   if (options.edit === true) return { addedEntry: await addInEditor(input, save, options, io, prompter), prompter };
   if (prompter === undefined) return { addedEntry: await save(input), prompter };
@@ -163,7 +164,7 @@ const TYPE_HELP: Readonly<Record<EntryType, TypeHelp>> = {
       ['--context <text>', 'Why the decision was needed'],
       ['--rationale <text>', 'Why you chose this option'],
       ['--consequence <text>', 'What changes as a result'],
-      ['--decision <text>', 'What was decided (default: the title)'],
+      ['--decision <text>', 'What was decided, if the title leaves something out'],
       ['--status <text>', 'Status, such as Accepted (default) or Superseded'],
     ],
     example: '"Store timestamps in UTC" -m "UTC has no clock changes"',
@@ -197,8 +198,8 @@ title, asks for the fields in a terminal.
 
 const COMMON_HELP = `
 Input formats (options override fields from the file):
-  --file       A title, a blank line and a body, which can be plain text or
-               labeled paragraphs such as "**Context**: …"
+  --file       A title, a blank line and a body, which is saved as written.
+               Labeled paragraphs such as "**Context**: …" are optional
   --json-file  {"title": "…", "context": "…"} (keys match the option names)
 
 Exit codes:
@@ -221,7 +222,7 @@ function addTypeCommand(parent: Command, name: string, type: EntryType, context:
   const command = addCommand(parent, name, description, helpText);
   command.argument('[title]', 'One-line title, or - to read the entry from standard input');
   command.option('-m, --message <text>', 'The text below the title. Repeat it for more paragraphs', collectValues);
-  command.option('-e, --edit', 'Write the entry in your editor ($VISUAL or $EDITOR)');
+  command.option('-e, --edit', "Write the entry in your editor ($VISUAL, $EDITOR or Git's core.editor)");
   for (const [flag, help] of flags) command.option(flag, help);
   command
     .option('--file <path>', 'Read the entry from a Markdown file (- for standard input)')

@@ -137,10 +137,11 @@ async function runEdit(reference: string, flags: EditFlags, context: CommandCont
 }
 
 const HELP = `
-Opens one of this project's entries or rules in $VISUAL or $EDITOR, and saves it
-if it is valid. An empty or unchanged file cancels. If it was shared, asks
-whether to share the new version. Text that is still waiting in the outbox is
-replaced if you share the edit, and otherwise withdrawn.
+Opens one of this project's entries or rules in your editor ($VISUAL, $EDITOR or
+Git's core.editor), and saves it if it is valid. An empty or unchanged file
+cancels. If it was shared, asks whether to share the new version. Text that is
+still waiting in the outbox is replaced if you share the edit, and otherwise
+withdrawn.
 
 Examples:
   $ ctx edit 12

@@ -273,7 +273,8 @@ async function runImport(
   const dryRun = flags.dryRun === true;
   const paths = findTargetProject(flags, io);
   if (dryRun && flags.share === true) throw new HubError('usage', '--dry-run cannot be combined with --share.');
-  const options = { now: formatLocalDate(new Date()), dryRun, signal: io.signal };
+  const project = await readProjectName(paths, io.env, () => undefined);
+  const options = { now: formatLocalDate(new Date()), dryRun, project, signal: io.signal };
   const history = await readImportHistory(paths);
   const files = await findFiles(paths, history, pathArguments, flags, io.cwd);
   const parsedSources = await readSources(paths, files, options);

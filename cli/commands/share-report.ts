@@ -8,7 +8,7 @@ import { type LocalEntry, readLocalEntries } from '../../core/client/project/loc
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { ShareOutcome } from '../../core/client/publish/share';
 import { readVersions } from '../../core/client/outbox/entry-versions';
-import { getSharedContent } from '../../core/markdown/parse';
+import { getTextForms, listForms } from '../../core/client/project/legacy-text';
 import { ERROR_CODE_INFO } from '../../core/base/errors';
 import { sha256Hex } from '../../core/machine/files/sha256';
 import type { ProgramIo } from '../../core/base/program-io';
@@ -29,7 +29,7 @@ export async function printShareHint(paths: ProjectPaths, changedIds: readonly s
     return (
       newestVersion !== undefined &&
       newestVersion.redacted !== true &&
-      newestVersion.sha256 !== sha256Hex(getSharedContent(entry))
+      !listForms(getTextForms(entry)).map(sha256Hex).includes(newestVersion.sha256)
     );
   };
   const localEntries = await readLocalEntries(paths, await readProjectName(paths, io.env, () => undefined));

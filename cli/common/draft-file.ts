@@ -4,9 +4,10 @@ import os from 'node:os';
 import path from 'node:path';
 import { HubError } from '../../core/base/errors';
 import type { ProgramIo } from '../../core/base/program-io';
+import { readGitEditor } from '../../core/git/query';
 import { withFileErrors } from '../../core/machine/files/file-errors';
 import type { Prompter } from '../../core/machine/terminal/prompter';
-import { findEditor, runEditor } from '../../core/machine/terminal/text-editor';
+import { type Editor, findEditor, runEditor } from '../../core/machine/terminal/text-editor';
 import { detectBomEncoding, normalizeNewlines } from '../../core/rules/base/decode';
 import { sanitizeBlock, sanitizeLine } from './output';
 import { type InputFlags, isAttended } from './prompts';
@@ -32,6 +33,8 @@ function readDraftFile(file: string): string {
 interface EditorSession<T> {
   readonly fileName: string;
   readonly text: string;
+  /** Whether the text is complete, so that saving the file without a change counts. */
+  readonly acceptsUnchanged?: boolean;
   /** What to do instead, if there is no editor. */
   readonly alternative: string;
   /** Tells the user how to go on after a failure. */
@@ -40,18 +43,34 @@ interface EditorSession<T> {
   readonly save: (text: string) => Promise<T>;
 }
 
+/** Nobody opens, reads and closes a file faster than this. */
+const MIN_EDITING_MS = 1_500;
+
+const readModifiedTime = (file: string): number | undefined => fs.statSync(file, { throwIfNoEntry: false })?.mtimeMs;
+
+/** @returns a function that tells whether the file has been saved since, even if the file system's times are coarse */
+function watchForSave(file: string): () => boolean {
+  const earlier = new Date(Date.now() - 5_000);
+  if (fs.existsSync(file)) withFileErrors('write to', file, () => fs.utimesSync(file, earlier, earlier));
+  const timeMs = readModifiedTime(file);
+  return () => readModifiedTime(file) !== timeMs;
+}
+
+const describeEarlyReturn = ({ command }: Editor): string =>
+  `The editor (${command}) returned immediately. If it is still open, add its option to wait for the file, such as --wait.`;
+
 /**
  * Opens text in the user's editor and saves the result. If that fails, offers to edit it again.
  * @returns undefined if the user left the file empty or unchanged
  */
 export async function editText<T>(
-  { fileName, text, alternative, describeDraft, save }: EditorSession<T>,
+  { fileName, text, acceptsUnchanged = false, alternative, describeDraft, save }: EditorSession<T>,
   flags: InputFlags,
   io: ProgramIo,
   prompter: Prompter | undefined,
 ): Promise<T | undefined> {
   const editorOptions = { env: io.env, cwd: io.cwd, isAttended: isAttended(flags, io) };
-  const editor = findEditor(io.env, editorOptions.isAttended);
+  const editor = await findEditor(io.env, editorOptions.isAttended, () => readGitEditor(io.cwd, io.env));
   if (editor === undefined) {
     const problem = editorOptions.isAttended
       ? 'No editor was found. Set VISUAL or EDITOR.'
@@ -61,19 +80,25 @@ export async function editText<T>(
   // Reading the signal installs its handlers, so Ctrl-C in the editor doesn't end ctx before it names the draft.
   const { signal } = io;
   const file = writeDraftFile(fileName, text);
-  const isCanceled = (newText: string): boolean => ['', normalizeNewlines(text).trim()].includes(newText.trim());
+  const isUnchanged = (newText: string): boolean => newText.trim() === normalizeNewlines(text).trim();
   let isDraftNeeded = true;
   try {
     for (;;) {
-      await runEditor(editor, file, editorOptions).catch((error: unknown) => {
-        isDraftNeeded = fs.existsSync(file) && !isCanceled(fs.readFileSync(file, 'utf8'));
+      const [wasSaved, startMs] = [watchForSave(file), performance.now()];
+      await runEditor(editor.command, file, editorOptions).catch((error: unknown) => {
+        isDraftNeeded = fs.existsSync(file) && !(editor.isInTerminal && isUnchanged(fs.readFileSync(file, 'utf8')));
         throw error;
       });
       signal.throwIfAborted();
+      // A launcher can exit long before its window closes, so only a saved file shows that the editor has waited.
+      const mayBeOpen = !editor.isInTerminal && !wasSaved();
+      if (mayBeOpen && performance.now() - startMs < MIN_EDITING_MS)
+        io.stderr(`${sanitizeLine(describeEarlyReturn(editor))}\n`);
       try {
         const newText = readDraftFile(file);
-        const result = isCanceled(newText) ? undefined : await save(newText);
-        isDraftNeeded = false;
+        const isCanceled = newText.trim() === '' || (isUnchanged(newText) && !(acceptsUnchanged && wasSaved()));
+        const result = isCanceled ? undefined : await save(newText);
+        isDraftNeeded = mayBeOpen;
         return result;
       } catch (error) {
         const isFixable = error instanceof HubError && ['invalid', 'too_large', 'bad_data'].includes(error.code);

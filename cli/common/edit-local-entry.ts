@@ -6,6 +6,7 @@ import { applySplice, detectLineEnding } from '../../core/markdown/insert';
 import type { ContextEntry, Span, TaskState } from '../../core/markdown/model';
 import { getBodyIndent, getMetadataField, type MetadataFields } from '../../core/markdown/metadata-fields';
 import { getSharedContent } from '../../core/markdown/parse';
+import { removeOldTitleCopy } from '../../core/markdown/replace-entry';
 import { ensureHubFolder } from '../../core/client/state/hub-folder';
 import type { ProjectEntry } from '../../core/client/query/load-entries';
 import {
@@ -100,7 +101,12 @@ const correctText = (
     if (correctedEntry === undefined || !keepsBoundaries || correctedEntry.id !== entry.id) {
       throw new HubError('bad_data', 'This text would end the entry early or merge it with the next one.');
     }
-    return { id: getLocalId(correctedEntry, project), entry: correctedEntry, source, newText };
+    return {
+      id: getLocalId(correctedEntry, project),
+      entry: correctedEntry,
+      source,
+      newText: removeOldTitleCopy(newText, entry, correctedEntry),
+    };
   });
 
 /**

@@ -10,12 +10,13 @@ import {
   matchesImportRecord,
   writeImportHistory,
 } from '../../core/client/project/import-history';
+import { getLocalId } from '../../core/client/project/local-entries';
 import type { ProjectPaths } from '../../core/client/project/project-directory';
 import type { AddedEntry } from '../../core/markdown/add-drafts';
 import { createLineCounter } from '../../core/markdown/blocks';
 import { compareStrings, toFieldKey } from '../../core/markdown/fields';
-import type { ContextEntry, Draft } from '../../core/markdown/model';
-import { parseContext } from '../../core/markdown/parse';
+import { type ContextEntry, deriveId, type Draft } from '../../core/markdown/model';
+import { getEntryHeading, hasContent, parseContext } from '../../core/markdown/parse';
 import { renderDraft } from '../../core/markdown/render';
 import { ENTRY_TYPES, type EntryType } from '../../core/entry/entry';
 import { HubError } from '../../core/base/errors';
@@ -26,6 +27,7 @@ import { isIndexFile } from '../../core/import/source-locations';
 import type { SkippedSource, ParsedSources, ImportNotice, DraftFromSource } from './read-sources';
 import type { SourceFile } from './source-files';
 import { toRelativePath } from '../../core/machine/files/relative-path';
+import { sha256 } from '../../core/machine/files/sha256';
 
 export interface ImportedEntry extends DraftFromSource {
   readonly addedEntry: AddedEntry;
@@ -68,20 +70,25 @@ function reuseIdsOfRenamedFiles(
     ({ draft }) => draft.title,
   );
   return allDrafts.map((sourceDraft) => {
-    const { draft, source } = sourceDraft;
+    const { draft } = sourceDraft;
     const [orphan, secondOrphan] = orphansByTitle.get(draft.title) ?? [];
     const isUnambiguous = secondOrphan === undefined && newDraftsByTitle.get(draft.title)?.length === 1;
     if (ids.has(draft.id) || draft.fields['source'] === undefined || !isUnambiguous) return sourceDraft;
-    return orphan?.id === undefined ? sourceDraft : { source, draft: { ...draft, id: orphan.id } };
+    return orphan?.id === undefined ? sourceDraft : { ...sourceDraft, draft: { ...draft, id: orphan.id } };
   });
 }
 
 /** Returns the content that the parser will read back once the draft has been written. */
 const predictContent = (draft: Draft): string => parseContext(draft.type, renderDraft(draft)).entries[0]?.content ?? '';
 
+interface ImportOptions extends UpdateFileOptions {
+  /** The project's name, from which the IDs of handwritten entries are derived. A dry run doesn't need it. */
+  readonly project?: string | undefined;
+}
+
 interface ImportRun {
   readonly paths: ProjectPaths;
-  readonly options: UpdateFileOptions;
+  readonly options: ImportOptions;
   /**
    * Files that the user listed explicitly. Importing such a file restores any of its entries that were deleted locally.
    */
@@ -101,17 +108,49 @@ async function readExistingEntries({ paths, history }: ImportRun, type: EntryTyp
   return (await readContextFiles(paths, type)).flatMap(({ file, text, document }) => {
     const getLineNumber = createLineCounter(text);
     return document.entries.map((entry) => {
-      const { id, title, content } = entry;
+      const { id, title, content, ownContent, legacyContent } = entry;
       return {
         id,
         title,
-        content,
+        content: ownContent,
+        contents: [content, ownContent, legacyContent],
         entry,
         file,
         line: getLineNumber(entry.span.start),
         source: history.get(id ?? '')?.source,
       };
     });
+  });
+}
+
+/** Gives an entry from a theme file the ID that it had before it was moved there, so that readers keep one copy. */
+function keepFormerIds(
+  { history, options }: ImportRun,
+  existingEntries: readonly { readonly entry: ContextEntry; readonly source: string | undefined }[],
+  drafts: readonly DraftFromSource[],
+): readonly DraftFromSource[] {
+  if (drafts.every(({ former }) => former === undefined)) return drafts;
+  const { project = '' } = options;
+  const entriesById = new Map(existingEntries.map((existing) => [getLocalId(existing.entry, project), existing]));
+  // The project may have had another name at the last import.
+  const importedIds = new Map(
+    existingEntries.map(({ entry, source }) => [`${source ?? ''}\n${getEntryHeading(entry)}`, entry.id]),
+  );
+  const usedIds = new Set<string>();
+  return drafts.map((sourceDraft) => {
+    const { source, draft, former } = sourceDraft;
+    // Version 0.4.0 and earlier imported it with an ID of its own.
+    if (former === undefined || history.has(draft.id)) return sourceDraft;
+    const id =
+      former.id ??
+      importedIds.get(`${source}\n${former.heading}`) ??
+      deriveId(project, draft.type, former.heading, sha256);
+    const existing = entriesById.get(id);
+    const isOtherEntry =
+      existing !== undefined && existing.source === undefined && !hasContent(existing.entry, predictContent(draft));
+    if (usedIds.has(id) || isOtherEntry) return sourceDraft;
+    usedIds.add(id);
+    return { ...sourceDraft, draft: { ...draft, id } };
   });
 }
 
@@ -132,11 +171,11 @@ function recordImportedEntry(run: ImportRun, sourceDraft: DraftFromSource, added
   run.entries.push({ source, draft, addedEntry });
   // A copy of the same text in another file doesn't become the entry's source.
   const isSource = addedEntry.id === draft.id || addedEntry.added || addedEntry.updated;
-  if (isSource) run.records.set(addedEntry.id, createImportRecord(addedEntry.id, source, addedEntry.entry.content));
+  if (isSource) run.records.set(addedEntry.id, createImportRecord(addedEntry.id, source, addedEntry.entry.ownContent));
   else keepRecord(run, addedEntry.id);
 }
 
-function recordFailure(run: ImportRun, { source, draft }: DraftFromSource, error: HubError): void {
+function recordFailure(run: ImportRun, { source, draft, legacyDraft = draft }: DraftFromSource, error: HubError): void {
   const { id } = draft;
   if (error.code !== 'id_conflict') {
     run.skippedSources.push({ source, reason: error.message, isError: true });
@@ -145,7 +184,12 @@ function recordFailure(run: ImportRun, { source, draft }: DraftFromSource, error
   }
   const content = predictContent(draft);
   const record = run.history.get(id);
-  const contentVariants = [content, removeHeadingContext(content), addLegacyHeading(content, draft.section)];
+  const contentVariants = [
+    content,
+    predictContent(legacyDraft),
+    removeHeadingContext(content),
+    addLegacyHeading(content, draft.section),
+  ];
   const isSourceUnchanged = contentVariants.some((text) => matchesImportRecord(record, text));
   const reason = `Already imported as ${id}, but the source or the entry has changed since. The entry was not updated.`;
   recordSkip(run, source, reason, isSourceUnchanged);
@@ -176,8 +220,11 @@ async function importType(type: EntryType, allDrafts: readonly DraftFromSource[]
   if (draftsOfType.length === 0) return;
   const existingEntries = await readExistingEntries(run, type);
   const entries = existingEntries.map(({ entry }) => entry);
-  const drafts = reuseIdsOfRenamedFiles(paths, entries, draftsOfType)
-    .map((sourceDraft) => ({ ...sourceDraft, content: predictContent(sourceDraft.draft) }))
+  const drafts = reuseIdsOfRenamedFiles(paths, entries, keepFormerIds(run, existingEntries, draftsOfType))
+    .map((sourceDraft) => {
+      const { draft, legacyDraft = draft } = sourceDraft;
+      return { ...sourceDraft, content: predictContent(draft), legacyContent: predictContent(legacyDraft) };
+    })
     // Sort oldest first, because each entry is inserted above the previous ones.
     .sort((a, b) => compareStrings(a.draft.date, b.draft.date));
   const findDeletedRecord = createDeletedRecordFinder(run, entries);
@@ -247,7 +294,7 @@ export async function importSources(
   files: readonly SourceFile[],
   parsedSources: ParsedSources,
   history: ImportHistory,
-  options: UpdateFileOptions,
+  options: ImportOptions,
 ): Promise<ImportResult> {
   const { drafts } = parsedSources;
   const [skippedSources, notices] = [[...parsedSources.skippedSources], [...parsedSources.notices]];

@@ -15,7 +15,7 @@ import { reimport } from './stale-imports';
  * instead of being retired, because it is still in `.context`, which is the source of truth.
  */
 export async function refreshImports(folder: HubFolder, project: string, signal: AbortSignal): Promise<ImportResult> {
-  const result = await reimport(folder.project, false, signal);
+  const result = await reimport(folder.project, false, signal, project);
   const versions = await readVersions(folder);
   for (const entry of result.removedEntries.filter(({ id }) => versions.has(id))) {
     const warning = { 'not confirmed': `Removed from ${entry.source}.` };

@@ -7,6 +7,7 @@ import type { ProjectPaths } from '../../core/client/project/project-directory';
 import { scanBlocks } from '../../core/markdown/blocks';
 import { findCodeSpans } from '../../core/markdown/code-spans';
 import { checkDraftStructure, cleanDraft } from '../../core/markdown/draft';
+import { toLegacyDraft } from '../../core/markdown/legacy-draft';
 import { deriveId, type Draft } from '../../core/markdown/model';
 import { isInside } from '../../core/markdown/outline';
 import { HubError } from '../../core/base/errors';
@@ -41,6 +42,9 @@ export interface ImportNotice {
 export interface DraftFromSource {
   readonly source: string;
   readonly draft: Draft;
+  /** What 0.4.0 and earlier imported from the same text. */
+  readonly legacyDraft?: Draft | undefined;
+  readonly former?: ParsedEntry['former'];
 }
 
 export interface ParsedSources {
@@ -115,6 +119,8 @@ function createLinkRewriter(source: string, fileText: string): (text: string) =>
 interface SourceEntry {
   readonly source: string;
   readonly entry: ParsedEntry;
+  /** The body with its links rewritten, which 0.4.0 and earlier also did in theme files. */
+  readonly legacyBody: string | undefined;
 }
 
 const quote = (text: string): string => `"${toSingleLine(text, 60)}"`;
@@ -148,7 +154,10 @@ async function readSource(sourceFile: SourceFile, { skippedSources, notices }: P
         Object.entries(entry.fields).map(([name, value]) => [name, rewriteLinks(value)]),
       );
       const rewrittenParts = { title: rewriteLinks(entry.title), body: entry.body && rewriteLinks(entry.body), fields };
-      return { source, entry: { ...entry, ...rewrittenParts, headings: entry.headings?.map(rewriteLinks) ?? [] } };
+      const headings = entry.headings?.map(rewriteLinks) ?? [];
+      // An entry in a theme file was written for `.context`, and goes back there as it is.
+      const parts = entry.former === undefined ? rewrittenParts : {};
+      return { source, entry: { ...entry, ...parts, headings }, legacyBody: rewrittenParts.body };
     });
   } catch (error) {
     skipSource(asHubError(error).message, true);
@@ -190,17 +199,23 @@ function createDateFinder(
 }
 
 /** Builds a draft. Decisions record their source path, because other files refer to ADRs by path. */
-function buildDraft({ source, entry }: SourceEntry, date: string): Draft {
+function buildDraft({ source, entry, legacyBody }: SourceEntry, date: string): DraftFromSource {
   const { type, key, fields, section } = entry;
   const { title, body } = addHeadingContext(entry);
   // If the file is outside this project, any ID that it contains belongs to another project.
   const isInProject = !source.startsWith('../');
   // Leave out the project name, which could change between imports.
   const id = (isInProject ? entry.id : undefined) ?? deriveId('import', type, `${source}\n${key}`, sha256);
-  const fieldsWithSource = type === 'decision' && entry.isContextFormat !== true ? { ...fields, source } : fields;
-  const draft = cleanDraft({ type, id, title, date, fields: fieldsWithSource, body, section });
+  const isWholeText = entry.isContextFormat === true;
+  const { source: ownSource, ...otherFields } = fields;
+  const fieldsWithSource =
+    type === 'decision' && !isWholeText
+      ? { ...otherFields, ...(ownSource !== undefined && { 'original source': ownSource }), source }
+      : fields;
+  const draft = cleanDraft({ type, id, title, date, fields: fieldsWithSource, body, isWholeText, section });
   checkDraftStructure(draft);
-  return draft;
+  const legacyDraft = cleanDraft({ ...draft, body: addHeadingContext({ ...entry, body: legacyBody }).body });
+  return { source, draft, legacyDraft: toLegacyDraft(legacyDraft), former: entry.former };
 }
 
 interface ReadOptions {
@@ -228,7 +243,7 @@ export async function readSources(
   for (const sourceEntry of sourceEntries) {
     const { source, entry } = sourceEntry;
     try {
-      parsedSources.drafts.push({ source, draft: buildDraft(sourceEntry, findEntryDate(sourceEntry)) });
+      parsedSources.drafts.push(buildDraft(sourceEntry, findEntryDate(sourceEntry)));
     } catch (error) {
       parsedSources.skippedSources.push({
         source,

@@ -18,14 +18,19 @@ const NOTHING_IMPORTED: ImportResult = {
 };
 
 /** Imports again from the files that were imported before, and from new decision records next to them. */
-export async function reimport(paths: ProjectPaths, isDryRun: boolean, signal: AbortSignal): Promise<ImportResult> {
+export async function reimport(
+  paths: ProjectPaths,
+  isDryRun: boolean,
+  signal: AbortSignal,
+  project?: string,
+): Promise<ImportResult> {
   const history = await readImportHistory(paths);
   if (history.size === 0) return NOTHING_IMPORTED;
   // The parsers are slow to load, and `ctx status` gets here in every project.
   const { findImportedFiles } = await import('./source-files');
   const { readSources } = await import('./read-sources');
   const { importSources } = await import('./import-sources');
-  const options = { now: formatLocalDate(new Date()), dryRun: isDryRun, signal };
+  const options = { now: formatLocalDate(new Date()), dryRun: isDryRun, project, signal };
   const files = await findImportedFiles(paths, history);
   // Dates aren't compared, so only entries that will be written need them.
   const parsedSources = await readSources(paths, files, { ...options, skipCommitDates: isDryRun });

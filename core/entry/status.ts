@@ -161,11 +161,14 @@ const classifyStatusText = (statusText: string): EntryStatus | undefined =>
 const STRIKETHROUGH = /~~([^~]+)~~|<(?:del|s|strike)>([^<]+)<\/(?:del|s|strike)>/g;
 const BADGE = /!\[[^[\]]*\]\([^()\s]*\/badge\/\w+-([\w%]+)-[^()]*\)/g;
 
+/** Matches a link definition, and a table row that names no successor, such as `| Superseded by | N/A |`. */
+const UNRELATED_LINE = /^\[[^[\]\n]+\]: .*|^\|?[^|\n]{1,40} by[ *:]{0,9}\| *(?:(?:n\/a|none|[-–—]) *)?(?:\| *)?$/gim;
+
 function readStatus(statusText: string): EntryStatus | undefined {
   // Fast path for the status that ctx itself writes. The patterns for other status words are slow to compile.
   if (statusText === 'Accepted') return 'holds';
   const textWithoutBadges = statusText.replaceAll(BADGE, (_, badgeText: string) => badgeText.replaceAll('%20', ' '));
-  const visibleText = textWithoutBadges.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ');
+  const visibleText = textWithoutBadges.replaceAll(/<!--[\s\S]*?(?:-->|$)/g, ' ').replaceAll(UNRELATED_LINE, '');
   const unstruckText = visibleText.replaceAll(STRIKETHROUGH, ' ');
   if (unstruckText !== visibleText && !/[\p{L}\p{N}]/u.test(unstruckText))
     return classifyClause(foldText(visibleText)) === 'past' ? 'holds' : 'past';

@@ -52,6 +52,15 @@ export async function readGitUserName(cwd: string, env: NodeJS.ProcessEnv): Prom
   return name === '' ? undefined : name;
 }
 
+/** Returns the user's `core.editor`. A repository's own setting is ignored, because it could name any program. */
+export async function readGitEditor(cwd: string, env: NodeJS.ProcessEnv): Promise<string | undefined> {
+  const args = ['config', '--null', '--show-scope', '--get-all', 'core.editor'];
+  const result = await runGit(cwd, args, { env }).catch(onHubError(() => undefined));
+  // Each value follows its scope.
+  const parts = (result?.stdout.toString() ?? '').split('\0');
+  return parts.findLast((_, index) => index % 2 === 1 && /^(?:system|global|command)$/.test(parts[index - 1] ?? ''));
+}
+
 /**
  * Returns options that disable all Git filters. A repository can define filter programs, and Git would run them on
  * changed files.

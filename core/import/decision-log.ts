@@ -2,7 +2,7 @@
 import { scanBlocks } from '../markdown/blocks';
 import { findDate, type FoundDate } from '../markdown/dates';
 import { isAboutFile } from '../markdown/outline';
-import { findContentEnd } from '../markdown/parse';
+import { findContentEnd } from '../markdown/entry-bounds';
 import { groupBy } from '../base/group-by';
 import { isStandardFieldName, classifyFieldName } from './field-names';
 import type { ParsedEntries, ParsedEntry, SkippedText } from './parsed-entries';

@@ -64,7 +64,7 @@ function buildFields(parts: readonly LabeledPart[]): Record<string, string> {
     const isOneWordLabel = /^(?:issue|impact)$/i.test(name) && /^\s*\S+\s*$/.test(text);
     const { field, isLossless } = isOneWordLabel ? { field: name.toLowerCase(), isLossless: true } : toFieldName(name);
     const value = isLossless ? text.trim() : `### ${name}\n\n${text.trim()}`;
-    const existingValue = fields[field];
+    const existingValue = Object.hasOwn(fields, field) ? fields[field] : undefined;
     if (text.trim() !== '') fields[field] = existingValue === undefined ? value : `${existingValue}\n\n${value}`;
   }
   if (fields['status'] !== undefined) fields['status'] = capitalize(fields['status']);

@@ -1,5 +1,5 @@
 /** Finds the sections that each contain one decision, at any heading level. No I/O. */
-import { isStandardFieldName, classifyFieldName } from './field-names';
+import { isStandardFieldName, classifyFieldName, normalizeFieldName } from './field-names';
 import { findLabeledParts } from './labels';
 import { isLogTitle } from './source-locations';
 import type { Section } from './section-tree';
@@ -28,17 +28,29 @@ const dropEmptySections = (sections: readonly Section[]): readonly Section[] =>
 export function groupDecisionParts(section: Section): Section {
   const sections = dropEmptySections(section.sections);
   const startIndex = sections.findIndex(({ title }) => isStandardFieldName(title) || DECISION_HEADING.test(title));
-  const firstFieldName = classifyFieldName(sections[startIndex]?.title ?? '');
-  const startsDecision = ({ title }: Section): boolean =>
-    DECISION_HEADING.test(title) || (isStandardFieldName(title) && classifyFieldName(title) === firstFieldName);
+  const firstName = sections[startIndex]?.title ?? '';
+  const firstFieldName = classifyFieldName(firstName);
+  const isLog = section.title === '' || isLogTitle(section.title);
+  // One record may have two sections for the same field, such as Context and Problem.
+  const repeatsFirstField = ({ title }: Section, index: number): boolean => {
+    if (!isStandardFieldName(title) || classifyFieldName(title) !== firstFieldName) return false;
+    const isSameName = normalizeFieldName(title) === normalizeFieldName(firstName);
+    const followsSameField = classifyFieldName(sections[index - 1]?.title ?? '') === firstFieldName;
+    return followsSameField ? isSameName && firstFieldName === 'decision' : isSameName || isLog;
+  };
+  const firstSections = new Set(
+    sections.filter(
+      (subsection, index) => DECISION_HEADING.test(subsection.title) || repeatsFirstField(subsection, index),
+    ),
+  );
   const isFlat =
     sections.some(({ title }) => isStandardFieldName(title)) &&
-    (sections.filter(startsDecision).length > 1 || sections.some(({ title }) => DECISION_HEADING.test(title)));
+    (firstSections.size > 1 || sections.some(({ title }) => DECISION_HEADING.test(title)));
   if (!isFlat) return { ...section, sections: sections.map(groupDecisionParts) };
   const decisionSections: Section[] = [];
   for (const subsection of sections.slice(startIndex)) {
     const currentDecision = decisionSections.at(-1);
-    if (currentDecision !== undefined && !startsDecision(subsection)) {
+    if (currentDecision !== undefined && !firstSections.has(subsection)) {
       decisionSections[decisionSections.length - 1] = {
         ...currentDecision,
         fullText: currentDecision.fullText + subsection.fullText,

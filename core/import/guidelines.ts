@@ -1,6 +1,6 @@
 /** Converts instruction files (AGENTS.md, CLAUDE.md, Cursor rules and others) to conventions. No I/O. */
 import { type MarkdownBlock, type ItemBlock, scanBlocks } from '../markdown/blocks';
-import { parseContent } from '../markdown/draft';
+import { splitContent } from '../markdown/draft';
 import { applySplices } from '../markdown/insert';
 import { introducesRules } from '../markdown/unparsed-text';
 import { isIndexSection } from '../markdown/outline';
@@ -255,8 +255,8 @@ export function readGuidelines(
         : isRepeatedTitle && parentTitle !== undefined
           ? `${parentTitle}: ${title}`
           : sectionName;
-    for (const { content, id } of parseContext('convention', `${ruleListText ?? ''}${listText}`).entries) {
-      const { title: itemTitle, body } = parseContent('convention', content);
+    for (const { ownContent, id } of parseContext('convention', `${ruleListText ?? ''}${listText}`).entries) {
+      const { title: itemTitle, body } = splitContent(ownContent);
       addEntry(`${title}\n${itemTitle}`, {
         id,
         title: itemTitle,

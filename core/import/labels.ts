@@ -51,13 +51,42 @@ function parseLabel(line: string): Label | undefined {
     : undefined;
 }
 
+/** Returns the index of a table's header row among a paragraph's lines, or a negative number. */
+const findTableStart = (lines: readonly string[]): number =>
+  lines.findIndex((line, index) => index > 0 && line.includes('|') && isTableDelimiterRow(line)) - 1;
+
+type LineLabel = Label | 'rule' | undefined;
+
+/**
+ * Reads a two-column table that lists a record's properties. As on GitHub, the outer pipes are optional, a missing cell
+ * is empty, and extra cells are ignored.
+ * @returns a label for each row, or undefined for any other table
+ */
+function readPropertyRows(rows: readonly string[]): readonly LineLabel[] | undefined {
+  if (splitTableRow(rows[1] ?? '').length !== 2) return undefined;
+  const labels = rows.map((row): LineLabel => {
+    if (/^[-:| \t]+$/.test(row)) return 'rule';
+    const [cell = '', text = ''] = row
+      .trim()
+      .replace(/^\|/, '')
+      .split(/(?<!\\)\|/)
+      .map((part) => part.trim());
+    const label = parseLabel(`| ${cell.replace(/^(\*|_{1,2}|`)([^*_`]+)\1$/, '$2')} | value |`);
+    return label && { ...label, text: text.replaceAll('\\|', '|') };
+  });
+  const hasKnownField = labels.some(
+    (label) => typeof label === 'object' && classifyFieldName(label.name) !== undefined,
+  );
+  return hasKnownField ? labels : undefined;
+}
+
 /** Reads a single-row table, using its header cells as labels. */
 function readSingleRowTable(lines: readonly string[]): readonly LabeledPart[] {
-  const [header = '', delimiterRow = '', row = ''] = lines;
+  const [header = '', , row = ''] = lines;
   const [columnNames, cells] = [splitTableRow(header), splitTableRow(row)];
   const isSingleRowTable =
     lines.length === 3 &&
-    TABLE_DELIMITER_ROW.test(delimiterRow) &&
+    findTableStart(lines) === 0 &&
     columnNames.some((name) => classifyFieldName(name) !== undefined);
   // A decision log can also have just one row.
   const isDecisionLog = columnNames.some((name) => classifyFieldName(name) === 'decision') || /\]\([^):]*\)/.test(row);
@@ -119,7 +148,13 @@ export function findLabeledParts(text: string): {
       labeledValues.push(...tableParts.map((part) => ({ ...part, continuationLines: [] })));
       continue;
     }
-    const labels = isCode ? [] : lines.map((line) => (TABLE_DELIMITER_ROW.test(line) ? 'rule' : parseLabel(line)));
+    const tableStart = isCode ? -1 : findTableStart(lines);
+    const rowLabels = (tableStart < 0 ? undefined : readPropertyRows(lines.slice(tableStart))) ?? [];
+    const textLines = lines.slice(0, lines.length - rowLabels.length);
+    const lineLabels = (isCode ? [] : textLines).map((line) =>
+      TABLE_DELIMITER_ROW.test(line) ? 'rule' : parseLabel(line),
+    );
+    const labels = [...lineLabels, ...rowLabels];
     const isLabelList = !isCode && labels.every((label) => label !== undefined);
     let targetLines =
       openValue !== undefined && continuesInNextParagraph(openValue) ? openValue.continuationLines : remainingLines;
@@ -127,7 +162,13 @@ export function findLabeledParts(text: string): {
     for (const [index, line] of lines.entries()) {
       const label = labels[index];
       if (label === 'rule' && isLabelList) continue;
-      if (typeof label === 'object' && (isLabelList || label.isBold || classifyFieldName(label.name) !== undefined)) {
+      const isRow = index >= textLines.length;
+      // A row never continues the value in the row above it.
+      if (isRow) targetLines = remainingLines;
+      if (
+        typeof label === 'object' &&
+        (isRow || isLabelList || label.isBold || classifyFieldName(label.name) !== undefined)
+      ) {
         openValue = { ...label, continuationLines: [] };
         labeledValues.push(openValue);
         targetLines = openValue.continuationLines;

@@ -10,12 +10,16 @@ export interface SourceDraft {
   readonly draft: Draft;
   /** The content that the parser will read back once the draft has been written. */
   readonly content: string;
+  /** The content that 0.4.0 and earlier wrote for the same text. */
+  readonly legacyContent: string;
 }
 
 export interface ExistingEntry {
   readonly id: string | undefined;
   readonly title: string;
   readonly content: string;
+  /** The content with and without the text around the entry. See `hasContent`. */
+  readonly contents: readonly string[];
   /** The file that the entry was imported from, if any. */
   readonly source: string | undefined;
 }
@@ -81,11 +85,19 @@ export function matchDrafts<E extends ExistingEntry>(
     claimedEntries.add(entry);
   };
 
-  const entriesByText = groupBy(entries, toExactKey);
+  const entriesByText = groupBy(
+    entries.flatMap((entry) => [...new Set(entry.contents)].map((content) => ({ entry, content }))),
+    toExactKey,
+  );
+  const findByText = (content: string): readonly E[] | undefined =>
+    entriesByText.get(toExactKey({ content }))?.map(({ entry }) => entry);
   for (const sourceDraft of drafts) {
-    const legacyContent = addLegacyHeading(sourceDraft.content, sourceDraft.draft.section);
+    const { content, legacyContent, draft } = sourceDraft;
     const sameTextEntries =
-      entriesByText.get(toExactKey(sourceDraft)) ?? entriesByText.get(toExactKey({ content: legacyContent })) ?? [];
+      findByText(content) ??
+      findByText(legacyContent) ??
+      findByText(addLegacyHeading(legacyContent, draft.section)) ??
+      [];
     const entry = sameTextEntries.find(({ id }) => id === sourceDraft.draft.id) ?? sameTextEntries[0];
     if (entry !== undefined) keepEntry(sourceDraft, entry);
   }

@@ -1,9 +1,10 @@
 /** Detects an imported file's format from its name and content, and parses its entries. No I/O. */
 import { normalizeMarkerSpaces } from '../markdown/blocks';
 import { removeHtmlComments } from '../markdown/comments';
-import { parseContent } from '../markdown/draft';
+import { splitContent } from '../markdown/draft';
 import { capitalize, toLf } from '../markdown/fields';
-import { parseContext } from '../markdown/parse';
+import { getEntryHeading, parseContext } from '../markdown/parse';
+import { groupBy } from '../base/group-by';
 import type { EntryType } from '../entry/entry';
 import { AGENT_BLOCK_BEGIN, AGENT_BLOCK_END } from '../rules/base/agent-block';
 import { readDecisionChapter, readDecisionLog } from './decision-log';
@@ -14,7 +15,7 @@ import { readGuidelines } from './guidelines';
 import type { LabeledPart } from './labels';
 import { convertToMarkdown } from './markup-to-markdown';
 import { addFieldHeadings } from './inferred-headings';
-import { isGuidelineFile, isIndexFile, isNumberedName, isDecisionsName } from './source-locations';
+import { isGuidelineFile, isInThemeFolder, isIndexFile, isNumberedName, isDecisionsName } from './source-locations';
 import {
   convertRecordToDecision,
   isNavigationField,
@@ -30,25 +31,36 @@ const toSkippedComments = (comments: readonly string[]): readonly SkippedText[] 
   comments.length === 0 ? [] : [{ description: 'comments', text: comments.join('\n'), isForTools: true }];
 
 /** Reads entries in the `## [date] Title` format that `ctx` writes. */
-function readContextEntries(type: EntryType, text: string): ParsedEntries {
+function readContextEntries(type: EntryType, text: string, isThemeFile: boolean): ParsedEntries {
   const contextEntries = parseContext(type, text).entries;
   // Files with unbracketed or missing dates are decision logs, not ctx files.
   const isContextFormat =
     type === 'learning' || contextEntries.some(({ span }) => /^#+[ \t]+\[\d/.test(text.slice(span.start)));
   if (!isContextFormat) return NO_ENTRIES;
   const entries = contextEntries.map(({ id, title, date, content }): ParsedEntry => {
-    const { fields, body } = parseContent(type, content);
-    const entry = { type, key: `[${date ?? ''}] ${title}`, id, title, fields, body, isContextFormat: true };
-    return { ...entry, date: date === undefined ? undefined : { day: date, text: date } };
+    const { body } = splitContent(content);
+    const entry = { type, key: `[${date ?? ''}] ${title}`, id, title, fields: {}, body, isContextFormat: true };
+    const former = isThemeFile && { former: { id, heading: getEntryHeading({ title, date }) } };
+    return { ...entry, ...former, date: date === undefined ? undefined : { day: date, text: date } };
   });
   const textsBetween = contextEntries.map(({ span }, index) =>
     text.slice(contextEntries[index - 1]?.span.end ?? 0, span.start),
   );
   const textOutsideEntries = [...textsBetween, text.slice(contextEntries.at(-1)?.span.end ?? 0)].join('\n');
   const { text: visibleText, comments } = removeHtmlComments(textOutsideEntries, true);
-  const leftoverText = visibleText.replaceAll(/^# .*$|^[-* \t]+$/gm, '').trim();
+  const leftoverText = visibleText.replaceAll(/^# .*$|^[-* \t]+$|^\[[^[\]]+\]: .*$/gm, '').trim();
   const skippedTexts = leftoverText === '' ? [] : [{ description: 'the text between entries', text: leftoverText }];
   return { entries, skippedTexts: [...skippedTexts, ...toSkippedComments(comments)] };
+}
+
+/** Gives the list items of a theme file their ID and text as ctx reads them, including comments and link definitions. */
+function restoreConventions(entries: readonly ParsedEntry[], text: string): readonly ParsedEntry[] {
+  const itemsByTitle = groupBy(parseContext('convention', text).entries, ({ title }) => title);
+  return entries.map((entry) => {
+    const [item, otherItem] = itemsByTitle.get(entry.title) ?? [];
+    if (entry.type !== 'convention' || item === undefined || otherItem !== undefined) return entry;
+    return { ...entry, body: splitContent(item.content).body, former: { id: item.id, heading: item.title } };
+  });
 }
 
 /** Reports front matter fields as skipped if they describe the file rather than a decision. */
@@ -130,7 +142,10 @@ export function parseImportFile(file: string, text: string): ParsedEntries {
     .map((part) => part.replace(/ [0-9a-f]{32}(?=\.\w+$|$)/, ''))
     .reverse();
   const markdown = convertToMarkdown(fileName, normalizeText(isGuidelineFile(file) ? stripAgentBlock(text) : text));
-  const contextFile = readContextEntries(/learning/i.test(`${folder}/${fileName}`) ? 'learning' : 'decision', markdown);
+  const isThemeFile = isInThemeFolder(file);
+  // A theme's name says nothing about the type, as in `decisions/machine-learning.md`.
+  const type = /learning/i.test(isThemeFile ? folder : `${folder}/${fileName}`) ? 'learning' : 'decision';
+  const contextFile = readContextEntries(type, markdown, isThemeFile);
   if (contextFile.entries.length > 0) return contextFile;
   const { settings, text: body } = readFrontMatter(markdown);
   const { text: visibleText, comments } = removeHtmlComments(body, true);
@@ -141,7 +156,7 @@ export function parseImportFile(file: string, text: string): ParsedEntries {
     ? toSkippedSettings(settings.filter((setting) => !isScopeField(setting)))
     : [];
   return {
-    entries: makeKeysUnique(entries),
+    entries: makeKeysUnique(isThemeFile ? restoreConventions(entries, markdown) : entries),
     skippedTexts: [...skippedTexts, ...skippedSettings, ...toSkippedComments(comments)],
   };
 }

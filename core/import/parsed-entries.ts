@@ -11,8 +11,10 @@ export interface ParsedEntry extends Pick<Draft, 'type' | 'title' | 'fields' | '
   /** For a guideline, the headings above it that aren't part of its title, outermost first. */
   readonly headings?: readonly string[];
   readonly date?: FoundDate | undefined;
-  /** If so, the entry's fields are used as is. */
+  /** Whether it is in ctx's own format. Its body is then its whole text. */
   readonly isContextFormat?: boolean;
+  /** For an entry that was moved to a theme folder, what identified it before. It may have been shared with that ID. */
+  readonly former?: { readonly id: string | undefined; readonly heading: string };
 }
 
 /** Text that did not become an entry. */

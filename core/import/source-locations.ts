@@ -23,6 +23,10 @@ export const isGuide = (file: string): boolean => new RegExp(`(?:^|/)(?:${GUIDE_
 
 export const isGuidelineFile = (file: string): boolean => GUIDELINE_FILE.test(file);
 
+/** Whether the original ctx has moved entries to this file, as in `.context/decisions/money.md`. */
+export const isInThemeFolder = (file: string): boolean =>
+  /^\.context\/(?:decisions|learnings|conventions)\//.test(file);
+
 const RULE_FILE = new RegExp(`(?:^|/)(?:${RULE_PATHS})$`, 'i');
 
 /** Whether a file was written for agents only, such as `.cursor/rules/tests.mdc`. */

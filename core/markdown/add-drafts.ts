@@ -4,10 +4,11 @@ import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
 import { createLineCounter } from './blocks';
 import { getParsedTitle } from './draft';
-import { applySplices, insertEntries, detectLineEnding } from './insert';
+import { applySplices, closeEntry, insertEntries, detectLineEnding } from './insert';
+import { toLegacyDraft } from './legacy-draft';
 import type { ContextDocument, ContextEntry, Draft, Splice } from './model';
 import { type Outline, buildOutline } from './outline';
-import { buildDocument } from './parse';
+import { buildDocument, hasContent } from './parse';
 import { renderDraft } from './render';
 
 export interface ParsedText {
@@ -74,6 +75,19 @@ function applyVerifiedSplices(
   );
 }
 
+/** A new link definition would become part of an older entry that has the same label in brackets. */
+function assertOthersUnchanged(
+  oldEntries: readonly ContextEntry[],
+  newEntries: readonly ContextEntry[],
+  drafts: readonly Draft[],
+): void {
+  const otherEntries = newEntries.filter((entry) => !drafts.some(({ id }) => id === entry.id));
+  const oldEntry = oldEntries.find(({ content }, index) => content !== otherEntries[index]?.content);
+  if (oldEntry === undefined) return;
+  const advice = 'It defines a link label that the other entry uses too. Choose another label.';
+  throw new HubError('invalid', `Adding this text would change the ${oldEntry.type} "${oldEntry.title}". ${advice}`);
+}
+
 /** @throws HubError `bad_data` (unclosed comment) or `invalid` */
 function insertDrafts(originalFile: ParsedText, drafts: readonly Draft[], target: TargetFile): ParsedText {
   if (drafts.length === 0) return originalFile;
@@ -84,13 +98,11 @@ function insertDrafts(originalFile: ParsedText, drafts: readonly Draft[], target
     if (!(error instanceof HubError) || error.code !== 'bad_data') throw error;
     throw new HubError('bad_data', `${target.file}: ${error.message}`, { cause: error });
   }
-  return applyVerifiedSplices(
-    originalFile,
-    splices,
-    drafts,
-    originalFile.document.entries.length + drafts.length,
-    target,
-  );
+  const { entries } = originalFile.document;
+  const editedFile = applyVerifiedSplices(originalFile, splices, drafts, entries.length + drafts.length, target);
+  // An import can't ask its author to reword a record.
+  if (!target.matchContent) assertOthersUnchanged(entries, editedFile.document.entries, drafts);
+  return editedFile;
 }
 
 function replaceEntries(originalFile: ParsedText, drafts: readonly Draft[], target: TargetFile): ParsedText {
@@ -99,7 +111,9 @@ function replaceEntries(originalFile: ParsedText, drafts: readonly Draft[], targ
   const spansById = new Map(document.entries.map(({ id, span }) => [id, span]));
   const splices = drafts.flatMap((draft) => {
     const span = spansById.get(draft.id);
-    return span === undefined ? [] : [{ span, text: renderDraft(draft).replaceAll('\n', detectLineEnding(text)) }];
+    if (span === undefined) return [];
+    const markdown = closeEntry(draft.type, renderDraft(draft), text.slice(0, span.start), text.slice(span.end));
+    return [{ span, text: markdown.replaceAll('\n', detectLineEnding(text)) }];
   });
   return applyVerifiedSplices(originalFile, splices, drafts, document.entries.length, target);
 }
@@ -150,11 +164,13 @@ function selectReplacingDrafts(
   drafts: readonly CheckedDraft[],
   { mayReplace }: TargetFile,
 ): Draft[] {
-  const contentsById = new Map(document.entries.map(({ id, content }) => [id, content]));
+  const entriesById = new Map(document.entries.map((entry) => [entry.id, entry]));
   return drafts.flatMap(({ draft, content }) => {
-    const existingContent = contentsById.get(draft.id);
-    const hasChanged = typeof content === 'string' && existingContent !== undefined && existingContent !== content;
-    return hasChanged && mayReplace?.(draft.id, existingContent) === true ? [draft] : [];
+    const entry = entriesById.get(draft.id);
+    if (entry === undefined || content instanceof HubError || hasContent(entry, content)) return [];
+    // Replacing an entry would also erase other text inside it, such as a commented-out entry.
+    const texts = entry.keptSpans.length === 0 ? [entry.ownContent, entry.legacyContent] : [entry.legacyContent];
+    return texts.some((text) => mayReplace?.(draft.id, text) === true) ? [draft] : [];
   });
 }
 
@@ -189,10 +205,13 @@ function addToFile(originalFile: ParsedText, checkedDrafts: readonly CheckedDraf
   const outcomes = checkedDrafts.map(({ draft, content }): AddOutcome => {
     if (content instanceof HubError) return content;
     const sameIdMatch = entriesById.get(draft.id);
-    const match = sameIdMatch?.entry.content === content ? sameIdMatch : (entriesByContent.get(content) ?? sameIdMatch);
+    const isSame = ({ entry }: { readonly entry: ContextEntry }): boolean =>
+      hasContent(entry, content) ||
+      catchHubError(() => hasContent(entry, predictContent(toLegacyDraft(draft), target))) === true;
+    const match = sameIdMatch && isSame(sameIdMatch) ? sameIdMatch : (entriesByContent.get(content) ?? sameIdMatch);
     if (match === undefined) return insertResult as HubError;
     const id = match.entry.id ?? draft.id;
-    if (match.entry.content !== content) return createIdConflictError(file, match.line, id);
+    if (!isSame(match)) return createIdConflictError(file, match.line, id);
     return { ...match, id, added: addedDrafts.has(draft), updated: updatedDrafts.has(draft) };
   });
   return { text: finalFile === originalFile ? undefined : finalFile.text, outcomes };

@@ -27,7 +27,7 @@ export function hasExplanation({
   if (!hasHeadingEntries(type) || isSentence(body ?? '')) return true;
   return Object.entries(fields).some(([name, value]) => {
     const key = toFieldKey(name);
-    // The Decision field repeats the title by default.
+    // Version 0.4.0 and earlier copied the title to this field.
     return !METADATA_KEYS.has(key) && !(key === 'decision' && value === title) && isSentence(value);
   });
 }

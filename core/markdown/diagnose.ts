@@ -1,18 +1,23 @@
 /** Finds problems in a `.context` file, for the extension and `ctx doctor`. No I/O. */
+import { getTypeInfo } from '../entry/entry-types';
 import type { OpaqueBlock } from './blocks';
 import { hasExplanation } from './completeness';
 import { parseContent } from './draft';
 import { findEntryHeadings } from './entry-headings';
-import { isPlaceholder } from './fields';
+import { isPlaceholder, toFieldKey } from './fields';
 import type { ContextDocument, ContextEntry, Problem } from './model';
 import { findUnparsedText, createProblem, FORMAT_HINTS } from './unparsed-text';
 import { type Outline, buildOutline } from './outline';
 import { hasHeadingEntries } from './parse';
 
 function findEntryProblems({ type, title, titleSpan, fields, content }: ContextEntry): Problem[] {
+  // Under a label of the author's own, as in "**Cons**: none", a short answer is meant.
+  const templateFields = fields.filter(({ name }) =>
+    [...getTypeInfo(type).fields, 'questions'].includes(toFieldKey(name)),
+  );
   const labeledValues = [
     { label: 'The title', value: title, span: titleSpan },
-    ...fields.map(({ name, value, span }) => ({ label: `**${name}**`, value, span })),
+    ...templateFields.map(({ name, value, span }) => ({ label: `**${name}**`, value, span })),
   ];
   const problems = labeledValues
     .filter(({ value }) => isPlaceholder(value))

@@ -2,15 +2,19 @@
 import { type EntryType, isEntryId, normalizeContent } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
 import { HubError } from '../base/errors';
+import { groupBy } from '../base/group-by';
 import { type UntrustedEntry, removeInvisible } from '../entry/untrusted-text';
 import { MAX_ID_LENGTH } from '../base/limits';
-import { scanBlocks } from './blocks';
+import { findLineSpans, scanBlocks } from './blocks';
+import { readBodyFields, replaceBodyFields } from './body-fields';
 import { removeHtmlComments } from './comments';
 import { hasExplanation } from './completeness';
-import { toDraftFieldName, toFieldKey, findFields, isPlaceholder, toLf } from './fields';
+import { findCommentedOutEntries, isSeparator } from './entry-bounds';
+import { toDraftFieldName, isPlaceholder, renderField, toLf } from './fields';
 import type { Draft } from './model';
-import { isOpaque, parseRegionMarker } from './outline';
-import { hasHeadingEntries } from './parse';
+import { isInside, isOpaque, parseRegionMarker } from './outline';
+import { hasHeadingEntries, parseContext } from './parse';
+import { renderDraft } from './render';
 import { separateTags } from './tags';
 
 /**
@@ -26,24 +30,28 @@ const collapseWhitespace = (text: string): string => text.replaceAll(/\s+/g, ' '
 
 const emptyToUndefined = (text: string): string | undefined => (text === '' ? undefined : text);
 
-/** Parses an entry in its published form (PROTOCOL.md, "Content"): title, blank line, fields or body. */
+/** Splits an entry in its published form (PROTOCOL.md, "Content") into its title and the text below, as written. */
+export function splitContent(content: string): { readonly title: string; readonly body: string | undefined } {
+  const text = cleanText(content);
+  const [title = ''] = text.split('\n', 1);
+  return { title: collapseWhitespace(title), body: emptyToUndefined(normalizeContent(text.slice(title.length))) };
+}
+
+/**
+ * Reads the fields of an entry in its published form, and the text above them. The order is lost and repeated labels
+ * are joined, so never write an entry from the result.
+ */
 export function parseContent(
   type: EntryType,
   content: string,
 ): Pick<Draft, 'title' | 'fields'> & { readonly body: string | undefined } {
-  const text = cleanText(content);
-  const [title = ''] = text.split('\n', 1);
-  const opaqueBlocks = scanBlocks(text).filter(isOpaque);
-  const parsedFields = hasHeadingEntries(type)
-    ? findFields(text, { start: title.length, end: text.length }, opaqueBlocks)
-    : [];
-  const body = normalizeContent(text.slice(title.length, parsedFields[0]?.span.start ?? text.length));
-  const fields: Record<string, string> = {};
-  for (const { name, value } of parsedFields) {
-    const key = toDraftFieldName(name);
-    fields[key] = fields[key] === undefined ? value : `${fields[key]}\n\n${value}`;
-  }
-  return { title: collapseWhitespace(title), fields, body: emptyToUndefined(body) };
+  const { title, body = '' } = splitContent(content);
+  const bodyFields = readBodyFields(type, body);
+  const fields = [...groupBy(bodyFields, ({ name }) => toDraftFieldName(name))].map(
+    ([name, group]) => [name, group.map(({ value }) => value).join('\n\n')] as const,
+  );
+  const introduction = body.slice(0, bodyFields[0]?.span.start).trimEnd();
+  return { title, fields: Object.fromEntries(fields), body: emptyToUndefined(introduction) };
 }
 
 /** Strips trailing horizontal rules, which would be parsed as entry separators. */
@@ -90,6 +98,12 @@ function checkText(textName: string, text: string, type: EntryType): void {
         `The ${textName} contains the heading "${line}", which would end the entry. Use ### or deeper.`,
       );
     }
+    const [commentedEntry] = findCommentedOutEntries(text, { start: 0, end: text.length }, blocks);
+    if (commentedEntry !== undefined) {
+      throw createInvalidError(
+        `The ${textName} has a comment with a heading in it, which counts as another, commented-out entry. Remove it.`,
+      );
+    }
     const marker = blocks.find((block) => parseRegionMarker(block, text) !== undefined);
     if (marker !== undefined) {
       const line = text.slice(marker.start, marker.end);
@@ -104,15 +118,27 @@ function checkText(textName: string, text: string, type: EntryType): void {
   throw createInvalidError(`The ${textName} has an unclosed ${blockName}. Close it.`);
 }
 
+/** Returns a draft's fields, including those in a whole text, and the rest of its body. */
+export function readDraftParts<D extends Pick<Draft, 'type' | 'fields' | 'body' | 'isWholeText'>>(draft: D): D {
+  if (draft.isWholeText !== true) return draft;
+  const { fields, body } = parseContent(draft.type, `Title\n\n${draft.body ?? ''}`);
+  return { ...draft, body, fields: { ...fields, ...draft.fields } };
+}
+
 function checkCompleteness(draft: Draft, formatLabel: FieldLabel): void {
-  const { type, title, fields, section } = draft;
+  const parts = readDraftParts(draft);
+  const { type, title, section } = parts;
+  // Under a label of the author's own, as in "**Cons**: none", a short answer is meant.
+  const fields = Object.entries(parts.fields).filter(
+    ([name]) => Object.hasOwn(draft.fields, name) || getTypeInfo(type).fields.includes(name),
+  );
   if (title === '') throw createInvalidError(`A ${type} needs a title.`);
   if (isPlaceholder(getParsedTitle(draft)))
     throw createInvalidError(`A ${type} needs a meaningful title, not "${title}".`);
-  const [name, value = ''] = Object.entries(fields).find(([, fieldValue]) => isPlaceholder(fieldValue)) ?? [];
+  const [name, value = ''] = fields.find(([, fieldValue]) => isPlaceholder(fieldValue)) ?? [];
   if (name !== undefined)
     throw createInvalidError(`${formatLabel(name)} is a placeholder ("${value}"). Write a sentence.`);
-  if (!hasExplanation(draft)) {
+  if (!hasExplanation(parts)) {
     const fieldList = getTypeInfo(type).requiredFields.map(formatLabel).join(', ');
     throw createInvalidError(
       `A ${type} needs a sentence besides its title. Write it in ${formatLabel('body')}, or in any of ${fieldList}.`,
@@ -159,10 +185,28 @@ export function checkDraftStructure(draft: Draft, formatLabel = formatFieldLabel
   }
 }
 
+/** Checks that every line would be read back as part of the entry. A task's tags are meant to stay behind. */
+function checkNothingIsLost(draft: Draft): void {
+  const { type, body = '', fields } = draft;
+  const [entry] = parseContext(type, renderDraft(draft)).entries;
+  if (entry === undefined) return;
+  const contentLines = new Set(entry.content.split('\n').map((line) => line.trim()));
+  const text = [body, ...Object.entries(fields).map(([name, value]) => renderField(name, value))].join('\n\n');
+  const codeBlocks = scanBlocks(text).filter(({ kind }) => kind === 'code');
+  for (const [start, end] of findLineSpans(text)) {
+    const line = text.slice(start, end).trim();
+    if (line === '' || isSeparator(line) || contentLines.has(line)) continue;
+    if (type === 'task' && !isInside(end - 1, codeBlocks)) continue;
+    const advice = type === 'task' ? 'Put it in a ``` code block.' : 'Move it above the last "---", or remove it.';
+    throw createInvalidError(`The line "${line}" wouldn't be read as part of the ${type}. ${advice}`);
+  }
+}
+
 /** Checks that a cleaned draft is well formed and complete. @throws HubError `invalid` */
 export function checkDraft(draft: Draft, formatLabel = formatFieldLabel): void {
   checkCompleteness(draft, formatLabel);
   checkDraftStructure(draft, formatLabel);
+  checkNothingIsLost(draft);
 }
 
 const padTwoDigits = (value: number): string => String(value).padStart(2, '0');
@@ -190,13 +234,13 @@ const stripAllComments = (text: string): string =>
  */
 export function copyEntryToDraft(entry: UntrustedEntry, localIdentity: Pick<Draft, 'id' | 'date'>): Draft {
   const { type, content, origin, client, sequence, timestamp } = entry;
-  const { title, fields, body = '' } = parseContent(type, stripAllComments(removeInvisible(content)));
+  const { title, body = '' } = splitContent(stripAllComments(removeInvisible(content)));
   const provenance = `${origin} #${sequence} (${client.replace(/@.*/, '')}, ${timestamp.slice(0, 10)})`;
   // Drop any existing "Copied from" field, which could be forged.
-  const otherFields = Object.entries(fields).filter(([name]) => toFieldKey(name) !== COPIED_FROM_FIELD);
+  const ownText = replaceBodyFields(type, body, (key) => (key === COPIED_FROM_FIELD ? '' : undefined));
   const copiedParts = hasHeadingEntries(type)
-    ? { fields: { ...Object.fromEntries(otherFields), [COPIED_FROM_FIELD]: provenance }, body }
-    : { fields, body: `**Copied from**: ${provenance}\n\n${body}` };
+    ? { fields: { [COPIED_FROM_FIELD]: provenance }, body: ownText, isWholeText: true }
+    : { fields: {}, body: `**Copied from**: ${provenance}\n\n${body}` };
   const draft = cleanDraft({ type, title, ...localIdentity, ...copiedParts });
   checkDraftStructure(draft, (field) => field);
   return draft;

@@ -1,4 +1,5 @@
 /** Finds the `**Name**: value` paragraphs of decisions and learnings, and recognizes placeholders. */
+import { startsWithFence } from '../base/code-fence';
 import { ENTRY_TYPES, getTypeInfo } from '../entry/entry-types';
 import { findLineSpans } from './blocks';
 import type { ContextField, Span } from './model';
@@ -49,6 +50,15 @@ export function findFields(text: string, span: Span, opaqueBlocks: readonly Span
     return { name, value: toLf(text.slice(valueStart, end)).trim(), span: { start, end } };
   });
 }
+
+/**
+ * Matches values that must start on a new line: lists, quotes and tables. So must code. Other values go on the same
+ * line as the field name.
+ */
+const BLOCK_START = /^(?:[-*+>|]|#{3,6}[ \t]|\d{1,9}[.)]|<|[^\n|]*\|[^\n]*\n[ \t]*:?-[-:| \t]*(?:\n|$))/;
+
+export const renderField = (name: string, value: string): string =>
+  `**${capitalize(name)}**:${startsWithFence(value) || BLOCK_START.test(value) ? '\n' : ' '}${value}`;
 
 const PLACEHOLDERS: ReadonlySet<string> = new Set(
   (

@@ -8,6 +8,7 @@ import { HubError } from '../base/errors';
 import { groupBy } from '../base/group-by';
 import { type MarkdownBlock, type HeadingBlock, type ItemBlock, getLineNumberAt } from './blocks';
 import { findConflicts } from './conflict-markers';
+import { findContentEnd, isSeparator } from './entry-bounds';
 import { findEntryHeadings } from './entry-headings';
 import type { ContextEntry, Draft, Splice, TaskState } from './model';
 import {
@@ -20,7 +21,7 @@ import {
   buildOutline,
   filterWithinSpan,
 } from './outline';
-import { findContentEnd, findHeadingEntryId, hasHeadingEntries } from './parse';
+import { buildDocument, findHeadingEntryId, hasHeadingEntries, parseContext } from './parse';
 import { renderDraft } from './render';
 import { compareNewestFirst } from '../entry/entry-time';
 
@@ -79,17 +80,31 @@ const listUnmanagedHeadings = ({ headings, managedRegions }: Outline): HeadingBl
 
 const SEPARATOR = '\n\n---\n\n';
 
-/** Inserts after the oldest entry, preserving the separator before the next heading. */
+/**
+ * Adds a separator to a decision or learning whose last lines would otherwise be taken for the file's footer.
+ */
+export function closeEntry(type: EntryType, markdown: string, precedingText: string, followingText: string): string {
+  const [nextLine = ''] = /^.*/.exec(followingText.trimStart()) ?? [];
+  const mayHaveFooter = hasHeadingEntries(type) && precedingText.trim() !== '' && !/^#{1,2} \[/.test(nextLine);
+  if (!mayHaveFooter || isSeparator(nextLine)) return markdown;
+  const readEntry = (text: string): string | undefined => parseContext(type, text).entries.at(-1)?.ownContent;
+  const file = `# File\n\n${markdown}`;
+  return readEntry(file) === readEntry(`${file}\n\n---`) ? markdown : `${markdown}\n\n---`;
+}
+
+/** Inserts after the oldest entry, and above its separator and the file's footer. */
 function insertBelowEntry(
   text: string,
+  type: EntryType,
   entryHeading: HeadingBlock,
   markdown: string,
-  { headings, blocks }: Outline,
+  outline: Outline,
 ): Splice {
-  const nextHeadingStart = headings.find(({ level, start }) => level <= 2 && start > entryHeading.start)?.start;
-  if (nextHeadingStart === undefined) assertNoUnclosedBlock(text, blocks);
-  const end = findContentEnd(text, entryHeading.end, nextHeadingStart ?? text.length);
-  return createInsertion(text, Math.max(end, entryHeading.end), SEPARATOR + markdown);
+  const isLast = !outline.headings.some(({ level, start }) => level <= 2 && start > entryHeading.start);
+  if (isLast) assertNoUnclosedBlock(text, outline.blocks);
+  const { entries } = buildDocument(type, text, outline);
+  const end = entries.find(({ span }) => span.start === entryHeading.start)?.span.end ?? entryHeading.end;
+  return createInsertion(text, end, SEPARATOR + closeEntry(type, markdown, text.slice(0, end), text.slice(end)));
 }
 
 function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Draft[], outline: Outline): Splice[] {
@@ -111,10 +126,10 @@ function insertHeadingEntries(text: string, type: EntryType, drafts: readonly Dr
   return [...draftsByNextHeading].map(([olderHeading, groupDrafts]) => {
     const markdown = groupDrafts.map((draft) => renderDraft(draft)).join(SEPARATOR);
     if (olderHeading === undefined && lastHeading !== undefined)
-      return insertBelowEntry(text, lastHeading, markdown, outline);
+      return insertBelowEntry(text, type, lastHeading, markdown, outline);
     // If the file has no entries yet, insert above its first section.
     const followingHeading = olderHeading ?? listUnmanagedHeadings(outline).find(({ level }) => level === 2);
-    if (followingHeading === undefined) return appendAtEnd(text, markdown, outline.blocks);
+    if (followingHeading === undefined) return appendAtEnd(text, closeEntry(type, markdown, text, ''), outline.blocks);
     return createInsertion(
       text,
       followingHeading.start,

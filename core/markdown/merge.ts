@@ -115,6 +115,9 @@ function joinPieces(pieces: readonly Piece[], ourPieces: readonly Piece[], type:
   const existingGap = ourPieces.find((piece, index) => piece.isEntry && ourPieces[index + 1]?.isEntry === true)?.gap;
   const entryGap = existingGap ?? (hasHeadingEntries(type) ? '\n\n---\n\n' : '\n');
   const getGapAfter = (piece: Piece, nextPiece: Piece | undefined): string => {
+    // The separator below the last entry tells its text from the file's footer.
+    const endsLastEntry = piece.isEntry && (nextPiece === undefined ? piece.nextKey === undefined : !nextPiece.isEntry);
+    if (endsLastEntry && piece.gap.includes('---')) return piece.gap;
     if (nextPiece === undefined) return ourPieces.at(-1)?.gap ?? '\n';
     if (piece.nextKey === nextPiece.key) return piece.gap;
     if (piece.isEntry !== nextPiece.isEntry) return '\n\n';
@@ -173,13 +176,13 @@ export function mergeContext(
     if (isAdded || keptKeys.has(piece.key)) previousKey = piece.key;
   }
   const text = joinPieces(pieces, [...ourPieces.values()], type);
-  const expectedEntries = pieces
-    .filter(({ isEntry }) => isEntry)
-    .flatMap((piece) => parseContext(type, piece.text).entries);
-  const mergedEntries = parseContext(type, text).entries;
+  const listEntryTexts = (markdown: string): string[] =>
+    parseContext(type, markdown).entries.map(({ span }) => markdown.slice(span.start, span.end));
+  const expectedEntries = pieces.filter(({ isEntry }) => isEntry).flatMap((piece) => listEntryTexts(piece.text));
+  const mergedEntries = listEntryTexts(text);
   const areEntriesIntact =
     expectedEntries.length === mergedEntries.length &&
-    expectedEntries.every(({ content }, index) => content === mergedEntries[index]?.content);
+    expectedEntries.every((entryText, index) => entryText === mergedEntries[index]);
   if (isClean && !areEntriesIntact) return undefined;
   return { text: versions.ours.includes('\r\n') ? text.replaceAll('\n', '\r\n') : text, isClean };
 }

@@ -40,14 +40,14 @@ export const removeMetadataField = (content: string, name: MetadataFieldName): s
 export const setStatusField = (content: string, status: string): string =>
   `${removeMetadataField(content, 'status')}\n\n**Status**: ${status}`;
 
-const renderField = (name: string, value: string): string => `**${capitalize(name)}**: ${toLf(value).trim()}`;
+const renderMetadataField = (name: string, value: string): string => `**${capitalize(name)}**: ${toLf(value).trim()}`;
 
 /** Adds metadata to a draft. List items have no fields, so their metadata is added as paragraphs in the body. */
 export function addMetadataFields(draft: Draft, metadata: MetadataFields): Draft {
   const nonEmptyFields = Object.entries(metadata).filter(([, value]) => value.trim() !== '');
   if (hasHeadingEntries(draft.type))
     return { ...draft, fields: { ...draft.fields, ...Object.fromEntries(nonEmptyFields) } };
-  const paragraphs = [draft.body ?? '', ...nonEmptyFields.map(([name, value]) => renderField(name, value))];
+  const paragraphs = [draft.body ?? '', ...nonEmptyFields.map(([name, value]) => renderMetadataField(name, value))];
   const body = paragraphs.filter((text) => text !== '').join('\n\n');
   return { ...draft, ...(body === '' ? {} : { body }) };
 }
@@ -77,7 +77,7 @@ export function setMetadataFields(text: string, entry: ContextEntry, metadata: M
     const searchStart = hasHeadingEntries(type) ? (field?.span.start ?? span.end) : span.start;
     const match = PARAGRAPH_PATTERNS[name].exec(text.slice(searchStart, span.end));
     if (match === null) {
-      if (value !== '') appendedText += `\n\n${indent}${renderField(name, value)}`;
+      if (value !== '') appendedText += `\n\n${indent}${renderMetadataField(name, value)}`;
       continue;
     }
     const [paragraph, oldValue = ''] = match;
@@ -89,7 +89,7 @@ export function setMetadataFields(text: string, entry: ContextEntry, metadata: M
     }
     const hasHistory = name === 'status' && /[\r\n]/.test(oldValue.trim());
     const statusHistory = hasHistory ? `\n\n${indent}${oldValue}` : '';
-    splices.push({ span: { start, end }, text: indent + renderField(name, value) + statusHistory });
+    splices.push({ span: { start, end }, text: indent + renderMetadataField(name, value) + statusHistory });
   }
   if (appendedText !== '') splices.push({ span: { start: span.end, end: span.end }, text: appendedText });
   return splices.map((splice) => ({ ...splice, text: splice.text.replaceAll(/\r?\n/g, detectLineEnding(text)) }));

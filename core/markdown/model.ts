@@ -36,6 +36,14 @@ export interface ContextEntry {
   readonly tags: readonly string[];
   /** The normalized content for sharing (PROTOCOL.md, section "Content"). */
   readonly content: string;
+  /** The content without the link definitions from elsewhere in the file. */
+  readonly ownContent: string;
+  /** The content as 0.4.0 and earlier read it: all text up to the next heading. Only for comparing, never for sending. */
+  readonly legacyContent: string;
+  /** Text inside the span that deleting the entry must leave, such as link definitions that other entries use. */
+  readonly keptSpans: readonly Span[];
+  /** Visible text below the file's last entry, starting with its `---`. It isn't part of the entry. */
+  readonly footer: Span | undefined;
 }
 
 export interface ContextSection {
@@ -79,8 +87,10 @@ export interface Draft {
   readonly date: string;
   /** Standard fields have lowercase names, such as `context`. Custom fields may keep their capitalization. */
   readonly fields: Readonly<Record<string, string>>;
-  /** Markdown outside any field: below a convention or task, or before a decision's fields. */
+  /** Markdown that is written as it is, above the fields. It may have labeled paragraphs of its own. */
   readonly body?: string | undefined;
+  /** Whether the body is the entry's whole text, such as a file. It gets no default status. */
+  readonly isWholeText?: boolean | undefined;
   readonly section?: string | undefined;
   readonly priority?: string | undefined;
 }

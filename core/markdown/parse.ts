@@ -5,7 +5,16 @@ import { type MarkdownBlock, type HeadingBlock, type ItemBlock, findLineSpans, t
 import { parseIdComment, type IdComment } from './comments';
 import { findConflicts } from './conflict-markers';
 import { type EntryHeading, findEntryHeadings, isEntryDate } from './entry-headings';
+import {
+  type EntryBounds,
+  type EntryExtent,
+  findContentEnd,
+  findEntryBounds,
+  findHeadingExtent,
+  subtractBlocks,
+} from './entry-bounds';
 import { findFields, toLf } from './fields';
+import { findLinkDefinitions, type LinkDefinition } from './link-definitions';
 import type { ContextDocument, ContextEntry, Span, TaskState } from './model';
 import {
   getHeadingText,
@@ -23,17 +32,27 @@ export const hasHeadingEntries = (type: EntryType): boolean => getTypeInfo(type)
 export const parseContext = (type: EntryType, text: string): ContextDocument =>
   buildDocument(type, text, buildOutline(text));
 
+/** An entry that can be parsed once the bounds of all entries are known. */
+interface EntryCandidate {
+  readonly extent: EntryExtent;
+  readonly parse: (bounds: EntryBounds) => ContextEntry | [];
+}
+
 export function buildDocument(type: EntryType, text: string, outline: Outline): ContextDocument {
   const usesHeadings = hasHeadingEntries(type);
   const entryHeadings = usesHeadings ? findEntryHeadings(text, type, outline) : [];
   const entryHeadingBlocks = new Set(entryHeadings.map(({ heading }) => heading));
   const isExcludedFromSections = (heading: HeadingBlock): boolean =>
     entryHeadingBlocks.has(heading) || (usesHeadings && isInside(heading.start, outline.managedRegions));
+  const definitions = findLinkDefinitions(text, outline.blocks);
+  const candidates = usesHeadings
+    ? listHeadingEntries(text, type, entryHeadings, outline, definitions)
+    : listItemEntries(text, type, outline);
+  const extents = candidates.map(({ extent }) => extent);
+  const bounds = findEntryBounds(text, extents, outline, definitions);
   return {
     type,
-    entries: usesHeadings
-      ? entryHeadings.map((entryHeading) => parseHeadingEntry(text, type, entryHeading, outline))
-      : parseListEntries(text, type, outline),
+    entries: candidates.flatMap(({ parse }, index) => (bounds[index] === undefined ? [] : parse(bounds[index]))),
     sections: buildSections(text, outline.headings, isExcludedFromSections),
     conflicts: findConflicts(text),
   };
@@ -52,24 +71,30 @@ export function getSharedContent({
   return `${content}\n\n**Status**: ${state === 'done' ? 'Done' : 'Skipped'}`;
 }
 
-const SEPARATOR = /^ {0,3}-[ \t]*-[ \t]*-[-\t ]*$/;
-
-const isLineEnding = (charCode: number): boolean => charCode === 0x0a || charCode === 0x0d;
-
-/** Returns the end of the content in a range, excluding trailing blank lines and the `---` separator. */
-export function findContentEnd(text: string, start: number, end: number): number {
-  let offset = end;
-  while (offset > start) {
-    let lineStart = offset;
-    while (lineStart > start && !isLineEnding(text.charCodeAt(lineStart - 1))) lineStart--;
-    const lineText = text.slice(lineStart, offset);
-    if (lineText.trim() !== '' && !SEPARATOR.test(lineText)) return lineStart + lineText.trimEnd().length;
-    offset = lineStart - 1;
-  }
-  return start;
-}
+/** Whether the entry has this text, with or without the link definitions and other text around it. */
+export const hasContent = (entry: ContextEntry, content: string): boolean =>
+  [entry.content, entry.ownContent, entry.legacyContent].includes(content);
 
 const joinContent = (title: string, body: string): string => (body === '' ? title : `${title}\n\n${body}`);
+
+/** @param readBody returns the normalized text of some spans @param legacySpan the body as 0.4.0 reads it */
+function readContents(
+  text: string,
+  title: string,
+  { span, excludedSpans, keptSpans, borrowedDefinitions, footer }: EntryBounds,
+  legacySpan: Span,
+  readBody: (spans: readonly Span[]) => string,
+) {
+  const legacyContent = joinContent(title, readBody([legacySpan]));
+  const ownContent =
+    span.end === legacySpan.end && excludedSpans.length === 0
+      ? legacyContent
+      : joinContent(title, readBody(subtractBlocks(text, { start: legacySpan.start, end: span.end }, excludedSpans)));
+  const definitionLines = borrowedDefinitions.map(({ start, end }) => toLf(text.slice(start, end)).trimEnd());
+  // A link definition directly below a footnote would be part of the footnote.
+  const definitionText = definitionLines.map((line) => (line.startsWith('[^') ? `${line}\n` : line)).join('\n');
+  return { content: joinContent(ownContent, definitionText.trimEnd()), ownContent, legacyContent, keptSpans, footer };
+}
 
 /** Finds the ID comment, either at the end of the heading or on its own line. */
 function findIdComment(
@@ -93,17 +118,45 @@ export function findHeadingEntryId(text: string, { heading, end }: EntryHeading,
 
 /** Returns the text without the ID comment's line and one adjacent blank line. */
 function removeIdLine(text: string, { start, end }: Span, idComment: IdComment | undefined): string {
-  if (idComment === undefined || idComment.span.start < start) return text.slice(start, end);
+  if (idComment === undefined || idComment.span.start < start || idComment.span.start >= end)
+    return text.slice(start, end);
   const textAfterId = text.slice(idComment.span.end, end).replace(/^(?:\r\n?|\n)(?:[ \t]*(?:\r\n?|\n))?/, '');
   return text.slice(start, idComment.span.start) + textAfterId;
 }
 
-/** Parses a decision or learning: a heading and its text, up to the next heading at the same or a higher level. */
-function parseHeadingEntry(text: string, type: EntryType, entryHeading: EntryHeading, outline: Outline): ContextEntry {
-  const { heading, end, date, titleStart } = entryHeading;
-  const bodySpan = { start: heading.end, end: Math.max(heading.end, findContentEnd(text, heading.end, end)) };
-  const opaqueBlocks = filterWithinSpan(outline.opaqueBlocks, bodySpan);
-  const idComment = findIdComment(text, heading, opaqueBlocks);
+function listHeadingEntries(
+  text: string,
+  type: EntryType,
+  entryHeadings: readonly EntryHeading[],
+  outline: Outline,
+  definitions: readonly LinkDefinition[],
+): EntryCandidate[] {
+  return entryHeadings.map((entryHeading) => {
+    const { heading, end: limit } = entryHeading;
+    const opaqueBlocks = filterWithinSpan(outline.opaqueBlocks, { start: heading.end, end: limit });
+    const idComment = findIdComment(text, heading, opaqueBlocks);
+    const mayHaveFooter = entryHeading === entryHeadings.at(-1) && entryHeadings[0]?.heading !== outline.blocks[0];
+    return {
+      extent: findHeadingExtent(text, { heading, limit, idSpan: idComment?.span, mayHaveFooter }, outline, definitions),
+      parse: (bounds) => parseHeadingEntry(text, type, entryHeading, bounds, idComment, opaqueBlocks),
+    };
+  });
+}
+
+/** Parses a decision or learning: a heading and its text. */
+function parseHeadingEntry(
+  text: string,
+  type: EntryType,
+  { heading, end, date, titleStart }: EntryHeading,
+  bounds: EntryBounds,
+  idComment: IdComment | undefined,
+  opaqueBlocks: readonly OpaqueBlock[],
+): ContextEntry {
+  const { span, excludedSpans } = bounds;
+  const legacySpan = { start: heading.end, end: findContentEnd(text, heading.end, end) };
+  const bodyParts = subtractBlocks(text, { start: heading.end, end: span.end }, excludedSpans);
+  const readBody = (parts: readonly Span[]): string =>
+    normalizeContent(toLf(parts.map((part) => removeIdLine(text, part, idComment)).join('')));
   const titleEnd =
     idComment !== undefined && idComment.span.start < heading.end ? idComment.span.start : heading.textEnd;
   const rawTitle = getHeadingText(text, heading).slice(titleStart - heading.textStart, titleEnd - heading.textStart);
@@ -114,13 +167,13 @@ function parseHeadingEntry(text: string, type: EntryType, entryHeading: EntryHea
     title,
     date,
     id: idComment?.id,
-    span: { start: heading.start, end: bodySpan.end },
+    span,
     titleSpan: { start: titleStart, end: titleEnd },
-    fields: findFields(text, bodySpan, opaqueBlocks),
+    fields: bodyParts.flatMap((part) => findFields(text, part, filterWithinSpan(opaqueBlocks, part))),
     section: undefined,
     state: undefined,
     tags: [],
-    content: joinContent(title, normalizeContent(toLf(removeIdLine(text, bodySpan, idComment)))),
+    ...readContents(text, title, bounds, legacySpan, readBody),
   };
 }
 
@@ -179,8 +232,9 @@ function parseItemEntry(
   item: ItemBlock,
   innerBlocks: readonly MarkdownBlock[],
   section: string | undefined,
+  bounds: EntryBounds,
 ): ContextEntry | undefined {
-  const { start, end, contentStart, indent } = item;
+  const { end, contentStart, indent } = item;
   const isTask = type === 'task';
   const [checkbox = '', checkboxMark] = isTask ? (CHECKBOX.exec(text.slice(contentStart, end)) ?? []) : [];
   if (isTask && checkboxMark === undefined) return undefined;
@@ -199,7 +253,10 @@ function parseItemEntry(
     return isTask ? separateTags(rawText) : { text: rawText, tags: [] };
   };
   const titlePart = readPart(titleSpan);
-  const bodyPart = readPart({ start: titleSpan.end, end });
+  const bodySpan = { start: titleSpan.end, end };
+  const bodyPart = readPart(bodySpan);
+  const readBody = (parts: readonly Span[]): string =>
+    normalizeContent(parts.map((part) => (part === bodySpan ? bodyPart : readPart(part)).text).join(''));
   const title = titlePart.text.replaceAll(/\s+/g, ' ').trim();
   if (title === '') return undefined;
   const tags = [...titlePart.tags, ...bodyPart.tags];
@@ -209,19 +266,19 @@ function parseItemEntry(
     title,
     date: date !== undefined && isEntryDate(date) ? date : undefined,
     id: idComment?.id,
-    span: { start, end },
+    span: bounds.span,
     titleSpan,
     fields: [],
     section,
     state: checkboxMark === undefined ? undefined : toTaskState(checkboxMark),
     tags,
-    content: joinContent(title, normalizeContent(bodyPart.text)),
+    ...readContents(text, title, bounds, bodySpan, readBody),
   };
 }
 
-/** Parses conventions and tasks: top-level list items, including everything indented below them. */
-function parseListEntries(text: string, type: EntryType, { blocks, managedRegions }: Outline): ContextEntry[] {
-  const entries: ContextEntry[] = [];
+/** Finds conventions and tasks: top-level list items, including everything indented below them. */
+function listItemEntries(text: string, type: EntryType, { blocks, managedRegions }: Outline): EntryCandidate[] {
+  const entries: EntryCandidate[] = [];
   let section: string | undefined;
   for (const [index, block] of blocks.entries()) {
     if (block.depth > 0 || isInside(block.start, managedRegions)) continue;
@@ -230,8 +287,11 @@ function parseListEntries(text: string, type: EntryType, { blocks, managedRegion
     if (block.kind !== 'item' || (block.isOrdered && type !== 'task') || isIndexSection(section ?? '')) continue;
     let endIndex = index + 1;
     while ((blocks[endIndex]?.depth ?? 0) > 0) endIndex++;
-    const entry = parseItemEntry(text, type, block, blocks.slice(index + 1, endIndex), section);
-    if (entry !== undefined) entries.push(entry);
+    const [innerBlocks, itemSection] = [blocks.slice(index + 1, endIndex), section];
+    entries.push({
+      extent: { span: { start: block.start, end: block.end }, limit: block.end, commentedEntries: [] },
+      parse: (bounds) => parseItemEntry(text, type, block, innerBlocks, itemSection, bounds) ?? [],
+    });
   }
   return entries;
 }

@@ -1,8 +1,8 @@
 /** Removes an entry from a hand-edited file, and preserves all other text. No I/O. */
 import { HubError } from '../base/errors';
 import { type ParsedText, parseText } from './add-drafts';
-import { applySplice } from './insert';
-import type { ContextEntry, Span } from './model';
+import { applySplice, detectLineEnding } from './insert';
+import type { ContextEntry, Span, Splice } from './model';
 import { hasHeadingEntries } from './parse';
 
 const LINE_ENDING = /\r\n|\n|\r/g;
@@ -38,14 +38,40 @@ function findRemovedSpan({ text, document }: ParsedText, entry: ContextEntry): S
   return isGapAfterWider ? { start: previousTextEnd, end: span.end } : { start, end };
 }
 
+/** Lists ways to remove an entry, the tidiest first. The others leave a separator, which may end the entry above. */
+function listRemovals(source: ParsedText, entry: ContextEntry): Splice[] {
+  const { text } = source;
+  const { type, span, keptSpans } = entry;
+  const lineEnding = detectLineEnding(text);
+  const keptTexts = keptSpans.map(({ start, end }) => text.slice(start, end));
+  const keptText = keptTexts.join(lineEnding.repeat(2));
+  if (!hasHeadingEntries(type)) {
+    // Without a blank line above it, a link definition would continue the previous item.
+    const [start, end] = [text.slice(0, span.start).trimEnd().length, skipBlankLines(text, span.end)];
+    const keepingSplice = {
+      span: { start, end },
+      text: lineEnding.repeat(start === 0 ? 0 : 2) + keptText + lineEnding.repeat(end === text.length ? 1 : 2),
+    };
+    return [keptText === '' ? { span: findRemovedSpan(source, entry), text: '' } : keepingSplice];
+  }
+  const withSeparator = { span, text: ['---', ...keptTexts].join(lineEnding.repeat(2)) };
+  if (keptText !== '') return [{ span, text: keptText }, withSeparator];
+  const removedSpan = findRemovedSpan(source, entry);
+  const onlyEntry = { span: { start: span.start, end: skipBlankLines(text, span.end) }, text: '' };
+  const isSeparatorOfFooter = entry.footer !== undefined && !text.slice(0, span.start).trimEnd().endsWith('---');
+  return [...(isSeparatorOfFooter ? [] : [{ span: removedSpan, text: '' }]), onlyEntry, withSeparator];
+}
+
 /** @returns the file's new text @throws HubError `bad_data` if removing the entry would change another one */
 export function removeEntry(source: ParsedText, entry: ContextEntry): string {
-  const newText = applySplice(source.text, { span: findRemovedSpan(source, entry), text: '' });
   const expectedEntries = source.document.entries.filter((candidate) => candidate !== entry);
-  const { entries } = parseText(entry.type, newText).document;
-  const isIntact =
-    entries.length === expectedEntries.length &&
-    entries.every(({ content }, index) => content === expectedEntries[index]?.content);
-  if (isIntact) return newText;
+  for (const splice of listRemovals(source, entry)) {
+    const newText = applySplice(source.text, splice);
+    const { entries } = parseText(entry.type, newText).document;
+    const isIntact =
+      entries.length === expectedEntries.length &&
+      entries.every(({ content }, index) => content === expectedEntries[index]?.content);
+    if (isIntact) return newText;
+  }
   throw new HubError('bad_data', 'Removing this entry would change the one next to it. Delete it in your editor.');
 }

@@ -1,31 +1,25 @@
 /**
  * Renders an entry as Markdown for its `.context` file (PROTOCOL.md, "Project directory"), with no trailing newline.
  */
-import { startsWithFence } from '../base/code-fence';
 import { getTypeInfo } from '../entry/entry-types';
 import type { EntryType } from '../entry/entry';
+import { readBodyFields } from './body-fields';
 import { renderIdComment } from './comments';
-import { capitalize } from './fields';
+import { renderField, toFieldKey } from './fields';
 import type { Draft } from './model';
 import { hasHeadingEntries } from './parse';
 
-/**
- * Matches values that must start on a new line: lists, quotes and tables. So must code. Other values go on the same
- * line as the field name.
- */
-const BLOCK_START = /^(?:[-*+>|]|#{3,6}[ \t]|\d{1,9}[.)]|<|[^\n|]*\|[^\n]*\n[ \t]*:?-[-:| \t]*(?:\n|$))/;
-
-function renderHeadingEntry({ type, title, date, id, body, fields: draftFields }: Draft): string {
+function renderHeadingEntry({ type, title, date, id, body, isWholeText, fields: draftFields }: Draft): string {
   const standardFields = getTypeInfo(type).fields;
-  const fields: Readonly<Record<string, string>> =
-    type === 'decision' ? { status: 'Accepted', ...draftFields } : draftFields;
+  const needsStatus =
+    type === 'decision' &&
+    isWholeText !== true &&
+    !readBodyFields(type, body).some(({ name }) => toFieldKey(name) === 'status');
+  const fields: Readonly<Record<string, string>> = needsStatus ? { status: 'Accepted', ...draftFields } : draftFields;
   const customFields = Object.keys(fields).filter((name) => !standardFields.includes(name));
-  const paragraphs = [...standardFields, ...customFields].flatMap((name) => {
-    const value = fields[name];
-    // The decision field defaults to the title, which stays inline even if it looks like a list.
-    if (value === undefined) return name === 'decision' ? [`**Decision**: ${title}`] : [];
-    return [`**${capitalize(name)}**:${startsWithFence(value) || BLOCK_START.test(value) ? '\n' : ' '}${value}`];
-  });
+  const paragraphs = [...standardFields, ...customFields].flatMap((name) =>
+    fields[name] === undefined ? [] : [renderField(name, fields[name])],
+  );
   // Escape a trailing `#`, which Markdown would treat as the heading's closing sequence.
   const heading = `## [${date}] ${title.replace(/(^|\s)(#+)$/, '$1\\$2')}`;
   return [heading, renderIdComment(id), ...(body === undefined ? [] : [body]), ...paragraphs].join('\n\n');

@@ -4,13 +4,16 @@ import { checkContent } from '../entry/entry';
 import { type ParsedText, parseText } from './add-drafts';
 import { renderIdComment } from './comments';
 import { diagnose } from './diagnose';
-import { applySplice, detectLineEnding } from './insert';
+import { isSeparator } from './entry-bounds';
+import { toFieldKey } from './fields';
+import { applySplice, closeEntry, detectLineEnding } from './insert';
 import type { ContextEntry } from './model';
 import { getEntryHeading, hasHeadingEntries } from './parse';
 import { FORMAT_HINTS } from './unparsed-text';
 
 function spliceEntry(source: ParsedText, { type, span }: ContextEntry, markdown: string) {
-  const text = markdown.replaceAll('\n', detectLineEnding(source.text));
+  const closedMarkdown = closeEntry(type, markdown, source.text.slice(0, span.start), source.text.slice(span.end));
+  const text = closedMarkdown.replaceAll('\n', detectLineEnding(source.text));
   const newSource = parseText(type, applySplice(source.text, { span, text }));
   return { newSource, newEntry: newSource.document.entries.find((entry) => entry.span.start === span.start) };
 }
@@ -28,6 +31,24 @@ function findNewProblem(source: ParsedText, newSource: ParsedText): string | und
     counts.set(message, count - 1);
   }
   return undefined;
+}
+
+/**
+ * Removes a `**Decision**` field that only repeats the title from before an edit. Version 0.4.0 and earlier added such
+ * a field, and it would contradict the new title.
+ * @param text the file after the edit, which contains `newEntry`
+ */
+export function removeOldTitleCopy(text: string, oldEntry: ContextEntry, newEntry: ContextEntry): string {
+  const { type, title } = oldEntry;
+  const findCopy = ({ fields }: ContextEntry) =>
+    fields.find(({ name, value }) => toFieldKey(name) === 'decision' && `${value}\n\n`.startsWith(`${title}\n\n`));
+  const copy = findCopy(newEntry);
+  if (type !== 'decision' || newEntry.title === title || copy === undefined || findCopy(oldEntry)?.value !== title)
+    return text;
+  // If the edit added text below the copy, the label stays. Otherwise, that text would be read as the status.
+  const titleStart = text.indexOf(title, copy.span.start + `**${copy.name}**:`.length);
+  const start = text.slice(0, copy.value === title ? copy.span.start : titleStart).trimEnd().length;
+  return applySplice(text, { span: { start, end: titleStart + title.length }, text: '' });
 }
 
 /**
@@ -52,18 +73,27 @@ export function replaceEntry(source: ParsedText, entry: ContextEntry, id: string
   if (problem !== undefined) throw new HubError('invalid', problem);
 
   const newEnd = entry.span.end + newSource.text.length - source.text.length;
-  const otherContents = source.document.entries.flatMap((other) => (other === entry ? [] : [other.content]));
+  const otherContents = source.document.entries.flatMap((other) => (other === entry ? [] : [other.ownContent]));
   const newOthers = newSource.document.entries.filter((other) => other !== newEntry);
+  // A link definition at the end may be another entry's.
+  const isShared = (line: string): boolean =>
+    /^\[.+\]:/.test(line) && newSource.document.entries.some(({ content }) => content.includes(line));
+  const lostLine = newSource.text
+    .slice(newEntry.span.end, newEnd)
+    .split(/[\r\n]+/)
+    .map((line) => line.trim())
+    .find((line) => line !== '' && !isSeparator(line) && !isShared(line));
   const isOneEntry =
-    /^[-\s]*$/.test(newSource.text.slice(newEntry.span.end, newEnd)) &&
+    lostLine === undefined &&
     newOthers.length === otherContents.length &&
-    newOthers.every(({ content }, index) => content === otherContents[index]);
+    newOthers.every(({ ownContent }, index) => ownContent === otherContents[index]);
   if (!isOneEntry) {
     const advice = hasHeadingEntries(type)
-      ? 'Use ### or deeper for headings in it.'
+      ? 'Use ### or deeper for headings in it, and move comments above its last "---".'
       : 'Indent the lines below the first.';
-    throw new HubError('invalid', `The text must be a single ${type}. ${advice}`);
+    const cause = lostLine === undefined ? '' : `, but "${lostLine}" wouldn't be part of it`;
+    throw new HubError('invalid', `The text must be a single ${type}${cause}. ${advice}`);
   }
   checkContent(newEntry.content);
-  return newSource.text;
+  return removeOldTitleCopy(newSource.text, entry, newEntry);
 }

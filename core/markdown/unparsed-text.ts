@@ -3,6 +3,7 @@
  */
 import type { EntryType } from '../entry/entry';
 import type { MarkdownBlock, HeadingBlock } from './blocks';
+import { findLinkDefinitions } from './link-definitions';
 import type { ContextDocument, Problem, ProblemCode, Span } from './model';
 import {
   findSectionEnds,
@@ -81,12 +82,14 @@ function findUnparsedRuns(
   text: string,
   { blocks, managedRegions }: Outline,
 ): readonly UnparsedRun[] {
-  const entrySpans = entries.map(({ span }) => span);
+  const entrySpans = entries.map(({ span, footer }) => ({ start: span.start, end: (footer ?? span).end }));
+  const definitions = findLinkDefinitions(text, blocks);
   const unparsedRuns: UnparsedRun[] = [];
   let heading: HeadingBlock | undefined;
   let currentRun: UnparsedRun | undefined;
   for (const block of blocks) {
-    const isHidden = block.kind === 'html' || (block.kind === 'code' && !block.isClosed);
+    const isDefinition = isInside(block.start, definitions) && isInside(block.end - 1, definitions);
+    const isHidden = block.kind === 'html' || (block.kind === 'code' && !block.isClosed) || isDefinition;
     if (block.depth > 0 || isHidden || isInside(block.start, managedRegions)) continue;
     const blockText = text.slice(block.start, block.end);
     // Check the Unicode pattern last, because it is slow to compile.

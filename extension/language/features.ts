@@ -28,6 +28,7 @@ import { sha256Hex } from '../../core/machine/files/sha256';
 import { buildConfirmedFields, buildRetiredFields } from '../../core/review/verdicts';
 import { findSecret } from '../../core/protocol/secret-scanner';
 import { getEntryStatus } from '../../core/entry/status';
+import { FOOTER_NOTICE } from '../../core/markdown/entry-bounds';
 import type { ContextDocument, ContextEntry, Problem, ProblemCode, Span } from '../../core/markdown/model';
 import { QUESTIONS_PROMPT } from '../common/field-prompts';
 import { DIAGNOSTIC_SOURCE } from './rules/editor-protocol';
@@ -97,6 +98,22 @@ export function getDiagnostics(textDocument: TextDocument, problems: readonly Pr
     // Diagnostics are plain text.
     message: message.replaceAll('**', ''),
   }));
+}
+
+/** Marks the footer, which the author may have meant as part of the last entry. */
+export function getFooterDiagnostics(textDocument: TextDocument, { entries }: ContextDocument): Diagnostic[] {
+  const { footer } = entries.at(-1) ?? {};
+  if (footer === undefined) return [];
+  const range = toRange(textDocument, footer);
+  return [
+    {
+      range,
+      severity: DiagnosticSeverity.Information,
+      code: 'footer',
+      source: DIAGNOSTIC_SOURCE,
+      message: FOOTER_NOTICE,
+    },
+  ];
 }
 
 /**

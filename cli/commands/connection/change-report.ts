@@ -5,6 +5,8 @@ import {
   type ProjectItem,
   type ProjectStates,
 } from '../../../core/client/changes/project-states';
+import { describeOversharedEntry } from '../../../core/client/changes/overshared-text';
+import { getComparedText } from '../../../core/client/changes/state-resolver';
 import { removeStaleWarning } from '../../../core/client/changes/version-base';
 import type { PublishedEntry } from '../../../core/entry/entry';
 import { getEntryKind } from '../../../core/entry/entry-kind';
@@ -81,11 +83,15 @@ function withAnswers(item: ProjectItem): ListedEntry {
 }
 
 /** The after-merge job warns readers about deleted code, without committing the warning. */
-const lacksOnlyWarning = ({ content, newerVersion }: ProjectItem): boolean =>
-  removeStaleWarning(newerVersion?.content ?? '') === content;
+const lacksOnlyWarning = (item: ProjectItem): boolean =>
+  removeStaleWarning(item.newerVersion?.content ?? '') === getComparedText(item);
 
 /** Formats one section for each state. Each section suggests the command to run next. */
-export function formatChangeLines({ items, conflicts }: Pick<ProjectStates, 'items' | 'conflicts'>): string[] {
+export function formatChangeLines({
+  items,
+  conflicts,
+  overshared = [],
+}: Pick<ProjectStates, 'items' | 'conflicts' | 'overshared'>): string[] {
   const select = (state: ProjectItem['state']): ProjectItem[] => items.filter((item) => item.state === state);
   const edits = items.filter(({ hasUnsharedEdit, state }) => hasUnsharedEdit && state !== 'unmerged');
   const [diverged, corrected] = [select('diverged'), items.filter(isCorrectedAfterRetraction)];
@@ -99,6 +105,7 @@ export function formatChangeLines({ items, conflicts }: Pick<ProjectStates, 'ite
     `${pluralize(length, 'entry has', 'entries have')} a newer version`;
   return [
     ...conflicts.flatMap((conflict) => ['', sanitizeLine(conflict)]),
+    ...overshared.flatMap((entry) => ['', sanitizeLine(describeOversharedEntry(entry))]),
     ...formatSection(formatHeading('Changed since they were shared:', 'ctx share --changed'), edits.map(toEditRow)),
     ...formatSection(
       `Not shared, because a newer version exists. Merge or rebase first, or overwrite: ctx share --id ${formatId(diverged)} --replace`,

@@ -53,6 +53,7 @@ import { type CommandContext, requireCurrentProject } from '../command-context';
 import { stripProjectPrefix } from '../entry-lookup';
 import { resolveLocalId } from '../flag-and-retract';
 import { reportShares, getShareExitCode, shareOutcomeToJson } from '../share-report';
+import { describeHiddenEntries } from '../../../core/client/changes/overshared-text';
 import { changesToJson, formatChangeLines, formatEntryList, formatEntryState, toEditRow } from './change-report';
 import { summarizeUnshared, type UnsharedSummary } from './unshared-summary';
 import { SUMMARIES } from '../summaries';
@@ -177,7 +178,8 @@ async function shareEdits(context: ShareContext, kinds: readonly EntryKind[] | u
   }
   const isSkippedChange = ({ state, hasUnsharedEdit }: ProjectItem): boolean =>
     !hasUnsharedEdit && (state === 'diverged' || state === 'deleted' || state === 'retracted');
-  printSkipped({ ...states, items: states.items.filter(isSkippedChange) }, io);
+  printSkipped({ conflicts: states.conflicts, items: states.items.filter(isSkippedChange) }, io);
+  describeHiddenEntries(states).forEach(createNoticePrinter(io));
   if (!shouldSend && flags.dryRun !== true && (await new Outbox(context.folder).count()) > 0)
     await trySync(projectDir, io);
   if (!shouldSend) return 0;

@@ -1,6 +1,7 @@
 /** Tells the user what `ctx sync` or a plain `ctx share` left unshared. */
 import { onHubError } from '../../../core/base/errors';
 import type { ProgramIo } from '../../../core/base/program-io';
+import { describeHiddenEntries } from '../../../core/client/changes/overshared-text';
 import { type ProjectStates, readProjectStates } from '../../../core/client/changes/project-states';
 import { isNewAndCurrent } from '../../../core/client/publish/plan-share';
 import { readVersions } from '../../../core/client/outbox/entry-versions';
@@ -44,6 +45,7 @@ export async function summarizeUnshared(
     onHubError(({ message }) => createNoticePrinter(io)(`Couldn't check for unshared edits. ${message}`)),
   );
   if (states === undefined) return { editCount: 0, text: '' };
+  describeHiddenEntries(states).forEach(createNoticePrinter(io));
   const { items, conflicts } = states;
   const changed = items.filter(({ hasUnsharedEdit }) => hasUnsharedEdit);
   const otherCount = items.filter(

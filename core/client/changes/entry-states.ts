@@ -10,6 +10,7 @@ import { computeSimilarity } from '../../search/query';
 import { isDeletedInCommits, readBranchIds, readBranchTip } from '../history/entry-history';
 import { getProvenance } from '../history/provenance';
 import { comesFromRuleFiles, toVersionedEntry, type VersionIndex } from '../outbox/entry-versions';
+import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
 import { readLocalEntries } from '../project/local-entries';
 import { projectPaths } from '../project/project-directory';
 import type { HubFolder } from '../state/hub-folder';
@@ -37,8 +38,7 @@ export interface StateQuery {
   readonly types: readonly EntryType[];
 }
 
-function createComparer({ folder, project, versions, entries }: StateQuery): ItemComparer {
-  const history = new VersionHistory(folder, project);
+function createComparer({ folder, project, versions, entries }: StateQuery, history: VersionHistory): ItemComparer {
   const readIds = lazy(() => readBranchIds(folder, [project]));
   const tips = new Map<EntryType, ReturnType<typeof readBranchTip>>();
   const checkouts = new Map<string, ReturnType<typeof readLocalEntries>>();
@@ -69,8 +69,10 @@ function createComparer({ folder, project, versions, entries }: StateQuery): Ite
       content === undefined
         ? wasDeleted({ ...item, content })
         : (await history.findBase({ ...item, content }, item.versions)) !== 'older',
-    isWithheld: ({ id, type, content }) =>
-      versions.has(toVersionedEntry({ id, type, content, timestamp: '' }, versions, true).id),
+    isWithheld: ({ id, type, ...forms }) =>
+      listForms(forms).some((content) =>
+        versions.has(toVersionedEntry({ id, type, content, timestamp: '' }, versions, true).id),
+      ),
     async listTexts(item, refs) {
       if ((await history.readHistory(item.type, refs)) === undefined) return undefined;
       return (await history.listCommits(item, item.versions, refs)).map(({ content }) => content);
@@ -82,14 +84,14 @@ function createComparer({ folder, project, versions, entries }: StateQuery): Ite
       tips.set(item.type, tip);
       const texts = await tip;
       const [text] = listVersionIds(item, item.versions).flatMap((id) => texts?.get(id) ?? []);
-      return texts && (text === undefined ? 'deleted' : { text });
+      return texts && (text === undefined ? 'deleted' : { text: getTextAsShared(text, item.versions) });
     },
     async readFileText(item, root) {
       const checkout = checkouts.get(root) ?? readLocalEntries(projectPaths(root), project);
       checkouts.set(root, checkout);
       const ids = listVersionIds(item, item.versions);
       const match = (await checkout).find(({ id }) => ids.includes(id));
-      return match && getSharedContent(match.entry);
+      return match && getTextAsShared(getTextForms(match.entry), item.versions);
     },
   };
 }
@@ -116,14 +118,23 @@ function listMissingItems({ versions, types }: StateQuery, fileItems: readonly T
  * deleted, unmerged or pending
  */
 export async function readEntryStates(query: StateQuery): Promise<readonly ItemState[]> {
-  const fileItems = query.entries.map((entry): TrackedItem => {
+  const history = new VersionHistory(query.folder, query.project);
+  const fileItems: TrackedItem[] = [];
+  for (const entry of query.entries) {
     const { id, type, title, date } = entry;
-    return { id, type, title, date, content: getSharedContent(entry), versions: query.versions.get(id) ?? [] };
-  });
+    const item = { id, type, title, date, content: getSharedContent(entry), versions: query.versions.get(id) ?? [] };
+    const isSettled = isUnchanged(item) && item.versions.at(-1)?.redacted !== true;
+    fileItems.push(isSettled ? item : { ...item, legacyContent: await history.findLegacyContent(item) });
+  }
   const differingItems = new Set(fileItems.filter((item) => !isUnchanged(item)));
   const missingItems = listMissingItems(query, fileItems);
   const comparedItems = [...differingItems, ...missingItems];
-  const resolver = await StateResolver.open(query.folder, comparedItems, createComparer(query), 'states.jsonl');
+  const resolver = await StateResolver.open(
+    query.folder,
+    comparedItems,
+    createComparer(query, history),
+    'states.jsonl',
+  );
   const states = new Map<TrackedItem, ItemState>();
   for (const item of differingItems) states.set(item, await resolver.resolve(item));
 

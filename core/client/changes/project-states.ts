@@ -12,7 +12,8 @@ import { hasRuleFiles } from '../rules/has-rule-files';
 import type { HubFolder } from '../state/hub-folder';
 import { readEntryStates } from './entry-states';
 import { findMovedEntries } from './moved-entries';
-import type { ItemState } from './state-resolver';
+import { findOversharedEntries, type OversharedEntry } from './overshared-text';
+import { getComparedText, type ItemState } from './state-resolver';
 import { listVersionIds } from './version-base';
 
 export interface ProjectItem extends ItemState {
@@ -26,6 +27,7 @@ export interface ProjectStates {
   readonly blockedItems: readonly ItemState[];
   /** One message for each merge conflict, duplicate ID, moved entry or invalid rule that blocks sharing. */
   readonly conflicts: readonly string[];
+  readonly overshared?: readonly OversharedEntry[] | undefined;
 }
 
 /** Whether the project has rule files or has ever shared a rule or an adoption entry. */
@@ -35,8 +37,8 @@ export async function usesRules(folder: HubFolder): Promise<boolean> {
 }
 
 /** Whether a retracted entry has new text, which is shared only if the user asks for it by the entry's ID. */
-export const isCorrectedAfterRetraction = ({ state, content = '', versions }: ItemState): boolean =>
-  state === 'retracted' && !wasRetracted(versions, sha256Hex(content));
+export const isCorrectedAfterRetraction = (item: ItemState): boolean =>
+  item.state === 'retracted' && !wasRetracted(item.versions, sha256Hex(getComparedText(item) ?? ''));
 
 /** Like {@link readProjectStates}, but without the rules. */
 export async function readProjectEntryStates(folder: HubFolder, project: string): Promise<ProjectStates> {
@@ -62,6 +64,7 @@ export async function readProjectEntryStates(folder: HubFolder, project: string)
       .filter((item) => !isBlocked(item))
       .map((item) => (isLocalGuideline(item) ? { ...item, isLocalGuideline: true } : item)),
     blockedItems: states.filter(isBlocked),
+    overshared: findOversharedEntries(localEntries, versions),
     conflicts: [...new Set(blockedEntries.flatMap(({ blocker }) => blocker?.message ?? [])), ...moveMessages.values()],
   };
 }

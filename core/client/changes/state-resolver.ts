@@ -14,6 +14,7 @@ import {
 import { getEntryStatus } from '../../entry/status';
 import { sha256Hex } from '../../machine/files/sha256';
 import { type EntryVersion, wasRetracted } from '../outbox/entry-versions';
+import { getTextAsShared, listForms } from '../project/legacy-text';
 import { Outbox } from '../outbox/outbox';
 import type { HubFolder } from '../state/hub-folder';
 import { EvidenceCache } from './evidence-cache';
@@ -47,9 +48,17 @@ export interface ItemComparer extends ItemHistory {
 
 const IDENTICAL: Evidence = { match: 'newest', isBasedOnNewest: true };
 
+/** Returns the item's text in the form in which it was shared. */
+export const getComparedText = ({
+  content,
+  legacyContent,
+  versions,
+}: Pick<TrackedItem, 'content' | 'legacyContent' | 'versions'>): string | undefined =>
+  content === undefined ? undefined : getTextAsShared({ content, legacyContent }, versions);
+
 /** Whether the item's text is exactly that of its newest version, or there is no such text to compare it with. */
-export function isUnchanged({ content, versions }: Pick<TrackedItem, 'content' | 'versions'>): boolean {
-  const newest = versions.at(-1);
+export function isUnchanged(item: Pick<TrackedItem, 'content' | 'legacyContent' | 'versions'>): boolean {
+  const [content, newest] = [getComparedText(item), item.versions.at(-1)];
   if (newest === undefined || newest.redacted === true) return true;
   return content !== undefined && (newest.entry?.content === content || newest.sha256 === sha256Hex(content));
 }
@@ -88,8 +97,8 @@ export class StateResolver {
   }
 
   async resolve(item: TrackedItem): Promise<ItemState> {
-    const { id, content, versions } = item;
-    const newest = versions.at(-1);
+    const { id, legacyContent, versions } = item;
+    const [content, newest] = [getComparedText(item), versions.at(-1)];
     if (newest === undefined || isUnchanged(item)) return this.resolveUnchanged(item);
     const isRetractedText = content !== undefined && wasRetracted(versions, sha256Hex(content));
     if (content !== undefined && !isRetractedText && this.comparer.isWithheld({ ...item, content }))
@@ -97,8 +106,8 @@ export class StateResolver {
     const sharedAtMs = Date.parse(this.texts.get(newest)?.received_at ?? '');
     const mayBeOverdue = newest.entry !== undefined || Date.now() - sharedAtMs >= MERGE_WAIT_MS;
     const versionKeys = versions.map((version) => [version.id, version.redacted, version.entry !== undefined]);
-    const inputs = [content, versionKeys, sharedAtMs, mayBeOverdue];
-    let evidence = await this.cache.get(id, inputs, () => this.gatherEvidence(item, mayBeOverdue));
+    const inputs = [content, legacyContent, versionKeys, sharedAtMs, mayBeOverdue];
+    let evidence = await this.cache.get(id, inputs, () => this.gatherEvidence({ ...item, content }, mayBeOverdue));
     // Retracted text is never sent again, so it isn't an edit, even if there is nothing left to pull.
     if (isRetractedText && evidence.isBasedOnNewest) {
       if (evidence.location === 'default branch') return this.toItemState(item, IDENTICAL, 0, true);
@@ -125,10 +134,13 @@ export class StateResolver {
       const location = mayBeUnmerged ? await this.locator.locateEntry(item) : undefined;
       return { match: 'none', isBasedOnNewest, location };
     }
-    const [sha256, plainText] = [sha256Hex(content), this.comparer.removeFormatting(content)];
+    const sha256 = sha256Hex(content);
+    const plainTexts = listForms({ ...item, content }).map((text) => this.comparer.removeFormatting(text));
     const isMatch = (version: EntryVersion): boolean => {
       const text = this.texts.getContent(version);
-      return version.sha256 === sha256 || (text !== undefined && this.comparer.removeFormatting(text) === plainText);
+      return (
+        version.sha256 === sha256 || (text !== undefined && plainTexts.includes(this.comparer.removeFormatting(text)))
+      );
     };
     if (versions.slice(-1).some(isMatch)) return IDENTICAL;
     const isOlderVersion = versions.some(isMatch);

@@ -9,6 +9,8 @@ export interface TrackedItem {
   readonly title: string;
   /** The file's text, in the form that would be shared. Undefined if no file has the item. */
   readonly content: string | undefined;
+  /** See `TextForms`. */
+  readonly legacyContent?: string | undefined;
   readonly date?: string | undefined;
   /** Oldest first. */
   readonly versions: readonly EntryVersion[];

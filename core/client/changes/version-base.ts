@@ -6,7 +6,8 @@
 import { removeFormatting } from '../../markdown/formatting';
 import { removeMetadataField } from '../../markdown/metadata-fields';
 import { type EntryType, getTitle, type PublishedEntry } from '../../entry/entry';
-import { HubError } from '../../base/errors';
+import { HubError, onHubError } from '../../base/errors';
+import { lazy } from '../../base/lazy';
 import { sha256Hex } from '../../machine/files/sha256';
 import { REMOVED_STATUS } from '../../review/verdicts';
 import { countDifferingTerms, includesChange } from '../../sync/text-changes';
@@ -27,6 +28,8 @@ import {
   type VersionIndex,
   wasRetracted,
 } from '../outbox/entry-versions';
+import { getTextAsShared, getTextForms, listForms } from '../project/legacy-text';
+import { readLocalEntries } from '../project/local-entries';
 import { SharedTexts } from './shared-texts';
 
 /**
@@ -88,17 +91,17 @@ export function containsNewestVersion(
  * @param newestText undefined if this machine doesn't have it
  */
 export function containsReformatted(
-  commits: readonly Pick<CommittedText, 'sha256' | 'content'>[],
+  commits: readonly Pick<CommittedText, 'sha256' | 'content' | 'legacyContent'>[],
   chain: readonly EntryVersion[],
   newestText: string | undefined,
   normalize: (text: string) => string,
 ): boolean {
   if (newestText === undefined) return false;
   const [newest, plainText] = [{ sha256: sha256Hex(newestText) }, normalize(newestText)];
-  const texts = [...new Set(commits.map(({ content }) => content))];
+  const texts = [...new Set(commits.flatMap(listForms))];
   const matchingTexts = new Set(texts.filter((text) => normalize(text) === plainText));
   return containsNewestVersion(
-    commits.map((commit) => (matchingTexts.has(commit.content) ? newest : commit)),
+    commits.map((commit) => (listForms(commit).some((text) => matchingTexts.has(text)) ? newest : commit)),
     chain,
   );
 }
@@ -123,6 +126,18 @@ export class VersionHistory {
     const history = this.histories.get(key) ?? readBranchHistory(this.folder.project, this.project, [type], refs);
     this.histories.set(key, history);
     return history;
+  }
+
+  private readonly readLocalTexts = lazy(async () => {
+    // Unreadable files are reported when the entries are loaded.
+    const entries = await readLocalEntries(this.folder.project, this.project).catch(onHubError(() => []));
+    return new Map(entries.map(({ id, entry }) => [id, getTextForms(entry)]));
+  });
+
+  /** Returns what 0.4.0 would share instead, if the entry's file has this text. */
+  async findLegacyContent({ id, content }: Pick<LocalText, 'id' | 'content'>): Promise<string | undefined> {
+    const forms = (await this.readLocalTexts()).get(id);
+    return forms?.content === content ? forms.legacyContent : undefined;
   }
 
   /** Determines which version the local text is based on. @param originalText the original text, if ctx made the edit */
@@ -213,16 +228,14 @@ export class VersionHistory {
   ): Promise<PublishedEntry> {
     const chain = versions.get(entry.supersedes ?? entry.id) ?? [];
     const newestVersion = chain.at(-1);
-    const sha256 = sha256Hex(entry.content);
-    if (
-      newestVersion === undefined ||
-      newestVersion.redacted === true ||
-      newestVersion.sha256 === sha256 ||
-      wasRetracted(chain, sha256)
-    )
-      return toVersionedEntry(entry, versions, false);
-    const base = await this.findBase(entry, chain, originalText);
-    if (base !== 'older') return toVersionedEntry(entry, versions, base === 'newest');
+    if (newestVersion === undefined) return entry;
+    const legacyContent = await this.findLegacyContent(entry);
+    const content = getTextAsShared({ content: entry.content, legacyContent }, chain);
+    const sha256 = sha256Hex(content);
+    if (newestVersion.redacted === true || newestVersion.sha256 === sha256 || wasRetracted(chain, sha256))
+      return toVersionedEntry(entry, versions, false, legacyContent);
+    const base = await this.findBase({ ...entry, content }, chain, originalText);
+    if (base !== 'older') return toVersionedEntry(entry, versions, base === 'newest', legacyContent);
     const problem =
       newestVersion.entry === undefined
         ? `Another machine has shared entry ${entry.id} with different text, and your text isn't based on it.`
@@ -268,15 +281,20 @@ export class VersionHistory {
     );
   }
 
-  /** Returns an entry's committed versions, newest first. */
+  /** Returns an entry's committed versions, newest first, each in the form in which it was shared. */
   async listCommits(
     localText: Pick<LocalText, 'id' | 'type'>,
     chain: readonly EntryVersion[],
     refs?: readonly string[],
-  ): Promise<CommittedText[]> {
+  ): Promise<(CommittedText & { readonly sendableContent: string })[]> {
     const history = await this.readHistory(localText.type, refs);
     return listVersionIds(localText, chain)
       .flatMap((id) => history?.texts.get(id)?.commits ?? [])
+      .map((commit) => {
+        const content = getTextAsShared(commit, chain);
+        const sha256 = content === commit.content ? commit.sha256 : sha256Hex(content);
+        return { ...commit, content, sha256, sendableContent: commit.content };
+      })
       .sort((a, b) => a.position - b.position);
   }
 

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { parseContext, getSharedContent } from '../../markdown/parse';
+import { parseContext } from '../../markdown/parse';
 import { isDerivedId } from '../../markdown/model';
 import { ENTRY_TYPES, type EntryType } from '../../entry/entry';
 import { onHubError } from '../../base/errors';
@@ -12,6 +12,7 @@ import { toRelativePath } from '../../machine/files/relative-path';
 import type { HubFolder } from '../state/hub-folder';
 import { queryGit, PLAIN_LOG } from '../../git/query';
 import { hasShallowHistory, listFileVersions, readLastCommit } from '../../git/file-history';
+import { getTextForms, type TextForms } from '../project/legacy-text';
 import { getLocalId } from '../project/local-entries';
 import { type ProjectPaths, isEntryFileName } from '../project/project-directory';
 import { findRepositoryRoot } from '../../git/repository';
@@ -23,11 +24,10 @@ const MAX_COMMITS = 100;
 const MAX_HISTORY_BYTES = 16 * 1024 * 1024;
 
 /** An entry's text at one commit, formatted as it would be for sharing. */
-export interface CommittedText {
+export interface CommittedText extends TextForms {
   readonly commit: string;
   /** The commit's index in the log, where 0 is the newest. */
   readonly position: number;
-  readonly content: string;
   readonly sha256: string;
 }
 
@@ -126,12 +126,12 @@ async function readTexts(
     for (const [position, { commit, fileText }] of (await readFileVersions(root, batchInput)).entries()) {
       for (const entry of parseContext(type, fileText).entries) {
         const id = getLocalId(entry, project);
-        const content = getSharedContent(entry);
+        const { content, legacyContent } = getTextForms(entry);
         const textHistory = historiesById.get(id) ?? { commits: [], title: entry.title, content };
         const newerCommit = textHistory.commits.at(-1);
         // Most commits don't change a given entry, so reuse one copy of its text.
         const text = newerCommit?.content === content ? newerCommit : { content, sha256: sha256Hex(content) };
-        textHistory.commits.push({ ...text, commit, position });
+        textHistory.commits.push({ ...text, legacyContent, commit, position });
         historiesById.set(id, textHistory);
       }
     }
@@ -168,9 +168,9 @@ export function readBranchTip(
   project: string,
   type: EntryType,
   ref: string,
-): Promise<ReadonlyMap<string, string> | undefined> {
+): Promise<ReadonlyMap<string, TextForms> | undefined> {
   const { root } = paths;
-  const read = async (): Promise<ReadonlyMap<string, string>> => {
+  const read = async (): Promise<ReadonlyMap<string, TextForms>> => {
     const pathspecs = getEntryPaths(paths, type).map((file) => toRelativePath(root, file));
     const listing = await queryGit(root, ['ls-tree', '-rz', ref, '--', ...pathspecs]);
     const batchLines = [...listing.matchAll(/ blob (\w+)\t([^\0]+)\0/g)].flatMap(([, blob = '', file = '']) =>
@@ -178,7 +178,7 @@ export function readBranchTip(
     );
     const files = await readFileVersions(root, batchLines.join(''));
     const entries = files.flatMap(({ fileText }) => parseContext(type, fileText).entries);
-    return new Map(entries.map((entry) => [getLocalId(entry, project), getSharedContent(entry)]));
+    return new Map(entries.map((entry) => [getLocalId(entry, project), getTextForms(entry)]));
   };
   return read().catch(onHubError(() => undefined));
 }

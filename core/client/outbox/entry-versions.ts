@@ -9,6 +9,7 @@ import type { HubFolder } from '../state/hub-folder';
 import { Outbox } from './outbox';
 import { sha256Hex, sha256 } from '../../machine/files/sha256';
 import { buildVersionChains } from '../../entry/version-chains';
+import { getTextAsShared } from '../project/legacy-text';
 import { readLedger, type SharedRecord } from './share-ledger';
 
 /** A shared or queued version. A queued version has no sequence number yet. */
@@ -63,24 +64,31 @@ export const repeatVersion = ({ id, supersedes, entry }: EntryVersion, sameText:
 /**
  * Returns the entry as it was last sent, or a new version if the entry has changed.
  * @param shouldReplace whether to overwrite a version shared by another machine
+ * @param legacyContent see `TextForms`
  */
 export function toVersionedEntry(
   entry: PublishedEntry,
   versions: VersionIndex,
   shouldReplace: boolean,
+  legacyContent?: string,
 ): PublishedEntry {
   const chain = versions.get(entry.id) ?? [];
   const newestVersion = chain.at(-1);
   if (newestVersion === undefined) return entry;
-  const contentHash = sha256Hex(entry.content);
-  if (wasRetracted(chain, contentHash))
+  const sharedText = getTextAsShared({ content: entry.content, legacyContent }, chain);
+  const contentHash = sha256Hex(sharedText);
+  // A fresh clone knows only the ID of a retracted edit, which is derived from its text.
+  const legacyId =
+    legacyContent &&
+    deriveRevisionId({ supersedes: newestVersion.id, type: entry.type, content: legacyContent }, sha256);
+  if (wasRetracted(chain, contentHash) || versions.get(legacyId ?? '')?.at(-1)?.redacted === true)
     throw new HubError('invalid', 'This text was retracted.', { advice: 'Edit the entry before sharing it again.' });
   if (!shouldReplace && newestVersion.sha256 === '') {
     const advice = `If your text is different, run "ctx share --id ${entry.id} --replace".`;
     throw new HubError('id_conflict', `A version of entry ${entry.id} was retracted, so yours was not sent. ${advice}`);
   }
   if (newestVersion.sha256 === contentHash && newestVersion.type === entry.type)
-    return repeatVersion(newestVersion, entry);
+    return repeatVersion(newestVersion, { ...entry, content: sharedText });
   if (!shouldReplace && mayOverwriteTeammate(newestVersion, entry)) {
     // The local text differs from a version that another machine shared, so the user must decide which one to keep.
     const problem = `Another machine has shared entry ${entry.id} with different text, so yours was not sent.`;

@@ -9,8 +9,11 @@ import { sha256Hex } from '../../machine/files/sha256';
 import { setStatusField } from '../../markdown/metadata-fields';
 import { REMOVED_STATUS } from '../../review/verdicts';
 import { isCorrectedAfterRetraction, type ProjectItem, type ProjectStates, usesRules } from '../changes/project-states';
+import { describeHiddenEntries } from '../changes/overshared-text';
+import { getComparedText } from '../changes/state-resolver';
 import { isCommittedAfter, VersionHistory } from '../changes/version-base';
 import { wasRetracted } from '../outbox/entry-versions';
+import { listForms } from '../project/legacy-text';
 import { describeUnreadEntryFiles } from '../project/entry-files';
 import { buildNextVersion, isNewAndCurrent, type PlanContext, readStatesWithWarnings } from './plan-share';
 
@@ -44,17 +47,21 @@ function createPlanner({ folder, project }: PlanContext, imports: ImportEvidence
   const planRemoval = async (item: ProjectItem): Promise<PublishedEntry | undefined> => {
     const [lastCommit] = await history.listCommits(item, item.versions);
     if (lastCommit === undefined || wasRetracted(item.versions, lastCommit.sha256)) return undefined;
-    const { content } = lastCommit;
+    const { content, sendableContent } = lastCommit;
     const isAllowed =
       (await history.findBase({ ...item, content }, item.versions)) !== 'older' || (await mayOverride(item));
-    return isAllowed ? buildNextVersion({ ...item, content: setStatusField(content, REMOVED_STATUS) }) : undefined;
+    return isAllowed
+      ? buildNextVersion({ ...item, content: setStatusField(sendableContent, REMOVED_STATUS) })
+      : undefined;
   };
 
   const shouldOverride = async (item: ProjectItem): Promise<boolean> => {
     const { state, content = '', versions } = item;
-    if (wasRetracted(versions, sha256Hex(content))) return false;
+    if (wasRetracted(versions, sha256Hex(getComparedText(item) ?? ''))) return false;
     if (state === 'diverged' && (await mayOverride(item))) return true;
-    const wasRestored = versions.at(-1)?.sha256 === sha256Hex(setStatusField(content, REMOVED_STATUS));
+    const wasRestored = listForms({ ...item, content }).some(
+      (text) => versions.at(-1)?.sha256 === sha256Hex(setStatusField(text, REMOVED_STATUS)),
+    );
     if (wasRestored && (await isBranchNewer(item))) return true;
     return (await imports?.isSourceNewer(item)) === true && !(await isOldCheckout());
   };
@@ -78,7 +85,7 @@ const needsAttention = (item: ProjectItem): boolean =>
 
 export async function planMergeShare(context: PlanContext, imports: ImportEvidence | undefined): Promise<MergePlan> {
   const { folder, signal } = context;
-  const { items, conflicts } = await readStatesWithWarnings(context);
+  const { items, conflicts, overshared } = await readStatesWithWarnings(context);
   const planVersion = createPlanner(context, imports);
   const entries: PublishedEntry[] = [];
   const skippedItems: ProjectItem[] = [];
@@ -96,6 +103,10 @@ export async function planMergeShare(context: PlanContext, imports: ImportEviden
       items: [...skippedItems, ...(rulePlan?.skipped.items ?? [])],
       conflicts: [...conflicts, ...(rulePlan?.skipped.conflicts ?? [])],
     },
-    notices: [...describeUnreadEntryFiles(folder.project), ...(rulePlan?.notices ?? [])],
+    notices: [
+      ...describeUnreadEntryFiles(folder.project),
+      ...describeHiddenEntries({ overshared }),
+      ...(rulePlan?.notices ?? []),
+    ],
   };
 }

@@ -43,8 +43,9 @@ export async function planEntryShare(
   const project = await readProjectName(folder.project, folder.env, () => undefined);
   // The text may be that of a copy, which must not replace the original.
   if (versions.has(entry.id)) await requireShareable(folder.project, project, entry.id);
-  if (shouldReplace) return toVersionedEntry(entry, versions, true);
-  return new VersionHistory(folder, project).createNextVersion(entry, versions, originalText);
+  const history = new VersionHistory(folder, project);
+  if (shouldReplace) return toVersionedEntry(entry, versions, true, await history.findLegacyContent(entry));
+  return history.createNextVersion(entry, versions, originalText);
 }
 
 export interface PlanContext {

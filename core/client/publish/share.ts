@@ -7,6 +7,9 @@ import type { PublishedEntry } from '../../entry/entry';
 import { HubError, onHubError } from '../../base/errors';
 import { REQUEST_TIMEOUT_MS } from '../../base/limits';
 import { formatSeconds } from '../../base/program-io';
+import { getLineNumberAt } from '../../markdown/blocks';
+import { FOOTER_NOTICE } from '../../markdown/entry-bounds';
+import { hasHeadingEntries } from '../../markdown/parse';
 import { checkForSecrets } from '../../protocol/secret-scanner';
 import type { BatchOutcome, RejectedResult } from '../../sync/outbox-batches';
 import { raceAbort, withTimeout } from '../../machine/deadline';
@@ -17,6 +20,7 @@ import { ensureHubFolder, type HubFolder } from '../state/hub-folder';
 import { Outbox } from '../outbox/outbox';
 import { sendOutbox } from '../outbox/send-outbox';
 import { readLedger } from '../outbox/share-ledger';
+import { readContextFile } from '../project/context-file';
 import { type ProjectPaths, projectPaths } from '../project/project-directory';
 import { planEntryShare, type VersionOptions } from './plan-share';
 import { readFolderConnection } from '../state/connection-file';
@@ -81,6 +85,8 @@ export async function share(
   const meta = tool !== undefined && entries.length > 0 && { tool, via: await describeFileProvenance(outbox.folder) };
   const stampedEntries = meta ? entries.map((entry) => ({ ...entry, meta: { ...meta, ...entry.meta } })) : entries;
   const { queuedEntries, rejections } = await queueEntries(outbox, stampedEntries);
+  if (onNotice !== undefined)
+    (await describeOmittedFooters(outbox.folder.project, entries)).forEach((text) => onNotice(text));
   const secretCount = rejections.length;
   const totalCount = await outbox.count();
   const sharedResults: BatchOutcome['sharedResults'][number][] = [];
@@ -122,6 +128,19 @@ export async function share(
     rejections,
     sendError,
   };
+}
+
+/** Text below a `---` in a file's last entry may have been meant as part of that entry. */
+async function describeOmittedFooters(paths: ProjectPaths, entries: readonly PublishedEntry[]): Promise<string[]> {
+  const notices: string[] = [];
+  for (const type of new Set(entries.map((entry) => entry.type).filter(hasHeadingEntries))) {
+    const { text = '', document } =
+      (await readContextFile(paths.files[type], type).catch(onHubError(() => undefined))) ?? {};
+    const { content, footer } = document?.entries.at(-1) ?? {};
+    if (footer !== undefined && entries.some((entry) => entry.content === content))
+      notices.push(`${paths.files[type]}:${getLineNumberAt(text, footer.start)}: ${FOOTER_NOTICE}`);
+  }
+  return notices;
 }
 
 /** Looks at the hub's own files, because a loopback address may also be a tunnel to a team's hub. */

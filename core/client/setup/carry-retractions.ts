@@ -10,7 +10,7 @@ import { type EntryType, isMark } from '../../entry/entry';
 import { getRuleEntryId } from '../../entry/rule-id';
 import { sha256, sha256Hex } from '../../machine/files/sha256';
 import { deriveRevisionId, isDerivedId, isRevisionId } from '../../markdown/model';
-import { getSharedContent } from '../../markdown/parse';
+import { getTextForms, listForms } from '../project/legacy-text';
 import { fromWireError } from '../../protocol/responses';
 import { createPlaceholder, PLACEHOLDER_TEXT } from '../outbox/retraction-placeholder';
 import { type VersionIndex, wasRetracted } from '../outbox/entry-versions';
@@ -61,13 +61,10 @@ async function listRetractedRecords(paths: ProjectPaths, former: FormerProject, 
     if (!isDerivedId(id) && !isRevisionId(id) && !isAdoptionEntry({ id })) addRecord(getRuleEntryId(id) ?? id, type);
   }
   for (const { entry, id } of await readLocalEntries(paths, former.name)) {
-    const content = getSharedContent(entry);
-    const isRetractedEdit = (supersedes: string): boolean =>
-      former.retractedTypes.has(deriveRevisionId({ supersedes, type: entry.type, content }, sha256));
-    const isRetracted =
-      former.retractedTypes.has(id) ||
-      isRetractedEdit(id) ||
+    const isRetractedText = (content: string): boolean =>
+      former.retractedTypes.has(deriveRevisionId({ supersedes: id, type: entry.type, content }, sha256)) ||
       wasRetracted(former.versions.get(id) ?? [], sha256Hex(content));
+    const isRetracted = former.retractedTypes.has(id) || listForms(getTextForms(entry)).some(isRetractedText);
     if (isRetracted) addRecord(getLocalId(entry, project), entry.type, id);
   }
   return [...records.values()];

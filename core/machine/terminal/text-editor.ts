@@ -7,23 +7,58 @@ import { getErrorMessage, HubError } from '../../base/errors';
 import { type Env, findCommand, isWindows } from '../files/platform';
 
 const DEFAULT_EDITORS = isWindows ? ['notepad'] : ['editor', 'nano', 'vi'];
-/** Without `--wait`, these return before the user has typed anything. */
-const WINDOWED_EDITOR = /^(?:code|code-insiders|codium|cursor|subl|zed)(?:\.exe|\.cmd)?$/i;
+/** Editors with a window, which return before the user has typed anything unless they get one of these options. */
+const WAIT_OPTIONS: readonly (readonly [program: RegExp, options: readonly string[]])[] = [
+  [/^(?:code(?:-insiders|-oss)?|codium|cursor|windsurf|subl|sublime_text|zed(?:itor)?|mate|gedit)$/, ['--wait', '-w']],
+  [/^(?:idea|webstorm|pycharm|goland|phpstorm|rubymine|clion|rider)(?:64)?$/, ['--wait']],
+  [/^[gm]vim$/, ['-f', '--nofork']],
+  [/^kate$/, ['--block', '-b']],
+];
 const TERMINAL_EDITOR = /^(?:editor|sensible-editor|n?vim?|nano|pico|micro|emacs|hx|helix|kak|joe|mcedit|ed)$/;
 
+export interface Editor {
+  /** A shell command, to which the file is appended. */
+  readonly command: string;
+  /** Whether it runs in the terminal, so that the file is certainly closed when it exits. */
+  readonly isInTerminal: boolean;
+}
+
+function parseEditor(setting: string): Editor & { readonly needsTerminal: boolean } {
+  const isPath = path.isAbsolute(setting) && fs.existsSync(setting);
+  // Git for Windows writes a path in single quotes, which cmd.exe doesn't understand.
+  const command = isPath ? `"${setting}"` : isWindows ? setting.replace(/^'([^']*)'/, '"$1"') : setting;
+  const [program = '', ...args] = command.match(/(?:"[^"]*"|'[^']*'|\\ |[^\s"'])+/g) ?? [];
+  const name = (program.replaceAll(/["']/g, '').split(/[/\\]/).at(-1) ?? '')
+    .toLowerCase()
+    .replace(/\.(?:exe|cmd|bat|sh)$/, '');
+  const [, waitOptions = []] = WAIT_OPTIONS.find(([pattern]) => pattern.test(name)) ?? [];
+  const needsOption = waitOptions.length > 0 && !args.some((arg) => waitOptions.includes(arg));
+  const needsTerminal = TERMINAL_EDITOR.test(name);
+  return {
+    command: needsOption ? command.replace(program, () => `${program} ${waitOptions[0] ?? ''}`) : command,
+    needsTerminal,
+    // `editor` and `sensible-editor` may be links to an editor with a window.
+    isInTerminal: needsTerminal && !name.endsWith('editor'),
+  };
+}
+
 /**
- * Returns the shell command that starts the editor.
+ * Returns the editor from `VISUAL`, `EDITOR` or Git's settings, or else the system's default.
  * @param isAttended false if nobody is at a terminal, so that only a script or an editor with a window will do
  */
-export function findEditor(env: Env, isAttended: boolean): string | undefined {
-  const setting = [env['VISUAL'], env['EDITOR']].map((value) => value?.trim() ?? '').find((value) => value !== '');
-  if (setting === undefined)
-    return isAttended ? DEFAULT_EDITORS.find((name) => findCommand(name, env) !== undefined) : undefined;
-  const isPath = path.isAbsolute(setting) && fs.existsSync(setting);
-  const [program = ''] = isPath ? [setting] : setting.split(/\s/);
-  if (!isAttended && TERMINAL_EDITOR.test(path.basename(program))) return undefined;
-  const command = isPath ? `"${setting}"` : setting;
-  return program === setting && WINDOWED_EDITOR.test(path.basename(program)) ? `${command} --wait` : command;
+export async function findEditor(
+  env: Env,
+  isAttended: boolean,
+  readGitEditor: () => Promise<string | undefined>,
+): Promise<Editor | undefined> {
+  const toSetting = (value = ''): string | undefined => (value.trim() === '' ? undefined : value.trim());
+  const setting =
+    toSetting(env['VISUAL']) ??
+    toSetting(env['EDITOR']) ??
+    toSetting(await readGitEditor()) ??
+    (isAttended ? DEFAULT_EDITORS.find((name) => findCommand(name, env) !== undefined) : undefined);
+  const editor = setting === undefined ? undefined : parseEditor(setting);
+  return isAttended || editor?.needsTerminal === false ? editor : undefined;
 }
 
 /** @throws HubError `config` if the editor can't be started or fails */

@@ -25,8 +25,8 @@ const MUTANTS = [
     edits: [
       [
         'createNextVersion',
-        "if (base !== 'older') return toVersionedEntry(entry, versions, base === 'newest');",
-        'if (base) return toVersionedEntry(entry, versions, true);',
+        "if (base !== 'older') return toVersionedEntry(entry, versions, base === 'newest', legacyContent);",
+        'if (base) return toVersionedEntry(entry, versions, true, legacyContent);',
       ],
     ],
   },

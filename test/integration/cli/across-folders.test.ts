@@ -237,12 +237,7 @@ describe('working across folders (needs Git and a POSIX shell)', () => {
   });
 
   it('restores the status that a teammate had given to a replaced entry', async () => {
-    edit(
-      shop,
-      'DECISIONS.md',
-      '**Status**: Accepted\n\n**Decision**: Use stripe',
-      '**Status**: Proposed\n\n**Decision**: Use stripe',
-    );
+    edit(shop, 'DECISIONS.md', 'asked.\n\n**Status**: Accepted', 'asked.\n\n**Status**: Proposed');
     await print(shop, 'share', '--changed');
     commit(shop);
     const bob = clone(shop);

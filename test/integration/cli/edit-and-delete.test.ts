@@ -47,7 +47,7 @@ describe('editing and deleting (needs a POSIX shell)', () => {
   it('adds from a template, drops its empty fields, and cancels on an empty or unchanged file', async () => {
     const before = project.read('DECISIONS.md');
     const args = ['add', 'decision', '--edit'];
-    for (const script of ['true', ': > "$1"']) {
+    for (const script of ['touch "$1"', ': > "$1"']) {
       const editor = scriptEditor(script);
       assertFails(await runWith(editor, ...args), 65, /empty or unchanged/);
       assert.deepEqual(fs.readdirSync(editor['TMPDIR'] ?? ''), ['my editor']);
@@ -58,9 +58,7 @@ describe('editing and deleting (needs a POSIX shell)', () => {
     assert.equal(project.read('DECISIONS.md'), before);
 
     succeeded(await runWith(replacingEditor('^..Rationale..:', '& Cheap'), ...args, 'Use Stripe', '--share'));
-    assert.deepEqual(listShared(), [
-      'Use Stripe\n\n**Status**: Accepted\n\n**Decision**: Use Stripe\n\n**Rationale**: Cheap',
-    ]);
+    assert.deepEqual(listShared(), ['Use Stripe\n\n**Rationale**: Cheap']);
   });
 
   it('keeps the draft if the text is invalid, the editor fails, or the entry changes meanwhile', async () => {

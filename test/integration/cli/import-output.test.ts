@@ -97,7 +97,7 @@ describe('the output of ctx import', () => {
     succeeded(await project.ctx(['import', 'docs/adr']));
     assert.match(
       project.read('DECISIONS.md'),
-      /\*\*Context\*\*: a\n\n\*\*Decision\*\*: X\n\n\*\*Betrachtete Optionen\*\*: b\n\n\*\*Risks & Costs\*\*: c\n\n\*\*Decision DRIVERS\*\*: d\n/,
+      /\*\*Context\*\*: a\n\n\*\*Betrachtete Optionen\*\*: b\n\n\*\*Risks & Costs\*\*: c\n\n\*\*Decision DRIVERS\*\*: d\n/,
     );
   });
 
@@ -115,7 +115,7 @@ describe('the output of ctx import', () => {
       const text = project.read('DECISIONS.md');
       assert.match(
         text,
-        /## \[2025-06-01\] Drop Kafka\n\n<!--.*-->\n\nIt is dear\.\n\n\*\*Status\*\*: Accepted\n\n\*\*Decision\*\*: Drop Kafka\n/,
+        /## \[2025-06-01\] Drop Kafka\n\n<!--.*-->\n\nIt is dear\.\n\n\*\*Status\*\*: Accepted\n\n\*\*Source/,
       );
       assert.match(text, /## \[2025-07-01\] Releases happen on Tuesdays\n\n<!--.*-->\n\n\*\*Status/);
       assert.match(text, /## \[2025-08-01\] Use Go\n/);

@@ -215,7 +215,8 @@ describe('a theme file', () => {
       [entry.type, entry.id, entry.date?.day, entry.title],
       ['learning', 'abc', '2026-01-02-030405', 'Hooks run twice'],
     );
-    assert.deepEqual(entry.fields, { context: 'c', lesson: 'l' });
+    assert.equal(entry.body, '**Context**: c\n\n**Lesson**: l');
+    assert.equal(only('.context/decisions/machine-learning.md', [text]).type, 'decision');
     assert.equal(only('.context/decisions/hooks.md', [text]).type, 'decision');
     assert.equal(
       only('.context/conventions/names.md', ['# Names', '', '## Files', '', '- kebab-case']).section,

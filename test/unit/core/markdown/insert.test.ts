@@ -109,11 +109,11 @@ describe('insertEntry', () => {
     );
   });
 
-  it("fills in a decision's outcome and status", () => {
+  it("fills in a decision's status", () => {
     assert.equal(
       add('', draft('decision')),
       '## [2026-06-01-120000] A new entry\n\n<!-- ctx:id=0197-new -->\n\n**Status**: Accepted\n\n**Context**: Why now\n\n' +
-        '**Decision**: A new entry\n\n**Rationale**: Because\n\n**Consequence**:\n- one\n- two\n',
+        '**Rationale**: Because\n\n**Consequence**:\n- one\n- two\n',
     );
   });
 

@@ -1,0 +1,52 @@
+/** Finds the entries that 0.4.0 or earlier has shared along with text that isn't part of them. */
+import { scanBlocks } from '../../markdown/blocks';
+import { findCommentedOutEntries } from '../../markdown/entry-bounds';
+import { hasHeadingEntries } from '../../markdown/parse';
+import { sha256Hex } from '../../machine/files/sha256';
+import type { VersionIndex } from '../outbox/entry-versions';
+import { getTextForms } from '../project/legacy-text';
+import type { LocalEntry } from '../project/local-entries';
+
+export interface OversharedEntry {
+  readonly id: string;
+  readonly title: string;
+  /** Whether the other text includes a commented-out entry, as opposed to only a footer or link definitions. */
+  readonly hasHiddenEntry: boolean;
+}
+
+const containsHiddenEntry = (text: string): boolean =>
+  text.includes('<!--') && findCommentedOutEntries(text, { start: 0, end: text.length }, scanBlocks(text)).length > 0;
+
+export function findOversharedEntries(entries: readonly LocalEntry[], versions: VersionIndex): OversharedEntry[] {
+  return entries.flatMap(({ id, entry }) => {
+    const readableVersions = (versions.get(id) ?? []).filter(({ redacted }) => redacted !== true);
+    if (readableVersions.length === 0) return [];
+    const { legacyContent = '' } = getTextForms(entry);
+    const legacyHash = legacyContent !== '' && sha256Hex(legacyContent);
+    const contentLines = new Set(legacyHash === false ? [] : entry.content.split('\n'));
+    const hasOtherText =
+      readableVersions.some(({ sha256 }) => sha256 === legacyHash) &&
+      entry.legacyContent.split('\n').some((line) => !/^[-\s]*$/.test(line) && !contentLines.has(line));
+    // Earlier versions stay readable, even after the text has been moved.
+    const sentTexts = readableVersions.flatMap((version) => version.entry?.content ?? []);
+    const hasHiddenEntry =
+      hasHeadingEntries(entry.type) && [...sentTexts, hasOtherText ? legacyContent : ''].some(containsHiddenEntry);
+    return hasOtherText || hasHiddenEntry ? [{ id, title: entry.title, hasHiddenEntry }] : [];
+  });
+}
+
+export function describeOversharedEntry({ id, title, hasHiddenEntry }: OversharedEntry): string {
+  const otherText = hasHiddenEntry ? 'a commented-out entry' : 'other text from its file, such as the footer';
+  return (
+    `"${title}" was shared along with ${otherText}. ctx 0.4.0 and earlier send that text until you move it above the ` +
+    `first entry or out of the file. To erase it from the hub, run "ctx retract ${id}", move the text, and run ` +
+    `"ctx share --id ${id}".`
+  );
+}
+
+/** Returns the warnings that sharing and syncing repeat. Only `ctx status` also mentions text that was never hidden. */
+export const describeHiddenEntries = ({
+  overshared = [],
+}: {
+  readonly overshared?: readonly OversharedEntry[] | undefined;
+}): string[] => overshared.filter(({ hasHiddenEntry }) => hasHiddenEntry).map(describeOversharedEntry);

@@ -1,0 +1,55 @@
+/** Reads and changes labeled paragraphs in a body where they are, and leaves the text around them as it is. No I/O. */
+import { HubError } from '../base/errors';
+import type { EntryType } from '../entry/entry';
+import { getTypeInfo } from '../entry/entry-types';
+import { scanBlocks } from './blocks';
+import { findFields, renderField, toFieldKey } from './fields';
+import type { ContextField, Draft } from './model';
+import { isOpaque } from './outline';
+
+export const readBodyFields = (type: EntryType, body = ''): readonly ContextField[] =>
+  getTypeInfo(type).form === 'heading' && body.includes('**')
+    ? findFields(body, { start: 0, end: body.length }, scanBlocks(body).filter(isOpaque))
+    : [];
+
+/** @param replace returns a field's new text, `''` to remove the field, or undefined to keep it */
+export function replaceBodyFields(
+  type: EntryType,
+  body: string,
+  replace: (key: string, field: ContextField) => string | undefined,
+): string {
+  const fields = readBodyFields(type, body);
+  let [text, offset] = ['', 0];
+  for (const [index, field] of fields.entries()) {
+    const newText = replace(toFieldKey(field.name), field);
+    if (newText === undefined) continue;
+    text += body.slice(offset, field.span.start) + newText;
+    offset = newText === '' ? (fields[index + 1]?.span.start ?? body.length) : field.span.end;
+  }
+  return text + body.slice(offset);
+}
+
+/** Removes the template's fields that the author left empty. */
+export const removeEmptyFields = (type: EntryType, body: string): string =>
+  replaceBodyFields(type, body, (key, { value }) =>
+    value === '' && getTypeInfo(type).fields.includes(key) ? '' : undefined,
+  );
+
+/**
+ * Lets separately given fields override those in a whole text.
+ * @throws HubError `invalid` if the text has such a field more than once
+ */
+export function overrideBodyFields<D extends Pick<Draft, 'type' | 'fields' | 'body' | 'isWholeText'>>(draft: D): D {
+  if (draft.isWholeText !== true || draft.body === undefined) return draft;
+  const values = new Map(Object.entries(draft.fields));
+  const overriddenKeys = new Set<string>();
+  const body = replaceBodyFields(draft.type, draft.body, (key, { name }) => {
+    const value = values.get(key)?.trim();
+    if (value === undefined) return undefined;
+    if (overriddenKeys.has(key))
+      throw new HubError('invalid', `The text has **${name}** more than once, so an option can't replace it.`);
+    overriddenKeys.add(key);
+    return value === '' ? '' : renderField(name, value);
+  });
+  return { ...draft, body, fields: Object.fromEntries([...values].filter(([key]) => !overriddenKeys.has(key))) };
+}

@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { getEntryStatus } from '../../../../core/entry/status';
+import { parseImportFile } from '../../../../core/import/parse-file';
+
+const readRecords = (file: string, text: string) => parseImportFile(`docs/adr/${file}`, `# Use UTC\n\n${text}`).entries;
+
+describe('a decision record', () => {
+  it('has the same properties however the rows of its table are written', () => {
+    const rows = ['Date | 2024-04-11', 'Status | Accepted', 'Superseded by | N/A'];
+    for (const [start, end] of [
+      ['| ', ' |'],
+      ['| ', ''],
+      ['', ' |'],
+      ['', ''],
+      ['  |', '| extra |'],
+    ]) {
+      for (const otherRow of ['', '| Issue # | 12 |\n', '| Team | a \\| b\n', '| Deciders ||\n']) {
+        const table = `| | |\n${start}--- | ---\n${rows.map((row) => `${start}${row}${end}\n${otherRow}`).join('')}`;
+        const [{ date, fields } = assert.fail(table)] = readRecords('0001-utc.md', `${table}\n## Context\n\nClocks.`);
+        assert.deepEqual(
+          [date?.day, fields['status'], fields['superseded by']],
+          ['2024-04-11', 'Accepted', 'N/A'],
+          table,
+        );
+      }
+    }
+  });
+
+  it('stays current if a table in its status section names no successor', () => {
+    const readStatus = (cell: string) =>
+      getEntryStatus({ content: `A\n\n**Status**:\n| Status | Accepted |\n|-|-|\n| Superseded by |${cell}` });
+    assert.deepEqual([' N/A |', ' |', ' none', ' ADR-7'].map(readStatus), ['holds', 'holds', 'holds', 'past']);
+  });
+
+  it('keeps both sections that map to one field', () => {
+    for (const names of ['Context Problem Decision', 'Context Decision Background', 'Decision Solution Rationale']) {
+      const text = names.replaceAll(/(\w+) ?/g, '## $1\n\nAbout $1.\n\n');
+      for (const file of ['adr-0001.md', '0001-utc.md', 'utc.md']) {
+        const entries = readRecords(file, text);
+        assert.deepEqual(
+          entries.map(({ title }) => title),
+          ['Use UTC'],
+          `${file}: ${names}`,
+        );
+        for (const name of names.split(' ')) assert.ok(JSON.stringify(entries).includes(`About ${name}.`));
+      }
+    }
+  });
+});
