@@ -42,7 +42,7 @@ function mergeSpans(spans: readonly Span[]): Span[] {
   return merged;
 }
 
-const isComment = (block: MarkdownBlock): boolean => block.kind === 'html' && block.isComment && block.isClosed;
+const isClosedComment = (block: MarkdownBlock): boolean => block.kind === 'html' && block.isComment && block.isClosed;
 
 const COMMENTED_HEADING = /^[ \t]*(?:<!-{2,}[ \t]*)?(#{1,6})[ \t]+(\[\d{4}-\d)?/gm;
 
@@ -68,7 +68,9 @@ export function findCommentedOutEntries(
   level = 2,
 ): Span[] {
   const spans: Span[] = [];
-  for (const comment of filterWithinSpan(blocks, range).filter(isComment)) {
+  for (const comment of filterWithinSpan(blocks, range)) {
+    // A comment that is never closed hides its entries too.
+    if (comment.kind !== 'html' || !comment.isComment) continue;
     const previous = spans.at(-1);
     if (previous !== undefined && comment.start < previous.end) continue;
     const followsEntry = previous !== undefined && text.slice(previous.end, comment.start).trim() === '';
@@ -134,7 +136,7 @@ export function findHeadingExtent(
   const otherSpans = mergeSpans([...commentedEntries, ...filterWithinSpan(outline.managedRegions, range)]);
   const invisibleSpans = mergeSpans([
     ...otherSpans,
-    ...filterWithinSpan(outline.opaqueBlocks, range).filter((block) => block.depth === 0 && isComment(block)),
+    ...filterWithinSpan(outline.opaqueBlocks, range).filter((block) => block.depth === 0 && isClosedComment(block)),
     ...filterWithinSpan(definitions, range),
   ]);
   let visibleEnd = findContentEnd(text, minEnd, limit, invisibleSpans);

@@ -17,6 +17,7 @@ const ROWS: readonly (readonly [text: string, shared: string, kept: string])[] =
   [`\n\n<!-- ${HIDDEN}\n\n<!-- ctx:id=h -->\n\nSecret. -->\n\n${B}`, '', 'Secret. -->'],
   [`\n\n<!-- ${HIDDEN} -->\n<!-- Secret. -->\n\n${B}`, '', 'Secret.'],
   [`\n\n<!--\n${HIDDEN}\n-->\n\nMore.\n\n${B}`, '\n\nMore.', HIDDEN],
+  [`\n\n<!--\n${HIDDEN}\n\nNever closed.`, '', 'Never closed.'],
   [`\n\n---\n\n<!-- note -->\n\n---\n\n${B}`, '', 'note'],
   [`\n\n<!-- note -->\n\n---\n\n${B}`, '\n\n<!-- note -->', B],
   [`\n\n---\n\nMore.\n\n${B}`, '\n\n---\n\nMore.', B],
