@@ -3,6 +3,7 @@ import fsp from 'node:fs/promises';
 import path from 'node:path';
 import { removeEmptyFields } from '../../core/markdown/body-fields';
 import { splitContent } from '../../core/markdown/draft';
+import { capitalize } from '../../core/markdown/fields';
 import type { Draft } from '../../core/markdown/model';
 import type { EntryType } from '../../core/entry/entry';
 import { getTypeInfo } from '../../core/entry/entry-types';
@@ -100,20 +101,25 @@ function parseJsonInput(type: EntryType, text: string, source: string): Partial<
 export const HELP_COMMENT_START = '<!-- ctx:help';
 const HELP_COMMENT = new RegExp(`^${HELP_COMMENT_START}[^<>]*-->(?:\\r?\\n){0,2}`, 'm');
 
+/** Matches the `#` before a title, or a title and its `===` underline. */
+const TITLE_MARKUP = /^#{1,6}[ \t]+|^(.+)\r?\n=+[ \t]*(?=[\r\n]|$)/;
+
 type WholeText = Pick<Draft, 'title' | 'fields' | 'body' | 'isWholeText'>;
 
-function toWholeText(type: EntryType, content: string): WholeText {
+function toWholeText(type: EntryType, content: string, isTemplate = false): WholeText {
+  const templateLabels = isTemplate ? getTypeInfo(type).requiredFields.map(capitalize) : [];
   const { title, body = '' } = splitContent(content);
-  return { title, fields: {}, body: removeEmptyFields(type, body), isWholeText: true };
+  return { title, fields: {}, body: removeEmptyFields(type, body, templateLabels), isWholeText: true };
 }
 
 /** Parses a title, which is often a heading, and keeps the text below it as written. */
 export function parseMarkdownInput(type: EntryType, text: string): WholeText {
   const markdown = text.replace(HELP_COMMENT, '').trimStart();
+  const isTemplate = HELP_COMMENT.test(text);
   // Don't take the first sentence or field for a title that was left empty.
   const [emptyTitle] = /^#{1,6}[ \t]*(?=[\r\n]|$)|^(?=\*\*(?:Context|Rationale|Lesson)\*\*:)/.exec(markdown) ?? [];
-  if (emptyTitle === undefined) return toWholeText(type, markdown.replace(/^#{1,6}[ \t]+/, ''));
-  return { ...toWholeText(type, `Untitled\n\n${markdown.slice(emptyTitle.length)}`), title: '' };
+  if (emptyTitle === undefined) return toWholeText(type, markdown.replace(TITLE_MARKUP, '$1'), isTemplate);
+  return { ...toWholeText(type, `Untitled\n\n${markdown.slice(emptyTitle.length)}`, isTemplate), title: '' };
 }
 
 async function readInputFile(

@@ -3,6 +3,7 @@ import { HubError } from '../base/errors';
 import type { EntryType } from '../entry/entry';
 import { getTypeInfo } from '../entry/entry-types';
 import { scanBlocks } from './blocks';
+import { omitGroupLabels } from './completeness';
 import { findFields, renderField, toFieldKey } from './fields';
 import type { ContextField, Draft } from './model';
 import { isOpaque } from './outline';
@@ -29,11 +30,17 @@ export function replaceBodyFields(
   return text + body.slice(offset);
 }
 
-/** Removes the template's fields that the author left empty. */
-export const removeEmptyFields = (type: EntryType, body: string): string =>
-  replaceBodyFields(type, body, (key, { value }) =>
-    value === '' && getTypeInfo(type).fields.includes(key) ? '' : undefined,
-  );
+/**
+ * Removes the standard fields that the author left empty.
+ * @param templateLabels the labels that ctx wrote, which are removed even if the author's own labels follow
+ */
+export function removeEmptyFields(type: EntryType, body: string, templateLabels: readonly string[]): string {
+  const fieldStarts = new Set(omitGroupLabels(type, readBodyFields(type, body)).map(({ span }) => span.start));
+  return replaceBodyFields(type, body, (key, { name, value, span }) => {
+    const isEmpty = value === '' && getTypeInfo(type).fields.includes(key);
+    return isEmpty && (fieldStarts.has(span.start) || templateLabels.includes(name)) ? '' : undefined;
+  });
+}
 
 /**
  * Lets separately given fields override those in a whole text.

@@ -1,7 +1,8 @@
 /** Decides whether an entry says enough to be saved or shared: a title and one sentence. No I/O. */
+import { getTypeInfo } from '../entry/entry-types';
 import { removeHtmlComments } from './comments';
 import { isPlaceholder, toFieldKey } from './fields';
-import type { Draft } from './model';
+import type { ContextField, Draft } from './model';
 import { hasHeadingEntries } from './parse';
 
 /** Fields that describe an entry instead of explaining it. */
@@ -14,6 +15,15 @@ const METADATA_KEYS: ReadonlySet<string> = new Set([
   'confirmed',
   'not confirmed',
 ]);
+
+/** Leaves out each empty label that only introduces the author's own, as `**Consequences**:` does above `**Good**:`. */
+export function omitGroupLabels(type: Draft['type'], fields: readonly ContextField[]): ContextField[] {
+  const isOwnLabel = (key: string): boolean => !METADATA_KEYS.has(key) && !getTypeInfo(type).fields.includes(key);
+  return fields.filter(({ value }, index) => {
+    const nextField = fields[index + 1];
+    return value !== '' || nextField === undefined || !isOwnLabel(toFieldKey(nextField.name));
+  });
+}
 
 const isSentence = (text: string): boolean => !isPlaceholder(removeHtmlComments(text).text);
 

@@ -1,7 +1,7 @@
 /** Finds problems in a `.context` file, for the extension and `ctx doctor`. No I/O. */
 import { getTypeInfo } from '../entry/entry-types';
 import type { OpaqueBlock } from './blocks';
-import { hasExplanation } from './completeness';
+import { hasExplanation, omitGroupLabels } from './completeness';
 import { parseContent } from './draft';
 import { findEntryHeadings } from './entry-headings';
 import { isPlaceholder, toFieldKey } from './fields';
@@ -12,7 +12,7 @@ import { hasHeadingEntries } from './parse';
 
 function findEntryProblems({ type, title, titleSpan, fields, content }: ContextEntry): Problem[] {
   // Under a label of the author's own, as in "**Cons**: none", a short answer is meant.
-  const templateFields = fields.filter(({ name }) =>
+  const templateFields = omitGroupLabels(type, fields).filter(({ name }) =>
     [...getTypeInfo(type).fields, 'questions'].includes(toFieldKey(name)),
   );
   const labeledValues = [

@@ -128,9 +128,10 @@ export function readDraftParts<D extends Pick<Draft, 'type' | 'fields' | 'body' 
 function checkCompleteness(draft: Draft, formatLabel: FieldLabel): void {
   const parts = readDraftParts(draft);
   const { type, title, section } = parts;
-  // Under a label of the author's own, as in "**Cons**: none", a short answer is meant.
+  // Under a label of the author's own, as in "**Cons**: none", a short answer is meant. An empty label introduces those.
   const fields = Object.entries(parts.fields).filter(
-    ([name]) => Object.hasOwn(draft.fields, name) || getTypeInfo(type).fields.includes(name),
+    ([name, value]) =>
+      Object.hasOwn(draft.fields, name) || (value.trim() !== '' && getTypeInfo(type).fields.includes(name)),
   );
   if (title === '') throw createInvalidError(`A ${type} needs a title.`);
   if (isPlaceholder(getParsedTitle(draft)))

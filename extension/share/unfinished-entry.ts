@@ -1,5 +1,6 @@
 /** Finds what an entry still needs before it can be shared. This module has no side effects. */
-import { hasExplanation } from '../../core/markdown/completeness';
+import { readBodyFields } from '../../core/markdown/body-fields';
+import { hasExplanation, omitGroupLabels } from '../../core/markdown/completeness';
 import { parseContent } from '../../core/markdown/draft';
 import { isPlaceholder, toFieldKey } from '../../core/markdown/fields';
 import type { ContextEntry, ContextField, Span, Splice } from '../../core/markdown/model';
@@ -28,7 +29,7 @@ function isUnfilled(type: ContextEntry['type'], field: ContextField): boolean {
 
 /** Returns the edits that remove the fields that the user left untouched, and a prompt that the user wrote below. */
 export const removeUnfilledFields = (text: string, { type, fields }: ContextEntry): Splice[] =>
-  fields.flatMap((field) => {
+  omitGroupLabels(type, fields).flatMap((field) => {
     const { start, end } = field.span;
     if (isUnfilled(type, field)) return { span: { start: text.slice(0, start).trimEnd().length, end }, text: '' };
     const prompt = getPrompt(type, field);
@@ -53,7 +54,8 @@ type EntryText = Pick<ContextEntry, 'type' | 'content'>;
 function listPlaceholderFields({ type, content }: EntryText): string[] {
   const { fields } = parseContent(type, content);
   const names = fields['source'] === undefined ? FIELD_STEPS[type].map(([name]) => name) : [];
-  return names.filter((name) => fields[name] !== undefined && isPlaceholder(fields[name]));
+  const keys = omitGroupLabels(type, readBodyFields(type, content)).map(({ name }) => toFieldKey(name));
+  return names.filter((name) => keys.includes(name) && isPlaceholder(fields[name] ?? ''));
 }
 
 /** Whether an entry can't be shared as it is. */

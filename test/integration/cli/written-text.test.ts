@@ -25,6 +25,7 @@ const BLOCKS = [
   '**Pros**: fast @',
   '**Cons**: none\n**Pros**: cheap @',
   '**Context**: reason @',
+  '**Consequences**:\n\n**Good**: simple @',
   '**Rationale:**\n- first @\n  - nested @',
   '| Name | Cost @ |\n|---|---|\n| a \\| b | @',
   '```md\n## [2020-01-01] Code @\n\n---\n**Context**:\n[time]: /code\n```',
@@ -142,6 +143,12 @@ describe('written text (needs a POSIX shell)', () => {
     assert.match((await add('**Context**: a\n\n**Context**: b')).stderr, /\*\*Context\*\* more than once/);
     succeeded(await add('**Pros**: a\n\n**Context**: Old.\n\n**Pros**: b'));
     assert.match(author.read('DECISIONS.md'), /\*\*Pros\*\*: a\n\n\*\*Context\*\*: New\.\n\n\*\*Pros\*\*: b\n\n---/);
+  });
+
+  it("keeps an empty label above the author's own, and reads an underlined title", async () => {
+    const body = '**Consequence**:\n\n**Good**: It is simple.';
+    succeeded(await author.ctx(['add', 'decision', '-'], `Group\n=====\n\n${body}\n\n**Rationale**:\n`));
+    assert.ok(author.read('DECISIONS.md').includes(`-->\n\n${body}\n\n---`));
   });
 
   it('says that a footer was left out', async () => {

@@ -58,6 +58,11 @@ describe('removeUnfilledFields', () => {
     assert.equal(remove(fields), '**Decision**: None');
   });
 
+  it("keeps an empty label above the author's own labels", () => {
+    const fields = '**Consequences**:\n\n**Good**: fast\n\n**Bad**: expensive';
+    assert.equal(remove(fields), fields);
+  });
+
   it('removes a prompt, but not the text below it', () => {
     assert.equal(remove(`**Rationale**: ${RATIONALE}\r\n\r\n- RFC 3339`), '**Rationale**:\r\n\r\n- RFC 3339');
   });
